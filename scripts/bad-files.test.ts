@@ -8,7 +8,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { codePath, packagePath } from "../lib/files/package-paths.ts";
 import { network, workload } from "../lib/index.ts";
 import { type Case, model, refused, simulate } from "./bad-input.fixture.ts";
 import { writeStudy } from "./command.fixture.ts";
@@ -88,7 +88,7 @@ test("malformed data files are rejected", async () => {
 });
 
 test("every reader names the actual format of a file of the wrong type", async () => {
-  const parquet = fileURLToPath(new URL("../data/golden/stored/study/rows.parquet", import.meta.url));
+  const parquet = packagePath("data/golden/stored/study/rows.parquet");
   const [study, one] = [join(folder, "small.ts"), join(folder, "one-parameter.ipynb")];
   writeStudy(study, "[10, 20]", "seed: 1");
   writeFileSync(one, book(parameterCell("a", ["parameters"])));
@@ -124,7 +124,7 @@ test("an unwritable output path is rejected before any work starts", async () =>
     ["sweep", study, "--out"],
     ["notebook", good, "--report"],
     ["notebook", good, "--out"],
-    ["export", fileURLToPath(new URL("../data/golden/stored/study", import.meta.url)), "--out"],
+    ["export", packagePath("data/golden/stored/study"), "--out"],
     ["check", "paxos", "--mutants", "--out"],
     ["reproduce", "--out"],
     ["policies", "--out"],
@@ -259,7 +259,7 @@ test("invalid notebooks, study files, and result files are rejected", async () =
 });
 
 test("a real process exits with the right code and a one-line message", async () => {
-  const command = fileURLToPath(new URL("./protolab.mjs", import.meta.url));
+  const command = codePath("scripts/protolab.mjs");
   const run = (words: readonly string[]): Promise<{ code: number | null; err: string }> =>
     new Promise((resolve) => {
       const child = spawn(process.execPath, [command, ...words], { stdio: ["ignore", "ignore", "pipe"] });
@@ -282,7 +282,7 @@ test("a real process exits with the right code and a one-line message", async ()
 });
 
 test("an outdated Node version gets a one-line error before anything is loaded", async () => {
-  const command = fileURLToPath(new URL("./protolab.mjs", import.meta.url));
+  const command = codePath("scripts/protolab.mjs");
   const runAs = (version: string): Promise<object> =>
     new Promise((resolve) => {
       const old = `Object.defineProperty(process.versions, "node", { value: "${version}" })`;

@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../lib/files/package-paths.ts";
 import { writeCells, writeStudy } from "./command.fixture.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab full "));
@@ -14,7 +14,7 @@ const skip = process.platform === "win32" ? "no limit of file sizes" : false;
 
 /** Runs a command with a file size limit of 4 kB. */
 function limited(...words: readonly string[]): Promise<{ code: unknown; out: string; err: string }> {
-  const command = fileURLToPath(new URL("./protolab.mjs", import.meta.url));
+  const command = codePath("scripts/protolab.mjs");
   const shell = ["-c", 'ulimit -f 8 && exec "$@"', "sh", process.execPath, command, ...words, "--quiet"];
   const env = { ...process.env, PROTOLAB_BROWSER: "none" };
   return new Promise((resolve) =>

@@ -1,12 +1,12 @@
 /** Measures the animation's frame rate with 50 nodes and 2,000 messages in flight. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
 import { chromium } from "playwright-core";
 import { findBrowser } from "../lib/charts/browser.ts";
+import { codePath } from "../lib/files/package-paths.ts";
 import { loadEsbuild } from "../lib/runs/code/esbuild.ts";
 
-const HERE = fileURLToPath(new URL(".", import.meta.url));
+const HERE = codePath("scripts/");
 const ENTRY = `export { Scene } from "../lib/lab/pages/motion-scene.ts";
 export { drawScene } from "../lib/lab/pages/motion-drawing.ts";`;
 const found = findBrowser();

@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../lib/files/package-paths.ts";
 import { closeWorkers } from "../lib/runs/threads.ts";
 import { runCli } from "./cli.ts";
 import { recordingTerminal } from "./commands/recording-terminal.ts";
@@ -13,7 +13,7 @@ import { snippets } from "./docs/snippets.ts";
 const folder = mkdtempSync(join(tmpdir(), "protolab-own-command-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 after(closeWorkers);
-cpSync(fileURLToPath(new URL("./new-project/", import.meta.url)), folder, { recursive: true });
+cpSync(codePath("scripts/new-project/"), folder, { recursive: true });
 
 const store = join(folder, "my-store.ts");
 const [bug] = snippets().filter(({ where, code }) => /own-protocol/.test(where) && code.includes("mutants:"));

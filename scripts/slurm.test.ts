@@ -5,7 +5,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, w
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../lib/files/package-paths.ts";
 import { arrayOf, wordsOf } from "../lib/runs/slurm.ts";
 import {
   type PartsJob,
@@ -170,7 +170,7 @@ interface PlayedSlurm {
 function playSlurm(settings: PlayedSlurm): { readonly lines: (name: "calls" | "runs") => string[] } {
   const played = mkdtempSync(at("slurm-"));
   writeFileSync(join(played, "slurm.json"), JSON.stringify({ maxArraySize: 1001, jobs: [], ...settings }));
-  const program = fileURLToPath(new URL("played-slurm.fixture.mjs", import.meta.url));
+  const program = codePath("scripts/played-slurm.fixture.mjs");
   const line = (name: string): string =>
     `PLAYED_SLURM='${played}' exec '${process.execPath}' '${program}' ${name} "$@"`;
   play(Object.fromEntries(["sbatch", "squeue", "scontrol"].map((name) => [name, line(name)])));

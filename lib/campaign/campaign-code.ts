@@ -1,5 +1,6 @@
 /** Loads the bundled JavaScript that workers use to run a fuzzing batch. */
-import { modulePath } from "../runs/thread-code.ts";
+
+import { modulePath } from "../files/package-paths.ts";
 import { bundledCode } from "../runs/worker-bundle.ts";
 import { campaignParts } from "./campaign-part.ts";
 

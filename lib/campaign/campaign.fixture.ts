@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { afterEach, type TestContext } from "node:test";
-import { fileURLToPath } from "node:url";
+import { packagePath } from "../files/package-paths.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import type { Mutant } from "../simulation/mutant.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
@@ -70,7 +70,7 @@ export function assertSafe(protocol: AnyProtocol, options: CampaignOptions): voi
  * search starts from scratch.
  */
 const seedsOf = new Map(
-  readFileSync(fileURLToPath(new URL("../../data/golden/mutants.csv", import.meta.url)), "utf8")
+  readFileSync(packagePath("data/golden/mutants.csv"), "utf8")
     .trimEnd()
     .split("\n")
     .slice(1)

@@ -1,7 +1,7 @@
 /** Locates the files of other packages that image export and new models need. */
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../files/package-paths.ts";
 
 /** Files that Protolab's package includes, by their own package. Installing those packages would add 18 MB more. */
 export const INCLUDED_FILES: Readonly<Record<string, readonly string[]>> = {
@@ -19,6 +19,6 @@ export const includedPath = (specifier: string): string => `included/${specifier
 
 /** Returns the path of a package's file: the included copy in a built package, and otherwise the installed one. */
 export function packageFile(specifier: string): string {
-  const included = new URL(`../../${includedPath(specifier)}`, import.meta.url);
-  return existsSync(included) ? fileURLToPath(included) : createRequire(import.meta.url).resolve(specifier);
+  const included = codePath(includedPath(specifier));
+  return existsSync(included) ? included : createRequire(import.meta.url).resolve(specifier);
 }

@@ -7,6 +7,7 @@
  */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { codePath } from "../files/package-paths.ts";
 import { escapeHtml, svgImage } from "./html.ts";
 import type { SpaceTimeView } from "./space-time-input.ts";
 import { packTrace } from "./space-time-pack.ts";
@@ -22,7 +23,7 @@ let script: string | undefined;
  */
 function pageScript(): string {
   script ??= MODULES.map((name) =>
-    readFileSync(new URL(`./space-time-page/${name}.js`, import.meta.url), "utf8")
+    readFileSync(codePath(`lib/charts/space-time-page/${name}.js`), "utf8")
       .replace(/^import [^;]*?;\n/gm, "")
       .replace(/^export /gm, ""),
   ).join("\n");

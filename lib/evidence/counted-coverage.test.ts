@@ -1,7 +1,7 @@
 /** Tests the confidence intervals of event fractions and rates, using two metrics and a few seeds. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { packagePath } from "../files/package-paths.ts";
 import { readDataFile } from "../input/data-file.ts";
 import { inThisThread } from "../runs/executor.ts";
 import { LEVELS } from "./counted-cases.ts";
@@ -29,7 +29,7 @@ test("intervals contain the exact value for rare and common events, and results 
 });
 
 test("the committed table shows at least 92% coverage over 200 studies, for six metrics from rare to common", () => {
-  const path = fileURLToPath(new URL("../../data/golden/coverage-counted.csv", import.meta.url));
+  const path = packagePath("data/golden/coverage-counted.csv");
   const { columns, rows } = readDataFile(path, ["measure", "level", "intervals", "covered"]);
   const cell = (cells: readonly string[], name: string): string => cells[columns.indexOf(name)];
   assert.ok(new Set(rows.map(({ cells }) => cell(cells, "measure"))).size >= 6);

@@ -3,8 +3,8 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
 import { cases } from "../cases.fixture.ts";
+import { packagePath } from "../files/package-paths.ts";
 import { readDataFile } from "../input/data-file.ts";
 import { inThisThread } from "../runs/executor.ts";
 import { LOADS, measureCoverage } from "./interval-coverage.ts";
@@ -27,7 +27,7 @@ test("at load 0.9, the intervals of a few studies contain the true mean and quan
 });
 
 test("the committed table shows 92% to 98% coverage over at least 400 studies at each load", () => {
-  const path = fileURLToPath(new URL("../../data/golden/coverage.csv", import.meta.url));
+  const path = packagePath("data/golden/coverage.csv");
   const { columns, rows } = readDataFile(path, ["load", "statistic", "intervals", "without", "covered"]);
   const number = (cells: readonly string[], name: string): number => Number(cells[columns.indexOf(name)]);
   assert.equal(rows.length, 4 * LOADS.length);

@@ -4,12 +4,12 @@
  */
 import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { packagePath } from "../files/package-paths.ts";
 
 /**
  * Resolves a path to an absolute one.
  *
- * A relative path is tried in the working directory and then in each directory above this module. Notebooks,
+ * A relative path is tried in the working directory and then in the package and its parents. Notebooks,
  * scripts, tests, and projects that install the package therefore all find the same `data/rtt/x.csv`. A
  * bundled RTT table can also be given by name alone.
  *
@@ -18,8 +18,7 @@ import { fileURLToPath } from "node:url";
 export function projectFile(path: string): string {
   const here = resolve(path);
   if (isAbsolute(path) || existsSync(here)) return here;
-  const start = dirname(fileURLToPath(import.meta.url));
-  for (let folder = start; ; folder = dirname(folder)) {
+  for (let folder = packagePath(); ; folder = dirname(folder)) {
     const found = [path, `data/rtt/${path}.csv`].map((name) => join(folder, name)).find(existsSync);
     if (found !== undefined) return found;
     if (dirname(folder) === folder) return here;

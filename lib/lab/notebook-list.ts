@@ -1,17 +1,15 @@
 /** Lists the notebooks for the Home page, each with its title and a one-sentence summary. */
 import { existsSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
-import { fileURLToPath } from "node:url";
 import { DataError } from "../core/errors.ts";
+import { packagePath } from "../files/package-paths.ts";
 import { joined, type Notebook, readNotebook } from "../notebook/notebook-file.ts";
 import { findingsOf } from "../notebook/summary-outputs.ts";
 import { type Folder, notebooksIn } from "./folder.ts";
 import type { ListedNotebook } from "./messages.ts";
 
 /** The `notebooks` directory of the checkout or the installed package. */
-export const SHIPPED = ["../../notebooks", "../../../notebooks"]
-  .map((path) => fileURLToPath(new URL(path, import.meta.url)))
-  .find(existsSync);
+export const SHIPPED = [packagePath("notebooks")].find(existsSync);
 
 /** Returns true for notebooks in a checkout that are test fixtures or project templates. */
 function isPartOfSources(path: string): boolean {

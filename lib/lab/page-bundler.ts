@@ -1,8 +1,8 @@
 /** Bundles code for the workbench's pages and workers, replacing the modules that cannot work in a browser. */
 import { existsSync, readFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
-import { fileURLToPath } from "node:url";
 import { DataError } from "../core/errors.ts";
+import { codePath, moduleExtension, modulePath } from "../files/package-paths.ts";
 import type { AnyDefinition } from "../formula/model-program.ts";
 import { preparedSource } from "../formula/prepared-source.ts";
 import { modelIndex } from "../models/index.ts";
@@ -10,13 +10,10 @@ import { loadEsbuild, type PluginBuild } from "../runs/code/esbuild.ts";
 import { type BundleOutput, withNotices } from "./license-notices.ts";
 import { measuredRoundTrips } from "./measured-regions.ts";
 
-const HERE = fileURLToPath(new URL(".", import.meta.url));
-export const ROOT = join(HERE, "..", "..");
-/** The extension of Protolab's modules: TypeScript in a checkout, JavaScript in the built package. */
-const EXTENSION = existsSync(join(HERE, "page-bundler.ts")) ? "ts" : "js";
+export const ROOT = codePath();
 
 /** Returns the absolute path of a module, given its path within `lib` without an extension. */
-export const libraryFile = (name: string): string => join(HERE, "..", `${name}.${EXTENSION}`);
+export const libraryFile = (name: string): string => modulePath(`lib/${name}`);
 /** Returns a path relative to the package, with forward slashes, as esbuild's metafile has it. */
 export const shortPath = (file: string): string => relative(ROOT, file).replaceAll("\\", "/");
 
@@ -69,7 +66,7 @@ function replaceModules(build: PluginBuild): void {
   const replace = (filter: RegExp, contents: (source: string) => string): void =>
     build.onLoad({ filter }, ({ path }) => ({
       contents: contents(readFileSync(path, "utf8")),
-      loader: EXTENSION,
+      loader: moduleExtension(),
     }));
   build.onResolve({ filter: /^\.\/files\.[jt]s$/ }, ({ resolveDir }) =>
     basename(resolveDir) === "scenario" ? { path: libraryFile("lab/page-files") } : undefined,

@@ -3,16 +3,16 @@
  * their sources change.
  */
 import { existsSync, readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { cachePath, codePath } from "../files/package-paths.ts";
 import { keptBundle } from "../runs/worker-bundle.ts";
 
 /** Scripts and stylesheets, keyed by file name, such as `home.js` or `lab.css`. */
 export type Pages = Readonly<Record<string, string>>;
 
 /** The module that builds the pages. Its path identifies the cached build. */
-export const PAGES_SOURCE = fileURLToPath(new URL("./build-pages.ts", import.meta.url));
-export const PAGES_FOLDER = fileURLToPath(new URL("../../.protolab/lab", import.meta.url));
-const BUILT = fileURLToPath(new URL("./pages.json", import.meta.url));
+export const PAGES_SOURCE = codePath("lib/lab/build-pages.ts");
+export const PAGES_FOLDER = cachePath("lab");
+const BUILT = codePath("lib/lab/pages.json");
 
 /** Returns the prebuilt or cached pages, or null if `buildPages` must run first. */
 export function readyPages(): Pages | null {

@@ -8,8 +8,8 @@
  */
 import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { dirname, join } from "node:path";
+import { cachePath, modulePath } from "../files/package-paths.ts";
 import type { PreparedCell } from "./cell-source.ts";
 import { sourcesOfCell } from "./kernel-typescript.ts";
 
@@ -30,8 +30,8 @@ interface CacheEntry extends CompiledCell {
 /** The modification time and size of each file, keyed by path. */
 type States = Readonly<Record<string, string>>;
 
-const HERE = fileURLToPath(new URL(".", import.meta.url));
-const FOLDER = fileURLToPath(new URL("../../.protolab/cells", import.meta.url));
+const HERE = dirname(modulePath("lib/notebook/compiled-cells"));
+const FOLDER = cachePath("cells");
 /**
  * If a source file was modified this many milliseconds or less before startup, the kernel may have read
  * either the old or the new version. Nothing is cached in that case.

@@ -6,10 +6,10 @@
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { isAbsolute, join, relative, sep } from "node:path";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../files/package-paths.ts";
 import { fileState } from "./read-files.ts";
 
-const LIBRARY = fileURLToPath(new URL("../", import.meta.url));
+const LIBRARY = codePath("lib/");
 
 export const isRelative = (specifier: string): boolean => /^\.\.?(?:\/|$)/.test(specifier);
 

@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { codePath } from "../files/package-paths.ts";
 import { installKernel } from "./kernel-spec.ts";
 
 // Also try the system Python, which has Debian's package even if another Python comes first on the PATH.
@@ -21,7 +21,7 @@ test("runs, interrupts, completes, and restarts under Jupyter's client", {
   timeout: 300_000,
 }, async () => {
   installKernel({ folder: join(folder, "kernels", "protolab") });
-  const script = fileURLToPath(new URL("./fixtures/jupyter-client.py", import.meta.url));
+  const script = codePath("lib/notebook/fixtures/jupyter-client.py");
   const { stdout } = await promisify(execFile)(python!, [script, "tcp"], {
     cwd: folder,
     env: { ...process.env, JUPYTER_DATA_DIR: folder, JUPYTER_RUNTIME_DIR: folder, IPYTHONDIR: folder },

@@ -13,11 +13,11 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { fileURLToPath } from "node:url";
 import { snippets } from "../../scripts/docs/snippets.ts";
+import { codePath } from "../files/package-paths.ts";
 import { checkUnderKernelCompiler } from "./kernel-check.ts";
 
-const library = fileURLToPath(new URL("../", import.meta.url));
+const library = codePath("lib/");
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "protolab-check-")));
 after(() => rmSync(folder, { recursive: true }));
 

@@ -8,8 +8,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { DataError } from "../core/errors.ts";
+import { codePath } from "../files/package-paths.ts";
 import {
   type Channel,
   channelAddress,
@@ -24,7 +24,7 @@ import { PARENT_VARIABLE } from "./kernel-parent.ts";
 import { loadZeroMq, OrderedSender, type ZmqSocket, type ZmqSubscriber } from "./zeromq.ts";
 
 /** Path of the script that starts the kernel. The kernelspec also refers to it. */
-export const KERNEL_LAUNCHER = fileURLToPath(new URL("./kernel-launcher.cjs", import.meta.url));
+export const KERNEL_LAUNCHER = codePath("lib/notebook/kernel-launcher.cjs");
 
 /** Throws a DataError under Yarn's Plug'n'Play, because the kernel's compiler needs a `node_modules` folder. */
 export function rejectPlugAndPlay(): void {

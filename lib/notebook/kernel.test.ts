@@ -18,12 +18,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../files/package-paths.ts";
 import { channelAddress, type WireContent, type WireMessage } from "./jupyter-wire.ts";
 import { KernelClient, KernelDied, PORT_TAKEN } from "./kernel-client.ts";
 import { loadZeroMq } from "./zeromq.ts";
 
-const fixtures = fileURLToPath(new URL("./fixtures/", import.meta.url));
+const fixtures = codePath("lib/notebook/fixtures/");
 const project = realpathSync(mkdtempSync(join(tmpdir(), "protolab-kernel-test-")));
 mkdirSync(join(project, "notebooks", "deep"), { recursive: true });
 mkdirSync(join(project, "node_modules"));

@@ -4,8 +4,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { fileURLToPath } from "node:url";
 import type ts from "typescript";
+import { codePath } from "../files/package-paths.ts";
 import { loadCompiler } from "../runs/code/compiler.ts";
 import { typesOfLibrary } from "./library-types.ts";
 
@@ -15,7 +15,7 @@ after(() => rmSync(folder, { recursive: true }));
 
 /** Describes the type of each library export, including the types of its members. */
 function exportsOf(readFile: (path: string) => string | undefined): Map<string, string> {
-  const entry = fileURLToPath(new URL("../index.ts", import.meta.url));
+  const entry = codePath("lib/index.ts");
   const options: ts.CompilerOptions = {
     module: compiler.ModuleKind.ESNext,
     moduleResolution: compiler.ModuleResolutionKind.Node10,

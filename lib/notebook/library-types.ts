@@ -5,12 +5,12 @@
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import type ts from "typescript";
+import { cachePath, codePath } from "../files/package-paths.ts";
 import { moduleTypes } from "./module-types.ts";
 
-const LIBRARY = fileURLToPath(new URL("../", import.meta.url)).replaceAll("\\", "/");
-const FILE = fileURLToPath(new URL("../../.protolab/types.json", import.meta.url));
+const LIBRARY = codePath("lib/").replaceAll("\\", "/");
+const FILE = cachePath("types.json");
 
 /** Type-only source text, keyed by the hash of the original source. */
 type TypeCache = Record<string, string>;

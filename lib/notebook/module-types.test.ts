@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../files/package-paths.ts";
 import { loadCompiler } from "../runs/code/compiler.ts";
 import { typesOfLibrary } from "./library-types.ts";
 import { moduleTypes } from "./module-types.ts";
@@ -70,7 +70,7 @@ export {};
 
 test("strips each version of a library source once, and passes other files through", async () => {
   const file = join(folder, "kept", "types.json");
-  const inside = fileURLToPath(new URL("./made-up.ts", import.meta.url)).replaceAll("\\", "/");
+  const inside = codePath("lib/notebook/made-up.ts").replaceAll("\\", "/");
   const source = "export function f(): number { return 1; }\n";
   let made = 0;
   const reader = () =>

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after } from "node:test";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../files/package-paths.ts";
 import { joined, type Notebook } from "./notebook-file.ts";
 
 export const folder = realpathSync(mkdtempSync(join(tmpdir(), "protolab-run-test-")));
@@ -13,7 +13,7 @@ for (const path of [topic, join(project, "data"), join(project, "node_modules"),
   mkdirSync(path, { recursive: true });
 writeFileSync(join(project, "package.json"), '{"name": "p", "private": true}');
 writeFileSync(join(project, "data", "rtt.csv"), "a,b,12\n");
-const typedPackage = fileURLToPath(new URL("./fixtures/typed-package", import.meta.url));
+const typedPackage = codePath("lib/notebook/fixtures/typed-package");
 symlinkSync(typedPackage, join(project, "node_modules", "typed-package"), "junction");
 after(() => rmSync(folder, { recursive: true, force: true }));
 

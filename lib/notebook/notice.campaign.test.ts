@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../files/package-paths.ts";
 import { project, write } from "./notebook-run.fixture.ts";
 import { runNotebook } from "./notebook-run.ts";
 
@@ -20,11 +20,7 @@ await study({ system, workload: workload.poisson(10) }).run({ seed: 1, workers: 
 console.log("stopped");`;
 
 test("a slow study in a notebook is announced once, and the notice is not saved", async () => {
-  symlinkSync(
-    fileURLToPath(new URL("../", import.meta.url)),
-    join(project, "node_modules", "protolab"),
-    "junction",
-  );
+  symlinkSync(codePath("lib/"), join(project, "node_modules", "protolab"), "junction");
   const notices: string[] = [];
   const { notebook, failedCell } = await runNotebook(write(join(project, "slow.ipynb"), CELL), {
     onProgress: ({ isNotice, text = "" }) => void (isNotice && notices.push(text)),

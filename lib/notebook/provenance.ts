@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, relative, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../files/package-paths.ts";
 import { runGit } from "../study/git-commit.ts";
 import { protolabVersion } from "../study/version.ts";
 import { joined, type Notebook } from "./notebook-file.ts";
@@ -67,8 +67,7 @@ export function notebookHash(notebook: Notebook): string {
  */
 export function provenance(input: ProvenanceInput = {}): Provenance {
   const { path, notebook, ...known } = input;
-  const here = dirname(fileURLToPath(import.meta.url));
-  const folder = projectRoot(path === undefined ? here : dirname(resolve(path)));
+  const folder = projectRoot(path === undefined ? codePath("lib") : dirname(resolve(path)));
   const tslab = createRequire(import.meta.url).resolve("tslab");
   return {
     protolab: protolabVersion(),

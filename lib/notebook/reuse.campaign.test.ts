@@ -3,15 +3,11 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../files/package-paths.ts";
 import { project, texts, write } from "./notebook-run.fixture.ts";
 import { runNotebook } from "./notebook-run.ts";
 
-symlinkSync(
-  fileURLToPath(new URL("../", import.meta.url)),
-  join(project, "node_modules", "protolab"),
-  "junction",
-);
+symlinkSync(codePath("lib/"), join(project, "node_modules", "protolab"), "junction");
 const store = join(project, ".protolab", "runs");
 
 /** `show` prints a result's name, the number of files that its study stored, and the hash of its JSON. */

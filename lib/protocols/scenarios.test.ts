@@ -6,13 +6,13 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
 import { walkJudge } from "../campaign/campaign.ts";
+import { codePath } from "../files/package-paths.ts";
 import { expectUnchanged } from "../simulation/untimed/script.ts";
 import { mutantIndex } from "./mutants.ts";
 import { runScenario } from "./scenarios.ts";
 
-const here = fileURLToPath(new URL(".", import.meta.url));
+const here = codePath("lib/protocols/");
 const files = readdirSync(here, { recursive: true, encoding: "utf8" })
   .filter((file) => file.endsWith(".scenario"))
   .sort((a, b) => (a < b ? -1 : 1));

@@ -3,6 +3,8 @@
  *
  * In a browser, `in-page.ts` replaces this file.
  */
+
+import { modulePath } from "../files/package-paths.ts";
 import { processors } from "./builtin.ts";
 import { atFirstInThisThread, type Executor, inThisThread } from "./executor.ts";
 import { journalled } from "./journal.ts";
@@ -12,7 +14,6 @@ import { onRedis, type RemoteExecutor } from "./redis.ts";
 import { reuseFolder, reusing } from "./reuse.ts";
 import type { Work } from "./task.ts";
 import { interruptiblyInThisThread } from "./this-thread.ts";
-import { modulePath } from "./thread-code.ts";
 import { codeOf, onThreads } from "./threads.ts";
 import { withinTime } from "./within-time.ts";
 import { bundleName, isUnchangedSince } from "./worker-bundle.ts";

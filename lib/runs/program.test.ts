@@ -17,13 +17,13 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { after, test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../files/package-paths.ts";
 import * as library from "../index.ts";
 import { models } from "../models/index.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "protolab-program-")));
 after(() => rmSync(folder, { recursive: true, force: true }));
-const root = fileURLToPath(new URL("../../", import.meta.url));
+const root = codePath();
 
 /** Writes a backdated file into a minimal checkout, which uses the real `program.cjs`. */
 function write(path: string, text: string): void {

@@ -1,25 +1,11 @@
 /** Locates the code for a worker thread, both in the source tree and in the built package. */
 import { createRequire } from "node:module";
-import { extname } from "node:path";
-import { fileURLToPath } from "node:url";
 import { workerBundle } from "./worker-bundle.ts";
 
 /** A thread's entry file and Node flags, in the form that piscina expects. */
 export interface ThreadCode {
   readonly filename: string;
   readonly execArgv: string[];
-}
-
-/**
- * Returns the path of a Protolab module: a `.ts` file in the source tree, or a `.js` file in the built
- * package.
- *
- * @param module the path from the package root, without its extension, such as `lib/study/estimation/worker`
- */
-export function modulePath(module: string): string {
-  return fileURLToPath(
-    new URL(`../../${module}${extname(new URL(import.meta.url).pathname)}`, import.meta.url),
-  );
 }
 
 /**

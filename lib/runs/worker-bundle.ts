@@ -19,8 +19,8 @@ import {
 } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { DataError } from "../core/errors.ts";
+import { cachePath, codePath } from "../files/package-paths.ts";
 
 /** The part of esbuild's API that this file uses. esbuild is installed with tsx. */
 interface Esbuild {
@@ -39,8 +39,8 @@ interface Manifest {
   readonly inputs: Readonly<Record<string, string>>;
 }
 
-const ROOT = fileURLToPath(new URL("../..", import.meta.url));
-const FOLDER = join(ROOT, ".protolab", "worker");
+const ROOT = codePath();
+const FOLDER = cachePath("worker");
 /**
  * Safety margin for file timestamps, in milliseconds. If a source file's modification time is this close to
  * the start of a build, the file may have changed during the build.

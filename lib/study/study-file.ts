@@ -6,7 +6,7 @@ import { register } from "node:module";
 import { extname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { DataError, show, UsageError } from "../core/errors.ts";
-import { modulePath } from "../runs/thread-code.ts";
+import { modulePath } from "../files/package-paths.ts";
 import type { RunOptions } from "./options.ts";
 import type { PointShape } from "./points.ts";
 import type { Study } from "./study.ts";

@@ -1,15 +1,11 @@
 /** Reports Protolab's version. */
 import { existsSync, readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { packagePath } from "../files/package-paths.ts";
 
-/**
- * Returns the version from the nearest `package.json` above this file, or "unknown" if there is none. This
- * works both in a checkout and in the built package.
- */
+/** Returns the version in `package.json`, or "unknown" in a page, which has no such file. */
 export function protolabVersion(): string {
-  for (let folder = new URL("../", import.meta.url); ; folder = new URL("../", folder)) {
-    const file = fileURLToPath(new URL("package.json", folder));
-    if (existsSync(file)) return (JSON.parse(readFileSync(file, "utf8")) as { version: string }).version;
-    if (folder.pathname === "/") return "unknown";
-  }
+  const file = packagePath("package.json");
+  return existsSync(file)
+    ? (JSON.parse(readFileSync(file, "utf8")) as { version: string }).version
+    : "unknown";
 }

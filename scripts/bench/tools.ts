@@ -9,7 +9,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync } from "node:fs";
 import { cpus } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../../lib/files/package-paths.ts";
 import { runProgram } from "./program.ts";
 import type { Tool } from "./workloads.ts";
 
@@ -26,8 +26,8 @@ export interface Missing {
   readonly missing: string;
 }
 
-export const HERE = fileURLToPath(new URL(".", import.meta.url));
-export const ROOT = fileURLToPath(new URL("../../", import.meta.url));
+export const HERE = codePath("scripts/bench/");
+export const ROOT = codePath();
 const CACHE = join(ROOT, ".protolab", "bench");
 
 /** Node with the TypeScript loader, which is how users run the project. */

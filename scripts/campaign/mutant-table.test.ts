@@ -6,11 +6,11 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { packagePath } from "../../lib/files/package-paths.ts";
 import { mutantIndex } from "../../lib/protocols/mutants.ts";
 import { fallen, type MutantRow, mutantTable, parseMutantTable } from "./mutant-table.ts";
 
-const path = fileURLToPath(new URL("../../data/golden/mutants.csv", import.meta.url));
+const path = packagePath("data/golden/mutants.csv");
 const text = readFileSync(path, "utf8");
 const rows = parseMutantTable(text, path);
 

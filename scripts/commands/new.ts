@@ -1,13 +1,13 @@
 /** `protolab new FOLDER`: creates a starter project with a protocol, its model, studies, and a paper. */
 import { cpSync, existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { DataError } from "../../lib/core/errors.ts";
+import { codePath } from "../../lib/files/package-paths.ts";
 import { quoted } from "../../lib/scenario/source.ts";
 import { checkOutputFolder, makeFolder } from "./output-paths.ts";
 import type { Terminal } from "./terminal.ts";
 
-const PROJECT = fileURLToPath(new URL("../new-project/", import.meta.url));
+const PROJECT = codePath("scripts/new-project/");
 
 /**
  * Copies the starter project into a folder.

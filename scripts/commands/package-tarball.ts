@@ -6,10 +6,10 @@
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { gzipSync } from "fflate";
 import { DataError } from "../../lib/core/errors.ts";
+import { packagePath } from "../../lib/files/package-paths.ts";
 
 interface Manifest {
   readonly name: string;
@@ -22,13 +22,6 @@ interface Manifest {
 const ALWAYS_PACKED = ["package.json", "README.md", "LICENSE"];
 /** Sizes in the ustar format, in bytes: a block, and the two fields that hold a path. */
 const [BLOCK, NAME_BYTES, PREFIX_BYTES] = [512, 100, 155];
-
-/** Returns the root folder of the Protolab package. */
-function packageFolder(): string {
-  let folder = dirname(fileURLToPath(import.meta.url));
-  while (!existsSync(join(folder, "scripts", "protolab.mjs"))) folder = dirname(folder);
-  return folder;
-}
 
 /** Builds the package if `root` is a checkout. An installed package is already built. */
 function buildCheckout(root: string): void {
@@ -82,7 +75,7 @@ function tarHeader(path: string, size: number, mode: number): Buffer {
  *
  * @throws DataError if `root` is a checkout that does not build
  */
-export function packProtolab(root = packageFolder()): readonly [name: string, bytes: Uint8Array] {
+export function packProtolab(root = packagePath()): readonly [name: string, bytes: Uint8Array] {
   buildCheckout(root);
   const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as Manifest;
   const paths = new Set([...ALWAYS_PACKED, ...manifest.files].flatMap((path) => filesAt(root, path)));

@@ -1,7 +1,4 @@
-import { existsSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { packagePath } from "../../lib/files/package-paths.ts";
 
 /** Absolute path of `protolab.mjs`, in a checkout or in the built package. */
-export const PROGRAM = ["../protolab.mjs", "../../../scripts/protolab.mjs"]
-  .map((path) => fileURLToPath(new URL(path, import.meta.url)))
-  .find(existsSync) as string;
+export const PROGRAM = packagePath("scripts/protolab.mjs");

@@ -3,11 +3,11 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
 import ts from "typescript";
+import { codePath } from "../../lib/files/package-paths.ts";
 import { protocolIndex } from "../../lib/protocols/index.ts";
 
-const root = fileURLToPath(new URL("../../", import.meta.url));
+const root = codePath();
 const file = `${root}user-of-the-editor.ts`;
 let text = "";
 

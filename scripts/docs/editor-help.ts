@@ -5,10 +5,10 @@
  */
 
 import { readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 import { type Parameter, valuesText } from "../../lib/core/parameters.ts";
 import { preferredName } from "../../lib/core/preferred-names.ts";
 import { SI_UNIT } from "../../lib/core/units.ts";
+import { codePath } from "../../lib/files/package-paths.ts";
 import { protocolIndex } from "../../lib/protocols/index.ts";
 import { settingText } from "../../lib/scenario/value-text.ts";
 import type { AnyProtocol } from "../../lib/simulation/protocol.ts";
@@ -39,8 +39,7 @@ interface ListedProtocol {
   readonly protocol: AnyProtocol;
 }
 
-const sourceOf = (path: string): string =>
-  readFileSync(fileURLToPath(new URL(`../../${path}`, import.meta.url)), "utf8");
+const sourceOf = (path: string): string => readFileSync(codePath(path), "utf8");
 
 /** Returns the protocols in index order. */
 function listedProtocols(): ListedProtocol[] {

@@ -4,13 +4,13 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../../lib/files/package-paths.ts";
 import { examplesOf, isStale } from "./examples.ts";
 import { manualPages, readPage } from "./pages.ts";
 import { forScreens, pictureFiles, unusedPictures } from "./pictures.ts";
 import { writeExamples } from "./write-examples.ts";
 
-const root = fileURLToPath(new URL("../../", import.meta.url));
+const root = codePath();
 const block = (language: string, code: string): string => `\`\`\`${language}\n${code}\n\`\`\`\n`;
 const section = (name: string): string => `<!-- npm run docs: ${name} -->\n<!-- end -->\n`;
 const staleIn = (path: string, page: string): string[] =>

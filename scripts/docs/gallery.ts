@@ -1,14 +1,14 @@
 /** Generates the gallery in `docs/gallery.md` from the summaries that are saved in the notebooks. */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../../lib/files/package-paths.ts";
 import { summarize } from "../../lib/lab/notebook-list.ts";
 import { readNotebook } from "../../lib/notebook/notebook-file.ts";
 import { escapeHtml } from "../../lib/notebook/sanitize-html.ts";
 import { keyChartOf } from "../../lib/notebook/summary-outputs.ts";
 import { notebookFiles } from "../campaign/parts.ts";
 
-const root = fileURLToPath(new URL("../../", import.meta.url));
+const root = codePath();
 const FOLDER = "pictures/gallery";
 
 /** The heading for each folder of notebooks, in the gallery's order. Folders can share a heading. */

@@ -1,6 +1,7 @@
 /** Generates the reference for the analytical models in `docs/reference/models`. */
 import { readFileSync } from "node:fs";
 import { QUESTIONS } from "../../lib/catalog/questions.ts";
+import { codePath } from "../../lib/files/package-paths.ts";
 import type { AnyModel, SymbolRow } from "../../lib/formula/model.ts";
 import { models } from "../../lib/models/index.ts";
 import { equationLines } from "../../lib/scenario/model-text.ts";
@@ -25,7 +26,7 @@ const TOPICS: Readonly<Record<string, string>> = {
 
 /** Maps each model's name in `models` to the folder that contains it. */
 function topics(): ReadonlyMap<string, string> {
-  const index = readFileSync(new URL("../../lib/models/index.ts", import.meta.url), "utf8");
+  const index = readFileSync(codePath("lib/models/index.ts"), "utf8");
   return new Map(
     [...index.matchAll(/^import \{([^}]*)\} from "\.\/(\w+)\//gm)].flatMap(([, names, topic]) =>
       names.split(",").map((name): [string, string] => [name.trim(), topic]),

@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../../lib/files/package-paths.ts";
 import { galleryPictures } from "./gallery.ts";
 import { publicValues } from "./library.ts";
 import { manualPages, readPage, regenerate } from "./pages.ts";
 import { UNLISTED } from "./visible-names.ts";
 
-const root = fileURLToPath(new URL("../../", import.meta.url));
+const root = codePath();
 
 /** Returns the anchors that GitHub generates for a page's headings. */
 function anchors(page: string): Set<string> {

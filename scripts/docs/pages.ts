@@ -5,7 +5,7 @@
  * else is written by hand.
  */
 import { readdirSync, readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../../lib/files/package-paths.ts";
 import {
   measuredTables,
   randomSystems,
@@ -71,7 +71,7 @@ const GENERATORS: Readonly<Record<string, () => string>> = {
   "plot options": () => fieldsOf("PlotOptions"),
 };
 
-const root = fileURLToPath(new URL("../../", import.meta.url));
+const root = codePath();
 
 /** Returns the paths of the README and every page under `docs`, relative to the project root. */
 export function manualPages(): string[] {

@@ -1,11 +1,11 @@
 /** Prepares the manual's pictures, and finds the ones that no page shows. */
 import { existsSync, readdirSync } from "node:fs";
 import { posix } from "node:path";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../../lib/files/package-paths.ts";
 import { PICTURES } from "./examples.ts";
 import { manualPages, readPage } from "./pages.ts";
 
-const root = fileURLToPath(new URL("../../", import.meta.url));
+const root = codePath();
 
 /** A phone shrinks a picture to about 360 px. Beyond this width, its text becomes too small to read. */
 const MAX_WIDTH = 800;

@@ -7,11 +7,11 @@ import { spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../../lib/files/package-paths.ts";
 import type { Example } from "./examples.ts";
 import { type CommandLine, commandLines } from "./snippets.ts";
 
-const root = fileURLToPath(new URL("../../", import.meta.url));
+const root = codePath();
 const SEEN = ["node_modules", "package.json", "tsconfig.json", "lib", "scripts", "data", "notebooks"];
 
 export interface Seen {

@@ -1,5 +1,6 @@
 /** Generates the tables in `docs/speed.md` from `data/golden/bench.json`. */
 import { readFileSync } from "node:fs";
+import { packagePath } from "../../lib/files/package-paths.ts";
 import { WORKLOADS, type Workload } from "../bench/workloads.ts";
 import { code, plain, table } from "./markdown.ts";
 
@@ -15,7 +16,7 @@ interface Speed {
 }
 
 const speeds = (): Speed[] =>
-  JSON.parse(readFileSync(new URL("../../data/golden/bench.json", import.meta.url), "utf8")) as Speed[];
+  JSON.parse(readFileSync(packagePath("data/golden/bench.json"), "utf8")) as Speed[];
 
 const digits = (value: number): string =>
   value >= 1000 ? Number(value.toPrecision(3)).toLocaleString("en-US") : `${Number(value.toPrecision(3))}`;

@@ -4,7 +4,7 @@
  */
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../../lib/files/package-paths.ts";
 import { PICTURES } from "./examples.ts";
 import { writeGalleryPictures } from "./gallery.ts";
 import { formulaTopics, newFormulaPage } from "./models.ts";
@@ -13,7 +13,7 @@ import { unusedPictures } from "./pictures.ts";
 import { writeExamples } from "./write-examples.ts";
 import { writeSources } from "./write-sources.ts";
 
-const root = fileURLToPath(new URL("../../", import.meta.url));
+const root = codePath();
 const names = process.argv.slice(2).filter((word) => word !== "--all");
 
 /** Returns the pages that match a path or its end, such as `docs/start/tutorial.md` or `tutorial`. */

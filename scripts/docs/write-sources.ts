@@ -5,10 +5,8 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname } from "node:path";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../../lib/files/package-paths.ts";
 import { generatedSources } from "./editor-help.ts";
-
-const inProject = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 
 /** Rewrites the generated files that are missing or out of date, and returns their paths. */
 export function writeSources(): string[] {
@@ -22,7 +20,7 @@ export function writeSources(): string[] {
 
 /** Writes a file unless it already has this text. Returns true if it was written. */
 function update(path: string, text: string): boolean {
-  const file = inProject(path);
+  const file = codePath(path);
   if (existsSync(file) && readFileSync(file, "utf8") === text) return false;
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text);
@@ -34,7 +32,7 @@ function entryPoint(): string {
   const require = createRequire(import.meta.url);
   const { buildSync } = createRequire(require.resolve("tsx"))("esbuild") as typeof import("esbuild");
   const { metafile } = buildSync({
-    entryPoints: [inProject("lib/index.ts")],
+    entryPoints: [codePath("lib/index.ts")],
     bundle: true,
     format: "esm",
     packages: "external",

@@ -9,9 +9,10 @@ import { dirname, posix } from "node:path";
 import { test } from "node:test";
 import { codeLines, codeOnly, type Source, sources } from "./sources.ts";
 
-/** The other modules that each module may import. */
+/** The other modules that each module may import. All but the `PURE` ones may also import `files`. */
 const DOORS: Readonly<Record<string, readonly string[]>> = {
   core: [],
+  files: ["core"],
   formula: ["core"],
   semantics: ["core"],
   simulation: ["core", "semantics"],
@@ -136,7 +137,7 @@ test("imports between modules follow the dependency table", () => {
       );
       const [from, to] = [roomOf(source.path), roomOf(target)];
       assert.ok(from in DOORS, `${source.path}: module ${from} is not in the dependency table`);
-      const allowed = from === to || DOORS[from].includes(to);
+      const allowed = from === to || (to === "files" && !PURE.includes(from)) || DOORS[from].includes(to);
       assert.ok(allowed, `${source.path} imports ${specifier}: ${from} may not import ${to}`);
     }
   }

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../../lib/files/package-paths.ts";
 
 const STATED = [
   "notebooks",
@@ -20,7 +20,7 @@ const STATED = [
   "docs",
 ];
 const tracked = spawnSync("git", ["ls-files"], {
-  cwd: fileURLToPath(new URL("../../", import.meta.url)),
+  cwd: codePath(),
   encoding: "utf8",
 });
 

@@ -17,10 +17,10 @@ import { join, relative } from "node:path";
 import { createInterface } from "node:readline";
 import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 import { Client, InMemoryTransport } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
 import { thorough } from "../../lib/cases.fixture.ts";
+import { codePath } from "../../lib/files/package-paths.ts";
 import { runCli } from "../cli.ts";
 import { PROGRAM } from "../commands/program-path.ts";
 import { protocolArgument, withOnlyFiles } from "../commands/protocol-argument.ts";
@@ -388,13 +388,13 @@ thorough("the printed configuration starts the server in any folder, with the li
   const t = { after: (cleanUp: () => unknown) => cleanUps.push(cleanUp) };
   const folder = scratch(t, "protolab with spaces-");
   const file = join(folder, "my-store.ts");
-  cpSync(new URL("../new-project/my-store.ts", import.meta.url), file);
+  cpSync(codePath("scripts/new-project/my-store.ts"), file);
   const terminal = recordingTerminal();
   const flags = ["--allow", relative(".", file), "--folder", relative(".", join(folder, "answers"))];
   assert.equal(await runCli(["mcp", "--print-config", ...flags], terminal), 0, terminal.written.err);
   const { command, args } = JSON.parse(terminal.written.out).mcpServers.protolab;
   assert.equal(realpathSync(command), realpathSync(process.execPath));
-  const program = fileURLToPath(new URL("../protolab.mjs", import.meta.url));
+  const program = codePath("scripts/protolab.mjs");
   assert.deepEqual(args, [program, "mcp", "--folder", join(folder, "answers"), "--allow", file]);
   assert.deepEqual(readdirSync(folder), ["my-store.ts"]);
 

@@ -10,17 +10,17 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import ts from "typescript";
 import { INCLUDED_FILES, includedPath } from "../../lib/charts/package-file.ts";
+import { codePath } from "../../lib/files/package-paths.ts";
 import { makePages } from "../../lib/lab/build-pages.ts";
 import { licenseNotices } from "../../lib/lab/license-notices.ts";
 import { WORK_MODULES } from "../../lib/runs/work-modules.ts";
 import { bundle } from "../../lib/runs/worker-bundle.ts";
 import { writeFormulas } from "./formulas.ts";
 
-const ROOT = fileURLToPath(new URL("../../", import.meta.url));
+const ROOT = codePath();
 const { bundleProgram } = createRequire(import.meta.url)("../../lib/runs/program.cjs") as {
   bundleProgram(
     root: string,

@@ -1,14 +1,12 @@
 /** Checks that the committed table of reproduced cases still matches the models. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { packagePath } from "../../files/package-paths.ts";
 import type { ReproducedCase } from "./case.ts";
 import { REPRODUCTIONS } from "./index.ts";
 import { readReproducedTable } from "./reproduced-table.ts";
 
-const rows = readReproducedTable(
-  fileURLToPath(new URL("../../../data/golden/reproduced.csv", import.meta.url)),
-);
+const rows = readReproducedTable(packagePath("data/golden/reproduced.csv"));
 const isFormula = ({ measure, ours, low, high }: ReproducedCase): boolean =>
   low === ours && high === ours && !measure.includes("simulated");
 

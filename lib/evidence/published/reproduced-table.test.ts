@@ -4,15 +4,13 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { packagePath } from "../../files/package-paths.ts";
 import { verdict } from "../../statistics/verdict.ts";
 import type { ReproducedCase } from "./case.ts";
 import { REPRODUCTIONS } from "./index.ts";
 import { readReproducedTable, reproducedTable } from "./reproduced-table.ts";
 
-const rows = readReproducedTable(
-  fileURLToPath(new URL("../../../data/golden/reproduced.csv", import.meta.url)),
-);
+const rows = readReproducedTable(packagePath("data/golden/reproduced.csv"));
 test("the committed table has every reproduction, and each verdict follows from its numbers", () => {
   assert.deepEqual(
     [...new Set(rows.map(({ table }) => table))],

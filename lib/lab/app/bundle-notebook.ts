@@ -7,7 +7,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { builtinModules, createRequire } from "node:module";
 import { basename, dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { codePath, moduleExtension, modulePath } from "../../files/package-paths.ts";
 import type { AnyDefinition } from "../../formula/model-program.ts";
 import { preparedSource } from "../../formula/prepared-source.ts";
 import { projectFile } from "../../input/project-file.ts";
@@ -22,10 +22,7 @@ import type { WrittenCode } from "../messages.ts";
 import { hasStub } from "./node-in-page.ts";
 import { pageCells } from "./page-cells.ts";
 
-const HERE = fileURLToPath(new URL(".", import.meta.url));
-/** The extension of Protolab's modules: TypeScript in a checkout, JavaScript in the built package. */
-const EXTENSION = existsSync(join(HERE, "cell-runtime.ts")) ? "ts" : "js";
-const module = (path: string): string => JSON.stringify(`${path}.${EXTENSION}`);
+const module = (name: string): string => JSON.stringify(modulePath(`lib/lab/app/${name}`));
 
 /** Packages that require Node. The bundle replaces them with stubs. */
 const ONLY_IN_NODE =
@@ -80,14 +77,14 @@ function setUpBrowserPlugin(build: PluginBuild, code: string, models: ReadonlySe
   const replace = (file: RegExp, contents: (text: string) => string): void =>
     build.onLoad({ filter: file }, ({ path }) => ({
       contents: contents(readFileSync(path, "utf8")),
-      loader: EXTENSION,
+      loader: moduleExtension(),
     }));
   build.onResolve({ filter: /^csv-parse\/sync$/ }, () => ({
     path: createRequire(import.meta.url).resolve("csv-parse/browser/esm/sync"),
     sideEffects: false,
   }));
   // The cells and the user's files share this copy of Protolab, wherever the notebook is.
-  build.onResolve({ filter: /^protolab$/ }, () => ({ path: join(HERE, "..", "..", `index.${EXTENSION}`) }));
+  build.onResolve({ filter: /^protolab$/ }, () => ({ path: modulePath("lib/index") }));
   build.onResolve({ filter: /^[^./]/ }, ({ path }) => {
     const name = path.replace(/^node:/, "");
     return BUILT_IN.has(name) || ONLY_IN_NODE.test(path) ? { path: name, namespace: "node" } : undefined;
@@ -104,8 +101,8 @@ function setUpBrowserPlugin(build: PluginBuild, code: string, models: ReadonlySe
     return { ...found, sideEffects: isUserFile(found.path) || /lib[\\/]index\.[jt]s$/.test(found.path) };
   });
   build.onLoad({ filter: /.*/, namespace: "node" }, ({ path }) => ({
-    contents: `module.exports = require(${module("./node-in-page")}).nodeModule(${JSON.stringify(path)});`,
-    resolveDir: HERE,
+    contents: `module.exports = require(${module("node-in-page")}).nodeModule(${JSON.stringify(path)});`,
+    resolveDir: codePath(),
     loader: "js",
   }));
   replace(/lib[\\/]protocols[\\/]index\.[jt]s$/, (text) => text.replace(/^ +erased\((\w+)\),/gm, keep));
@@ -189,7 +186,7 @@ export async function bundleNotebook(
     return { line: `import * as m${i} from ${from};`, entry: `${JSON.stringify(name)}: ${parts}` };
   });
   const entry = [
-    `import { startCells } from ${module(join(HERE, "cell-runtime").replaceAll("\\", "/"))};`,
+    `import { startCells } from ${module("cell-runtime")};`,
     ...modules.map(({ line }) => line),
     `startCells({ ${[...functions].map(([id, text]) => `${JSON.stringify(id)}: ${text}`).join(",\n")} },`,
     `{ ${modules.map(({ entry }) => entry).join(", ")} });`,
@@ -227,7 +224,7 @@ async function buildBundle(
       target: "es2022",
       define: { [IMPORT_META_URL]: '"file:///page"', PAGE_FILES: JSON.stringify(files) },
       banner: { js: '"use strict";var process={platform:"browser",version:"",env:{}};' },
-      absWorkingDir: HERE,
+      absWorkingDir: codePath(),
       metafile: true,
       write: false,
       logLevel: "silent",
@@ -240,7 +237,7 @@ async function buildBundle(
     })) as Awaited<ReturnType<Esbuild["build"]>> & {
     readonly metafile: { readonly outputs: Readonly<Record<string, BundleOutput>> };
   };
-  return withNotices(outputFiles[0].text, Object.values(metafile.outputs)[0], HERE);
+  return withNotices(outputFiles[0].text, Object.values(metafile.outputs)[0], codePath());
 }
 
 /** Rewrites the parameters cell so that values from the page override the declared defaults. */

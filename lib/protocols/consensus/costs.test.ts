@@ -8,12 +8,13 @@ import { disk } from "../../core/machines.ts";
 import { networks } from "../../core/networks.ts";
 import { ms } from "../../core/units.ts";
 import { workload } from "../../core/workloads.ts";
+import { packagePath } from "../../files/package-paths.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { protocolNamed } from "../index.ts";
 import { buildSystem } from "../system.ts";
 
-const manual = readFileSync(new URL("../../../docs/systems/consensus.md", import.meta.url), "utf8");
+const manual = readFileSync(packagePath("docs/systems/consensus.md"), "utf8");
 const rows = manual
   .slice(manual.indexOf("## What a write costs"), manual.indexOf("## Leader election"))
   .split("\n")

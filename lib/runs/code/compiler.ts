@@ -6,8 +6,8 @@ import { createHash } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { createRequire, Module } from "node:module";
 import { dirname } from "node:path";
-import { fileURLToPath } from "node:url";
 import type ts from "typescript";
+import { cachePath } from "../../files/package-paths.ts";
 
 /** Returns a `require` function that resolves modules from tslab's location. */
 export const tslabRequire = (): NodeJS.Require =>
@@ -39,7 +39,7 @@ export function readCompiler(use: "parser" | "kernel"): typeof ts {
     .update(`${path} ${statSync(path).mtimeMs}`)
     .digest("hex")
     .slice(0, 8);
-  const cache = fileURLToPath(new URL(`../../../.protolab/compiler/${use}-${version}`, import.meta.url));
+  const cache = cachePath(`compiler/${use}-${version}`);
   const text = `(function (require, module, __filename, __dirname) {${readFileSync(path, "utf8")}\n})`;
   const module = { exports: {} };
   runCached(text, path, cache)(createRequire(path), module, path, dirname(path));

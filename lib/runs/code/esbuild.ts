@@ -2,6 +2,7 @@
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { codePath } from "../../files/package-paths.ts";
 
 export interface Esbuild {
   build(options: Readonly<Record<string, unknown>>): Promise<{
@@ -28,7 +29,7 @@ export interface PluginBuild {
   ): void;
 }
 
-const LIBRARY = fileURLToPath(new URL("../../", import.meta.url));
+const LIBRARY = codePath("lib/");
 
 export function loadEsbuild(): Esbuild {
   const require = createRequire(import.meta.url);

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../../files/package-paths.ts";
 import { loadStudyFile } from "../study-file.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-same-"));
@@ -40,7 +40,7 @@ test("files are byte-identical with one worker, and with 4 in a fresh process", 
   const [state, replications] = ["state", "replications"].map((name) => rows[0].split(",").indexOf(name));
   assert.ok(new Set(cells.map((row) => row[state])).size > 1);
   assert.ok(new Set(cells.map((row) => row[replications])).size > 1);
-  const command = fileURLToPath(new URL("../../../scripts/protolab.mjs", import.meta.url));
+  const command = codePath("scripts/protolab.mjs");
   // The process must exit on its own, so idle worker threads must not keep it alive.
   execFileSync(process.execPath, [command, "sweep", file, "--workers", "4", "--out", four, "--quiet"], {
     env: { ...process.env, PROTOLAB_BROWSER: "none" },

@@ -1,6 +1,6 @@
 /** Bundles a study for a Web Worker, without any Node APIs. */
 import { createRequire } from "node:module";
-import { fileURLToPath } from "node:url";
+import { codePath } from "../../files/package-paths.ts";
 
 interface Esbuild {
   build(options: Readonly<Record<string, unknown>>): Promise<{
@@ -13,7 +13,7 @@ export async function pageScript(): Promise<string> {
   const tsx = createRequire(import.meta.url).resolve("tsx");
   const esbuild = createRequire(tsx)("esbuild") as Esbuild;
   const { outputFiles } = await esbuild.build({
-    entryPoints: [fileURLToPath(new URL("./page-study.fixture.ts", import.meta.url))],
+    entryPoints: [codePath("lib/study/backends/page-study.fixture.ts")],
     bundle: true,
     platform: "browser",
     format: "iife",

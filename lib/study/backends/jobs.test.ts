@@ -7,11 +7,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { fileURLToPath } from "node:url";
 import { lognormal, mixture } from "../../core/distributions.ts";
 import { fault } from "../../core/faults.ts";
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
+import { codePath } from "../../files/package-paths.ts";
 import { readDataFile } from "../../input/data-file.ts";
 import { raft } from "../../protocols/builders.ts";
 import type { OwnSystemBuilder } from "../../protocols/define-protocol.ts";
@@ -85,7 +85,7 @@ test("a canceled job rejects, and resuming from its journal gives the same rows"
 });
 
 test("a user-defined protocol runs elections on threads, and its errors include the source location", async () => {
-  const text = readFileSync(fileURLToPath(new URL("./watchdog.fixture.ts", import.meta.url)), "utf8");
+  const text = readFileSync(codePath("lib/study/backends/watchdog.fixture.ts"), "utf8");
   const far = text.replace(/"\.\.\/[^"]+"/g, '"protolab"');
   const slips = far
     .replace('"watchdog"', '"slips"')

@@ -4,8 +4,8 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { fileURLToPath } from "node:url";
 import { workload } from "../../core/workloads.ts";
+import { codePath } from "../../files/package-paths.ts";
 import { type Executor, inThisThread } from "../../runs/executor.ts";
 import { closeWorkers, onThreads } from "../../runs/threads.ts";
 import { bundledCode, workerBundle } from "../../runs/worker-bundle.ts";
@@ -18,7 +18,7 @@ const folder = mkdtempSync(join(tmpdir(), "protolab-bundle-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 after(closeWorkers);
 const require = createRequire(import.meta.url);
-const WORKER = fileURLToPath(new URL("../estimation/worker.ts", import.meta.url));
+const WORKER = codePath("lib/study/estimation/worker.ts");
 
 const TASK: ReplicationTask = {
   kind: "measure",

@@ -1,9 +1,4 @@
-/**
- * Records how a result was produced. Provenance is stored separately, so that the same seed gives identical
- * data files.
- */
-import { dirname } from "node:path";
-import { fileURLToPath } from "node:url";
+import { packagePath } from "../../files/package-paths.ts";
 import { measuredNotes, networkNotes } from "../../input/file-notes.ts";
 import { type ConfigAccount, configurationsOf } from "../../protocols/given-settings.ts";
 import { runGit } from "../git-commit.ts";
@@ -55,7 +50,7 @@ export function provenanceOf(
     protolab: protolabVersion(),
     node: process.version,
     platform: `${process.platform} ${process.arch}`,
-    commit: runGit(dirname(fileURLToPath(import.meta.url)), "rev-parse", "HEAD") ?? null,
+    commit: runGit(packagePath(), "rev-parse", "HEAD") ?? null,
     seed,
     workers,
     complete,

@@ -3,11 +3,11 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { fileURLToPath } from "node:url";
 import { exponential } from "../../core/distributions.ts";
 import { cpu } from "../../core/machines.ts";
 import { ms } from "../../core/units.ts";
 import { workload } from "../../core/workloads.ts";
+import { codePath } from "../../files/package-paths.ts";
 import { numberIn, readDataFile } from "../../input/data-file.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
 import { mm1Study, raftSystem, server } from "../study.fixture.ts";
@@ -245,7 +245,7 @@ test("a failed export names the file and leaves existing files alone", async () 
 });
 
 test("a study file yields its study and options, and is rejected if it exports no study", async () => {
-  const fixture = fileURLToPath(new URL("../study.fixture.ts", import.meta.url));
+  const fixture = codePath("lib/study/study.fixture.ts");
   const write = (name: string, body: string): string => {
     const path = join(folder, name);
     writeFileSync(path, body);

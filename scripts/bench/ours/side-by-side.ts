@@ -1,14 +1,10 @@
-/**
- * Splits the study in `workers.ts` across two concurrent processes. The processes share nothing, so their
- * speedup is an upper bound on the speedup of two threads on this machine.
- */
-import { fileURLToPath } from "node:url";
+import { codePath } from "../../../lib/files/package-paths.ts";
 import { childArguments, report } from "../child.ts";
 import { runProgram } from "../program.ts";
 import { NODE, ROOT } from "../tools.ts";
 
 const { variant, size, operations, seed } = childArguments();
-const program = fileURLToPath(new URL("workers.ts", import.meta.url));
+const program = codePath("scripts/bench/ours/workers.ts");
 
 async function half(number: number): Promise<{ operations: number; seconds: number; mean: number }> {
   const settings = ["1", size, operations / 2, 2 * seed + number].map(String);
