@@ -5,8 +5,8 @@
  */
 import { useNotebookCheck } from "./formula/model-outputs.ts";
 import { cellSignal, studyProgress } from "./notebook/display.ts";
-import { useProgressLines } from "./study/progress-line.ts";
-import { useStopSignal } from "./study/stop-signal.ts";
+import { useProgressLines } from "./study/progress/progress-line.ts";
+import { useStopSignal } from "./study/progress/stop-signal.ts";
 
 export * from "./api/charts.ts";
 export * from "./api/checkers.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { preferredName } from "./core/preferred-names.ts";
+import { preferredName } from "./core/settings/preferred-names.ts";
 import {
   abd,
   defineProtocol,

@@ -11,9 +11,9 @@
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { UsageError } from "../lib/core/errors.ts";
-import { type CampaignPart, campaignParts } from "./campaign/parts.ts";
-import { dueParts, readRecord, type TriedPart, updateRecord } from "./campaign/record.ts";
-import { type BatchResult, runBatches } from "./tests/run-batches.ts";
+import { type CampaignPart, campaignParts } from "./test-runner/parts.ts";
+import { dueParts, readRecord, type TriedPart, updateRecord } from "./test-runner/record.ts";
+import { type BatchResult, runBatches } from "./test-runner/run-batches.ts";
 
 // Makes tests that use `lib/cases.fixture.ts` run all their cases.
 process.env["PROTOLAB_CASES"] = "all";

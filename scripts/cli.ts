@@ -99,7 +99,7 @@ function report(error: unknown, terminal: Terminal): number {
   return code;
 }
 
-// No trailing newline, because Commander appends one. `scripts/record/command-lines.ts` parses this string.
+// No trailing newline, because Commander appends one. `scripts/compatibility/command-lines.ts` parses this string.
 const EXIT_CODES =
   "Exit codes: 0 success; 1 invalid value or file, or a failed run or check; 2 unknown name or\noption, or incorrect usage; 130 after Ctrl-C; 143 after SIGTERM.";
 
@@ -189,7 +189,7 @@ function addCatalog(add: Add, choose: Choose): void {
     "cite mmc raft > references.bib",
   ).action((names: readonly string[]) =>
     choose(async (t) => {
-      t.out(`${(await import("../lib/study/results/references.ts")).bibtex(names)}\n`);
+      t.out(`${(await import("../lib/study/export/references.ts")).bibtex(names)}\n`);
       return 0;
     }),
   );

@@ -13,7 +13,9 @@ if (major < 20 || (major === 20 && minor < 19)) {
 const { existsSync } = process.getBuiltinModule("node:fs");
 const require = process.getBuiltinModule("node:module").createRequire(import.meta.url);
 const sources = existsSync(new URL("./cli.ts", import.meta.url));
-const { loadProgram } = require(sources ? "../lib/runs/program.cjs" : "../build/lib/runs/program.cjs");
+const { loadProgram } = require(
+  sources ? "../lib/runs/code/program.cjs" : "../build/lib/runs/code/program.cjs",
+);
 const program = await loadProgram(process.argv[2]);
 if (program === undefined && sources) {
   const { register } = await import("tsx/esm/api");

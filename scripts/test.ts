@@ -11,10 +11,10 @@ import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { UsageError } from "../lib/core/errors.ts";
 import { writeSources } from "./docs/write-sources.ts";
-import { changedFiles } from "./tests/changed-files.ts";
-import { distances, importGraph } from "./tests/import-graph.ts";
-import { type Batch, type BatchResult, runBatches } from "./tests/run-batches.ts";
-import { batchesOf, CAMPAIGN, matching, testFiles } from "./tests/test-files.ts";
+import { changedFiles } from "./test-runner/changed-files.ts";
+import { distances, importGraph } from "./test-runner/import-graph.ts";
+import { type Batch, type BatchResult, runBatches } from "./test-runner/run-batches.ts";
+import { batchesOf, CAMPAIGN, matching, testFiles } from "./test-runner/test-files.ts";
 
 /** Time limit for `--changed`, in seconds. */
 const CHANGED_LIMIT_SECONDS = 60;

@@ -70,7 +70,7 @@ const passed = [
 ];
 const generating = async (): Promise<boolean[]> => [
   await script("manual", "scripts/docs/write-docs.ts"),
-  await script("public names", "scripts/record/update.ts"),
+  await script("public names", "scripts/compatibility/update.ts"),
 ];
 const checking = async (): Promise<boolean[]> => [
   await step("types", "node_modules/typescript/bin/tsc", "-p", narrowConfig()),

@@ -25,8 +25,11 @@ export type {
   TableGiven,
 } from "../formula/model-types.ts";
 export { optimalSplit } from "../models/balancing/static-split.ts";
-export type { ElectionLaw } from "../models/consensus/election-law.ts";
-export { type ElectionInputs, electionTimeLaw } from "../models/consensus/election-time-distribution.ts";
+export type { ElectionLaw } from "../models/consensus/elections/election-duration.ts";
+export {
+  type ElectionInputs,
+  electionTimeLaw,
+} from "../models/consensus/elections/election-time-distribution.ts";
 export { defineFlowModel, type FlowDefinition } from "../models/flow/flow-model.ts";
 export {
   type Action,

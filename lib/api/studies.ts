@@ -19,6 +19,8 @@ export {
   type TraceImportOptions,
 } from "../scenario/import-traces.ts";
 export * from "../scenario/index.ts";
+export type { JobOptions, JobProgress } from "../study/backends/job-options.ts";
+export { loadStudyFile, type StudyFile } from "../study/backends/study-file.ts";
 export { claim } from "../study/claim.ts";
 export {
   type DayAnswer,
@@ -46,24 +48,73 @@ export {
   type MeasureReference,
   quantileLabel,
   quantileOfLabel,
-} from "../study/estimation/measures.ts";
-export type { JobOptions, JobProgress } from "../study/job-options.ts";
+} from "../study/estimation/metrics.ts";
+export {
+  type AvailabilityOptions,
+  AvailabilityResult,
+  type AvailabilityRow,
+  availability,
+  runAvailability,
+} from "../study/experiments/availability.ts";
+export {
+  compareElections,
+  type ElectionComparison,
+  electionInputs,
+} from "../study/experiments/election-models.ts";
+export {
+  type ElectionOptions,
+  ElectionResult,
+  type ElectionRow,
+  elections,
+  runElections,
+} from "../study/experiments/elections.ts";
+export {
+  type PartitionMeasure,
+  type PartitionOptions,
+  PartitionResult,
+  type PartitionRow,
+  runPartitions,
+} from "../study/experiments/partitions.ts";
+export {
+  type QueueGroup,
+  type QueueOptions,
+  type QueueResult,
+  runQueues,
+  simulateQueues,
+} from "../study/experiments/queues.ts";
+export {
+  runStorage,
+  type StorageGiven,
+  type StorageOptions,
+  type StorageResult,
+  simulateStorage,
+} from "../study/experiments/storage.ts";
+export { bibtex } from "../study/export/references.ts";
+export type { ExportedFiles, ExportOptions as StudyExportOptions } from "../study/export/result-export.ts";
+export type { RowExportOptions } from "../study/export/row-export.ts";
 export type { RunOptions, RunSettings, WarmUp } from "../study/options.ts";
-export type { DesignComparison } from "../study/paired/design-answer.ts";
 export {
   compareDesigns,
   type DesignDifference,
   type DesignOptions,
   type SimulatedDesign,
 } from "../study/paired/designs.ts";
+export type { DesignComparison } from "../study/paired/result.ts";
 export type { DifferenceOptions } from "../study/paired/session.ts";
+export type { Axes, NumericPoint, PointShape, PointValue } from "../study/planning/points.ts";
+export type {
+  AttributionPlotOptions,
+  ComparisonChoice,
+  ComparisonPlotOptions,
+  ErrorMapOptions,
+} from "../study/plots/comparison-figures.ts";
 export { type ModelSweep, type ModelSweepRow, sweepModel } from "../study/plots/model-sweep.ts";
 export { type Overlay, type OverlayEntry, type OverlayOptions, overlay } from "../study/plots/overlay.ts";
 export type { BreakdownPlotOptions, CdfPlotOptions } from "../study/plots/replayed-plots.ts";
+export type { PlotOptions } from "../study/plots/result-figures.ts";
 export type { LatencyThroughputOptions, TailPlotOptions } from "../study/plots/standard-plots.ts";
 export type { SweepPlotOptions } from "../study/plots/sweep-options.ts";
 export type { TimelinePlotOptions } from "../study/plots/timeline-plot.ts";
-export type { Axes, NumericPoint, PointShape, PointValue } from "../study/points.ts";
 export {
   type PriceOptions,
   type RentedMachine,
@@ -71,80 +122,29 @@ export {
   rentedMachines,
   withPrices,
 } from "../study/prices.ts";
-export type { ProgressReport } from "../study/progress.ts";
-export { type ProgressLine, useProgressLines } from "../study/progress-line.ts";
+export type { ProgressReport } from "../study/progress/progress.ts";
+export { type ProgressLine, useProgressLines } from "../study/progress/progress-line.ts";
+export type { KneeRequest, KneeRow, ModelledKnee } from "../study/results/capacity.ts";
 export type { Result } from "../study/results/common.ts";
-export type {
-  AttributionPlotOptions,
-  ComparisonChoice,
-  ComparisonPlotOptions,
-  ErrorMapOptions,
-} from "../study/results/comparison-figures.ts";
-export { type DataCell, dataTable } from "../study/results/data-table.ts";
 export { faultText } from "../study/results/fault-text.ts";
-export type { KneeRequest, KneeRow, ModelledKnee } from "../study/results/knee.ts";
 export type { Measurement, MeasurementOptions } from "../study/results/measurements.ts";
-export { bibtex } from "../study/results/references.ts";
 export { PointResult, Replay, type ReplayOptions } from "../study/results/replay.ts";
 export { type RunFacts, StudyResult } from "../study/results/result.ts";
-export type { ExportedFiles, ExportOptions as StudyExportOptions } from "../study/results/result-export.ts";
-export type { PlotOptions } from "../study/results/result-figures.ts";
-export type { TableColumn, TableFileOptions, TextTable } from "../study/results/result-table.ts";
 export type { RowAttribution, StudyRow } from "../study/results/row.ts";
-export type { RowExportOptions } from "../study/results/row-export.ts";
-export type { TableOptions } from "../study/results/study-table.ts";
 export { TimeSample } from "../study/results/time-sample.ts";
-export type { SensitivityAnswer, TornadoOptions } from "../study/sensitivity/answer.ts";
 export type { ParameterEffect, RangeEnd } from "../study/sensitivity/effects.ts";
 export type { UncertainRange } from "../study/sensitivity/ranges.ts";
+export type { SensitivityAnswer, TornadoOptions } from "../study/sensitivity/result.ts";
 export type { SensitivityOptions } from "../study/sensitivity/sensitivity.ts";
-export type { SizingAnswer, SizingCost, SizingScenario, TriedCandidate } from "../study/sizing/answer.ts";
 export type { Range } from "../study/sizing/candidates.ts";
 export type { FormulaAnswer } from "../study/sizing/formula.ts";
 export type { Targets } from "../study/sizing/requirements.ts";
+export type { SizingAnswer, SizingCost, SizingScenario, TriedCandidate } from "../study/sizing/result.ts";
 export type { Price, SizingOptions } from "../study/sizing/smallest.ts";
-export {
-  type AvailabilityOptions,
-  AvailabilityResult,
-  type AvailabilityRow,
-  availability,
-  runAvailability,
-} from "../study/special/availability.ts";
-export {
-  compareElections,
-  type ElectionComparison,
-  electionInputs,
-} from "../study/special/election-models.ts";
-export {
-  type ElectionOptions,
-  ElectionResult,
-  type ElectionRow,
-  elections,
-  runElections,
-} from "../study/special/elections.ts";
-export {
-  type PartitionMeasure,
-  type PartitionOptions,
-  PartitionResult,
-  type PartitionRow,
-  runPartitions,
-} from "../study/special/partitions.ts";
-export {
-  type QueueGroup,
-  type QueueOptions,
-  type QueueResult,
-  runQueues,
-  simulateQueues,
-} from "../study/special/queues.ts";
-export {
-  runStorage,
-  type StorageGiven,
-  type StorageOptions,
-  type StorageResult,
-  simulateStorage,
-} from "../study/special/storage.ts";
 export { Study, type StudyDefinition, study } from "../study/study.ts";
-export { loadStudyFile, type StudyFile } from "../study/study-file.ts";
+export { type DataCell, dataTable } from "../study/tables/data-table.ts";
+export type { TableOptions } from "../study/tables/study-table.ts";
+export type { TableColumn, TableFileOptions, TextTable } from "../study/tables/text-table.ts";
 export type { Agreement, ValidityRow } from "../study/validity/agreement.ts";
 export type { SearchRange, SearchRanges } from "../study/validity/axis.ts";
 export type { CrossoverOptions } from "../study/validity/crossover.ts";

@@ -1,28 +1,16 @@
 /** Public API: describing a system, defining a protocol, and simulating one run. */
-export { AliasTable } from "../core/alias-table.ts";
-export {
-  type DataParameter,
-  type DistributionParameter,
-  drawFrom,
-  type ListParameter,
-  type TableParameter,
-  type TextParameter,
-} from "../core/data-settings.ts";
+
+export { EventQueue } from "../core/collections/event-queue.ts";
+export { SlidingLog } from "../core/collections/sliding-log.ts";
 export * from "../core/distributions.ts";
 export * from "../core/errors.ts";
-export { EventQueue } from "../core/event-queue.ts";
-export type * from "../core/fault-types.ts";
-export { type FaultBuilders, fault, type NodesGiven, type TimesGiven } from "../core/faults.ts";
-export * from "../core/features.ts";
-export * from "../core/goodness-of-fit.ts";
-export { harmonicNumber } from "../core/harmonic.ts";
 export * from "../core/history-types.ts";
-export * from "../core/key-popularity.ts";
-export * from "../core/machines.ts";
-export type { LanOptions, MatrixOptions, PortOptions } from "../core/networks.ts";
-export * from "../core/parameters.ts";
-export type { PriceSpec } from "../core/prices.ts";
-export * from "../core/random.ts";
+export * from "../core/math/goodness-of-fit.ts";
+export { harmonicNumber } from "../core/math/harmonic.ts";
+export * from "../core/math/special.ts";
+export { AliasTable } from "../core/random/alias-table.ts";
+export * from "../core/random/key-popularity.ts";
+export * from "../core/random/random.ts";
 export type {
   AutoscalerInput,
   CallInput,
@@ -35,24 +23,37 @@ export type {
   StepInput,
   StoreInput,
 } from "../core/services/description.ts";
-export { SlidingLog } from "../core/sliding-log.ts";
-export * from "../core/special.ts";
-export * from "../core/system.ts";
+export {
+  type DataParameter,
+  type DistributionParameter,
+  drawFrom,
+  type ListParameter,
+  type TableParameter,
+  type TextParameter,
+} from "../core/settings/data-settings.ts";
+export * from "../core/settings/parameters.ts";
+export type * from "../core/spec/fault-types.ts";
+export { type FaultBuilders, fault, type NodesGiven, type TimesGiven } from "../core/spec/faults.ts";
+export * from "../core/spec/features.ts";
+export * from "../core/spec/machines.ts";
+export type { LanOptions, MatrixOptions, PortOptions } from "../core/spec/networks.ts";
+export type { PriceSpec } from "../core/spec/prices.ts";
+export * from "../core/spec/system.ts";
+export * from "../core/spec/workloads.ts";
 export type * from "../core/trace.ts";
 export * from "../core/units.ts";
 export type { Warning, WarningKind } from "../core/warning.ts";
-export * from "../core/workloads.ts";
-export { type ArrivalOptions, arrivalInstants } from "../input/arrival-file.ts";
 export {
   type LatencyOptions,
   type MeasuredLatency,
   measuredLatency,
-} from "../input/latency-file.ts";
-export { type FittedLaw, fittedLaws } from "../input/latency-fit.ts";
-export { type MeasuredStalls, measuredStalls } from "../input/latency-trace.ts";
+} from "../input/latency/file.ts";
+export { type FittedLaw, fittedLaws } from "../input/latency/fit.ts";
+export { type MeasuredStalls, measuredStalls } from "../input/latency/trace.ts";
+export { type ArrivalOptions, arrivalInstants } from "../input/load/arrival-file.ts";
+export { type WorkloadBuilders, workload } from "../input/load/recorded-load.ts";
 export { type PublishedTable, publishedNames } from "../input/published-table.ts";
-export { type WorkloadBuilders, workload } from "../input/recorded-load.ts";
-export { type NetworkBuilders, network, type RttMatrixOptions } from "../input/rtt-matrix.ts";
+export { type NetworkBuilders, network, type RttMatrixOptions } from "../input/rtt/matrix.ts";
 export {
   type ScalingOptions,
   scalingPoints,
@@ -95,7 +96,6 @@ export { closeWorkers } from "../runs/threads.ts";
 export { defineSemantics, semanticsIndex, semanticsOf } from "../semantics/index.ts";
 export type { Asker, Call, CallRule, Plain, Semantics, SemanticsDefinition } from "../semantics/semantics.ts";
 export { StateMachine } from "../semantics/state-machine.ts";
-export type { Mutant, MutantClass } from "../simulation/mutant.ts";
 export {
   type Counts,
   counted,
@@ -105,7 +105,8 @@ export {
   type TalliedMeasure,
   type Tally as EventTally,
   timeUntil,
-} from "../simulation/own-measures.ts";
+} from "../simulation/custom-metrics.ts";
+export type { Mutant, MutantClass } from "../simulation/mutant.ts";
 export {
   type AnyProtocol,
   type Context,

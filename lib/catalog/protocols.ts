@@ -1,7 +1,7 @@
 /** Implements `protolab protocols [NAME]`, which lists the protocols with their settings and metrics. */
 
-import { type Parameter, type ParameterTable, valuesText } from "../core/parameters.ts";
-import { preferredName } from "../core/preferred-names.ts";
+import { type Parameter, type ParameterTable, valuesText } from "../core/settings/parameters.ts";
+import { preferredName } from "../core/settings/preferred-names.ts";
 import { columns, paragraph } from "../core/text-table.ts";
 import { SI_UNIT } from "../core/units.ts";
 import { modelIndex } from "../models/index.ts";
@@ -9,8 +9,8 @@ import { conditionsOf } from "../protocols/conditions/index.ts";
 import { protocolIndex, protocolNamed } from "../protocols/index.ts";
 import { argumentOf } from "../scenario/source.ts";
 import { settingText } from "../scenario/value-text.ts";
-import { momentsOfProtocol } from "../simulation/moment-names.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
+import { momentsOfProtocol } from "../simulation/recovery-metric-names.ts";
 import type { Listing } from "./listing.ts";
 
 /**

@@ -7,6 +7,7 @@
 import { captionOf } from "./caption.ts";
 import { inspect } from "./display-symbols.ts";
 import { IS_EDITED, REDRAW } from "./drawing.ts";
+import { type SaveOptions, saveEdited, saveFigure } from "./export/save-figure.ts";
 import type { Figure } from "./figure.ts";
 import {
   checkInput,
@@ -19,7 +20,6 @@ import {
 } from "./figure-text.ts";
 import { drawAdjusted } from "./layout-adjust.ts";
 import { checkLayout, isStaticLayout, type LayoutChanges, mergeLayout } from "./layout-changes.ts";
-import { type SaveOptions, saveEdited, saveFigure } from "./save-figure.ts";
 import { escapeText, plainLines } from "./text.ts";
 
 /** A Plotly figure that can save itself. `JSON.stringify` outputs only `data`, `layout`, and `config`. */

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { legendHeight, placeLabels, type TopLabel } from "./figure.ts";
+import { seriesFigure } from "./figures/series.ts";
 import { allFigures, generator, payloadFigure } from "./figures.fixture.ts";
-import { seriesFigure } from "./series-figure.ts";
 import { plainLines, textWidth, wrap, wrapEvenly } from "./text.ts";
 
 const small = {

@@ -2,14 +2,15 @@
  * Realistic sample figures for the chart tests. They model a leader on a 1 Gbit/s link, whose latency is a
  * round trip plus an M/D/1 wait (Pollaczek–Khinchine), with deterministic synthetic noise.
  */
-import { attributionFigure } from "./attribution-figure.ts";
-import { type CdfSeries, cdfFigure } from "./cdf-figure.ts";
+
 import type { Chart } from "./chart.ts";
-import { comparisonFigure } from "./comparison-figure.ts";
-import { heatmapFigure } from "./heatmap-figure.ts";
-import { seriesFigure } from "./series-figure.ts";
-import type { EstimatePoint, ModelPoint, SeriesInput } from "./series-input.ts";
-import { smallMultiples } from "./small-multiples.ts";
+import { attributionFigure } from "./figures/attribution.ts";
+import { type CdfSeries, cdfFigure } from "./figures/cdf.ts";
+import { comparisonFigure } from "./figures/comparison.ts";
+import { heatmapFigure } from "./figures/heatmap.ts";
+import { seriesFigure } from "./figures/series.ts";
+import type { EstimatePoint, ModelPoint, SeriesInput } from "./figures/series-input.ts";
+import { smallMultiples } from "./figures/small-multiples.ts";
 
 /** Returns a deterministic generator of numbers between 0 and 1 (Park and Miller). */
 export function generator(seed: number): () => number {

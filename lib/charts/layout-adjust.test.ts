@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { isAsBuilt } from "./drawing.ts";
+import { seriesFigure } from "./figures/series.ts";
 import { gridFigure, nodesFigure } from "./figures.fixture.ts";
-import { seriesFigure } from "./series-figure.ts";
-import { clipLine } from "./static-clip.ts";
-import { staticSvg } from "./static-svg.ts";
+import { clipLine } from "./svg/clip.ts";
+import { staticSvg } from "./svg/svg.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-layout-"));
 after(() => rmSync(folder, { recursive: true }));

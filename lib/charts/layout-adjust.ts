@@ -8,8 +8,8 @@ import { type Axis, makeAxis, plotlyAxis, tickWidth, withoutOverlaps } from "./a
 import type { Figure } from "./figure.ts";
 import type { FrameText } from "./figure-text.ts";
 import { type Fields, isAxisKey, isFields, type LayoutChanges, mergeLayout } from "./layout-changes.ts";
-import { placeLegend } from "./static-keys.ts";
-import { axisKey, viewOf } from "./static-view.ts";
+import { placeLegend } from "./svg/keys.ts";
+import { axisKey, viewOf } from "./svg/view.ts";
 import { extent, tickText } from "./ticks.ts";
 
 /** The font size that builders use, in pixels. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { contrastRatio, hexOf, inkOn, type LinearRgb, linearRgb, luminance, oklab, oklch } from "./colour.ts";
+import { contrastRatio, hexOf, inkOn, type LinearRgb, linearRgb, luminance, oklab, oklch } from "./color.ts";
 import { colourAt, DIVERGING, SEQUENTIAL, SERIES_COLOURS, seriesStyles, VERDICT_STYLE } from "./palette.ts";
 
 type Lab = readonly [number, number, number];

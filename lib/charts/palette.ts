@@ -10,7 +10,7 @@
  * Color is never the only cue. Each series also has its own symbol and dash pattern.
  */
 import { DomainError, show } from "../core/errors.ts";
-import { oklch } from "./colour.ts";
+import { oklch } from "./color.ts";
 
 /** The visual style of one series. */
 export interface SeriesStyle {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { semanticsOf } from "../semantics/index.ts";
-import type { CalledOperation } from "./call-search.ts";
 import { CallStaleness } from "./call-staleness.ts";
+import type { CalledOperation } from "./linearizability/call-search.ts";
 
 type Row = [call: string, given: number[], invoked: number, completed: number, answer: unknown];
 

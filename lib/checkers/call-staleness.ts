@@ -11,7 +11,7 @@
  *
  * This generalizes `StalenessMonitor` from registers to other objects. See that class for sources.
  */
-import type { CalledOperation } from "./call-search.ts";
+import type { CalledOperation } from "./linearizability/call-search.ts";
 import type { Staleness } from "./staleness-monitor.ts";
 
 /** The updates to one counter or set member, in order of completion. Pending updates complete at Infinity. */

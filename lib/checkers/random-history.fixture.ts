@@ -4,7 +4,7 @@
  */
 
 import type { CheckedOperation, OperationColumns } from "../core/history-types.ts";
-import type { RandomStream } from "../core/random.ts";
+import type { RandomStream } from "../core/random/random.ts";
 
 /** Parameters for generating a history. */
 export interface HistoryShape {

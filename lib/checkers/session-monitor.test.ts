@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../cases.fixture.ts";
 import type { CheckedOperation } from "../core/history-types.ts";
-import { type RandomStream, randomStreams } from "../core/random.ts";
+import { type RandomStream, randomStreams } from "../core/random/random.ts";
 import { columnsOf } from "./random-history.fixture.ts";
 import { SessionMonitor } from "./session-monitor.ts";
 import { sessionGuarantees } from "./sessions.ts";

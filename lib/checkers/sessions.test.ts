@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../cases.fixture.ts";
 import type { CheckedOperation } from "../core/history-types.ts";
-import { type RandomStream, randomStreams } from "../core/random.ts";
-import { historyOf } from "./anomalies.fixture.ts";
-import { linearizable } from "./linearizable.ts";
+import { type RandomStream, randomStreams } from "../core/random/random.ts";
+import { historyOf } from "./linearizability/anomalies.fixture.ts";
+import { linearizable } from "./linearizability/linearizable.ts";
 import { longHistory, serialHistory } from "./random-history.fixture.ts";
 import { SessionMonitor } from "./session-monitor.ts";
 import {

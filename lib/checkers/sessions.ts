@@ -18,8 +18,8 @@
 import { DomainError, refuseUnknown } from "../core/errors.ts";
 import { type CheckedOperation, NO_VALUE } from "../core/history-types.ts";
 import { checkHistory } from "./check-history.ts";
+import { describeOperation, inOrder } from "./linearizability/witness.ts";
 import { contradiction } from "./value-order.ts";
-import { describeOperation, inOrder } from "./witness.ts";
 
 /** The four session guarantees, in the order checked, each with a description of its violation. */
 export const SESSION_GUARANTEES = {

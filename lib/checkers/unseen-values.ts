@@ -6,7 +6,7 @@
  * same for any value. The search therefore inserts a placeholder for each, and the first result that reveals
  * the value identifies the call.
  */
-import type { CalledOperation } from "./call-search.ts";
+import type { CalledOperation } from "./linearizability/call-search.ts";
 
 /** A placeholder for a value that no result has revealed yet. */
 export class Placeholder {

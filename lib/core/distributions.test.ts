@@ -20,9 +20,9 @@ import {
   uniform,
   weibull,
 } from "./distributions.ts";
-import { kolmogorovDistance, kolmogorovPValue } from "./goodness-of-fit.ts";
-import { RandomStream, randomStreams } from "./random.ts";
-import { normalCdf, normalDensity } from "./special.ts";
+import { kolmogorovDistance, kolmogorovPValue } from "./math/goodness-of-fit.ts";
+import { normalCdf, normalDensity } from "./math/special.ts";
+import { RandomStream, randomStreams } from "./random/random.ts";
 
 /** A distribution under test. Every family must have a row in `ROWS`. */
 interface Row {

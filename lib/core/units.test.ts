@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { disk } from "./machines.ts";
-import { networks } from "./networks.ts";
+import { disk } from "./spec/machines.ts";
+import { networks } from "./spec/networks.ts";
+import { workload } from "./spec/workloads.ts";
 import {
   formatQuantity,
   Gbps,
@@ -17,7 +18,6 @@ import {
   type RoundTripTime,
   us,
 } from "./units.ts";
-import { workload } from "./workloads.ts";
 
 test("unit constructors return SI numbers", () => {
   assert.equal(ms(5), 0.005);

@@ -1,6 +1,6 @@
 /** The costs that a derived formula is written in, and how to read their values from a system. */
 import { meanOf } from "../core/distributions.ts";
-import type { SystemSpec } from "../core/system.ts";
+import type { SystemSpec } from "../core/spec/system.ts";
 
 /** A quantity that contributes time to an operation. */
 export interface Cost {

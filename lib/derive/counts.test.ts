@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { randomStreams } from "../core/random.ts";
+import { randomStreams } from "../core/random/random.ts";
 import { type Count, CountFinder } from "./counts.ts";
 import { countText } from "./expressions.ts";
 import { typeset } from "./notation.ts";

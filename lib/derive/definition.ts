@@ -1,6 +1,7 @@
 /** Turns derived equations into the definition of a model. */
-import { type Feature, unrepresented } from "../core/features.ts";
-import type { NumberParameter } from "../core/parameters.ts";
+
+import type { NumberParameter } from "../core/settings/parameters.ts";
+import { type Feature, unrepresented } from "../core/spec/features.ts";
 import { readEquation } from "../formula/equation.ts";
 import { symbolsOf } from "../formula/expression.ts";
 import { defineModel } from "../formula/model.ts";

@@ -1,7 +1,7 @@
 /** Reads the inputs of a derived model from a system. */
 import { meanOf } from "../core/distributions.ts";
 import { DomainError, refuseUnknown, show } from "../core/errors.ts";
-import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { changedSettings } from "../protocols/idle-settings.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { BANDWIDTHS, machineCosts } from "./costs.ts";

@@ -1,6 +1,6 @@
 /** Completes the exact equations with the parts that need simulation under load. */
 import { median } from "simple-statistics";
-import { randomStreams } from "../core/random.ts";
+import { randomStreams } from "../core/random/random.ts";
 import { type Equations, exactEquations, mixed, mixesReads } from "./equations.ts";
 import { expectedAt, valuesAt } from "./evaluation.ts";
 import { FormWriter, sum } from "./expressions.ts";

@@ -1,6 +1,6 @@
 /** Derives the work that one request causes at each kind of node. */
 import { mean } from "simple-statistics";
-import { placeOf } from "../simulation/timed/clients.ts";
+import { placeOf } from "../simulation/timed/clients/clients.ts";
 import type { NodeUsage } from "../simulation/timed/stepped-run.ts";
 import { atomValue, type Cost } from "./costs.ts";
 import type { Count, CountFinder, Measured } from "./counts.ts";

@@ -1,4 +1,4 @@
-import { randomStreams } from "../core/random.ts";
+import { randomStreams } from "../core/random/random.ts";
 import { atomsOf, atomValue, type Cost } from "./costs.ts";
 import { CountFinder, type Measured } from "./counts.ts";
 import { type Form, formAt, formOf, type MeasuredForm, mapValues, summarized } from "./forms.ts";

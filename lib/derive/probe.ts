@@ -1,6 +1,6 @@
 /** Short simulations in which the derivation chooses every arrival time. */
 import { DomainError } from "../core/errors.ts";
-import type { WorkloadSpec } from "../core/system.ts";
+import type { WorkloadSpec } from "../core/spec/system.ts";
 import type { SpaceTime } from "../core/trace.ts";
 import { OK } from "../simulation/timed/history.ts";
 import { simulateRun } from "../simulation/timed/run.ts";

@@ -1,5 +1,5 @@
 /** Random points around the operating point. */
-import type { RandomStream } from "../core/random.ts";
+import type { RandomStream } from "../core/random/random.ts";
 import { FIXED_DELAY } from "./costs.ts";
 import { mapValues } from "./forms.ts";
 import type { Screened } from "./screening.ts";

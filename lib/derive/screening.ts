@@ -1,7 +1,7 @@
 /** Finds out what a protocol's latency depends on, and which cluster sizes it allows. */
 import { mean, median } from "simple-statistics";
 import { DomainError, LimitError } from "../core/errors.ts";
-import type { NumberParameter } from "../core/parameters.ts";
+import type { NumberParameter } from "../core/settings/parameters.ts";
 import { type Cost, machineCostsOf } from "./costs.ts";
 import { mapValues } from "./forms.ts";
 import { HANDLER_PER_BYTE } from "./handler-time.ts";

@@ -1,5 +1,5 @@
 /** Chooses the cluster sizes, and the values of integer settings, at which to probe and to validate. */
-import { type RandomStream, randomStreams } from "../core/random.ts";
+import { type RandomStream, randomStreams } from "../core/random/random.ts";
 import { CountFinder } from "./counts.ts";
 import { hasClientsEverywhere } from "./derived-inputs.ts";
 import { probe } from "./probe.ts";

@@ -1,9 +1,9 @@
 /** The system under derivation, and its copies with other cluster sizes and costs. */
 import { meanOf } from "../core/distributions.ts";
 import { DomainError } from "../core/errors.ts";
-import { hasClients } from "../core/no-clients.ts";
-import { type ParameterTable, readParameters, type ValuesOf } from "../core/parameters.ts";
-import type { ClientSpec, SystemSpec, WorkloadSpec } from "../core/system.ts";
+import { type ParameterTable, readParameters, type ValuesOf } from "../core/settings/parameters.ts";
+import { hasClients } from "../core/spec/no-clients.ts";
+import type { ClientSpec, SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { givenOf } from "../protocols/given-settings.ts";
 import { changedSettings } from "../protocols/idle-settings.ts";
 import { protocolNamed } from "../protocols/index.ts";

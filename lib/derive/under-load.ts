@@ -1,6 +1,6 @@
 /** Measures the mean latency and the capacity of a point by simulation. */
 import { linearRegression, mean, sampleVariance } from "simple-statistics";
-import { randomStreams } from "../core/random.ts";
+import { randomStreams } from "../core/random/random.ts";
 import { OK } from "../simulation/timed/history.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { DEFAULT_LEVEL, type Interval, studentInterval } from "../statistics/interval.ts";

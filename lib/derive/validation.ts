@@ -1,5 +1,5 @@
 /** Tests a derived formula on points that its derivation did not use. */
-import { randomStreams } from "../core/random.ts";
+import { randomStreams } from "../core/random/random.ts";
 import type { Interval } from "../statistics/interval.ts";
 import { type Equations, mixesReads } from "./equations.ts";
 import { expectedAt, valuesAt } from "./evaluation.ts";

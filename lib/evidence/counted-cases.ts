@@ -2,10 +2,10 @@
  * Test cases for checking the confidence intervals of metrics that count events, such as the fraction of
  * rejected requests. The events range from rare to common. In most cases, the true value is known exactly.
  */
-import { fault } from "../core/faults.ts";
-import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
-import { workload } from "../core/workloads.ts";
-import { network } from "../input/rtt-matrix.ts";
+import { fault } from "../core/spec/faults.ts";
+import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
+import { workload } from "../core/spec/workloads.ts";
+import { network } from "../input/rtt/matrix.ts";
 import {
   atomicCommit,
   failureDetector,

@@ -2,11 +2,12 @@
  * Shared code for coverage experiments: repeats a study with many seeds and tabulates how many of its
  * confidence intervals contain the true value.
  */
+
+import { inLanes } from "../runs/concurrency.ts";
 import type { Executor } from "../runs/executor.ts";
-import { inLanes } from "../runs/lanes.ts";
 import { proportionInterval } from "../statistics/interval.ts";
-import type { DataColumn } from "../study/results/columns.ts";
-import { csvText } from "../study/results/table-files.ts";
+import type { DataColumn } from "../study/export/columns.ts";
+import { csvText } from "../study/export/table-files.ts";
 
 export interface SeedOptions {
   /** Number of studies per case. Seeds start at 1. */

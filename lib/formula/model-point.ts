@@ -3,7 +3,7 @@
  */
 
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
-import { domainText, readParameter } from "../core/parameters.ts";
+import { domainText, readParameter } from "../core/settings/parameters.ts";
 import type { Notation } from "./equation.ts";
 import type { PointFunction, SlopeFunction } from "./model-code.ts";
 import { type AnyDefinition, isNumberInput, type Program, showMeasure } from "./model-program.ts";

@@ -1,6 +1,6 @@
 /** Renders a model as LaTeX and as a table of symbols. */
 
-import { domainText } from "../core/parameters.ts";
+import { domainText } from "../core/settings/parameters.ts";
 import { type DimensionText, readDimension, unitText } from "./dimension.ts";
 import { latexOf, type Notation } from "./equation.ts";
 import { BUILT_IN } from "./expression.ts";

@@ -1,7 +1,7 @@
 /** Derivatives and elasticities of a model, symbolic where possible and by central differences otherwise. */
 
 import { DomainError, show, UsageError } from "../core/errors.ts";
-import { readParameter } from "../core/parameters.ts";
+import { readParameter } from "../core/settings/parameters.ts";
 import { differentiate, latexOf, simplified } from "./equation.ts";
 import { build, type SlopeFunction, slopeSource } from "./model-code.ts";
 import {

@@ -1,8 +1,8 @@
 /** The types for defining a model with `defineModel` and for using the result. */
 
-import type { Feature } from "../core/features.ts";
-import type { ChoiceParameter, NumberParameter } from "../core/parameters.ts";
-import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
+import type { ChoiceParameter, NumberParameter } from "../core/settings/parameters.ts";
+import type { Feature } from "../core/spec/features.ts";
+import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import type { DimensionText } from "./dimension.ts";
 
 /** A numeric model input and its LaTeX symbol. Values are numbers in SI units or strings with a unit. */

@@ -6,7 +6,7 @@ import { after, test } from "node:test";
 import { distributionFrom } from "../core/distributions.ts";
 import { ms } from "../core/units.ts";
 import { publishedNames, publishedTable } from "./published-table.ts";
-import { network } from "./rtt-matrix.ts";
+import { network } from "./rtt/matrix.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-data-"));
 after(() => rmSync(folder, { recursive: true, force: true }));

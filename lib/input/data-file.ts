@@ -8,9 +8,9 @@
 import { parse } from "csv-parse/sync";
 import { DataError, nearest, show } from "../core/errors.ts";
 import { readFileText } from "./file-text.ts";
-import { quoteError } from "./sheet.ts";
+import { quoteError } from "./tables/sheet.ts";
 
-export { numberIn } from "./numerals.ts";
+export { numberIn } from "./tables/numerals.ts";
 
 /** A row and its line number. */
 export interface DataRow {

@@ -4,7 +4,7 @@
  * A network spec has a `notes` field. Latency and arrival specs do not, so their notes are kept here, keyed
  * by the spec object.
  */
-import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 
 type Rows = readonly { readonly system: SystemSpec; readonly workload: WorkloadSpec | null }[];
 

@@ -1,11 +1,11 @@
 /** Reads lists of machine prices. */
 import { DataError, show } from "../core/errors.ts";
-import { HOURS_A_MONTH } from "../core/prices.ts";
-import { wordsOf } from "./column-names.ts";
-import { sheetIn } from "./json-sheet.ts";
-import { namedTable, nameKey, openTable } from "./named-table.ts";
-import { Numerals } from "./numerals.ts";
-import { cellsText, type SheetRow } from "./sheet.ts";
+import { HOURS_A_MONTH } from "../core/spec/prices.ts";
+import { wordsOf } from "./tables/column-names.ts";
+import { sheetIn } from "./tables/json-sheet.ts";
+import { namedTable, nameKey, openTable } from "./tables/named-table.ts";
+import { Numerals } from "./tables/numerals.ts";
+import { cellsText, type SheetRow } from "./tables/sheet.ts";
 
 /** A row of a price list. */
 export interface PriceRow extends SheetRow {

@@ -1,16 +1,17 @@
 /** Reads a table setting, such as a trace of LLM requests, from CSV, JSON, or JSON Lines. */
-import type { TableParameter } from "../core/data-settings.ts";
+
 import { DataError, refuseUnknown, show } from "../core/errors.ts";
 import { LIMITS } from "../core/limits.ts";
-import { readParameter } from "../core/parameters.ts";
-import { arrivalsByRow, type ParsedTimes } from "./arrival-file.ts";
-import { failedRowTest } from "./failed-requests.ts";
+import type { TableParameter } from "../core/settings/data-settings.ts";
+import { readParameter } from "../core/settings/parameters.ts";
+import { failedRowTest } from "./benchmarks/failed-requests.ts";
 import { readFileText } from "./file-text.ts";
-import { parseJson } from "./json-records.ts";
-import { sheetIn } from "./json-sheet.ts";
-import { type NamedTable, namedTable, nameKey, openTable } from "./named-table.ts";
-import { isGap, Numerals } from "./numerals.ts";
-import { cellsText, type Sheet } from "./sheet.ts";
+import { arrivalsByRow, type ParsedTimes } from "./load/arrival-file.ts";
+import { parseJson } from "./tables/json-records.ts";
+import { sheetIn } from "./tables/json-sheet.ts";
+import { type NamedTable, namedTable, nameKey, openTable } from "./tables/named-table.ts";
+import { isGap, Numerals } from "./tables/numerals.ts";
+import { cellsText, type Sheet } from "./tables/sheet.ts";
 
 /** The records of a file as a JSON list, and notes on how they were read. */
 export interface FileRecords {

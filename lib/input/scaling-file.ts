@@ -1,9 +1,9 @@
 /** Reads scalability measurements (throughput against node count) from tables. */
 import { DataError, refuseUnknown, show, unknownName } from "../core/errors.ts";
 import type { UslPoint } from "../models/queueing/usl-fit.ts";
-import { timeColumns, wordsOf } from "./column-names.ts";
 import { choicesIn } from "./file-text.ts";
-import { readSheet } from "./json-sheet.ts";
+import { timeColumns, wordsOf } from "./tables/column-names.ts";
+import { readSheet } from "./tables/json-sheet.ts";
 import {
   type Column,
   chooseColumn,
@@ -12,8 +12,8 @@ import {
   nameOf,
   numbersIn,
   numberTable,
-} from "./number-columns.ts";
-import { namesOfRows, rowsNamed, singleSeries } from "./row-groups.ts";
+} from "./tables/number-columns.ts";
+import { namesOfRows, rowsNamed, singleSeries } from "./tables/row-groups.ts";
 
 const SIZES =
   /^(?:n|p|nodes?|servers?|clients?|threads?|users?|cores?|cpus?|processes|processors?|load|concurrency|instances?|replicas?|workers?|vus|connections?|knoten)$/;

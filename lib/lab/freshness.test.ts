@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../cases.fixture.ts";
-import { randomStreams } from "../core/random.ts";
+import { randomStreams } from "../core/random/random.ts";
 import { Freshness } from "./freshness.ts";
 import type { WrittenCode } from "./messages.ts";
 

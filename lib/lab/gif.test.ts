@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { GifReader } from "omggif";
-import { randomStreams } from "../core/random.ts";
+import { randomStreams } from "../core/random/random.ts";
 import { gif } from "./gif.ts";
 
 test("a GIF decodes to its original frames, including unchanged pixels", () => {

@@ -4,7 +4,7 @@ import type { SpaceTime } from "../core/trace.ts";
 import type { Dimension } from "../core/units.ts";
 import type { Warning } from "../core/warning.ts";
 import type { Verdict } from "../statistics/verdict.ts";
-import type { ExploredSystem, ListedSystem } from "./explore-knobs.ts";
+import type { ExploredSystem, ListedSystem } from "./explore/knobs.ts";
 
 /** The names of the two parts that are not systems. A system's name cannot contain a dot. */
 export const [TOOLS, SYSTEM_LIST] = ["worker.tools", "all.systems"];

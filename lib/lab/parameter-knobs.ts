@@ -1,7 +1,7 @@
 /** Infers a slider for a notebook parameter from its declaration. */
 import { type Dimension, formatQuantity, parseQuantity } from "../core/units.ts";
 import type { Declared } from "./cell-parameters.ts";
-import type { Knob } from "./explore-knobs.ts";
+import type { Knob } from "./explore/knobs.ts";
 
 /** Maps each unit function to its dimension and the size of its unit in SI. */
 const UNIT_FUNCTIONS: Readonly<Record<string, readonly [Dimension, number]>> = {

@@ -1,7 +1,7 @@
 /** The long-running version of `corners.test.ts`, with many more corner cases per model. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { RandomStream } from "../core/random.ts";
+import { RandomStream } from "../core/random/random.ts";
 import { corner, wrongAt } from "./corners.fixture.ts";
 import { modelIndex } from "./index.ts";
 

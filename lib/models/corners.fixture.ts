@@ -5,8 +5,8 @@
  * A model must return a valid result or a clear error. "must be finite, got NaN" indicates an unhandled case.
  */
 import { DomainError, UsageError } from "../core/errors.ts";
-import type { NumberParameter } from "../core/parameters.ts";
-import type { RandomStream } from "../core/random.ts";
+import type { RandomStream } from "../core/random/random.ts";
+import type { NumberParameter } from "../core/settings/parameters.ts";
 import type { AnyModel, ModelInput } from "../formula/model.ts";
 
 type Given = Readonly<Record<string, unknown>>;

@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { randomStreams } from "../core/random.ts";
+import { randomStreams } from "../core/random/random.ts";
 import { corner, wrongAt } from "./corners.fixture.ts";
 import { modelIndex, models } from "./index.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { OutputCollector } from "./cell-outputs.ts";
-import { packMessage, unpackMessage, type WireContent, wireHeader } from "./jupyter-wire.ts";
+import { packMessage, unpackMessage, type WireContent, wireHeader } from "./kernel/jupyter-wire.ts";
 
 function send(collector: OutputCollector, request: string, type: string, content: WireContent): void {
   collector.take({ identities: [], header: wireHeader(type, "s"), parent: { msg_id: request }, content });

@@ -1,5 +1,5 @@
 /** Collects kernel messages into per-cell outputs, in the form that Jupyter stores. */
-import type { WireContent, WireMessage } from "./jupyter-wire.ts";
+import type { WireContent, WireMessage } from "./kernel/jupyter-wire.ts";
 import { type MimeBundle, PROGRESS_MIME } from "./mime.ts";
 import { type ErrorOutput, joined, type Metadata, type Output } from "./notebook-file.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { cdfFigure } from "../charts/cdf-figure.ts";
 import { RICH_DISPLAY } from "../charts/display-symbols.ts";
+import { cdfFigure } from "../charts/figures/cdf.ts";
 import { displayBundle, displayFigure, inNotebook, progressDisplay } from "./display.ts";
 import { asMimeBundle, figureBundle, isPlotlyFigure, PLOTLY_MIME } from "./mime.ts";
 

@@ -6,7 +6,12 @@
  */
 import { randomUUID } from "node:crypto";
 import { createRequire } from "node:module";
-import { onTerminal, type ProgressLine, terminalLine, throttledLine } from "../study/progress-line.ts";
+import {
+  onTerminal,
+  type ProgressLine,
+  terminalLine,
+  throttledLine,
+} from "../study/progress/progress-line.ts";
 import { figureBundle, type MimeBundle, type PlotlyFigure, PROGRESS_MIME } from "./mime.ts";
 
 type WriteDisplay = (

@@ -2,15 +2,15 @@
  * The script that Jupyter, VS Code, and the headless runner start: `node kernel-launcher.cjs
  * {connection_file}`.
  *
- * The kernel and the library load from a single bundle if one is available (`runs/program.cjs`), and
+ * The kernel and the library load from a single bundle if one is available (`runs/code/program.cjs`), and
  * otherwise module by module. The kernel's control thread runs this same script.
  */
 const { existsSync } = require("node:fs");
 const { join } = require("node:path");
 const { isMainThread, workerData } = require("node:worker_threads");
-const { loadProgram, runBundle } = require("../runs/program.cjs");
+const { loadProgram, runBundle } = require("../runs/code/program.cjs");
 
-/** Loads a module of this folder without the bundle. */
+/** Loads a module, given relative to this folder, without the bundle. */
 function load(name) {
   require("tsx/cjs");
   return require(existsSync(`${__dirname}/${name}.ts`) ? `./${name}.ts` : `./${name}.js`);
@@ -32,7 +32,7 @@ function offerLibrary(names, loadLibrary) {
 
 async function start() {
   const program = await loadProgram("cells");
-  const { startKernel } = program?.kernel() ?? load("kernel");
+  const { startKernel } = program?.kernel() ?? load("kernel/kernel");
   startKernel(process.argv[2], program?.controlCode);
   if (program === undefined) offerLibrary(["entry.js"], () => load("../index"));
   else {
@@ -45,5 +45,5 @@ async function start() {
 if (isMainThread) void start();
 else {
   const { code } = workerData;
-  void (code === undefined ? load("kernel-control") : runBundle(code, __filename)).runControlThread();
+  void (code === undefined ? load("kernel/control") : runBundle(code, __filename)).runControlThread();
 }

@@ -2,8 +2,8 @@
 
 import { withFootnote } from "../charts/caption.ts";
 import { RICH_DISPLAY } from "../charts/display-symbols.ts";
+import { figureBundle as chartBundle } from "../charts/export/mime.ts";
 import type { Figure } from "../charts/figure.ts";
-import { figureBundle as chartBundle } from "../charts/mime.ts";
 import { DomainError, UsageError } from "../core/errors.ts";
 
 /** One output in several formats, keyed by MIME type. A viewer shows the richest format that it supports. */

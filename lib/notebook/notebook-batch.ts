@@ -5,11 +5,11 @@
 import { existsSync } from "node:fs";
 import { basename, extname, join } from "node:path";
 import { DataError, DomainError, UsageError } from "../core/errors.ts";
-import { readSettings, type Settings } from "../core/setting-texts.ts";
+import { readSettings, type Settings } from "../core/settings/setting-texts.ts";
 import { columns } from "../core/text-table.ts";
-import { readSheet } from "../input/json-sheet.ts";
-import type { CellValue } from "../study/results/columns.ts";
-import { csvText } from "../study/results/table-files.ts";
+import { readSheet } from "../input/tables/json-sheet.ts";
+import type { CellValue } from "../study/export/columns.ts";
+import { csvText } from "../study/export/table-files.ts";
 import { publishFile, readNotebook } from "./notebook-file.ts";
 import { injectParameters, type ParameterValue } from "./notebook-parameters.ts";
 

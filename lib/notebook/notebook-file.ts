@@ -16,10 +16,10 @@ import {
   writeSync,
 } from "node:fs";
 import { dirname } from "node:path";
-import { atPath } from "../charts/atomic-file.ts";
 import { DataError, show } from "../core/errors.ts";
 import { readFormat } from "../core/file-format.ts";
 import { type JsonPath, jsonLines } from "../core/json-lines.ts";
+import { atPath } from "../files/atomic-file.ts";
 import { kindOfFile } from "../input/file-text.ts";
 import { parseJson, sortedJson } from "./json-numbers.ts";
 import type { MimeBundle } from "./mime.ts";

@@ -9,7 +9,7 @@
 import type ts from "typescript";
 import { DataError, DomainError, show, UsageError, unknownName } from "../core/errors.ts";
 import { type Dimension, parseQuantity, SI_UNIT } from "../core/units.ts";
-import { loadKernelTypeScript } from "./kernel-typescript.ts";
+import { loadKernelTypeScript } from "./compiler/typescript.ts";
 import { type Cell, type CodeCell, joined, type Notebook } from "./notebook-file.ts";
 
 /**

@@ -15,10 +15,10 @@ import { rmSync } from "node:fs";
 import { dirname, parse, relative, resolve } from "node:path";
 import { refuseMisplaced } from "../core/errors.ts";
 import { FILE_FORMATS } from "../core/file-format.ts";
-import { checkNumber } from "../core/parameters.ts";
-import type { CellFailure } from "./cell-failure.ts";
+import { checkNumber } from "../core/settings/parameters.ts";
 import { type CellOutputs, OutputCollector, withoutProgress } from "./cell-outputs.ts";
-import { KernelClient, KernelDied } from "./kernel-client.ts";
+import type { CellFailure } from "./kernel/cell-failure.ts";
+import { KernelClient, KernelDied } from "./kernel/client.ts";
 import {
   type Cell,
   type CodeCell,

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { statesOf } from "./kernel/read-files.ts";
 import { type CodeCell, readNotebook, writeNotebook } from "./notebook-file.ts";
 import { hasOldOutputs, withFiles, withMark } from "./out-of-date.ts";
-import { statesOf } from "./read-files.ts";
-import { notebookReport } from "./report.ts";
+import { notebookReport } from "./report/report.ts";
 
 test("the out-of-date marker survives saving, regardless of key order and number formatting", () => {
   const folder = mkdtempSync(join(tmpdir(), "protolab-marks-"));

@@ -7,8 +7,8 @@
 import { createHash } from "node:crypto";
 import { resolve } from "node:path";
 import { sortedJson } from "./json-numbers.ts";
+import { fileState } from "./kernel/read-files.ts";
 import { type CodeCell, type Notebook, storedOutput } from "./notebook-file.ts";
-import { fileState } from "./read-files.ts";
 
 const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 8);
 const shownBy = ({ execution_count, outputs }: CodeCell): unknown => [

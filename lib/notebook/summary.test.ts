@@ -2,15 +2,15 @@
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import { test } from "node:test";
-import { cdfFigure } from "../charts/cdf-figure.ts";
+import { cdfFigure } from "../charts/figures/cdf.ts";
 import { defineModel } from "../formula/model.ts";
 import { OutputCollector } from "./cell-outputs.ts";
 import { studyProgress } from "./display.ts";
-import type { WireMessage } from "./jupyter-wire.ts";
+import type { WireMessage } from "./kernel/jupyter-wire.ts";
 import { mainEquation } from "./main-equation.ts";
 import { symbolTable } from "./model-display.ts";
 import type { Cell, Notebook } from "./notebook-file.ts";
-import { notebookReport } from "./report.ts";
+import { notebookReport } from "./report/report.ts";
 import { type SummaryDisplay, summaryDisplay } from "./summary.ts";
 import { findingsOf, keyChartOf } from "./summary-outputs.ts";
 

@@ -6,12 +6,12 @@
  */
 import { isAsBuilt, REDRAW } from "../charts/drawing.ts";
 import type { Figure } from "../charts/figure.ts";
-import { staticSvg } from "../charts/static-svg.ts";
+import { staticSvg } from "../charts/svg/svg.ts";
 import { DomainError, refuseMisplaced, show } from "../core/errors.ts";
 import { updatableDisplay } from "./display.ts";
 import { type EquationSource, mainEquation } from "./main-equation.ts";
 import { figureBundle, isPlotlyFigure, type MimeBundle, type PlotlyFigure } from "./mime.ts";
-import { escapeHtml } from "./sanitize-html.ts";
+import { escapeHtml } from "./report/sanitize-html.ts";
 import { SUMMARY_MIME, type SummaryPart } from "./summary-outputs.ts";
 
 /** The contents of a notebook's summary. */

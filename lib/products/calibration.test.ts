@@ -1,8 +1,8 @@
 /** Tests that benchmark results are converted to the right software overhead settings. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../core/networks.ts";
-import { workload } from "../core/workloads.ts";
+import { networks } from "../core/spec/networks.ts";
+import { workload } from "../core/spec/workloads.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { balancerCalibration, serverCalibration } from "./calibration.ts";

@@ -1,8 +1,8 @@
 /** Tests the products' costs against the measurements. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks, type PortOptions } from "../core/networks.ts";
-import { workload } from "../core/workloads.ts";
+import { networks, type PortOptions } from "../core/spec/networks.ts";
+import { workload } from "../core/spec/workloads.ts";
 import { publishedTable } from "../input/published-table.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { simulateRun } from "../simulation/timed/run.ts";

@@ -5,7 +5,7 @@
  * Their servers were 10.1 ms apart. A write's overhead is its median latency minus its round trips and its
  * disk write.
  */
-import { INITIAL_WINDOW, PACING_BURST, STARTUP_GAIN } from "../core/tcp.ts";
+import { INITIAL_WINDOW, PACING_BURST, STARTUP_GAIN } from "../core/spec/tcp.ts";
 import {
   inMicroseconds,
   inSecondsPerByte,

@@ -1,7 +1,7 @@
 /** Tests the Kafka preset: its defaults, its configuration files, and the placement of replicas in zones. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../core/networks.ts";
+import { networks } from "../core/spec/networks.ts";
 import { sampleFiles } from "../input/sample-files.fixture.ts";
 import { assignReplicas } from "../protocols/applications/log/zones.ts";
 import { givenOf } from "../protocols/given-settings.ts";

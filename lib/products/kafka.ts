@@ -1,6 +1,6 @@
 /** Preset for Apache Kafka, using the setting names of its brokers, producers, and consumers. */
 import { DomainError } from "../core/errors.ts";
-import { longestRtt } from "../core/longest-rtt.ts";
+import { longestRtt } from "../core/spec/longest-rtt.ts";
 import { sizeLimit } from "./limits.ts";
 import type { Assignments, Omission, Product, ProductSetting } from "./product.ts";
 import { fixedPhase, freeBytes, hasRestart, instantDisk, mayLose } from "./shared.ts";

@@ -1,8 +1,8 @@
 /** Defines the settings at which a real product rejects requests. The simulation only warns of them. */
 import { distributionFrom } from "../core/distributions.ts";
 import { DomainError } from "../core/errors.ts";
-import { hasClients } from "../core/no-clients.ts";
-import type { WorkloadSpec } from "../core/system.ts";
+import { hasClients } from "../core/spec/no-clients.ts";
+import type { WorkloadSpec } from "../core/spec/system.ts";
 import type { Product, ProductSetting } from "./product.ts";
 
 type Limit = Pick<ProductSetting, "source" | "aliases"> & { readonly default: string };

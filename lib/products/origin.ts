@@ -1,6 +1,6 @@
 /** Records which product preset built a system, so that warnings mention only settings that the user set. */
-import { readParameters } from "../core/parameters.ts";
-import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../core/system.ts";
+import { readParameters } from "../core/settings/parameters.ts";
+import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../core/spec/system.ts";
 import { parseQuantity } from "../core/units.ts";
 import type { Warning } from "../core/warning.ts";
 import { type ConfigAccount, givenOf, type ProductChange, recordGiven } from "../protocols/given-settings.ts";

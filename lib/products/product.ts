@@ -3,7 +3,7 @@
  * defaults, and its software overhead.
  */
 import { DomainError } from "../core/errors.ts";
-import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import type { Calibration } from "./calibration.ts";
 
 /** Settings by name, with string values as on the command line: `{ checkInterval: "2 s" }`. */

@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../core/networks.ts";
+import { networks } from "../core/spec/networks.ts";
 import { protocolIndex } from "../protocols/index.ts";
 import { productIndex } from "./index.ts";
 import { products } from "./system.ts";

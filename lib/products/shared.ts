@@ -1,7 +1,7 @@
 /** Omissions, conditions, and spellings that several products share. */
 import { meanOf } from "../core/distributions.ts";
-import type { FaultSpec } from "../core/fault-types.ts";
-import { hasClients } from "../core/no-clients.ts";
+import type { FaultSpec } from "../core/spec/fault-types.ts";
+import { hasClients } from "../core/spec/no-clients.ts";
 import type { Omission, ProductQuestion, SettingLookup } from "./product.ts";
 
 export const hasFault = ({ system }: ProductQuestion, test: (fault: FaultSpec) => boolean): boolean =>

@@ -1,8 +1,8 @@
 /** Builds systems from product presets, as in `products.haproxy({ network, balance: "leastconn" })`. */
 import type { DistributionInput } from "../core/distributions.ts";
-import { type CpuOptions, cpu, disk as disks } from "../core/machines.ts";
-import type { NetworkSpec, SystemSpec } from "../core/system.ts";
-import { CONNECTION_CHOICES, connectionSettings } from "../core/tcp.ts";
+import { type CpuOptions, cpu, disk as disks } from "../core/spec/machines.ts";
+import type { NetworkSpec, SystemSpec } from "../core/spec/system.ts";
+import { CONNECTION_CHOICES, connectionSettings } from "../core/spec/tcp.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { buildSystem, type Machines } from "../protocols/system.ts";
 import { etcd } from "./etcd.ts";

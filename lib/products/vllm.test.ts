@@ -1,10 +1,10 @@
 /** Tests the vLLM preset: its configuration, the cost of splitting a model, and `fit vllm`. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../core/networks.ts";
-import { workload } from "../core/workloads.ts";
+import { networks } from "../core/spec/networks.ts";
+import { workload } from "../core/spec/workloads.ts";
+import { servingResults } from "../input/benchmarks/vllm-benchmark.ts";
 import { sampleFiles } from "../input/sample-files.fixture.ts";
-import { servingResults } from "../input/vllm-benchmark.ts";
 import { fitFiles } from "../scenario/fit.ts";
 import { readSystem } from "../scenario/systems.ts";
 import { simulateRun } from "../simulation/timed/run.ts";

@@ -6,7 +6,7 @@ import { givenOf } from "../protocols/given-settings.ts";
 import { readSystem } from "../scenario/systems.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { settingWarnings } from "../study/diagnosis/setup.ts";
-import { rejectUnusedParameters } from "../study/plan.ts";
+import { rejectUnusedParameters } from "../study/planning/plan.ts";
 import { stage } from "../study/sizing/staging.ts";
 import { serverCalibration } from "./calibration.ts";
 

@@ -2,9 +2,9 @@
  * An LLM server with continuous batching. Requests join and leave between steps. A step with n requests takes
  * W + H·n and produces one token for each.
  */
-import { drawFrom } from "../core/data-settings.ts";
-import type { ValuesOf } from "../core/parameters.ts";
-import { counted, observed } from "../simulation/own-measures.ts";
+import { drawFrom } from "../core/settings/data-settings.ts";
+import type { ValuesOf } from "../core/settings/parameters.ts";
+import { counted, observed } from "../simulation/custom-metrics.ts";
 import type { Context, Operation } from "../simulation/protocol.ts";
 import { defineProtocol } from "./define-protocol.ts";
 

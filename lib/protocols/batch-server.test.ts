@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../core/networks.ts";
-import { workload } from "../core/workloads.ts";
+import { networks } from "../core/spec/networks.ts";
+import { workload } from "../core/spec/workloads.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { batchServer } from "./batch-server.fixture.ts";
 

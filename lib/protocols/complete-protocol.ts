@@ -1,5 +1,5 @@
 /** Fills in the optional fields of a user's protocol definition. */
-import { withStoredKeys } from "../core/preferred-names.ts";
+import { withStoredKeys } from "../core/settings/preferred-names.ts";
 import type { AnyProtocol, Operation } from "../simulation/protocol.ts";
 
 /** The fields of a definition that the defaults depend on. */

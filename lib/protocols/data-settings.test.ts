@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { drawFrom } from "../core/data-settings.ts";
-import { networks } from "../core/networks.ts";
-import { workload } from "../core/workloads.ts";
+import { drawFrom } from "../core/settings/data-settings.ts";
+import { networks } from "../core/spec/networks.ts";
+import { workload } from "../core/spec/workloads.ts";
 import { readSimulateInput } from "../scenario/input.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { study } from "../study/study.ts";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { myStore } from "../../scripts/new-project/my-store.ts";
-import { campaign } from "../campaign/campaign.ts";
-import { networks } from "../core/networks.ts";
-import { workload } from "../core/workloads.ts";
-import { counted } from "../simulation/own-measures.ts";
+import { networks } from "../core/spec/networks.ts";
+import { workload } from "../core/spec/workloads.ts";
+import { campaign } from "../fuzzing/campaign.ts";
+import { counted } from "../simulation/custom-metrics.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { study } from "../study/study.ts";
 import { defineProtocol } from "./define-protocol.ts";

@@ -7,16 +7,16 @@ import {
   type ParameterTable,
   readParameter,
   type ValuesOf,
-} from "../core/parameters.ts";
-import type { SystemSpec } from "../core/system.ts";
+} from "../core/settings/parameters.ts";
+import type { SystemSpec } from "../core/spec/system.ts";
 import { SI_UNIT } from "../core/units.ts";
 import { type Requirement, SHARED_NAMES, type Shortfall } from "../simulation/conditions.ts";
-import { readMomentName } from "../simulation/moment-names.ts";
+import { COMMON_MEASURES } from "../simulation/custom-metrics.ts";
 import type { Mutant } from "../simulation/mutant.ts";
-import { COMMON_MEASURES } from "../simulation/own-measures.ts";
 import type { HandlerContext, MessageShape, NodeId, Operation, Protocol } from "../simulation/protocol.ts";
+import { readMomentName } from "../simulation/recovery-metric-names.ts";
 import { roleOfMeasure } from "../simulation/role-names.ts";
-import { SHARED_SETTINGS } from "../simulation/usual-settings.ts";
+import { SHARED_SETTINGS } from "../simulation/shared-settings.ts";
 import { completeProtocol } from "./complete-protocol.ts";
 import { definedAt, type SourceLocation } from "./defined-at.ts";
 import { protocolIndex } from "./index.ts";

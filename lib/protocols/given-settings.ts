@@ -7,7 +7,7 @@
  * The record is keyed by the `settings` object, so it survives `{ ...system, faults }` but not a round trip
  * through JSON.
  */
-import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import type { Warning } from "../core/warning.ts";
 
 /** A product-specific setting that the user changed. */

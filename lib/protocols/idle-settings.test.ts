@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { thorough } from "../cases.fixture.ts";
-import { popularity } from "../core/key-popularity.ts";
-import { cpu, disk } from "../core/machines.ts";
-import { networks } from "../core/networks.ts";
-import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
-import { workload } from "../core/workloads.ts";
+import { popularity } from "../core/random/key-popularity.ts";
+import { cpu, disk } from "../core/spec/machines.ts";
+import { networks } from "../core/spec/networks.ts";
+import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
+import { workload } from "../core/spec/workloads.ts";
 import { products } from "../products/system.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { simulateDay } from "../study/day/simulate-day.ts";

@@ -5,10 +5,10 @@
 
 import { meanOf } from "../core/distributions.ts";
 import { DomainError } from "../core/errors.ts";
-import { hasClients } from "../core/no-clients.ts";
-import { type ParameterTable, readParameters, type ValuesOf } from "../core/parameters.ts";
-import { preferredName } from "../core/preferred-names.ts";
-import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../core/system.ts";
+import { type ParameterTable, readParameters, type ValuesOf } from "../core/settings/parameters.ts";
+import { preferredName } from "../core/settings/preferred-names.ts";
+import { hasClients } from "../core/spec/no-clients.ts";
+import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../core/spec/system.ts";
 import type { Condition, Setup, SharedName } from "../simulation/conditions.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { conditionsOf } from "./conditions/index.ts";

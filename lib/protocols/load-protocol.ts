@@ -5,19 +5,20 @@
  * The code may import only "protolab", and only the names listed here, which exclude models, charts, and
  * Node.js APIs. It can therefore run wherever the simulator does, including a browser worker.
  */
-import { AliasTable } from "../core/alias-table.ts";
-import { builders } from "../core/builder-family.ts";
-import { drawFrom } from "../core/data-settings.ts";
+
+import { SlidingLog } from "../core/collections/sliding-log.ts";
 import * as distributions from "../core/distributions.ts";
 import * as errors from "../core/errors.ts";
-import * as parameters from "../core/parameters.ts";
-import * as random from "../core/random.ts";
-import { SlidingLog } from "../core/sliding-log.ts";
-import { majority } from "../core/system.ts";
+import { AliasTable } from "../core/random/alias-table.ts";
+import * as random from "../core/random/random.ts";
+import { drawFrom } from "../core/settings/data-settings.ts";
+import * as parameters from "../core/settings/parameters.ts";
+import { builders } from "../core/spec/builder-family.ts";
+import { majority } from "../core/spec/system.ts";
 import * as units from "../core/units.ts";
 import { defineSemantics } from "../semantics/index.ts";
 import { StateMachine } from "../semantics/state-machine.ts";
-import { counted, observed, timeUntil } from "../simulation/own-measures.ts";
+import { counted, observed, timeUntil } from "../simulation/custom-metrics.ts";
 import { ServiceStation } from "./balancing/service-station.ts";
 import { builderOf, makeProtocol } from "./define-protocol.ts";
 import { CODE_NAME } from "./handler-error.ts";

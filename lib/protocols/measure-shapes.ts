@@ -7,7 +7,7 @@ import {
   perOther,
   shareOf,
   total,
-} from "../simulation/own-measures.ts";
+} from "../simulation/custom-metrics.ts";
 
 /**
  * Metrics for single-leader protocols. Each node must keep the counter `timesLed`, the number of times that

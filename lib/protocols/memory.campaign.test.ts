@@ -1,15 +1,15 @@
 /** Checks that node memory depends on the work in flight and not on the length of the run. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../core/faults.ts";
-import { IdSet } from "../core/id-set.ts";
-import { disk } from "../core/machines.ts";
-import { networks } from "../core/networks.ts";
+import { IdSet } from "../core/collections/id-set.ts";
+import { fault } from "../core/spec/faults.ts";
+import { disk } from "../core/spec/machines.ts";
+import { networks } from "../core/spec/networks.ts";
+import { workload } from "../core/spec/workloads.ts";
 import { ms, parseQuantity } from "../core/units.ts";
-import { workload } from "../core/workloads.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
+import { usualOf } from "../simulation/shared-settings.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
-import { usualOf } from "../simulation/usual-settings.ts";
 import { protocolIndex } from "./index.ts";
 import { buildSystem } from "./system.ts";
 

@@ -3,9 +3,9 @@
  * expands each fault that targets a role or a site into faults on individual nodes.
  */
 import { DomainError, refuseUnknown, show, unknownName } from "../core/errors.ts";
-import type { FaultSpec } from "../core/fault-types.ts";
-import { checkNumber, type ParameterTable, type ValuesOf } from "../core/parameters.ts";
-import type { CpuSpec, DiskSpec, NetworkSpec, NodeMachine } from "../core/system.ts";
+import { checkNumber, type ParameterTable, type ValuesOf } from "../core/settings/parameters.ts";
+import type { FaultSpec } from "../core/spec/fault-types.ts";
+import type { CpuSpec, DiskSpec, NetworkSpec, NodeMachine } from "../core/spec/system.ts";
 import { type BandwidthInput, parseQuantity } from "../core/units.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 

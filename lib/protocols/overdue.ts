@@ -2,7 +2,7 @@
  * Accounts for waits that are unfinished at the end of a run. Otherwise, a node that waits forever would
  * appear never to have waited.
  */
-import type { CountedAt } from "../simulation/own-measures.ts";
+import type { CountedAt } from "../simulation/custom-metrics.ts";
 
 /** A number of waits and their total duration so far. */
 export interface Waits {

@@ -1,12 +1,12 @@
 /** Checks that user-defined protocols can use the same fields and building blocks as the built-in ones. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { campaign } from "../campaign/campaign.ts";
-import { networks } from "../core/networks.ts";
-import { workload } from "../core/workloads.ts";
+import { networks } from "../core/spec/networks.ts";
+import { workload } from "../core/spec/workloads.ts";
+import { campaign } from "../fuzzing/campaign.ts";
 import type { Operation } from "../simulation/protocol.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
-import { measureTitle } from "../study/estimation/measures.ts";
+import { measureTitle } from "../study/estimation/metrics.ts";
 import { study } from "../study/study.ts";
 import { ServiceStation } from "./balancing/service-station.ts";
 import { defineProtocol } from "./define-protocol.ts";

@@ -2,7 +2,7 @@
  * Rejects a workload with calls that the protocol does not support. The error lists the protocols that
  * support those calls.
  */
-import type { ParameterTable, ValuesOf } from "../core/parameters.ts";
+import type { ParameterTable, ValuesOf } from "../core/settings/parameters.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { type CallMix, checkCalls } from "../simulation/supported-calls.ts";
 import { protocolIndex } from "./index.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases, thorough } from "../cases.fixture.ts";
-import { networks } from "../core/networks.ts";
-import type { SlidingLog } from "../core/sliding-log.ts";
+import type { SlidingLog } from "../core/collections/sliding-log.ts";
+import { networks } from "../core/spec/networks.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { Walker } from "../simulation/untimed/walk.ts";
 import type { Violation } from "../simulation/untimed/walk-world.ts";

@@ -6,8 +6,8 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
-import { walkJudge } from "../campaign/campaign.ts";
 import { codePath } from "../files/package-paths.ts";
+import { walkJudge } from "../fuzzing/campaign.ts";
 import { expectUnchanged } from "../simulation/untimed/script.ts";
 import { mutantIndex } from "./mutants.ts";
 import { runScenario } from "./scenarios.ts";

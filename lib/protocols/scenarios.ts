@@ -1,6 +1,6 @@
 /** Runs scenario files, resolving the protocols, mutants, and settings that they name. */
 import { DataError } from "../core/errors.ts";
-import { networks } from "../core/networks.ts";
+import { networks } from "../core/spec/networks.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { parseScript, runScript, type Script, type ScriptResult } from "../simulation/untimed/script.ts";
 import type { HistoryJudge } from "../simulation/untimed/walk.ts";

@@ -4,9 +4,9 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../core/networks.ts";
+import { networks } from "../core/spec/networks.ts";
+import { workload } from "../core/spec/workloads.ts";
 import { ms } from "../core/units.ts";
-import { workload } from "../core/workloads.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { type RunResult, simulateRun } from "../simulation/timed/run.ts";
 import { protocolIndex } from "./index.ts";

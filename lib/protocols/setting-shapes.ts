@@ -1,7 +1,7 @@
 /** Helpers for declaring common kinds of protocol settings. */
 
-import type { NumberParameter } from "../core/parameters.ts";
-import { knownAs } from "../core/preferred-names.ts";
+import type { NumberParameter } from "../core/settings/parameters.ts";
+import { knownAs } from "../core/settings/preferred-names.ts";
 
 /** A numeric setting that has a default. */
 export type SettingWithDefault = NumberParameter & { readonly default: number };

@@ -1,6 +1,6 @@
 /** Random streams that all nodes share, for example to agree on which participants transaction 7 has. */
 import { UsageError } from "../core/errors.ts";
-import type { RandomStream } from "../core/random.ts";
+import type { RandomStream } from "../core/random/random.ts";
 
 /** The part of `Context` that provides shared random streams. */
 interface SharedRandomSource {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../core/networks.ts";
+import { networks } from "../core/spec/networks.ts";
 import { ms } from "../core/units.ts";
 import { raft } from "./builders.ts";
 

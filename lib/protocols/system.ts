@@ -1,13 +1,18 @@
 /** Builds a complete, validated `SystemSpec` from a protocol, its settings, and its hardware. */
 import { meanOf } from "../core/distributions.ts";
 import { DomainError, refuseMisplaced, show, UsageError, unknownName } from "../core/errors.ts";
-import type { FaultSpec } from "../core/fault-types.ts";
-import { longestRtt } from "../core/longest-rtt.ts";
-import { FREE_CPU } from "../core/machines.ts";
-import { type GivenFor, type ParameterTable, readParameters, type ValuesOf } from "../core/parameters.ts";
-import { preferredName, preferredNames } from "../core/preferred-names.ts";
-import { refuseStrayMachines } from "../core/spec-fields.ts";
-import type { CpuSpec, DiskSpec, NetworkSpec, SystemSpec } from "../core/system.ts";
+import {
+  type GivenFor,
+  type ParameterTable,
+  readParameters,
+  type ValuesOf,
+} from "../core/settings/parameters.ts";
+import { preferredName, preferredNames } from "../core/settings/preferred-names.ts";
+import type { FaultSpec } from "../core/spec/fault-types.ts";
+import { longestRtt } from "../core/spec/longest-rtt.ts";
+import { FREE_CPU } from "../core/spec/machines.ts";
+import { refuseStrayMachines } from "../core/spec/spec-fields.ts";
+import type { CpuSpec, DiskSpec, NetworkSpec, SystemSpec } from "../core/spec/system.ts";
 import {
   type AnyProtocol,
   erased,

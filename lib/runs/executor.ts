@@ -3,9 +3,9 @@
  * running tasks.
  */
 import { allowManyListeners } from "./builtin.ts";
-import { inLanes } from "./lanes.ts";
+import { inLanes } from "./concurrency.ts";
 import type { Outcomes, Task, Work } from "./task.ts";
-import { nextTurn } from "./turns.ts";
+import { nextTurn } from "./yielding.ts";
 
 /** A backend that runs tasks, possibly in parallel. */
 export interface Executor {

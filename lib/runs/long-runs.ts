@@ -7,11 +7,11 @@
  * recover. Only long runs therefore get the full budget. Long runs switch to a separate event loop, which V8
  * then compiles with the full budget.
  */
-import { EventQueue } from "../core/event-queue.ts";
+import { EventQueue } from "../core/collections/event-queue.ts";
 import { type RunResult, simulateRun } from "../simulation/timed/run.ts";
 import { Halves } from "../statistics/halves.ts";
 import { setEngineFlags } from "./builtin.ts";
-import { watchRun } from "./pulse.ts";
+import { watchRun } from "./run-progress.ts";
 
 /**
  * Number of events, across all of a thread's runs, after which V8's inlining budget is raised. By then, the

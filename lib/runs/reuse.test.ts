@@ -4,11 +4,11 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSy
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { after, test } from "node:test";
+import { isUnchangedSince, workerBundle } from "./code/worker-bundle.ts";
 import { inThisThread } from "./executor.ts";
 import { prune, reusing } from "./reuse.ts";
 import { runInParts } from "./run-in-parts.ts";
 import type { Outcomes, Task, Work } from "./task.ts";
-import { isUnchangedSince, workerBundle } from "./worker-bundle.ts";
 
 const root = mkdtempSync(join(tmpdir(), "protolab-reuse-"));
 after(() => rmSync(root, { recursive: true }));

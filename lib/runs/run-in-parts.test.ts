@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import { inLanes } from "./concurrency.ts";
 import type { Executor } from "./executor.ts";
-import { inLanes } from "./lanes.ts";
 import { runInParts } from "./run-in-parts.ts";
 import type { Outcomes, Task, Work } from "./task.ts";
 

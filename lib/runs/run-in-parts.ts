@@ -3,8 +3,8 @@
  * results.
  */
 import { allowManyListeners } from "./builtin.ts";
+import { inLanes } from "./concurrency.ts";
 import { type Executor, runRetrying } from "./executor.ts";
-import { inLanes } from "./lanes.ts";
 import type { Outcomes, Task, Work } from "./task.ts";
 
 /**

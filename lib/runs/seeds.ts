@@ -5,9 +5,10 @@
  * bits. Results therefore do not depend on the number of workers, the order of execution, or the other points
  * in the study.
  */
-import { checkNumber } from "../core/parameters.ts";
-import { sha256 } from "../core/sha256.ts";
-import { canonicalJson } from "../core/system.ts";
+
+import { sha256 } from "../core/random/sha256.ts";
+import { checkNumber } from "../core/settings/parameters.ts";
+import { canonicalJson } from "../core/spec/system.ts";
 
 /** Whether a seed is for a measured run or for a pilot run, which determines the warm-up. */
 export type SeedPurpose = "replication" | "pilot";

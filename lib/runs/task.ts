@@ -6,7 +6,7 @@
  * retried, stored in a journal, or moved to another worker.
  */
 import { DataError, DomainError, LimitError, UsageError } from "../core/errors.ts";
-import { type PulseAddress, sendPulsesTo } from "./pulse.ts";
+import { type PulseAddress, sendPulsesTo } from "./run-progress.ts";
 
 /** A batch of runs with the same configuration. */
 export interface Task {

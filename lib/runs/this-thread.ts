@@ -5,8 +5,8 @@
  */
 import { type Executor, INLINE_TIMEOUT_MS, inThisThread } from "./executor.ts";
 import { registeredKillable } from "./killable.ts";
-import { nextTurn } from "./turns.ts";
 import { withinTime } from "./within-time.ts";
+import { nextTurn } from "./yielding.ts";
 
 /**
  * Returns an executor for the current thread. It handles signals between tasks, so that finished results are

@@ -6,14 +6,14 @@
  */
 import { availableParallelism } from "node:os";
 import type { Piscina } from "piscina";
+import { Memo } from "../core/collections/memo.ts";
 import { DataError } from "../core/errors.ts";
-import { Memo } from "../core/memo.ts";
 import { modulePath } from "../files/package-paths.ts";
 import { setEngineFlags } from "./builtin.ts";
+import { type ThreadCode, threadCode } from "./code/thread-code.ts";
+import { bundleName } from "./code/worker-bundle.ts";
 import type { Executor } from "./executor.ts";
 import type { Outcomes, Work } from "./task.ts";
-import { type ThreadCode, threadCode } from "./thread-code.ts";
-import { bundleName } from "./worker-bundle.ts";
 
 const pools = new Map<string, Promise<Piscina>>();
 

@@ -1,7 +1,7 @@
 /** Reads the values of one swept setting from text: `3,5,7`, `2:10:2`, `log(100/s,20000/s,8)`, or `lin(0,1,5)`. */
 import { DomainError, show, UsageError } from "../core/errors.ts";
 import { type Dimension, parseQuantity } from "../core/units.ts";
-import type { PointValue } from "../study/points.ts";
+import type { PointValue } from "../study/planning/points.ts";
 
 const MAX_VALUES = 10_000;
 /**

@@ -8,9 +8,9 @@ import {
   predict,
   readCompare,
 } from "../study/estimation/comparison.ts";
-import { LATENCY_NAMES } from "../study/estimation/measures.ts";
-import type { PointPlan } from "../study/plan.ts";
-import type { PointShape } from "../study/points.ts";
+import { LATENCY_NAMES } from "../study/estimation/metrics.ts";
+import type { PointPlan } from "../study/planning/plan.ts";
+import type { PointShape } from "../study/planning/points.ts";
 import { formulasReading } from "../study/sizing/protocol-formulas.ts";
 
 type Case = Pick<PointPlan, "point" | "system" | "workload">;

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { thorough } from "../cases.fixture.ts";
-import { staticSvg } from "../charts/static-svg.ts";
-import { networks } from "../core/networks.ts";
+import { staticSvg } from "../charts/svg/svg.ts";
 import { readGraph } from "../core/services/read-graph.ts";
-import { workload } from "../core/workloads.ts";
+import { networks } from "../core/spec/networks.ts";
+import { workload } from "../core/spec/workloads.ts";
 import { services } from "../protocols/services/describe-services.ts";
 import { machineCost } from "../study/run-cost.ts";
 import { study } from "../study/study.ts";

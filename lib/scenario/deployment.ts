@@ -3,12 +3,12 @@ import { DomainError, show, UsageError, unknownName } from "../core/errors.ts";
 import { firstNodes } from "../core/services/graph.ts";
 import { isServicePath, withCores, withPaths } from "../core/services/paths.ts";
 import { descriptionIn, readServices } from "../core/services/read-graph.ts";
-import { type Settings, without } from "../core/setting-texts.ts";
-import type { NetworkSpec } from "../core/system.ts";
+import { type Settings, without } from "../core/settings/setting-texts.ts";
+import type { NetworkSpec } from "../core/spec/system.ts";
 import type { Dimension } from "../core/units.ts";
 import { placesItself, spreadReplicas } from "../protocols/services/service-layout.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
-import type { UsualSettings } from "../simulation/usual-settings.ts";
+import type { UsualSettings } from "../simulation/shared-settings.ts";
 import type { UsedSetting } from "./setting-reader.ts";
 
 /** Whether a system's name is the path of a deployment's description. */

@@ -1,7 +1,7 @@
 /** Parses `--fault` arguments, such as `"crash node=leader at=1s lasts=500ms"`. */
 import { DomainError, refuseUnknown, show, UsageError, unknownName } from "../core/errors.ts";
-import type { FaultSpec } from "../core/fault-types.ts";
-import { fault, type NodesGiven } from "../core/faults.ts";
+import type { FaultSpec } from "../core/spec/fault-types.ts";
+import { fault, type NodesGiven } from "../core/spec/faults.ts";
 
 type FaultOptions = Readonly<Record<string, string>>;
 

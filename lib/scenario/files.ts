@@ -1,13 +1,13 @@
-/** File access for scenarios. In a browser, `in-page.ts` replaces this module. */
+/** File access for scenarios. In a browser, `browser-stubs.ts` replaces this module. */
 import { existsSync } from "node:fs";
 import { readFileText } from "../input/file-text.ts";
+import { workload } from "../input/load/recorded-load.ts";
 import { projectFile } from "../input/project-file.ts";
-import { workload } from "../input/recorded-load.ts";
-import { network } from "../input/rtt-matrix.ts";
+import { network } from "../input/rtt/matrix.ts";
 
 export { configFiles } from "../input/config-files.ts";
-export { measuredLatency } from "../input/latency-file.ts";
-export { measuredStalls } from "../input/latency-trace.ts";
+export { measuredLatency } from "../input/latency/file.ts";
+export { measuredStalls } from "../input/latency/trace.ts";
 export { recordsIn } from "../input/record-file.ts";
 
 /** Whether a file exists in the working directory or among the files that ship with Protolab. */

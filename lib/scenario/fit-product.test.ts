@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { meanOf } from "../core/distributions.ts";
-import { measuredStalls } from "../input/latency-trace.ts";
+import { measuredStalls } from "../input/latency/trace.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { productCostWarnings } from "../study/diagnosis/product-costs.ts";
 import { fitFiles } from "./fit.ts";

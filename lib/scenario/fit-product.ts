@@ -3,7 +3,7 @@
  * results.
  */
 import { DataError, DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
-import { readSettings } from "../core/setting-texts.ts";
+import { readSettings } from "../core/settings/setting-texts.ts";
 import { columns } from "../core/text-table.ts";
 import { formatQuantity, parseQuantity } from "../core/units.ts";
 import {
@@ -12,8 +12,8 @@ import {
   measuredThroughput,
   typicalLatency,
   typicalWrite,
-} from "../input/benchmark-output.ts";
-import { stallsInTrace } from "../input/latency-trace.ts";
+} from "../input/benchmarks/benchmark-output.ts";
+import { stallsInTrace } from "../input/latency/trace.ts";
 import { type Calibration, inSecondsPerByte } from "../products/calibration.ts";
 import type { Assignments, Product } from "../products/product.ts";
 import { fileExists } from "./files.ts";

@@ -7,12 +7,12 @@ import type { DistributionSpec } from "../core/distributions.ts";
 import { DataError, UsageError, unknownName } from "../core/errors.ts";
 import { columns, significant } from "../core/text-table.ts";
 import { formatQuantity } from "../core/units.ts";
-import { measuredLatency } from "../input/latency-file.ts";
-import { fittedLaws } from "../input/latency-fit.ts";
+import { measuredLatency } from "../input/latency/file.ts";
+import { fittedLaws } from "../input/latency/fit.ts";
 import { scalingOfOne } from "../input/scaling-file.ts";
 import { fitUsl, type UslInterval } from "../models/queueing/usl-fit.ts";
 import { productIndex } from "../products/index.ts";
-import { signedPercent } from "../study/results/result-table.ts";
+import { signedPercent } from "../study/tables/text-table.ts";
 import { fitProduct } from "./fit-product.ts";
 import { fitVllm } from "./fit-vllm.ts";
 

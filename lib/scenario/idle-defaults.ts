@@ -1,5 +1,5 @@
 /** Drops default settings that have no effect, such as the bandwidth of a single node that sends nothing. */
-import { IdleError, type IdlePart } from "../study/idle-machines.ts";
+import { IdleError, type IdlePart } from "../study/planning/idle-machines.ts";
 import type { SimulateInput } from "./input.ts";
 
 /**

@@ -1,14 +1,15 @@
 /** Builds a deployment from distributed traces, and checks it by simulating the traced load. */
-import { writeAtomic } from "../charts/atomic-file.ts";
+
 import type { Chart } from "../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../charts/display-symbols.ts";
-import { dotsFigure } from "../charts/dots-figure.ts";
+import { dotsFigure } from "../charts/figures/dots.ts";
 import { DomainError, refuseMisplaced, show, UsageError } from "../core/errors.ts";
 import type { ServicesInput } from "../core/services/description.ts";
 import { readGraph } from "../core/services/read-graph.ts";
 import { columns, significant } from "../core/text-table.ts";
 import { parseQuantity, type RateInput } from "../core/units.ts";
 import type { Warning } from "../core/warning.ts";
+import { writeAtomic } from "../files/atomic-file.ts";
 import { descriptionText } from "../input/traces/describe.ts";
 import { type DeploymentFacts, readFacts } from "../input/traces/facts.ts";
 import { readTraces, type TracedCall, type TracedDeployment } from "../input/traces/read-traces.ts";
@@ -17,15 +18,15 @@ import { services } from "../protocols/services/describe-services.ts";
 import { checkSeed } from "../runs/seeds.ts";
 import { endpointLatency } from "../simulation/deployment.ts";
 import type { Interval } from "../statistics/interval.ts";
+import type { JobOptions } from "../study/backends/job-options.ts";
 import { percent } from "../study/diagnosis/state.ts";
 import { warningSentences } from "../study/diagnosis/warning-text.ts";
-import type { JobOptions } from "../study/job-options.ts";
-import type { PointShape } from "../study/points.ts";
+import type { PointShape } from "../study/planning/points.ts";
 import { BaseResult, type Result } from "../study/results/common.ts";
 import { factsSince, withOrigin, withSource } from "../study/results/origin.ts";
-import { signedPercent, TextTable, withTable } from "../study/results/result-table.ts";
 import type { StudyRow } from "../study/results/row.ts";
 import { type StudyDefinition, study } from "../study/study.ts";
+import { signedPercent, TextTable, withTable } from "../study/tables/text-table.ts";
 import { capacityCaveat } from "./capacity-caveat.ts";
 import { type ScenarioSettings, scenario } from "./scenario.ts";
 import { literal, quoted } from "./source.ts";

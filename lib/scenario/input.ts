@@ -1,17 +1,17 @@
 /** Builds a system, a workload, and run options from command-line settings. */
 
-import { isData } from "../core/data-settings.ts";
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
-import { hasClients } from "../core/no-clients.ts";
-import { readParameter } from "../core/parameters.ts";
-import { preferredName, preferredNames, withStoredKeys } from "../core/preferred-names.ts";
-import { readSettings, type Settings, without } from "../core/setting-texts.ts";
-import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
+import { isData } from "../core/settings/data-settings.ts";
+import { readParameter } from "../core/settings/parameters.ts";
+import { preferredName, preferredNames, withStoredKeys } from "../core/settings/preferred-names.ts";
+import { readSettings, type Settings, without } from "../core/settings/setting-texts.ts";
+import { hasClients } from "../core/spec/no-clients.ts";
+import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { fileNotes, noteFile } from "../input/file-notes.ts";
 import type { FileRecords } from "../input/record-file.ts";
 import { buildSystem } from "../protocols/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
-import { usualOf } from "../simulation/usual-settings.ts";
+import { usualOf } from "../simulation/shared-settings.ts";
 import { MAX_OPERATIONS, type RunOptions, type WarmUp } from "../study/options.ts";
 import {
   faultDefaults,

@@ -1,14 +1,14 @@
 /** Builds a workload from settings: the arrival process, the operations, and the clients' locations. */
 import { show, UsageError, unknownName } from "../core/errors.ts";
-import { type PopularitySpec, popularity } from "../core/key-popularity.ts";
-import { namesIn } from "../core/names-in.ts";
-import { NO_CLIENTS } from "../core/no-clients.ts";
-import { readParameter } from "../core/parameters.ts";
-import { readSettings } from "../core/setting-texts.ts";
-import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
-import { type WorkloadOptions, workload } from "../core/workloads.ts";
-import type { ParsedTimes } from "../input/arrival-file.ts";
+import { type PopularitySpec, popularity } from "../core/random/key-popularity.ts";
+import { namesIn } from "../core/settings/names-in.ts";
+import { readParameter } from "../core/settings/parameters.ts";
+import { readSettings } from "../core/settings/setting-texts.ts";
+import { NO_CLIENTS } from "../core/spec/no-clients.ts";
+import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
+import { type WorkloadOptions, workload } from "../core/spec/workloads.ts";
 import { fileNotes, noteFile } from "../input/file-notes.ts";
+import type { ParsedTimes } from "../input/load/arrival-file.ts";
 import { replayedLoad, scheduledLoad } from "./files.ts";
 import { LOAD_SETTINGS, type LoadKey } from "./names.ts";
 import type { SettingReader } from "./setting-reader.ts";

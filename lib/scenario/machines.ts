@@ -1,14 +1,14 @@
 /** Builds the network, CPUs, and disks of a simulation from settings. */
 import { refuseUnknown, show, UsageError, unknownName } from "../core/errors.ts";
 import { LIMITS } from "../core/limits.ts";
-import { type CpuOptions, cpu, disk } from "../core/machines.ts";
-import { namesIn } from "../core/names-in.ts";
-import { networks, type PortOptions } from "../core/networks.ts";
-import { readParameter } from "../core/parameters.ts";
-import { readSettings, type Settings } from "../core/setting-texts.ts";
-import { stallsOf } from "../core/stall-input.ts";
-import type { CpuSpec, DiskSpec, NetworkSpec } from "../core/system.ts";
-import { connectionSettings } from "../core/tcp.ts";
+import { namesIn } from "../core/settings/names-in.ts";
+import { readParameter } from "../core/settings/parameters.ts";
+import { readSettings, type Settings } from "../core/settings/setting-texts.ts";
+import { type CpuOptions, cpu, disk } from "../core/spec/machines.ts";
+import { networks, type PortOptions } from "../core/spec/networks.ts";
+import { stallsOf } from "../core/spec/stall-input.ts";
+import type { CpuSpec, DiskSpec, NetworkSpec } from "../core/spec/system.ts";
+import { connectionSettings } from "../core/spec/tcp.ts";
 import { parseQuantity } from "../core/units.ts";
 import { CLUSTER_WIDE_CPU, type MachinesGiven } from "../protocols/node-machines.ts";
 import { measuredStalls, rttNetwork } from "./files.ts";

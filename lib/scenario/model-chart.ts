@@ -1,11 +1,11 @@
 /** Draws one output of a model over the inputs that were swept. */
 import type { Chart } from "../charts/chart.ts";
-import { seriesFigure } from "../charts/series-figure.ts";
-import type { ModelPoint } from "../charts/series-input.ts";
+import { seriesFigure } from "../charts/figures/series.ts";
+import type { ModelPoint } from "../charts/figures/series-input.ts";
 import { unknownName } from "../core/errors.ts";
 import type { Dimension } from "../core/units.ts";
 import type { AnyModel } from "../formula/model.ts";
-import { parameterSymbol, parameterTitle } from "../study/results/figure-text.ts";
+import { parameterSymbol, parameterTitle } from "../study/plots/figure-text.ts";
 import { valueText } from "./value-text.ts";
 
 export interface ModelRow {

@@ -3,13 +3,13 @@
 import { toDistribution } from "../core/distributions.ts";
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { rejectDeepJson } from "../core/limits.ts";
-import { disk } from "../core/machines.ts";
-import { readParameter } from "../core/parameters.ts";
-import { readSettings } from "../core/setting-texts.ts";
+import { readParameter } from "../core/settings/parameters.ts";
+import { readSettings } from "../core/settings/setting-texts.ts";
+import { disk } from "../core/spec/machines.ts";
 import { columns, significant } from "../core/text-table.ts";
 import { logspace, parseQuantity } from "../core/units.ts";
 import type { AnyModel, ModelInput, NumberInput } from "../formula/model.ts";
-import { measuredLatency } from "../input/latency-file.ts";
+import { measuredLatency } from "../input/latency/file.ts";
 import { modelNamed } from "../models/index.ts";
 import { readAxis } from "./axis-text.ts";
 import type { ModelRow } from "./model-chart.ts";

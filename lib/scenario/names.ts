@@ -5,7 +5,7 @@
  */
 
 import type { Dimension } from "../core/units.ts";
-import type { SharedSetting, UsualSettings } from "../simulation/usual-settings.ts";
+import type { SharedSetting, UsualSettings } from "../simulation/shared-settings.ts";
 
 /** The help text of one setting. */
 export interface SettingHelp {

@@ -1,7 +1,7 @@
 /** Infers the number of nodes from the other settings when `nodes` is not set. */
 import { DomainError } from "../core/errors.ts";
-import { networks } from "../core/networks.ts";
-import type { Settings } from "../core/setting-texts.ts";
+import type { Settings } from "../core/settings/setting-texts.ts";
+import { networks } from "../core/spec/networks.ts";
 import { buildSystem } from "../protocols/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 

@@ -1,7 +1,7 @@
 /** Reads the prices of machines and network traffic from settings. */
 
-import { readSettings } from "../core/setting-texts.ts";
-import type { SystemSpec } from "../core/system.ts";
+import { readSettings } from "../core/settings/setting-texts.ts";
+import type { SystemSpec } from "../core/spec/system.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { withPrices } from "../study/prices.ts";
 import type { SettingReader } from "./setting-reader.ts";

@@ -3,8 +3,8 @@
  * such rates, so fewer samples are enough.
  */
 import { EventLimitError, UsageError } from "../core/errors.ts";
-import { changes } from "../core/features.ts";
-import { hasClients } from "../core/no-clients.ts";
+import { changes } from "../core/spec/features.ts";
+import { hasClients } from "../core/spec/no-clients.ts";
 import { formatQuantity } from "../core/units.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import type { SimulateInput } from "./input.ts";

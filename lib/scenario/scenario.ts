@@ -5,7 +5,7 @@ import { type Dimension, SI_UNIT } from "../core/units.ts";
 import type { OwnSystemBuilder } from "../protocols/define-protocol.ts";
 import { registerProtocol } from "../protocols/registry.ts";
 import type { RunOptions } from "../study/options.ts";
-import type { PointShape, PointValue } from "../study/points.ts";
+import type { PointShape, PointValue } from "../study/planning/points.ts";
 import type { StudyDefinition } from "../study/study.ts";
 import { defaultModels } from "./default-models.ts";
 import { defaultParts } from "./idle-defaults.ts";

@@ -2,10 +2,10 @@
 
 import { type Distribution, toDistribution } from "../core/distributions.ts";
 import { DomainError, show, UsageError } from "../core/errors.ts";
-import { type NumberParameter, readParameter } from "../core/parameters.ts";
-import type { Settings } from "../core/setting-texts.ts";
+import { type NumberParameter, readParameter } from "../core/settings/parameters.ts";
+import type { Settings } from "../core/settings/setting-texts.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
-import type { UsualSettings } from "../simulation/usual-settings.ts";
+import type { UsualSettings } from "../simulation/shared-settings.ts";
 import { fileExists, measuredLatency } from "./files.ts";
 import { defaultOf, type SharedKey } from "./names.ts";
 

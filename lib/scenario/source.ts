@@ -5,10 +5,10 @@
 import { UsageError } from "../core/errors.ts";
 import { type Dimension, formatQuantity, parseQuantity, SI_UNIT } from "../core/units.ts";
 import { ownProtocol } from "../protocols/registry.ts";
-import { referenceText } from "../study/estimation/measures.ts";
-import { JOB_KEYS } from "../study/job-options.ts";
+import { JOB_KEYS } from "../study/backends/job-options.ts";
+import { referenceText } from "../study/estimation/metrics.ts";
 import type { RunOptions } from "../study/options.ts";
-import type { PointShape, PointValue } from "../study/points.ts";
+import type { PointShape, PointValue } from "../study/planning/points.ts";
 import type { StudyQuestion } from "../study/presets.ts";
 import { readRequirements, type Targets } from "../study/sizing/requirements.ts";
 import type { CrossoverOptions } from "../study/validity/crossover.ts";

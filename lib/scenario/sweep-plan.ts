@@ -1,12 +1,12 @@
 /** Represents a sweep of named systems as plain data, from which a study or a study file can be built. */
 
 import { UsageError } from "../core/errors.ts";
-import { readParameter } from "../core/parameters.ts";
-import { storedKey } from "../core/preferred-names.ts";
-import { type Settings, without } from "../core/setting-texts.ts";
+import { readParameter } from "../core/settings/parameters.ts";
+import { storedKey } from "../core/settings/preferred-names.ts";
+import { type Settings, without } from "../core/settings/setting-texts.ts";
 import { parseQuantity } from "../core/units.ts";
 import type { RunOptions } from "../study/options.ts";
-import { gridFactors, type PointShape, type PointValue } from "../study/points.ts";
+import { gridFactors, type PointShape, type PointValue } from "../study/planning/points.ts";
 import { type Study, study } from "../study/study.ts";
 import { readAxis } from "./axis-text.ts";
 import { isIntegerPath, pathDimension } from "./deployment.ts";

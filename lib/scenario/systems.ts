@@ -1,8 +1,8 @@
 /** Builds a named system, either a protocol or a product, from `key=value` strings. */
 
 import { refuseUnknown, UsageError } from "../core/errors.ts";
-import { preferredName, preferredNames, storedKey } from "../core/preferred-names.ts";
-import { readSettings } from "../core/setting-texts.ts";
+import { preferredName, preferredNames, storedKey } from "../core/settings/preferred-names.ts";
+import { readSettings } from "../core/settings/setting-texts.ts";
 import type { Dimension } from "../core/units.ts";
 import { noteFile } from "../input/file-notes.ts";
 import { accountNotes, readConfiguration } from "../products/config/configuration.ts";

@@ -1,6 +1,6 @@
 /** Formats the values of settings as a user would write them. */
 import { type DistributionInput, toDistribution } from "../core/distributions.ts";
-import type { Parameter } from "../core/parameters.ts";
+import type { Parameter } from "../core/settings/parameters.ts";
 import { type Dimension, formatQuantity, SI_UNIT } from "../core/units.ts";
 
 /** Formats a value with a suitable unit, in the syntax of `--set`. */

@@ -4,8 +4,8 @@
  * machines, or saved to files.
  */
 import { DomainError, show, unknownName } from "../core/errors.ts";
-import { RandomStream } from "../core/random.ts";
-import type { SemanticsSpec } from "../core/system.ts";
+import { RandomStream } from "../core/random/random.ts";
+import type { SemanticsSpec } from "../core/spec/system.ts";
 import { checkDefinition, Semantics, type SemanticsDefinition } from "./semantics.ts";
 import { SHIPPED } from "./shipped.ts";
 

@@ -10,8 +10,8 @@
  * `defineSemantics`.
  */
 import { DomainError, refuseStray, show, UsageError } from "../core/errors.ts";
-import type { RandomStream } from "../core/random.ts";
-import type { SemanticsSpec } from "../core/system.ts";
+import type { RandomStream } from "../core/random/random.ts";
+import type { SemanticsSpec } from "../core/spec/system.ts";
 
 /** JSON-like data, used for the arguments, states, and results of calls. */
 export type Plain =

@@ -9,8 +9,8 @@
  * Plain reads and writes are the common case, so their values are stored in compact numeric arrays. Other
  * semantics keep their states in `calls`.
  */
-import { IdSet } from "../core/id-set.ts";
-import { ValueStore } from "../core/value-store.ts";
+import { IdSet } from "../core/collections/id-set.ts";
+import { ValueStore } from "../core/collections/value-store.ts";
 import { CallStates } from "./call-states.ts";
 import type { Call, Plain } from "./semantics.ts";
 

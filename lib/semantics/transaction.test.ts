@@ -1,8 +1,8 @@
 /** Tests the transaction semantics and the persistent array that holds their state. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { RandomStream } from "../core/random.ts";
-import { workload } from "../core/workloads.ts";
+import { RandomStream } from "../core/random/random.ts";
+import { workload } from "../core/spec/workloads.ts";
 import { semanticsOf } from "./index.ts";
 import { SharedArray } from "./shared-array.ts";
 import { accessesOf } from "./transaction.ts";

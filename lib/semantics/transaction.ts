@@ -6,7 +6,7 @@
  * Isolation Anomalies from Experimental Observations", VLDB 14(3), 2020, §2.
  */
 import { type Access, NO_VALUE } from "../core/history-types.ts";
-import type { RandomStream } from "../core/random.ts";
+import type { RandomStream } from "../core/random/random.ts";
 import type { KeySelection, Plain, SemanticsDefinition } from "./semantics.ts";
 import { SharedArray } from "./shared-array.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { cpu, disk } from "../core/machines.ts";
-import { networks } from "../core/networks.ts";
+import { cpu, disk } from "../core/spec/machines.ts";
+import { networks } from "../core/spec/networks.ts";
 import { buildSystem, type Machines } from "../protocols/system.ts";
 import { erased, type Protocol } from "./protocol.ts";
 import { simulateRun } from "./timed/run.ts";

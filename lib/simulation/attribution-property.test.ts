@@ -3,16 +3,16 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isData } from "../core/data-settings.ts";
 import { type Distribution, exponential, lognormal } from "../core/distributions.ts";
 import { DomainError, LimitError } from "../core/errors.ts";
-import { cpu, disk } from "../core/machines.ts";
-import { networks } from "../core/networks.ts";
-import type { Parameter } from "../core/parameters.ts";
-import { type RandomStream, randomStreams } from "../core/random.ts";
-import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
+import { type RandomStream, randomStreams } from "../core/random/random.ts";
+import { isData } from "../core/settings/data-settings.ts";
+import type { Parameter } from "../core/settings/parameters.ts";
+import { cpu, disk } from "../core/spec/machines.ts";
+import { networks } from "../core/spec/networks.ts";
+import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
+import { workload } from "../core/spec/workloads.ts";
 import { Mbps, ms, type Seconds, us } from "../core/units.ts";
-import { workload } from "../core/workloads.ts";
 import { protocolIndex } from "../protocols/index.ts";
 import { buildSystem } from "../protocols/system.ts";
 import type { AnyProtocol } from "./protocol.ts";

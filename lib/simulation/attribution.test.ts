@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential } from "../core/distributions.ts";
-import { fault } from "../core/faults.ts";
-import { cpu, disk } from "../core/machines.ts";
-import { networks } from "../core/networks.ts";
+import { fault } from "../core/spec/faults.ts";
+import { cpu, disk } from "../core/spec/machines.ts";
+import { networks } from "../core/spec/networks.ts";
+import { workload } from "../core/spec/workloads.ts";
 import { Mbps, ms, us } from "../core/units.ts";
-import { workload } from "../core/workloads.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { buildSystem } from "../protocols/system.ts";
 import { OK } from "./timed/history.ts";

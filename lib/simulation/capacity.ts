@@ -1,6 +1,6 @@
 /** Optional protocol members that describe capacity limits, for overload diagnosis and the sizing search. */
-import type { PopularitySpec } from "../core/key-popularity.ts";
-import type { NodeId } from "../core/system.ts";
+import type { PopularitySpec } from "../core/random/key-popularity.ts";
+import type { NodeId } from "../core/spec/system.ts";
 import type { Deployment } from "./deployment.ts";
 import type { ServedLoad } from "./system-facts.ts";
 

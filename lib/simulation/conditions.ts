@@ -1,5 +1,5 @@
 /** Lets a protocol declare when its settings matter, so that a result can warn of a setting that has no effect. */
-import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 
 /** The system and the workload that a condition is checked against. */
 export interface Setup<Settings> {

@@ -4,10 +4,10 @@
  * A metric's name includes its subject, as in `latency(GET /cart)`, so tables and stored results need no
  * registry.
  */
-import type { NetworkSpec, NodeId, SystemSpec } from "../core/system.ts";
+import type { NetworkSpec, NodeId, SystemSpec } from "../core/spec/system.ts";
 import type { Warning } from "../core/warning.ts";
 import type { OfferedLoad } from "./capacity.ts";
-import type { OwnMeasure } from "./own-measures.ts";
+import type { OwnMeasure } from "./custom-metrics.ts";
 import type { AnyProtocol } from "./protocol.ts";
 
 /** What a study knows about the load on a deployment. */

@@ -1,6 +1,6 @@
 /** The on-disk state of every node, built from its durable records. It survives crashes. */
-import type { ParameterTable, ValuesOf } from "../core/parameters.ts";
-import type { NodeId } from "../core/system.ts";
+import type { ParameterTable, ValuesOf } from "../core/settings/parameters.ts";
+import type { NodeId } from "../core/spec/system.ts";
 import type { AnyProtocol } from "./protocol.ts";
 
 export class DurableStates {

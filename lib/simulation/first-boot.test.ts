@@ -1,10 +1,10 @@
 /** Tests that `boot` receives null on first boot, and an empty disk after a crash that preceded any write. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../core/faults.ts";
-import { disk } from "../core/machines.ts";
-import { networks } from "../core/networks.ts";
-import { workload } from "../core/workloads.ts";
+import { fault } from "../core/spec/faults.ts";
+import { disk } from "../core/spec/machines.ts";
+import { networks } from "../core/spec/networks.ts";
+import { workload } from "../core/spec/workloads.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { onlyPart } from "../protocols/parts/only-part.fixture.ts";
 import { buildSystem } from "../protocols/system.ts";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { FaultSpec } from "../core/fault-types.ts";
-import { fault } from "../core/faults.ts";
-import { networks } from "../core/networks.ts";
-import { randomStreams } from "../core/random.ts";
+import { randomStreams } from "../core/random/random.ts";
+import type { FaultSpec } from "../core/spec/fault-types.ts";
+import { fault } from "../core/spec/faults.ts";
+import { networks } from "../core/spec/networks.ts";
 import { gossip } from "../protocols/builders.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import type { AnyProtocol } from "./protocol.ts";

@@ -7,7 +7,7 @@
  * - `scripted`: it is so rarely triggered that only a scripted scenario exposes it.
  * - `equivalent`: no run can distinguish it from the correct protocol.
  */
-import type { SemanticsSpec } from "../core/system.ts";
+import type { SemanticsSpec } from "../core/spec/system.ts";
 import type { AnyProtocol } from "./protocol.ts";
 
 export type MutantClass = "safety" | "liveness" | "scripted" | "equivalent";

@@ -1,5 +1,5 @@
 /** Node labels for diagrams. */
-import type { ParameterTable, ValuesOf } from "../core/parameters.ts";
+import type { ParameterTable, ValuesOf } from "../core/settings/parameters.ts";
 import type { AnyProtocol } from "./protocol.ts";
 
 /**

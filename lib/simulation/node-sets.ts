@@ -2,7 +2,7 @@
  * Number of bits in a random node mask. Bit i selects node i. In clusters of more than 32 nodes, the pattern
  * repeats.
  */
-import type { RandomStream } from "../core/random.ts";
+import type { RandomStream } from "../core/random/random.ts";
 
 const MASK_BITS = 31;
 

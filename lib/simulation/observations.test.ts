@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few } from "../cases.fixture.ts";
-import { randomStreams } from "../core/random.ts";
+import { randomStreams } from "../core/random/random.ts";
 import { Observations } from "./observations.ts";
 
 test("durations are correct for IDs that collide, are reused, or never end", () => {

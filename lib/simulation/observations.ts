@@ -7,8 +7,8 @@
  * ignored, but the study reports their number.
  */
 import { UsageError, unknownName } from "../core/errors.ts";
-import type { RoleSpec } from "../core/system.ts";
-import type { OwnMeasure } from "./own-measures.ts";
+import type { RoleSpec } from "../core/spec/system.ts";
+import type { OwnMeasure } from "./custom-metrics.ts";
 import { roleLatencies, roleLatency } from "./role-names.ts";
 
 /** Receives each sample of an `observed` metric, in the metric's SI unit. */

@@ -6,7 +6,7 @@
  *
  * The algorithm under study must not base any other decision on it.
  */
-import type { NodeId } from "../core/system.ts";
+import type { NodeId } from "../core/spec/system.ts";
 
 /** A node that is `down` may restart. A node that is `gone` never will. */
 export type NodeStatus = "running" | "paused" | "down" | "gone";

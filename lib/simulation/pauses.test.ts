@@ -1,11 +1,11 @@
 /** Tests that a paused process does no work and then resumes where it stopped. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../core/faults.ts";
-import { cpu } from "../core/machines.ts";
-import { networks } from "../core/networks.ts";
-import type { SystemSpec } from "../core/system.ts";
-import { workload } from "../core/workloads.ts";
+import { fault } from "../core/spec/faults.ts";
+import { cpu } from "../core/spec/machines.ts";
+import { networks } from "../core/spec/networks.ts";
+import type { SystemSpec } from "../core/spec/system.ts";
+import { workload } from "../core/spec/workloads.ts";
 import { balancer, station } from "../protocols/builders.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { type RunResult, simulateRun } from "./timed/run.ts";

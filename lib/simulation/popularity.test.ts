@@ -3,10 +3,10 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { keySampler, type PopularitySpec, popularity } from "../core/key-popularity.ts";
-import { networks } from "../core/networks.ts";
-import { canonicalJson } from "../core/system.ts";
-import { workload } from "../core/workloads.ts";
+import { keySampler, type PopularitySpec, popularity } from "../core/random/key-popularity.ts";
+import { networks } from "../core/spec/networks.ts";
+import { canonicalJson } from "../core/spec/system.ts";
+import { workload } from "../core/spec/workloads.ts";
 import { station } from "../protocols/builders.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { type RunResult, simulateRun } from "./timed/run.ts";

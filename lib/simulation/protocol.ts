@@ -8,21 +8,21 @@
  */
 import type { Distribution } from "../core/distributions.ts";
 import type { IsolationLevel } from "../core/history-types.ts";
-import type { ParameterTable, ValuesOf } from "../core/parameters.ts";
-import type { RandomStream, RandomStreams } from "../core/random.ts";
-import type { NodeId } from "../core/system.ts";
+import type { RandomStream, RandomStreams } from "../core/random/random.ts";
+import type { ParameterTable, ValuesOf } from "../core/settings/parameters.ts";
+import type { NodeId } from "../core/spec/system.ts";
 import type { Call, Plain } from "../semantics/semantics.ts";
 import type { Capacity } from "./capacity.ts";
 import type { Conditional } from "./conditions.ts";
-import type { KeptClocks } from "./kept-clocks.ts";
+import type { CountedAt, Counts, OwnMeasure } from "./custom-metrics.ts";
 import type { Oracle } from "./oracle.ts";
-import type { CountedAt, Counts, OwnMeasure } from "./own-measures.ts";
 import type { Settling } from "./settling.ts";
+import type { UsualSettings } from "./shared-settings.ts";
+import type { KeptClocks } from "./synchronized-clocks.ts";
 import type { RunEnd, ServedLoad, SitesOfNodes, SystemFacts } from "./system-facts.ts";
-import type { UsualSettings } from "./usual-settings.ts";
 
-export type { NodeId } from "../core/system.ts";
-export type { KeptClocks, TimeInterval } from "./kept-clocks.ts";
+export type { NodeId } from "../core/spec/system.ts";
+export type { KeptClocks, TimeInterval } from "./synchronized-clocks.ts";
 export type { RunEnd, ServedLoad, SystemFacts } from "./system-facts.ts";
 
 /** A client request. `id` is unique within a run and is also the value that a write stores. */

@@ -5,11 +5,11 @@
  * nothing for it. It draws no random numbers, so recording does not change a run.
  */
 
-import type { SystemSpec } from "../core/system.ts";
+import type { SystemSpec } from "../core/spec/system.ts";
 import type { SpaceTime, TraceMark, TraceMessage, TraceSpan } from "../core/trace.ts";
 import { nodeNames } from "./node-names.ts";
 import { type AnyProtocol, type MessageShape, type Operation, timerName } from "./protocol.ts";
-import type { Clients } from "./timed/clients.ts";
+import type { Clients } from "./timed/clients/clients.ts";
 import type { TimedEngine } from "./timed/engine.ts";
 import { FaultEngine } from "./timed/faults/fault-engine.ts";
 import { cutsOf, nodeSpansOf } from "./timed/faults/fault-trace.ts";

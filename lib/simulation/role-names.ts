@@ -4,7 +4,7 @@
  *
  * The name includes the role, so studies, tables, and stored results need no registry.
  */
-import type { RoleSpec } from "../core/system.ts";
+import type { RoleSpec } from "../core/spec/system.ts";
 import type { Dimension } from "../core/units.ts";
 
 const PREFIX = "latencyOf";

@@ -1,8 +1,8 @@
 /**
  * Optional protocol members that describe how long a system takes to reach steady state or to adapt to load.
  */
-import type { PopularitySpec } from "../core/key-popularity.ts";
-import type { RandomStream } from "../core/random.ts";
+import type { PopularitySpec } from "../core/random/key-popularity.ts";
+import type { RandomStream } from "../core/random/random.ts";
 
 /** The load from the start of a run until `seconds` later. */
 export interface LoadHistory {

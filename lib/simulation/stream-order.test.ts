@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential } from "../core/distributions.ts";
-import type { FaultSpec } from "../core/fault-types.ts";
-import { fault } from "../core/faults.ts";
-import { cpu } from "../core/machines.ts";
-import { networks } from "../core/networks.ts";
-import { workload } from "../core/workloads.ts";
+import type { FaultSpec } from "../core/spec/fault-types.ts";
+import { fault } from "../core/spec/faults.ts";
+import { cpu } from "../core/spec/machines.ts";
+import { networks } from "../core/spec/networks.ts";
+import { workload } from "../core/spec/workloads.ts";
 import { raft } from "../protocols/builders.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { buildSystem } from "../protocols/system.ts";

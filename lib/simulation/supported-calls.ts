@@ -1,7 +1,7 @@
 /** Checks, before a run starts, that a protocol supports a workload's calls. */
 import { UsageError } from "../core/errors.ts";
-import type { ParameterTable, ValuesOf } from "../core/parameters.ts";
-import type { SemanticsSpec } from "../core/system.ts";
+import type { ParameterTable, ValuesOf } from "../core/settings/parameters.ts";
+import type { SemanticsSpec } from "../core/spec/system.ts";
 import { semanticsOf } from "../semantics/index.ts";
 import { type AnyProtocol, replySemanticsOf } from "./protocol.ts";
 

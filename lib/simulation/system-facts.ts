@@ -1,6 +1,6 @@
 /** Facts that drivers pass to a protocol about the system, the load, and the end of a run. */
-import type { ParameterTable, ValuesOf } from "../core/parameters.ts";
-import type { NetworkSpec } from "../core/system.ts";
+import type { ParameterTable, ValuesOf } from "../core/settings/parameters.ts";
+import type { NetworkSpec } from "../core/spec/system.ts";
 
 /** Properties of the system from which a protocol can derive its defaults. */
 export interface SystemFacts {

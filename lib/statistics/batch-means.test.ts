@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { randomStreams } from "../core/random.ts";
+import { randomStreams } from "../core/random/random.ts";
 import { BatchMeans, batchMeans } from "./batch-means.ts";
 import { replicationInterval } from "./interval.ts";
 

@@ -10,7 +10,7 @@
  * about 400,000 observations to reach 95% coverage. With 10,000, coverage is 82%.
  */
 import { DomainError, refuseUnknown } from "../core/errors.ts";
-import { normalQuantile } from "../core/special.ts";
+import { normalQuantile } from "../core/math/special.ts";
 import { checkFinite, checkInteger, checkSeries, type Series } from "./checks.ts";
 import { DEFAULT_LEVEL, type Interval, momentsInterval } from "./interval.ts";
 import { Moments } from "./moments.ts";

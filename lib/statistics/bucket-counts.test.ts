@@ -1,7 +1,7 @@
 /** Checks that merging sparse bucket counts gives bit-identical results to merging the histograms. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { randomStreams } from "../core/random.ts";
+import { randomStreams } from "../core/random/random.ts";
 import { BucketCounts } from "./bucket-counts.ts";
 import { LatencyHistogram } from "./histogram.ts";
 

@@ -1,7 +1,7 @@
 /** Checks the intervals for proportions and rates against exact values, and measures their coverage. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { randomStreams } from "../core/random.ts";
+import { randomStreams } from "../core/random/random.ts";
 import { countedInterval, poissonBounds, rateInterval, shareInterval } from "./counted.ts";
 import { replicationInterval } from "./interval.ts";
 

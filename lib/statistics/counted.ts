@@ -10,9 +10,10 @@
  * Source: E. L. Korn and B. I. Graubard, "Confidence intervals for proportions with small expected number of
  * positive counts estimated from survey data", Survey Methodology 24(2), 1998.
  */
+
+import { Memo } from "../core/collections/memo.ts";
 import { DomainError } from "../core/errors.ts";
-import { Memo } from "../core/memo.ts";
-import { incompleteBeta, incompleteGammaP, normalQuantile } from "../core/special.ts";
+import { incompleteBeta, incompleteGammaP, normalQuantile } from "../core/math/special.ts";
 import { checkEnough, checkLevel, checkSeries, type Series } from "./checks.ts";
 import { criticalValue } from "./critical-value.ts";
 import { DEFAULT_LEVEL, type Interval, replicationInterval } from "./interval.ts";

@@ -9,7 +9,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../cases.fixture.ts";
-import { type RandomStream, randomStreams } from "../core/random.ts";
+import { type RandomStream, randomStreams } from "../core/random/random.ts";
 import { BatchMeans, batchMeans } from "./batch-means.ts";
 import { LatencyHistogram } from "./histogram.ts";
 import { type Interval, replicationInterval } from "./interval.ts";

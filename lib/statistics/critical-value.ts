@@ -1,6 +1,6 @@
 /** Critical values of Student's t distribution for confidence intervals. */
-import { Memo } from "../core/memo.ts";
-import { studentQuantile } from "../core/special.ts";
+import { Memo } from "../core/collections/memo.ts";
+import { studentQuantile } from "../core/math/special.ts";
 
 /** Values by level and then by degrees of freedom. A study needs the same few values at every point. */
 const known = new Memo<Memo<number>>(16);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import * as simple from "simple-statistics";
-import { normalCdf, normalQuantile } from "../core/special.ts";
+import { normalCdf, normalQuantile } from "../core/math/special.ts";
 import {
   fitLine,
   sampleCorrelation,

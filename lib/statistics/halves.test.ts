@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DomainError } from "../core/errors.ts";
-import { randomStreams } from "../core/random.ts";
+import { randomStreams } from "../core/random/random.ts";
 import { Halves } from "./halves.ts";
 
 function kept(values: readonly number[]): [number, number] {

@@ -7,7 +7,7 @@
  * has a coverage of about 17% instead of 95% (see coverage.test.ts).
  */
 import { DomainError, show } from "../core/errors.ts";
-import { normalQuantile } from "../core/special.ts";
+import { normalQuantile } from "../core/math/special.ts";
 import { checkEnough, checkFinite, checkInteger, checkLevel, checkSeries, type Series } from "./checks.ts";
 import { criticalValue } from "./critical-value.ts";
 import { Moments } from "./moments.ts";

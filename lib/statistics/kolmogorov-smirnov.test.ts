@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { randomStreams } from "../core/random.ts";
+import { randomStreams } from "../core/random/random.ts";
 import { kolmogorovSmirnov, kolmogorovSmirnovTwo } from "./kolmogorov-smirnov.ts";
 
 const uniform = (x: number) => Math.min(1, Math.max(0, x));

@@ -5,7 +5,7 @@
  * the p-values are conservative (too large).
  */
 import { DomainError, show } from "../core/errors.ts";
-import { logGamma } from "../core/special.ts";
+import { logGamma } from "../core/math/special.ts";
 import { checkEnough, checkSeries, type Series } from "./checks.ts";
 
 /** The result of a Kolmogorov–Smirnov test: the statistic and its p-value. */

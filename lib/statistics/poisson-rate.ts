@@ -1,6 +1,6 @@
 /** Exact confidence intervals for the rate of rare events, including zero events. */
 import { DomainError } from "../core/errors.ts";
-import { incompleteGammaP } from "../core/special.ts";
+import { incompleteGammaP } from "../core/math/special.ts";
 import { checkFinite, checkInteger, checkLevel } from "./checks.ts";
 import { DEFAULT_LEVEL, type Interval } from "./interval.ts";
 

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { quantileSorted } from "simple-statistics";
 import { cases } from "../cases.fixture.ts";
-import { randomStreams } from "../core/random.ts";
+import { randomStreams } from "../core/random/random.ts";
 import { LatencyHistogram } from "./histogram.ts";
 import { quantileInterval, sampleQuantile, sectionedQuantile } from "./quantiles.ts";
 import { quantileRank } from "./rank.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { cases } from "../cases.fixture.ts";
-import { randomStreams } from "../core/random.ts";
+import { randomStreams } from "../core/random/random.ts";
 import { type Interval, replicationInterval } from "./interval.ts";
 import { type PrecisionPlan, precisionPlan } from "./sequential.ts";
 

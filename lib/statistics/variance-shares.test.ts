@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type RandomStream, randomStreams } from "../core/random.ts";
+import { type RandomStream, randomStreams } from "../core/random/random.ts";
 import { type PairOutputs, samplePairs, type VarianceShare, varianceShares } from "./variance-shares.ts";
 
 type Output = (inputs: readonly number[], random: RandomStream) => number;

@@ -11,7 +11,7 @@
  * different runs. The noise then averages out rather than being mistaken for an interaction.
  */
 import { DomainError } from "../core/errors.ts";
-import type { RandomStream } from "../core/random.ts";
+import type { RandomStream } from "../core/random/random.ts";
 import { checkEnough, type Series } from "./checks.ts";
 import { DEFAULT_LEVEL, type Interval, replicationInterval } from "./interval.ts";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { cases } from "../cases.fixture.ts";
-import { randomStreams } from "../core/random.ts";
+import { randomStreams } from "../core/random/random.ts";
 import { applyWarmUp, fixedWarmUp, mser, mser5, readWarmUpRule } from "./warm-up.ts";
 
 /** Computes MSER directly from its definition, in O(k²) time. */

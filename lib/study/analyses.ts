@@ -3,12 +3,12 @@
  * defaults to them.
  */
 import { refuseUnknown, show, UsageError } from "../core/errors.ts";
-import { canonicalJson } from "../core/system.ts";
+import { canonicalJson } from "../core/spec/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
-import type { DayOptions } from "./day/day-setup.ts";
+import type { DayOptions } from "./day/setup.ts";
 import type { DeriveOptions } from "./derived/derive-study.ts";
 import type { DifferenceOptions } from "./paired/session.ts";
-import type { GridFactor, PointShape } from "./points.ts";
+import type { GridFactor, PointShape } from "./planning/points.ts";
 import type { StudyPresets, StudyQuestion } from "./presets.ts";
 import { withSource } from "./results/origin.ts";
 import { dimensionOf, type UncertainRange } from "./sensitivity/ranges.ts";

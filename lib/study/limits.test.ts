@@ -1,8 +1,8 @@
 /** Studies that are too large are rejected up front, and long ones can be canceled. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { workload } from "../core/spec/workloads.ts";
 import { linspace } from "../core/units.ts";
-import { workload } from "../core/workloads.ts";
 import { raftSystem, server } from "./study.fixture.ts";
 import { type Study, study } from "./study.ts";
 

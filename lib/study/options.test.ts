@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { workload } from "../core/workloads.ts";
+import { workload } from "../core/spec/workloads.ts";
 import { mm1 } from "../models/queueing/mm1.ts";
 import { type RunOptions, readRunOptions } from "./options.ts";
 import { mm1Study, server } from "./study.fixture.ts";

@@ -7,14 +7,14 @@ import {
   UsageError,
   unknownName,
 } from "../core/errors.ts";
-import { checkNumber, type NumberParameter } from "../core/parameters.ts";
+import { checkNumber, type NumberParameter } from "../core/settings/parameters.ts";
 import { parseQuantity, type TimeInput } from "../core/units.ts";
 import { checkSeed } from "../runs/seeds.ts";
-import type { MeasureReference } from "./estimation/measures.ts";
-import { hasQuantiles, quantileLabel, readMeasure, referenceText } from "./estimation/measures.ts";
-import { checkListeners, readWorkers } from "./job-options.ts";
-import { MAX_POINTS } from "./points.ts";
-import type { ProgressReport } from "./progress.ts";
+import { checkListeners, readWorkers } from "./backends/job-options.ts";
+import type { MeasureReference } from "./estimation/metrics.ts";
+import { hasQuantiles, quantileLabel, readMeasure, referenceText } from "./estimation/metrics.ts";
+import { MAX_POINTS } from "./planning/points.ts";
+import type { ProgressReport } from "./progress/progress.ts";
 
 /**
  * The warm-up rule: discard a fixed number of operations, or let MSER-5 choose the number from pilot runs of

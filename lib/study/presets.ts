@@ -1,8 +1,8 @@
 /** Connects a study to the scenario that it was created from. */
 import type { CompareSpec } from "./estimation/comparison.ts";
-import type { IdlePart } from "./idle-machines.ts";
 import type { RunOptions } from "./options.ts";
-import type { GridFactor, PointShape, PointValue } from "./points.ts";
+import type { IdlePart } from "./planning/idle-machines.ts";
+import type { GridFactor, PointShape, PointValue } from "./planning/points.ts";
 import type { Source } from "./results/origin.ts";
 
 /** A call to one of the methods of `Study`, described as data. */

@@ -1,9 +1,9 @@
 /** Looks up cloud prices in the dated tables in `data/prices`, or in a user's own file. */
 import { DomainError, show, UsageError, unknownName } from "../core/errors.ts";
-import type { PriceSpec } from "../core/prices.ts";
-import type { SystemSpec } from "../core/system.ts";
-import { sheetIn } from "../input/json-sheet.ts";
+import type { PriceSpec } from "../core/spec/prices.ts";
+import type { SystemSpec } from "../core/spec/system.ts";
 import { pricedMachine, priceList } from "../input/price-list.ts";
+import { sheetIn } from "../input/tables/json-sheet.ts";
 import { openText } from "../input/text-source.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { billedRoles } from "./run-cost.ts";

@@ -1,5 +1,5 @@
 /** Resolves a task's protocol, and turns exceptions from user-defined protocols into error outcomes. */
-import type { SystemSpec } from "../core/system.ts";
+import type { SystemSpec } from "../core/spec/system.ts";
 import { thrownByHandler } from "../protocols/handler-error.ts";
 import { protocolIndex, protocolNamed } from "../protocols/index.ts";
 import { loadProtocols } from "../protocols/load-protocol.ts";

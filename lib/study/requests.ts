@@ -2,11 +2,11 @@
  * Counts the outcomes of measured requests. Latencies cover only successful requests, so results report the
  * fraction of unsuccessful requests next to the latencies.
  */
-import type { FaultSpec } from "../core/fault-types.ts";
-import type { SystemSpec } from "../core/system.ts";
+import type { FaultSpec } from "../core/spec/fault-types.ts";
+import type { SystemSpec } from "../core/spec/system.ts";
 import { findProtocol } from "../protocols/index.ts";
-import type { MeasureReference } from "./estimation/measures.ts";
-import { quantileOfLabel } from "./estimation/measures.ts";
+import type { MeasureReference } from "./estimation/metrics.ts";
+import { quantileOfLabel } from "./estimation/metrics.ts";
 import type { Replication } from "./estimation/task.ts";
 
 /** The request outcomes of one run. */

@@ -1,9 +1,9 @@
 /** Compares costs with amounts calculated by hand. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../core/networks.ts";
-import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
-import { workload } from "../core/workloads.ts";
+import { networks } from "../core/spec/networks.ts";
+import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
+import { workload } from "../core/spec/workloads.ts";
 import * as build from "../protocols/builders.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { services as describeServices } from "../protocols/services/describe-services.ts";

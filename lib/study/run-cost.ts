@@ -1,11 +1,11 @@
 /** Computes costs from measured usage. Studies, sizing, and day simulations all use `billOf`. */
-import { HOURS_A_MONTH, type PriceSpec } from "../core/prices.ts";
-import type { NodeId, SystemSpec } from "../core/system.ts";
+import { HOURS_A_MONTH, type PriceSpec } from "../core/spec/prices.ts";
+import type { NodeId, SystemSpec } from "../core/spec/system.ts";
 import type { Warning } from "../core/warning.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { serviceReplicas } from "../simulation/deployment.ts";
 import type { RunResult } from "../simulation/timed/run.ts";
-import type { COSTS } from "./estimation/measures.ts";
+import type { COSTS } from "./estimation/metrics.ts";
 
 export const SECONDS_PER_MONTH = HOURS_A_MONTH * 3600;
 const UNBILLED_ROLES: readonly (string | undefined)[] = ["client", "dispatcher", "router"];

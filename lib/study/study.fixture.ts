@@ -1,10 +1,10 @@
 /** Small systems and studies that several tests share. */
 import { exponential } from "../core/distributions.ts";
-import { cpu, disk } from "../core/machines.ts";
-import { networks } from "../core/networks.ts";
-import type { SystemSpec } from "../core/system.ts";
+import { cpu, disk } from "../core/spec/machines.ts";
+import { networks } from "../core/spec/networks.ts";
+import type { SystemSpec } from "../core/spec/system.ts";
+import { workload } from "../core/spec/workloads.ts";
 import { Mbps, ms, us } from "../core/units.ts";
-import { workload } from "../core/workloads.ts";
 import { mm1 } from "../models/queueing/mm1.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { buildSystem } from "../protocols/system.ts";

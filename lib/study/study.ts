@@ -6,23 +6,20 @@
  */
 
 import { refuseUnknown, show, UsageError } from "../core/errors.ts";
-import { NO_CLIENTS } from "../core/no-clients.ts";
-import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
+import { NO_CLIENTS } from "../core/spec/no-clients.ts";
+import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
+import { openPlace } from "../runs/backends.ts";
 import { protocolCodes } from "../runs/code/protocol-code.ts";
 import { type Executor, inThisThread } from "../runs/executor.ts";
-import { openPlace } from "../runs/places.ts";
 import type { Outcomes, Task } from "../runs/task.ts";
-import { atOnce, inTurns } from "../runs/turns.ts";
+import { atOnce, inTurns } from "../runs/yielding.ts";
 import { StudyAnalyses } from "./analyses.ts";
-import { checkDefinition } from "./check-definition.ts";
-import type { DayAnswer } from "./day/day-answer.ts";
-import type { DayOptions } from "./day/day-setup.ts";
-import {
-  defaultMetricsWithoutWorkload,
-  defaultMetricsWithWorkload,
-  withClientLatencies,
-} from "./default-measures.ts";
+import { readJournal, readOn } from "./backends/job-options.ts";
+import { partOf, splitIntoParts } from "./backends/part.ts";
+import { runPlans } from "./backends/schedule.ts";
+import type { DayAnswer } from "./day/result.ts";
+import type { DayOptions } from "./day/setup.ts";
 import type { Derivation } from "./derived/derivation.ts";
 import type { DeriveOptions } from "./derived/derive-study.ts";
 import { scaledParameterWarnings, withWarnings } from "./diagnosis/scaled-parameters.ts";
@@ -33,11 +30,9 @@ import {
   readCompare,
   refuseInapplicable,
 } from "./estimation/comparison.ts";
-import { type MeasureReference, momentsAmong, refuseForeign } from "./estimation/measures.ts";
+import { type MeasureReference, momentsAmong, refuseForeign } from "./estimation/metrics.ts";
 import { longReplications, replications } from "./estimation/replication.ts";
 import type { ReplicationTask, TaskResult } from "./estimation/task.ts";
-import type { IdlePart } from "./idle-machines.ts";
-import { readJournal, readOn } from "./job-options.ts";
 import {
   mergeRunOptions,
   quantilesWith,
@@ -45,12 +40,18 @@ import {
   type RunSettings,
   readRunOptions,
 } from "./options.ts";
-import type { DesignComparison } from "./paired/design-answer.ts";
+import type { DesignComparison } from "./paired/result.ts";
 import type { DifferenceOptions } from "./paired/session.ts";
-import { partOf, splitIntoParts } from "./part.ts";
-import { checkRecoveryMetrics, type PointBuilder, type PointPlan } from "./plan.ts";
-import { type Planned, planSweep } from "./plan-sweep.ts";
-import { callAtPoint, requireSpec } from "./point-function.ts";
+import { checkDefinition } from "./planning/check-definition.ts";
+import {
+  defaultMetricsWithoutWorkload,
+  defaultMetricsWithWorkload,
+  withClientLatencies,
+} from "./planning/default-measures.ts";
+import type { IdlePart } from "./planning/idle-machines.ts";
+import { checkRecoveryMetrics, type PointBuilder, type PointPlan } from "./planning/plan.ts";
+import { type Planned, planSweep } from "./planning/plan-sweep.ts";
+import { callAtPoint, requireSpec } from "./planning/point-function.ts";
 import {
   type Axes,
   expandPoints,
@@ -62,7 +63,8 @@ import {
   replaceAxes,
   withQuantities,
   zipFactor,
-} from "./points.ts";
+} from "./planning/points.ts";
+import { checkGridSize, isLongStudy, minTotalOperations, ROUGH_SPEED } from "./planning/study-size.ts";
 import type { StudyPresets } from "./presets.ts";
 import { measuredScope } from "./results/measurement-columns.ts";
 import {
@@ -73,14 +75,12 @@ import {
 } from "./results/measurements.ts";
 import { withSource } from "./results/origin.ts";
 import { type RunFacts, StudyResult } from "./results/result.ts";
-import { runPlans } from "./schedule.ts";
-import type { SensitivityAnswer } from "./sensitivity/answer.ts";
 import type { UncertainRange } from "./sensitivity/ranges.ts";
+import type { SensitivityAnswer } from "./sensitivity/result.ts";
 import type { SensitivityOptions } from "./sensitivity/sensitivity.ts";
-import type { SizingAnswer } from "./sizing/answer.ts";
 import type { Range } from "./sizing/candidates.ts";
+import type { SizingAnswer } from "./sizing/result.ts";
 import type { SizingOptions } from "./sizing/smallest.ts";
-import { checkGridSize, isLongStudy, minTotalOperations, ROUGH_SPEED } from "./study-size.ts";
 import type { CrossoverOptions } from "./validity/crossover.ts";
 import type { CrossoverResult } from "./validity/crossover-result.ts";
 import type { ValidityOptions } from "./validity/holds.ts";

@@ -1,5 +1,5 @@
 /** Finds the availability zone of each node, and describes a deployment's placement. */
-import type { NodeId, SystemSpec } from "../core/system.ts";
+import type { NodeId, SystemSpec } from "../core/spec/system.ts";
 import { protocolNamed } from "../protocols/index.ts";
 
 /** Returns each node's zone, which is its site unless the protocol has zones of its own. */

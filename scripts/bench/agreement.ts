@@ -6,7 +6,7 @@
  * few runs.
  */
 import { DomainError } from "../../lib/core/errors.ts";
-import { studentQuantile } from "../../lib/core/special.ts";
+import { studentQuantile } from "../../lib/core/math/special.ts";
 
 /** The mean and the operation count of each run of one engine. */
 export interface EngineMeans {

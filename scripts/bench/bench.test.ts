@@ -4,9 +4,9 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { EventQueue } from "../../lib/core/collections/event-queue.ts";
 import { DataError, DomainError, UsageError } from "../../lib/core/errors.ts";
-import { EventQueue } from "../../lib/core/event-queue.ts";
-import { randomStreams } from "../../lib/core/random.ts";
+import { randomStreams } from "../../lib/core/random/random.ts";
 import { agreements } from "./agreement.ts";
 import { runProgram } from "./program.ts";
 import {

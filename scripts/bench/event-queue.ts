@@ -1,6 +1,6 @@
 /** Runs the hold model (pop an event, push a later one) on Protolab's event queue or on an alternative. */
-import { EventQueue } from "../../lib/core/event-queue.ts";
-import { type RandomStream, randomStreams } from "../../lib/core/random.ts";
+import { EventQueue } from "../../lib/core/collections/event-queue.ts";
+import { type RandomStream, randomStreams } from "../../lib/core/random/random.ts";
 import { childArguments, report } from "./child.ts";
 import {
   type BareQueue,

@@ -1,6 +1,6 @@
 /** Measures the CPU time that one protocol's simulation takes per delivered message. */
 import { LimitError } from "../../lib/core/errors.ts";
-import type { SystemSpec, WorkloadSpec } from "../../lib/core/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../../lib/core/spec/system.ts";
 import { protocolNamed } from "../../lib/protocols/index.ts";
 import { simulateOneOfMany } from "../../lib/runs/long-runs.ts";
 import type { RunResult, SimulateOptions } from "../../lib/simulation/timed/run.ts";

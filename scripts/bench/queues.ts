@@ -1,5 +1,5 @@
 /**
- * Alternatives to `lib/core/event-queue.ts`, kept for comparison. All of them break ties in insertion order.
+ * Alternatives to `lib/core/collections/event-queue.ts`, kept for comparison. All of them break ties in insertion order.
  */
 
 /** The queue interface that the hold benchmark uses. Payloads are integers below 2^20. */

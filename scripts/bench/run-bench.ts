@@ -8,7 +8,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { DataError, DomainError, refuseUnknown, show } from "../../lib/core/errors.ts";
-import { checkNumber } from "../../lib/core/parameters.ts";
+import { checkNumber } from "../../lib/core/settings/parameters.ts";
 import { runProgram } from "./program.ts";
 import { type Report, readReport } from "./report.ts";
 import { type BenchRow, type EngineRuns, makeRows } from "./rows.ts";

@@ -4,9 +4,9 @@
  */
 import { join } from "node:path";
 import { DataError, DomainError } from "../../lib/core/errors.ts";
-import { hasClients } from "../../lib/core/no-clients.ts";
+import { hasClients } from "../../lib/core/spec/no-clients.ts";
 import { protocolIndex } from "../../lib/protocols/index.ts";
-import { workerBundle } from "../../lib/runs/worker-bundle.ts";
+import { workerBundle } from "../../lib/runs/code/worker-bundle.ts";
 import { readSystem } from "../../lib/scenario/systems.ts";
 import type { Case, Effort, Sample } from "./message-cost.ts";
 import { runProgram } from "./program.ts";

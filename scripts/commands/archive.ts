@@ -5,12 +5,12 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, extname, join, relative, resolve, sep } from "node:path";
 import { type Zippable, zipSync } from "fflate";
-import { writeAtomic } from "../../lib/charts/atomic-file.ts";
 import { DataError, UsageError } from "../../lib/core/errors.ts";
+import { writeAtomic } from "../../lib/files/atomic-file.ts";
 import { neededBy } from "../../lib/notebook/archive-files.ts";
 import { reasonOf } from "../../lib/runs/file-error.ts";
 import { quoted } from "../../lib/scenario/source.ts";
-import { PROVENANCE } from "../../lib/study/results/result-folder.ts";
+import { PROVENANCE } from "../../lib/study/export/result-folder.ts";
 import { protolabVersion } from "../../lib/study/version.ts";
 import { checkOutputFile } from "./output-paths.ts";
 import { packProtolab } from "./package-tarball.ts";

@@ -1,5 +1,5 @@
 /** `protolab bench`: compares the simulator's speed with other simulation engines on this machine. */
-import { readParameter } from "../../lib/core/parameters.ts";
+import { readParameter } from "../../lib/core/settings/parameters.ts";
 import { columns, significant } from "../../lib/core/text-table.ts";
 import { type BenchRow, runBench } from "../bench/run-bench.ts";
 import { workloadsNamed } from "../bench/workloads.ts";

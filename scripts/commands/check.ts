@@ -1,12 +1,12 @@
 /** `protolab check [PROTOCOL…]`: fuzzes protocols or their mutants with random walks and fault schedules. */
 
 import { availableParallelism } from "node:os";
-import { type CampaignResult, reportWalk } from "../../lib/campaign/campaign.ts";
-import { type CampaignTask, runCampaigns } from "../../lib/campaign/run-campaigns.ts";
-import { writeAtomic } from "../../lib/charts/atomic-file.ts";
-import { spaceTime } from "../../lib/charts/space-time.ts";
+import { spaceTime } from "../../lib/charts/space-time/space-time.ts";
 import { UsageError } from "../../lib/core/errors.ts";
-import { readSettings } from "../../lib/core/setting-texts.ts";
+import { readSettings } from "../../lib/core/settings/setting-texts.ts";
+import { writeAtomic } from "../../lib/files/atomic-file.ts";
+import { type CampaignResult, reportWalk } from "../../lib/fuzzing/campaign.ts";
+import { type CampaignTask, runCampaigns } from "../../lib/fuzzing/run-campaigns.ts";
 import { readFileText } from "../../lib/input/file-text.ts";
 import { protocolIndex, protocolNamed } from "../../lib/protocols/index.ts";
 import { mutantNamed } from "../../lib/protocols/mutants.ts";
@@ -14,13 +14,7 @@ import { replayLines, scheduleOf, scheduleText, systemUnderTest } from "../../li
 import { nameOf, resultText } from "../../lib/scenario/check/report.ts";
 import { type CheckSettings, readInteger, tasksOf } from "../../lib/scenario/check/tasks.ts";
 import { protocolOf, protocolTexts } from "../../lib/scenario/systems.ts";
-import {
-  fallen,
-  type MutantRow,
-  mutantRow,
-  mutantTable,
-  parseMutantTable,
-} from "../campaign/mutant-table.ts";
+import { fallen, type MutantRow, mutantRow, mutantTable, parseMutantTable } from "../fuzzing/mutant-table.ts";
 import { fileLines } from "./file-list.ts";
 import { checkOutputFile } from "./output-paths.ts";
 import { progressOf } from "./progress.ts";

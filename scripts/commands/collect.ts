@@ -1,7 +1,7 @@
 /** `protolab collect FOLDER`: merges the parts of a sweep into one table and one set of result files. */
 import { DataError } from "../../lib/core/errors.ts";
-import { journalOf, openParts } from "../../lib/study/results/parts-folder.ts";
-import { Inventory } from "../../lib/study/results/parts-inventory.ts";
+import { journalOf, openParts } from "../../lib/study/backends/parts-folder.ts";
+import { Inventory } from "../../lib/study/backends/parts-inventory.ts";
 import { checkOutputFolder } from "./output-paths.ts";
 import { progressOf } from "./progress.ts";
 import { readWorkers } from "./run-flags.ts";

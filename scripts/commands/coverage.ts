@@ -1,6 +1,6 @@
 /** `protolab coverage`: measures how often confidence intervals contain a known true value. */
 import { UsageError } from "../../lib/core/errors.ts";
-import { readParameter } from "../../lib/core/parameters.ts";
+import { readParameter } from "../../lib/core/settings/parameters.ts";
 import { columns, significant } from "../../lib/core/text-table.ts";
 import {
   type CountedCoverage,
@@ -15,8 +15,8 @@ import {
   measureCoverage,
 } from "../../lib/evidence/interval-coverage.ts";
 import { publishFile } from "../../lib/notebook/notebook-file.ts";
+import { openPlace } from "../../lib/runs/backends.ts";
 import { processors } from "../../lib/runs/builtin.ts";
-import { openPlace } from "../../lib/runs/places.ts";
 import { replications } from "../../lib/study/estimation/replication.ts";
 import { fileLines } from "./file-list.ts";
 import { checkOutputFile } from "./output-paths.ts";

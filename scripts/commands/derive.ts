@@ -1,7 +1,7 @@
 /** `protolab derive`: formulas for one protocol, or a table of them for several. */
 import { resolve } from "node:path";
 import { show, UsageError } from "../../lib/core/errors.ts";
-import { readSettings } from "../../lib/core/setting-texts.ts";
+import { readSettings } from "../../lib/core/settings/setting-texts.ts";
 import { scenario } from "../../lib/scenario/scenario.ts";
 import { checkModelFile, type Derivation } from "../../lib/study/derived/derivation.ts";
 import { formulaTable } from "../../lib/study/derived/formula-table.ts";

@@ -8,13 +8,13 @@ import {
   type ExportOptions,
   exportFigures,
   type FigureFormat,
-} from "../../lib/charts/export.ts";
+} from "../../lib/charts/export/export.ts";
 import type { Figure } from "../../lib/charts/figure.ts";
 import { DataError, UsageError, unknownName } from "../../lib/core/errors.ts";
 import { publishFile } from "../../lib/notebook/notebook-file.ts";
-import { exportResult as writeResult } from "../../lib/study/results/result-export.ts";
-import { PROVENANCE } from "../../lib/study/results/result-folder.ts";
-import { readJsonFile, readStoredResult } from "../../lib/study/results/stored-result.ts";
+import { exportResult as writeResult } from "../../lib/study/export/result-export.ts";
+import { PROVENANCE } from "../../lib/study/export/result-folder.ts";
+import { readJsonFile, readStoredResult } from "../../lib/study/export/stored-result.ts";
 import { fileLines } from "./file-list.ts";
 import { checkOutputFolder } from "./output-paths.ts";
 import type { Terminal } from "./terminal.ts";

@@ -1,8 +1,8 @@
 /** `protolab import traces`: builds the description of a deployment from distributed traces. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { writeAtomic } from "../../lib/charts/atomic-file.ts";
 import { show, UsageError, unknownName } from "../../lib/core/errors.ts";
+import { writeAtomic } from "../../lib/files/atomic-file.ts";
 import { importTraces } from "../../lib/scenario/import-traces.ts";
 import { readSeed } from "../../lib/scenario/input.ts";
 import { quoted } from "../../lib/scenario/source.ts";

@@ -1,5 +1,5 @@
 /** `protolab kernel install|uninstall|spec`: the TypeScript kernel for Jupyter and VS Code. */
-import { installKernel, kernelSpec, uninstallKernel } from "../../lib/notebook/kernel-spec.ts";
+import { installKernel, kernelSpec, uninstallKernel } from "../../lib/notebook/kernel/spec.ts";
 import type { Terminal } from "./terminal.ts";
 
 /** Installs, removes, or prints the kernelspec. */

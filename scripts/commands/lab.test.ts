@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { runCli } from "../cli.ts";
-import { endOf, startCommand } from "../command.fixture.ts";
+import { endOf, startCommand } from "../e2e/command.fixture.ts";
 import { recordingTerminal } from "./recording-terminal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-lab-"));

@@ -3,8 +3,8 @@ import { spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { DomainError, UsageError } from "../../lib/core/errors.ts";
-import type { Pages } from "../../lib/lab/pages.ts";
-import { startLab } from "../../lib/lab/server.ts";
+import { startLab } from "../../lib/lab/server/server.ts";
+import type { Pages } from "../../lib/lab/site/pages.ts";
 import { pagesWith } from "./site.ts";
 import type { Terminal } from "./terminal.ts";
 

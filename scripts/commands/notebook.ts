@@ -2,7 +2,7 @@
 import { rmSync } from "node:fs";
 import { basename, extname, isAbsolute, join, relative, resolve } from "node:path";
 import { DomainError, UsageError } from "../../lib/core/errors.ts";
-import { checkNumber } from "../../lib/core/parameters.ts";
+import { checkNumber } from "../../lib/core/settings/parameters.ts";
 import { parseQuantity } from "../../lib/core/units.ts";
 import { projectFile } from "../../lib/input/project-file.ts";
 import {
@@ -28,8 +28,8 @@ import {
   runNotebook,
 } from "../../lib/notebook/notebook-run.ts";
 import { projectRoot } from "../../lib/notebook/project-root.ts";
-import { provenance } from "../../lib/notebook/provenance.ts";
-import { notebookReport } from "../../lib/notebook/report.ts";
+import { provenance } from "../../lib/notebook/report/provenance.ts";
+import { notebookReport } from "../../lib/notebook/report/report.ts";
 import { findingsOf } from "../../lib/notebook/summary-outputs.ts";
 import { describeError, isFileError } from "./describe-error.ts";
 import { fileLines, filesSince } from "./file-list.ts";

@@ -3,7 +3,7 @@
  * other.
  */
 import { UsageError } from "../../lib/core/errors.ts";
-import { readParameter } from "../../lib/core/parameters.ts";
+import { readParameter } from "../../lib/core/settings/parameters.ts";
 import { columns, paragraph, significant } from "../../lib/core/text-table.ts";
 import { policyGrid } from "../../lib/evidence/policies/policy-grid.ts";
 import type { Grid, GridRow, OrderRow } from "../../lib/evidence/policies/run-grid.ts";

@@ -9,7 +9,7 @@ import { findProtocol } from "../../lib/protocols/index.ts";
 import { registerProtocol } from "../../lib/protocols/registry.ts";
 import { isDescriptionFile } from "../../lib/scenario/deployment.ts";
 import { protocolFiles } from "../../lib/scenario/source.ts";
-import { loadUserModule } from "../../lib/study/study-file.ts";
+import { loadUserModule } from "../../lib/study/backends/study-file.ts";
 
 const allowedFiles = new AsyncLocalStorage<readonly string[]>();
 

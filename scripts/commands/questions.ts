@@ -1,14 +1,14 @@
 /** `size`, `sensitivity`, `difference`, and `day`: each turns its flags into one call of a method of `Study`. */
 import { show, UsageError } from "../../lib/core/errors.ts";
-import { readSettings } from "../../lib/core/setting-texts.ts";
+import { readSettings } from "../../lib/core/settings/setting-texts.ts";
 import { parseQuantity } from "../../lib/core/units.ts";
 import { chooseSeed } from "../../lib/scenario/input.ts";
 import { scenario } from "../../lib/scenario/scenario.ts";
 import { scriptOf } from "../../lib/scenario/source.ts";
 import { protocolOf } from "../../lib/scenario/systems.ts";
-import { dayJson, dayLines } from "../../lib/study/day/day-report.ts";
-import type { JobOptions } from "../../lib/study/job-options.ts";
-import type { PointShape } from "../../lib/study/points.ts";
+import type { JobOptions } from "../../lib/study/backends/job-options.ts";
+import { dayJson, dayLines } from "../../lib/study/day/report.ts";
+import type { PointShape } from "../../lib/study/planning/points.ts";
 import type { StudyQuestion } from "../../lib/study/presets.ts";
 import { type Study, study } from "../../lib/study/study.ts";
 import { checkOutputFile } from "./output-paths.ts";

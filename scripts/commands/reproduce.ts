@@ -4,8 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { writeAtomic } from "../../lib/charts/atomic-file.ts";
-import { readParameter } from "../../lib/core/parameters.ts";
+import { readParameter } from "../../lib/core/settings/parameters.ts";
 import { columns, paragraph, significant } from "../../lib/core/text-table.ts";
 import type { ReproducedCase, Reproduction } from "../../lib/evidence/published/case.ts";
 import { EVIDENCE_KINDS, evidenceOf } from "../../lib/evidence/published/evidence.ts";
@@ -17,6 +16,7 @@ import {
   withTablesReplaced,
 } from "../../lib/evidence/published/reproduced-table.ts";
 import { classify, GROUPS, tally } from "../../lib/evidence/published/tally.ts";
+import { writeAtomic } from "../../lib/files/atomic-file.ts";
 import { publishedTable } from "../../lib/input/published-table.ts";
 import { fileLines } from "./file-list.ts";
 import { checkOutputFile } from "./output-paths.ts";

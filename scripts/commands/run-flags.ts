@@ -1,6 +1,6 @@
 /** Parses the flags that select the backend and the number of threads. */
-import { readParameter } from "../../lib/core/parameters.ts";
-import { readPlace } from "../../lib/runs/place-name.ts";
+import { readParameter } from "../../lib/core/settings/parameters.ts";
+import { readPlace } from "../../lib/runs/backend-name.ts";
 
 /** Returns the backend that `--on` names, or undefined for the default. */
 export const readOn = (where: string, text?: string, more: readonly string[] = []): string | undefined =>

@@ -2,9 +2,9 @@
 import { DomainError, UsageError } from "../../lib/core/errors.ts";
 import type { Executor } from "../../lib/runs/executor.ts";
 import type { RunOptions } from "../../lib/study/options.ts";
-import type { PointPlan } from "../../lib/study/plan.ts";
-import type { PointShape } from "../../lib/study/points.ts";
-import { progressText } from "../../lib/study/progress.ts";
+import type { PointPlan } from "../../lib/study/planning/plan.ts";
+import type { PointShape } from "../../lib/study/planning/points.ts";
+import { progressText } from "../../lib/study/progress/progress.ts";
 import type { StudyResult } from "../../lib/study/results/result.ts";
 import type { Study } from "../../lib/study/study.ts";
 import { untilStopped, type Written } from "./export.ts";

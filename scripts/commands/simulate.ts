@@ -1,7 +1,7 @@
 /**
  * `protolab simulate NAME key=value`: simulates one system under one workload and compares it with its model.
  */
-import { readSettings } from "../../lib/core/setting-texts.ts";
+import { readSettings } from "../../lib/core/settings/setting-texts.ts";
 import { withinTime } from "../../lib/runs/within-time.ts";
 import { withFewerRequests } from "../../lib/scenario/rare-requests.ts";
 import { simulateJson, simulateText } from "../../lib/scenario/simulation/report.ts";

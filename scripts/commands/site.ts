@@ -1,6 +1,6 @@
 /** `protolab site`: exports the Explore page, its stories, and notebooks as a static website. */
 import { UsageError } from "../../lib/core/errors.ts";
-import { type Pages, readyPages } from "../../lib/lab/pages.ts";
+import { type Pages, readyPages } from "../../lib/lab/site/pages.ts";
 import type { Terminal } from "./terminal.ts";
 
 export interface SiteFlags {
@@ -13,7 +13,7 @@ export interface SiteFlags {
  * rebuilt only if they are stale.
  */
 export async function madePages(): Promise<Pages> {
-  return readyPages() ?? (await (await import("../../lib/lab/build-pages.ts")).buildPages());
+  return readyPages() ?? (await (await import("../../lib/lab/site/build-pages.ts")).buildPages());
 }
 
 /**
@@ -29,8 +29,8 @@ export async function pagesWith(
 ): Promise<{ readonly names: readonly string[]; readonly build: () => Promise<Pages> }> {
   if (paths.length === 0) return { names: [], build: madePages };
   const { protocolArgument } = await import("./protocol-argument.ts");
-  const { loadUserModule } = await import("../../lib/study/study-file.ts");
-  const { addOwnSystem, withOwnSystems } = await import("../../lib/lab/own-system.ts");
+  const { loadUserModule } = await import("../../lib/study/backends/study-file.ts");
+  const { addOwnSystem, withOwnSystems } = await import("../../lib/lab/explore/own-system.ts");
   const own: ReturnType<typeof addOwnSystem>[] = [];
   for (const path of paths) {
     const exports = await loadUserModule(path);
@@ -47,7 +47,7 @@ export async function pagesWith(
 
 export async function site(terminal: Terminal, folder: string, flags: SiteFlags): Promise<number> {
   const { build } = await pagesWith(flags.protocol ?? [], ".");
-  const { writeSite } = await import("../../lib/lab/site.ts");
+  const { writeSite } = await import("../../lib/lab/site/site.ts");
   const { files, fixed } = await writeSite(folder, { notebooks: flags.notebook, pages: await build() });
   for (const { notebook, why } of fixed)
     terminal.err(`protolab: ${notebook} needs Node, so its page has no sliders: ${why}\n`);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { thorough } from "../../lib/cases.fixture.ts";
-import type { SizingAnswer } from "../../lib/study/sizing/answer.ts";
+import type { SizingAnswer } from "../../lib/study/sizing/result.ts";
 import { runCli } from "../cli.ts";
 import { recordingTerminal } from "./recording-terminal.ts";
 

@@ -1,9 +1,9 @@
 /** Turns `sweep raft,epaxos --over nodes=3,5` into a study, or into a file that exports it. */
 import { dirname, relative, resolve } from "node:path";
-import { writeAtomic } from "../../lib/charts/atomic-file.ts";
-import { readSettings } from "../../lib/core/setting-texts.ts";
+import { readSettings } from "../../lib/core/settings/setting-texts.ts";
+import { writeAtomic } from "../../lib/files/atomic-file.ts";
 import { readAxes, type SweepPlan, studyFileOf } from "../../lib/scenario/sweep-plan.ts";
-import { inParts } from "../../lib/study/results/parts-folder.ts";
+import { inParts } from "../../lib/study/backends/parts-folder.ts";
 import { protocolArgument } from "./protocol-argument.ts";
 
 const WHERE = "sweep";

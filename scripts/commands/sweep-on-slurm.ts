@@ -6,8 +6,10 @@
 import { randomInt } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
 import { DataError, UsageError } from "../../lib/core/errors.ts";
-import { readParameter } from "../../lib/core/parameters.ts";
+import { readParameter } from "../../lib/core/settings/parameters.ts";
 import { type ArrayState, wordsOf } from "../../lib/runs/slurm.ts";
+import { initParts, type PartsRequest, type StudyInParts } from "../../lib/study/backends/parts-folder.ts";
+import { type Inventory, takeInventory } from "../../lib/study/backends/parts-inventory.ts";
 import {
   commandFor,
   type PartsJob,
@@ -15,8 +17,6 @@ import {
   stateOfJobs,
   submitParts,
 } from "../../lib/study/backends/slurm-jobs.ts";
-import { initParts, type PartsRequest, type StudyInParts } from "../../lib/study/results/parts-folder.ts";
-import { type Inventory, takeInventory } from "../../lib/study/results/parts-inventory.ts";
 import { type CollectFlags, collect } from "./collect.ts";
 import { PROGRAM } from "./program-path.ts";
 import { type Progress, progressOf } from "./progress.ts";

@@ -4,17 +4,22 @@ import { randomInt } from "node:crypto";
 import { existsSync } from "node:fs";
 import { parse } from "node:path";
 import { UsageError } from "../../lib/core/errors.ts";
-import { readParameter } from "../../lib/core/parameters.ts";
-import { readSettings } from "../../lib/core/setting-texts.ts";
+import { readParameter } from "../../lib/core/settings/parameters.ts";
+import { readSettings } from "../../lib/core/settings/setting-texts.ts";
 import { productIndex } from "../../lib/products/index.ts";
 import { findProtocol } from "../../lib/protocols/index.ts";
 import { isDescriptionFile } from "../../lib/scenario/deployment.ts";
 import { readSeed } from "../../lib/scenario/input.ts";
 import { studyOf, withSettings } from "../../lib/scenario/sweep-plan.ts";
+import { readPart } from "../../lib/study/backends/part.ts";
+import { initParts, journalOf } from "../../lib/study/backends/parts-folder.ts";
+import {
+  isStudy,
+  loadStudyFile,
+  loadUserModule,
+  type StudyFile,
+} from "../../lib/study/backends/study-file.ts";
 import type { RunOptions } from "../../lib/study/options.ts";
-import { readPart } from "../../lib/study/part.ts";
-import { initParts, journalOf } from "../../lib/study/results/parts-folder.ts";
-import { isStudy, loadStudyFile, loadUserModule, type StudyFile } from "../../lib/study/study-file.ts";
 import { checkOutputFolder } from "./output-paths.ts";
 import { progressOf } from "./progress.ts";
 import { readOn, readWorkers } from "./run-flags.ts";

@@ -6,7 +6,7 @@ import { after, test } from "node:test";
 import { thorough } from "../../lib/cases.fixture.ts";
 import { scenario, study } from "../../lib/index.ts";
 import { runCli } from "../cli.ts";
-import { holdJson } from "../json-shapes.fixture.ts";
+import { holdJson } from "../e2e/json-shapes.fixture.ts";
 import { recordingTerminal } from "./recording-terminal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-validity-"));

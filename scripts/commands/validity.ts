@@ -1,6 +1,6 @@
 /** `holds` and `crossover`: each turns its flags into one call of a method of `Study`. */
 import { show, UsageError } from "../../lib/core/errors.ts";
-import { readSettings } from "../../lib/core/setting-texts.ts";
+import { readSettings } from "../../lib/core/settings/setting-texts.ts";
 import { AUTO } from "../../lib/study/validity/axis.ts";
 import type { SearchResult } from "../../lib/study/validity/search-result.ts";
 import { modelArgument } from "./model-argument.ts";

@@ -1,9 +1,9 @@
 /** `protolab worker`: runs simulation tasks from a Redis queue on this machine's threads. */
 import { UsageError } from "../../lib/core/errors.ts";
+import { isRedis } from "../../lib/runs/backend-name.ts";
 import { processors } from "../../lib/runs/builtin.ts";
-import { isRedis } from "../../lib/runs/place-name.ts";
-import { serveRedis } from "../../lib/runs/redis-worker.ts";
-import { WORK_MODULES } from "../../lib/runs/work-modules.ts";
+import { WORK_MODULES } from "../../lib/runs/code/work-modules.ts";
+import { serveRedis } from "../../lib/runs/redis/worker.ts";
 import { readWorkers } from "./run-flags.ts";
 import type { Terminal } from "./terminal.ts";
 

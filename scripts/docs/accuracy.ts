@@ -4,7 +4,7 @@ import { readReproducedTable } from "../../lib/evidence/published/reproduced-tab
 import { type ClassifiedCase, classify, GROUPS, grouped, tally } from "../../lib/evidence/published/tally.ts";
 import { publishedNames, publishedTable } from "../../lib/input/published-table.ts";
 import { modelIndex } from "../../lib/models/index.ts";
-import { sources } from "../house/sources.ts";
+import { sources } from "../conventions/sources.ts";
 import { code, plain, table } from "./markdown.ts";
 
 type Cases = readonly ClassifiedCase[];

@@ -2,11 +2,11 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { codePath } from "../../lib/files/package-paths.ts";
-import { summarize } from "../../lib/lab/notebook-list.ts";
+import { summarize } from "../../lib/lab/server/notebook-list.ts";
 import { readNotebook } from "../../lib/notebook/notebook-file.ts";
-import { escapeHtml } from "../../lib/notebook/sanitize-html.ts";
+import { escapeHtml } from "../../lib/notebook/report/sanitize-html.ts";
 import { keyChartOf } from "../../lib/notebook/summary-outputs.ts";
-import { notebookFiles } from "../campaign/parts.ts";
+import { notebookFiles } from "../test-runner/parts.ts";
 
 const root = codePath();
 const FOLDER = "pictures/gallery";

@@ -2,7 +2,7 @@
 
 import { dirname } from "node:path";
 import ts from "typescript";
-import { libraryProgram } from "../record/declarations.ts";
+import { libraryProgram } from "../compatibility/declarations.ts";
 import { code, plain, table } from "./markdown.ts";
 import { AUDIENCES, CORE, UNLISTED } from "./visible-names.ts";
 

@@ -1,7 +1,7 @@
 /** Generates the protocol reference in `docs/reference/protocols.md`. */
 
-import { type Parameter, valuesText } from "../../lib/core/parameters.ts";
-import { preferredName } from "../../lib/core/preferred-names.ts";
+import { type Parameter, valuesText } from "../../lib/core/settings/parameters.ts";
+import { preferredName } from "../../lib/core/settings/preferred-names.ts";
 import { modelIndex } from "../../lib/models/index.ts";
 import { protocolIndex } from "../../lib/protocols/index.ts";
 import { LOAD_SETTINGS, MACHINE_SETTINGS, RUN_SETTINGS, type SettingHelp } from "../../lib/scenario/names.ts";

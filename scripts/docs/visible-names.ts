@@ -17,10 +17,10 @@ export const CORE: Readonly<Record<string, readonly string[]>> = {
 export const AUDIENCES: Readonly<Record<string, readonly string[]>> = {
   "Protocols, and parts for writing one": ["protocols", "products", "semantics", "simulation"],
   "Special studies and their results": ["scenario", "study", "runs"],
-  "Machines, workloads, distributions, and files": ["core", "input"],
+  "Machines, workloads, distributions, and files": ["core", "files", "input"],
   "Analytical models, and parts for writing one": ["models", "formula", "derive"],
   "Charts and notebooks": ["charts", "notebook"],
-  "Checking correctness": ["checkers", "campaign"],
+  "Checking correctness": ["checkers", "fuzzing"],
   "Statistics and evidence": ["statistics", "evidence"],
 };
 

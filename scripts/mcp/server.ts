@@ -16,9 +16,9 @@ import type {
 } from "@modelcontextprotocol/server";
 import type { ErrorObject } from "ajv";
 import { DataError, show } from "../../lib/core/errors.ts";
-import { checkNumber } from "../../lib/core/parameters.ts";
+import { checkNumber } from "../../lib/core/settings/parameters.ts";
 import { parseQuantity } from "../../lib/core/units.ts";
-import { lastingPath } from "../../lib/notebook/kernel-spec.ts";
+import { lastingPath } from "../../lib/notebook/kernel/spec.ts";
 import { protolabVersion } from "../../lib/study/version.ts";
 import { PROGRAM } from "../commands/program-path.ts";
 import type { Terminal } from "../commands/terminal.ts";

@@ -12,16 +12,16 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import ts from "typescript";
-import { INCLUDED_FILES, includedPath } from "../../lib/charts/package-file.ts";
+import { INCLUDED_FILES, includedPath } from "../../lib/files/package-file.ts";
 import { codePath } from "../../lib/files/package-paths.ts";
-import { makePages } from "../../lib/lab/build-pages.ts";
-import { licenseNotices } from "../../lib/lab/license-notices.ts";
-import { WORK_MODULES } from "../../lib/runs/work-modules.ts";
-import { bundle } from "../../lib/runs/worker-bundle.ts";
+import { makePages } from "../../lib/lab/site/build-pages.ts";
+import { licenseNotices } from "../../lib/lab/site/license-notices.ts";
+import { WORK_MODULES } from "../../lib/runs/code/work-modules.ts";
+import { bundle } from "../../lib/runs/code/worker-bundle.ts";
 import { writeFormulas } from "./formulas.ts";
 
 const ROOT = codePath();
-const { bundleProgram } = createRequire(import.meta.url)("../../lib/runs/program.cjs") as {
+const { bundleProgram } = createRequire(import.meta.url)("../../lib/runs/code/program.cjs") as {
   bundleProgram(
     root: string,
     ending: "ts" | "js",
@@ -32,10 +32,10 @@ const { bundleProgram } = createRequire(import.meta.url)("../../lib/runs/program
 const BUNDLED = WORK_MODULES.map((module) => `${module}.ts`);
 /** Other modules that are loaded by path instead of being imported. */
 const LOADED = [
-  "lib/notebook/kernel.ts",
+  "lib/notebook/kernel/kernel.ts",
   "lib/lab/app/cell-runtime.ts",
   "lib/lab/app/node-in-page.ts",
-  ...["explore-worker", "explore-tools", "page-catalog", "page-files"].map((name) => `lib/lab/${name}.ts`),
+  ...["worker", "tools", "page-catalog", "page-files"].map((name) => `lib/lab/explore/${name}.ts`),
 ];
 /** The compiler's entry points. */
 const ENTRIES = ["lib/index.ts", "scripts/cli.ts", ...BUNDLED, ...LOADED];
@@ -45,10 +45,10 @@ const EXCLUDED = /\/scripts\/(bench\/|commands\/bench\.ts$)/;
 const COPIED = [
   "lib/entry.js",
   "lib/notebook/kernel-launcher.cjs",
-  "lib/runs/code-cache.cjs",
-  "lib/runs/crash-report.cjs",
-  "lib/runs/program.cjs",
-  "lib/charts/space-time-page",
+  "lib/runs/code/code-cache.cjs",
+  "lib/runs/code/crash-report.cjs",
+  "lib/runs/code/program.cjs",
+  "lib/charts/space-time/page",
   "scripts/new-project",
 ];
 /** The Plotly files that generated pages use. */

@@ -8,7 +8,7 @@
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { includedPath } from "../../lib/charts/package-file.ts";
+import { includedPath } from "../../lib/files/package-file.ts";
 import type { AnyDefinition } from "../../lib/formula/model-program.ts";
 import { preparedSource } from "../../lib/formula/prepared-source.ts";
 import { modelIndex } from "../../lib/models/index.ts";

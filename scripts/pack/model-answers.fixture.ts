@@ -3,7 +3,7 @@
  * package.
  */
 
-import { randomStreams } from "../../lib/core/random.ts";
+import { randomStreams } from "../../lib/core/random/random.ts";
 import type { AnyModel, ModelInput, NumberInput } from "../../lib/formula/model.ts";
 import { modelIndex, models } from "../../lib/models/index.ts";
 

@@ -3,7 +3,7 @@
  * those warnings are true.
  */
 import { readFileSync } from "node:fs";
-import { randomStreams } from "../../lib/core/random.ts";
+import { randomStreams } from "../../lib/core/random/random.ts";
 import { productIndex } from "../../lib/products/index.ts";
 import { idleSettings } from "../../lib/protocols/idle-settings.ts";
 import { protocolIndex } from "../../lib/protocols/index.ts";

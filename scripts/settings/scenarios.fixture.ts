@@ -1,11 +1,12 @@
 /** Generates the scenarios and values for the tests that vary every setting. */
-import type { Parameter } from "../../lib/core/parameters.ts";
-import type { RandomStream } from "../../lib/core/random.ts";
+
+import type { RandomStream } from "../../lib/core/random/random.ts";
+import type { Parameter } from "../../lib/core/settings/parameters.ts";
 import { SI_UNIT } from "../../lib/core/units.ts";
 import { productIndex } from "../../lib/products/index.ts";
 import { protocolNamed } from "../../lib/protocols/index.ts";
 import type { AnyProtocol } from "../../lib/simulation/protocol.ts";
-import { usualOf } from "../../lib/simulation/usual-settings.ts";
+import { usualOf } from "../../lib/simulation/shared-settings.ts";
 import { HINTS, SCALES } from "./hints.fixture.ts";
 import { inputOf, type Scenario, withSettings } from "./trial.fixture.ts";
 

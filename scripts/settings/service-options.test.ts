@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../../lib/cases.fixture.ts";
-import { type RandomStream, randomStreams } from "../../lib/core/random.ts";
+import { type RandomStream, randomStreams } from "../../lib/core/random/random.ts";
 import { idleSettings } from "../../lib/protocols/idle-settings.ts";
 import { inputOf, type Scenario, trialOf } from "./trial.fixture.ts";
 

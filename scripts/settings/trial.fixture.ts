@@ -1,7 +1,7 @@
 /** Runs a small seeded simulation from command-line settings, and reduces it to a fingerprint of its numbers. */
 import { createHash } from "node:crypto";
 import { DomainError, LimitError, UsageError } from "../../lib/core/errors.ts";
-import { hasClients } from "../../lib/core/no-clients.ts";
+import { hasClients } from "../../lib/core/spec/no-clients.ts";
 import { type IdleSetting, idleSettings } from "../../lib/protocols/idle-settings.ts";
 import type { SimulateInput } from "../../lib/scenario/input.ts";
 import { readSystem } from "../../lib/scenario/systems.ts";

@@ -5,7 +5,7 @@
  * of that same object. The simulator and the models therefore always have the same input.
  */
 import { DomainError, show } from "../errors.ts";
-import type { RandomStream } from "../random.ts";
+import type { RandomStream } from "../random/random.ts";
 import type { Dimension } from "../units.ts";
 import type { DeterministicSpec } from "./deterministic.ts";
 import type { EmpiricalSpec } from "./empirical.ts";

@@ -1,7 +1,7 @@
 /** The empirical distribution of a sample. It returns only observed values and does not interpolate. */
 import { DomainError, refuseUnknown, show } from "../errors.ts";
-import { checkNumber } from "../numbers.ts";
-import type { RandomStream } from "../random.ts";
+import type { RandomStream } from "../random/random.ts";
+import { checkNumber } from "../settings/numbers.ts";
 import { type Dimension, formatQuantity, parseQuantity, type TimeInput } from "../units.ts";
 import { Base, type Distribution } from "./distribution.ts";
 import type { Family } from "./family.ts";

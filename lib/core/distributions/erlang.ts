@@ -1,6 +1,7 @@
 /** The Erlang distribution: the sum of `shape` identical exponential phases. Its SCV is 1/shape. */
-import type { RandomStream } from "../random.ts";
-import { incompleteGammaP, incompleteGammaQ } from "../special.ts";
+
+import { incompleteGammaP, incompleteGammaQ } from "../math/special.ts";
+import type { RandomStream } from "../random/random.ts";
 import { type Dimension, formatQuantity, type TimeInput } from "../units.ts";
 import { Base, type Distribution } from "./distribution.ts";
 import { type Family, make } from "./family.ts";

@@ -1,5 +1,5 @@
 /** The exponential distribution. It is memoryless and has an SCV of 1. */
-import type { RandomStream } from "../random.ts";
+import type { RandomStream } from "../random/random.ts";
 import { type Dimension, formatQuantity, type TimeInput } from "../units.ts";
 import { Base, type Distribution } from "./distribution.ts";
 import { type Family, make } from "./family.ts";

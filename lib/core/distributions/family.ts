@@ -5,7 +5,7 @@
  * use this declaration, so they report the same error for a bad value.
  */
 import { UsageError } from "../errors.ts";
-import { fillTable, type NumberParameter, readNumber } from "../numbers.ts";
+import { fillTable, type NumberParameter, readNumber } from "../settings/numbers.ts";
 import type { Dimension } from "../units.ts";
 import type { Distribution } from "./distribution.ts";
 

@@ -1,7 +1,7 @@
 /** The hyperexponential distribution: a mixture of exponentials. Its SCV is at least 1. */
 import { DomainError, refuseUnknown, show } from "../errors.ts";
-import { checkNumber } from "../numbers.ts";
-import type { RandomStream } from "../random.ts";
+import type { RandomStream } from "../random/random.ts";
+import { checkNumber } from "../settings/numbers.ts";
 import { type Dimension, formatQuantity, parseQuantity, type TimeInput } from "../units.ts";
 import { Base, type Distribution } from "./distribution.ts";
 import { type Family, make } from "./family.ts";

@@ -1,7 +1,7 @@
 /** The lognormal distribution, a common fit for measured latencies. */
 import { DomainError, show } from "../errors.ts";
-import type { RandomStream } from "../random.ts";
-import { normalCdf, normalQuantile, normalSurvival } from "../special.ts";
+import { normalCdf, normalQuantile, normalSurvival } from "../math/special.ts";
+import type { RandomStream } from "../random/random.ts";
 import { type Dimension, formatQuantity, type TimeInput } from "../units.ts";
 import { Base, type Distribution } from "./distribution.ts";
 import { type Family, make } from "./family.ts";

@@ -1,7 +1,7 @@
 /** A weighted mixture of distributions, such as 95% cache hits and 5% misses. */
 import { DomainError, refuseUnknown, show, UsageError } from "../errors.ts";
-import { checkNumber } from "../numbers.ts";
-import type { RandomStream } from "../random.ts";
+import type { RandomStream } from "../random/random.ts";
+import { checkNumber } from "../settings/numbers.ts";
 import type { Dimension } from "../units.ts";
 import { Base, type Distribution, type DistributionSpec } from "./distribution.ts";
 import type { Family, Reader } from "./family.ts";

@@ -5,8 +5,8 @@
  * resulting object describe the truncated distribution.
  */
 import { DomainError, show } from "../errors.ts";
-import type { RandomStream } from "../random.ts";
-import { millsRatio, normalSurvival } from "../special.ts";
+import { millsRatio, normalSurvival } from "../math/special.ts";
+import type { RandomStream } from "../random/random.ts";
 import { type Dimension, formatQuantity, type TimeInput } from "../units.ts";
 import { Base, type Distribution } from "./distribution.ts";
 import { type Family, make } from "./family.ts";

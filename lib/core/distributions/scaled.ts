@@ -1,7 +1,7 @@
 /** A distribution multiplied by a constant, such as half of a round-trip time. */
 import { refuseUnknown } from "../errors.ts";
-import { readNumber } from "../numbers.ts";
-import type { RandomStream } from "../random.ts";
+import type { RandomStream } from "../random/random.ts";
+import { readNumber } from "../settings/numbers.ts";
 import type { Dimension } from "../units.ts";
 import { Deterministic } from "./deterministic.ts";
 import { Base, type Distribution, type DistributionSpec } from "./distribution.ts";

@@ -1,7 +1,7 @@
 /** A distribution plus a constant, such as jitter plus a propagation delay. */
 import { refuseUnknown } from "../errors.ts";
-import { checkNumber } from "../numbers.ts";
-import type { RandomStream } from "../random.ts";
+import type { RandomStream } from "../random/random.ts";
+import { checkNumber } from "../settings/numbers.ts";
 import { type Dimension, formatQuantity, parseQuantity } from "../units.ts";
 import { Deterministic } from "./deterministic.ts";
 import { Base, type Distribution, type DistributionSpec, type Summary } from "./distribution.ts";

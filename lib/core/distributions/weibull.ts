@@ -1,6 +1,7 @@
 /** The Weibull distribution. Its hazard rate falls over time if shape < 1 and rises if shape > 1. */
-import type { RandomStream } from "../random.ts";
-import { logGamma } from "../special.ts";
+
+import { logGamma } from "../math/special.ts";
+import type { RandomStream } from "../random/random.ts";
 import { type Dimension, formatQuantity, type TimeInput } from "../units.ts";
 import { Base, type Distribution } from "./distribution.ts";
 import { type Family, make } from "./family.ts";

@@ -1,6 +1,6 @@
 /** Reads single fields of a deployment's description. Errors give the path to the invalid field. */
 import { DomainError, show, unknownName } from "../errors.ts";
-import { type NumberParameter, readNumber } from "../numbers.ts";
+import { type NumberParameter, readNumber } from "../settings/numbers.ts";
 
 export const UNLIMITED = Number.POSITIVE_INFINITY;
 

@@ -1,6 +1,6 @@
 /** The public entry point of the load balancing policy grid, used by notebooks and the command line. */
 import { refuseMisplaced, show, UsageError, unknownName } from "../../core/errors.ts";
-import { checkNumber } from "../../core/parameters.ts";
+import { checkNumber } from "../../core/settings/parameters.ts";
 import { processors } from "../../runs/builtin.ts";
 import { LOADS, POLICIES, SIZES } from "./cases.ts";
 import { type Grid, runGrid } from "./run-grid.ts";

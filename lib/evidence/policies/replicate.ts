@@ -1,14 +1,14 @@
 /** One run of one policy in the grid, as executed by a worker thread. */
 import { exponential } from "../../core/distributions.ts";
-import { networks } from "../../core/networks.ts";
-import type { SystemSpec } from "../../core/system.ts";
+import { networks } from "../../core/spec/networks.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { seconds } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
 import type { BalancerSettings } from "../../protocols/balancing/balancer-settings.ts";
 import { queueRun } from "../../protocols/balancing/queue-run.ts";
 import { balancer } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
-import { inPieces, type Piece } from "../../runs/piece.ts";
+import { inPieces, type Piece } from "../../runs/call-task.ts";
 import type { Work } from "../../runs/task.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 

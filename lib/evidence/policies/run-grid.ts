@@ -3,8 +3,8 @@
  * theory. The runs execute on workers.
  */
 
-import { pieceOf } from "../../runs/piece.ts";
-import { runPieces } from "../../runs/run-pieces.ts";
+import { pieceOf } from "../../runs/call-task.ts";
+import { runPieces } from "../../runs/run-calls.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { type Verdict, verdict } from "../../statistics/verdict.ts";
 import { controlledInterval } from "../published/supermarket-simulation.ts";

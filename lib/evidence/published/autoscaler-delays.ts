@@ -2,8 +2,8 @@
  * Reproduces the Kubernetes autoscaling delay, which is the time from a load increase until new servers are
  * ready. The delay is both computed as a sum of stages and simulated.
  */
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { models } from "../../models/index.ts";
 import { balancer } from "../../protocols/balancing/balancer.ts";
 import { protocolNamed } from "../../protocols/index.ts";

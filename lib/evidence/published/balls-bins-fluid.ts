@@ -1,7 +1,7 @@
 /**
  * Balls into bins with d choices: the fraction of bins at each load, from the fluid limit and by simulation.
  */
-import { randomStreams } from "../../core/random.ts";
+import { randomStreams } from "../../core/random/random.ts";
 import { models } from "../../models/index.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { Cases, type ReproduceContext, type Reproduction } from "./case.ts";

@@ -11,7 +11,7 @@ import {
   type ElectionTask,
   electionRunsOf,
   runElectionTask,
-} from "../../study/special/election-run.ts";
+} from "../../study/experiments/election-run.ts";
 
 export const benchmarkedRaft: typeof raft = {
   ...raft,

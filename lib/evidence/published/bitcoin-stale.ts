@@ -2,7 +2,7 @@
  * Reproduces the stale block rates that Gervais et al. report for each block interval and relay scheme. The
  * simulation uses the paper's miners, and the model uses the propagation delays between them.
  */
-import { networks } from "../../core/networks.ts";
+import { networks } from "../../core/spec/networks.ts";
 import { models } from "../../models/index.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { proofOfWork } from "../../protocols/ledger/proof-of-work/proof-of-work.ts";

@@ -2,9 +2,9 @@
  * Production block stores: re-replication time after a node failure in GFS and HDFS, and GFS client
  * throughput.
  */
-import { fault } from "../../core/faults.ts";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { models } from "../../models/index.ts";
 import { blockStore } from "../../protocols/applications/block-store/block-store.ts";
 import { protocolNamed } from "../../protocols/index.ts";

@@ -5,8 +5,8 @@
  * One operation represents a burst of transactions. Links have an assumed jitter of 5%, without which the
  * nodes would run in lockstep.
  */
-import type { NetworkSpec } from "../../core/system.ts";
-import { network } from "../../input/rtt-matrix.ts";
+import type { NetworkSpec } from "../../core/spec/system.ts";
+import { network } from "../../input/rtt/matrix.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
 
 export const FIVE_REGIONS = ["us-east-1", "eu-north-1", "ap-southeast-2", "us-west-1", "ap-northeast-1"];

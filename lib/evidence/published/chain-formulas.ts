@@ -2,7 +2,7 @@
  * Blockchain models: Nakamoto's double-spend probability, Decker and Wattenhofer's fork rate, and selfish
  * mining, which is also simulated.
  */
-import { networks } from "../../core/networks.ts";
+import { networks } from "../../core/spec/networks.ts";
 import { models } from "../../models/index.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { proofOfWork } from "../../protocols/ledger/proof-of-work/proof-of-work.ts";

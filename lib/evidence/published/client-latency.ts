@@ -1,6 +1,6 @@
 /** Simulated client latency in milliseconds, for comparison with measurements of real products. */
 import { empirical } from "../../core/distributions.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import type { Interval } from "../../statistics/interval.ts";

@@ -6,9 +6,9 @@
  * `lib/study/theory/transactions/commit-costs.test.ts` covers 2 to 50 managers and up to seven faults.
  */
 import { DataError } from "../../core/errors.ts";
-import { disk } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { disk } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { models } from "../../models/index.ts";
 import { atomicCommit } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";

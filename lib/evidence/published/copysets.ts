@@ -1,5 +1,5 @@
 /** Copysets (Cidon et al. 2013): data loss probability, recovery load, and recovery time. */
-import { type RandomStream, randomStreams } from "../../core/random.ts";
+import { type RandomStream, randomStreams } from "../../core/random/random.ts";
 import { models } from "../../models/index.ts";
 import { copysetsOf, orderSets, sharedSets } from "../../protocols/replication/copyset-placement.ts";
 import { replicationInterval } from "../../statistics/interval.ts";

@@ -2,10 +2,10 @@
  * Anti-entropy on Xerox's network (Demers et al. 1987, Tables 4 and 5), limited to the results that do not
  * depend on its topology.
  */
-import { networks } from "../../core/networks.ts";
+import { networks } from "../../core/spec/networks.ts";
 import { gossip as build } from "../../protocols/builders.ts";
 import { gossip } from "../../protocols/membership/gossip.ts";
-import { timeUntil } from "../../simulation/own-measures.ts";
+import { timeUntil } from "../../simulation/custom-metrics.ts";
 import { erased } from "../../simulation/protocol.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";

@@ -2,7 +2,7 @@
  * Rumor mongering (Demers et al. 1987, Tables 1 to 3): the residue of uninformed sites, the traffic, and the
  * delay.
  */
-import { networks } from "../../core/networks.ts";
+import { networks } from "../../core/spec/networks.ts";
 import { models } from "../../models/index.ts";
 import { rumourMongering } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";

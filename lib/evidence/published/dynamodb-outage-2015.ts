@@ -3,8 +3,8 @@
  * were paused.
  */
 import { exponential } from "../../core/distributions.ts";
-import { fault } from "../../core/faults.ts";
-import { workload } from "../../core/workloads.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { services } from "../../protocols/services/describe-services.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";

@@ -3,7 +3,7 @@
  * faster. The comparison uses both the analytical model and the simulation.
  */
 import { models } from "../../models/index.ts";
-import { simulateQueues } from "../../study/special/queues.ts";
+import { simulateQueues } from "../../study/experiments/queues.ts";
 import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const ROUNDING_NOTE = "any difference arises because the table is rounded to four digits";

@@ -5,11 +5,11 @@
  * n is the full cluster size. There is no initial leader, as after a leader crash, and link latency is
  * constant. Each run ends before any node starts a second election.
  */
-import { networks } from "../../core/networks.ts";
-import { majority } from "../../core/system.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { majority } from "../../core/spec/system.ts";
 import { raft } from "../../protocols/consensus/raft/raft.ts";
 import { systemBuilder } from "../../protocols/system.ts";
-import { inPieces, type Piece } from "../../runs/piece.ts";
+import { inPieces, type Piece } from "../../runs/call-task.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import type { Work } from "../../runs/task.ts";
 import { erased } from "../../simulation/protocol.ts";

@@ -10,11 +10,11 @@
  * Generalized Paxos is omitted because Protolab does not implement it. The five-site setup is omitted because
  * the table has only four of the ten RTTs between those sites.
  */
-import { cpu } from "../../core/machines.ts";
-import type { NetworkSpec, SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { cpu } from "../../core/spec/machines.ts";
+import type { NetworkSpec, SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { us } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
-import { network } from "../../input/rtt-matrix.ts";
+import { network } from "../../input/rtt/matrix.ts";
 import { models } from "../../models/index.ts";
 import { epaxos } from "../../protocols/consensus/epaxos/epaxos.ts";
 import { mencius } from "../../protocols/consensus/mencius/mencius.ts";

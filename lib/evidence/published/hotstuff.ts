@@ -1,7 +1,7 @@
 /** HotStuff as its authors measured it across five regions, without failures. The tables' headers list the caveats. */
 import { mean, shuffle } from "simple-statistics";
-import { randomStreams } from "../../core/random.ts";
-import { workload } from "../../core/workloads.ts";
+import { randomStreams } from "../../core/random/random.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { hotstuff } from "../../protocols/ledger/hotstuff/hotstuff.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { erased } from "../../simulation/protocol.ts";

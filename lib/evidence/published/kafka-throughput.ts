@@ -4,9 +4,9 @@
  * The producer's CPU time per record, its bandwidth, and the software delay per message are fitted.
  * Everything else comes from Kafka's defaults and the setup stated in the tables.
  */
-import { cpu } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { cpu } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { log } from "../../protocols/applications/log/log.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { systemBuilder } from "../../protocols/system.ts";

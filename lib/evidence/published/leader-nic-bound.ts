@@ -2,8 +2,8 @@
  * The write throughput that a leader's NIC can sustain. It is computed with a model and measured in a
  * simulation of Multi-Paxos at saturation.
  */
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { models } from "../../models/index.ts";
 import { multiPaxos } from "../../protocols/consensus/multi-paxos/multi-paxos.ts";
 import { systemBuilder } from "../../protocols/system.ts";

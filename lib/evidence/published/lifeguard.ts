@@ -2,9 +2,10 @@
  * Lifeguard's measurements (Dadgar, Phillips, and Currey 2018, §V), simulated by `swim` with memberlist's
  * settings and 128 members. Each Lifeguard extension is tested alone and in combination.
  */
-import { fault } from "../../core/faults.ts";
-import { networks } from "../../core/networks.ts";
-import { randomStreams } from "../../core/random.ts";
+
+import { randomStreams } from "../../core/random/random.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { networks } from "../../core/spec/networks.ts";
 import { swim } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";

@@ -3,9 +3,9 @@
  * routing.
  */
 import { exponential } from "../../core/distributions.ts";
-import { networks } from "../../core/networks.ts";
-import { randomStreams } from "../../core/random.ts";
-import { workload } from "../../core/workloads.ts";
+import { randomStreams } from "../../core/random/random.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { llmServing } from "../../protocols/services/llm-serving/llm-serving.ts";
 import { systemBuilder } from "../../protocols/system.ts";

@@ -1,8 +1,8 @@
 /**
  * 300 chat requests to a real vLLM server, replayed in the simulator to compare TTFT and end-to-end latency.
  */
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { llmServing } from "../../protocols/services/llm-serving/llm-serving.ts";
 import { systemBuilder } from "../../protocols/system.ts";

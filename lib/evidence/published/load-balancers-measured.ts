@@ -3,8 +3,8 @@
  * documented settings.
  */
 import { exponential, mixture } from "../../core/distributions.ts";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { products } from "../../products/system.ts";
 import { Cases, type Reproduction } from "./case.ts";
 import { clientLatency, runRanges } from "./client-latency.ts";

@@ -13,10 +13,10 @@
  * thesis gives no RTT, so the Zab paper's 0.1 ms ping on 1 Gbit/s Ethernet was adopted before the first run.
  * Delays are constant, because no jitter is published and tuning it would fit the rows being predicted.
  */
-import { cpu, disk } from "../../core/machines.ts";
-import type { SystemSpec } from "../../core/system.ts";
-import { workload } from "../../core/workloads.ts";
-import { network } from "../../input/rtt-matrix.ts";
+import { cpu, disk } from "../../core/spec/machines.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
+import { network } from "../../input/rtt/matrix.ts";
 import { models } from "../../models/index.ts";
 import { raft } from "../../protocols/consensus/raft/raft.ts";
 import { systemBuilder } from "../../protocols/system.ts";

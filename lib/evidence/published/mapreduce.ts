@@ -1,8 +1,8 @@
 /** The MapReduce paper's sort benchmark: with backup tasks, without them, and with 200 workers killed. */
 import { normalTruncated } from "../../core/distributions.ts";
-import { fault } from "../../core/faults.ts";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { jobScheduler } from "../../protocols/applications/job-scheduler/job-scheduler.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { systemBuilder } from "../../protocols/system.ts";

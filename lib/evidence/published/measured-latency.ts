@@ -1,6 +1,6 @@
 /** Compares a product's simulated latency with one measured run. */
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
-import { workload } from "../../core/workloads.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import type { Cases, ReproduceContext } from "./case.ts";
 import { clientLatency, runRanges } from "./client-latency.ts";
 

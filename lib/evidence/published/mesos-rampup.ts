@@ -3,8 +3,8 @@
  * time is both simulated and modeled as the maximum of n task durations.
  */
 import { exponential } from "../../core/distributions.ts";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { models } from "../../models/index.ts";
 import { jobScheduler } from "../../protocols/applications/job-scheduler/job-scheduler.ts";
 import { protocolNamed } from "../../protocols/index.ts";

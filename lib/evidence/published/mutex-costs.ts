@@ -12,9 +12,9 @@
  * entry.
  */
 import { exponential } from "../../core/distributions.ts";
-import { networks } from "../../core/networks.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
-import { workload } from "../../core/workloads.ts";
+import { networks } from "../../core/spec/networks.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { mutex } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";

@@ -7,8 +7,8 @@
  * (Montreal) is used instead.
  */
 import { mean, quantile } from "simple-statistics";
-import { fault } from "../../core/faults.ts";
-import { workload } from "../../core/workloads.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { mysticeti } from "../../protocols/ledger/mysticeti/mysticeti.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { erased } from "../../simulation/protocol.ts";

@@ -3,7 +3,7 @@
  * its caveats.
  */
 import { mean } from "simple-statistics";
-import { workload } from "../../core/workloads.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { narwhal } from "../../protocols/ledger/narwhal/narwhal.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { erased } from "../../simulation/protocol.ts";

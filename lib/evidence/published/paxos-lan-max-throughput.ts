@@ -1,10 +1,10 @@
 /** The published Paxos model: the leader's maximum throughput and its mean quorum round trip. */
 import { normalTruncated } from "../../core/distributions.ts";
-import { cpu } from "../../core/machines.ts";
+import { cpu } from "../../core/spec/machines.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { parseQuantity } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
 import { publishedTable } from "../../input/published-table.ts";
-import { network } from "../../input/rtt-matrix.ts";
+import { network } from "../../input/rtt/matrix.ts";
 import { models } from "../../models/index.ts";
 import { multiPaxos } from "../../protocols/consensus/multi-paxos/multi-paxos.ts";
 import { systemBuilder } from "../../protocols/system.ts";

@@ -1,8 +1,8 @@
 /** PBFT's latency microbenchmark, as measured by its authors. */
 import { mean } from "simple-statistics";
-import { cpu } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { cpu } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { pbft } from "../../protocols/ledger/pbft/pbft.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { erased } from "../../simulation/protocol.ts";

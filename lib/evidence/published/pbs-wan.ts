@@ -7,7 +7,7 @@
  * the four one-way delays. The writer's and reader's datacenters are chosen independently at random. The
  * exact model (`quorumStaleness`) does not apply, because it assumes identical replicas.
  */
-import { RandomStream } from "../../core/random.ts";
+import { RandomStream } from "../../core/random/random.ts";
 import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 import { TRACES } from "./pbs.ts";
 

@@ -1,7 +1,7 @@
 /** Tests the building blocks of the placement and dispatch reproductions against enumeration and M/M/1. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { randomStreams } from "../../core/random.ts";
+import { randomStreams } from "../../core/random/random.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { throwBalls } from "./balls-bins-fluid.ts";
 import type { ReproduceContext } from "./case.ts";

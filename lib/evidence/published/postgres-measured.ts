@@ -2,8 +2,8 @@
  * Commit latency of a real PostgreSQL server with synchronous standbys, compared with simulated
  * primary-backup replication.
  */
-import { disk } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
+import { disk } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
 import { ms } from "../../core/units.ts";
 import { products } from "../../products/system.ts";
 import { Cases, type Reproduction } from "./case.ts";

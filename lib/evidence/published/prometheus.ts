@@ -1,6 +1,6 @@
 /** Prometheus alert delay, as derived from its source code and as measured on real servers. */
 import { exponential, uniform } from "../../core/distributions.ts";
-import { networks } from "../../core/networks.ts";
+import { networks } from "../../core/spec/networks.ts";
 import { models } from "../../models/index.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { monitoring } from "../../protocols/services/monitoring/monitoring.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deterministic, exponential } from "../../core/distributions.ts";
-import { randomStreams } from "../../core/random.ts";
+import { randomStreams } from "../../core/random/random.ts";
 import { erlangB } from "../../models/queueing/erlang-b.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { batchCosts, batchedRate } from "./kafka-batching.ts";

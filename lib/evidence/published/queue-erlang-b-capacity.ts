@@ -3,7 +3,7 @@
  * checks that blocking does not depend on the shape of the service time distribution.
  */
 import { type Distribution, deterministic, distributionFrom, exponential } from "../../core/distributions.ts";
-import { type RandomStream, randomStreams } from "../../core/random.ts";
+import { type RandomStream, randomStreams } from "../../core/random/random.ts";
 import { erlangBCapacity } from "../../models/queueing/erlang-b-planning.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import { replicationInterval } from "../../statistics/interval.ts";

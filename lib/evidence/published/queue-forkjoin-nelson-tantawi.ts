@@ -6,7 +6,7 @@
  * The mean task response time, which is known to be 1/(μ − λ), is therefore used as a control variate (Law,
  * Simulation Modeling and Analysis, 5th ed. 2015, §11.4).
  */
-import { type RandomStream, randomStreams } from "../../core/random.ts";
+import { type RandomStream, randomStreams } from "../../core/random/random.ts";
 import { forkJoin } from "../../models/queueing/fork-join.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import { fitLine } from "../../statistics/descriptive.ts";

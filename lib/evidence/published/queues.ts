@@ -7,13 +7,13 @@
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
-import { cpu } from "../../core/machines.ts";
-import { workload } from "../../core/workloads.ts";
-import { network } from "../../input/rtt-matrix.ts";
+import { cpu } from "../../core/spec/machines.ts";
+import { workload } from "../../core/spec/workloads.ts";
+import { network } from "../../input/rtt/matrix.ts";
 import { station } from "../../protocols/balancing/station.ts";
 import { systemBuilder } from "../../protocols/system.ts";
+import { openPlace } from "../../runs/backends.ts";
 import { runAll } from "../../runs/executor.ts";
-import { openPlace } from "../../runs/places.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import type { Outcomes } from "../../runs/task.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";

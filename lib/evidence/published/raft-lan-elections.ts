@@ -16,16 +16,16 @@
  * this interpretation was chosen after seeing the table. The model uses a constant 4.8 ms.
  */
 import { deterministic, exponential } from "../../core/distributions.ts";
-import { disk } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
-import { electionTimeLaw } from "../../models/consensus/election-time-distribution.ts";
+import { disk } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { electionTimeLaw } from "../../models/consensus/elections/election-time-distribution.ts";
 import { models } from "../../models/index.ts";
 import { systemBuilder } from "../../protocols/system.ts";
-import { THREADS } from "../../runs/place-name.ts";
+import { THREADS } from "../../runs/backend-name.ts";
 import { erased } from "../../simulation/protocol.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { verdict } from "../../statistics/verdict.ts";
-import { type ElectionResult, electionsOn } from "../../study/special/elections.ts";
+import { type ElectionResult, electionsOn } from "../../study/experiments/elections.ts";
 import { benchmarkedElections, benchmarkedRaft } from "./benchmarked-raft.ts";
 import { Cases, type ReproduceContext, type ReproducedCase, type Reproduction, shifted } from "./case.ts";
 

@@ -1,7 +1,7 @@
 /** The probability of a split vote in Raft with constant latency, by model and by simulation. */
 import { models } from "../../models/index.ts";
-import { pieceOf } from "../../runs/piece.ts";
-import { runPieces } from "../../runs/run-pieces.ts";
+import { pieceOf } from "../../runs/call-task.ts";
+import { runPieces } from "../../runs/run-calls.ts";
 import { proportionInterval } from "../../statistics/interval.ts";
 import { asPrinted, Cases, type ReproduceContext, type Reproduction } from "./case.ts";
 import { splitVoteCounts } from "./elections.ts";

@@ -3,9 +3,9 @@
  * with simulation.
  */
 
-import type { FaultSpec } from "../../core/fault-types.ts";
-import { fault } from "../../core/faults.ts";
-import { networks } from "../../core/networks.ts";
+import type { FaultSpec } from "../../core/spec/fault-types.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { networks } from "../../core/spec/networks.ts";
 import { products } from "../../products/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";

@@ -2,8 +2,8 @@
  * Write latency of real ZooKeeper, NATS, and RabbitMQ clusters at the leader and at a follower, compared with
  * simulation.
  */
-import { disk } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
+import { disk } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
 import { ms } from "../../core/units.ts";
 import { LOG_MEASUREMENTS } from "../../products/costs.ts";
 import { products } from "../../products/system.ts";

@@ -1,9 +1,9 @@
 /**
  * Whether a real HAProxy deployment with retries recovers after its servers pause, compared with simulation.
  */
-import { fault } from "../../core/faults.ts";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { products } from "../../products/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";

@@ -2,9 +2,9 @@
  * Finds the utilization above which a retry storm sustains itself (a metastable failure), using both the
  * analytical model and simulation.
  */
-import { fault } from "../../core/faults.ts";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { models } from "../../models/index.ts";
 import { balancer } from "../../protocols/balancing/balancer.ts";
 import { protocolNamed } from "../../protocols/index.ts";

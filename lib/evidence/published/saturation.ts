@@ -1,5 +1,5 @@
 /** Measures maximum throughput, using enough closed-loop clients to keep the bottleneck busy. */
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Estimate } from "../../study/estimation/estimates.ts";
 import { study } from "../../study/study.ts";
 import type { ReproduceContext } from "./case.ts";

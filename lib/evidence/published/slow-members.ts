@@ -5,7 +5,7 @@
  * In HashiCorp's memberlist library, the probe loop and the gossip loop each block at their first message of
  * such a period. Suspicion timers keep running.
  */
-import type { NodeId } from "../../core/system.ts";
+import type { NodeId } from "../../core/spec/system.ts";
 import { swim } from "../../protocols/membership/swim.ts";
 import type { Ctx, SwimMessage, SwimNode } from "../../protocols/membership/swim-state.ts";
 import { type AnyProtocol, erased } from "../../simulation/protocol.ts";

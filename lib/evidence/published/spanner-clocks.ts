@@ -2,10 +2,10 @@
  * Spanner's TrueTime uncertainty and commit wait, derived from the paper's clock settings and log write
  * times.
  */
-import { disk } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
+import { disk } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { ms } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
 import { models } from "../../models/index.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { systemBuilder } from "../../protocols/system.ts";

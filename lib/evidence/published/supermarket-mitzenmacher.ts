@@ -3,8 +3,8 @@
  * servers.
  */
 import { models } from "../../models/index.ts";
-import { pieceOf } from "../../runs/piece.ts";
-import { runPieces } from "../../runs/run-pieces.ts";
+import { pieceOf } from "../../runs/call-task.ts";
+import { runPieces } from "../../runs/run-calls.ts";
 import { Cases, type ReproduceContext, type Reproduction } from "./case.ts";
 import { type ChoicesRun, choicesRuns, controlledInterval } from "./supermarket-simulation.ts";
 

@@ -7,9 +7,10 @@
  * holding time, and Little's law gives the mean response time. The mean number of busy servers, known to be
  * nλ, is returned as a control variate.
  */
-import { type RandomStream, randomStreams } from "../../core/random.ts";
-import { studentQuantile } from "../../core/special.ts";
-import { inPieces, type Piece } from "../../runs/piece.ts";
+
+import { studentQuantile } from "../../core/math/special.ts";
+import { type RandomStream, randomStreams } from "../../core/random/random.ts";
+import { inPieces, type Piece } from "../../runs/call-task.ts";
 import type { Work } from "../../runs/task.ts";
 import type { Interval } from "../../statistics/interval.ts";
 

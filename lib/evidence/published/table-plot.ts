@@ -2,10 +2,10 @@
 import { unknownName } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
 import { type PublishedTable, publishedTable as readTable } from "../../input/published-table.ts";
+import { parameterTitle } from "../../study/plots/figure-text.ts";
 import { type PlotSource, plainMetric } from "../../study/plots/source.ts";
 import type { AnyPoint, SweepPlotOptions } from "../../study/plots/sweep-options.ts";
 import { sweepPlot } from "../../study/plots/sweep-plot.ts";
-import { parameterTitle } from "../../study/results/figure-text.ts";
 
 /** A published table that can chart its columns. */
 export interface PlottableTable extends PublishedTable {

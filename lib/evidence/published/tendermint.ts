@@ -4,8 +4,8 @@
  * the offered rate, so every row at those two rates counts as fitted.
  */
 import { mean } from "simple-statistics";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { tendermint } from "../../protocols/ledger/tendermint/tendermint.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { erased } from "../../simulation/protocol.ts";

@@ -5,9 +5,9 @@
  * The cost outside the broadcast round (clients, JVM, and disk) is unknown, so it is fitted to the 3-server
  * row. The model and the simulation then predict the other rows.
  */
-import { cpu } from "../../core/machines.ts";
-import { workload } from "../../core/workloads.ts";
-import { network } from "../../input/rtt-matrix.ts";
+import { cpu } from "../../core/spec/machines.ts";
+import { workload } from "../../core/spec/workloads.ts";
+import { network } from "../../input/rtt/matrix.ts";
 import { models } from "../../models/index.ts";
 import { zab } from "../../protocols/consensus/zab/zab.ts";
 import { systemBuilder } from "../../protocols/system.ts";

@@ -2,10 +2,10 @@
  * The write outage of a real ZooKeeper ensemble after its leader is killed or partitioned, compared with
  * simulation.
  */
-import { fault } from "../../core/faults.ts";
-import { disk } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { disk } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { products } from "../../products/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";

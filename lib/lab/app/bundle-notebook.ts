@@ -13,12 +13,12 @@ import { preparedSource } from "../../formula/prepared-source.ts";
 import { projectFile } from "../../input/project-file.ts";
 import { modelIndex } from "../../models/index.ts";
 import { importsOf } from "../../notebook/archive-files.ts";
-import { isRelative, isUserFile } from "../../notebook/imported-files.ts";
+import { isRelative, isUserFile } from "../../notebook/compiler/imported-files.ts";
 import { projectRoot } from "../../notebook/project-root.ts";
 import { type Esbuild, loadEsbuild, type PluginBuild } from "../../runs/code/esbuild.ts";
 import { declaredIn, withValue } from "../cell-parameters.ts";
-import { type BundleOutput, withNotices } from "../license-notices.ts";
 import type { WrittenCode } from "../messages.ts";
+import { type BundleOutput, withNotices } from "../site/license-notices.ts";
 import { hasStub } from "./node-in-page.ts";
 import { pageCells } from "./page-cells.ts";
 

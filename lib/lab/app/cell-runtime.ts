@@ -6,7 +6,7 @@
  */
 import { bytes, Gbps, KiB, kB, MB, Mbps, MiB, ms, perSecond, seconds, us } from "../../core/units.ts";
 import { CellOutputs, withoutProgress } from "../../notebook/cell-outputs.ts";
-import { shareVariables } from "../../notebook/kernel-variables.ts";
+import { shareVariables } from "../../notebook/compiler/variables.ts";
 import { asMimeBundle, type MimeBundle } from "../../notebook/mime.ts";
 import type { CellReply, CellRequest } from "../messages.ts";
 import { cellHtml } from "./cell-html.ts";

@@ -1,9 +1,9 @@
 /** Renders a notebook chart as SVG with tooltips, for pages that do not load Plotly. */
 import { captionOf, withoutFootnote } from "../../charts/caption.ts";
 import type { Figure } from "../../charts/figure.ts";
-import { svgWithTips } from "../../charts/static-svg.ts";
+import { svgWithTips } from "../../charts/svg/svg.ts";
 import { isPlotlyFigure, type MimeBundle, PLOTLY_MIME } from "../../notebook/mime.ts";
-import { escapeHtml } from "../../notebook/sanitize-html.ts";
+import { escapeHtml } from "../../notebook/report/sanitize-html.ts";
 
 /** Returns the chart as HTML, or null if the output is not a chart that Protolab can draw. */
 export function figureHtml(data: MimeBundle): string | null {

@@ -4,9 +4,9 @@
  * the cells.
  */
 import type ts from "typescript";
-import { prepareCell } from "../../notebook/cell-source.ts";
-import { loadKernelTypeScript } from "../../notebook/kernel-typescript.ts";
-import { sharingVariables } from "../../notebook/kernel-variables.ts";
+import { prepareCell } from "../../notebook/compiler/cell-source.ts";
+import { loadKernelTypeScript } from "../../notebook/compiler/typescript.ts";
+import { sharingVariables } from "../../notebook/compiler/variables.ts";
 import type { WrittenCode } from "../messages.ts";
 
 /** The virtual module from which a compiled cell imports the variables of other cells. */

@@ -3,13 +3,13 @@ import { dirname, join } from "node:path";
 import { Marked } from "marked";
 import { withoutProgress } from "../../notebook/cell-outputs.ts";
 import { joined, readNotebook } from "../../notebook/notebook-file.ts";
-import { highlight } from "../../notebook/report-code.ts";
-import { MarkdownRenderer } from "../../notebook/report-markdown.ts";
-import { OutputRenderer } from "../../notebook/report-outputs.ts";
-import { escapeHtml } from "../../notebook/sanitize-html.ts";
+import { highlight } from "../../notebook/report/code.ts";
+import { MarkdownRenderer } from "../../notebook/report/markdown.ts";
+import { OutputRenderer } from "../../notebook/report/outputs.ts";
+import { escapeHtml } from "../../notebook/report/sanitize-html.ts";
 import { findingsOf, summaryPartOf } from "../../notebook/summary-outputs.ts";
 import type { ManualSection } from "../messages.ts";
-import { summarize } from "../notebook-list.ts";
+import { summarize } from "../server/notebook-list.ts";
 import { PACKAGE_ROOT, pagePath, readSource } from "./sources.ts";
 
 const ENTITIES: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', "#39": "'" };

@@ -2,9 +2,9 @@
  * The manual as static files with relative links. The workbench serves them under `/manual/`, and a published
  * site has them in `manual/`.
  */
-import { escapeHtml } from "../../notebook/sanitize-html.ts";
-import { formulasStyle } from "../notebook-view.ts";
-import type { Pages } from "../pages.ts";
+import { escapeHtml } from "../../notebook/report/sanitize-html.ts";
+import { formulasStyle } from "../server/notebook-view.ts";
+import type { Pages } from "../site/pages.ts";
 import { articleHtml, sectionsOf, textOf } from "./articles.ts";
 import { INDEX, manualSources, pagePath, rootFrom, withLinks } from "./sources.ts";
 

@@ -1,7 +1,7 @@
 /** Finds the manual's Markdown pages and the shipped notebooks, and maps them to the paths of their HTML pages. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
-import { SHIPPED } from "../notebook-list.ts";
+import { SHIPPED } from "../server/notebook-list.ts";
 
 /** The root of the checkout or of the installed package. */
 export const PACKAGE_ROOT = dirname(SHIPPED ?? ".");

@@ -1,6 +1,6 @@
 /** The control panel of the Explore page: the system selector, the sliders, the comparison, and the seed. */
-import { capitalized, type Knob, type ListedSystem, numberOf } from "../explore-knobs.ts";
-import { type ExploreState, readState, stateText, variantsOf } from "../explore-table.ts";
+import { capitalized, type Knob, type ListedSystem, numberOf } from "../explore/knobs.ts";
+import { type ExploreState, readState, stateText, variantsOf } from "../explore/table.ts";
 import { element, reasonOf } from "./dom.ts";
 import { exploreUrl } from "./hosting.ts";
 import { choiceRow, knobRow } from "./knob.ts";

@@ -3,8 +3,9 @@
  * finish. A story opens on the section that it is about.
  */
 
-import type { ListedSystem } from "../explore-knobs.ts";
-import { hasVaryingDisk } from "../explore-settings.ts";
+import type { ListedSystem } from "../explore/knobs.ts";
+import { hasVaryingDisk } from "../explore/settings.ts";
+import { STORIES, subjectOf } from "../explore/stories.ts";
 import {
   crashedNodes,
   type ExploreState,
@@ -16,15 +17,14 @@ import {
   stateText,
   systemsIn,
   variantsOf,
-} from "../explore-table.ts";
+} from "../explore/table.ts";
 import type { Answer, ExploredPoint, Question } from "../messages.ts";
-import { STORIES, subjectOf } from "../stories.ts";
 import { actions } from "./actions.ts";
 import { controlPanel, restoreFocus } from "./controls.ts";
 import { CurveScheduler } from "./curve-scheduler.ts";
 import { element, keyboardScrollable, reasonOf, showDrawing, widthOf, withScrollAnchor } from "./dom.ts";
 import { exploreUrl, navigationBar, storeInUrl, urlState } from "./hosting.ts";
-import { MotionView } from "./motion.ts";
+import { MotionView } from "./motion/motion.ts";
 import { pointTable, rateText, verdictLine } from "./points.ts";
 import { download } from "./save-figure.ts";
 import { sizingForm } from "./sizing-form.ts";

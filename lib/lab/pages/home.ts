@@ -1,7 +1,7 @@
 /** The Home page: an interactive chart, the stories, and a searchable list of notebooks with one-sentence summaries. */
 
-import { capitalized, numberOf } from "../explore-knobs.ts";
-import { FIRST_SYSTEM, readState, stateText } from "../explore-table.ts";
+import { capitalized, numberOf } from "../explore/knobs.ts";
+import { FIRST_SYSTEM, readState, stateText } from "../explore/table.ts";
 import { type ListedNotebook, OWN_TOPIC, type StoryCard } from "../messages.ts";
 import { CurveScheduler } from "./curve-scheduler.ts";
 import { element, fetchJson, reasonOf, showDrawing } from "./dom.ts";

@@ -1,7 +1,7 @@
 /** Input controls for one setting: a slider with a text field for exact values, or a drop-down list. */
 
 import { parseQuantity } from "../../core/units.ts";
-import { countsInOnes, type Knob, positionOf, SLIDER_STEPS, textAt } from "../explore-knobs.ts";
+import { countsInOnes, type Knob, positionOf, SLIDER_STEPS, textAt } from "../explore/knobs.ts";
 import { element, reasonOf } from "./dom.ts";
 
 /**

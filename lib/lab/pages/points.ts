@@ -1,8 +1,8 @@
 /** Presents the simulated points as a summary sentence and a table. The table also serves screen readers. */
 import { formatQuantity } from "../../core/units.ts";
 import { mergeWarnings, warningSentences } from "../../study/diagnosis/warning-text.ts";
-import { TOLERANCE } from "../explore-knobs.ts";
-import { type ExploreState, measureOf, variantsOf } from "../explore-table.ts";
+import { TOLERANCE } from "../explore/knobs.ts";
+import { type ExploreState, measureOf, variantsOf } from "../explore/table.ts";
 import type { ExploredPoint } from "../messages.ts";
 import { element } from "./dom.ts";
 

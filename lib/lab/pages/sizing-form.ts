@@ -1,5 +1,5 @@
 /** The sizing form, which finds the fewest servers or nodes that meet a latency target at a given rate. */
-import { type ExploreState, parseTarget, type SizingTarget } from "../explore-table.ts";
+import { type ExploreState, parseTarget, type SizingTarget } from "../explore/table.ts";
 import { element, reasonOf, showDrawing } from "./dom.ts";
 
 export interface SizingForm {

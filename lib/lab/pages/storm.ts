@@ -3,8 +3,8 @@
  * run. It also shows the load above which the model predicts that retries sustain an overload.
  */
 import { formatQuantity } from "../../core/units.ts";
-import { numberOf, type Values } from "../explore-knobs.ts";
-import { canStorm, type ExploreState, STORM, stateText } from "../explore-table.ts";
+import { numberOf, type Values } from "../explore/knobs.ts";
+import { canStorm, type ExploreState, STORM, stateText } from "../explore/table.ts";
 import type { Answer, Storm } from "../messages.ts";
 import { element, showDrawing, widthOf } from "./dom.ts";
 import { choiceRow, knobRow } from "./knob.ts";

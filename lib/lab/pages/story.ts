@@ -1,5 +1,5 @@
 /** Renders the text of a story (a guided example) above the chart, with a link to the next story. */
-import { queryOf, STORIES, type Story } from "../stories.ts";
+import { queryOf, STORIES, type Story } from "../explore/stories.ts";
 import { element } from "./dom.ts";
 import { exploreUrl } from "./hosting.ts";
 

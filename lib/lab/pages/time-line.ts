@@ -3,7 +3,7 @@
  * animation of the same run is shown beside it.
  */
 import { formatQuantity } from "../../core/units.ts";
-import { crashSummary } from "../crash-summary.ts";
+import { crashSummary } from "../explore/crash-summary.ts";
 import type { CrashRun, TimeLine } from "../messages.ts";
 import { element, showDrawing } from "./dom.ts";
 

@@ -1,6 +1,7 @@
 /** Loads systems on demand, and connects the page to Explore's workers. */
 import { refuseUnknown } from "../../core/errors.ts";
-import type { ListedSystem } from "../explore-knobs.ts";
+import type { ListedSystem } from "../explore/knobs.ts";
+import { addSystem } from "../explore/page-catalog.ts";
 import {
   type Answer,
   type LoadedPart,
@@ -9,7 +10,6 @@ import {
   SYSTEM_LIST,
   TOOLS,
 } from "../messages.ts";
-import { addSystem } from "../page-catalog.ts";
 import { element, reasonOf } from "./dom.ts";
 import { isPublished, newWorker } from "./hosting.ts";
 
@@ -62,7 +62,7 @@ async function workerWith(names: readonly string[]): Promise<Worker> {
  *
  * @param onReply called with each reply. If the worker fails to load, this callback receives a reply with
  *   `is: "wrong"` and id -1.
- * @param tools whether the worker also handles the requests of `explore-tools.ts`
+ * @param tools whether the worker also handles the requests of `lab/explore/tools.ts`
  */
 export function startWorker(
   onReply: (answer: Answer) => void,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../../cases.fixture.ts";
-import { randomStreams } from "../../core/random.ts";
+import { randomStreams } from "../../core/random/random.ts";
 import { blockRecovery } from "./block-recovery.ts";
 
 test("matches published figures: GFS copies 600 GB in 17.6 min (§6.2.5), and HDFS schedules 54,000 copies in 23 s", () => {

@@ -3,7 +3,7 @@
  *
  * Source: Ousterhout, Wendell, Zaharia, and Stoica, "Sparrow", SOSP 2013, §3.
  */
-import { incompleteBeta } from "../../core/special.ts";
+import { incompleteBeta } from "../../core/math/special.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /**

@@ -11,7 +11,7 @@
  * which is approximated with Erlang's loss formula.
  */
 
-import { allFeaturesBut } from "../../core/features.ts";
+import { allFeaturesBut } from "../../core/spec/features.ts";
 import { defineModel } from "../../formula/model.ts";
 import { gather } from "../consensus/batching.ts";
 import { erlangBlocking } from "../queueing/erlang-b.ts";

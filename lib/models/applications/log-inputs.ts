@@ -1,7 +1,7 @@
 /** Derives the inputs of `logCommitLatency` from a system and a workload. */
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 
 export const WHERE = "logCommitLatency";
 

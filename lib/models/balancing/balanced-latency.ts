@@ -12,9 +12,9 @@ import {
   toDistribution,
 } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
-import { allFeaturesBut } from "../../core/features.ts";
-import { serviceOf } from "../../core/service-law.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { allFeaturesBut } from "../../core/spec/features.ts";
+import { serviceOf } from "../../core/spec/service-distribution.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel, type StructuredInput } from "../../formula/model.ts";
 import { clientGroupAt } from "../flow/flow-inputs.ts";
 import { ARRIVAL_RATE, PROBABILITY, SERVERS, UTILISATION } from "../queueing/queue-symbols.ts";

@@ -14,7 +14,7 @@
  * Non-exponential service scales the wait by (1 + C²)/2 (Allen 1990, §5.3.4).
  */
 import type { Distribution } from "../../core/distributions.ts";
-import { incompleteGammaP } from "../../core/special.ts";
+import { incompleteGammaP } from "../../core/math/special.ts";
 import { survivalQuantile } from "../queueing/mg1-wait.ts";
 import { erlangC } from "../queueing/station-wait.ts";
 

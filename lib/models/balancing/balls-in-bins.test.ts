@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { few } from "../../cases.fixture.ts";
-import { randomStreams } from "../../core/random.ts";
+import { randomStreams } from "../../core/random/random.ts";
 import { publishedTable } from "../../input/published-table.ts";
 import { ballsInBins } from "./balls-in-bins.ts";
 import { dChoicesFluid } from "./d-choices-fluid.ts";

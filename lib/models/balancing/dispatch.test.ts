@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { cases, few } from "../../cases.fixture.ts";
-import { randomStreams } from "../../core/random.ts";
+import { randomStreams } from "../../core/random/random.ts";
 import { publishedTable } from "../../input/published-table.ts";
 import { ekM1 } from "../queueing/gi-m1.ts";
 import { mm1 } from "../queueing/mm1.ts";

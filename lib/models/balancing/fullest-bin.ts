@@ -5,7 +5,7 @@
  * Urn Models, 1977, §3.2). For larger m, the bins are treated as independent Poisson variables. That would be
  * exact for a Poisson number of balls. For a fixed number, the error is below 1/(2m) of the excess over m/n.
  */
-import { incompleteGammaP, incompleteGammaQ } from "../../core/special.ts";
+import { incompleteGammaP, incompleteGammaQ } from "../../core/math/special.ts";
 
 const MAX_EXACT_BALLS = 256;
 /** Step in k when summing over a wide distribution, as a fraction of its standard deviation. */

@@ -11,7 +11,7 @@
 import { Shifted } from "../../core/distributions/shifted.ts";
 import type { Distribution } from "../../core/distributions.ts";
 import { defineModel } from "../../formula/model.ts";
-import { kthMean, kthQuantile } from "../consensus/quorum-quadrature.ts";
+import { kthMean, kthQuantile } from "../consensus/quorums/quorum-quadrature.ts";
 import { PROBABILITY } from "../queueing/queue-symbols.ts";
 import { RESPONSE } from "./delay-input.ts";
 

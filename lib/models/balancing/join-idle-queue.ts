@@ -22,7 +22,7 @@ import {
   SERVICE_TIME,
   UTILISATION,
 } from "../queueing/queue-symbols.ts";
-import { idleQueueQuantile } from "../queueing/response-laws.ts";
+import { idleQueueQuantile } from "../queueing/response-distributions.ts";
 
 /**
  * Predicts the response time under join-idle-queue load balancing with many servers and dispatchers.

@@ -16,7 +16,7 @@ import {
   PROBABILITY,
   QUANTILE_OUTPUTS,
 } from "../queueing/queue-symbols.ts";
-import { splitQuantile } from "../queueing/response-laws.ts";
+import { splitQuantile } from "../queueing/response-distributions.ts";
 
 /**
  * Returns the arrival rate of each server under the static split that minimizes the mean response time.

@@ -15,7 +15,7 @@
  * - C is the extra drift from sampling without replacement: the difference between adjacent levels of −λ·d(d
  *   − 1)/2·(s^{d−1} − s^d). It is 0 when sampling with replacement.
  */
-import { incompleteGammaP } from "../../core/special.ts";
+import { incompleteGammaP } from "../../core/math/special.ts";
 import { solveLinear } from "../queueing/linear-system.ts";
 
 /** Threshold below which s_i, the fraction of servers with at least i requests, is treated as zero. */

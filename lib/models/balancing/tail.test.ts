@@ -7,7 +7,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { cases, few } from "../../cases.fixture.ts";
 import { distributionFrom, exponential, lognormal, uniform } from "../../core/distributions.ts";
-import { randomStreams } from "../../core/random.ts";
+import { randomStreams } from "../../core/random/random.ts";
 import { mm1 } from "../queueing/mm1.ts";
 import { fanOutLatency, fanOutSlow } from "./fan-out.ts";
 import { hedgedLatency } from "./hedged-latency.ts";

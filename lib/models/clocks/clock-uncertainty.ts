@@ -1,9 +1,9 @@
 /** Uncertainty and error of a clock that periodically synchronizes with a time server. */
 import { type Distribution, distributionFrom, shifted } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
-import type { DelayFault, FaultSpec } from "../../core/fault-types.ts";
-import { allFeaturesBut } from "../../core/features.ts";
-import type { SystemSpec } from "../../core/system.ts";
+import type { DelayFault, FaultSpec } from "../../core/spec/fault-types.ts";
+import { allFeaturesBut } from "../../core/spec/features.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import { meanBestRoundTrip, meanDistance, meanShortest } from "./exchange-distribution.ts";
 

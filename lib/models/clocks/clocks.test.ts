@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deterministic, exponential, lognormal, shifted } from "../../core/distributions.ts";
-import { RandomStream } from "../../core/random.ts";
+import { RandomStream } from "../../core/random/random.ts";
 import { ms, us } from "../../core/units.ts";
 import { clockSkewLimit } from "./clock-skew-limit.ts";
 import { clockUncertainty } from "./clock-uncertainty.ts";

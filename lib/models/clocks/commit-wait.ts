@@ -1,8 +1,8 @@
 /** Spanner's commit wait: the latency that clock uncertainty adds to an externally consistent commit. */
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
-import { allFeaturesBut } from "../../core/features.ts";
-import { majority, type SystemSpec } from "../../core/system.ts";
+import { allFeaturesBut } from "../../core/spec/features.ts";
+import { majority, type SystemSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /**

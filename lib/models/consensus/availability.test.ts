@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
-import { RandomStream } from "../../core/random.ts";
+import { RandomStream } from "../../core/random/random.ts";
 import { publishedTable } from "../../input/published-table.ts";
 import { clusterAvailability } from "./cluster-availability.ts";
-import { failover } from "./failover.ts";
+import { failover } from "./elections/failover.ts";
 import { flexiblePaxos } from "./flexible-paxos.ts";
-import { quorumAvailability } from "./quorum-availability.ts";
-import { quorumLatency } from "./quorum-latency.ts";
+import { quorumAvailability } from "./quorums/quorum-availability.ts";
+import { quorumLatency } from "./quorums/quorum-latency.ts";
 
 const near = (actual: number, expected: number, relative = 1e-9): void =>
   assert.ok(

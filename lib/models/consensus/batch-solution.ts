@@ -8,7 +8,7 @@ import type { ModelAnswer, ModelGiven, ModelOutputs } from "../../formula/model.
 import { backlog, type Gathered, gather, pipeline } from "./batching.ts";
 import type { COMMIT_INPUTS, COMMIT_OUTPUTS } from "./commit-symbols.ts";
 import { leaderCommitLatency } from "./leader-commit-latency.ts";
-import type { SlotWait } from "./quorum-round.ts";
+import type { SlotWait } from "./quorums/quorum-round.ts";
 
 export type LeaderGiven = ModelGiven<typeof COMMIT_INPUTS>;
 type Outputs = ModelOutputs<typeof COMMIT_OUTPUTS>;

@@ -8,8 +8,8 @@
  */
 
 import { DomainError, show } from "../../core/errors.ts";
-import { readParameter } from "../../core/parameters.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { readParameter } from "../../core/settings/parameters.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { ModelInput, StructuredInput } from "../../formula/model.ts";
 import { defineModel, type ModelFunction } from "../../formula/model.ts";
 import { type BatchSolution, type LeaderGiven, PIPELINES, settleBatches } from "./batch-solution.ts";

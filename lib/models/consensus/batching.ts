@@ -9,7 +9,7 @@
  * A limit B on the batch size leaves a backlog. The backlog is modeled as a Gaussian random walk (Spitzer
  * 1956). Each step adds the arrivals during one slot time and subtracts B.
  */
-import { incompleteGammaP, normalDensity, normalSurvival } from "../../core/special.ts";
+import { incompleteGammaP, normalDensity, normalSurvival } from "../../core/math/special.ts";
 
 /** Statistics of the batches that a batching timer produces. */
 export interface Gathered {

@@ -4,13 +4,13 @@ import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { publishedTable } from "../../input/published-table.ts";
 import { closedLoop } from "./closed-loop.ts";
+import { splitVote } from "./elections/split-vote.ts";
 import { leaderScaling } from "./leader-scaling.ts";
 import { dissectingLoad } from "./load-formula.ts";
 import { messagesPerOperation } from "./messages-per-operation.ts";
 import { paxosLeader } from "./published-paxos.ts";
-import { quorumAvailability } from "./quorum-availability.ts";
-import { splitVote } from "./split-vote.ts";
-import { wanCommit } from "./wan-commit.ts";
+import { quorumAvailability } from "./quorums/quorum-availability.ts";
+import { wanCommit } from "./wan/wan-commit.ts";
 
 const near = (actual: number, expected: number, relative = 1e-12): void =>
   assert.ok(

@@ -8,7 +8,7 @@
  */
 import { defineModel } from "../../formula/model.ts";
 import { PROBABILITY, QUANTILE_OUTPUTS } from "../queueing/queue-symbols.ts";
-import { closedQuantile } from "../queueing/response-laws.ts";
+import { closedQuantile } from "../queueing/response-distributions.ts";
 
 /**
  * Returns the mean response time R by mean-value analysis, which adds one client per step: R(k) = S(1 + Q(k −

@@ -4,7 +4,7 @@ import { stationWait } from "../queueing/station-wait.ts";
 import { commitLaw, quantileOf } from "./commit-quantile.ts";
 import type { DiskLaw } from "./group-commit.ts";
 import { type CpuWaits, leaderCpu } from "./leader-cpu.ts";
-import { type Links, quorumRound, type Round, type SlotWait } from "./quorum-round.ts";
+import { type Links, quorumRound, type Round, type SlotWait } from "./quorums/quorum-round.ts";
 
 const fromRound = (
   tex: string,

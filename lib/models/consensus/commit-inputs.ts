@@ -1,8 +1,8 @@
 /** Derives the inputs of the leader-based models from a system and its workload. */
 import { type Distribution, distributionFrom, lognormal, shifted } from "../../core/distributions.ts";
 import { DomainError, unknownName } from "../../core/errors.ts";
-import { type ArrivalSpec, majority, type SystemSpec, type WorkloadSpec } from "../../core/system.ts";
-import type { Links } from "./quorum-round.ts";
+import { type ArrivalSpec, majority, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
+import type { Links } from "./quorums/quorum-round.ts";
 
 /** Protocols that have one stable leader in steady state. */
 export const LEADER_PROTOCOLS: readonly string[] = ["flexible-paxos", "multi-paxos", "raft"];

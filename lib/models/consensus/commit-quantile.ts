@@ -14,8 +14,8 @@ import {
   meanDelay,
   mixDelays,
   partsOf,
-} from "./atoms.ts";
-import type { Round } from "./quorum-round.ts";
+} from "./quorums/atoms.ts";
+import type { Round } from "./quorums/quorum-round.ts";
 
 /** Returns the distribution of a queueing delay: gamma with probability `busy`, and 0 otherwise. */
 export function waitLaw(mean: number, busy: number, typicalJob: number): Atoms {

@@ -2,8 +2,8 @@
 import type { Distribution } from "../../core/distributions.ts";
 import { toDistribution } from "../../core/distributions.ts";
 import { DomainError, refuseStray, refuseUnknown, show } from "../../core/errors.ts";
-import { checkNumber } from "../../core/parameters.ts";
-import type { DiskSpec } from "../../core/system.ts";
+import { checkNumber } from "../../core/settings/parameters.ts";
+import type { DiskSpec } from "../../core/spec/system.ts";
 import type {
   ChoiceInput,
   NumberInput,
@@ -13,7 +13,7 @@ import type {
 } from "../../formula/model.ts";
 import { WAITING } from "../queueing/station-wait.ts";
 import type { DiskLaw } from "./group-commit.ts";
-import type { Link, Links, SlotWait } from "./quorum-round.ts";
+import type { Link, Links, SlotWait } from "./quorums/quorum-round.ts";
 
 type Delay = Parameters<typeof toDistribution>[1];
 

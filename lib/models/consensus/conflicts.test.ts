@@ -3,12 +3,12 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { cases, few } from "../../cases.fixture.ts";
 import { exponential } from "../../core/distributions.ts";
-import { RandomStream } from "../../core/random.ts";
+import { RandomStream } from "../../core/random/random.ts";
 import { publishedTable } from "../../input/published-table.ts";
-import { duellingProposers } from "./duelling-proposers.ts";
+import { duellingProposers } from "./elections/duelling-proposers.ts";
 import { fastPath } from "./fast-path.ts";
 import { keyConflict } from "./key-conflict.ts";
-import { quorumLatency } from "./quorum-latency.ts";
+import { quorumLatency } from "./quorums/quorum-latency.ts";
 
 const near = (actual: number, expected: number, relative = 1e-9): void =>
   assert.ok(

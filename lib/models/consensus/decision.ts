@@ -6,7 +6,7 @@
  * Sweeping through all possible arrival times in ascending order gives the distribution of the k-th vote
  * without sampling. Ties are broken by voter index.
  */
-import { type Atoms, type DelayPart, partsOf } from "./atoms.ts";
+import { type Atoms, type DelayPart, partsOf } from "./quorums/atoms.ts";
 
 /** A voter whose vote arrives after a constant offset plus a random delay. */
 export interface Voter {

@@ -10,8 +10,8 @@
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { defineModel } from "../../formula/model.ts";
-import { kthMean } from "./quorum-quadrature.ts";
-import { delayInput } from "./split-vote-variable.ts";
+import { delayInput } from "./elections/split-vote-variable.ts";
+import { kthMean } from "./quorums/quorum-quadrature.ts";
 
 type Protocol = "epaxos" | "fast-paxos";
 

@@ -5,10 +5,10 @@
  * "Flexible Paxos: Quorum Intersection Revisited" (OPODIS 2016), §3.
  */
 import type { Distribution } from "../../core/distributions.ts";
-import { incompleteBeta } from "../../core/special.ts";
+import { incompleteBeta } from "../../core/math/special.ts";
 import { defineModel, type NumberInput } from "../../formula/model.ts";
-import { kthMean } from "./quorum-quadrature.ts";
-import { delayInput } from "./split-vote-variable.ts";
+import { delayInput } from "./elections/split-vote-variable.ts";
+import { kthMean } from "./quorums/quorum-quadrature.ts";
 
 const size = (tex: string, meaning: string) =>
   ({ tex, dimension: "one", integer: true, min: 0, default: 0, meaning }) as const satisfies NumberInput;

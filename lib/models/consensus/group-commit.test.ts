@@ -3,9 +3,9 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { deterministic, exponential, lognormal, uniform } from "../../core/distributions.ts";
-import { type Atoms, addDelays, constantDelay, cutDelay, meanDelay } from "./atoms.ts";
 import { decidingVote, kthTimes, kthVotes } from "./decision.ts";
 import { groupCommit } from "./group-commit.ts";
+import { type Atoms, addDelays, constantDelay, cutDelay, meanDelay } from "./quorums/atoms.ts";
 
 const near = (actual: number, expected: number, relative = 1e-12, absolute = 0): void =>
   assert.ok(

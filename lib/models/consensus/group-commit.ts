@@ -8,7 +8,7 @@
  * arrives while it is busy waits for the rest of the current write.
  */
 import type { Distribution } from "../../core/distributions.ts";
-import { type Atoms, addDelays, constantDelay, cutDelay, mixDelays, residualDelay } from "./atoms.ts";
+import { type Atoms, addDelays, constantDelay, cutDelay, mixDelays, residualDelay } from "./quorums/atoms.ts";
 
 /** A node's disk, as the analytical models describe it. */
 export interface DiskLaw {

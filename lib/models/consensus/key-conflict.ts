@@ -4,7 +4,7 @@
  * Key i has probability p_i = i^{−s}/H_{N,s}, as in YCSB (Cooper et al., SoCC 2010, §4.1), where s defaults
  * to 0.99. Two independent draws match with probability Σ p_i² = H_{N,2s}/H_{N,s}².
  */
-import { harmonicNumber } from "../../core/harmonic.ts";
+import { harmonicNumber } from "../../core/math/harmonic.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /**

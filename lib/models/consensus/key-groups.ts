@@ -1,8 +1,8 @@
 /** Key popularity in the form that the models use: groups of equally popular keys. */
 import { DomainError, refuseUnknown, show } from "../../core/errors.ts";
-import { harmonicNumber } from "../../core/harmonic.ts";
-import type { PopularitySpec } from "../../core/key-popularity.ts";
-import { checkNumber } from "../../core/parameters.ts";
+import { harmonicNumber } from "../../core/math/harmonic.ts";
+import type { PopularitySpec } from "../../core/random/key-popularity.ts";
+import { checkNumber } from "../../core/settings/parameters.ts";
 import type { StructuredInput } from "../../formula/model.ts";
 
 /** A group of `keys` equally popular keys that together receive a fraction `share` of the operations. */

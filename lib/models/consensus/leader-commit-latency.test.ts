@@ -3,18 +3,18 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { deterministic, erlang, exponential, lognormal, uniform } from "../../core/distributions.ts";
-import { FREE_CPU } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
-import type { SystemSpec } from "../../core/system.ts";
-import { workload } from "../../core/workloads.ts";
+import { FREE_CPU } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { publishedTable } from "../../input/published-table.ts";
 import { giM1 } from "../queueing/gi-m1.ts";
 import { md1 } from "../queueing/md1.ts";
 import { mg1 } from "../queueing/mg1.ts";
 import { mm1 } from "../queueing/mm1.ts";
+import { isolatedOperation, simulateLeader } from "./elections/leader-oracle.ts";
 import { leaderCommitLatency } from "./leader-commit-latency.ts";
-import { isolatedOperation, simulateLeader } from "./leader-oracle.ts";
-import { quorumLatencyExponential } from "./quorum-latency.ts";
+import { quorumLatencyExponential } from "./quorums/quorum-latency.ts";
 
 const near = (actual: number, expected: number, relative = 1e-9): void =>
   assert.ok(

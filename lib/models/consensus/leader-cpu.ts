@@ -4,7 +4,7 @@
  */
 import { type ClusterJob, clusterWaits } from "../queueing/cluster-wait.ts";
 import type { Waiting } from "../queueing/station-wait.ts";
-import type { Round } from "./quorum-round.ts";
+import type { Round } from "./quorums/quorum-round.ts";
 
 /** Mean waits at the leader's CPU. */
 export interface CpuWaits {

@@ -5,11 +5,11 @@
  * model keeps them separate, because the CPU and the NIC work in parallel and the slower one sets the limit.
  */
 
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import { LEADER_PROTOCOLS, readCommitInputs } from "./commit-inputs.ts";
 import { COMMIT_INPUTS } from "./commit-symbols.ts";
-import type { Links } from "./quorum-round.ts";
+import type { Links } from "./quorums/quorum-round.ts";
 
 /**
  * Predicts a leader's service time per operation on each resource, and its maximum throughput.

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { disk } from "../../core/machines.ts";
+import { disk } from "../../core/spec/machines.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { ms, us } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
-import { network } from "../../input/rtt-matrix.ts";
+import { network } from "../../input/rtt/matrix.ts";
 import { epaxos, raft } from "../../protocols/builders.ts";
 import { models } from "../index.ts";
 import { equal } from "./regions.fixture.ts";

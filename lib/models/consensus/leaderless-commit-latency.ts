@@ -11,7 +11,7 @@
 import { readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, sendAll } from "../flow/message-flow.ts";
-import { FAST_VOTES } from "./epaxos-pair.ts";
+import { FAST_VOTES } from "./wan/epaxos-pair.ts";
 
 /** Returns the flow of a command led by `leader`. Each message carries one dependency per replica. */
 function ledBy(

@@ -7,7 +7,7 @@
  * after all earlier slots. The server must therefore learn which slots every other server skipped, which
  * takes the longest round trip.
  */
-import { majority } from "../../core/system.ts";
+import { majority } from "../../core/spec/system.ts";
 import { quorumInput, readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";

@@ -11,8 +11,8 @@
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { defineModel } from "../../formula/model.ts";
-import { kthMean } from "./quorum-quadrature.ts";
-import { delayInput } from "./split-vote-variable.ts";
+import { delayInput } from "./elections/split-vote-variable.ts";
+import { kthMean } from "./quorums/quorum-quadrature.ts";
 
 const load = (tex: string, meaning: string) => ({ tex, dimension: "one", meaning }) as const;
 const mean = (tex: string, meaning: string) => ({ tex, dimension: "time", meaning }) as const;

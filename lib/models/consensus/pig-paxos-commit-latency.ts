@@ -7,7 +7,7 @@
  * group is as slow as its slowest member.
  */
 import { DomainError, show } from "../../core/errors.ts";
-import { majority } from "../../core/system.ts";
+import { majority } from "../../core/spec/system.ts";
 import type { StructuredInput } from "../../formula/model.ts";
 import { leaderInput, leaderOf, quorumInput, readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";

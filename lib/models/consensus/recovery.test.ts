@@ -9,10 +9,10 @@ import {
   lognormal,
   uniform,
 } from "../../core/distributions.ts";
-import { RandomStream } from "../../core/random.ts";
-import { catchUp } from "./catch-up.ts";
+import { RandomStream } from "../../core/random/random.ts";
+import { catchUp } from "./elections/catch-up.ts";
 import { leaderServiceTime } from "./leader-service-time.ts";
-import { quorumLatency } from "./quorum-latency.ts";
+import { quorumLatency } from "./quorums/quorum-latency.ts";
 import { retransmission } from "./retransmission.ts";
 
 const near = (actual: number, expected: number, relative = 1e-9): void =>

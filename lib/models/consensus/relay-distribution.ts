@@ -2,8 +2,8 @@
  * Computes the time until relays have forwarded the replies of enough followers. Used by the `relay` model.
  */
 import type { Distribution } from "../../core/distributions.ts";
-import { incompleteBeta, normalCdf } from "../../core/special.ts";
-import { integratePieces } from "./gauss-legendre.ts";
+import { incompleteBeta, normalCdf } from "../../core/math/special.ts";
+import { integratePieces } from "./quorums/gauss-legendre.ts";
 
 /** Quantiles of the relay's own round trip, used as integration breakpoints. */
 const LEVELS = [0.001, 0.02, 0.15, 0.5, 0.85, 0.98, 0.999];

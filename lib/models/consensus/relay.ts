@@ -8,8 +8,8 @@
  * follower handles 2(n − r − 1)/(n − 1) + 2 messages on average.
  */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
+import { delayInput } from "./elections/split-vote-variable.ts";
 import { relayedMean } from "./relay-distribution.ts";
-import { delayInput } from "./split-vote-variable.ts";
 
 const message = {
   tex: "m",

@@ -12,10 +12,10 @@
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
-import { incompleteBeta } from "../../core/special.ts";
+import { incompleteBeta } from "../../core/math/special.ts";
 import { defineModel, type NumberInput } from "../../formula/model.ts";
-import { integratePieces } from "./gauss-legendre.ts";
-import { delayInput } from "./split-vote-variable.ts";
+import { delayInput } from "./elections/split-vote-variable.ts";
+import { integratePieces } from "./quorums/gauss-legendre.ts";
 
 /** Number of attempts modeled. Even at 50% loss, the probability of needing more is below 1e-12. */
 const ATTEMPTS = 5000;

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { disk } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
-import type { SystemSpec } from "../../core/system.ts";
+import { disk } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { ms } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
 import { rttPlusFsync } from "./rtt-plus-fsync.ts";
 
 const system = (quorum: number): SystemSpec => ({

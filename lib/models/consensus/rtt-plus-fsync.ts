@@ -5,7 +5,7 @@
  * message size. Comparing it with simulation shows where it is good enough.
  */
 import { distributionFrom } from "../../core/distributions.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import { LEADER_PROTOCOLS, leaderView } from "./commit-inputs.ts";
 

@@ -3,11 +3,11 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { exponential, lognormal, uniform } from "../../core/distributions.ts";
-import { RandomStream } from "../../core/random.ts";
+import { RandomStream } from "../../core/random/random.ts";
 import { compartmentalized } from "./compartmentalized.ts";
 import { messagesPerOperation } from "./messages-per-operation.ts";
 import { multiLeader } from "./multi-leader.ts";
-import { quorumLatency } from "./quorum-latency.ts";
+import { quorumLatency } from "./quorums/quorum-latency.ts";
 import { relay } from "./relay.ts";
 
 const near = (actual: number, expected: number, relative = 1e-9): void =>

@@ -5,7 +5,7 @@
  * primary-backup systems", DSN 2011, §V. A follower forwards its clients' writes to the leader and replies
  * when it receives the commit. Those writes take one more round trip than writes sent to the leader.
  */
-import { majority } from "../../core/system.ts";
+import { majority } from "../../core/spec/system.ts";
 import { leaderInput, leaderOf, quorumInput, readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";

@@ -1,8 +1,8 @@
 /** The inputs that all message-flow models share, and how to read them from a system and its workload. */
 import type { Distribution, toDistribution } from "../../core/distributions.ts";
 import { DomainError, refuseUnknown, show, unknownName } from "../../core/errors.ts";
-import { checkNumber } from "../../core/parameters.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { checkNumber } from "../../core/settings/parameters.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { NumberInput, StructuredInput } from "../../formula/model.ts";
 import { arrivalMoments, delayBetween, messageDelay, readMachines } from "../consensus/commit-inputs.ts";
 import { COMMIT_INPUTS, readDelay } from "../consensus/commit-symbols.ts";

@@ -3,13 +3,13 @@
  * outputs of the message-flow models.
  */
 import { DomainError } from "../../core/errors.ts";
-import { type Atoms, condense, mixDelays } from "../consensus/atoms.ts";
 import type { DiskLaw } from "../consensus/group-commit.ts";
+import { type Atoms, condense, mixDelays } from "../consensus/quorums/atoms.ts";
 import type { ClientPlace, Delays } from "./flow-inputs.ts";
 import type { FlowClass, FlowCosts } from "./flow-load.ts";
 import { FlowWaits } from "./flow-waits.ts";
 import type { Flow } from "./message-flow.ts";
-import { meanPart } from "./moment.ts";
+import { meanPart } from "./random-time.ts";
 
 /**
  * Mean latency components, in seconds. The commit latency is `propagation + disk + diskWait + waiting +

@@ -7,8 +7,8 @@
  * `zab-commit-latency.ts`.
  */
 import { DomainError, refuseMisplaced } from "../../core/errors.ts";
-import type { Feature } from "../../core/features.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import type { Feature } from "../../core/spec/features.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import type { InputValue, ModelFunction, ModelGiven, ModelInput } from "../../formula/model-types.ts";
 import { COMMIT_FUNCTIONS } from "../consensus/commit-functions.ts";

@@ -6,8 +6,9 @@
  * (`atoms.ts`). Service and queueing times at CPUs and NICs are taken at their means. The vote that completes
  * a quorum is found with order statistics (`decision.ts`).
  */
-import type { Atoms } from "../consensus/atoms.ts";
+
 import { decidingVote, kthInStep, kthTimes, type Voter } from "../consensus/decision.ts";
+import type { Atoms } from "../consensus/quorums/atoms.ts";
 import { bytesOf, type FlowCosts, receiveTime, replyBytes, requestBytes, sendTime } from "./flow-load.ts";
 import type { Delay, Passed } from "./link-distribution.ts";
 import type { Action, Flow, Quorum } from "./message-flow.ts";
@@ -22,7 +23,7 @@ import {
   queuedAt,
   sent,
   startOfPath,
-} from "./moment.ts";
+} from "./random-time.ts";
 
 /**
  * The service time of a job. `variance` excludes the effect of varying payload sizes. `payloads` is the

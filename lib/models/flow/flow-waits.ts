@@ -7,6 +7,9 @@
  * - If the same work passes through two queues in series, only the slower one adds delay (Friedman,
  *   "Reduction methods for tandem queuing systems", Operations Research 13(1), 1965).
  */
+
+import { waitLaw } from "../consensus/commit-quantile.ts";
+import { type DiskLaw, type GroupCommit, groupCommit } from "../consensus/group-commit.ts";
 import {
   type Atoms,
   addDelays,
@@ -14,17 +17,15 @@ import {
   meanDelay,
   shiftLevels,
   withoutGaps,
-} from "../consensus/atoms.ts";
-import { waitLaw } from "../consensus/commit-quantile.ts";
-import { type DiskLaw, type GroupCommit, groupCommit } from "../consensus/group-commit.ts";
-import { inOrder, overtaken } from "../consensus/link-order.ts";
+} from "../consensus/quorums/atoms.ts";
+import { inOrder, overtaken } from "../consensus/quorums/link-order.ts";
 import { type Cluster, mixedClusterWaits } from "../queueing/cluster-wait.ts";
 import { Bursts } from "./bursts.ts";
 import type { Delays } from "./flow-inputs.ts";
 import { type FlowClass, type FlowCosts, type FlowLoad, flowLoad } from "./flow-load.ts";
 import { type Branch, cpuQueue, FlowPath, portQueue, type Stations, type Turn } from "./flow-path.ts";
 import { type Delay, LinkLaw, type Passed } from "./link-distribution.ts";
-import { lawOfDelays, type Moment } from "./moment.ts";
+import { lawOfDelays, type Moment } from "./random-time.ts";
 
 /**
  * Number of fixed-point iterations. Iteration is needed because the waits and the arrival times of CPU jobs

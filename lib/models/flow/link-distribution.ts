@@ -7,8 +7,8 @@
  * the link, and the next pass uses the delays that this traffic causes.
  */
 import type { Distribution } from "../../core/distributions.ts";
-import { type Atoms, constantDelay, cutDelay, meanDelay } from "../consensus/atoms.ts";
-import { type BurstStream, inOrderAmong, notHeldBack } from "../consensus/link-order.ts";
+import { type Atoms, constantDelay, cutDelay, meanDelay } from "../consensus/quorums/atoms.ts";
+import { type BurstStream, inOrderAmong, notHeldBack } from "../consensus/quorums/link-order.ts";
 
 /**
  * A random delay, such as that of a link or a disk. Messages can leave the link or disk in bursts, and

@@ -1,10 +1,10 @@
 /** Checks the BFT models against simulations, which share no code with them. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../../core/faults.ts";
-import { networks } from "../../core/networks.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { ms } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
 import { hotstuff, mysticeti, narwhal, pbft, tendermint } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";

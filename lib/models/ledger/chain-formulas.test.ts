@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../../cases.fixture.ts";
-import { randomStreams } from "../../core/random.ts";
-import { incompleteBeta } from "../../core/special.ts";
+import { incompleteBeta } from "../../core/math/special.ts";
+import { randomStreams } from "../../core/random/random.ts";
 import { chainForks } from "./chain-forks.ts";
 import { confirmationsNeeded, doubleSpend } from "./double-spend.ts";
 import { selfishMining } from "./selfish-mining.ts";

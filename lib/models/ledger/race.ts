@@ -1,5 +1,5 @@
 /** The race between an attacker's private chain and the public chain in a double-spend attack. */
-import { incompleteBeta, incompleteGammaP, logGamma } from "../../core/special.ts";
+import { incompleteBeta, incompleteGammaP, logGamma } from "../../core/math/special.ts";
 
 /**
  * Returns the exact probability that an attacker with a fraction q of the hash power reverses a payment after

@@ -9,9 +9,9 @@
  * them.
  */
 import { DomainError, show } from "../../core/errors.ts";
-import { allFeaturesBut } from "../../core/features.ts";
-import { longestRtt } from "../../core/longest-rtt.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { allFeaturesBut } from "../../core/spec/features.ts";
+import { longestRtt } from "../../core/spec/longest-rtt.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 
 const ALGORITHMS = [

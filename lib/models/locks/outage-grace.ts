@@ -2,7 +2,7 @@
 import { type Distribution, deterministic } from "../../core/distributions.ts";
 import { defineModel } from "../../formula/model.ts";
 import { RESPONSE } from "../balancing/delay-input.ts";
-import { kthMean } from "../consensus/quorum-quadrature.ts";
+import { kthMean } from "../consensus/quorums/quorum-quadrature.ts";
 
 /**
  * Predicts how many outages clients notice, and for how long, if they can keep working during a grace period.

@@ -10,7 +10,7 @@
  */
 import { type Distribution, type DistributionInput, toDistribution } from "../../core/distributions.ts";
 import { DomainError, refuseStray, refuseUnknown, show } from "../../core/errors.ts";
-import { checkNumber } from "../../core/parameters.ts";
+import { checkNumber } from "../../core/settings/parameters.ts";
 import { parseQuantity, type TimeInput } from "../../core/units.ts";
 
 /** Quality-of-service requirements for a failure detector, and the known properties of the network. */

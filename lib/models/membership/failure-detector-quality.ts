@@ -2,10 +2,10 @@
 import type { Distribution } from "../../core/distributions.ts";
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
-import { normalQuantile } from "../../core/normal.ts";
-import type { SystemSpec } from "../../core/system.ts";
+import { normalQuantile } from "../../core/math/normal.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
 import { defineModel, type NumberInput } from "../../formula/model.ts";
-import { delayInput } from "../consensus/split-vote-variable.ts";
+import { delayInput } from "../consensus/elections/split-vote-variable.ts";
 import {
   type ArrivalStatistics,
   arrivalStatistics,

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { randomStreams } from "../../core/random.ts";
+import { randomStreams } from "../../core/random/random.ts";
 import { configureDetector } from "./configure-detector.ts";
 import { failureDetectorQuality } from "./failure-detector-quality.ts";
 

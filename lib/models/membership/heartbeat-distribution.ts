@@ -7,7 +7,7 @@
  * second class suspects a node a fixed time after its latest heartbeat arrived.
  */
 import type { Distribution } from "../../core/distributions.ts";
-import { integratePieces } from "../consensus/gauss-legendre.ts";
+import { integratePieces } from "../consensus/quorums/gauss-legendre.ts";
 
 /**
  * A stream of heartbeats: the sending interval in seconds, the loss probability, and the delay distribution.

@@ -3,7 +3,7 @@
  * out.
  */
 import { DomainError, show } from "../../core/errors.ts";
-import type { SystemSpec } from "../../core/system.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 
 type Feedback = "yes" | "no";

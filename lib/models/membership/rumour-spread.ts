@@ -1,6 +1,6 @@
 /** Spread of push gossip when the nodes' rounds are not synchronized. */
 import { DomainError, show } from "../../core/errors.ts";
-import type { SystemSpec } from "../../core/system.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import { meanInformedFraction } from "./spread-distribution.ts";
 

@@ -1,7 +1,7 @@
 /** Checks the gossip models against their Markov chains, simulation, and published bounds. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { randomStreams } from "../../core/random.ts";
+import { randomStreams } from "../../core/random/random.ts";
 import { rumourRounds } from "./rumour-rounds.ts";
 import { harmonic, rumourSpread } from "./rumour-spread.ts";
 

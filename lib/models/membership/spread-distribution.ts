@@ -6,7 +6,7 @@
  * curve is a fifth too high at its midpoint. For large n, early growth is e^t times an exponential random
  * variable, and the logistic curve holds from there on (Kendall 1966).
  */
-import { integratePieces } from "../consensus/gauss-legendre.ts";
+import { integratePieces } from "../consensus/quorums/gauss-legendre.ts";
 
 /**
  * The Markov chain is solved directly for up to this many nodes. Larger clusters use the large-n limit, which

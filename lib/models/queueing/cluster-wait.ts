@@ -20,7 +20,7 @@
  * Between the two limiting cases, the model is an approximation. Tests show that it is within 5% of
  * simulation up to ρ = 0.9.
  */
-import { millsRatio, normalCdf, normalDensity } from "../../core/special.ts";
+import { millsRatio, normalCdf, normalDensity } from "../../core/math/special.ts";
 import { stationWait, type Waiting } from "./station-wait.ts";
 
 /** A wait below this fraction of the gap between two jobs is treated as zero, to avoid underflow. */

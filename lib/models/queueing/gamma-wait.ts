@@ -6,7 +6,7 @@
  * of the typical job that an arrival waits for, the second term is ⅔·E[W]·S*. The result is exact for M/M/1.
  * For M/D/1, tests show that the 99th percentile is within 2% for 0.2 ≤ ρ ≤ 0.95.
  */
-import { incompleteGammaP, logGamma, normalQuantile } from "../../core/special.ts";
+import { incompleteGammaP, logGamma, normalQuantile } from "../../core/math/special.ts";
 
 /**
  * Returns the p-quantile of a gamma distribution with mean 1. Newton's method starts from the Wilson–Hilferty

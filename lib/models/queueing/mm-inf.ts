@@ -10,7 +10,7 @@
  * Theory of Queues (1962), ch. 3; Harchol-Balter (2013), §15.2.
  */
 
-import { incompleteGammaP } from "../../core/special.ts";
+import { incompleteGammaP } from "../../core/math/special.ts";
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, SERVICE_TIME } from "./queue-symbols.ts";
 

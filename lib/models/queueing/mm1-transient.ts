@@ -10,7 +10,7 @@
  * the relaxation time 1/(μ(1 − √ρ)²).
  */
 
-import { logGamma } from "../../core/special.ts";
+import { logGamma } from "../../core/math/special.ts";
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, SERVICE_TIME } from "./queue-symbols.ts";
 

@@ -9,7 +9,7 @@
  * Design of Computer Systems (2013), ch. 14.
  */
 import { defineModel } from "../../formula/model.ts";
-import { sharedQueueQuantile } from "./response-laws.ts";
+import { sharedQueueQuantile } from "./response-distributions.ts";
 import { erlangC } from "./station-wait.ts";
 
 /**

@@ -1,6 +1,6 @@
 /** Inputs and outputs shared by the queueing models, and helpers for list and matrix inputs. */
 import { DomainError, show } from "../../core/errors.ts";
-import { type NumberParameter, readParameter } from "../../core/parameters.ts";
+import { type NumberParameter, readParameter } from "../../core/settings/parameters.ts";
 import type { NumberInput, Quantity, StructuredInput } from "../../formula/model.ts";
 
 export const ARRIVAL_RATE = {

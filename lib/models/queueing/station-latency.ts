@@ -1,8 +1,8 @@
 /** Mean response time of a single `station`, from the Allen–Cunneen formula for a G/G/c queue. */
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
-import { allFeaturesBut } from "../../core/features.ts";
-import { serviceOf } from "../../core/service-law.ts";
+import { allFeaturesBut } from "../../core/spec/features.ts";
+import { serviceOf } from "../../core/spec/service-distribution.ts";
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, SERVERS, UTILISATION } from "./queue-symbols.ts";
 import { erlangC } from "./station-wait.ts";

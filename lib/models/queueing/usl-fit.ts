@@ -13,8 +13,8 @@
  * (1988), §6.1.
  */
 import { DomainError, refuseStray, show } from "../../core/errors.ts";
-import { checkNumber } from "../../core/parameters.ts";
-import { studentQuantile } from "../../core/special.ts";
+import { studentQuantile } from "../../core/math/special.ts";
+import { checkNumber } from "../../core/settings/parameters.ts";
 import { ALL_FACES, bestFit, type Candidate, type Face, firstGuess, type UslData } from "./usl-search.ts";
 
 /** One throughput measurement at a given number of nodes. */

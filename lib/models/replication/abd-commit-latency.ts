@@ -6,7 +6,7 @@
  * rounds and 4N messages. A read that needs no write-back takes only the first round. Replicas usually
  * already have the value that a read writes back, so write-backs cause no disk write.
  */
-import { majority } from "../../core/system.ts";
+import { majority } from "../../core/spec/system.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, type Carried, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
 import { readRegisterInputs } from "./register-inputs.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { RandomStream } from "../../core/random.ts";
+import { RandomStream } from "../../core/random/random.ts";
 import { models } from "../index.ts";
 
 const agreedAfter = (replicas: number, here: number, answered: number): number =>

@@ -8,7 +8,7 @@
  * In CRAQ, any server can serve queries for clean objects (Terrace and Freedman, "Object Storage on CRAQ",
  * ATC 2009, §2.3).
  */
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { NumberInput } from "../../formula/model.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, type Carried, type Flow, HEADER, OPERATION } from "../flow/message-flow.ts";

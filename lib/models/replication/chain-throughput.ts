@@ -1,6 +1,6 @@
 /** Maximum throughput of a replication chain. The limit is set by the chain's busiest server. */
 import { DomainError, show } from "../../core/errors.ts";
-import { allFeaturesBut } from "../../core/features.ts";
+import { allFeaturesBut } from "../../core/spec/features.ts";
 import { defineModel } from "../../formula/model.ts";
 
 const work = (tex: string, meaning: string) =>

@@ -1,6 +1,6 @@
 /** The latency cost of consistency when there is no partition (the "else" case of PACELC). */
-import { allFeaturesBut } from "../../core/features.ts";
-import { majority } from "../../core/system.ts";
+import { allFeaturesBut } from "../../core/spec/features.ts";
+import { majority } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import {
   type ClientPlace,

@@ -6,7 +6,7 @@
  * inclusion–exclusion. For more, the probabilities of the individual permutations are multiplied and
  * corrected for the absence of repeats. If every possible set is in use, any R failures lose data.
  */
-import { integratePieces } from "../consensus/gauss-legendre.ts";
+import { integratePieces } from "../consensus/quorums/gauss-legendre.ts";
 
 /** Returns the binomial coefficient C(n, k), or 0 if k > n. */
 export function binomial(n: number, k: number): number {

@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { randomStreams } from "../../core/random.ts";
+import { randomStreams } from "../../core/random/random.ts";
 import { models } from "../index.ts";
 import { solveLinear } from "../queueing/linear-system.ts";
 import { lossChain, lossWithin } from "./loss-chain.ts";

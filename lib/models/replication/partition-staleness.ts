@@ -11,7 +11,7 @@
  * D/2.
  */
 import { defineModel } from "../../formula/model.ts";
-import { integratePieces } from "../consensus/gauss-legendre.ts";
+import { integratePieces } from "../consensus/quorums/gauss-legendre.ts";
 
 /** Returns 1 − (1 − e^(−x))/x, which is the mean of 1 − e^(−xu) for u uniform on (0, 1). */
 const meanMissed = (x: number): number =>

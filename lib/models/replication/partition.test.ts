@@ -1,7 +1,7 @@
 /** Checks the partition and consistency-cost models against known limits and numerical integration. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { RandomStream } from "../../core/random.ts";
+import { RandomStream } from "../../core/random/random.ts";
 import { models } from "../index.ts";
 
 const near = (actual: number, expected: number, relative = 1e-9): void =>

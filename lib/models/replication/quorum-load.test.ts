@@ -1,7 +1,7 @@
 /** Checks quorum-system load, latency, and availability against hand calculations and known results. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { randomStreams } from "../../core/random.ts";
+import { randomStreams } from "../../core/random/random.ts";
 import { models } from "../index.ts";
 import { minimise } from "./linear-program.ts";
 import { quorums, readQuorums } from "./quorum-sets.ts";

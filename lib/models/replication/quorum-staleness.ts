@@ -1,7 +1,7 @@
 /** Latency and staleness of a quorum store, given its message delay distributions. See `staleness-distribution.ts`. */
 import { type Distribution, type DistributionInput, distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
-import { allFeaturesBut } from "../../core/features.ts";
+import { allFeaturesBut } from "../../core/spec/features.ts";
 import { defineModel, type StructuredInput } from "../../formula/model.ts";
 import { RESPONSE } from "../balancing/delay-input.ts";
 import { PROBABILITY } from "../queueing/queue-symbols.ts";

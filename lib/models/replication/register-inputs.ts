@@ -1,5 +1,5 @@
 /** Reads the flow-model inputs of systems in which reads and writes follow different flows. */
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { readFlowInputs } from "../flow/flow-inputs.ts";
 
 /**

@@ -9,7 +9,7 @@
  * cluster geo-replication", USENIX ATC 2015, §2) use a Poisson distribution, which is the limit for many
  * nodes that are rarely down.
  */
-import { incompleteBeta, logGamma } from "../../core/special.ts";
+import { incompleteBeta, logGamma } from "../../core/math/special.ts";
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 import { lossChance } from "./copyset-chance.ts";
 import { COPYSETS, NODES, REPLICAS } from "./copysets.ts";

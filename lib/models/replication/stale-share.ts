@@ -18,8 +18,8 @@
  * Bailis et al. (2012, §4.1).
  */
 import type { Distribution } from "../../core/distributions.ts";
-import { integratePieces } from "../consensus/gauss-legendre.ts";
-import type { FirstReplies } from "./first-answers.ts";
+import { integratePieces } from "../consensus/quorums/gauss-legendre.ts";
+import type { FirstReplies } from "./first-replies.ts";
 
 /** Number of quasi-random reads to average over. */
 const READS = 512;

@@ -11,7 +11,7 @@
  * double integral, over c and over the time of the r-th read reply.
  */
 import type { Distribution } from "../../core/distributions.ts";
-import { FirstReplies } from "./first-answers.ts";
+import { FirstReplies } from "./first-replies.ts";
 import { staleShareOf } from "./stale-share.ts";
 
 /**

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few } from "../../cases.fixture.ts";
 import { type Distribution, exponential, mixture, pareto, uniform } from "../../core/distributions.ts";
-import { RandomStream } from "../../core/random.ts";
+import { RandomStream } from "../../core/random/random.ts";
 import { kStaleness } from "./k-staleness.ts";
 import { quorumStaleness } from "./quorum-staleness.ts";
 

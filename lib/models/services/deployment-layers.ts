@@ -6,6 +6,7 @@
  * time that parallel steps hide, and its variance gives the variability of the layer's queue.
  */
 import { DomainError } from "../../core/errors.ts";
+import { normalCdf } from "../../core/math/special.ts";
 import {
   memoized,
   type ServiceCall,
@@ -13,7 +14,6 @@ import {
   type ServiceStep,
   type Steps,
 } from "../../core/services/graph.ts";
-import { normalCdf } from "../../core/special.ts";
 
 /** The number of workers that stands for no limit. */
 export const UNLIMITED_WORKERS = 1e6;

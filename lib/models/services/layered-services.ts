@@ -9,10 +9,10 @@
  */
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
-import { allFeaturesBut } from "../../core/features.ts";
 import type { Service, ServiceGraph } from "../../core/services/graph.ts";
 import { readGraph } from "../../core/services/read-graph.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { allFeaturesBut } from "../../core/spec/features.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, listInput, matrixInput, type Numbers, sameLength } from "../queueing/queue-symbols.ts";
 import { erlangC } from "../queueing/station-wait.ts";

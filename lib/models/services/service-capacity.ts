@@ -1,7 +1,7 @@
 /** Utilization and capacity of a deployment, from its layered queueing network. */
 import { DomainError, show } from "../../core/errors.ts";
 import { readGraph } from "../../core/services/read-graph.ts";
-import type { SystemSpec } from "../../core/system.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
 import { parseQuantity, type RateInput } from "../../core/units.ts";
 import { deploymentLayers, UNLIMITED_WORKERS } from "./deployment-layers.ts";
 import { layersOf, requireModeled, roundTripOf } from "./layered-services.ts";

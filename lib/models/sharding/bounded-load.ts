@@ -11,7 +11,7 @@
  * is a sum over k (Spitzer, Trans. AMS 82, 1956). As n → ∞, the overflow behaves like the wait in a D/M/1
  * queue at load 1/c.
  */
-import { incompleteBeta } from "../../core/special.ts";
+import { incompleteBeta } from "../../core/math/special.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /**

@@ -6,7 +6,7 @@
  * law, as in YCSB (Cooper et al., SoCC 2010, §5.1). Averaged over placements, the hottest key's node receives
  * p_1 + (1 − p_1)/n. With a front cache of the hottest keys, the hottest uncached key takes that role.
  */
-import { harmonicNumber } from "../../core/harmonic.ts";
+import { harmonicNumber } from "../../core/math/harmonic.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /**

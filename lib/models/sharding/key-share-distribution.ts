@@ -10,7 +10,7 @@
  * few keys. Otherwise, the counts are treated as independent negative binomials, which is within 0.5% for 20
  * or more keys.
  */
-import { incompleteBeta, incompleteGammaP, incompleteGammaQ } from "../../core/special.ts";
+import { incompleteBeta, incompleteGammaP, incompleteGammaQ } from "../../core/math/special.ts";
 
 /** Number of intervals for Simpson's rule in `largestGamma`. This keeps the relative error below 1e-10. */
 const INTERVALS = 4096;

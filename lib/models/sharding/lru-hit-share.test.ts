@@ -6,7 +6,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { DomainError } from "../../core/errors.ts";
-import { keySampler, popularity } from "../../core/key-popularity.ts";
+import { keySampler, popularity } from "../../core/random/key-popularity.ts";
 import { hotShard } from "./hot-shard.ts";
 import { lruHitShare } from "./lru-hit-share.ts";
 

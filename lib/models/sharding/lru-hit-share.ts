@@ -9,7 +9,7 @@
  * Robert, and Roberts explain its accuracy in "A versatile and accurate approximation for LRU cache
  * performance", ITC 24, 2012, §2.
  */
-import { harmonicNumber } from "../../core/harmonic.ts";
+import { harmonicNumber } from "../../core/math/harmonic.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /**

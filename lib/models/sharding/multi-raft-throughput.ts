@@ -11,7 +11,7 @@
  */
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
-import { allFeaturesBut } from "../../core/features.ts";
+import { allFeaturesBut } from "../../core/spec/features.ts";
 
 import { defineModel } from "../../formula/model.ts";
 

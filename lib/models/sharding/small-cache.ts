@@ -13,7 +13,7 @@
  * Source: Fan, Lim, Andersen, and Kaminsky, "Small cache, big effect: provable load balancing for randomly
  * partitioned cluster services", SoCC 2011, §3.
  */
-import { incompleteGammaP } from "../../core/special.ts";
+import { incompleteGammaP } from "../../core/math/special.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /**

@@ -9,7 +9,7 @@
  * time to reach the last follower. A quorum needs only the (q − 1)-th reply (see `quorumLatency`).
  */
 
-import { allFeaturesBut } from "../../core/features.ts";
+import { allFeaturesBut } from "../../core/spec/features.ts";
 import type { NumberInput, Quantity } from "../../formula/model.ts";
 import { defineModel } from "../../formula/model.ts";
 

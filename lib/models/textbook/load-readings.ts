@@ -9,7 +9,7 @@
  * without bound as λS approaches n.
  */
 
-import { allFeaturesBut } from "../../core/features.ts";
+import { allFeaturesBut } from "../../core/spec/features.ts";
 import type { NumberInput, Quantity } from "../../formula/model.ts";
 import { defineModel } from "../../formula/model.ts";
 import { erlangC } from "../queueing/station-wait.ts";

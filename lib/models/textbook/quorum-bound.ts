@@ -7,7 +7,7 @@
  * `nicBound` predicts. Maximum throughput still falls as 1/(n − 1), because every follower must be sent a
  * copy. For unequal or random link delays, use `quorumLatencyUnequal` or `quorumLatency`.
  */
-import { allFeaturesBut } from "../../core/features.ts";
+import { allFeaturesBut } from "../../core/spec/features.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /**

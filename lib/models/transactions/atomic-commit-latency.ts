@@ -5,7 +5,7 @@
  * Sources: Mohan, Lindsay, and Obermarck, TODS 11(4), 1986, §2 to 4; Skeen, SIGMOD 1981; Gray and Lamport,
  * TODS 31(1), 2006, §3 to 5.
  */
-import type { SystemSpec } from "../../core/system.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
 import { readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { RandomStream } from "../../core/random.ts";
+import { RandomStream } from "../../core/random/random.ts";
 import { commitBlocking } from "./commit-blocking.ts";
 
 const near = (a: number, b: number, relative = 1e-9): void =>

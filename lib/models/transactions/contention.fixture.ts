@@ -6,7 +6,7 @@
  * request order. A transaction whose request closes a cycle of waits restarts. Optimistic transactions are
  * validated at the end and restart if they fail.
  */
-import type { RandomStream } from "../../core/random.ts";
+import type { RandomStream } from "../../core/random/random.ts";
 
 export interface Contention {
   /**

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few } from "../../cases.fixture.ts";
-import { harmonicNumber } from "../../core/harmonic.ts";
-import { RandomStream } from "../../core/random.ts";
+import { harmonicNumber } from "../../core/math/harmonic.ts";
+import { RandomStream } from "../../core/random/random.ts";
 import { type Contended, type Contention, simulateContention } from "./contention.fixture.ts";
 import { lockHoldTime } from "./lock-hold-time.ts";
 import { optimisticControl, optimisticControlClosed } from "./optimistic-control.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { RandomStream } from "../../core/random.ts";
+import { RandomStream } from "../../core/random/random.ts";
 import { deterministicOrder } from "./deterministic-order.ts";
 
 const near = (value: number, expected: number, relative: number): void =>

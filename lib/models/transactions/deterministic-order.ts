@@ -9,7 +9,7 @@
  * 2012, §3. Calvin uses 10 ms epochs and grants locks in log order. Its contention index is the fraction of
  * transactions that access one hot key.
  */
-import { incompleteGammaP } from "../../core/special.ts";
+import { incompleteGammaP } from "../../core/math/special.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /** Returns E[max(0, N − x)] for a Poisson variable N. */

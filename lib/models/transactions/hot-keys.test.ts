@@ -1,7 +1,7 @@
 /** Checks the hot-key model against a simulated counter with dead time, and against sums over all keys. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { RandomStream } from "../../core/random.ts";
+import { RandomStream } from "../../core/random/random.ts";
 import { hottestOf, meanAttempts } from "./hot-keys.ts";
 
 const near = (value: number, expected: number, relative: number): void =>

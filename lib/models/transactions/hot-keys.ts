@@ -7,7 +7,7 @@
  * Courant Anniversary Volume, 1948). At c commits per second, an access is still valid after V with
  * probability 1 − cV. Writes that are not validated have no dead time, so the probability is then e^(−cV).
  */
-import { harmonicNumber } from "../../core/harmonic.ts";
+import { harmonicNumber } from "../../core/math/harmonic.ts";
 
 /**
  * Relative size of the key groups that speed up sums over Zipf-distributed keys. Keys of similar popularity

@@ -8,8 +8,8 @@
  */
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
-import { allFeaturesBut } from "../../core/features.ts";
-import { majority, type SystemSpec, type WorkloadSpec } from "../../core/system.ts";
+import { allFeaturesBut } from "../../core/spec/features.ts";
+import { majority, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import { readFlowInputs } from "../flow/flow-inputs.ts";
 

@@ -5,10 +5,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../../cases.fixture.ts";
-import { disk } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
-import { type RandomStream, randomStreams } from "../../core/random.ts";
-import { workload } from "../../core/workloads.ts";
+import { type RandomStream, randomStreams } from "../../core/random/random.ts";
+import { disk } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
 import { protocolNamed } from "../index.ts";
 import { buildSystem } from "../system.ts";

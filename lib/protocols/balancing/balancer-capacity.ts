@@ -1,7 +1,7 @@
 /**
  * Capacity information for the balancer: server demand, queue lengths, and which servers are interchangeable.
  */
-import { serviceOf, stayOf } from "../../core/service-law.ts";
+import { serviceOf, stayOf } from "../../core/spec/service-distribution.ts";
 import type { Capacity, Demand, OfferedLoad } from "../../simulation/capacity.ts";
 import type { Settling } from "../../simulation/settling.ts";
 import type { BalancerSettings } from "./balancer-settings.ts";

@@ -1,6 +1,6 @@
 /** The balancer's settings, with their defaults and validation. */
 import { DomainError } from "../../core/errors.ts";
-import { lawOfSetting, type ValuesOf } from "../../core/parameters.ts";
+import { lawOfSetting, type ValuesOf } from "../../core/settings/parameters.ts";
 import type { SystemFacts } from "../../simulation/protocol.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
 import { checkRoleCounts } from "../parts/role-counts.ts";

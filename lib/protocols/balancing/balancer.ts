@@ -15,8 +15,8 @@
  * The first `dispatchers` nodes are dispatchers, and the rest are servers. By default, clients are colocated
  * with node 0, so they see no network delay to it.
  */
-import { serviceOf } from "../../core/service-law.ts";
-import { atLeastOnePer, partOf } from "../../simulation/own-measures.ts";
+import { serviceOf } from "../../core/spec/service-distribution.ts";
+import { atLeastOnePer, partOf } from "../../simulation/custom-metrics.ts";
 import type { NodeId, Protocol } from "../../simulation/protocol.ts";
 import { busiestShare, refusedShare } from "../measure-shapes.ts";
 import { balancerCapacity } from "./balancer-capacity.ts";

@@ -2,8 +2,8 @@
  * The dispatcher role, which routes requests and handles timeouts, retries, hedging, and outlier ejection.
  */
 import type { Distribution } from "../../core/distributions.ts";
-import { type RandomStream, type RandomStreams, randomStreams } from "../../core/random.ts";
-import { serviceOf } from "../../core/service-law.ts";
+import { type RandomStream, type RandomStreams, randomStreams } from "../../core/random/random.ts";
+import { serviceOf } from "../../core/spec/service-distribution.ts";
 import type { NodeId, Operation } from "../../simulation/protocol.ts";
 import type { BalancerSettings } from "./balancer-settings.ts";
 import { Deadlines } from "./deadlines.ts";

@@ -7,7 +7,7 @@
  * that include the noise of Poisson arrivals. The estimate ignores queueing and all delays. To include those
  * effects, run a short simulation that starts from the estimated size.
  */
-import { serviceOf } from "../../core/service-law.ts";
+import { serviceOf } from "../../core/spec/service-distribution.ts";
 import type { LoadHistory } from "../../simulation/settling.ts";
 import type { BalancerSettings } from "./balancer-settings.ts";
 

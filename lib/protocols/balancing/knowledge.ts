@@ -1,7 +1,7 @@
 /**
  * A dispatcher's view of its servers: their load, which ones are in rotation, and which are in slow start.
  */
-import type { RandomStream } from "../../core/random.ts";
+import type { RandomStream } from "../../core/random/random.ts";
 import type { Operation } from "../../simulation/protocol.ts";
 import type { BalancerSettings } from "./balancer-settings.ts";
 import { policyNamed } from "./policies/index.ts";

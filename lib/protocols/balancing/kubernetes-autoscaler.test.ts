@@ -1,7 +1,7 @@
 /** Checks the autoscaler's decisions on scripted utilizations against the rules of the Kubernetes HPA. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../../core/networks.ts";
+import { networks } from "../../core/spec/networks.ts";
 import { balancer } from "../builders.ts";
 import type { BalancerSettings } from "./balancer-settings.ts";
 import type { ServerView } from "./knowledge.ts";

@@ -9,10 +9,11 @@
  * There is no network, and there are no crashes or retries. The policy code is the same as in the balancer's
  * dispatchers.
  */
+
+import { EventQueue } from "../../core/collections/event-queue.ts";
 import type { Distribution } from "../../core/distributions.ts";
 import { UsageError } from "../../core/errors.ts";
-import { EventQueue } from "../../core/event-queue.ts";
-import { type RandomStream, randomStreams } from "../../core/random.ts";
+import { type RandomStream, randomStreams } from "../../core/random/random.ts";
 import type { Operation } from "../../simulation/protocol.ts";
 import type { BalancerSettings } from "./balancer-settings.ts";
 import { Fifo } from "./fifo.ts";

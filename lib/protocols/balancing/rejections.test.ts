@@ -4,9 +4,9 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../../core/networks.ts";
-import type { SystemSpec } from "../../core/system.ts";
-import { workload } from "../../core/workloads.ts";
+import { networks } from "../../core/spec/networks.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { balancer, station } from "../builders.ts";
 import { protocolNamed } from "../index.ts";

@@ -1,5 +1,5 @@
 /** The interface and metrics shared by all autoscalers. */
-import type { OwnMeasure } from "../../simulation/own-measures.ts";
+import type { OwnMeasure } from "../../simulation/custom-metrics.ts";
 import type { LoadHistory } from "../../simulation/settling.ts";
 import type { BalancerSettings } from "./balancer-settings.ts";
 import { fleetAfter } from "./fleet-history.ts";

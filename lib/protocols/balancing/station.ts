@@ -22,10 +22,10 @@
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
-import { lawOfSetting, type ValuesOf } from "../../core/parameters.ts";
-import { serviceLaw, serviceOf, stayOf } from "../../core/service-law.ts";
+import { lawOfSetting, type ValuesOf } from "../../core/settings/parameters.ts";
+import { serviceLaw, serviceOf, stayOf } from "../../core/spec/service-distribution.ts";
 import type { Demand } from "../../simulation/capacity.ts";
-import { perOther } from "../../simulation/own-measures.ts";
+import { perOther } from "../../simulation/custom-metrics.ts";
 import type { Context, NodeId, Operation, Protocol, ServedLoad } from "../../simulation/protocol.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
 import { refusedShare } from "../measure-shapes.ts";

@@ -1,8 +1,8 @@
 /** Tests weights and backup servers. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../../core/networks.ts";
-import { randomStreams } from "../../core/random.ts";
+import { randomStreams } from "../../core/random/random.ts";
+import { networks } from "../../core/spec/networks.ts";
 import type { Operation } from "../../simulation/protocol.ts";
 import { balancer } from "../builders.ts";
 import type { BalancerSettings } from "./balancer-settings.ts";

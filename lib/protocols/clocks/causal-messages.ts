@@ -15,8 +15,8 @@
  * only the message size. Physical clocks differ by `skew` or by injected faults, and a hybrid clock is never
  * further ahead of its node's physical clock than that difference.
  */
-import type { ValuesOf } from "../../core/parameters.ts";
-import { counted, type OwnMeasure, timeUntil } from "../../simulation/own-measures.ts";
+import type { ValuesOf } from "../../core/settings/parameters.ts";
+import { counted, type OwnMeasure, timeUntil } from "../../simulation/custom-metrics.ts";
 import type { Context, Protocol } from "../../simulation/protocol.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
 import { countSetting, timeSetting } from "../setting-shapes.ts";

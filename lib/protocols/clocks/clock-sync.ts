@@ -16,7 +16,7 @@
  * "each", role: "client", at: 0, drift: 1e-4 })`.
  */
 import { DomainError } from "../../core/errors.ts";
-import type { ValuesOf } from "../../core/parameters.ts";
+import type { ValuesOf } from "../../core/settings/parameters.ts";
 import type { Context, NodeId, Protocol, TimeInterval } from "../../simulation/protocol.ts";
 import { clockMeasures } from "../../simulation/timed/clock-checker.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";

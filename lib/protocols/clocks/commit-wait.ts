@@ -16,8 +16,8 @@
  * uncertainty interval when the request arrives. The wait overlaps with log replication.
  */
 import { DomainError } from "../../core/errors.ts";
-import type { ValuesOf } from "../../core/parameters.ts";
-import { counted } from "../../simulation/own-measures.ts";
+import type { ValuesOf } from "../../core/settings/parameters.ts";
+import { counted } from "../../simulation/custom-metrics.ts";
 import {
   type AnyProtocol,
   type Context,

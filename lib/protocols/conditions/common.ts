@@ -5,11 +5,11 @@
  * effect than a user would expect.
  */
 import { type DistributionSpec, distributionFrom, meanOf } from "../../core/distributions.ts";
-import type { FaultSpec } from "../../core/fault-types.ts";
-import { longestRtt } from "../../core/longest-rtt.ts";
-import { hasClients } from "../../core/no-clients.ts";
-import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
-import type { WorkloadSpec } from "../../core/system.ts";
+import type { ParameterTable, ValuesOf } from "../../core/settings/parameters.ts";
+import type { FaultSpec } from "../../core/spec/fault-types.ts";
+import { longestRtt } from "../../core/spec/longest-rtt.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
+import type { WorkloadSpec } from "../../core/spec/system.ts";
 import type { Conditions, Requirement, Setup, Shortfall } from "../../simulation/conditions.ts";
 
 export type SettingsOf<P extends { readonly parameters: ParameterTable }> = ValuesOf<P["parameters"]>;

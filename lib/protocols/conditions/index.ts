@@ -3,7 +3,7 @@
  * protocols are defined in this folder rather than with each protocol, so that simulation workers do not load
  * them.
  */
-import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
+import type { ParameterTable, ValuesOf } from "../../core/settings/parameters.ts";
 import type { Conditions } from "../../simulation/conditions.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { protocolIndex } from "../index.ts";

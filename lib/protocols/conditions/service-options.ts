@@ -1,9 +1,10 @@
 /** Finds options inside a service graph that have no effect, such as `backoff` without `retries`. */
-import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
-import { readParameters } from "../../core/parameters.ts";
+
 import { hasLanes, type Service, type ServiceCall, type ServiceStep } from "../../core/services/graph.ts";
 import { readServices } from "../../core/services/read-graph.ts";
-import type { WorkloadSpec } from "../../core/system.ts";
+import type { ParameterTable, ValuesOf } from "../../core/settings/parameters.ts";
+import { readParameters } from "../../core/settings/parameters.ts";
+import type { WorkloadSpec } from "../../core/spec/system.ts";
 import type { Setup } from "../../simulation/conditions.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import type { IdleSetting } from "../idle-settings.ts";

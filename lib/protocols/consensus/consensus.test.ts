@@ -4,10 +4,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deterministic, exponential, shifted } from "../../core/distributions.ts";
-import { cpu, disk } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
+import { cpu, disk } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { ms, us } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { protocolIndex, protocolNamed } from "../index.ts";
 import { buildSystem } from "../system.ts";

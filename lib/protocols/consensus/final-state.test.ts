@@ -1,10 +1,10 @@
 /** Checks that a run's outcome ignores a first leader that has crashed or is partitioned. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { FaultSpec } from "../../core/fault-types.ts";
-import { fault } from "../../core/faults.ts";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import type { FaultSpec } from "../../core/spec/fault-types.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
 import { protocolNamed } from "../index.ts";
 import { buildSystem } from "../system.ts";

@@ -5,9 +5,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deterministic } from "../../core/distributions.ts";
-import { cpu, disk } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { cpu, disk } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
 import { protocolNamed } from "../index.ts";
 import { buildSystem } from "../system.ts";

@@ -1,7 +1,7 @@
 /** Settings shared by the consensus protocols, with their derived defaults and validation. */
 import { DomainError } from "../../core/errors.ts";
-import type { NumberParameter } from "../../core/parameters.ts";
-import { majority } from "../../core/system.ts";
+import type { NumberParameter } from "../../core/settings/parameters.ts";
+import { majority } from "../../core/spec/system.ts";
 import type { SystemFacts } from "../../simulation/protocol.ts";
 
 export const quorumSetting = {

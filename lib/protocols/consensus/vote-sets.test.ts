@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../../core/faults.ts";
-import { networks } from "../../core/networks.ts";
-import { randomStreams } from "../../core/random.ts";
-import { majority } from "../../core/system.ts";
+import { randomStreams } from "../../core/random/random.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { majority } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { ms } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { protocolNamed } from "../index.ts";
 import { buildSystem } from "../system.ts";

@@ -1,14 +1,14 @@
 /** Tests the BFT protocols with default timeouts when transfers take longer than those timeouts. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../../core/faults.ts";
-import { cpu } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { cpu } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { ms, us } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
+import { TransferDelays } from "../../simulation/timed/network/transfer-delays.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
-import { TransferDelays } from "../../simulation/timed/transfer-delays.ts";
 import { hotstuff, mysticeti, narwhal, pbft, tendermint } from "../builders.ts";
 import { protocolNamed } from "../index.ts";
 import type { Machines } from "../system.ts";

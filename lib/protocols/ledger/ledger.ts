@@ -4,7 +4,7 @@
  * A replica replies to its own clients once it has executed their requests. Real clients wait for f + 1
  * matching replies. Here, even Byzantine replicas reply only after executing, so the first reply is correct.
  */
-import type { NumberParameter } from "../../core/parameters.ts";
+import type { NumberParameter } from "../../core/settings/parameters.ts";
 import { StateMachine } from "../../semantics/state-machine.ts";
 import type { Context, MessageShape, Operation } from "../../simulation/protocol.ts";
 

@@ -5,7 +5,7 @@
  * a message until it is acknowledged. Acknowledgments are piggybacked on reverse traffic, so they usually add
  * no messages.
  */
-import { SlidingLog } from "../../core/sliding-log.ts";
+import { SlidingLog } from "../../core/collections/sliding-log.ts";
 import type { NodeId } from "../../simulation/protocol.ts";
 
 export interface Numbered {

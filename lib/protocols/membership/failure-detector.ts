@@ -13,7 +13,7 @@
  * starts once the sample window is full.
  */
 import { DomainError } from "../../core/errors.ts";
-import type { ValuesOf } from "../../core/parameters.ts";
+import type { ValuesOf } from "../../core/settings/parameters.ts";
 import {
   type CountedAt,
   type Counts,
@@ -21,12 +21,12 @@ import {
   perOther,
   tallied,
   total,
-} from "../../simulation/own-measures.ts";
+} from "../../simulation/custom-metrics.ts";
 import type { Context, NodeId, Protocol } from "../../simulation/protocol.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
 import { messageRateMeasure, mistakeRateMeasure } from "../measure-shapes.ts";
 import { timeSetting } from "../setting-shapes.ts";
-import { downNodesFinder, untilAllKnow } from "./failure-moments.ts";
+import { downNodesFinder, untilAllKnow } from "./detection-conditions.ts";
 import { deriveDetector, detectorSettings, hear, newWatch, type Watch } from "./heartbeat-watch.ts";
 
 const parameters = {

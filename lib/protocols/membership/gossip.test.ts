@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few, thorough } from "../../cases.fixture.ts";
-import { fault } from "../../core/faults.ts";
-import { cpu } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { cpu } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { Moments } from "../../statistics/moments.ts";

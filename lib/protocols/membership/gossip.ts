@@ -10,8 +10,8 @@
  * Leaves out  Stopping rules (by counter, coin, or age) and multiple rumors.
  */
 import { LIMITS } from "../../core/limits.ts";
-import type { ValuesOf } from "../../core/parameters.ts";
-import { meanOfNodes, timeUntil } from "../../simulation/own-measures.ts";
+import type { ValuesOf } from "../../core/settings/parameters.ts";
+import { meanOfNodes, timeUntil } from "../../simulation/custom-metrics.ts";
 import type { Context, Protocol } from "../../simulation/protocol.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
 import { countSetting } from "../setting-shapes.ts";

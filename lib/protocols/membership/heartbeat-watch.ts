@@ -10,8 +10,8 @@
  * - φ accrual: the time at which a still later arrival has probability 10^−Φ, given the recent intervals
  *   (Hayashibara et al., SRDS 2004, §4).
  */
-import { normalQuantile } from "../../core/normal.ts";
-import type { ValuesOf } from "../../core/parameters.ts";
+import { normalQuantile } from "../../core/math/normal.ts";
+import type { ValuesOf } from "../../core/settings/parameters.ts";
 import { countSetting, timeSetting } from "../setting-shapes.ts";
 
 /** Settings shared by all protocols that include a failure detector. */

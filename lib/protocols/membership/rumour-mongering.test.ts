@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few, thorough } from "../../cases.fixture.ts";
-import { cpu } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { cpu } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { models } from "../../models/index.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";

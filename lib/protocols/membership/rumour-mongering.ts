@@ -8,7 +8,7 @@
  * Leaves out  Connection limits, hunting for another peer, and anti-entropy, which would reach the remaining
  *             nodes (see `gossip`).
  */
-import type { ValuesOf } from "../../core/parameters.ts";
+import type { ValuesOf } from "../../core/settings/parameters.ts";
 import {
   type Counts,
   meanOfNodes,
@@ -16,7 +16,7 @@ import {
   perOther,
   tallied,
   timeUntil,
-} from "../../simulation/own-measures.ts";
+} from "../../simulation/custom-metrics.ts";
 import type { Context, Protocol } from "../../simulation/protocol.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
 import { countSetting } from "../setting-shapes.ts";

@@ -1,5 +1,5 @@
 /** Settings, messages, and node state for SWIM. */
-import type { ValuesOf } from "../../core/parameters.ts";
+import type { ValuesOf } from "../../core/settings/parameters.ts";
 import type { Context, NodeId } from "../../simulation/protocol.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
 import { countSetting, timeSetting } from "../setting-shapes.ts";

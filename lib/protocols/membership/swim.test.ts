@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases, few, thorough } from "../../cases.fixture.ts";
-import { fault } from "../../core/faults.ts";
-import { networks } from "../../core/networks.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { networks } from "../../core/spec/networks.ts";
 import { swimDetection } from "../../models/membership/swim-detection.ts";
 import { erased } from "../../simulation/protocol.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";

@@ -19,10 +19,10 @@
  * shows that the relay is reachable.
  */
 import { DomainError } from "../../core/errors.ts";
-import { type Counts, partOf, tallied, total } from "../../simulation/own-measures.ts";
+import { type Counts, partOf, tallied, total } from "../../simulation/custom-metrics.ts";
 import type { NodeId, Protocol } from "../../simulation/protocol.ts";
 import { messageRateMeasure, mistakeRateMeasure } from "../measure-shapes.ts";
-import { downNodesFinder, untilAllKnow } from "./failure-moments.ts";
+import { downNodesFinder, untilAllKnow } from "./detection-conditions.ts";
 import {
   adjustHealth,
   changesToSend,

@@ -1,5 +1,5 @@
 /** Wraps a protocol as the only part of an otherwise empty node. It must behave as it does on its own. */
-import type { ParameterTable } from "../../core/parameters.ts";
+import type { ParameterTable } from "../../core/settings/parameters.ts";
 import type { AnyProtocol, Context } from "../../simulation/protocol.ts";
 import type { PartAnswer } from "./part.ts";
 import { type Holder, partIn, withParts } from "./with-parts.ts";

@@ -1,5 +1,5 @@
 /** The public `withParts` and `inGroups`, which embed protocols such as Raft in a user-defined protocol. */
-import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
+import type { ParameterTable, ValuesOf } from "../../core/settings/parameters.ts";
 import type { Context, MessageShape, NodeId } from "../../simulation/protocol.ts";
 import { completeProtocol } from "../complete-protocol.ts";
 import type { ProtocolDefinition } from "../define-protocol.ts";

@@ -4,8 +4,9 @@
  * The embedded protocol sees only its own group, with nodes numbered from 0. Its messages keep their own
  * kinds and sizes in metrics and traces. Its replies go to the enclosing node instead of a client.
  */
-import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
-import type { RandomStream } from "../../core/random.ts";
+
+import type { RandomStream } from "../../core/random/random.ts";
+import type { ParameterTable, ValuesOf } from "../../core/settings/parameters.ts";
 import type { Plain } from "../../semantics/semantics.ts";
 import {
   type AnyProtocol,

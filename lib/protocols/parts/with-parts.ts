@@ -7,8 +7,8 @@
  */
 
 import { DomainError } from "../../core/errors.ts";
-import { type ParameterTable, readParameters, type ValuesOf } from "../../core/parameters.ts";
-import { storedKey } from "../../core/preferred-names.ts";
+import { type ParameterTable, readParameters, type ValuesOf } from "../../core/settings/parameters.ts";
+import { storedKey } from "../../core/settings/preferred-names.ts";
 import type {
   AnyProtocol,
   Context,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { randomStreams } from "../../core/random.ts";
+import { randomStreams } from "../../core/random/random.ts";
 import { copysetsOf, orderSets, sharedSets } from "./copyset-placement.ts";
 
 test("a permutation is split into disjoint, uniformly random sets, and leftover nodes are omitted", () => {

@@ -6,7 +6,7 @@
  * others, so S/(R − 1) permutations give a scatter width of about S. The width is lower if two permutations
  * group the same nodes.
  */
-import type { RandomStream } from "../../core/random.ts";
+import type { RandomStream } from "../../core/random/random.ts";
 
 /** Splits one random permutation of the nodes into copysets. Leftover nodes belong to no set. */
 export function orderSets(nodes: number, replicas: number, stream: RandomStream): number[][] {

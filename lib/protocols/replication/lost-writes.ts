@@ -1,5 +1,5 @@
 /** Measures the acknowledged writes that a failover loses. */
-import { type Counts, type OwnMeasure, partOf } from "../../simulation/own-measures.ts";
+import { type Counts, type OwnMeasure, partOf } from "../../simulation/custom-metrics.ts";
 
 export const lostWrites: OwnMeasure = {
   dimension: "one",

@@ -16,8 +16,8 @@
  * anti-entropy traffic.
  */
 import { DomainError } from "../../core/errors.ts";
-import type { ValuesOf } from "../../core/parameters.ts";
-import { majority } from "../../core/system.ts";
+import type { ValuesOf } from "../../core/settings/parameters.ts";
+import { majority } from "../../core/spec/system.ts";
 import type { Context, NodeId, Operation, Protocol, SystemFacts } from "../../simulation/protocol.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
 import { stalenessMeasures } from "../measure-shapes.ts";

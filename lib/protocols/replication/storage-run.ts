@@ -14,9 +14,10 @@
  * Leaves out: Transient unavailability, failure detection time, the receiver's bandwidth, and rack-aware
  * placement.
  */
+
+import { EventQueue } from "../../core/collections/event-queue.ts";
 import type { Distribution } from "../../core/distributions.ts";
-import { EventQueue } from "../../core/event-queue.ts";
-import { type RandomStream, randomStreams } from "../../core/random.ts";
+import { type RandomStream, randomStreams } from "../../core/random/random.ts";
 import { copysetsOf } from "./copyset-placement.ts";
 
 /** The storage system to simulate. Times are in seconds. */

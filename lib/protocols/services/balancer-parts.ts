@@ -1,6 +1,7 @@
 /** Adapts a service to the balancer's policies, health checks, and autoscaler. */
-import { readParameters } from "../../core/parameters.ts";
+
 import type { BalancerOptions, Service } from "../../core/services/graph.ts";
+import { readParameters } from "../../core/settings/parameters.ts";
 import type { NodeId } from "../../simulation/protocol.ts";
 import { type BalancerSettings, balancerParameters } from "../balancing/balancer-settings.ts";
 import type { BalancerContext } from "../balancing/server-node.ts";

@@ -1,11 +1,11 @@
 /** Checks the default cache warm-up against closed forms and against the hit rates of simulated runs. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type PopularitySpec, popularity } from "../../core/key-popularity.ts";
+import { type PopularitySpec, popularity } from "../../core/random/key-popularity.ts";
 import type { ServicesInput, StepInput } from "../../core/services/description.ts";
-import { workload } from "../../core/workloads.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
-import { defaultLengths } from "../../study/plan.ts";
+import { defaultLengths } from "../../study/planning/plan.ts";
 import { protocolNamed } from "../index.ts";
 import { services } from "./describe-services.ts";
 

@@ -4,7 +4,7 @@
  * Uses Che's approximation: an LRU cache keeps a key for a characteristic time, which is also the time that the empty cache
  * needs to fill. The misses of one cache are the requests of the caches behind it. All times are counted in client requests.
  */
-import { hottestShare, type PopularitySpec } from "../../core/key-popularity.ts";
+import { hottestShare, type PopularitySpec } from "../../core/random/key-popularity.ts";
 import {
   callsIn,
   type ServiceCall,

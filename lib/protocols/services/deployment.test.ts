@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../../cases.fixture.ts";
-import { fault } from "../../core/faults.ts";
-import { cpu } from "../../core/machines.ts";
 import type { ServiceInput, ServicesInput, StepInput } from "../../core/services/description.ts";
-import { workload } from "../../core/workloads.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { cpu } from "../../core/spec/machines.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { serviceCapacity } from "../../models/services/service-capacity.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";

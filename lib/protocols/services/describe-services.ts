@@ -3,12 +3,12 @@
  * of nodes.
  */
 import { UsageError } from "../../core/errors.ts";
-import { networks } from "../../core/networks.ts";
 import type { ServicesInput } from "../../core/services/description.ts";
 import { nodesOf } from "../../core/services/graph.ts";
 import { withCores } from "../../core/services/paths.ts";
 import { readGraph } from "../../core/services/read-graph.ts";
-import type { SystemSpec } from "../../core/system.ts";
+import { networks } from "../../core/spec/networks.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
 import type { TimeInput } from "../../core/units.ts";
 import { erased } from "../../simulation/protocol.ts";
 import { buildSystem, type Machines } from "../system.ts";

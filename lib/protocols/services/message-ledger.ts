@@ -2,7 +2,7 @@
  * Counts the messages from `queue` steps that will never be processed. Used only for the `lostMessageShare`
  * metric.
  */
-import type { NodeId } from "../../core/system.ts";
+import type { NodeId } from "../../core/spec/system.ts";
 import type { Oracle } from "../../simulation/oracle.ts";
 
 /** The ticket (request ID) used for a one-way message, which gets no reply. */

@@ -1,6 +1,5 @@
 /** Lower bounds on the utilization of the workers, cores, connection pools, and sockets of a deployment. */
 import { distributionFrom } from "../../core/distributions.ts";
-import { stayOf } from "../../core/service-law.ts";
 import {
   type Duration,
   firstNodes,
@@ -11,6 +10,7 @@ import {
   type ServiceStep,
   type Steps,
 } from "../../core/services/graph.ts";
+import { stayOf } from "../../core/spec/service-distribution.ts";
 import type { Demand, OfferedLoad } from "../../simulation/capacity.ts";
 
 /** Lower bounds on the time and the downstream calls that one pass through a list of steps needs. */

@@ -7,8 +7,9 @@ import {
   type Steps,
 } from "../../core/services/graph.ts";
 import { readGraph } from "../../core/services/read-graph.ts";
-import type { NodeId } from "../../core/system.ts";
+import type { NodeId } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
+import type { Counts, OwnMeasure } from "../../simulation/custom-metrics.ts";
 import {
   type Deployment,
   type DeploymentLoad,
@@ -17,7 +18,6 @@ import {
   serviceReplicas,
   serviceUtilization,
 } from "../../simulation/deployment.ts";
-import type { Counts, OwnMeasure } from "../../simulation/own-measures.ts";
 import { isolatedEndpoints, reentrantServices } from "./service-blocking.ts";
 import { spreadReplicas, zonesOf } from "./service-layout.ts";
 import type { ServiceNode } from "./service-node.ts";

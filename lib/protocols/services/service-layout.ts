@@ -3,7 +3,7 @@ import { UsageError, unknownName } from "../../core/errors.ts";
 import { FieldReader } from "../../core/services/fields.ts";
 import { firstNodes, type Service, type ServiceGraph } from "../../core/services/graph.ts";
 import { readService } from "../../core/services/read-service.ts";
-import type { NetworkSpec, NodeId } from "../../core/system.ts";
+import type { NetworkSpec, NodeId } from "../../core/spec/system.ts";
 
 /** The zones of a network that has a single site. They fail separately, but have the same round-trip time. */
 const DEFAULT_ZONES = ["a", "b", "c"];

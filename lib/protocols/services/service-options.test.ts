@@ -1,11 +1,11 @@
 /** Checks combinations of call and service options against closed forms and hand-computed timelines. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../../core/faults.ts";
-import { networks } from "../../core/networks.ts";
 import type { ServiceInput, ServicesInput, StepInput } from "../../core/services/description.ts";
-import type { WorkloadSpec } from "../../core/system.ts";
-import { workload } from "../../core/workloads.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { networks } from "../../core/spec/networks.ts";
+import type { WorkloadSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { protocolNamed } from "../index.ts";
 import { type ServicesOptions, services } from "./describe-services.ts";

@@ -19,13 +19,13 @@
  * itself.
  */
 import { DomainError } from "../../core/errors.ts";
-import type { ValuesOf } from "../../core/parameters.ts";
 import type { ServicesInput } from "../../core/services/description.ts";
 import { nodesOf, type Service } from "../../core/services/graph.ts";
 import { readGraph, readServices } from "../../core/services/read-graph.ts";
-import { type Counts, type OwnMeasure, partOf, perOther } from "../../simulation/own-measures.ts";
+import type { ValuesOf } from "../../core/settings/parameters.ts";
+import { type Counts, type OwnMeasure, partOf, perOther } from "../../simulation/custom-metrics.ts";
 import type { Context, NodeId, Operation, Protocol, SystemFacts } from "../../simulation/protocol.ts";
-import type { UsualSettings } from "../../simulation/usual-settings.ts";
+import type { UsualSettings } from "../../simulation/shared-settings.ts";
 import { scalingTime, type Usage } from "../balancing/scaling-counts.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
 import type { PartAnswer } from "../parts/part.ts";

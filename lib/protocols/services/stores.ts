@@ -1,8 +1,8 @@
 /** The built-in storage protocols that can run as a service, and their assignment to nodes. */
 
 import { unknownName } from "../../core/errors.ts";
-import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
 import { firstNodes, type Service } from "../../core/services/graph.ts";
+import type { ParameterTable, ValuesOf } from "../../core/settings/parameters.ts";
 import { type AnyProtocol, erased, type NodeId, type SystemFacts } from "../../simulation/protocol.ts";
 import { epaxos } from "../consensus/epaxos/epaxos.ts";
 import { fastPaxos } from "../consensus/fast-paxos/fast-paxos.ts";

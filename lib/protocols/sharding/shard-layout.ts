@@ -4,7 +4,7 @@
  * without communication.
  */
 import { DomainError } from "../../core/errors.ts";
-import type { NodeId } from "../../core/system.ts";
+import type { NodeId } from "../../core/spec/system.ts";
 import { hashKey } from "./placement/key-hash.ts";
 import type { Placement } from "./placement/placement.ts";
 import { placements } from "./placements.ts";

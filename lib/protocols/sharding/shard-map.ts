@@ -7,7 +7,7 @@
  * ownership change has a unique epoch, so of two claims about a position, the one with the higher epoch is
  * newer.
  */
-import type { NodeId } from "../../core/system.ts";
+import type { NodeId } from "../../core/spec/system.ts";
 
 /**
  * A shard: `owner` has owned the positions `first` … `end` − 1 since `epoch`. The initial assignment is epoch

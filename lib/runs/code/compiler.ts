@@ -31,7 +31,7 @@ export function loadCompiler(): typeof ts {
  * @param use selects the cache, because parsing and type checking call different functions
  */
 export function readCompiler(use: "parser" | "kernel"): typeof ts {
-  const { runCached } = createRequire(import.meta.url)("../code-cache.cjs") as {
+  const { runCached } = createRequire(import.meta.url)("./code-cache.cjs") as {
     runCached(text: string, filename: string, name: string): (...given: unknown[]) => void;
   };
   const path = compilerPath();

@@ -17,7 +17,7 @@ interface Cell {
   readonly code: string;
 }
 
-/** The state that the kernel keeps in `__tslab__` (see `kernel-cell.ts`). */
+/** The state that the kernel keeps in `__tslab__` (see `notebook/kernel/cell.ts`). */
 interface Notebook {
   readonly cells: readonly Cell[];
   readonly exports: Readonly<Record<string, unknown>>;

@@ -1,7 +1,7 @@
 /** Replays failures that `protolab check` found, and formats the commands that replay them. */
 
-import { type CampaignResult, campaignSystem, walkJudge } from "../../campaign/campaign.ts";
-import type { CampaignTask } from "../../campaign/run-campaigns.ts";
+import { type CampaignResult, campaignSystem, walkJudge } from "../../fuzzing/campaign.ts";
+import type { CampaignTask } from "../../fuzzing/run-campaigns.ts";
 import { withErrorLocations } from "../../protocols/handler-error.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { mutantNamed } from "../../protocols/mutants.ts";

@@ -1,7 +1,8 @@
 /** Formats the result of one fuzzing task. */
-import { type CampaignResult, runsFor95 } from "../../campaign/campaign.ts";
-import type { CampaignTask } from "../../campaign/run-campaigns.ts";
+
 import { columns } from "../../core/text-table.ts";
+import { type CampaignResult, runsFor95 } from "../../fuzzing/campaign.ts";
+import type { CampaignTask } from "../../fuzzing/run-campaigns.ts";
 import { mutantNamed } from "../../protocols/mutants.ts";
 
 export const nameOf = ({ protocol, mutant }: CampaignTask): string =>

@@ -3,12 +3,12 @@
  * starts.
  */
 
-import { campaignSystem } from "../../campaign/campaign.ts";
-import type { CampaignTask } from "../../campaign/run-campaigns.ts";
 import { refuseUnknown, UsageError } from "../../core/errors.ts";
-import { readParameter } from "../../core/parameters.ts";
-import { preferredName, preferredNames, withStoredKeys } from "../../core/preferred-names.ts";
-import { readSettings } from "../../core/setting-texts.ts";
+import { readParameter } from "../../core/settings/parameters.ts";
+import { preferredName, preferredNames, withStoredKeys } from "../../core/settings/preferred-names.ts";
+import { readSettings } from "../../core/settings/setting-texts.ts";
+import { campaignSystem } from "../../fuzzing/campaign.ts";
+import type { CampaignTask } from "../../fuzzing/run-campaigns.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { mutantNamed, mutantsOf } from "../../protocols/mutants.ts";
 import { requireCalls } from "../../protocols/require-calls.ts";

@@ -1,13 +1,13 @@
 /** Prints the analytical model's prediction and verdict below the simulated values. */
 
 import { readGraph } from "../../core/services/read-graph.ts";
-import type { SystemSpec } from "../../core/system.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
 import { columns, significant } from "../../core/text-table.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { serviceCapacity, whyUnmodeled } from "../../models/services/service-capacity.ts";
 import { percent } from "../../study/diagnosis/state.ts";
 import { type Comparison, ignoredBy } from "../../study/estimation/comparison.ts";
-import { signedPercent } from "../../study/results/result-table.ts";
+import { signedPercent } from "../../study/tables/text-table.ts";
 import { capacityCaveat } from "../capacity-caveat.ts";
 import { DEFAULT_TOLERANCE, MAX_NODES } from "../default-models.ts";
 import type { SimulateInput } from "../input.ts";

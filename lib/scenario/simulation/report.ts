@@ -1,6 +1,6 @@
 /** Formats the outcome of one simulation as text or JSON. */
 
-import type { SystemSpec } from "../../core/system.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
 import { columns, significant } from "../../core/text-table.ts";
 import { type Dimension, SI_UNIT } from "../../core/units.ts";
 import { fileNotes } from "../../input/file-notes.ts";
@@ -10,11 +10,11 @@ import type { Interval } from "../../statistics/interval.ts";
 import { freeResources } from "../../study/diagnosis/free-resources.ts";
 import { mayLimit } from "../../study/diagnosis/resources.ts";
 import { warningSentences } from "../../study/diagnosis/warning-text.ts";
-import { GENERAL_NAMES, isCountedShare } from "../../study/estimation/measures.ts";
+import { GENERAL_NAMES, isCountedShare } from "../../study/estimation/metrics.ts";
 import { isRequestLoss } from "../../study/requests.ts";
-import { columnUnit, headed, intervalText, plusMinus } from "../../study/results/result-table.ts";
 import { billingSentence } from "../../study/run-cost.ts";
 import { percentSpan } from "../../study/span-text.ts";
+import { columnUnit, headed, intervalText, plusMinus } from "../../study/tables/text-table.ts";
 import { placementText } from "../../study/zones.ts";
 import type { SimulateInput } from "../input.ts";
 import { capacityLines, modelLines } from "./model-lines.ts";

@@ -2,7 +2,7 @@
 
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { UsageError } from "../../core/errors.ts";
-import { hasClients } from "../../core/no-clients.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
 import { type Dimension, SI_UNIT } from "../../core/units.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import { endpointOfMeasure } from "../../simulation/deployment.ts";
@@ -24,15 +24,15 @@ import {
   measureTitle,
   momentsAmong,
   quantileLabel,
-} from "../../study/estimation/measures.ts";
-import type { IdlePart } from "../../study/idle-machines.ts";
+} from "../../study/estimation/metrics.ts";
 import { type RunOptions, readRunOptions } from "../../study/options.ts";
-import { horizonOf, runTimeLimit } from "../../study/plan.ts";
-import { pointKey } from "../../study/points.ts";
-import { LONG_SECONDS, longJobNotice } from "../../study/progress.ts";
+import type { IdlePart } from "../../study/planning/idle-machines.ts";
+import { horizonOf, runTimeLimit } from "../../study/planning/plan.ts";
+import { pointKey } from "../../study/planning/points.ts";
+import { LONG_SECONDS, longJobNotice } from "../../study/progress/progress.ts";
+import { slowCause } from "../../study/progress/run-shape.ts";
 import { countRequests, type EndedRequests, lossMessage, type RequestCounts } from "../../study/requests.ts";
 import type { StudyRow } from "../../study/results/row.ts";
-import { slowCause } from "../../study/run-shape.ts";
 import { Study } from "../../study/study.ts";
 import { comparisonOf, defaultModels } from "../default-models.ts";
 import { defaultParts, withoutIdleDefaults } from "../idle-defaults.ts";

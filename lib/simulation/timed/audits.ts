@@ -2,9 +2,9 @@
  * Exact checks at the end of every run. A run that fails any check is rejected, because its results would be
  * wrong.
  */
-import type { SystemSpec } from "../../core/system.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
 import type { AnyProtocol } from "../protocol.ts";
-import type { Clients } from "./clients.ts";
+import type { Clients } from "./clients/clients.ts";
 import type { TimedEngine } from "./engine.ts";
 import { readingsOf } from "./readings.ts";
 

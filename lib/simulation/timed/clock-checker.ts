@@ -5,7 +5,7 @@
  * All clocks are sampled whenever a client issues a request. With Poisson arrivals, these samples give time
  * averages (Wolff, "Poisson Arrivals See Time Averages", Operations Research 30(2), 1982).
  */
-import { type Counts, type OwnMeasure, partOf } from "../own-measures.ts";
+import { type Counts, type OwnMeasure, partOf } from "../custom-metrics.ts";
 import type { TimeInterval } from "../protocol.ts";
 
 /** Width of a histogram bucket on a log scale. Quantiles are accurate to 0.5%. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { disk } from "../../core/machines.ts";
-import { randomStreams } from "../../core/random.ts";
+import { randomStreams } from "../../core/random/random.ts";
+import { disk } from "../../core/spec/machines.ts";
 import { Disk } from "./disk.ts";
 
 test("a record that is submitted after a write starts waits for the next write", () => {

@@ -6,8 +6,8 @@
  * that starts at or after that time.
  */
 import { type Distribution, distributionFrom } from "../../core/distributions.ts";
-import type { RandomStream } from "../../core/random.ts";
-import type { DiskSpec } from "../../core/system.ts";
+import type { RandomStream } from "../../core/random/random.ts";
+import type { DiskSpec } from "../../core/spec/system.ts";
 
 /** A submitted record, with the sends and replies that are waiting for it to become durable, in order. */
 export interface Held {

@@ -5,7 +5,7 @@
  * which is a pointer comparison and faster than a keyed property load.
  */
 import { unknownName } from "../../core/errors.ts";
-import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
+import type { ParameterTable, ValuesOf } from "../../core/settings/parameters.ts";
 import type { AnyProtocol, Context, MessageShape } from "../protocol.ts";
 
 type AnyContext = Context<ValuesOf<ParameterTable>, MessageShape>;

@@ -5,8 +5,8 @@
  */
 
 import type { Operation } from "../protocol.ts";
-import type { ArrivalProcess } from "./arrivals.ts";
-import type { Clients } from "./clients.ts";
+import type { ArrivalProcess } from "./clients/arrivals.ts";
+import type { Clients } from "./clients/clients.ts";
 import type { ClockChecker } from "./clock-checker.ts";
 import { EngineContext } from "./engine-context.ts";
 import * as slotColumns from "./event-slots.ts";

@@ -6,19 +6,19 @@
  * NIC. After `persist`, the handler's remaining sends are held until the write completes.
  */
 import { DomainError, unknownName } from "../../core/errors.ts";
-import type { NodeId } from "../../core/system.ts";
+import type { NodeId } from "../../core/spec/system.ts";
 import type { Plain } from "../../semantics/semantics.ts";
 import { createOracle, type NodeStatus } from "../oracle.ts";
 import type { HandlerContext, MessageShape, Operation, TimeInterval } from "../protocol.ts";
 import { messagesInFlight } from "../sent-messages.ts";
-import type { Clients } from "./clients.ts";
-import type { Connections, Departure } from "./connections.ts";
+import type { Clients } from "./clients/clients.ts";
 import { appended, type Disk, type Held } from "./disk.ts";
 import { EngineBase, type Settings } from "./engine-base.ts";
 import * as slotColumns from "./event-slots.ts";
 import { OK } from "./history.ts";
+import type { Connections, Departure } from "./network/connections.ts";
+import { TransferDelays } from "./network/transfer-delays.ts";
 import type { Tracer } from "./tracer.ts";
-import { TransferDelays } from "./transfer-delays.ts";
 
 // Copy the imported constants into local ones. V8 constant-folds local constants, but reloads an imported
 // binding on every use.

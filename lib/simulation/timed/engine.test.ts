@@ -4,11 +4,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deterministic, exponential } from "../../core/distributions.ts";
-import { cpu, disk, FREE_CPU } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { cpu, disk, FREE_CPU } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { Gbps, KiB, Mbps, ms, us } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { buildSystem } from "../../protocols/system.ts";
 import { erased, type Protocol } from "../protocol.ts";

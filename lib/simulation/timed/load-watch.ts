@@ -4,7 +4,7 @@
  * Samples are taken only four times per run: when the first, the middle, the three-quarter, and the last measured
  * request are sent.
  */
-import type { NodeId } from "../../core/system.ts";
+import type { NodeId } from "../../core/spec/system.ts";
 import type { ResourceState } from "../capacity.ts";
 
 /** A resource of one node at one instant. `waiting` is in jobs, or in seconds of work for a CPU core or a link. */

@@ -3,7 +3,7 @@
  *
  * A clock fault's drift makes both run fast or slow. Its offset steps only the wall clock.
  */
-import type { NodeId } from "../../core/system.ts";
+import type { NodeId } from "../../core/spec/system.ts";
 
 export class NodeClocks {
   /** The speed of each node's clocks relative to true time. */

@@ -1,11 +1,11 @@
 /** Tests per-node and per-role machines against hand-computed latencies. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../../core/faults.ts";
-import { allFeaturesBut, unrepresented } from "../../core/features.ts";
-import { cpu, disk } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { allFeaturesBut, unrepresented } from "../../core/spec/features.ts";
+import { cpu, disk } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { pbft, raft, shardedStore } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "./run.ts";

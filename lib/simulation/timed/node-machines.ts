@@ -1,7 +1,7 @@
 /** Per-node CPUs and disks, for clusters in which some machines differ from the default. */
 import { type Distribution, distributionFrom } from "../../core/distributions.ts";
-import type { RandomStream, RandomStreams } from "../../core/random.ts";
-import type { CpuSpec, DiskSpec, SystemSpec } from "../../core/system.ts";
+import type { RandomStream, RandomStreams } from "../../core/random/random.ts";
+import type { CpuSpec, DiskSpec, SystemSpec } from "../../core/spec/system.ts";
 import { Disk } from "./disk.ts";
 
 /** The CPU costs of one node. */

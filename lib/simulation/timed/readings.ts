@@ -1,7 +1,7 @@
 /** Reads the busy time and the backlog of every resource from a running engine. */
-import type { NodeId } from "../../core/system.ts";
+import type { NodeId } from "../../core/spec/system.ts";
 import type { AnyProtocol } from "../protocol.ts";
-import type { Clients } from "./clients.ts";
+import type { Clients } from "./clients/clients.ts";
 import type { TimedEngine } from "./engine.ts";
 import {
   type LoadProfile,

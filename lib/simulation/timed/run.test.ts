@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential } from "../../core/distributions.ts";
-import { fault } from "../../core/faults.ts";
-import { cpu, disk, FREE_CPU } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { cpu, disk, FREE_CPU } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { ms } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { buildSystem } from "../../protocols/system.ts";
 import { erased, type Operation, type Protocol } from "../protocol.ts";

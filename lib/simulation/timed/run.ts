@@ -6,27 +6,27 @@
  * audit throws, because its numbers would be wrong.
  */
 import { DomainError, refuseStray, refuseUnknown, UsageError } from "../../core/errors.ts";
-import { checkNumber } from "../../core/parameters.ts";
-import { randomStreams } from "../../core/random.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { randomStreams } from "../../core/random/random.ts";
+import { checkNumber } from "../../core/settings/parameters.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { SpaceTime } from "../../core/trace.ts";
 import { ChangedInvariants } from "../changed-invariants.ts";
+import type { Tally } from "../custom-metrics.ts";
 import type { EngineOptions, LongRun, RunWatch } from "../engine-options.ts";
-import { checkMoment } from "../moment-names.ts";
-import { MomentWatch } from "../moments.ts";
 import type { Observation } from "../observations.ts";
-import type { Tally } from "../own-measures.ts";
 import { type AnyProtocol, forbidsWriteRetry } from "../protocol.ts";
 import { Recorder, type Window } from "../recorder.ts";
+import { checkMoment } from "../recovery-metric-names.ts";
 import { checkCalls } from "../supported-calls.ts";
+import { MomentWatch } from "../time-until.ts";
 import { type Audit, auditsOf } from "./audits.ts";
-import { Clients, type Completion } from "./clients.ts";
+import { Clients, type Completion } from "./clients/clients.ts";
 import { TimedEngine } from "./engine.ts";
 import { CHECK_INTERVAL } from "./engine-base.ts";
 import { type Deviants, deviantsOf } from "./faults/byzantine-nodes.ts";
 import { CHECK_INTERVAL_WITH_FAULTS, FaultEngine } from "./faults/fault-engine.ts";
 import type { FaultMark, FaultSpan, LeaderSpan } from "./faults/fault-log.ts";
-import { FaultMoments } from "./faults/fault-moments.ts";
+import { FaultMoments } from "./faults/recovery-times.ts";
 import { HistoryRecorder, type HistoryRow, type HistorySink } from "./history.ts";
 import type { LoadProfile } from "./load-watch.ts";
 import { watchLoad } from "./readings.ts";

@@ -3,8 +3,8 @@
  * wait at once. Nodes stall independently of each other.
  */
 import { type Distribution, distributionFrom } from "../../core/distributions.ts";
-import type { RandomStream, RandomStreams } from "../../core/random.ts";
-import type { StallSpec } from "../../core/system.ts";
+import type { RandomStream, RandomStreams } from "../../core/random/random.ts";
+import type { StallSpec } from "../../core/spec/system.ts";
 
 interface Timeline {
   readonly random: RandomStream;

@@ -1,8 +1,8 @@
 /** A run that its caller advances step by step, so that the load can depend on the state of the system. */
-import type { Counts } from "../own-measures.ts";
+import type { Counts } from "../custom-metrics.ts";
 import type { AnyProtocol } from "../protocol.ts";
-import type { ArrivalProcess } from "./arrivals.ts";
-import type { Clients } from "./clients.ts";
+import type { ArrivalProcess } from "./clients/arrivals.ts";
+import type { Clients } from "./clients/clients.ts";
 import type { TimedEngine } from "./engine.ts";
 
 /** Maximum time to wait for the protocol to become ready, in virtual seconds. */

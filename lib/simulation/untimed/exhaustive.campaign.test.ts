@@ -1,7 +1,7 @@
 /** Checks every state that Paxos can reach from two proposals. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { campaignSystem } from "../../campaign/campaign.ts";
+import { campaignSystem } from "../../fuzzing/campaign.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { explore } from "./exhaustive.ts";
 import type { WalkAction } from "./walk-action.ts";

@@ -3,8 +3,8 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { campaignSystem } from "../../campaign/campaign.ts";
 import { few } from "../../cases.fixture.ts";
+import { campaignSystem } from "../../fuzzing/campaign.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { mutantNamed } from "../../protocols/mutants.ts";
 import { type AnyProtocol, erased, type Protocol } from "../protocol.ts";

@@ -8,7 +8,7 @@
  * github.com/stateright/stateright).
  */
 import { DomainError, LimitError } from "../../core/errors.ts";
-import { checkNumber } from "../../core/parameters.ts";
+import { checkNumber } from "../../core/settings/parameters.ts";
 import type { AnyProtocol } from "../protocol.ts";
 import { messageAction, perform, type WalkAction } from "./walk-action.ts";
 import { type Violation, WalkWorld } from "./walk-world.ts";

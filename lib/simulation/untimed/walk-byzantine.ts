@@ -1,6 +1,6 @@
 /** Chooses the Byzantine nodes for an untimed walk. */
-import { RandomStream } from "../../core/random.ts";
-import type { NodeId } from "../../core/system.ts";
+import { RandomStream } from "../../core/random/random.ts";
+import type { NodeId } from "../../core/spec/system.ts";
 import type { WalkWorld } from "./walk-world.ts";
 
 /**

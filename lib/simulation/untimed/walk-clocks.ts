@@ -5,7 +5,7 @@
  * Message delays are arbitrary in a walk, so a node's time interval must contain the true time even in the
  * worst case.
  */
-import { RandomStream } from "../../core/random.ts";
+import { RandomStream } from "../../core/random/random.ts";
 import { holds } from "../timed/clock-checker.ts";
 import type { WalkWorld } from "./walk-world.ts";
 

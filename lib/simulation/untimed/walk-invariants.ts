@@ -4,7 +4,7 @@
  * Most messages change no log, term, or commit index. Checking after each one would take a third of the time
  * of a Raft walk.
  */
-import type { NodeId } from "../../core/system.ts";
+import type { NodeId } from "../../core/spec/system.ts";
 import type { AnyProtocol } from "../protocol.ts";
 
 type Condition = (nodes: readonly object[], changed?: object) => boolean;

@@ -1,8 +1,8 @@
 /** Tracks the client operations of a walk. Times are action counts. */
 import type { Call, Plain } from "../../semantics/semantics.ts";
 import type { Operation } from "../protocol.ts";
-import { CallAnswers } from "../timed/call-answers.ts";
-import { SessionVersions } from "../timed/session-versions.ts";
+import { CallAnswers } from "../timed/clients/call-replies.ts";
+import { SessionVersions } from "../timed/clients/session-versions.ts";
 
 /** A client operation in an untimed walk, with its outcome. Times are action counts. */
 export interface WalkOperation {

@@ -1,6 +1,6 @@
 /** The running timers of all nodes in the untimed world. Any of them can fire next, or never. */
 import { unknownName } from "../../core/errors.ts";
-import type { NodeId } from "../../core/system.ts";
+import type { NodeId } from "../../core/spec/system.ts";
 
 export class WalkTimers {
   readonly names: readonly string[];

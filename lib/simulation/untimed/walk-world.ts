@@ -8,11 +8,12 @@
  * This file implements the actions. `walk.ts` picks them at random, and `script.ts` reads them from a script.
  */
 import { DomainError, UsageError, unknownName } from "../../core/errors.ts";
-import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
-import { RandomStream } from "../../core/random.ts";
-import type { NodeId } from "../../core/system.ts";
+import { RandomStream } from "../../core/random/random.ts";
+import type { ParameterTable, ValuesOf } from "../../core/settings/parameters.ts";
+import type { NodeId } from "../../core/spec/system.ts";
 import type { Call, Plain } from "../../semantics/semantics.ts";
 import { Claims } from "../claims.ts";
+import { Sightings } from "../coverage.ts";
 import { DurableStates } from "../durable-states.ts";
 import {
   type AnyProtocol,
@@ -21,7 +22,6 @@ import {
   type Operation,
   timersOf,
 } from "../protocol.ts";
-import { Sightings } from "../sightings.ts";
 import { Dispatcher } from "../timed/dispatcher.ts";
 import { drawByzantineNodes } from "./walk-byzantine.ts";
 import { clockViolation, drawRates } from "./walk-clocks.ts";

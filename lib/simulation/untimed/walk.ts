@@ -6,8 +6,8 @@
  * lose no messages but crash nodes often, and others fire timers constantly. A fixed mix would rarely reach
  * these extremes.
  */
-import { RandomStream } from "../../core/random.ts";
-import type { SemanticsSpec } from "../../core/system.ts";
+import { RandomStream } from "../../core/random/random.ts";
+import type { SemanticsSpec } from "../../core/spec/system.ts";
 import { semanticsOf } from "../../semantics/index.ts";
 import type { KeySelection, Semantics } from "../../semantics/semantics.ts";
 import { drawPart, drawSet } from "../node-sets.ts";

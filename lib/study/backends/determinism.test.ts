@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { codePath } from "../../files/package-paths.ts";
-import { loadStudyFile } from "../study-file.ts";
+import { loadStudyFile } from "./study-file.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-same-"));
 after(() => rmSync(folder, { recursive: true, force: true }));

@@ -3,14 +3,14 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { workload } from "../../core/workloads.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { atFirstInThisThread, type Executor, inThisThread } from "../../runs/executor.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import { closeWorkers, onThreads } from "../../runs/threads.ts";
 import { replications } from "../estimation/replication.ts";
 import type { ReplicationTask } from "../estimation/task.ts";
-import type { ProgressReport } from "../progress.ts";
-import { progressText } from "../progress.ts";
+import type { ProgressReport } from "../progress/progress.ts";
+import { progressText } from "../progress/progress.ts";
 import { mm1Study, server } from "../study.fixture.ts";
 import { study } from "../study.ts";
 

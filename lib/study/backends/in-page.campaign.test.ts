@@ -1,8 +1,8 @@
 /** Runs a study in a Web Worker of a real browser. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { findBrowser } from "../../charts/browser.ts";
-import { openPage } from "../../charts/browser-page.ts";
+import { findBrowser } from "../../charts/export/browser.ts";
+import { openPage } from "../../charts/export/browser-page.ts";
 import { pageScript } from "./in-page.fixture.ts";
 import { rows } from "./page-study.fixture.ts";
 

@@ -1,15 +1,15 @@
 /** Tests that the Redis backend gives the same results as threads, and that it reports failures clearly. */
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { raft } from "../../protocols/builders.ts";
 import { runRetrying } from "../../runs/executor.ts";
-import { NO_REDIS, type TestRedis, testRedis } from "../../runs/redis.fixture.ts";
-import { onRedis } from "../../runs/redis.ts";
-import { connectRedis, redisPackages } from "../../runs/redis-client.ts";
-import { announce, deregister } from "../../runs/redis-keys.ts";
-import { serveRedis } from "../../runs/redis-worker.ts";
+import { connectRedis, redisPackages } from "../../runs/redis/client.ts";
+import { announce, deregister } from "../../runs/redis/keys.ts";
+import { NO_REDIS, type TestRedis, testRedis } from "../../runs/redis/redis.fixture.ts";
+import { onRedis } from "../../runs/redis/redis.ts";
+import { serveRedis } from "../../runs/redis/worker.ts";
 import { replications } from "../estimation/replication.ts";
 import type { ReplicationTask } from "../estimation/task.ts";
 import { study } from "../study.ts";

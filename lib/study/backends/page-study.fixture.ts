@@ -1,11 +1,11 @@
 /** A small study that runs both in a browser and in Node. */
-import { cpu } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { cpu } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { leaderCommitLatency } from "../../models/consensus/leader-commit-latency.ts";
 import { raft } from "../../protocols/builders.ts";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
-import { runElections } from "../special/elections.ts";
+import { runElections } from "../experiments/elections.ts";
 import { study } from "../study.ts";
 
 /**

@@ -2,7 +2,7 @@
 
 import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { writeAtomic } from "../../charts/atomic-file.ts";
+import { writeAtomic } from "../../files/atomic-file.ts";
 import {
   type ArrayJob,
   ArraySizeError,
@@ -12,7 +12,7 @@ import {
   stateOfArray,
   submitArray,
 } from "../../runs/slurm.ts";
-import { inParts, journalOf } from "../results/parts-folder.ts";
+import { inParts, journalOf } from "./parts-folder.ts";
 
 /** A job array whose task `i` simulates part `offset + i`. */
 export interface PartsJob extends ArrayJob {

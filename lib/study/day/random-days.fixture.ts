@@ -1,9 +1,10 @@
 /** Generates random days with spikes, overloads, and caches, and simulates each in full as a reference. */
-import { LoadSchedule } from "../../core/load-schedule.ts";
-import { networks } from "../../core/networks.ts";
-import { type RandomStream, randomStreams } from "../../core/random.ts";
-import type { ScheduleSpec, SystemSpec, WorkloadSpec } from "../../core/system.ts";
-import { workload } from "../../core/workloads.ts";
+
+import { type RandomStream, randomStreams } from "../../core/random/random.ts";
+import { LoadSchedule } from "../../core/spec/load-schedule.ts";
+import { networks } from "../../core/spec/networks.ts";
+import type { ScheduleSpec, SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { balancer, station } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { services } from "../../protocols/services/describe-services.ts";

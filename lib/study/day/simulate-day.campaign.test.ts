@@ -8,8 +8,8 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { balancer } from "../../protocols/builders.ts";
 import { PIECE, plainRun, randomDay } from "./random-days.fixture.ts";
 import { simulateDay } from "./simulate-day.ts";

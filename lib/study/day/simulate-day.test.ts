@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few, thorough } from "../../cases.fixture.ts";
-import { LoadSchedule } from "../../core/load-schedule.ts";
-import { networks } from "../../core/networks.ts";
-import type { ScheduleSpec, WorkloadSpec } from "../../core/system.ts";
-import { workload } from "../../core/workloads.ts";
+import { LoadSchedule } from "../../core/spec/load-schedule.ts";
+import { networks } from "../../core/spec/networks.ts";
+import type { ScheduleSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { balancer } from "../../protocols/builders.ts";
 import { services } from "../../protocols/services/describe-services.ts";
 import { withPrices } from "../prices.ts";
-import { partsOf, piecesOf } from "./day-parts.ts";
+import { partsOf, piecesOf } from "./parts.ts";
 import { type DayAnswer, simulateDay } from "./simulate-day.ts";
 
 const DAY = workload.schedule(

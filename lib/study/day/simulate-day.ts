@@ -7,37 +7,37 @@
  */
 
 import { DomainError, UsageError } from "../../core/errors.ts";
-import { randomStreams } from "../../core/random.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { randomStreams } from "../../core/random/random.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
 import { inThisThread } from "../../runs/executor.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
+import { runJob } from "../backends/job.ts";
+import type { JobOptions } from "../backends/job-options.ts";
 import { lostWorkOf } from "../diagnosis/metrics.ts";
 import { settingWarnings } from "../diagnosis/setup.ts";
-import { forecast, type Watch } from "../forecast.ts";
-import { runJob } from "../job.ts";
-import type { JobOptions } from "../job-options.ts";
-import { runCounter } from "../progress.ts";
+import { rejectTimerFlood } from "../planning/timer-flood.ts";
+import { forecast, type Watch } from "../progress/forecast.ts";
+import { runCounter } from "../progress/progress.ts";
+import type { DaySize } from "../progress/run-shape.ts";
 import { isPermanent } from "../requests.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
 import { billingSentence, isAutoscaled } from "../run-cost.ts";
-import type { DaySize } from "../run-shape.ts";
 import { NO_FAILURE, readFailures, type Scenario } from "../sizing/scenarios.ts";
 import { type Staged, stage } from "../sizing/staging.ts";
-import { rejectTimerFlood } from "../timer-flood.ts";
-import { buildDayAnswer, type DayAnswer, type DayPartAnswer, type DayPoint } from "./day-answer.ts";
-import { DayEstimator } from "./day-estimates.ts";
-import { type Bias, meanLatency, measuresOf, withoutBiasedBounds } from "./day-measures.ts";
-import { type DayPiece, requestsOf } from "./day-parts.ts";
-import { type DayPlan, DEFAULT_RUNS, MIN_BUDGET, planDay } from "./day-plan.ts";
-import type { Probed } from "./day-probe.ts";
-import type { DayRun, DayTask } from "./day-run.ts";
-import { type DayOptions, type DaySetup, setupOf } from "./day-setup.ts";
-import { sizeOfProbe, sizeOfRuns } from "./day-size.ts";
-import type { PieceTally } from "./day-stretch.ts";
-import { dayProbes, dayRuns } from "./day-task.ts";
-import { Layout } from "./day-totals.ts";
+import { DayEstimator } from "./estimates.ts";
+import { type Bias, meanLatency, measuresOf, withoutBiasedBounds } from "./measures.ts";
+import { type DayPiece, requestsOf } from "./parts.ts";
+import { type DayPlan, DEFAULT_RUNS, MIN_BUDGET, planDay } from "./plan.ts";
+import type { Probed } from "./probe.ts";
+import { buildDayAnswer, type DayAnswer, type DayPartAnswer, type DayPoint } from "./result.ts";
+import type { DayRun, DayTask } from "./run.ts";
+import { type DayOptions, type DaySetup, setupOf } from "./setup.ts";
+import { sizeOfProbe, sizeOfRuns } from "./size.ts";
+import type { PieceTally } from "./stretch.ts";
+import { dayProbes, dayRuns } from "./task.ts";
+import { Layout } from "./totals.ts";
 import {
   backlogWarnings,
   capacityWarnings,
@@ -45,11 +45,11 @@ import {
   expiryWarning,
   lateFaultWarnings,
   lossWarnings,
-} from "./day-warnings.ts";
+} from "./warnings.ts";
 
-export type { DayAnswer, DayPartAnswer } from "./day-answer.ts";
-export type { DayMeasure } from "./day-measures.ts";
-export type { DayOptions } from "./day-setup.ts";
+export type { DayMeasure } from "./measures.ts";
+export type { DayAnswer, DayPartAnswer } from "./result.ts";
+export type { DayOptions } from "./setup.ts";
 
 /** Maximum number of attempts. The day is replanned whenever a sampled piece has an unexpected backlog. */
 const MAX_ATTEMPTS = 3;

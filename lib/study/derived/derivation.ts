@@ -1,8 +1,8 @@
 /** The result of `derive`: formulas, a model, the validation, and a diagram that explains the latency. */
 import type { Chart } from "../../charts/chart.ts";
-import { comparisonFigure } from "../../charts/comparison-figure.ts";
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
-import { type SpaceTimeDiagram, spaceTime } from "../../charts/space-time.ts";
+import { comparisonFigure } from "../../charts/figures/comparison.ts";
+import { type SpaceTimeDiagram, spaceTime } from "../../charts/space-time/space-time.ts";
 import { DomainError, refuseUnknown, show, UsageError } from "../../core/errors.ts";
 import type { TraceMessage } from "../../core/trace.ts";
 import { formatQuantity } from "../../core/units.ts";
@@ -19,10 +19,10 @@ import type { CheckedPoint } from "../../derive/validation.ts";
 import type { AnyModel } from "../../formula/model-types.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { verdict } from "../../statistics/verdict.ts";
+import { saveTable } from "../export/save-table.ts";
+import { type FigureWords, WORD_KEYS } from "../plots/figure-text.ts";
 import { BaseResult, type Result } from "../results/common.ts";
-import { type FigureWords, WORD_KEYS } from "../results/figure-text.ts";
-import { TextTable } from "../results/result-table.ts";
-import { saveTable } from "../results/save-table.ts";
+import { TextTable } from "../tables/text-table.ts";
 import { latencyFormula, loadFormula, markdownOf, summaryOf } from "./derivation-text.ts";
 import { percent, type Validation } from "./summary.ts";
 

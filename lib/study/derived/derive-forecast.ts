@@ -1,6 +1,6 @@
 /** Tells the user early on if a derivation will take more than a minute. */
 import type { Behavior } from "../../derive/screening.ts";
-import { isWorthNotice, longJobNotice, SETTLING_SECONDS } from "../progress.ts";
+import { isWorthNotice, longJobNotice, SETTLING_SECONDS } from "../progress/progress.ts";
 
 /**
  * The usual work of a derivation's two stages, in steps of the first. That stage finds the idle latency and

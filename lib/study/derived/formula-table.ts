@@ -2,7 +2,7 @@
 import { show, UsageError } from "../../core/errors.ts";
 import { latexText } from "../../core/latex-text.ts";
 import type { Formula } from "../../derive/formulas.ts";
-import { type TableColumn, type TableFileOptions, TextTable } from "../results/result-table.ts";
+import { type TableColumn, type TableFileOptions, TextTable } from "../tables/text-table.ts";
 import { Derivation } from "./derivation.ts";
 
 const HEADINGS = [

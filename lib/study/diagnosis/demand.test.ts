@@ -5,11 +5,11 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { exponential } from "../../core/distributions.ts";
-import { fault } from "../../core/faults.ts";
-import { cpu } from "../../core/machines.ts";
-import type { SystemSpec } from "../../core/system.ts";
-import { type WorkloadOptions, workload } from "../../core/workloads.ts";
-import { network } from "../../input/rtt-matrix.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { cpu } from "../../core/spec/machines.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
+import { type WorkloadOptions, workload } from "../../core/spec/workloads.ts";
+import { network } from "../../input/rtt/matrix.ts";
 import {
   balancer,
   chain,

@@ -6,13 +6,13 @@
  */
 import { distributionFrom, meanOf } from "../../core/distributions.ts";
 import { UsageError } from "../../core/errors.ts";
-import { changes } from "../../core/features.ts";
-import { hottestShare } from "../../core/key-popularity.ts";
-import { hasClients } from "../../core/no-clients.ts";
-import type { NodeId, SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { hottestShare } from "../../core/random/key-popularity.ts";
+import { changes } from "../../core/spec/features.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
+import type { NodeId, SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import type { Demand, OfferedLoad } from "../../simulation/capacity.ts";
-import { placeOf } from "../../simulation/timed/clients.ts";
+import { placeOf } from "../../simulation/timed/clients/clients.ts";
 import { isPermanent, neverEnds } from "../requests.ts";
 import { percent } from "./state.ts";
 

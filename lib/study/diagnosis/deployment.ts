@@ -1,5 +1,5 @@
 /** Warns of the limits of a prediction for a deployment. */
-import { changes } from "../../core/features.ts";
+import { changes } from "../../core/spec/features.ts";
 import type { Warning } from "../../core/warning.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { NEAR_SATURATION } from "../../simulation/deployment.ts";

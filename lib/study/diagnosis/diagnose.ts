@@ -3,8 +3,8 @@
  *
  * The diagnosis uses only the runs and the description of the system, never an analytical model.
  */
-import { changes } from "../../core/features.ts";
-import { hasClients } from "../../core/no-clients.ts";
+import { changes } from "../../core/spec/features.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Warning, WarningKind } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import type { Replication } from "../estimation/task.ts";

@@ -3,9 +3,9 @@
  * these resources by default, but those built with the typed builder functions do not.
  */
 import { meanOf } from "../../core/distributions.ts";
-import { hasClients } from "../../core/no-clients.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
 import { findProtocol } from "../../protocols/index.ts";
-import { usualOf } from "../../simulation/usual-settings.ts";
+import { usualOf } from "../../simulation/shared-settings.ts";
 import type { Case } from "../results/origin.ts";
 
 const COSTED_RESOURCES = ["CPU time", "link bandwidth", "payloads"] as const;

@@ -5,16 +5,16 @@
  * whose links and disks are so fast that no transfer outlasts a timer.
  */
 import { mean } from "simple-statistics";
-import { cpu, disk } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
-import { RandomStream } from "../../core/random.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { RandomStream } from "../../core/random/random.ts";
+import { cpu, disk } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { type WorkloadOptions, workload } from "../../core/spec/workloads.ts";
 import { ms, us } from "../../core/units.ts";
-import { type WorkloadOptions, workload } from "../../core/workloads.ts";
 import { protocolIndex, protocolNamed } from "../../protocols/index.ts";
 import { buildSystem } from "../../protocols/system.ts";
+import { usualOf } from "../../simulation/shared-settings.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
-import { usualOf } from "../../simulation/usual-settings.ts";
 import type { StudyRow } from "../results/row.ts";
 import { study } from "../study.ts";
 

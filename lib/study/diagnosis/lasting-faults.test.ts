@@ -1,11 +1,11 @@
 /** Overloads that begin during the runs, and bottlenecks that hide behind blocked workers. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { FaultSpec } from "../../core/fault-types.ts";
-import { fault } from "../../core/faults.ts";
-import { networks } from "../../core/networks.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
-import { workload } from "../../core/workloads.ts";
+import type { FaultSpec } from "../../core/spec/fault-types.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { networks } from "../../core/spec/networks.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { balancer, log } from "../../protocols/builders.ts";
 import { services } from "../../protocols/services/describe-services.ts";
 import type { StudyRow } from "../results/row.ts";

@@ -2,12 +2,12 @@
  * Detects lasting faults, which begin during a run and never end. The system must sustain its load despite
  * such faults. Also detects faults that the measured part of a run does not cover.
  */
-import type { FaultSpec } from "../../core/fault-types.ts";
-import { changes } from "../../core/features.ts";
-import { hasClients } from "../../core/no-clients.ts";
+import type { FaultSpec } from "../../core/spec/fault-types.ts";
+import { changes } from "../../core/spec/features.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
-import { momentsAmong } from "../estimation/measures.ts";
+import { momentsAmong } from "../estimation/metrics.ts";
 import { MIN_STEADY_OPERATIONS } from "../options.ts";
 import { neverEnds } from "../requests.ts";
 import type { Runs } from "./state.ts";

@@ -5,12 +5,12 @@
  * which would look like growth.
  */
 import { distributionFrom } from "../../core/distributions.ts";
-import type { ArrivalSpec } from "../../core/system.ts";
+import type { ArrivalSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
 import type { Replication } from "../estimation/task.ts";
-import { queuesOf } from "../plan.ts";
+import { queuesOf } from "../planning/plan.ts";
 import { requestsIn } from "../requests.ts";
 import { spanText } from "../span-text.ts";
 import { percent, type Runs, type Steadiness, unsettled } from "./state.ts";

@@ -1,11 +1,11 @@
 /** Checks the metrics that a protocol observes itself, such as consumer lag, for growth and for unfinished work. */
-import { hasClients } from "../../core/no-clients.ts";
-import type { SystemSpec } from "../../core/system.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import { protocolNamed } from "../../protocols/index.ts";
+import type { OwnMeasure } from "../../simulation/custom-metrics.ts";
 import { measuresUnder } from "../../simulation/deployment.ts";
-import type { OwnMeasure } from "../../simulation/own-measures.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
 import type { Replication } from "../estimation/task.ts";

@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mean } from "simple-statistics";
 import { LimitError } from "../../core/errors.ts";
-import { workload } from "../../core/workloads.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { OK } from "../../simulation/timed/history.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
-import { MIN_OPERATIONS } from "../plan.ts";
+import { MIN_OPERATIONS } from "../planning/plan.ts";
 import type { StudyRow } from "../results/row.ts";
 import {
   type Configuration,

@@ -1,8 +1,8 @@
 /** Tests how charts show the assumptions in a product's costs. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { products } from "../../products/system.ts";
 import { study } from "../study.ts";
 

@@ -1,7 +1,7 @@
 /** Warns of the assumptions in a product's costs that a result depends on. */
 
-import { hasClients } from "../../core/no-clients.ts";
-import { hasLargeValues } from "../../core/tcp.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
+import { hasLargeValues } from "../../core/spec/tcp.ts";
 import type { Warning } from "../../core/warning.ts";
 import { givenOf } from "../../protocols/given-settings.ts";
 import type { Runs } from "./state.ts";

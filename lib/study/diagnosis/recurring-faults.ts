@@ -1,13 +1,13 @@
 /**
  * Detects runs in which a recurring fault is over- or underrepresented compared with its long-run frequency.
  */
-import { changes } from "../../core/features.ts";
+import { changes } from "../../core/spec/features.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { LoadProfile } from "../../simulation/timed/load-watch.ts";
-import { momentsAmong } from "../estimation/measures.ts";
-import { type FaultCycle, faultCycles, secondsFor } from "../fault-cycles.ts";
+import { momentsAmong } from "../estimation/metrics.ts";
 import { MIN_STEADY_OPERATIONS } from "../options.ts";
+import { type FaultCycle, faultCycles, secondsFor } from "../planning/fault-cycles.ts";
 import { percent, type Runs } from "./state.ts";
 
 /** Relative error in the time spent under a scheduled fault above which a warning is given. */

@@ -1,9 +1,9 @@
 /** A parameter whose name suggests a unit gets a warning only if the study uses it in another unit. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../../core/networks.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { KiB, Mbps, ms, us } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { buildSystem } from "../../protocols/system.ts";
 import { study } from "../study.ts";

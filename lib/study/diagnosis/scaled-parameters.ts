@@ -1,7 +1,7 @@
 /** Detects swept parameters that tables would label with the wrong unit, as in `rtt: ms(p.rtt)`. */
 import { type Dimension, parseQuantity, SI_UNIT } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
-import type { PointPlan } from "../plan.ts";
+import type { PointPlan } from "../planning/plan.ts";
 
 /** The units other than the SI unit in which people sweep each dimension. */
 const USUAL_UNITS: Partial<Record<Dimension, readonly string[]>> = {

@@ -1,5 +1,5 @@
 /** Warns of settings and faults that did not take effect in the runs as specified. */
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import { givenOf } from "../../protocols/given-settings.ts";

@@ -1,10 +1,10 @@
 /** Tests that a completely unavailable system is reported as such, with the likely cause. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../../core/faults.ts";
-import { networks } from "../../core/networks.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { Gbps, ms } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { buildSystem } from "../../protocols/system.ts";
 import { study } from "../study.ts";

@@ -1,6 +1,6 @@
 /** Explains runs in which no request succeeded, so that there is no latency to report. */
-import type { FaultSpec } from "../../core/fault-types.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import type { FaultSpec } from "../../core/spec/fault-types.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Replication } from "../estimation/task.ts";
 import { isPermanent } from "../requests.ts";

@@ -1,5 +1,5 @@
 /** Detects runs that end before a system's caches have filled or its autoscaler has settled. */
-import { startUpOf } from "../plan.ts";
+import { startUpOf } from "../planning/plan.ts";
 import type { Runs } from "./state.ts";
 
 /** Describes a warm-up that is less than half as long as the system needs, or returns null. */

@@ -1,6 +1,6 @@
 /** The states that a diagnosis can assign to a point, and the inputs of the diagnosis. */
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
-import type { MeasureReference } from "../estimation/measures.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import type { MeasureReference } from "../estimation/metrics.ts";
 import type { Replication } from "../estimation/task.ts";
 
 /**

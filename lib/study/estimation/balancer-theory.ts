@@ -7,8 +7,8 @@
  */
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
-import { serviceOf } from "../../core/service-law.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { serviceOf } from "../../core/spec/service-distribution.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { joinIdleQueue } from "../../models/balancing/join-idle-queue.ts";
 import { staticSplit } from "../../models/balancing/static-split.ts";
 import { supermarket } from "../../models/balancing/supermarket.ts";

@@ -5,11 +5,11 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { cpu, disk } from "../../core/machines.ts";
-import type { SystemSpec } from "../../core/system.ts";
+import { cpu, disk } from "../../core/spec/machines.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { ms, us } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
-import { network } from "../../input/rtt-matrix.ts";
+import { network } from "../../input/rtt/matrix.ts";
 import { raft, station } from "../../protocols/builders.ts";
 import type { RunOptions } from "../options.ts";
 import { study } from "../study.ts";

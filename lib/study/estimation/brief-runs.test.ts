@@ -4,10 +4,10 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { thorough } from "../../cases.fixture.ts";
-import { cpu } from "../../core/machines.ts";
+import { cpu } from "../../core/spec/machines.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { ms } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
-import { network } from "../../input/rtt-matrix.ts";
+import { network } from "../../input/rtt/matrix.ts";
 import { station } from "../../protocols/builders.ts";
 import { closeWorkers } from "../../runs/threads.ts";
 import type { RunOptions } from "../options.ts";

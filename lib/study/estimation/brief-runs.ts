@@ -2,13 +2,13 @@
  * A study can start with a few short runs, which are enough to finish an easy point. This module decides
  * which points qualify, chooses the length of those runs, and computes their confidence intervals.
  */
-import { changes } from "../../core/features.ts";
-import { hasClients } from "../../core/no-clients.ts";
+import { changes } from "../../core/spec/features.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { widenedByParts } from "../../statistics/parts-spread.ts";
-import { defaultLengths, MIN_OPERATIONS, type PointPlan } from "../plan.ts";
+import { defaultLengths, MIN_OPERATIONS, type PointPlan } from "../planning/plan.ts";
 import { intervalOf, partsOf } from "./estimates.ts";
-import type { MeasureReference } from "./measures.ts";
+import type { MeasureReference } from "./metrics.ts";
 import type { Replication } from "./task.ts";
 
 /**

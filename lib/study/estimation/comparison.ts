@@ -5,16 +5,16 @@
  * of the system, so each is an independent check of the other.
  */
 import { DomainError, refuseUnknown, show, UsageError, unknownName } from "../../core/errors.ts";
-import { type Feature, unrepresented } from "../../core/features.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { type Feature, unrepresented } from "../../core/spec/features.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Quantity } from "../../formula/model-types.ts";
 import { relativeError, type Tolerance, type Verdict, verdict } from "../../statistics/verdict.ts";
 import { hasMeans, type LoadState } from "../diagnosis/state.ts";
-import { built, type PointPlan } from "../plan.ts";
-import { errorAtPoint } from "../point-function.ts";
-import { type PointSelector, readSelector } from "../point-selector.ts";
-import { type PointShape, pointKey } from "../points.ts";
+import { built, type PointPlan } from "../planning/plan.ts";
+import { errorAtPoint } from "../planning/point-function.ts";
+import { type PointSelector, readSelector } from "../planning/point-selector.ts";
+import { type PointShape, pointKey } from "../planning/points.ts";
 import { isIncomplete } from "../requests.ts";
 import { type Estimates, pickEstimate } from "./estimates.ts";
 import { ignoredSettings } from "./ignored-settings.ts";
@@ -24,7 +24,7 @@ import {
   type MeasureReference,
   readMeasure,
   referenceText,
-} from "./measures.ts";
+} from "./metrics.ts";
 
 /** The interface that a study requires of a model. Every built-in model implements it. */
 export interface ComparableModel {

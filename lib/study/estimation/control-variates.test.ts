@@ -4,16 +4,16 @@
  */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { cpu } from "../../core/machines.ts";
+import { cpu } from "../../core/spec/machines.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { ms, us } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
-import { network } from "../../input/rtt-matrix.ts";
+import { network } from "../../input/rtt/matrix.ts";
 import { models } from "../../models/index.ts";
 import { balancer, raft, station } from "../../protocols/builders.ts";
 import { closeWorkers } from "../../runs/threads.ts";
 import { controlLine, controlledValues } from "../../statistics/control-variate.ts";
+import { columnsOf } from "../export/columns.ts";
 import type { RunOptions } from "../options.ts";
-import { columnsOf } from "../results/columns.ts";
 import type { StudyResult } from "../results/result.ts";
 import { study } from "../study.ts";
 import { PILOT_RUNS } from "./control-variates.ts";

@@ -14,12 +14,13 @@
  * The mean of each control is known exactly. A reference queue that matches the system poorly therefore
  * removes less variance, but does not bias the estimate.
  */
+
+import { EventQueue } from "../../core/collections/event-queue.ts";
 import { type Distribution, deterministic, distributionFrom } from "../../core/distributions.ts";
-import { EventQueue } from "../../core/event-queue.ts";
-import { hasClients } from "../../core/no-clients.ts";
-import { type RandomStream, type RandomStreams, randomStreams } from "../../core/random.ts";
+import { type RandomStream, type RandomStreams, randomStreams } from "../../core/random/random.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
 import { protocolNamed } from "../../protocols/index.ts";
-import { arrivalProcess } from "../../simulation/timed/arrivals.ts";
+import { arrivalProcess } from "../../simulation/timed/clients/arrivals.ts";
 import { diskSpecs } from "../../simulation/timed/node-machines.ts";
 import {
   type ControlLine,
@@ -33,9 +34,9 @@ import { criticalValue } from "../../statistics/critical-value.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
 import { widenedByParts } from "../../statistics/parts-spread.ts";
-import type { PointPlan } from "../plan.ts";
+import type { PointPlan } from "../planning/plan.ts";
 import { partsOf } from "./estimates.ts";
-import { LATENCY_NAMES, type LatencyName, type MeasureReference } from "./measures.ts";
+import { LATENCY_NAMES, type LatencyName, type MeasureReference } from "./metrics.ts";
 import type { Replication } from "./task.ts";
 
 /**

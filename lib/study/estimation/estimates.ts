@@ -1,6 +1,6 @@
 /** Computes estimates with confidence intervals from independent runs. */
 import { unknownName } from "../../core/errors.ts";
-import { neverName, readMomentName, timeName } from "../../simulation/moment-names.ts";
+import { neverName, readMomentName, timeName } from "../../simulation/recovery-metric-names.ts";
 import { BucketCounts } from "../../statistics/bucket-counts.ts";
 import { countedInterval, shareOfRuns } from "../../statistics/counted.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
@@ -18,7 +18,7 @@ import {
   type ScalarName,
   SHARE_NAMES,
   type ShareName,
-} from "./measures.ts";
+} from "./metrics.ts";
 import type { LatencySample, Replication } from "./task.ts";
 
 /**

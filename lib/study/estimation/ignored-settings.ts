@@ -1,5 +1,5 @@
 /** Finds the protocol settings that a user changed and that a model never reads. */
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { changedSettings, idleSettings } from "../../protocols/idle-settings.ts";
 
 /**

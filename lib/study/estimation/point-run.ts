@@ -5,7 +5,7 @@
  * index. It never depends on wall-clock time or completion order, so the number of runs and the results are
  * identical for any number of workers.
  */
-import { hasClients } from "../../core/no-clients.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
 import { mapLocations } from "../../protocols/handler-error.ts";
 import type { ProtocolCode } from "../../runs/code/protocol-code.ts";
 import { type Executor, runRetrying } from "../../runs/executor.ts";
@@ -17,14 +17,14 @@ import { mser5 } from "../../statistics/warm-up.ts";
 import { floodOf } from "../diagnosis/demand.ts";
 import { type Diagnosis, diagnose } from "../diagnosis/diagnose.ts";
 import { hasMeans, type Runs } from "../diagnosis/state.ts";
-import type { IdleMachines } from "../idle-machines.ts";
 import type { RunSettings } from "../options.ts";
-import { built, type PointPlan, queuesOf, runTimeLimit } from "../plan.ts";
-import { operationsForTails } from "../rare-tails.ts";
+import type { IdleMachines } from "../planning/idle-machines.ts";
+import { built, type PointPlan, queuesOf, runTimeLimit } from "../planning/plan.ts";
+import { operationsForTails } from "../planning/rare-tails.ts";
 import { briefLength, canBeBrief, cautiousInterval } from "./brief-runs.ts";
 import { ControlVariates, PILOT_RUNS, supportsControlVariates } from "./control-variates.ts";
 import { intervalOf } from "./estimates.ts";
-import type { MeasureReference } from "./measures.ts";
+import type { MeasureReference } from "./metrics.ts";
 import type { Pilot, Replication, ReplicationTask } from "./task.ts";
 
 /** The study-wide state needed to run a point. */

@@ -1,11 +1,11 @@
 /** Tests that a run's summary matches the simulation exactly, and that its history is checked. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../../core/faults.ts";
-import { disk } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { disk } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { ms } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
 import { multiPaxos } from "../../protocols/builders.ts";
 import { protocolIndex, protocolNamed } from "../../protocols/index.ts";
 import { mutantNamed } from "../../protocols/mutants.ts";

@@ -4,19 +4,20 @@
  * This is the only code that a worker executes. It must not import the models, the charts, or mathjs, because
  * imports dominate a worker's startup time.
  */
-import { CallMonitor, calledRows } from "../../checkers/call-monitor.ts";
+
 import { CallStaleness } from "../../checkers/call-staleness.ts";
-import { LinearizabilityMonitor } from "../../checkers/linearizability-monitor.ts";
+import { TransactionMonitor } from "../../checkers/isolation/transaction-rows.ts";
+import { CallMonitor, calledRows } from "../../checkers/linearizability/call-monitor.ts";
+import { LinearizabilityMonitor } from "../../checkers/linearizability/linearizability-monitor.ts";
 import { SessionMonitor } from "../../checkers/session-monitor.ts";
 import { StalenessMonitor } from "../../checkers/staleness-monitor.ts";
 import { TimeOrderMonitor } from "../../checkers/time-order.ts";
-import { TransactionMonitor } from "../../checkers/transaction-rows.ts";
+import { Memo } from "../../core/collections/memo.ts";
 import { DomainError } from "../../core/errors.ts";
-import { Memo } from "../../core/memo.ts";
-import { hasClients } from "../../core/no-clients.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
 import { simulateOneOfMany } from "../../runs/long-runs.ts";
 import { type Outcome, runSeeds, type Work } from "../../runs/task.ts";
-import { type Counts, talliesOf } from "../../simulation/own-measures.ts";
+import { type Counts, talliesOf } from "../../simulation/custom-metrics.ts";
 import { type AnyProtocol, isolationOf, replySemanticsOf } from "../../simulation/protocol.ts";
 import { OK } from "../../simulation/timed/history.ts";
 import type { RunResult, SimulateOptions } from "../../simulation/timed/run.ts";
@@ -26,8 +27,8 @@ import { cleared, LatencyHistogram } from "../../statistics/histogram.ts";
 import { Moments } from "../../statistics/moments.ts";
 import { outcomeOfTask, protocolOf } from "../protocol-run.ts";
 import { costsOf } from "../run-cost.ts";
-import type { ScalarName } from "./measures.ts";
-import { rehearse } from "./rehearsal.ts";
+import { rehearse } from "./jit-warm-up.ts";
+import type { ScalarName } from "./metrics.ts";
 import type { LatencySample, Pilot, Replication, ReplicationTask, TaskResult } from "./task.ts";
 
 /** Executes the runs of a task in order, stopping at the first one that hits a limit or fails. */

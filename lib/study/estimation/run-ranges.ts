@@ -3,7 +3,7 @@
  * measurement often falls outside it. The range shows how far single runs of the same length differ.
  */
 import { countsOf } from "./estimates.ts";
-import { LATENCY_NAMES, quantileLabel } from "./measures.ts";
+import { LATENCY_NAMES, quantileLabel } from "./metrics.ts";
 import type { Replication } from "./task.ts";
 
 /** The lowest and the highest value of any run. */

@@ -1,12 +1,12 @@
 /** The tasks sent to a worker and the results that it returns. Both are small, plain data. */
-import type { WorkloadSpec } from "../../core/system.ts";
+import type { WorkloadSpec } from "../../core/spec/system.ts";
 import type { Outcomes } from "../../runs/task.ts";
-import type { Tally } from "../../simulation/own-measures.ts";
+import type { Tally } from "../../simulation/custom-metrics.ts";
 import type { LoadProfile } from "../../simulation/timed/load-watch.ts";
 import type { HistogramData } from "../../statistics/histogram.ts";
 import type { MomentsData } from "../../statistics/moments.ts";
 import type { SystemTask } from "../protocol-run.ts";
-import type { LatencyName, ScalarName } from "./measures.ts";
+import type { LatencyName, ScalarName } from "./metrics.ts";
 
 /** A few runs of one point, executed together. */
 export interface ReplicationTask extends SystemTask {

@@ -6,8 +6,8 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { campaign, reportWalk } from "../../campaign/campaign.ts";
 import { cases } from "../../cases.fixture.ts";
+import { campaign, reportWalk } from "../../fuzzing/campaign.ts";
 import { protocolIndex } from "../../protocols/index.ts";
 
 const BUDGET = { walks: cases(20_000), schedules: cases(1000) };

@@ -1,12 +1,12 @@
 /** Tests studies with faults: their metrics, notes, replays, and diagrams. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { FaultSpec } from "../../core/fault-types.ts";
-import { fault } from "../../core/faults.ts";
-import { disk } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
-import type { SystemSpec } from "../../core/system.ts";
-import { workload } from "../../core/workloads.ts";
+import type { FaultSpec } from "../../core/spec/fault-types.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { disk } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { raft } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";

@@ -6,10 +6,10 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { campaignSystem } from "../../campaign/campaign.ts";
-import { fault } from "../../core/faults.ts";
-import { RandomStream } from "../../core/random.ts";
-import { workload } from "../../core/workloads.ts";
+import { RandomStream } from "../../core/random/random.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { workload } from "../../core/spec/workloads.ts";
+import { campaignSystem } from "../../fuzzing/campaign.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { drawSwarm } from "../../simulation/timed/faults/swarm.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";

@@ -4,10 +4,10 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../../core/faults.ts";
-import { networks } from "../../core/networks.ts";
-import type { SystemSpec } from "../../core/system.ts";
-import { workload } from "../../core/workloads.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { networks } from "../../core/spec/networks.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { models } from "../../models/index.ts";
 import { abd, atomicCommit, raft, zab } from "../../protocols/builders.ts";
 import type { ComparableModel } from "../estimation/comparison.ts";

@@ -1,15 +1,15 @@
 /** Tests confidence intervals of counted metrics, including rare events and events that never occur. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { workload } from "../../core/workloads.ts";
-import { network } from "../../input/rtt-matrix.ts";
+import { workload } from "../../core/spec/workloads.ts";
+import { network } from "../../input/rtt/matrix.ts";
 import { atomicCommit, balancer, quorumStore } from "../../protocols/builders.ts";
 import { closeWorkers } from "../../runs/threads.ts";
 import { estimateOwn } from "../estimation/estimates.ts";
 import type { Replication } from "../estimation/task.ts";
 import type { RunOptions } from "../options.ts";
-import { intervalText } from "../results/result-table.ts";
 import { study } from "../study.ts";
+import { intervalText } from "../tables/text-table.ts";
 
 after(closeWorkers);
 

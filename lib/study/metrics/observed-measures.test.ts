@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential } from "../../core/distributions.ts";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
-import { observed } from "../../simulation/own-measures.ts";
+import { observed } from "../../simulation/custom-metrics.ts";
 import type { Operation } from "../../simulation/protocol.ts";
 import { study } from "../study.ts";
 

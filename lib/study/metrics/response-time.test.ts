@@ -5,12 +5,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential } from "../../core/distributions.ts";
-import { cpu } from "../../core/machines.ts";
-import { workload } from "../../core/workloads.ts";
-import { network } from "../../input/rtt-matrix.ts";
+import { cpu } from "../../core/spec/machines.ts";
+import { workload } from "../../core/spec/workloads.ts";
+import { network } from "../../input/rtt/matrix.ts";
 import { models } from "../../models/index.ts";
 import { raft, station } from "../../protocols/builders.ts";
-import { measureTitle } from "../estimation/measures.ts";
+import { measureTitle } from "../estimation/metrics.ts";
 import { study } from "../study.ts";
 
 const queue = station({

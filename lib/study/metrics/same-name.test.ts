@@ -1,8 +1,8 @@
 /** Protocols may use the same metric name for different quantities. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { quorumStore } from "../../protocols/builders.ts";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
 import { study } from "../study.ts";

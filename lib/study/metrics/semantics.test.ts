@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { campaign } from "../../campaign/campaign.ts";
 import { cases, few, thorough } from "../../cases.fixture.ts";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
+import { campaign } from "../../fuzzing/campaign.ts";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
 import { protocolIndex, protocolNamed } from "../../protocols/index.ts";
 import { mutantNamed } from "../../protocols/mutants.ts";

@@ -1,18 +1,18 @@
 /** Compares designs by paired differences, using common random numbers. */
 
 import { DomainError, show, UsageError } from "../../core/errors.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { Interval, PairedInterval } from "../../statistics/interval.ts";
 import type { Bottleneck } from "../diagnosis/diagnose.ts";
 import { hasMeans, type LoadState } from "../diagnosis/state.ts";
 import { intervalOf } from "../estimation/estimates.ts";
-import { type MeasureReference, referenceText } from "../estimation/measures.ts";
+import { type MeasureReference, referenceText } from "../estimation/metrics.ts";
 import { countRequests, lostShare } from "../requests.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
-import { DesignComparison } from "./design-answer.ts";
 import { differenceOf } from "./differences.ts";
 import { type PairedPoint, type PrecisionTarget, targetHalfWidthOf } from "./paired-run.ts";
+import { DesignComparison } from "./result.ts";
 import { type DifferenceOptions, readDifference, Session } from "./session.ts";
 
 /** Options of `compareDesigns`. */

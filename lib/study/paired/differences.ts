@@ -1,5 +1,5 @@
 /** Estimates the difference in a metric between two points simulated with common random numbers. */
-import { readMomentName, timeName } from "../../simulation/moment-names.ts";
+import { readMomentName, timeName } from "../../simulation/recovery-metric-names.ts";
 import { BucketCounts } from "../../statistics/bucket-counts.ts";
 import { LatencyHistogram } from "../../statistics/histogram.ts";
 import { type PairedInterval, pairedDifference, replicationInterval } from "../../statistics/interval.ts";
@@ -15,7 +15,7 @@ import {
   SCALAR_NAMES,
   type ScalarName,
   SHARE_NAMES,
-} from "../estimation/measures.ts";
+} from "../estimation/metrics.ts";
 import type { Replication } from "../estimation/task.ts";
 import { openIn, requestsIn } from "../requests.ts";
 import { adjustDifferences } from "./adjusted-differences.ts";

@@ -20,7 +20,7 @@ import {
   runsOf,
 } from "../estimation/point-run.ts";
 import type { Replication } from "../estimation/task.ts";
-import type { PointPlan } from "../plan.ts";
+import type { PointPlan } from "../planning/plan.ts";
 
 /** A point and its runs. Each run is paired with the run of the same index at every other point. */
 export interface PairedPoint {

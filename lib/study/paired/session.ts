@@ -1,26 +1,26 @@
 /** Manages the options, workers, and progress reports for simulating points with common random numbers. */
 
 import { DomainError, refuseMisplaced, show, UsageError } from "../../core/errors.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
+import { openPlace, type Place } from "../../runs/backends.ts";
 import { protocolCodes } from "../../runs/code/protocol-code.ts";
+import { inLanes } from "../../runs/concurrency.ts";
 import { inThisThread } from "../../runs/executor.ts";
-import { inLanes } from "../../runs/lanes.ts";
-import { openPlace, type Place } from "../../runs/places.ts";
-import { atOnce } from "../../runs/turns.ts";
+import { atOnce } from "../../runs/yielding.ts";
 import { simultaneousLevel } from "../../statistics/interval.ts";
-import { type MeasureReference, momentsAmong, protocolsOf, refuseForeign } from "../estimation/measures.ts";
+import { JOB_KEYS, type JobOptions, readJournal, readOn } from "../backends/job-options.ts";
+import { type MeasureReference, momentsAmong, protocolsOf, refuseForeign } from "../estimation/metrics.ts";
 import { type RunContext, runRound } from "../estimation/point-run.ts";
 import { replications as work } from "../estimation/replication.ts";
 import type { Replication } from "../estimation/task.ts";
-import { forecast } from "../forecast.ts";
-import { IdleMachines } from "../idle-machines.ts";
-import { JOB_KEYS, type JobOptions, readJournal, readOn } from "../job-options.ts";
 import { quantilesWith, type RunSettings, readRunOptions } from "../options.ts";
-import { checkRecoveryMetrics, type PointPlan, planPoints } from "../plan.ts";
-import type { PointShape } from "../points.ts";
-import { ProgressMeter, progressListener } from "../progress.ts";
-import { stopSignal } from "../stop-signal.ts";
+import { IdleMachines } from "../planning/idle-machines.ts";
+import { checkRecoveryMetrics, type PointPlan, planPoints } from "../planning/plan.ts";
+import type { PointShape } from "../planning/points.ts";
+import { forecast } from "../progress/forecast.ts";
+import { ProgressMeter, progressListener } from "../progress/progress.ts";
+import { stopSignal } from "../progress/stop-signal.ts";
 import { type PairedPoint, type PrecisionTargets, runPaired } from "./paired-run.ts";
 
 /** Options for estimating differences between simulated points. */

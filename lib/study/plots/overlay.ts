@@ -2,7 +2,7 @@
 import type { Chart } from "../../charts/chart.ts";
 import { refuseUnknown, show, UsageError } from "../../core/errors.ts";
 import { type Dimension, SI_UNIT } from "../../core/units.ts";
-import type { PointShape } from "../points.ts";
+import type { PointShape } from "../planning/points.ts";
 import type { Result } from "../results/common.ts";
 import { StudyResult } from "../results/result.ts";
 import { type BreakdownPlotOptions, breakdownPlot, type CdfPlotOptions, cdfPlot } from "./replayed-plots.ts";

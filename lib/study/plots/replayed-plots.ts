@@ -1,22 +1,17 @@
 /** The standard charts that need the latency of single requests: the distribution and the breakdown. */
-import { type CdfSeries, cdfFigure } from "../../charts/cdf-figure.ts";
+
 import type { Chart } from "../../charts/chart.ts";
+import { type CdfSeries, cdfFigure } from "../../charts/figures/cdf.ts";
 import { UsageError } from "../../core/errors.ts";
 import { OUTCOMES } from "../../simulation/timed/history.ts";
 import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { hasMeans } from "../diagnosis/state.ts";
-import { LATENCY_NAMES, quantileLabel, quantileOfLabel } from "../estimation/measures.ts";
-import { type BreakdownBar, breakdownFigure } from "../results/comparison-figures.ts";
-import { countRange, modelNotes, starNotes } from "../results/figure-notes.ts";
-import {
-  type FigureWords,
-  type FixedValues,
-  modelTitle,
-  pointLabel,
-  protocolTitle,
-} from "../results/figure-text.ts";
+import { LATENCY_NAMES, quantileLabel, quantileOfLabel } from "../estimation/metrics.ts";
 import { predictedParts } from "../results/row.ts";
+import { type BreakdownBar, breakdownFigure } from "./comparison-figures.ts";
+import { countRange, modelNotes, starNotes } from "./figure-notes.ts";
+import { type FigureWords, type FixedValues, modelTitle, pointLabel, protocolTitle } from "./figure-text.ts";
 import { refuseCrowded, replayRun, runsToReplay } from "./replays.ts";
 import { type PlotRow, type PlotSource, percentOf, selectMeasured, textOf, varyingIn } from "./source.ts";
 import { percentilesOf, studyRows } from "./standard-plots.ts";

@@ -1,11 +1,11 @@
 /** Repeats the runs of a point with their original seeds, to get data that a result does not keep. */
 import { UsageError } from "../../core/errors.ts";
-import { hasClients } from "../../core/no-clients.ts";
-import { checkNumber } from "../../core/parameters.ts";
+import { checkNumber } from "../../core/settings/parameters.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import { type RunResult, type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
-import { runTimeLimit } from "../plan.ts";
+import { runTimeLimit } from "../planning/plan.ts";
 import type { PlotRow } from "./source.ts";
 
 type Origin = NonNullable<PlotRow["study"]>;

@@ -1,10 +1,12 @@
 /** The form in which every kind of result hands its numbers to the charts: points with estimates of metrics. */
 import type { FigureText } from "../../charts/figure-text.ts";
 import { show, UsageError, unknownName } from "../../core/errors.ts";
-import { canonicalJson } from "../../core/system.ts";
+import { canonicalJson } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
-import type { PointShape, PointValue } from "../points.ts";
+import type { PointShape, PointValue } from "../planning/points.ts";
+import type { StudyResult } from "../results/result.ts";
+import type { StudyRow } from "../results/row.ts";
 import {
   bannerOf,
   capitalized,
@@ -13,9 +15,7 @@ import {
   generatedText,
   pointLabel,
   stallNotes,
-} from "../results/figure-text.ts";
-import type { StudyResult } from "../results/result.ts";
-import type { StudyRow } from "../results/row.ts";
+} from "./figure-text.ts";
 
 /** A value in SI units, with its confidence interval if it has one. */
 export interface PlotEstimate {

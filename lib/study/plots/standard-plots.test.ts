@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Figure } from "../../charts/figure.ts";
-import { staticSvg } from "../../charts/static-svg.ts";
-import { fault } from "../../core/faults.ts";
-import { workload } from "../../core/workloads.ts";
+import { staticSvg } from "../../charts/svg/svg.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
 import { mm1Study, raftSystem, server } from "../study.fixture.ts";
 import { study } from "../study.ts";

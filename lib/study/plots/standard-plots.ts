@@ -1,8 +1,8 @@
 /** The standard charts that need only the estimates of a study: latency against throughput, tail, scaling. */
 import type { Chart } from "../../charts/chart.ts";
 import { UsageError } from "../../core/errors.ts";
-import { canonicalJson } from "../../core/system.ts";
-import { hasQuantiles, quantileLabel, quantileOfLabel } from "../estimation/measures.ts";
+import { canonicalJson } from "../../core/spec/system.ts";
+import { hasQuantiles, quantileLabel, quantileOfLabel } from "../estimation/metrics.ts";
 import type { StudyRow } from "../results/row.ts";
 import {
   groupRows,

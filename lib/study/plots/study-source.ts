@@ -11,16 +11,16 @@ import {
   readMeasure,
   referenceText,
   statisticTitle,
-} from "../estimation/measures.ts";
-import { type PointShape, pointKey } from "../points.ts";
+} from "../estimation/metrics.ts";
+import { type PointShape, pointKey } from "../planning/points.ts";
 import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
-import { countRange, unsteadyNotes } from "../results/figure-notes.ts";
-import { parameterTitle, protocolTitle } from "../results/figure-text.ts";
 import type { Measurement } from "../results/measurements.ts";
-import { evaluatorOf } from "../results/model-curve.ts";
 import type { StudyResult } from "../results/result.ts";
-import { simulatedAt } from "../results/result-tables.ts";
 import type { StudyRow } from "../results/row.ts";
+import { simulatedAt } from "../tables/estimate-tables.ts";
+import { countRange, unsteadyNotes } from "./figure-notes.ts";
+import { parameterTitle, protocolTitle } from "./figure-text.ts";
+import { evaluatorOf } from "./model-curve.ts";
 import type { ModelValue, PlotEstimate, PlotMetric, PlotRow, PlotSource } from "./source.ts";
 
 /** The name under which `predict`, and `estimate` of a measured row, return the request rate of an open workload. */

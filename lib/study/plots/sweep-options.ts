@@ -1,12 +1,12 @@
 /** The options of a chart of metrics over a parameter, and the choice of what the caller left open. */
 
+import type { KneeInput, TargetInput } from "../../charts/figures/series-input.ts";
 import { SERIES_COLOURS } from "../../charts/palette.ts";
-import type { KneeInput, TargetInput } from "../../charts/series-input.ts";
 import { refuseUnknown, show, UsageError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
-import { measureIn } from "../estimation/measures.ts";
-import { listed } from "../results/figure-notes.ts";
-import { type FigureWords, type FixedValues, WORD_KEYS } from "../results/figure-text.ts";
+import { measureIn } from "../estimation/metrics.ts";
+import { listed } from "./figure-notes.ts";
+import { type FigureWords, type FixedValues, WORD_KEYS } from "./figure-text.ts";
 import {
   checkParameter,
   countValues,

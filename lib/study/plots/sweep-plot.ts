@@ -1,21 +1,21 @@
 /** Charts metrics over a parameter for any kind of result, with series, panels, and model curves. */
 import type { AxisInput } from "../../charts/axis.ts";
 import type { Chart } from "../../charts/chart.ts";
-import { dotsFigure } from "../../charts/dots-figure.ts";
-import { seriesFigure } from "../../charts/series-figure.ts";
+import { dotsFigure } from "../../charts/figures/dots.ts";
+import { seriesFigure } from "../../charts/figures/series.ts";
 import {
   type EstimatePoint,
   hasPrediction,
   limitsOf,
   type ModelPoint,
   type SeriesInput,
-} from "../../charts/series-input.ts";
-import { smallMultiples } from "../../charts/small-multiples.ts";
+} from "../../charts/figures/series-input.ts";
+import { smallMultiples } from "../../charts/figures/small-multiples.ts";
 import { DomainError, UsageError } from "../../core/errors.ts";
-import { type PointShape, type PointValue, pointKey } from "../points.ts";
-import { axisUnit, barNotes, hiddenStarWarnings, markNotes, modelNotes } from "../results/figure-notes.ts";
-import { parameterTitle, pointLabel, scaleOf, valueLabel } from "../results/figure-text.ts";
-import { curveOf, denseSamples, type Sample } from "../results/model-curve.ts";
+import { type PointShape, type PointValue, pointKey } from "../planning/points.ts";
+import { axisUnit, barNotes, hiddenStarWarnings, markNotes, modelNotes } from "./figure-notes.ts";
+import { parameterTitle, pointLabel, scaleOf, valueLabel } from "./figure-text.ts";
+import { curveOf, denseSamples, type Sample } from "./model-curve.ts";
 import {
   groupRows,
   isNumeric,

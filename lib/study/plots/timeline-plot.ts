@@ -1,12 +1,12 @@
 /** Charts throughput and latency over the time around a fault. */
 import type { Chart } from "../../charts/chart.ts";
-import type { EstimatePoint } from "../../charts/series-input.ts";
-import { timelineFigure } from "../../charts/timeline-figure.ts";
+import type { EstimatePoint } from "../../charts/figures/series-input.ts";
+import { timelineFigure } from "../../charts/figures/timeline.ts";
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { formatQuantity, parseQuantity, type TimeInput } from "../../core/units.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { quantileOfLabel } from "../estimation/measures.ts";
+import { quantileOfLabel } from "../estimation/metrics.ts";
 import { labelsOf, notesWith, type ReplayPlotOptions } from "./replayed-plots.ts";
 import { refuseCrowded, replayRun, runsToReplay } from "./replays.ts";
 import { type PlotSource, percentOf, textOf } from "./source.ts";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Chart } from "../../charts/chart.ts";
-import { staticSvg } from "../../charts/static-svg.ts";
-import { workload } from "../../core/workloads.ts";
+import { staticSvg } from "../../charts/svg/svg.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
 import { AS_FAST, QUICK, twoServers } from "../results/two-systems.fixture.ts";
 import { raftSystem, server } from "../study.fixture.ts";

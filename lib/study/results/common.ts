@@ -3,17 +3,17 @@
 import type { AxisInput } from "../../charts/axis.ts";
 import type { Chart } from "../../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
-import { dotsFigure } from "../../charts/dots-figure.ts";
+import { dotsFigure } from "../../charts/figures/dots.ts";
 import { DomainError, refuseUnknown } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
 import { measuredNotes } from "../../input/file-notes.ts";
 import { freeResources } from "../diagnosis/free-resources.ts";
 import { warningMessages } from "../diagnosis/warning-text.ts";
-import { type FigureWords, WORD_KEYS } from "./figure-text.ts";
+import type { ExportedFiles } from "../export/result-export.ts";
+import { exportRows, type RowExportOptions } from "../export/row-export.ts";
+import { type FigureWords, WORD_KEYS } from "../plots/figure-text.ts";
+import type { TextTable } from "../tables/text-table.ts";
 import { originOf, sourceOf } from "./origin.ts";
-import type { ExportedFiles } from "./result-export.ts";
-import type { TextTable } from "./result-table.ts";
-import { exportRows, type RowExportOptions } from "./row-export.ts";
 
 /**
  * The members that every result has, whether it comes from a sweep, a sizing search, a day simulation, or a

@@ -3,7 +3,7 @@
  */
 
 import { distributionFrom } from "../../core/distributions.ts";
-import type { CrashFault, FaultSpec, FaultTimes } from "../../core/fault-types.ts";
+import type { CrashFault, FaultSpec, FaultTimes } from "../../core/spec/fault-types.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { StudyRow } from "./row.ts";
 

@@ -14,9 +14,9 @@ import {
   quantileOfLabel,
   referenceText,
   shownReference,
-} from "../estimation/measures.ts";
-import type { PointPlan } from "../plan.ts";
-import type { PointValue } from "../points.ts";
+} from "../estimation/metrics.ts";
+import type { PointPlan } from "../planning/plan.ts";
+import type { PointValue } from "../planning/points.ts";
 import type { RunFacts } from "./result.ts";
 
 /** The parameters and metrics of a study that measurements can refer to. They are known before it runs. */

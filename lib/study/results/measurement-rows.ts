@@ -1,6 +1,6 @@
 /** Checks the columns that only number the rows of measurements, so that unlike rows are never averaged. */
 import { DataError, show } from "../../core/errors.ts";
-import type { PointValue } from "../points.ts";
+import type { PointValue } from "../planning/points.ts";
 import type { Source } from "./measurement-columns.ts";
 
 /** A row of a file or a list, with its location for messages. */

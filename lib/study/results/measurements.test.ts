@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import type { PointValue } from "../points.ts";
+import type { PointValue } from "../planning/points.ts";
 import type { Measurement, MeasurementOptions } from "./measurements.ts";
 import { StudyResult } from "./result.ts";
 import { QUICK, withFastModel } from "./two-systems.fixture.ts";

@@ -1,11 +1,11 @@
 /** Reads measurements of a real system, so that tables and charts can show them beside a study's results. */
 import { DataError, refuseUnknown, show, UsageError } from "../../core/errors.ts";
 import { type Dimension, formatQuantity, parseQuantity, SI_UNIT } from "../../core/units.ts";
-import { Numerals } from "../../input/numerals.ts";
-import { type HeadedTable, readHeadedTable } from "../../input/text-table.ts";
+import { Numerals } from "../../input/tables/numerals.ts";
+import { type HeadedTable, readHeadedTable } from "../../input/tables/text-table.ts";
 import { replicationInterval, studentInterval } from "../../statistics/interval.ts";
-import { measureInfo, readMeasure, referenceText } from "../estimation/measures.ts";
-import { type PointShape, type PointValue, pointKey } from "../points.ts";
+import { measureInfo, readMeasure, referenceText } from "../estimation/metrics.ts";
+import { type PointShape, type PointValue, pointKey } from "../planning/points.ts";
 import {
   type MeasuredScope,
   type MetricColumns,

@@ -3,10 +3,10 @@
  * its data.
  */
 import { UsageError } from "../../core/errors.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { processors } from "../../runs/builtin.ts";
-import type { JobFacts } from "../job.ts";
-import type { JobOptions } from "../job-options.ts";
+import type { JobFacts } from "../backends/job.ts";
+import type { JobOptions } from "../backends/job-options.ts";
 
 export interface Case {
   readonly system: SystemSpec;

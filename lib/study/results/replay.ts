@@ -1,15 +1,16 @@
 /** Replays one run of a study with the same seed, and records every message in a time window. */
-import { type SpaceTimeDiagram, spaceTime } from "../../charts/space-time.ts";
-import type { SpaceTimeOptions } from "../../charts/space-time-input.ts";
+
+import type { SpaceTimeOptions } from "../../charts/space-time/input.ts";
+import { type SpaceTimeDiagram, spaceTime } from "../../charts/space-time/space-time.ts";
 import { DomainError, refuseUnknown, UsageError } from "../../core/errors.ts";
-import { hasClients } from "../../core/no-clients.ts";
-import { checkNumber } from "../../core/parameters.ts";
+import { checkNumber } from "../../core/settings/parameters.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SpaceTime } from "../../core/trace.ts";
 import { parseQuantity, type TimeInput } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
-import type { PointShape } from "../points.ts";
+import type { PointShape } from "../planning/points.ts";
 import { unsafeNotes } from "./fault-text.ts";
 import type { StudyResult } from "./result.ts";
 import type { StudyRow } from "./row.ts";

@@ -8,16 +8,28 @@ import { SI_UNIT } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import { configurationsOf } from "../../protocols/given-settings.ts";
 import { freeResources } from "../diagnosis/free-resources.ts";
-import type { MeasureReference } from "../estimation/measures.ts";
-import { measureInfo, protocolsOf, referenceText } from "../estimation/measures.ts";
+import type { MeasureReference } from "../estimation/metrics.ts";
+import { measureInfo, protocolsOf, referenceText } from "../estimation/metrics.ts";
+import { type ExportedFiles, type ExportOptions, exportResult } from "../export/result-export.ts";
 import type { RunSettings } from "../options.ts";
-import { warmUpText } from "../plan.ts";
+import { warmUpText } from "../planning/plan.ts";
+import { type PointShape, pointKey } from "../planning/points.ts";
+import {
+  type AttributionPlotOptions,
+  attributionPlot,
+  type ComparisonPlotOptions,
+  comparisonPlot,
+  type ErrorMapOptions,
+  errorMap,
+} from "../plots/comparison-figures.ts";
 import {
   type BreakdownPlotOptions,
   breakdownPlot,
   type CdfPlotOptions,
   cdfPlot,
 } from "../plots/replayed-plots.ts";
+import { defaultAxis, mainFigure } from "../plots/result-figure-set.ts";
+import { type PlotOptions, plot } from "../plots/result-figures.ts";
 import {
   type LatencyThroughputOptions,
   latencyThroughputPlot,
@@ -29,19 +41,14 @@ import { studySource } from "../plots/study-source.ts";
 import { isComposite, type SweepPlotOptions } from "../plots/sweep-options.ts";
 import { sweepPlot } from "../plots/sweep-plot.ts";
 import { type TimelinePlotOptions, timelinePlot } from "../plots/timeline-plot.ts";
-import { type PointShape, pointKey } from "../points.ts";
 import type { Study } from "../study.ts";
+import { kneeTable } from "../tables/capacity-table.ts";
+import { attributionTable, comparisonTable, parameterNames } from "../tables/estimate-tables.ts";
+import { studyTable, type TableOptions } from "../tables/study-table.ts";
+import { comparedMeasurements } from "../tables/table-lines.ts";
+import { shownAs, type TextTable } from "../tables/text-table.ts";
+import { type KneeRequest, type KneeRow, kneesOf } from "./capacity.ts";
 import type { Result } from "./common.ts";
-import {
-  type AttributionPlotOptions,
-  attributionPlot,
-  type ComparisonPlotOptions,
-  comparisonPlot,
-  type ErrorMapOptions,
-  errorMap,
-} from "./comparison-figures.ts";
-import { type KneeRequest, type KneeRow, kneesOf } from "./knee.ts";
-import { kneeTable } from "./knee-table.ts";
 import { measuredScope } from "./measurement-columns.ts";
 import {
   addMeasurements,
@@ -51,15 +58,8 @@ import {
 } from "./measurements.ts";
 import { sourceOf, withSourceOf } from "./origin.ts";
 import { PointResult } from "./replay.ts";
-import { type ExportedFiles, type ExportOptions, exportResult } from "./result-export.ts";
-import { defaultAxis, mainFigure } from "./result-figure-set.ts";
-import { type PlotOptions, plot } from "./result-figures.ts";
-import { shownAs, type TextTable } from "./result-table.ts";
-import { attributionTable, comparisonTable, parameterNames } from "./result-tables.ts";
 import type { RowAttribution, StudyRow } from "./row.ts";
 import { warningsOf } from "./row-warnings.ts";
-import { studyTable, type TableOptions } from "./study-table.ts";
-import { comparedMeasurements } from "./table-lines.ts";
 
 /** Metadata about how a study was run: its settings, completeness, and timing. */
 export interface RunFacts {

@@ -2,8 +2,8 @@
  * Builds one row of a result: a point, its simulated estimates, the models' predictions, and their
  * comparison.
  */
-import { hasClients } from "../../core/no-clients.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { measuresUnder } from "../../simulation/deployment.ts";
@@ -23,11 +23,11 @@ import {
   intervalOnly,
   scalarInterval,
 } from "../estimation/estimates.ts";
-import { type ByMeasure, LATENCY_NAMES, SCALAR_NAMES, SHARE_NAMES } from "../estimation/measures.ts";
+import { type ByMeasure, LATENCY_NAMES, SCALAR_NAMES, SHARE_NAMES } from "../estimation/metrics.ts";
 import type { PointOutcome } from "../estimation/point-run.ts";
 import { type RunRange, runRangesOf } from "../estimation/run-ranges.ts";
 import type { RunSettings } from "../options.ts";
-import type { PointShape } from "../points.ts";
+import type { PointShape } from "../planning/points.ts";
 import { countRequests, type RequestCounts, unservedShare } from "../requests.ts";
 
 /** A point's latency, broken down into components. Times are means over all traced operations, in seconds. */

@@ -3,9 +3,9 @@
  * run.
  */
 
-import { type CampaignOptions, campaignSystem, rowsJudge } from "../../campaign/campaign.ts";
-import type { WorkloadSpec } from "../../core/system.ts";
+import type { WorkloadSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
+import { type CampaignOptions, campaignSystem, rowsJudge } from "../../fuzzing/campaign.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { HEALED, runSchedule } from "../../simulation/timed/faults/fault-schedule.ts";
 import type { Violation } from "../../simulation/untimed/walk-world.ts";

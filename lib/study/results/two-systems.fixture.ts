@@ -1,9 +1,9 @@
 /** A short study of two servers, with one model each, for the tests of tables and measurements. */
 import { exponential } from "../../core/distributions.ts";
-import { cpu } from "../../core/machines.ts";
-import { networks } from "../../core/networks.ts";
+import { cpu } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { ms } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { buildSystem } from "../../protocols/system.ts";

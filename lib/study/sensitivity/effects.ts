@@ -6,7 +6,7 @@ import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { mergeWarnings } from "../diagnosis/warning-text.ts";
-import type { PointShape } from "../points.ts";
+import type { PointShape } from "../planning/points.ts";
 import type { Outcomes } from "./evaluator.ts";
 import type { UncertainParameter, UncertainPoint } from "./ranges.ts";
 

@@ -2,7 +2,7 @@
 import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import type { PrecisionTarget } from "../paired/paired-run.ts";
-import type { PointShape } from "../points.ts";
+import type { PointShape } from "../planning/points.ts";
 
 /** The values of one metric at several points, addressed by index. */
 export interface Outcomes {

@@ -1,9 +1,9 @@
 /** Joint effects of parameters: the extreme corners of their ranges, and Sobol' variance-based indices. */
-import { randomStreams } from "../../core/random.ts";
+import { randomStreams } from "../../core/random/random.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { samplePairs, type VarianceShare, varianceShares } from "../../statistics/variance-shares.ts";
 import { targetHalfWidthOf } from "../paired/paired-run.ts";
-import type { PointShape } from "../points.ts";
+import type { PointShape } from "../planning/points.ts";
 import type { ParameterEffect } from "./effects.ts";
 import type { Evaluator } from "./evaluator.ts";
 import type { UncertainParameter, UncertainPoint } from "./ranges.ts";

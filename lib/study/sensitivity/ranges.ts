@@ -1,7 +1,7 @@
 /** Parses the ranges of uncertain parameters, such as `[800, 1200]` or `"±20%"`. */
 import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { type Dimension, parseQuantity, SI_UNIT } from "../../core/units.ts";
-import type { PointShape, PointValue } from "../points.ts";
+import type { PointShape, PointValue } from "../planning/points.ts";
 
 /**
  * The range of an uncertain parameter. Give either both ends, as in `[800, 1200]` or `["8 ms", "12 ms"]`, or

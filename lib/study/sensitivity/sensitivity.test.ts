@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../../core/networks.ts";
-import type { SystemSpec } from "../../core/system.ts";
-import { workload } from "../../core/workloads.ts";
+import { networks } from "../../core/spec/networks.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
 import { station } from "../../protocols/builders.ts";
 import { study } from "../study.ts";

@@ -8,7 +8,7 @@ import { DomainError, show } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
 import { MOST_INPUTS } from "../../statistics/variance-shares.ts";
 import type { CompareSpec } from "../estimation/comparison.ts";
-import { referenceText } from "../estimation/measures.ts";
+import { referenceText } from "../estimation/metrics.ts";
 import { type PrecisionTarget, targetHalfWidthOf } from "../paired/paired-run.ts";
 import {
   type Difference,
@@ -17,16 +17,16 @@ import {
   readDifference,
   Session,
 } from "../paired/session.ts";
-import { rejectUnusedParameters } from "../plan.ts";
-import type { PointShape, PointValue } from "../points.ts";
+import { rejectUnusedParameters } from "../planning/plan.ts";
+import type { PointShape, PointValue } from "../planning/points.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
-import { SensitivityAnswer } from "./answer.ts";
 import { modelEvaluator } from "./by-model.ts";
 import { simulationEvaluator } from "./by-simulation.ts";
 import { effectsOf, pointsOf, swingOf, warningsOf } from "./effects.ts";
 import type { Evaluator, Outcomes } from "./evaluator.ts";
 import { cornersOf, sharesOf, unusedParameters } from "./interactions.ts";
 import { readRanges, type UncertainParameter, type UncertainPoint, type UncertainRange } from "./ranges.ts";
+import { SensitivityAnswer } from "./result.ts";
 
 /** Options of a sensitivity analysis. */
 export interface SensitivityOptions extends DifferenceOptions {

@@ -1,9 +1,9 @@
 /** Parses the range of a sizing search into a list of candidate values. */
 
 import { DomainError, show, UsageError } from "../../core/errors.ts";
-import { namesIn } from "../../core/names-in.ts";
+import { namesIn } from "../../core/settings/names-in.ts";
 import { type Dimension, parseQuantity } from "../../core/units.ts";
-import type { PointValue } from "../points.ts";
+import type { PointValue } from "../planning/points.ts";
 import { dimensionOf } from "../sensitivity/ranges.ts";
 
 /**

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few, thorough } from "../../cases.fixture.ts";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { mmc } from "../../models/queueing/mmc.ts";
 import { balancer, raft, station } from "../../protocols/builders.ts";
 import { rentedMachine, withPrices } from "../prices.ts";

@@ -6,8 +6,8 @@
  * configurations.
  */
 import { isAutoscaled, machineCost } from "../run-cost.ts";
-import type { SizingAnswer } from "./answer.ts";
 import { type RunTrial, Search, type SizingProblem } from "./decide.ts";
+import type { SizingAnswer } from "./result.ts";
 
 /**
  * Returns a lower bound on a candidate's cost, in US dollars per month. The bound is 0 for an autoscaled

@@ -1,5 +1,5 @@
 /** Enumerates the distinct ways in which a given number of nodes or sites can fail. */
-import type { NodeId, SystemSpec } from "../../core/system.ts";
+import type { NodeId, SystemSpec } from "../../core/spec/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 
 export interface Crash {

@@ -1,14 +1,14 @@
 /** Checks one sizing candidate against its targets over a whole day of load. */
 
 import { DomainError, unknownName } from "../../core/errors.ts";
-import { LoadSchedule } from "../../core/load-schedule.ts";
+import { LoadSchedule } from "../../core/spec/load-schedule.ts";
 import type { Interval } from "../../statistics/interval.ts";
-import { QUANTILES } from "../day/day-measures.ts";
-import { type DayOptions, setupOf } from "../day/day-setup.ts";
+import { QUANTILES } from "../day/measures.ts";
+import { type DayOptions, setupOf } from "../day/setup.ts";
 import { simulateStaged, stageDay } from "../day/simulate-day.ts";
-import { quantileOfLabel, referenceText } from "../estimation/measures.ts";
-import type { Watch } from "../forecast.ts";
-import type { PointShape } from "../points.ts";
+import { quantileOfLabel, referenceText } from "../estimation/metrics.ts";
+import type { PointShape } from "../planning/points.ts";
+import type { Watch } from "../progress/forecast.ts";
 import { SECONDS_PER_MONTH } from "../run-cost.ts";
 import type { SizingProblem } from "./decide.ts";
 import type { Requirement } from "./requirements.ts";

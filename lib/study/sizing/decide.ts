@@ -1,16 +1,16 @@
 /** Solves one sizing problem: finds the first candidate that meets every target in every failure scenario. */
-import { hasClients } from "../../core/no-clients.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { CompareSpec } from "../estimation/comparison.ts";
-import type { PointShape } from "../points.ts";
+import type { PointShape } from "../planning/points.ts";
+import { ROUGH_SPEED } from "../planning/study-size.ts";
 import { billingSentence, machineCost, pricedMachines } from "../run-cost.ts";
-import { ROUGH_SPEED } from "../study-size.ts";
-import { SizingAnswer, type SizingCost } from "./answer.ts";
 import type { ScenarioRequirement, SearchFindings } from "./facts.ts";
 import { deploymentNotes } from "./fleet.ts";
 import { formulasFor, guessForSchedule, sizeWithModel } from "./formula.ts";
 import { infeasibilityReason } from "./impossibility.ts";
 import { type Requirement, requirementText } from "./requirements.ts";
+import { SizingAnswer, type SizingCost } from "./result.ts";
 import { type Failure, NO_FAILURE, type Scenario } from "./scenarios.ts";
 import { firstGood, lowestGood } from "./search.ts";
 import { stage } from "./staging.ts";

@@ -1,7 +1,7 @@
 /** The raw findings of a sizing search, from which `SizingAnswer` and its text are built. */
-import type { PointShape } from "../points.ts";
-import type { SizingCost } from "./answer.ts";
+import type { PointShape } from "../planning/points.ts";
 import type { FormulaAnswer } from "./formula.ts";
+import type { SizingCost } from "./result.ts";
 import type { Trial } from "./trials.ts";
 import type { SizedParameter } from "./value-text.ts";
 

@@ -5,14 +5,14 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../../core/networks.ts";
-import { type RandomStream, randomStreams } from "../../core/random.ts";
-import type { SystemSpec } from "../../core/system.ts";
-import { type WorkloadOptions, workload } from "../../core/workloads.ts";
+import { type RandomStream, randomStreams } from "../../core/random/random.ts";
+import { networks } from "../../core/spec/networks.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
+import { type WorkloadOptions, workload } from "../../core/spec/workloads.ts";
 import { balancer } from "../../protocols/builders.ts";
 import { services } from "../../protocols/services/describe-services.ts";
 import { study } from "../study.ts";
-import type { SizingAnswer } from "./answer.ts";
+import type { SizingAnswer } from "./result.ts";
 
 interface Question {
   readonly system: (count: number) => SystemSpec;

@@ -5,11 +5,11 @@
  * lower bounds, and then tries the combinations above them in order of cost.
  */
 import { DomainError } from "../../core/errors.ts";
-import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/system.ts";
+import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { demandsOf } from "../diagnosis/demand.ts";
 import { percent } from "../diagnosis/state.ts";
-import type { PointShape } from "../points.ts";
+import type { PointShape } from "../planning/points.ts";
 import { machineCost, pricedMachines } from "../run-cost.ts";
 import { placementText, replicasByZone } from "../zones.ts";
 import type { Candidates } from "./candidates.ts";

@@ -2,11 +2,11 @@
  * Solves a sizing problem with an analytical model. The model's estimate is the starting point of the
  * simulated search, and is also reported next to the search's result.
  */
-import { unrepresented } from "../../core/features.ts";
-import type { WorkloadSpec } from "../../core/system.ts";
+import { unrepresented } from "../../core/spec/features.ts";
+import type { WorkloadSpec } from "../../core/spec/system.ts";
 import { type CompareSpec, inputsOf, predict } from "../estimation/comparison.ts";
-import { LATENCY_NAMES, quantileOfLabel } from "../estimation/measures.ts";
-import type { PointShape, PointValue } from "../points.ts";
+import { LATENCY_NAMES, quantileOfLabel } from "../estimation/metrics.ts";
+import type { PointShape, PointValue } from "../planning/points.ts";
 import { type LoadLevel, loadLevels } from "./loads.ts";
 import { formulasReading } from "./protocol-formulas.ts";
 import type { Requirement } from "./requirements.ts";

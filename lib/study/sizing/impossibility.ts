@@ -1,9 +1,9 @@
 /** Detects latency targets that service time alone violates, so that adding machines cannot help. */
-import { randomStreams } from "../../core/random.ts";
-import { canonicalJson } from "../../core/system.ts";
+import { randomStreams } from "../../core/random/random.ts";
+import { canonicalJson } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
-import { quantileOfLabel } from "../estimation/measures.ts";
+import { quantileOfLabel } from "../estimation/metrics.ts";
 import type { SizingProblem } from "./decide.ts";
 import { allowsRejections, isLatency } from "./target-verdict.ts";
 

@@ -1,7 +1,7 @@
 /** Derives the workloads that sizing needs: the peak load, and a scaled load for the headroom check. */
-import { inEveryRole } from "../../core/load-roles.ts";
-import { LoadSchedule } from "../../core/load-schedule.ts";
-import type { WorkloadSpec } from "../../core/system.ts";
+import { inEveryRole } from "../../core/spec/load-roles.ts";
+import { LoadSchedule } from "../../core/spec/load-schedule.ts";
+import type { WorkloadSpec } from "../../core/spec/system.ts";
 
 /** Multiplies a workload's arrival rate, or its number of closed-loop clients, by `factor`. */
 export const scaled = (load: WorkloadSpec, factor: number): WorkloadSpec =>

@@ -1,12 +1,12 @@
 /** Charts the candidates of a sizing search against its first target. */
 import type { Chart } from "../../charts/chart.ts";
-import { seriesFigure } from "../../charts/series-figure.ts";
+import { seriesFigure } from "../../charts/figures/series.ts";
 import { DomainError, refuseUnknown } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
 import { warningMessages } from "../diagnosis/warning-text.ts";
-import { statisticTitle } from "../estimation/measures.ts";
+import { statisticTitle } from "../estimation/metrics.ts";
+import { type FigureWords, WORD_KEYS } from "../plots/figure-text.ts";
 import { plotEstimates } from "../results/common.ts";
-import { type FigureWords, WORD_KEYS } from "../results/figure-text.ts";
 import type { SearchFindings } from "./facts.ts";
 
 /** Number of colors in the chart palette. */

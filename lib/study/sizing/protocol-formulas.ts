@@ -1,5 +1,5 @@
 /**
- * Looks up the analytical models for a protocol. Browser builds replace this module with `in-page.ts`,
+ * Looks up the analytical models for a protocol. Browser builds replace this module with `browser-stubs.ts`,
  * because each page bundles its own models.
  */
 import { modelIndex } from "../../models/index.ts";

@@ -6,7 +6,7 @@
  * be the leader or a follower. A candidate must meet its targets in all of these scenarios.
  */
 import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts";
-import type { NodeId, SystemSpec } from "../../core/system.ts";
+import type { NodeId, SystemSpec } from "../../core/spec/system.ts";
 import { parseQuantity } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { replicasByZone, zonesOf } from "../zones.ts";

@@ -1,8 +1,8 @@
 /** Writes the sentences that report a sizing result. */
 import { formatQuantity } from "../../core/units.ts";
 import { percent } from "../diagnosis/state.ts";
-import { measureTitle } from "../estimation/measures.ts";
-import type { PointValue } from "../points.ts";
+import { measureTitle } from "../estimation/metrics.ts";
+import type { PointValue } from "../planning/points.ts";
 import { percentSpan, spanText } from "../span-text.ts";
 import type { SearchFindings } from "./facts.ts";
 import type { FormulaAnswer } from "./formula.ts";

@@ -6,10 +6,10 @@
  * variate (see `control-variates.ts`). When queues are short, it explains nearly all of the noise. The search
  * can then distinguish candidates that differ by a fraction of a percent.
  */
-import { randomStreams } from "../../core/random.ts";
+import { randomStreams } from "../../core/random/random.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
-import type { PointPlan } from "../plan.ts";
+import type { PointPlan } from "../planning/plan.ts";
 
 /**
  * Computes the control variate for late requests, and caches it across candidates. Candidates use the same

@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential } from "../../core/distributions.ts";
-import { networks } from "../../core/networks.ts";
-import { type RandomStream, randomStreams } from "../../core/random.ts";
-import { workload } from "../../core/workloads.ts";
+import { type RandomStream, randomStreams } from "../../core/random/random.ts";
+import { networks } from "../../core/spec/networks.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
 import { mmc } from "../../models/queueing/mmc.ts";
 import { quorumStaleness } from "../../models/replication/quorum-staleness.ts";
 import { balancer, quorumStore, station } from "../../protocols/builders.ts";
-import type { NumericPoint } from "../points.ts";
+import type { NumericPoint } from "../planning/points.ts";
 import { type Study, study } from "../study.ts";
 
 interface Question {

@@ -7,19 +7,16 @@
  */
 
 import { DomainError, refuseMisplaced, show, UsageError } from "../../core/errors.ts";
-import { checkNumber } from "../../core/parameters.ts";
-import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/system.ts";
+import { checkNumber } from "../../core/settings/parameters.ts";
+import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
 import { protocolNamed } from "../../protocols/index.ts";
+import { openPlace } from "../../runs/backends.ts";
 import { protocolCodes } from "../../runs/code/protocol-code.ts";
 import { inThisThread } from "../../runs/executor.ts";
-import { openPlace } from "../../runs/places.ts";
 import { checkSeed } from "../../runs/seeds.ts";
 import { deploymentInfo } from "../../simulation/deployment.ts";
-import { refuseForeign } from "../estimation/measures.ts";
-import { replications } from "../estimation/replication.ts";
-import { forecast } from "../forecast.ts";
 import {
   checkListeners,
   JOB_KEYS,
@@ -27,14 +24,16 @@ import {
   readJournal,
   readOn,
   readWorkers,
-} from "../job-options.ts";
-import type { PointShape } from "../points.ts";
+} from "../backends/job-options.ts";
+import { refuseForeign } from "../estimation/metrics.ts";
+import { replications } from "../estimation/replication.ts";
+import type { PointShape } from "../planning/points.ts";
 import type { PriceOptions } from "../prices.ts";
-import { runCounter } from "../progress.ts";
+import { forecast } from "../progress/forecast.ts";
+import { runCounter } from "../progress/progress.ts";
+import { stopSignal } from "../progress/stop-signal.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
 import { machineCost } from "../run-cost.ts";
-import { stopSignal } from "../stop-signal.ts";
-import type { SizingAnswer } from "./answer.ts";
 import { type Candidates, type Range, readCandidates } from "./candidates.ts";
 import { cheapestOf } from "./cheapest.ts";
 import { longScheduleOf, runDayTrial } from "./day-trial.ts";
@@ -42,6 +41,7 @@ import { isShortSearch, type RunTrial, Search, type SizingProblem, type SizingSo
 import { cheapestFleet, isFleet, remembering } from "./fleet.ts";
 import { atPeak } from "./loads.ts";
 import { readRequirements, type Targets } from "./requirements.ts";
+import type { SizingAnswer } from "./result.ts";
 import { isZoneFailure, readFailures } from "./scenarios.ts";
 import { ServiceTimeControl } from "./service-control.ts";
 import { runTrial, type TrialContext } from "./trials.ts";

@@ -2,17 +2,17 @@
  * Prepares a failure scenario for simulation. Injects the crashes, and adds any health checks, timeouts, and
  * retries that the system needs to handle them.
  */
-import { fault } from "../../core/faults.ts";
-import { inEveryRole } from "../../core/load-roles.ts";
-import { longestRtt } from "../../core/longest-rtt.ts";
-import { hasClients } from "../../core/no-clients.ts";
-import type { NodeId, SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { inEveryRole } from "../../core/spec/load-roles.ts";
+import { longestRtt } from "../../core/spec/longest-rtt.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
+import type { NodeId, SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { givenOf } from "../../protocols/given-settings.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { forbidsWriteRetry } from "../../simulation/protocol.ts";
-import { placeOf } from "../../simulation/timed/clients.ts";
-import { defaultLengths } from "../plan.ts";
+import { placeOf } from "../../simulation/timed/clients/clients.ts";
+import { defaultLengths } from "../planning/plan.ts";
 import { scaled } from "./loads.ts";
 import type { Scenario } from "./scenarios.ts";
 

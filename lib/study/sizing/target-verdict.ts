@@ -5,8 +5,8 @@
  * "at most 1% of requests take longer than 100 ms." A few thousand requests are enough to decide that, unless
  * the p99 is close to the limit.
  */
-import { studentCdf } from "../../core/special.ts";
-import type { SystemSpec } from "../../core/system.ts";
+import { studentCdf } from "../../core/math/special.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
 import { endpointOfMeasure } from "../../simulation/deployment.ts";
 import { BucketCounts } from "../../statistics/bucket-counts.ts";
 import { controlledValues } from "../../statistics/control-variate.ts";
@@ -17,7 +17,7 @@ import { Moments } from "../../statistics/moments.ts";
 import { cautiousInterval } from "../estimation/brief-runs.ts";
 import type { ControlVariates } from "../estimation/control-variates.ts";
 import { intervalOf } from "../estimation/estimates.ts";
-import { LATENCY_NAMES, type LatencyName, quantileOfLabel } from "../estimation/measures.ts";
+import { LATENCY_NAMES, type LatencyName, quantileOfLabel } from "../estimation/metrics.ts";
 import type { LatencySample, Replication } from "../estimation/task.ts";
 import { countRequests, requestsIn, unservedShare } from "../requests.ts";
 import type { Requirement } from "./requirements.ts";

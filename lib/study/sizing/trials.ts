@@ -1,23 +1,23 @@
 /**
  * Simulates one candidate system in one scenario until it is clear whether the candidate meets the targets.
  */
-import { hasClients } from "../../core/no-clients.ts";
-import type { NodeId, SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
+import type { NodeId, SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import type { ProtocolCode } from "../../runs/code/protocol-code.ts";
 import type { Executor } from "../../runs/executor.ts";
-import { atOnce } from "../../runs/turns.ts";
+import { atOnce } from "../../runs/yielding.ts";
 import { Moments } from "../../statistics/moments.ts";
 import { offeredLoad, overloadText, provenOverload } from "../diagnosis/demand.ts";
 import type { Bottleneck, Diagnosis } from "../diagnosis/diagnose.ts";
 import { hasMeans, type LoadState } from "../diagnosis/state.ts";
-import { momentsAmong, quantileOfLabel } from "../estimation/measures.ts";
+import { momentsAmong, quantileOfLabel } from "../estimation/metrics.ts";
 import { type PointOutcome, runPoint } from "../estimation/point-run.ts";
 import { replications as work } from "../estimation/replication.ts";
 import { type RunSettings, readRunOptions } from "../options.ts";
-import { defaultLengths, type PointPlan, planPoints } from "../plan.ts";
-import type { PointShape } from "../points.ts";
+import { defaultLengths, type PointPlan, planPoints } from "../planning/plan.ts";
+import type { PointShape } from "../planning/points.ts";
 import { countRequests, lostShare } from "../requests.ts";
 import type { Requirement } from "./requirements.ts";
 import type { Scenario } from "./scenarios.ts";

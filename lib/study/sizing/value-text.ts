@@ -1,6 +1,6 @@
 /** Formats values of the parameter being sized: `11 servers`, `rate = 269/s`, `leaderIn = Frankfurt`. */
 import { type Dimension, formatQuantity } from "../../core/units.ts";
-import type { PointValue } from "../points.ts";
+import type { PointValue } from "../planning/points.ts";
 
 /** The parameter being sized. */
 export interface SizedParameter {

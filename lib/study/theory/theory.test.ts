@@ -4,11 +4,11 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { exponential } from "../../core/distributions.ts";
-import { cpu, disk } from "../../core/machines.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { cpu, disk } from "../../core/spec/machines.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
 import { ms, us } from "../../core/units.ts";
-import { workload } from "../../core/workloads.ts";
-import { network } from "../../input/rtt-matrix.ts";
+import { network } from "../../input/rtt/matrix.ts";
 import { modelIndex, modelNamed } from "../../models/index.ts";
 import { epaxos, raft, zab } from "../../protocols/builders.ts";
 import { protocolIndex, protocolNamed } from "../../protocols/index.ts";

@@ -2,9 +2,9 @@
 import type { AxisInput } from "../../charts/axis.ts";
 import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { type Dimension, formatQuantity, parseQuantity } from "../../core/units.ts";
-import { columnUnit } from "../results/result-table.ts";
 import { dimensionOf } from "../sensitivity/ranges.ts";
 import { parseRange } from "../sizing/candidates.ts";
+import { columnUnit } from "../tables/text-table.ts";
 
 /**
  * The range of one parameter.

@@ -5,7 +5,7 @@ import { demandsOf, offeredLoad } from "../diagnosis/demand.ts";
 import { type CompareSpec, predict } from "../estimation/comparison.ts";
 import type { Replication } from "../estimation/task.ts";
 import type { PairedSystems } from "../paired/session.ts";
-import type { PointShape } from "../points.ts";
+import type { PointShape } from "../planning/points.ts";
 import { quantityText } from "./axis.ts";
 import type { Sampled, Simulator } from "./simulator.ts";
 import { caseAt } from "./subject.ts";

@@ -1,17 +1,17 @@
 /** The result of `crossover`, as sentences, a table, a chart, and plain data. */
 import type { Chart } from "../../charts/chart.ts";
-import { seriesFigure } from "../../charts/series-figure.ts";
+import { seriesFigure } from "../../charts/figures/series.ts";
 import { DomainError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { percent } from "../diagnosis/state.ts";
 import { mergeWarnings } from "../diagnosis/warning-text.ts";
-import { type MeasureReference, referenceText, statisticTitle } from "../estimation/measures.ts";
+import { type MeasureReference, referenceText, statisticTitle } from "../estimation/metrics.ts";
+import { type FigureWords, scaleOf } from "../plots/figure-text.ts";
 import type { Result } from "../results/common.ts";
-import { type FigureWords, scaleOf } from "../results/figure-text.ts";
-import { notesOf } from "../results/metric-table.ts";
-import { columnUnit, digits, headed, intervalText, TextTable } from "../results/result-table.ts";
+import { notesOf } from "../tables/metric-table.ts";
+import { columnUnit, digits, headed, intervalText, TextTable } from "../tables/text-table.ts";
 import { type Axis, bracketText, chartAxis, quantityText } from "./axis.ts";
 import type { Confirmation, Matched } from "./crossings.ts";
 import type { Bounds, Duel, Winner } from "./duel.ts";

@@ -4,11 +4,11 @@
  * models misplace or miss.
  */
 import { DomainError, show, UsageError } from "../../core/errors.ts";
-import { canonicalJson } from "../../core/system.ts";
+import { canonicalJson } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
-import { LATENCY_NAMES, type MeasureReference, readMeasure } from "../estimation/measures.ts";
+import { LATENCY_NAMES, type MeasureReference, readMeasure } from "../estimation/metrics.ts";
 import { valueIn } from "../paired/differences.ts";
-import type { PointShape } from "../points.ts";
+import type { PointShape } from "../planning/points.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
 import { type Fineness, LOADS, quantityText, type Span } from "./axis.ts";
 import { FIRST_RATE, requireRate, simulatedCapacity } from "./capacity.ts";

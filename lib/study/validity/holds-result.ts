@@ -1,7 +1,7 @@
 /** The result of `whereItHolds`, as sentences, a table, a map, and plain data. */
 import type { Chart } from "../../charts/chart.ts";
-import { type HeatmapCell, heatmapFigure } from "../../charts/heatmap-figure.ts";
-import { seriesFigure } from "../../charts/series-figure.ts";
+import { type HeatmapCell, heatmapFigure } from "../../charts/figures/heatmap.ts";
+import { seriesFigure } from "../../charts/figures/series.ts";
 import { DomainError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
@@ -9,19 +9,12 @@ import type { Tolerance } from "../../statistics/verdict.ts";
 import type { Bottleneck } from "../diagnosis/diagnose.ts";
 import { percent } from "../diagnosis/state.ts";
 import { mergeWarnings } from "../diagnosis/warning-text.ts";
-import { measureInfo, referenceText, statisticTitle } from "../estimation/measures.ts";
-import type { PointShape } from "../points.ts";
+import { measureInfo, referenceText, statisticTitle } from "../estimation/metrics.ts";
+import type { PointShape } from "../planning/points.ts";
+import type { FigureWords } from "../plots/figure-text.ts";
 import type { Result } from "../results/common.ts";
-import type { FigureWords } from "../results/figure-text.ts";
-import { notesOf } from "../results/metric-table.ts";
-import {
-  columnUnit,
-  digits,
-  headed,
-  intervalText,
-  signedPercent,
-  TextTable,
-} from "../results/result-table.ts";
+import { notesOf } from "../tables/metric-table.ts";
+import { columnUnit, digits, headed, intervalText, signedPercent, TextTable } from "../tables/text-table.ts";
 import type { Agreement, Checked, Claim, ValidityRow } from "./agreement.ts";
 import { type Axis, chartAxis } from "./axis.ts";
 import { failureTexts, lineText, settingsText, toleranceText } from "./holds-text.ts";

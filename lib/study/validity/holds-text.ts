@@ -2,7 +2,7 @@
 import type { Dimension } from "../../core/units.ts";
 import type { Tolerance } from "../../statistics/verdict.ts";
 import { percent } from "../diagnosis/state.ts";
-import type { PointShape } from "../points.ts";
+import type { PointShape } from "../planning/points.ts";
 import type { Checked, ValidityRow } from "./agreement.ts";
 import { type Axis, bracketText, quantityText } from "./axis.ts";
 import { type MissedComponent, missedText } from "./missed-component.ts";

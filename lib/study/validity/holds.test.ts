@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { thorough } from "../../cases.fixture.ts";
-import { staticSvg } from "../../charts/static-svg.ts";
+import { staticSvg } from "../../charts/svg/svg.ts";
 import { network, raft, scenario, study, workload } from "../../index.ts";
 import { queue } from "../../scenario/queue.fixture.ts";
 import type { ValidityBoundary } from "./holds-result.ts";

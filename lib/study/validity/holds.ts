@@ -7,8 +7,8 @@
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { type Tolerance, verdict } from "../../statistics/verdict.ts";
 import { type ComparableModel, type CompareSpec, ignoredBy, predict } from "../estimation/comparison.ts";
-import { LATENCY_NAMES, readMeasure, referenceText } from "../estimation/measures.ts";
-import type { PointShape } from "../points.ts";
+import { LATENCY_NAMES, readMeasure, referenceText } from "../estimation/metrics.ts";
+import type { PointShape } from "../planning/points.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
 import { type Checked, type Claim, checkPoint } from "./agreement.ts";
 import { type Axis, LOADS, rangeAxis, type Span } from "./axis.ts";

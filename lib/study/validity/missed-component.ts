@@ -1,7 +1,7 @@
 /** Names the latency component that accounts for a model's error, from traced runs. */
 import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
-import { LATENCY_NAMES } from "../estimation/measures.ts";
-import type { PointShape } from "../points.ts";
+import { LATENCY_NAMES } from "../estimation/metrics.ts";
+import type { PointShape } from "../planning/points.ts";
 import type { Checked, Claim } from "./agreement.ts";
 import { quantityText } from "./axis.ts";
 import type { Simulator } from "./simulator.ts";

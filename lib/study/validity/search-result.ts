@@ -4,9 +4,9 @@ import { type FigureText, withOverrides } from "../../charts/figure-text.ts";
 import { refuseUnknown } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
 import { warningMessages } from "../diagnosis/warning-text.ts";
+import { type FigureWords, WORD_KEYS } from "../plots/figure-text.ts";
 import { BaseResult } from "../results/common.ts";
-import { type FigureWords, WORD_KEYS } from "../results/figure-text.ts";
-import { withTable } from "../results/result-table.ts";
+import { withTable } from "../tables/text-table.ts";
 
 export abstract class SearchResult extends BaseResult {
   /** The finding, as one sentence. */

@@ -1,26 +1,26 @@
 /** Simulates the points that a search picks, on one backend and with common random numbers. */
 import { refuseMisplaced, show, UsageError } from "../../core/errors.ts";
-import { checkNumber } from "../../core/parameters.ts";
+import { checkNumber } from "../../core/settings/parameters.ts";
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
+import { openPlace } from "../../runs/backends.ts";
 import { allowManyListeners } from "../../runs/builtin.ts";
 import { protocolCodes } from "../../runs/code/protocol-code.ts";
 import { inThisThread } from "../../runs/executor.ts";
-import { openPlace } from "../../runs/places.ts";
-import { atOnce } from "../../runs/turns.ts";
+import { atOnce } from "../../runs/yielding.ts";
+import { checkListeners, JOB_KEYS, type JobOptions, readJournal, readOn } from "../backends/job-options.ts";
 import { type Diagnosis, diagnose } from "../diagnosis/diagnose.ts";
-import { type MeasureReference, momentsAmong, protocolsOf, refuseForeign } from "../estimation/measures.ts";
+import { type MeasureReference, momentsAmong, protocolsOf, refuseForeign } from "../estimation/metrics.ts";
 import { type RunContext, runRound, runsOf } from "../estimation/point-run.ts";
 import { replications as work } from "../estimation/replication.ts";
 import type { Replication } from "../estimation/task.ts";
-import { forecast } from "../forecast.ts";
-import { checkListeners, JOB_KEYS, type JobOptions, readJournal, readOn } from "../job-options.ts";
 import { quantilesWith, type RunOptions, type RunSettings, readRunOptions } from "../options.ts";
 import type { PairedSystems } from "../paired/session.ts";
-import { type PointPlan, planPoints } from "../plan.ts";
-import type { PointShape } from "../points.ts";
-import { progressLine } from "../progress-line.ts";
-import { stopSignal } from "../stop-signal.ts";
-import { minTotalOperations, ROUGH_SPEED } from "../study-size.ts";
+import { type PointPlan, planPoints } from "../planning/plan.ts";
+import type { PointShape } from "../planning/points.ts";
+import { minTotalOperations, ROUGH_SPEED } from "../planning/study-size.ts";
+import { forecast } from "../progress/forecast.ts";
+import { progressLine } from "../progress/progress-line.ts";
+import { stopSignal } from "../progress/stop-signal.ts";
 import type { Fineness, SearchRanges } from "./axis.ts";
 
 /** The options that `whereItHolds` and `crossover` share. */

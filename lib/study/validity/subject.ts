@@ -1,13 +1,13 @@
 /** The view of a study that a search needs: its fixed parameters, its systems, and its models. */
 import { DomainError, show, UsageError } from "../../core/errors.ts";
-import { canonicalJson } from "../../core/system.ts";
+import { canonicalJson } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import { modelNamed } from "../../models/index.ts";
 import type { ComparableModel, CompareSpec } from "../estimation/comparison.ts";
-import type { MeasureReference } from "../estimation/measures.ts";
+import type { MeasureReference } from "../estimation/metrics.ts";
 import type { PairedSystems } from "../paired/session.ts";
-import type { PointPlan } from "../plan.ts";
-import type { PointShape } from "../points.ts";
+import type { PointPlan } from "../planning/plan.ts";
+import type { PointShape } from "../planning/points.ts";
 import { formulasFor } from "../sizing/formula.ts";
 import type { Requirement } from "../sizing/requirements.ts";
 import { type Axis, axisOf, type Fineness, type Span } from "./axis.ts";

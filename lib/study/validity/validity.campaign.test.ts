@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scenario, study } from "../../index.ts";
 import { queue } from "../../scenario/queue.fixture.ts";
-import type { PointShape } from "../points.ts";
+import type { PointShape } from "../planning/points.ts";
 import type { Study } from "../study.ts";
 import type { ValidityResult } from "./holds-result.ts";
 import { MM1, RUN } from "./validity.fixture.ts";

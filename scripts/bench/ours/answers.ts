@@ -9,10 +9,10 @@
  *   directly, and `points` runs a study.
  */
 import { exponential } from "../../../lib/core/distributions.ts";
-import { cpu, disk } from "../../../lib/core/machines.ts";
-import { networks } from "../../../lib/core/networks.ts";
+import { cpu, disk } from "../../../lib/core/spec/machines.ts";
+import { networks } from "../../../lib/core/spec/networks.ts";
+import { workload } from "../../../lib/core/spec/workloads.ts";
 import { linspace, ms, us } from "../../../lib/core/units.ts";
-import { workload } from "../../../lib/core/workloads.ts";
 import { raft, station } from "../../../lib/protocols/builders.ts";
 import { protocolNamed } from "../../../lib/protocols/index.ts";
 import { simulateOneOfMany } from "../../../lib/runs/long-runs.ts";

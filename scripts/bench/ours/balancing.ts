@@ -5,8 +5,8 @@
  * - `study`: a full study, with audits and all statistics.
  * - `bare`: a single run, with audits but without recording a history.
  */
-import { networks } from "../../../lib/core/networks.ts";
-import { workload } from "../../../lib/core/workloads.ts";
+import { networks } from "../../../lib/core/spec/networks.ts";
+import { workload } from "../../../lib/core/spec/workloads.ts";
 import { balancer } from "../../../lib/protocols/builders.ts";
 import { protocolNamed } from "../../../lib/protocols/index.ts";
 import { simulateRun } from "../../../lib/simulation/timed/run.ts";

@@ -6,7 +6,7 @@
  * time, so other load on the machine has little effect. The reported mean is the fraction of runs that pass,
  * which must be 1.
  */
-import { partCode } from "../../../lib/campaign/campaign-code.ts";
+import { partCode } from "../../../lib/fuzzing/campaign-code.ts";
 import { childArguments, report } from "../child.ts";
 
 const { variant, size: nodes, operations: count, seed } = childArguments();

@@ -9,11 +9,11 @@
  * - `judge`: the offline checker, using the zone algorithm.
  * - `search`: the offline checker, using search.
  */
-import { LinearizabilityMonitor } from "../../../lib/checkers/linearizability-monitor.ts";
-import { linearizable } from "../../../lib/checkers/linearizable.ts";
+import { LinearizabilityMonitor } from "../../../lib/checkers/linearizability/linearizability-monitor.ts";
+import { linearizable } from "../../../lib/checkers/linearizability/linearizable.ts";
 import { columnsOf, longHistory } from "../../../lib/checkers/random-history.fixture.ts";
 import type { CheckedOperation, OperationColumns } from "../../../lib/core/history-types.ts";
-import { randomStreams } from "../../../lib/core/random.ts";
+import { randomStreams } from "../../../lib/core/random/random.ts";
 import { childArguments, report } from "../child.ts";
 
 const CHUNK = 16_384;

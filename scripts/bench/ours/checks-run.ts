@@ -9,13 +9,13 @@
  * - `run`: W3 with 50% reads over 1,000 keys, keeping the history.
  * - `judged`: like `run`, but times only the linearizability check of that history.
  */
-import { LinearizabilityMonitor } from "../../../lib/checkers/linearizability-monitor.ts";
-import { linearizable } from "../../../lib/checkers/linearizable.ts";
+import { LinearizabilityMonitor } from "../../../lib/checkers/linearizability/linearizability-monitor.ts";
+import { linearizable } from "../../../lib/checkers/linearizability/linearizable.ts";
 import { exponential, shifted } from "../../../lib/core/distributions.ts";
-import { cpu } from "../../../lib/core/machines.ts";
-import { networks } from "../../../lib/core/networks.ts";
+import { cpu } from "../../../lib/core/spec/machines.ts";
+import { networks } from "../../../lib/core/spec/networks.ts";
+import { workload } from "../../../lib/core/spec/workloads.ts";
 import { us } from "../../../lib/core/units.ts";
-import { workload } from "../../../lib/core/workloads.ts";
 import { protocolNamed } from "../../../lib/protocols/index.ts";
 import { buildSystem } from "../../../lib/protocols/system.ts";
 import { TimedEngine } from "../../../lib/simulation/timed/engine.ts";

@@ -1,6 +1,6 @@
 import { codePath } from "../../../lib/files/package-paths.ts";
+import { bundledCode } from "../../../lib/runs/code/worker-bundle.ts";
 import { raiseUsualBudget } from "../../../lib/runs/long-runs.ts";
-import { bundledCode } from "../../../lib/runs/worker-bundle.ts";
 import { childArguments, report } from "../child.ts";
 
 const given = childArguments();

@@ -2,8 +2,8 @@
  * Times the sampled simulation of a recorded day of 10^8 requests, with a fixed server count or an
  * autoscaler.
  */
-import { networks } from "../../../lib/core/networks.ts";
-import { workload } from "../../../lib/input/recorded-load.ts";
+import { networks } from "../../../lib/core/spec/networks.ts";
+import { workload } from "../../../lib/input/load/recorded-load.ts";
 import { balancer } from "../../../lib/protocols/builders.ts";
 import { simulateDay } from "../../../lib/study/day/simulate-day.ts";
 import { childArguments, report } from "../child.ts";

@@ -5,8 +5,9 @@
  *
  * The reported mean is the average chosen server index, scaled so that a uniform choice gives 1.
  */
-import { networks } from "../../../lib/core/networks.ts";
-import { randomStreams } from "../../../lib/core/random.ts";
+
+import { randomStreams } from "../../../lib/core/random/random.ts";
+import { networks } from "../../../lib/core/spec/networks.ts";
 import type { BalancerSettings } from "../../../lib/protocols/balancing/balancer-settings.ts";
 import { ServerView } from "../../../lib/protocols/balancing/knowledge.ts";
 import { balancer } from "../../../lib/protocols/builders.ts";

@@ -6,7 +6,7 @@
  * mean is the number of rounds until every node has the rumor. The engine name includes the peak memory
  * growth per node.
  */
-import { networks } from "../../../lib/core/networks.ts";
+import { networks } from "../../../lib/core/spec/networks.ts";
 import { gossip } from "../../../lib/protocols/builders.ts";
 import { protocolNamed } from "../../../lib/protocols/index.ts";
 import { simulateRun } from "../../../lib/simulation/timed/run.ts";

@@ -7,10 +7,10 @@
  *   instantly. This is a full study, with audits, histories, and all statistics.
  */
 import { exponential } from "../../../lib/core/distributions.ts";
-import { FREE_CPU } from "../../../lib/core/machines.ts";
-import { networks } from "../../../lib/core/networks.ts";
+import { FREE_CPU } from "../../../lib/core/spec/machines.ts";
+import { networks } from "../../../lib/core/spec/networks.ts";
+import { workload } from "../../../lib/core/spec/workloads.ts";
 import { seconds } from "../../../lib/core/units.ts";
-import { workload } from "../../../lib/core/workloads.ts";
 import { protocolNamed } from "../../../lib/protocols/index.ts";
 import { buildSystem } from "../../../lib/protocols/system.ts";
 import { simulateOneOfMany } from "../../../lib/runs/long-runs.ts";

@@ -2,10 +2,10 @@
  * Runs an M/M/c queue (workload W2) as a Protolab study, with audits and histories. `size` is the core count.
  */
 import { exponential } from "../../../lib/core/distributions.ts";
-import { cpu } from "../../../lib/core/machines.ts";
-import { networks } from "../../../lib/core/networks.ts";
+import { cpu } from "../../../lib/core/spec/machines.ts";
+import { networks } from "../../../lib/core/spec/networks.ts";
+import { workload } from "../../../lib/core/spec/workloads.ts";
 import { seconds } from "../../../lib/core/units.ts";
-import { workload } from "../../../lib/core/workloads.ts";
 import { protocolNamed } from "../../../lib/protocols/index.ts";
 import { buildSystem } from "../../../lib/protocols/system.ts";
 import { childArguments, report } from "../child.ts";

@@ -2,7 +2,7 @@
  * Times `simulateQueues`, which simulates queues and policies without messages. The variants are `mmc`
  * (workload W2), `balancing` (W2-balancing), and `one` (W2-balancing in two long runs, to measure memory).
  */
-import { simulateQueues } from "../../../lib/study/special/queues.ts";
+import { simulateQueues } from "../../../lib/study/experiments/queues.ts";
 import { childArguments, report } from "../child.ts";
 
 const { variant, size, operations, seed } = childArguments();

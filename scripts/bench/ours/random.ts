@@ -1,7 +1,7 @@
 /**
  * Compares two ways to sample the exponential distribution: Protolab's ziggurat and inversion, -log(1 - u).
  */
-import { type RandomStream, randomStreams } from "../../../lib/core/random.ts";
+import { type RandomStream, randomStreams } from "../../../lib/core/random/random.ts";
 import { childArguments, report } from "../child.ts";
 
 function ziggurat(stream: RandomStream, draws: number): number {

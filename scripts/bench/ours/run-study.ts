@@ -1,5 +1,5 @@
 /** Shared code for the benchmarks that time a one-point study on the main thread. */
-import type { SystemSpec, WorkloadSpec } from "../../../lib/core/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../../../lib/core/spec/system.ts";
 import type { StudyRow } from "../../../lib/study/results/row.ts";
 import { study } from "../../../lib/study/study.ts";
 

@@ -5,9 +5,9 @@
  * Each service has one server, whose worker does not block on its calls. Every service is therefore an M/M/1
  * queue, and both variants have the same mean total time.
  */
-import { networks } from "../../../lib/core/networks.ts";
-import type { SystemSpec } from "../../../lib/core/system.ts";
-import { workload } from "../../../lib/core/workloads.ts";
+import { networks } from "../../../lib/core/spec/networks.ts";
+import type { SystemSpec } from "../../../lib/core/spec/system.ts";
+import { workload } from "../../../lib/core/spec/workloads.ts";
 import { balancer } from "../../../lib/protocols/builders.ts";
 import { protocolNamed } from "../../../lib/protocols/index.ts";
 import { services } from "../../../lib/protocols/services/describe-services.ts";

@@ -3,8 +3,8 @@
  * argument determines what counts as one operation: a simulated minute for `PROTOCOL`, or a message for
  * `PROTOCOL/NODES`.
  */
-import { networks } from "../../../lib/core/networks.ts";
-import { workload } from "../../../lib/core/workloads.ts";
+import { networks } from "../../../lib/core/spec/networks.ts";
+import { workload } from "../../../lib/core/spec/workloads.ts";
 import { protocolNamed } from "../../../lib/protocols/index.ts";
 import { buildSystem } from "../../../lib/protocols/system.ts";
 import { simulateRun } from "../../../lib/simulation/timed/run.ts";

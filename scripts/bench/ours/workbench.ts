@@ -8,8 +8,8 @@
  *   process.
  */
 import type { Answer, Question } from "../../../lib/lab/messages.ts";
-import { LabInBrowser, skip } from "../../lab.fixture.ts";
-import { firstCurve, slide } from "../../workbench-times.fixture.ts";
+import { LabInBrowser, skip } from "../../e2e/lab.fixture.ts";
+import { firstCurve, slide } from "../../e2e/workbench-times.fixture.ts";
 import { childArguments, report } from "../child.ts";
 
 const { variant, size, operations, seed } = childArguments();

@@ -3,10 +3,10 @@
  * number of threads, and `size` gives the number of rates.
  */
 import { exponential, shifted } from "../../../lib/core/distributions.ts";
-import { cpu } from "../../../lib/core/machines.ts";
-import { networks } from "../../../lib/core/networks.ts";
+import { cpu } from "../../../lib/core/spec/machines.ts";
+import { networks } from "../../../lib/core/spec/networks.ts";
+import { workload } from "../../../lib/core/spec/workloads.ts";
 import { us } from "../../../lib/core/units.ts";
-import { workload } from "../../../lib/core/workloads.ts";
 import { protocolNamed } from "../../../lib/protocols/index.ts";
 import { buildSystem } from "../../../lib/protocols/system.ts";
 import { study } from "../../../lib/study/study.ts";

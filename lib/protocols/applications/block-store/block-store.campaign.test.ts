@@ -1,6 +1,6 @@
 import { test } from "node:test";
-import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
 import { cases } from "../../../cases.fixture.ts";
+import { assertCaught, assertSafe } from "../../../fuzzing/campaign.fixture.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { blockStoreMutants, FUZZ_NODES, FUZZ_SETTINGS } from "./block-store.mutants.ts";
 import { blockStore } from "./block-store.ts";

@@ -15,8 +15,8 @@
  * Node 0 is the name node, and the rest are data nodes. Node n is in rack (n − 1) mod `racks`.
  */
 import { DomainError } from "../../../core/errors.ts";
-import type { ValuesOf } from "../../../core/parameters.ts";
-import { type Counts, observed, total } from "../../../simulation/own-measures.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
+import { type Counts, observed, total } from "../../../simulation/custom-metrics.ts";
 import type { Context, NodeId, Protocol } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import { countSetting, rpcTimeoutSetting, timeSetting } from "../../setting-shapes.ts";

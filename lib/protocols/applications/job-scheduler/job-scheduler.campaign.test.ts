@@ -3,7 +3,7 @@
  * faults, and every mutant must be caught.
  */
 import { test } from "node:test";
-import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { assertCaught, assertSafe } from "../../../fuzzing/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { jobSchedulerMutants } from "./job-scheduler.mutants.ts";
 

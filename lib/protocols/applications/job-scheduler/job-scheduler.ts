@@ -20,9 +20,9 @@
 import { distributionFrom, exponential } from "../../../core/distributions.ts";
 import { DomainError } from "../../../core/errors.ts";
 import { LIMITS } from "../../../core/limits.ts";
-import type { ValuesOf } from "../../../core/parameters.ts";
-import { knownAs } from "../../../core/preferred-names.ts";
-import { type Counts, observed, perOther } from "../../../simulation/own-measures.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
+import { knownAs } from "../../../core/settings/preferred-names.ts";
+import { type Counts, observed, perOther } from "../../../simulation/custom-metrics.ts";
 import type { Context, Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import { countSetting, type SettingWithDefault, timeSetting } from "../../setting-shapes.ts";

@@ -2,7 +2,7 @@
  * The worker role. Each slot runs one task attempt at a time, and a canceled attempt frees its slot
  * immediately.
  */
-import { drawFrom } from "../../../core/data-settings.ts";
+import { drawFrom } from "../../../core/settings/data-settings.ts";
 import { Fifo } from "../../balancing/fifo.ts";
 import { lotsOf } from "../../shared-random.ts";
 import type { JobContext, JobMessage } from "./job-scheduler.ts";

@@ -20,10 +20,10 @@
  */
 
 import { DomainError } from "../../../core/errors.ts";
-import { knownAs } from "../../../core/preferred-names.ts";
-import { type Counts, counted, type OwnMeasure, observed } from "../../../simulation/own-measures.ts";
+import { knownAs } from "../../../core/settings/preferred-names.ts";
+import { type Counts, counted, type OwnMeasure, observed } from "../../../simulation/custom-metrics.ts";
 import type { Protocol, SystemFacts } from "../../../simulation/protocol.ts";
-import type { UsualSettings } from "../../../simulation/usual-settings.ts";
+import type { UsualSettings } from "../../../simulation/shared-settings.ts";
 import { RecordAudit } from "./audit.ts";
 import {
   advanceHighWatermark,

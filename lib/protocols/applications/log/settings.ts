@@ -1,5 +1,5 @@
 /** Settings of the replicated log. */
-import type { ValuesOf } from "../../../core/parameters.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import { countSetting, timeSetting } from "../../setting-shapes.ts";
 

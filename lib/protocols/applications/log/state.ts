@@ -1,7 +1,8 @@
 /** Messages and state of the replicated log. Offsets count batches, not records. */
+
+import { IdSet } from "../../../core/collections/id-set.ts";
+import { SlidingLog } from "../../../core/collections/sliding-log.ts";
 import { UsageError } from "../../../core/errors.ts";
-import { IdSet } from "../../../core/id-set.ts";
-import { SlidingLog } from "../../../core/sliding-log.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { Oracle } from "../../../simulation/oracle.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";

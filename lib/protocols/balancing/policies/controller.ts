@@ -7,7 +7,7 @@
  * Server speeds need not be known in advance. Measurements are smoothed across intervals. Every server keeps
  * a minimum weight, because a server that got no traffic would never be measured again.
  */
-import { AliasTable } from "../../../core/alias-table.ts";
+import { AliasTable } from "../../../core/random/alias-table.ts";
 import type { PolicyKind } from "./policy.ts";
 import { bestShares } from "./split.ts";
 

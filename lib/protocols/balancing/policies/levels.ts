@@ -6,7 +6,7 @@
  * places with the last server in its level, and the boundary between the levels shifts. Ties are broken at
  * random, because breaking them by index would make every dispatcher pick the same low-numbered servers.
  */
-import type { RandomStream } from "../../../core/random.ts";
+import type { RandomStream } from "../../../core/random/random.ts";
 import type { Policy, View } from "./policy.ts";
 
 class Levels {

@@ -1,5 +1,5 @@
 /** The interface between a dispatcher and its load-balancing policy. */
-import type { RandomStream } from "../../../core/random.ts";
+import type { RandomStream } from "../../../core/random/random.ts";
 import type { Operation } from "../../../simulation/protocol.ts";
 import type { BalancerSettings } from "../balancer-settings.ts";
 

@@ -4,7 +4,7 @@
  * Source: Tantawi and Towsley, J. ACM 32(2), 1985. At low load, the slowest servers receive no traffic at
  * all.
  */
-import { AliasTable } from "../../../core/alias-table.ts";
+import { AliasTable } from "../../../core/random/alias-table.ts";
 import type { PolicyKind } from "./policy.ts";
 import { bestShares } from "./split.ts";
 

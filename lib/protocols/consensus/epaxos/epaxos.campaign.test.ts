@@ -3,7 +3,7 @@
  * caught.
  */
 import { test } from "node:test";
-import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { assertCaught, assertSafe } from "../../../fuzzing/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { epaxosMutants } from "./epaxos.mutants.ts";
 

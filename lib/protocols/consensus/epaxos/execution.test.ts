@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { RandomStream } from "../../../core/random.ts";
+import { RandomStream } from "../../../core/random/random.ts";
 import { epaxosRules, tryExecute, unblockIndependent } from "./epaxos.ts";
 import { markCommitted } from "./pending.ts";
 import { type Ctx, type Instance, instanceOf, interfere, newNode } from "./state.ts";

@@ -3,8 +3,8 @@
  * 2013, §4).
  */
 
-import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
-import { knownAs } from "../../../core/preferred-names.ts";
+import type { ParameterTable, ValuesOf } from "../../../core/settings/parameters.ts";
+import { knownAs } from "../../../core/settings/preferred-names.ts";
 import { headerBytesSetting } from "../settings.ts";
 
 export const parameters = {

@@ -3,8 +3,8 @@
  * "There Is More Consensus in Egalitarian Parliaments", SOSP 2013, §4).
  */
 
-import { IdSet } from "../../../core/id-set.ts";
-import { SlidingLog } from "../../../core/sliding-log.ts";
+import { IdSet } from "../../../core/collections/id-set.ts";
+import { SlidingLog } from "../../../core/collections/sliding-log.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import type { NodeSet } from "../vote-sets.ts";
 import type { PendingOfKey } from "./pending.ts";

@@ -6,7 +6,7 @@
  * Collisions use coordinated recovery (§3.2). The same node coordinates rounds i and i + 1, so the votes of
  * round i serve as promises for round i + 1 and phase 1 is skipped.
  */
-import { SlidingLog } from "../../../core/sliding-log.ts";
+import { SlidingLog } from "../../../core/collections/sliding-log.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { isBusy, isDue, leastChecks } from "../retransmission.ts";
 import {

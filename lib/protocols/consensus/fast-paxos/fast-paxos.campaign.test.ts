@@ -1,8 +1,8 @@
 /** Fuzzes Fast Paxos under faults. The protocol must be safe, and every mutant must be caught. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
-import { campaign } from "../../../campaign/campaign.ts";
+import { assertCaught, assertSafe } from "../../../fuzzing/campaign.fixture.ts";
+import { campaign } from "../../../fuzzing/campaign.ts";
 import { protocolNamed } from "../../index.ts";
 import { fastPaxosMutants } from "./fast-paxos.mutants.ts";
 

@@ -26,8 +26,8 @@
  * The safety-critical decisions are in `rules.ts`.
  */
 
+import { SlidingLog } from "../../../core/collections/sliding-log.ts";
 import { DomainError } from "../../../core/errors.ts";
-import { SlidingLog } from "../../../core/sliding-log.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { NodeId, Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { fastPathMeasures, leaderMeasures } from "../../measure-shapes.ts";

@@ -5,8 +5,8 @@
  * classic round 2b + 1, in which the coordinator resolves a collision (coordinated recovery, §3.2).
  */
 
-import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
-import { SlidingLog } from "../../../core/sliding-log.ts";
+import { SlidingLog } from "../../../core/collections/sliding-log.ts";
+import type { ParameterTable, ValuesOf } from "../../../core/settings/parameters.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import { parameters as multiPaxosParameters } from "../multi-paxos/state.ts";

@@ -1,8 +1,8 @@
 /** Fuzzes Flexible Paxos under faults. It must be safe exactly when the quorums intersect. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
-import { campaign } from "../../../campaign/campaign.ts";
+import { assertCaught, assertSafe } from "../../../fuzzing/campaign.fixture.ts";
+import { campaign } from "../../../fuzzing/campaign.ts";
 import { protocolNamed } from "../../index.ts";
 import { flexiblePaxosMutants } from "./flexible-paxos.mutants.ts";
 

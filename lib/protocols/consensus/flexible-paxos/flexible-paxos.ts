@@ -18,8 +18,8 @@
  * are those of `multi-paxos.ts`.
  */
 import { DomainError } from "../../../core/errors.ts";
-import type { ValuesOf } from "../../../core/parameters.ts";
-import { majority } from "../../../core/system.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
+import { majority } from "../../../core/spec/system.ts";
 import type { Protocol } from "../../../simulation/protocol.ts";
 import type { MultiPaxosDurable } from "../multi-paxos/durable.ts";
 import { checkMultiPaxos, deriveMultiPaxos, multiPaxos } from "../multi-paxos/multi-paxos.ts";

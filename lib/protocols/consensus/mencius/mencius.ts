@@ -24,7 +24,7 @@
  */
 
 import { DomainError } from "../../../core/errors.ts";
-import { majority } from "../../../core/system.ts";
+import { majority } from "../../../core/spec/system.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { greatestIn } from "../final-state.ts";

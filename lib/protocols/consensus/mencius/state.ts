@@ -7,8 +7,8 @@
  * known to be a no-op without any vote.
  */
 
-import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
-import { SlidingLog } from "../../../core/sliding-log.ts";
+import { SlidingLog } from "../../../core/collections/sliding-log.ts";
+import type { ParameterTable, ValuesOf } from "../../../core/settings/parameters.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import { RetransmitTimer } from "../retransmission.ts";

@@ -5,7 +5,7 @@
  * stored state machine, so the simulated disk's memory use depends on the retained slots, not on the length
  * of the run.
  */
-import { SlidingLog } from "../../../core/sliding-log.ts";
+import { SlidingLog } from "../../../core/collections/sliding-log.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { DurableState } from "../../../simulation/protocol.ts";
 import { RetransmitTimer } from "../retransmission.ts";

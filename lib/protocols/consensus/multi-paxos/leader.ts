@@ -5,7 +5,7 @@
  * leaders left open. It then leads, at one round trip per slot.
  */
 
-import { SlidingLog } from "../../../core/sliding-log.ts";
+import { SlidingLog } from "../../../core/collections/sliding-log.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { leastChecks, RetransmitTimer } from "../retransmission.ts";

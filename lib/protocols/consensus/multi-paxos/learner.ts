@@ -5,7 +5,7 @@
  * A node that needs dropped slots gets a snapshot instead (Chandra, Griesemer & Redstone, "Paxos Made Live",
  * PODC 2007, §5.5).
  */
-import { SlidingLog } from "../../../core/sliding-log.ts";
+import { SlidingLog } from "../../../core/collections/sliding-log.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { withNewConfiguration } from "./rules.ts";
 import type { Accept, Ctx, Learned, MultiPaxosNode, StateTransfer } from "./state.ts";

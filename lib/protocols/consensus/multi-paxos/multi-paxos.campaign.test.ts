@@ -1,7 +1,7 @@
 /** Fuzzes Multi-Paxos under faults. The protocol must be safe, and every mutant must be caught. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { assertCaught, assertSafe } from "../../../fuzzing/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { multiPaxosMutants } from "./multi-paxos.mutants.ts";
 import { multiPaxosOnRequest } from "./multi-paxos.ts";

@@ -4,7 +4,7 @@
  *
  * Section numbers refer to Lamport, "Paxos Made Simple", 2001.
  */
-import { majority } from "../../../core/system.ts";
+import { majority } from "../../../core/spec/system.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Operation } from "../../../simulation/protocol.ts";
 import { countVotes, including, intersection, type NodeSet } from "../vote-sets.ts";

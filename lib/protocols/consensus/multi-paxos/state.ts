@@ -1,6 +1,7 @@
 /** Multi-Paxos settings, messages, and node state (Lamport, "Paxos Made Simple", 2001, §3). */
-import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
-import type { SlidingLog } from "../../../core/sliding-log.ts";
+
+import type { SlidingLog } from "../../../core/collections/sliding-log.ts";
+import type { ParameterTable, ValuesOf } from "../../../core/settings/parameters.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import type { RetransmitTimer } from "../retransmission.ts";

@@ -16,7 +16,7 @@
  * `PaxosRules`, and `paxos.mutants.ts` breaks them one at a time.
  */
 import { DomainError } from "../../../core/errors.ts";
-import { majority } from "../../../core/system.ts";
+import { majority } from "../../../core/spec/system.ts";
 import type { Context, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { headerBytesSetting, quorumSetting } from "../settings.ts";
 import { countVotes, including, type NodeSet } from "../vote-sets.ts";

@@ -20,8 +20,8 @@
  */
 
 import { DomainError } from "../../../core/errors.ts";
-import type { ValuesOf } from "../../../core/parameters.ts";
-import type { RandomStream } from "../../../core/random.ts";
+import type { RandomStream } from "../../../core/random/random.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { Plain } from "../../../semantics/semantics.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { Context, NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";

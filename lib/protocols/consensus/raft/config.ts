@@ -2,7 +2,7 @@
  * Raft cluster configurations. A node always uses the latest configuration in its log, committed or not
  * (thesis §4.1).
  */
-import { majority } from "../../../core/system.ts";
+import { majority } from "../../../core/spec/system.ts";
 import { countVotes, firstNodes, includes, type NodeSet, union } from "../vote-sets.ts";
 import type { Settings } from "./settings.ts";
 import { type Configuration, configUpTo, lastIndex, type RaftNode } from "./state.ts";

@@ -1,8 +1,8 @@
 /** Fuzzes Raft under faults. Every combination of features must be safe, and every mutant must be caught. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { assertCaught, campaignOf } from "../../../campaign/campaign.fixture.ts";
-import { type CampaignResult, reportWalk } from "../../../campaign/campaign.ts";
+import { assertCaught, campaignOf } from "../../../fuzzing/campaign.fixture.ts";
+import { type CampaignResult, reportWalk } from "../../../fuzzing/campaign.ts";
 import { protocolNamed } from "../../index.ts";
 import { type RaftVariant, raftVariants } from "./raft.fixture.ts";
 import { raftMutants } from "./raft.mutants.ts";

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deterministic } from "../../../core/distributions.ts";
-import { fault } from "../../../core/faults.ts";
-import { disk } from "../../../core/machines.ts";
-import { networks } from "../../../core/networks.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { disk } from "../../../core/spec/machines.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
 import type { AnyProtocol } from "../../../simulation/protocol.ts";
 import { type SimulateOptions, simulateRun } from "../../../simulation/timed/run.ts";
 import { protocolNamed } from "../../index.ts";

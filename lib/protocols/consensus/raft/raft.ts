@@ -27,7 +27,7 @@
  * `durable.ts` models the disk, and `invariants.ts` lists the properties that are checked.
  */
 
-import { SlidingLog } from "../../../core/sliding-log.ts";
+import { SlidingLog } from "../../../core/collections/sliding-log.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { NodeId, Operation, Protocol, RunEnd } from "../../../simulation/protocol.ts";
 import { leaderMeasures } from "../../measure-shapes.ts";

@@ -1,6 +1,6 @@
 /** Raft's settings, their derived defaults, and their validation. */
 import { DomainError } from "../../../core/errors.ts";
-import type { ValuesOf } from "../../../core/parameters.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { SystemFacts } from "../../../simulation/protocol.ts";
 import {
   batchDelaySetting,

@@ -1,5 +1,5 @@
 /** Raft snapshots and log compaction (§7, thesis §5). */
-import { SlidingLog } from "../../../core/sliding-log.ts";
+import { SlidingLog } from "../../../core/collections/sliding-log.ts";
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { applyConfiguration } from "./config.ts";
 import {

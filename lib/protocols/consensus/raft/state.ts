@@ -4,7 +4,7 @@
  * Source: Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", ATC 2014 (Figure 2), and
  * Ongaro, "Consensus: Bridging Theory and Practice", Stanford 2014 ("thesis").
  */
-import type { SlidingLog } from "../../../core/sliding-log.ts";
+import type { SlidingLog } from "../../../core/collections/sliding-log.ts";
 import type { Plain } from "../../../semantics/semantics.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";

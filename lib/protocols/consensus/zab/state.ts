@@ -6,8 +6,8 @@
  * and doubles as the log index, which orders zxids in the same way.
  */
 
-import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
-import { SlidingLog } from "../../../core/sliding-log.ts";
+import { SlidingLog } from "../../../core/collections/sliding-log.ts";
+import type { ParameterTable, ValuesOf } from "../../../core/settings/parameters.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import {

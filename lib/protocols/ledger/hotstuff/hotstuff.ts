@@ -22,7 +22,7 @@
  * three consecutive views then never succeed, and `chain: 3` commits nothing until the node recovers.
  */
 import { StateMachine } from "../../../semantics/state-machine.ts";
-import { counted, observed } from "../../../simulation/own-measures.ts";
+import { counted, observed } from "../../../simulation/custom-metrics.ts";
 import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { type Certificate, Certificates, isSigned, signed, type Vote } from "../../parts/certificates.ts";
 import { bftDefaults, byzantineQuorum, chargeSignatures, Ledger } from "../ledger.ts";

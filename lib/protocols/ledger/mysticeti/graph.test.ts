@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../../../cases.fixture.ts";
-import { type RandomStream, randomStreams } from "../../../core/random.ts";
+import { type RandomStream, randomStreams } from "../../../core/random/random.ts";
 import { byzantineQuorum } from "../ledger.ts";
 import { type Block, type Committee, Graph, mysticetiRules, type Ref } from "./graph.ts";
 

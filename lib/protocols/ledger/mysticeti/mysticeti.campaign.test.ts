@@ -1,6 +1,6 @@
 /** Fuzzes Mysticeti under faults and with Byzantine nodes, and checks that every mutant is caught. */
 import { test } from "node:test";
-import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { assertCaught, assertSafe } from "../../../fuzzing/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { mysticetiMutants } from "./mysticeti.mutants.ts";
 

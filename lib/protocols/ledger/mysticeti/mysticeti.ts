@@ -19,7 +19,7 @@
 
 import { DomainError } from "../../../core/errors.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
-import { counted, observed } from "../../../simulation/own-measures.ts";
+import { counted, observed } from "../../../simulation/custom-metrics.ts";
 import type { NodeId, Protocol } from "../../../simulation/protocol.ts";
 import { bftDefaults, chargeSignatures, Ledger } from "../ledger.ts";
 import { equivocate } from "./byzantine.ts";

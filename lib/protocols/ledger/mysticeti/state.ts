@@ -1,5 +1,5 @@
 /** Settings, messages, log records, and node state for Mysticeti. */
-import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
+import type { ParameterTable, ValuesOf } from "../../../core/settings/parameters.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import { DIGEST_BYTES, execute, type Ledger, SIGNED_BYTES, signatureSettings } from "../ledger.ts";

@@ -15,7 +15,7 @@
  * round or none, votes for every header, sends its certificates to only some nodes, and ignores sync
  * requests.
  */
-import { counted, observed } from "../../../simulation/own-measures.ts";
+import { counted, observed } from "../../../simulation/custom-metrics.ts";
 import type { Operation, Protocol } from "../../../simulation/protocol.ts";
 import { bftDefaults, byzantineQuorum, DIGEST_BYTES } from "../ledger.ts";
 import type { Batch } from "./dag.ts";

@@ -1,6 +1,6 @@
 /** Settings, messages, node state, and safety rules for Narwhal. */
 
-import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
+import type { ParameterTable, ValuesOf } from "../../../core/settings/parameters.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import type { Certificate, Certificates, Vote } from "../../parts/certificates.ts";

@@ -15,7 +15,7 @@
  * A Byzantine primary assigns one slot to conflicting batches or withholds proposals. Byzantine nodes vote
  * for every proposal, and may omit their prepared certificates from a view change.
  */
-import { counted, observed } from "../../../simulation/own-measures.ts";
+import { counted, observed } from "../../../simulation/custom-metrics.ts";
 import type { Protocol } from "../../../simulation/protocol.ts";
 import { Certificates, isSigned } from "../../parts/certificates.ts";
 import { bftDefaults, byzantineQuorum, Ledger } from "../ledger.ts";

@@ -1,5 +1,5 @@
 /** Settings, messages, node state, and safety rules for PBFT. */
-import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
+import type { ParameterTable, ValuesOf } from "../../../core/settings/parameters.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import type { Certificate, Certificates, Vote } from "../../parts/certificates.ts";

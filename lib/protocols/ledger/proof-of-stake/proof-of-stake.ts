@@ -11,7 +11,7 @@
  *
  * Receiving a block also delivers its ancestors. A justified checkpoint carries the votes that justify it.
  */
-import { observed } from "../../../simulation/own-measures.ts";
+import { observed } from "../../../simulation/custom-metrics.ts";
 import type { Protocol } from "../../../simulation/protocol.ts";
 import { isAncestor, type StakeMessage, StakeNode, stakeRules } from "./node.ts";
 import { type StakeSettings, stakeParameters } from "./settings.ts";

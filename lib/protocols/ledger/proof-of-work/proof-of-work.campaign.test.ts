@@ -1,6 +1,6 @@
 import { test } from "node:test";
-import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
 import { cases } from "../../../cases.fixture.ts";
+import { assertCaught, assertSafe } from "../../../fuzzing/campaign.fixture.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { proofOfWorkMutants, WALK_SETTINGS } from "./proof-of-work.mutants.ts";
 import { proofOfWork } from "./proof-of-work.ts";

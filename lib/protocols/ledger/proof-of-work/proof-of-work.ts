@@ -13,7 +13,7 @@
  * randomly chosen peers.
  */
 import { DomainError } from "../../../core/errors.ts";
-import { type Counts, observed, partOf, tallied } from "../../../simulation/own-measures.ts";
+import { type Counts, observed, partOf, tallied } from "../../../simulation/custom-metrics.ts";
 import type { Protocol } from "../../../simulation/protocol.ts";
 import { DoubleSpending, SelfishMining } from "./attacks.ts";
 import { heaviestIsFollowed, longestIsFollowed } from "./invariants.ts";

@@ -1,5 +1,5 @@
 /** Settings for the proof-of-work blockchain. */
-import type { ValuesOf } from "../../../core/parameters.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import { countSetting } from "../../setting-shapes.ts";
 
 const BITCOIN = "Nakamoto, Bitcoin, 2008";

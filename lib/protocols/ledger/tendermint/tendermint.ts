@@ -15,7 +15,7 @@
  */
 
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
-import { counted, observed } from "../../../simulation/own-measures.ts";
+import { counted, observed } from "../../../simulation/custom-metrics.ts";
 import type { NodeId, Protocol } from "../../../simulation/protocol.ts";
 import { isSigned, signed, type Vote } from "../../parts/certificates.ts";
 import { bftDefaults, byzantineQuorum, chargeSignatures, maxFaulty } from "../ledger.ts";

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { assertCaught, assertSafe, campaignOf } from "../../../campaign/campaign.fixture.ts";
+import { assertCaught, assertSafe, campaignOf } from "../../../fuzzing/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { lockServiceMutants } from "./lock-service.mutants.ts";
 

@@ -1,11 +1,11 @@
 /** Tests the lock service's latency, message counts, fencing of paused holders, and settings validation. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { FaultSpec } from "../../../core/fault-types.ts";
-import { fault } from "../../../core/faults.ts";
-import { networks } from "../../../core/networks.ts";
+import type { FaultSpec } from "../../../core/spec/fault-types.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
 import { type RunResult, type SimulateOptions, simulateRun } from "../../../simulation/timed/run.ts";
 import { lockService } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";

@@ -1,6 +1,6 @@
 /** Settings, messages, node state, and safety rules for the lock service. */
 import { DomainError } from "../../../core/errors.ts";
-import type { ValuesOf } from "../../../core/parameters.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import { Semantics, type SemanticsDefinition } from "../../../semantics/semantics.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting, heartbeatIntervalSetting } from "../../consensus/settings.ts";

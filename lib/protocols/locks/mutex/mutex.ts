@@ -13,7 +13,7 @@
  * For each client operation, the node requests the critical section, stays in it for `hold`, leaves, and then
  * replies. A node serves its clients one at a time, in arrival order.
  */
-import { counted } from "../../../simulation/own-measures.ts";
+import { counted } from "../../../simulation/custom-metrics.ts";
 import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { overdue } from "../../overdue.ts";
 import { lockDemand } from "../lock-use.ts";

@@ -1,6 +1,6 @@
 /** Settings, messages, node state, and safety rules for mutual exclusion. */
 import { DomainError } from "../../../core/errors.ts";
-import type { ValuesOf } from "../../../core/parameters.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import { countSetting, rpcTimeoutSetting, timeSetting } from "../../setting-shapes.ts";

@@ -1,6 +1,6 @@
 /** Fuzzes Redlock under faults. Fencing prevents lost updates, and the mutant without fencing is caught. */
 import { test } from "node:test";
-import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { assertCaught, assertSafe } from "../../../fuzzing/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { redlockMutants } from "./redlock.mutants.ts";
 

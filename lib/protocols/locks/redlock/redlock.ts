@@ -20,7 +20,7 @@
  * depends on timing alone.
  */
 
-import { atLeastOnePer } from "../../../simulation/own-measures.ts";
+import { atLeastOnePer } from "../../../simulation/custom-metrics.ts";
 import type { NodeId, Protocol } from "../../../simulation/protocol.ts";
 import { lockMeasures } from "../../measure-shapes.ts";
 import { Calls, Group } from "../../parts/calls.ts";

@@ -1,7 +1,7 @@
 /** Fuzzes ABD: it must stay linearizable under faults, and every mutant must be caught. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { assertCaught, assertSafe } from "../../../fuzzing/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { abdMutants } from "./abd.mutants.ts";
 

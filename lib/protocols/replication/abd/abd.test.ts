@@ -4,12 +4,12 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { linearizable } from "../../../checkers/linearizable.ts";
-import { fault } from "../../../core/faults.ts";
-import { cpu, disk } from "../../../core/machines.ts";
-import { networks } from "../../../core/networks.ts";
+import { linearizable } from "../../../checkers/linearizability/linearizable.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { cpu, disk } from "../../../core/spec/machines.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms, us } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
 import { models } from "../../../models/index.ts";
 import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
 import { abd } from "../../builders.ts";

@@ -19,9 +19,9 @@
  * separate writer, a node does not need to remember its writes across a crash.
  */
 import { DomainError } from "../../../core/errors.ts";
-import type { ValuesOf } from "../../../core/parameters.ts";
-import { majority } from "../../../core/system.ts";
-import { partOf } from "../../../simulation/own-measures.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
+import { majority } from "../../../core/spec/system.ts";
+import { partOf } from "../../../simulation/custom-metrics.ts";
 import type { Context, NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { isBusy, isDue } from "../../consensus/retransmission.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";

@@ -3,13 +3,13 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { linearizable } from "../../../checkers/linearizable.ts";
-import type { FaultSpec } from "../../../core/fault-types.ts";
-import { fault } from "../../../core/faults.ts";
-import { disk } from "../../../core/machines.ts";
-import { networks } from "../../../core/networks.ts";
+import { linearizable } from "../../../checkers/linearizability/linearizable.ts";
+import type { FaultSpec } from "../../../core/spec/fault-types.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { disk } from "../../../core/spec/machines.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { Mbps, ms } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
 import { models } from "../../../models/index.ts";
 import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
 import { chain, craq } from "../../builders.ts";

@@ -18,9 +18,9 @@
  * for types and rules, `server.ts` for updates and reconfiguration, `queries.ts` for queries, and `master.ts`
  * for the master.
  */
-import { SlidingLog } from "../../../core/sliding-log.ts";
+import { SlidingLog } from "../../../core/collections/sliding-log.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
-import { total } from "../../../simulation/own-measures.ts";
+import { total } from "../../../simulation/custom-metrics.ts";
 import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { detectFailures, handleRenewal, newMaster, promote } from "./master.ts";
 import { query, releaseReads, renewLease } from "./queries.ts";

@@ -13,7 +13,7 @@
  * version query to the tail (§2.3). Read throughput therefore scales with the chain's length when writes are
  * rare. Under heavy writes, each read costs the tail one small message.
  */
-import { partOf } from "../../../simulation/own-measures.ts";
+import { partOf } from "../../../simulation/custom-metrics.ts";
 import { type ChainProtocol, chain } from "./chain.ts";
 import {
   busiestServer,

@@ -5,8 +5,8 @@
  * A new tail therefore has every acknowledged update, and a new head has every update that any later server
  * has.
  */
-import { SlidingLog } from "../../../core/sliding-log.ts";
-import { ValueStore } from "../../../core/value-store.ts";
+import { SlidingLog } from "../../../core/collections/sliding-log.ts";
+import { ValueStore } from "../../../core/collections/value-store.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { isBusy, RetransmitTimer } from "../../consensus/retransmission.ts";

@@ -1,8 +1,9 @@
 /** Settings, messages, state, and safety rules for chain replication. */
+
+import { SlidingLog } from "../../../core/collections/sliding-log.ts";
+import type { ValueStore } from "../../../core/collections/value-store.ts";
 import { DomainError } from "../../../core/errors.ts";
-import type { ValuesOf } from "../../../core/parameters.ts";
-import { SlidingLog } from "../../../core/sliding-log.ts";
-import type { ValueStore } from "../../../core/value-store.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation, ServedLoad, SystemFacts } from "../../../simulation/protocol.ts";
 import type { RetransmitTimer } from "../../consensus/retransmission.ts";

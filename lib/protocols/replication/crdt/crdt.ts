@@ -14,8 +14,8 @@
  * Leaves out: Deltas smaller than a key, avoiding back-propagation of deltas (Enes et al., ICDE 2019), and
  * membership changes.
  */
-import type { ValuesOf } from "../../../core/parameters.ts";
-import { total } from "../../../simulation/own-measures.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
+import { total } from "../../../simulation/custom-metrics.ts";
 import type { Context, NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import { stalenessMeasures } from "../../measure-shapes.ts";

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { campaign } from "../../../campaign/campaign.ts";
-import { fault } from "../../../core/faults.ts";
-import { networks } from "../../../core/networks.ts";
-import { RandomStream } from "../../../core/random.ts";
-import type { WorkloadSpec } from "../../../core/system.ts";
+import { RandomStream } from "../../../core/random/random.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import type { WorkloadSpec } from "../../../core/spec/system.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
+import { campaign } from "../../../fuzzing/campaign.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
 import { dynamoStore } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";

@@ -14,9 +14,9 @@
  * Leaves out: Deletes and tombstones, virtual nodes, Merkle trees (which would reduce anti-entropy traffic),
  * and membership changes.
  */
-import type { ValuesOf } from "../../../core/parameters.ts";
-import { majority } from "../../../core/system.ts";
-import { type OwnMeasure, partOf, perOther, total } from "../../../simulation/own-measures.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
+import { majority } from "../../../core/spec/system.ts";
+import { type OwnMeasure, partOf, perOther, total } from "../../../simulation/custom-metrics.ts";
 import type { Context, NodeId, Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import { stalenessMeasures } from "../../measure-shapes.ts";

@@ -21,10 +21,10 @@
  * discards them in a full resynchronization, as in Redis (PSYNC).
  */
 
+import { IdSet } from "../../../core/collections/id-set.ts";
 import { DomainError } from "../../../core/errors.ts";
-import { IdSet } from "../../../core/id-set.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
-import type { OwnMeasure } from "../../../simulation/own-measures.ts";
+import type { OwnMeasure } from "../../../simulation/custom-metrics.ts";
 import type { NodeId, Operation, Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { leaderIn } from "../../consensus/final-state.ts";
 import { checkGroup, deriveCommon } from "../../consensus/settings.ts";

@@ -1,7 +1,7 @@
 /** Settings, messages, and durable and volatile state for `primary-backup`. */
-import type { IdSet } from "../../../core/id-set.ts";
-import type { ValuesOf } from "../../../core/parameters.ts";
-import { SlidingLog } from "../../../core/sliding-log.ts";
+import type { IdSet } from "../../../core/collections/id-set.ts";
+import { SlidingLog } from "../../../core/collections/sliding-log.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import {

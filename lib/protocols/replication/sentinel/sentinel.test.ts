@@ -1,10 +1,10 @@
 /** Tests Sentinel's failover time, and the loss of writes that a partitioned primary acknowledged. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../../../core/faults.ts";
-import { networks } from "../../../core/networks.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
 import { sentinel } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";

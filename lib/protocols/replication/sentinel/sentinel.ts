@@ -18,7 +18,7 @@
  * stop accepting them.
  */
 import { DomainError } from "../../../core/errors.ts";
-import { majority } from "../../../core/system.ts";
+import { majority } from "../../../core/spec/system.ts";
 import type { Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { leaderIn } from "../../consensus/final-state.ts";
 import { leaderMeasures, stalenessMeasures } from "../../measure-shapes.ts";

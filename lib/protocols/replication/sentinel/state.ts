@@ -1,5 +1,5 @@
 /** Settings, messages, and state for the servers and sentinels of `sentinel`. */
-import type { ValuesOf } from "../../../core/parameters.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";

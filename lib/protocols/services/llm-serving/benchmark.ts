@@ -2,7 +2,7 @@
  * Replays a serving benchmark against one server. Unlike a study, a benchmark starts with an idle server and
  * ends when a fixed number of requests have drained, and both phases affect the means that it reports.
  */
-import { randomStreams } from "../../../core/random.ts";
+import { randomStreams } from "../../../core/random/random.ts";
 import type { Operation } from "../../../simulation/protocol.ts";
 import type { LlmSettings } from "./llm-serving.ts";
 import { LlmServer, type ServerContext } from "./server.ts";

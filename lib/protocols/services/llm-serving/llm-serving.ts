@@ -15,12 +15,12 @@
  * last output token.
  */
 
-import { drawFrom } from "../../../core/data-settings.ts";
 import { distributionFrom, exponential } from "../../../core/distributions.ts";
 import { DomainError } from "../../../core/errors.ts";
-import type { ValuesOf } from "../../../core/parameters.ts";
-import { knownAs } from "../../../core/preferred-names.ts";
-import { type Counts, observed, partOf, perOther } from "../../../simulation/own-measures.ts";
+import { drawFrom } from "../../../core/settings/data-settings.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
+import { knownAs } from "../../../core/settings/preferred-names.ts";
+import { type Counts, observed, partOf, perOther } from "../../../simulation/custom-metrics.ts";
 import type { Context, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import { countSetting, type SettingWithDefault, timeSetting } from "../../setting-shapes.ts";

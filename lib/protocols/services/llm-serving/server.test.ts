@@ -1,7 +1,7 @@
 /** Tests admission and preemption by driving one saturated server step by step. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../../../core/networks.ts";
+import { networks } from "../../../core/spec/networks.ts";
 import type { Operation } from "../../../simulation/protocol.ts";
 import { systemBuilder } from "../../system.ts";
 import { type LlmContext, llmServing } from "./llm-serving.ts";

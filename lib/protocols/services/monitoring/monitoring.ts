@@ -16,11 +16,12 @@
  * Node 0 is the monitor and node 1 receives notifications. The Alertmanagers come next, and all other nodes
  * are targets.
  */
-import { drawFrom } from "../../../core/data-settings.ts";
+
 import { exponential, uniform } from "../../../core/distributions.ts";
 import { DomainError } from "../../../core/errors.ts";
-import type { ValuesOf } from "../../../core/parameters.ts";
-import { type Counts, observed, partOf, perOther } from "../../../simulation/own-measures.ts";
+import { drawFrom } from "../../../core/settings/data-settings.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
+import { type Counts, observed, partOf, perOther } from "../../../simulation/custom-metrics.ts";
 import type { Context, Protocol } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import { countSetting, type SettingWithDefault, timeSetting } from "../../setting-shapes.ts";

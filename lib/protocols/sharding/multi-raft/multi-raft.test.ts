@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { campaign } from "../../../campaign/campaign.ts";
-import { cpu, disk } from "../../../core/machines.ts";
-import { networks } from "../../../core/networks.ts";
+import { cpu, disk } from "../../../core/spec/machines.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms, us } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
+import { campaign } from "../../../fuzzing/campaign.ts";
 import { multiRaftThroughput } from "../../../models/sharding/multi-raft-throughput.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
 import { multiRaft } from "../../builders.ts";

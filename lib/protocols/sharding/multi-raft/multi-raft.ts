@@ -15,7 +15,7 @@
  * something fails.
  */
 import { DomainError } from "../../../core/errors.ts";
-import type { ValuesOf } from "../../../core/parameters.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { Plain } from "../../../semantics/semantics.ts";
 import type {
   AnyProtocol,

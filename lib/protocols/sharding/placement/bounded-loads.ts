@@ -9,7 +9,7 @@
  * nodes.
  */
 import { DomainError, refuseUnknown, show } from "../../../core/errors.ts";
-import type { NodeId } from "../../../core/system.ts";
+import type { NodeId } from "../../../core/spec/system.ts";
 import type { Key } from "./key-hash.ts";
 import { checkedCount, type Placement } from "./placement.ts";
 import { Ring } from "./ring.ts";

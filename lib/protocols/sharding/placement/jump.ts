@@ -8,7 +8,7 @@
  * removed.
  */
 import { DomainError } from "../../../core/errors.ts";
-import type { NodeId } from "../../../core/system.ts";
+import type { NodeId } from "../../../core/spec/system.ts";
 import { hashKey, type Key } from "./key-hash.ts";
 import { checkedNodes, checkedSeed, nodesWith, nodesWithout, type Placement } from "./placement.ts";
 

@@ -8,7 +8,7 @@
  * > 100 n to keep shares within 1% of each other.
  */
 import { DomainError, refuseUnknown, show } from "../../../core/errors.ts";
-import type { NodeId } from "../../../core/system.ts";
+import type { NodeId } from "../../../core/spec/system.ts";
 import { hashKey, hashNode, type Key } from "./key-hash.ts";
 import { checkedNodes, checkedSeed, nodesWith, nodesWithout, type Placement } from "./placement.ts";
 

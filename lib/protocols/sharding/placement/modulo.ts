@@ -5,7 +5,7 @@
  * replace this scheme (Karger, Lehman, Leighton, Panigrahy, Levine, and Lewin, "Consistent hashing and random
  * trees", STOC 1997, §1).
  */
-import type { NodeId } from "../../../core/system.ts";
+import type { NodeId } from "../../../core/spec/system.ts";
 import { hashKey, type Key } from "./key-hash.ts";
 import {
   checkedCount,

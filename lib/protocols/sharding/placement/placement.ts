@@ -3,7 +3,7 @@
  * returns a new placement, and the keys whose owners differ between the two are the ones that must move.
  */
 import { DomainError, show } from "../../../core/errors.ts";
-import type { NodeId } from "../../../core/system.ts";
+import type { NodeId } from "../../../core/spec/system.ts";
 import type { Key } from "./key-hash.ts";
 
 /** An immutable mapping from keys to the nodes that own them. */

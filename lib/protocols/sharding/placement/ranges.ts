@@ -7,7 +7,7 @@
  * off the previous owner.
  */
 import { DomainError, show } from "../../../core/errors.ts";
-import type { NodeId } from "../../../core/system.ts";
+import type { NodeId } from "../../../core/spec/system.ts";
 import type { Key } from "./key-hash.ts";
 import { checkedCount, checkedNodes, nodesWith, nodesWithout, type Placement } from "./placement.ts";
 

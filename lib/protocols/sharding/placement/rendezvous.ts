@@ -8,7 +8,7 @@
  * w/Σw. Keys move only to an added node or from a removed one. A lookup takes O(n).
  */
 import { DomainError, refuseUnknown, show } from "../../../core/errors.ts";
-import type { NodeId } from "../../../core/system.ts";
+import type { NodeId } from "../../../core/spec/system.ts";
 import { hashKey, hashNode, type Key } from "./key-hash.ts";
 import {
   checkedCount,

@@ -7,7 +7,7 @@
  * of the keys on average, and no other keys move.
  */
 import { refuseUnknown } from "../../../core/errors.ts";
-import type { NodeId } from "../../../core/system.ts";
+import type { NodeId } from "../../../core/spec/system.ts";
 import { hashKey, hashNode, type Key } from "./key-hash.ts";
 import {
   checkedCount,

@@ -1,5 +1,5 @@
 /** The durable state of a sharded store node. */
-import { IdSet } from "../../../core/id-set.ts";
+import { IdSet } from "../../../core/collections/id-set.ts";
 import type { DurableState } from "../../../simulation/protocol.ts";
 import type { Piece } from "../shard-map.ts";
 import type { Cell, Migrate, ShardRecord } from "./messages.ts";

@@ -1,6 +1,6 @@
 /** The messages and disk records of the sharded store's routers, servers, and monitor. */
 
-import type { IdSet } from "../../../core/id-set.ts";
+import type { IdSet } from "../../../core/collections/id-set.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import type { Piece } from "../shard-map.ts";
 import type { ShardRules } from "./rules.ts";

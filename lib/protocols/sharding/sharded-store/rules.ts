@@ -4,7 +4,7 @@
  * Sources: Adya et al., "Slicer", OSDI 2016, §4.5 (at most one owner per key); Clark et al., "Live migration
  * of virtual machines", NSDI 2005, §3 (pre-copy migration); Ongaro 2014, §6.3 (deduplicating retries).
  */
-import { IdSet } from "../../../core/id-set.ts";
+import { IdSet } from "../../../core/collections/id-set.ts";
 import type { FrontCache } from "../front-cache.ts";
 import type { Cell, Handover, Migrate, ShardContext, ShardRecord, ShardRequest } from "./messages.ts";
 import type { Outgoing, ServerNode, Staged } from "./server.ts";

@@ -2,9 +2,10 @@
  * The server role: a request queue with one worker, the data of the shards it owns, and its incoming and
  * outgoing migrations.
  */
+
+import { IdSet } from "../../../core/collections/id-set.ts";
 import type { Distribution } from "../../../core/distributions.ts";
-import { IdSet } from "../../../core/id-set.ts";
-import { serviceOf } from "../../../core/service-law.ts";
+import { serviceOf } from "../../../core/spec/service-distribution.ts";
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { Fifo } from "../../balancing/fifo.ts";
 import { layoutOf, type ShardLayout } from "../shard-layout.ts";

@@ -18,7 +18,7 @@
  * also route requests from their own clients. With a front cache, all requests must go through the single
  * router.
  */
-import { atLeastOnePer, partOf, total } from "../../../simulation/own-measures.ts";
+import { atLeastOnePer, partOf, total } from "../../../simulation/custom-metrics.ts";
 import type { NodeId, Protocol } from "../../../simulation/protocol.ts";
 import { busiestShare } from "../../measure-shapes.ts";
 import { layoutOf } from "../shard-layout.ts";

@@ -1,7 +1,7 @@
 /** Fuzzes atomic commit under faults. Every variant except 3PC stays atomic, and every mutant is caught. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { assertCaught, assertSafe, campaignOf } from "../../../campaign/campaign.fixture.ts";
+import { assertCaught, assertSafe, campaignOf } from "../../../fuzzing/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { atomicCommitMutants } from "./atomic-commit.mutants.ts";
 

@@ -19,8 +19,8 @@
  * records. The variant's presumption determines the outcome of a transaction that the coordinator has no
  * record of.
  */
-import { IdSet } from "../../../core/id-set.ts";
-import { counted } from "../../../simulation/own-measures.ts";
+import { IdSet } from "../../../core/collections/id-set.ts";
+import { counted } from "../../../simulation/custom-metrics.ts";
 import type { NodeId, Protocol } from "../../../simulation/protocol.ts";
 import { isBusy } from "../../consensus/retransmission.ts";
 import { blockingMeasures } from "../../measure-shapes.ts";

@@ -1,5 +1,5 @@
 /** Applies a transaction's outcome at a participant, and tracks the time spent in doubt. */
-import type { CountedAt, Counts } from "../../../simulation/own-measures.ts";
+import type { CountedAt, Counts } from "../../../simulation/custom-metrics.ts";
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { waitsSince } from "../../overdue.ts";
 import { type CommitNode, type Ctx, type Doubt, type MessageOf, write } from "./state.ts";

@@ -1,7 +1,8 @@
 /** Settings, messages, log records, and node state for atomic commit. */
+
+import { IdSet } from "../../../core/collections/id-set.ts";
 import { DomainError } from "../../../core/errors.ts";
-import { IdSet } from "../../../core/id-set.ts";
-import type { ValuesOf } from "../../../core/parameters.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import type { Group } from "../../parts/calls.ts";

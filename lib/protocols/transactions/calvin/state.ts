@@ -1,6 +1,7 @@
 /** Settings, messages, log records, and node state for Calvin. */
-import type { ValuesOf } from "../../../core/parameters.ts";
-import { ValueStore } from "../../../core/value-store.ts";
+
+import { ValueStore } from "../../../core/collections/value-store.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { Step } from "../../../semantics/transaction.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { campaignOf } from "../../../campaign/campaign.fixture.ts";
 import { cases } from "../../../cases.fixture.ts";
-import { fault } from "../../../core/faults.ts";
-import { disk } from "../../../core/machines.ts";
-import { networks } from "../../../core/networks.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { disk } from "../../../core/spec/machines.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
+import { campaignOf } from "../../../fuzzing/campaign.fixture.ts";
 import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
 import { percolator } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";

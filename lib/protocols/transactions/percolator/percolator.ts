@@ -15,7 +15,7 @@
  * transaction commits when the primary lock is replaced by a version. A server with an expired lock queries
  * the primary and then rolls the lock forward or back. A transaction reads every key before writing it.
  */
-import { perOther } from "../../../simulation/own-measures.ts";
+import { perOther } from "../../../simulation/custom-metrics.ts";
 import type { Protocol } from "../../../simulation/protocol.ts";
 import { anomalyShareMeasure, restartsMeasure } from "../../measure-shapes.ts";
 import { TRANSACTION_LOAD } from "../stores.ts";

@@ -1,6 +1,6 @@
 /** Fuzzes sagas under faults. No saga stays partially applied, and every mutant is caught. */
 import { test } from "node:test";
-import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { assertCaught, assertSafe } from "../../../fuzzing/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { sagaMutants } from "./saga.mutants.ts";
 

@@ -13,7 +13,7 @@
  * The node that receives a request coordinates the saga, and logs only its start and end. After a crash, it
  * compensates every step of each unfinished saga, because it does not know which steps ran.
  */
-import { perOther, shareOf } from "../../../simulation/own-measures.ts";
+import { perOther, shareOf } from "../../../simulation/custom-metrics.ts";
 import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { isBusy } from "../../consensus/retransmission.ts";
 import { waitsSince } from "../../overdue.ts";

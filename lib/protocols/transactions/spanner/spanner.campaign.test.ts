@@ -2,7 +2,7 @@
  * Fuzzes Spanner under faults and clock drift on every log protocol, and checks that every mutant is caught.
  */
 import { test } from "node:test";
-import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { assertCaught, assertSafe } from "../../../fuzzing/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { spannerMutants } from "./spanner.mutants.ts";
 

@@ -18,7 +18,7 @@
  */
 
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
-import { perOther } from "../../../simulation/own-measures.ts";
+import { perOther } from "../../../simulation/custom-metrics.ts";
 import { erased, type Protocol, type SystemFacts } from "../../../simulation/protocol.ts";
 import { clockMeasures } from "../../../simulation/timed/clock-checker.ts";
 import { clockSync } from "../../clocks/clock-sync.ts";

@@ -1,6 +1,6 @@
 /** Settings, messages, and node state for Spanner. */
 import { DomainError } from "../../../core/errors.ts";
-import type { ValuesOf } from "../../../core/parameters.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { Step } from "../../../semantics/transaction.ts";
 import type { Context, NodeId, Operation, SystemFacts, TimeInterval } from "../../../simulation/protocol.ts";
 import { clockSync } from "../../clocks/clock-sync.ts";

@@ -1,8 +1,9 @@
 /** Settings, messages, log records, and node state for the transaction store. */
+
+import { IdSet } from "../../../core/collections/id-set.ts";
+import { ValueStore } from "../../../core/collections/value-store.ts";
 import { DomainError } from "../../../core/errors.ts";
-import { IdSet } from "../../../core/id-set.ts";
-import type { ValuesOf } from "../../../core/parameters.ts";
-import { ValueStore } from "../../../core/value-store.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { Step } from "../../../semantics/transaction.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";

@@ -5,7 +5,7 @@
  * The log holds one register per transaction, written once at prepare and once at the decision. A new leader
  * reads the register to find its predecessor's vote.
  */
-import type { CountedAt, Counts } from "../../../simulation/own-measures.ts";
+import type { CountedAt, Counts } from "../../../simulation/custom-metrics.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { waitsSince } from "../../overdue.ts";
 import { Group } from "../../parts/calls.ts";

@@ -1,7 +1,8 @@
 /** Settings, messages, node state, and rules for two-phase commit. */
+
+import { IdSet } from "../../../core/collections/id-set.ts";
 import { DomainError } from "../../../core/errors.ts";
-import { IdSet } from "../../../core/id-set.ts";
-import type { ValuesOf } from "../../../core/parameters.ts";
+import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting, heartbeatIntervalSetting } from "../../consensus/settings.ts";
 import type { Calls, Group } from "../../parts/calls.ts";

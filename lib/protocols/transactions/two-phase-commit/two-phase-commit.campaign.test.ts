@@ -1,7 +1,7 @@
 /** Fuzzes two-phase commit under faults. It stays atomic and recovers, and every mutant is caught. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { assertCaught, assertSafe } from "../../../fuzzing/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { twoPhaseCommitMutants } from "./two-phase-commit.mutants.ts";
 

@@ -5,8 +5,8 @@
  * The protocol is wrapped only in runs that have such a fault. Once a node has been Byzantine, its claims are
  * ignored, and its state is excluded from invariants and recovery conditions.
  */
-import type { FaultSpec } from "../../../core/fault-types.ts";
-import type { NodeId } from "../../../core/system.ts";
+import type { FaultSpec } from "../../../core/spec/fault-types.ts";
+import type { NodeId } from "../../../core/spec/system.ts";
 import type { AnyProtocol, Context, MessageShape } from "../../protocol.ts";
 
 /** The context fields that are read or overridden while a Byzantine node's handler runs. */

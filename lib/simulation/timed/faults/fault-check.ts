@@ -1,7 +1,7 @@
 /** Validates a list of faults before a run starts. */
 import { DomainError, unknownName } from "../../../core/errors.ts";
-import type { FaultSpec } from "../../../core/fault-types.ts";
-import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
+import type { ParameterTable, ValuesOf } from "../../../core/settings/parameters.ts";
+import type { FaultSpec } from "../../../core/spec/fault-types.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 
 /**

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deterministic } from "../../../core/distributions.ts";
-import type { FaultSpec } from "../../../core/fault-types.ts";
-import { fault } from "../../../core/faults.ts";
-import { cpu, disk } from "../../../core/machines.ts";
-import { networks } from "../../../core/networks.ts";
-import type { CpuSpec, DiskSpec } from "../../../core/system.ts";
-import { workload } from "../../../core/workloads.ts";
+import type { FaultSpec } from "../../../core/spec/fault-types.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { cpu, disk } from "../../../core/spec/machines.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import type { CpuSpec, DiskSpec } from "../../../core/spec/system.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { buildSystem } from "../../../protocols/system.ts";
 import { type AnyProtocol, erased, type Protocol } from "../../protocol.ts";
 import { type RunResult, simulateRun } from "../run.ts";

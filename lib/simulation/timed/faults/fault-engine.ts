@@ -6,14 +6,14 @@
  */
 import type { Distribution } from "../../../core/distributions.ts";
 import { DomainError } from "../../../core/errors.ts";
-import type { FaultSpec } from "../../../core/fault-types.ts";
-import type { RandomStream, RandomStreams } from "../../../core/random.ts";
-import type { NodeId, SystemSpec } from "../../../core/system.ts";
+import type { RandomStream, RandomStreams } from "../../../core/random/random.ts";
+import type { FaultSpec } from "../../../core/spec/fault-types.ts";
+import type { NodeId, SystemSpec } from "../../../core/spec/system.ts";
 import type { EngineOptions } from "../../engine-options.ts";
 import type { AnyProtocol, MessageShape, Operation } from "../../protocol.ts";
 import { addKind } from "../../sent-messages.ts";
-import { ClientLinks } from "../client-links.ts";
-import type { Clients } from "../clients.ts";
+import { ClientLinks } from "../clients/client-links.ts";
+import type { Clients } from "../clients/clients.ts";
 import type { Cores } from "../cores.ts";
 import type { Disk } from "../disk.ts";
 import * as slotColumns from "../event-slots.ts";

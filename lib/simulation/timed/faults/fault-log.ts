@@ -1,6 +1,6 @@
 /** A log of the faults, leader changes, and lost messages in a run, for charts and traces. */
-import type { FaultSpec } from "../../../core/fault-types.ts";
-import type { NodeId } from "../../../core/system.ts";
+import type { FaultSpec } from "../../../core/spec/fault-types.ts";
+import type { NodeId } from "../../../core/spec/system.ts";
 
 /**
  * The interval during which a fault was active. `node` is -1 for a link fault. `to` is Infinity until the

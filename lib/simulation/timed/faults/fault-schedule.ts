@@ -12,8 +12,8 @@
  * schedule pins one client to each node and requires that all of them be served.
  */
 import { DomainError } from "../../../core/errors.ts";
-import { RandomStream } from "../../../core/random.ts";
-import type { SemanticsSpec, SystemSpec, WorkloadSpec } from "../../../core/system.ts";
+import { RandomStream } from "../../../core/random/random.ts";
+import type { SemanticsSpec, SystemSpec, WorkloadSpec } from "../../../core/spec/system.ts";
 import { semanticsOf } from "../../../semantics/index.ts";
 import { type AnyProtocol, forbidsWriteRetry } from "../../protocol.ts";
 import type { Violation } from "../../untimed/walk-world.ts";

@@ -1,6 +1,6 @@
 /** Converts a run's fault log into diagram elements: spans on nodes and windows of link failure. */
 import { distributionFrom } from "../../../core/distributions.ts";
-import type { ClockFault, FaultSpec } from "../../../core/fault-types.ts";
+import type { ClockFault, FaultSpec } from "../../../core/spec/fault-types.ts";
 import type { TraceCut, TraceSpan } from "../../../core/trace.ts";
 import { formatQuantity } from "../../../core/units.ts";
 import type { FaultLog, FaultSpan } from "./fault-log.ts";

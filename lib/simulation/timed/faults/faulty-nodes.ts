@@ -8,15 +8,15 @@
  * All CPUs go through the event queue here. If handlers ran ahead of the event clock, a node could act after
  * the time of its crash.
  */
-import type { RandomStreams } from "../../../core/random.ts";
-import type { NodeId, SystemSpec } from "../../../core/system.ts";
+import type { RandomStreams } from "../../../core/random/random.ts";
+import type { NodeId, SystemSpec } from "../../../core/spec/system.ts";
+import type { EndOfNode } from "../../custom-metrics.ts";
 import { DurableStates } from "../../durable-states.ts";
 import type { EngineOptions } from "../../engine-options.ts";
 import type { NodeStatus } from "../../oracle.ts";
-import type { EndOfNode } from "../../own-measures.ts";
 import type { AnyProtocol, MessageShape, TimeInterval } from "../../protocol.ts";
 import { addKind } from "../../sent-messages.ts";
-import type { Clients } from "../clients.ts";
+import type { Clients } from "../clients/clients.ts";
 import type { Cores } from "../cores.ts";
 import type { Held } from "../disk.ts";
 import { TimedEngine } from "../engine.ts";

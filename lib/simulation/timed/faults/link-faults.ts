@@ -5,8 +5,8 @@
  * 10 GB for a partition of 100,000 nodes.
  */
 import type { Distribution } from "../../../core/distributions.ts";
-import type { FaultSpec } from "../../../core/fault-types.ts";
-import type { NodeId } from "../../../core/system.ts";
+import type { FaultSpec } from "../../../core/spec/fault-types.ts";
+import type { NodeId } from "../../../core/spec/system.ts";
 
 /** The links that a fault affects: all links, a list of links, or the links between groups. */
 export class LinkSet {

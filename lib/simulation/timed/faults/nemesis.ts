@@ -8,9 +8,9 @@
  * effects and does not scan the other nodes.
  */
 import { type Distribution, distributionFrom } from "../../../core/distributions.ts";
-import type { FaultSpec } from "../../../core/fault-types.ts";
-import type { RandomStream } from "../../../core/random.ts";
-import type { NodeId } from "../../../core/system.ts";
+import type { RandomStream } from "../../../core/random/random.ts";
+import type { FaultSpec } from "../../../core/spec/fault-types.ts";
+import type { NodeId } from "../../../core/spec/system.ts";
 import type { FaultSpan } from "./fault-log.ts";
 import { faultProbability, type LinkFault, LinkSet } from "./link-faults.ts";
 

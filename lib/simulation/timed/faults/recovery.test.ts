@@ -1,10 +1,10 @@
 /** Recovery after a pause, compared with a queue calculated by hand. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../../../core/faults.ts";
-import { networks } from "../../../core/networks.ts";
-import type { WorkloadSpec } from "../../../core/system.ts";
-import { workload } from "../../../core/workloads.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import type { WorkloadSpec } from "../../../core/spec/system.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { balancer, raft } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import { simulateRun } from "../run.ts";

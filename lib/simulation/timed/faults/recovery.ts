@@ -15,7 +15,7 @@
  */
 import { UsageError } from "../../../core/errors.ts";
 import type { Operation } from "../../protocol.ts";
-import type { Clients } from "../clients.ts";
+import type { Clients } from "../clients/clients.ts";
 import { OK } from "../history.ts";
 
 /** Maximum number of pre-fault requests in the baseline. The latest ones are kept. */

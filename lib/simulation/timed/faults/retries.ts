@@ -7,7 +7,7 @@
  */
 
 import type { NodeId, Operation } from "../../protocol.ts";
-import type { Clients } from "../clients.ts";
+import type { Clients } from "../clients/clients.ts";
 
 /**
  * After a failover, clients periodically probe their nearest node with one operation. This is the interval

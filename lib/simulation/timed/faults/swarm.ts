@@ -8,9 +8,9 @@
 
 import { exponential as exponentialDelay } from "../../../core/distributions.ts";
 import { refuseMisplaced } from "../../../core/errors.ts";
-import type { ClockFault, FaultSpec, FaultTimes } from "../../../core/fault-types.ts";
-import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
-import type { RandomStream } from "../../../core/random.ts";
+import type { RandomStream } from "../../../core/random/random.ts";
+import type { ParameterTable, ValuesOf } from "../../../core/settings/parameters.ts";
+import type { ClockFault, FaultSpec, FaultTimes } from "../../../core/spec/fault-types.ts";
 import { drawPart, drawSet } from "../../node-sets.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 

@@ -4,8 +4,8 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../../../core/faults.ts";
-import { workload } from "../../../core/workloads.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
 import { balanced } from "./balancing.fixture.ts";

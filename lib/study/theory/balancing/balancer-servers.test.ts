@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mixture } from "../../../core/distributions.ts";
-import { fault } from "../../../core/faults.ts";
-import { workload } from "../../../core/workloads.ts";
-import { network } from "../../../input/rtt-matrix.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { workload } from "../../../core/spec/workloads.ts";
+import { network } from "../../../input/rtt/matrix.ts";
 import { models } from "../../../models/index.ts";
 import { balancer } from "../../../protocols/builders.ts";
 import { verdict } from "../../../statistics/verdict.ts";

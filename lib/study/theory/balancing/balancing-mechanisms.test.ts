@@ -5,11 +5,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few, thorough } from "../../../cases.fixture.ts";
-import { fault } from "../../../core/faults.ts";
-import { harmonicNumber } from "../../../core/harmonic.ts";
-import { randomStreams } from "../../../core/random.ts";
-import { workload } from "../../../core/workloads.ts";
-import { network } from "../../../input/rtt-matrix.ts";
+import { harmonicNumber } from "../../../core/math/harmonic.ts";
+import { randomStreams } from "../../../core/random/random.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { workload } from "../../../core/spec/workloads.ts";
+import { network } from "../../../input/rtt/matrix.ts";
 import { models } from "../../../models/index.ts";
 import { DelayQueue } from "../../../protocols/balancing/pauses.ts";
 import { balancer } from "../../../protocols/builders.ts";

@@ -4,8 +4,8 @@
  */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { workload } from "../../../core/workloads.ts";
-import { network } from "../../../input/rtt-matrix.ts";
+import { workload } from "../../../core/spec/workloads.ts";
+import { network } from "../../../input/rtt/matrix.ts";
 import { exactTime } from "../../../models/balancing/sorted-queues.fixture.ts";
 import { models } from "../../../models/index.ts";
 import { balancer } from "../../../protocols/builders.ts";

@@ -1,7 +1,7 @@
 /** Helpers that simulate load balancers with fixed seeds and summarize the runs. */
-import type { SystemSpec, WorkloadSpec } from "../../../core/system.ts";
-import { workload } from "../../../core/workloads.ts";
-import { network } from "../../../input/rtt-matrix.ts";
+import type { SystemSpec, WorkloadSpec } from "../../../core/spec/system.ts";
+import { workload } from "../../../core/spec/workloads.ts";
+import { network } from "../../../input/rtt/matrix.ts";
 import { balancer } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import type { AnyProtocol } from "../../../simulation/protocol.ts";

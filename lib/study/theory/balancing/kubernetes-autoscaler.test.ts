@@ -1,8 +1,8 @@
 /** Tests the Kubernetes autoscaler on regular loads, for which every decision can be calculated by hand. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { WorkloadSpec } from "../../../core/system.ts";
-import { workload } from "../../../core/workloads.ts";
+import type { WorkloadSpec } from "../../../core/spec/system.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
 import { balanced } from "./balancing.fixture.ts";

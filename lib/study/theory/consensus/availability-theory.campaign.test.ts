@@ -6,13 +6,13 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../../../core/faults.ts";
-import { networks } from "../../../core/networks.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { networks } from "../../../core/spec/networks.ts";
 import { models } from "../../../models/index.ts";
 import { raft } from "../../../protocols/builders.ts";
 import type { Interval } from "../../../statistics/interval.ts";
-import { availability } from "../../special/availability.ts";
-import { elections } from "../../special/elections.ts";
+import { availability } from "../../experiments/availability.ts";
+import { elections } from "../../experiments/elections.ts";
 
 const group = (nodes: number, checkQuorum = false) => ({
   network: networks.lan({ nodes, oneWay: 0.001 }),

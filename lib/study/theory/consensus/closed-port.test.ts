@@ -4,8 +4,8 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../../../core/networks.ts";
-import { workload } from "../../../core/workloads.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { models } from "../../../models/index.ts";
 import { raft } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";

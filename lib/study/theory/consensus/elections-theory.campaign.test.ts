@@ -13,15 +13,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { uniform } from "../../../core/distributions.ts";
-import { disk } from "../../../core/machines.ts";
-import { networks } from "../../../core/networks.ts";
-import { RandomStream } from "../../../core/random.ts";
-import type { SystemSpec } from "../../../core/system.ts";
+import { RandomStream } from "../../../core/random/random.ts";
+import { disk } from "../../../core/spec/machines.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import type { SystemSpec } from "../../../core/spec/system.ts";
 import { models } from "../../../models/index.ts";
 import { raft } from "../../../protocols/builders.ts";
 import { simultaneousLevel } from "../../../statistics/interval.ts";
-import { compareElections, electionInputs } from "../../special/election-models.ts";
-import { elections } from "../../special/elections.ts";
+import { compareElections, electionInputs } from "../../experiments/election-models.ts";
+import { elections } from "../../experiments/elections.ts";
 
 interface Regime {
   readonly name: string;

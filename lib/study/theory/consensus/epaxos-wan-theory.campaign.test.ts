@@ -4,12 +4,12 @@
  */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { popularity } from "../../../core/key-popularity.ts";
-import { networks } from "../../../core/networks.ts";
-import { RandomStream } from "../../../core/random.ts";
-import { workload } from "../../../core/workloads.ts";
-import { epaxosWanCommit } from "../../../models/consensus/epaxos-wan-commit.ts";
+import { popularity } from "../../../core/random/key-popularity.ts";
+import { RandomStream } from "../../../core/random/random.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { keyGroupsOf } from "../../../models/consensus/key-groups.ts";
+import { epaxosWanCommit } from "../../../models/consensus/wan/epaxos-wan-commit.ts";
 import { epaxos } from "../../../protocols/builders.ts";
 import { closeWorkers } from "../../../runs/threads.ts";
 import { study } from "../../study.ts";

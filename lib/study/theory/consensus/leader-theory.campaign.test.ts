@@ -5,10 +5,10 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { exponential } from "../../../core/distributions.ts";
-import { cpu, disk } from "../../../core/machines.ts";
+import { cpu, disk } from "../../../core/spec/machines.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms, us } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
-import { network } from "../../../input/rtt-matrix.ts";
+import { network } from "../../../input/rtt/matrix.ts";
 import { models } from "../../../models/index.ts";
 import { flexiblePaxos, multiPaxos, raft } from "../../../protocols/builders.ts";
 import { closeWorkers } from "../../../runs/threads.ts";

@@ -1,9 +1,9 @@
 /** Compares simulated wide-area Mencius with several proposers against the delayed-commit model. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { RandomStream } from "../../../core/random.ts";
-import { workload } from "../../../core/workloads.ts";
-import { menciusWanCommit } from "../../../models/consensus/mencius-wan-commit.ts";
+import { RandomStream } from "../../../core/random/random.ts";
+import { workload } from "../../../core/spec/workloads.ts";
+import { menciusWanCommit } from "../../../models/consensus/wan/mencius-wan-commit.ts";
 import { mencius } from "../../../protocols/builders.ts";
 import { closeWorkers } from "../../../runs/threads.ts";
 import { study } from "../../study.ts";

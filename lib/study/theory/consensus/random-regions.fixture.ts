@@ -1,6 +1,7 @@
 /** Generates random regions and clients for comparing wide-area models with simulations. */
-import { networks } from "../../../core/networks.ts";
-import type { RandomStream } from "../../../core/random.ts";
+
+import type { RandomStream } from "../../../core/random/random.ts";
+import { networks } from "../../../core/spec/networks.ts";
 
 /** Picks one of the values at random. */
 export const oneOf = <T>(random: RandomStream, ...of: T[]): T => of[random.integer(of.length)];

@@ -4,10 +4,10 @@
  */
 import { after, test } from "node:test";
 import { exponential } from "../../../core/distributions.ts";
-import { disk } from "../../../core/machines.ts";
+import { disk } from "../../../core/spec/machines.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
-import { network } from "../../../input/rtt-matrix.ts";
+import { network } from "../../../input/rtt/matrix.ts";
 import { multiPaxos, raft } from "../../../protocols/builders.ts";
 import { closeWorkers } from "../../../runs/threads.ts";
 import { assertAgreesAtRandom, type Draw, drawPorts, drawProcessor } from "./random-systems.fixture.ts";

@@ -1,9 +1,9 @@
 /** Helpers that compare a model with simulations of random systems. */
 import assert from "node:assert/strict";
 import { exponential } from "../../../core/distributions.ts";
-import { cpu } from "../../../core/machines.ts";
-import { RandomStream } from "../../../core/random.ts";
-import type { SystemSpec, WorkloadSpec } from "../../../core/system.ts";
+import { RandomStream } from "../../../core/random/random.ts";
+import { cpu } from "../../../core/spec/machines.ts";
+import type { SystemSpec, WorkloadSpec } from "../../../core/spec/system.ts";
 import { us } from "../../../core/units.ts";
 import { modelNamed } from "../../../models/index.ts";
 import { study } from "../../study.ts";

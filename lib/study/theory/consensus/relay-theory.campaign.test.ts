@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { lognormal } from "../../../core/distributions.ts";
-import { cpu } from "../../../core/machines.ts";
-import { networks } from "../../../core/networks.ts";
+import { cpu } from "../../../core/spec/machines.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms, us } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
 import { models } from "../../../models/index.ts";
 import { pigPaxos } from "../../../protocols/builders.ts";
 import { study } from "../../study.ts";

@@ -5,11 +5,11 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { few } from "../../../cases.fixture.ts";
-import { fault } from "../../../core/faults.ts";
-import { disk } from "../../../core/machines.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { disk } from "../../../core/spec/machines.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
-import { network } from "../../../input/rtt-matrix.ts";
+import { network } from "../../../input/rtt/matrix.ts";
 import { models } from "../../../models/index.ts";
 import { clockSync, commitWait } from "../../../protocols/builders.ts";
 import { closeWorkers } from "../../../runs/threads.ts";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { exponential } from "../../../core/distributions.ts";
-import { fault } from "../../../core/faults.ts";
-import { networks } from "../../../core/networks.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { networks } from "../../../core/spec/networks.ts";
 import { failureDetectorQuality } from "../../../models/membership/failure-detector-quality.ts";
 import { failureDetector } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";

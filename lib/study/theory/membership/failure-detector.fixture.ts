@@ -4,8 +4,8 @@
  */
 import assert from "node:assert/strict";
 import { exponential } from "../../../core/distributions.ts";
-import { fault } from "../../../core/faults.ts";
-import { networks } from "../../../core/networks.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { networks } from "../../../core/spec/networks.ts";
 import { models } from "../../../models/index.ts";
 import { failureDetector } from "../../../protocols/builders.ts";
 import type { RunOptions } from "../../options.ts";

@@ -4,10 +4,10 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../../../core/faults.ts";
-import { networks } from "../../../core/networks.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
 import { models } from "../../../models/index.ts";
 import { lockService } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../../../core/networks.ts";
+import { networks } from "../../../core/spec/networks.ts";
 import { rumourSpread } from "../../../models/membership/rumour-spread.ts";
 import { gossip } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { thorough } from "../../../cases.fixture.ts";
-import { networks } from "../../../core/networks.ts";
+import { networks } from "../../../core/spec/networks.ts";
 import { rumourRounds } from "../../../models/membership/rumour-rounds.ts";
 import { rumourSpread } from "../../../models/membership/rumour-spread.ts";
 import { gossip as gossipOn } from "../../../protocols/builders.ts";

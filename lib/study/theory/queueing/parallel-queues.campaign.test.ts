@@ -4,9 +4,9 @@
  */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
-import { network } from "../../../input/rtt-matrix.ts";
+import { network } from "../../../input/rtt/matrix.ts";
 import { balancer } from "../../../protocols/builders.ts";
 import { closeWorkers } from "../../../runs/threads.ts";
 import type { StudyRow } from "../../results/row.ts";

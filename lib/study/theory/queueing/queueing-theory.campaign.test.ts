@@ -10,11 +10,11 @@ import {
   exponential,
   hyperexponentialFrom,
 } from "../../../core/distributions.ts";
-import { cpu } from "../../../core/machines.ts";
-import type { WorkloadSpec } from "../../../core/system.ts";
+import { cpu } from "../../../core/spec/machines.ts";
+import type { WorkloadSpec } from "../../../core/spec/system.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
-import { network } from "../../../input/rtt-matrix.ts";
+import { network } from "../../../input/rtt/matrix.ts";
 import { models } from "../../../models/index.ts";
 import { station } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";

@@ -5,10 +5,10 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { exponential } from "../../../core/distributions.ts";
-import type { WorkloadSpec } from "../../../core/system.ts";
+import type { WorkloadSpec } from "../../../core/spec/system.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
-import { network } from "../../../input/rtt-matrix.ts";
+import { network } from "../../../input/rtt/matrix.ts";
 import { models } from "../../../models/index.ts";
 import { station } from "../../../protocols/builders.ts";
 import { closeWorkers } from "../../../runs/threads.ts";

@@ -5,9 +5,9 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { thorough } from "../../../cases.fixture.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
-import { network } from "../../../input/rtt-matrix.ts";
+import { network } from "../../../input/rtt/matrix.ts";
 import { models } from "../../../models/index.ts";
 import { station } from "../../../protocols/builders.ts";
 import { closeWorkers } from "../../../runs/threads.ts";

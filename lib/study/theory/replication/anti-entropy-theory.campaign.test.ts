@@ -5,10 +5,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few } from "../../../cases.fixture.ts";
-import { fault } from "../../../core/faults.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms, perSecond } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
-import { network } from "../../../input/rtt-matrix.ts";
+import { network } from "../../../input/rtt/matrix.ts";
 import { models } from "../../../models/index.ts";
 import { crdt, dynamoStore } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";

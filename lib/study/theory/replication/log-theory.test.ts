@@ -1,10 +1,10 @@
 /** Compares the simulated replicated log with its models. Tolerances were fixed in advance. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../../../core/faults.ts";
-import { networks } from "../../../core/networks.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms, perSecond } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
 import { consumerCatchUp } from "../../../models/applications/consumer-catch-up.ts";
 import { logCommitLatency } from "../../../models/applications/log-commit-latency.ts";
 import { protocolNamed } from "../../../protocols/index.ts";

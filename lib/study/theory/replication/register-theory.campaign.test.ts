@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { exponential } from "../../../core/distributions.ts";
-import { cpu, disk } from "../../../core/machines.ts";
-import { networks } from "../../../core/networks.ts";
-import type { SystemSpec, WorkloadSpec } from "../../../core/system.ts";
+import { cpu, disk } from "../../../core/spec/machines.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import type { SystemSpec, WorkloadSpec } from "../../../core/spec/system.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms, us } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
 import type { AnyModel } from "../../../formula/model.ts";
 import { models } from "../../../models/index.ts";
 import { abd, chain, craq } from "../../../protocols/builders.ts";

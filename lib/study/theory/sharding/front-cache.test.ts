@@ -5,10 +5,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few, thorough } from "../../../cases.fixture.ts";
-import { linearizable } from "../../../checkers/linearizable.ts";
-import { type PopularitySpec, popularity } from "../../../core/key-popularity.ts";
-import { networks } from "../../../core/networks.ts";
-import { workload } from "../../../core/workloads.ts";
+import { linearizable } from "../../../checkers/linearizability/linearizable.ts";
+import { type PopularitySpec, popularity } from "../../../core/random/key-popularity.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { lruHitShare } from "../../../models/sharding/lru-hit-share.ts";
 import { smallCache } from "../../../models/sharding/small-cache.ts";
 import { shardedStore } from "../../../protocols/builders.ts";

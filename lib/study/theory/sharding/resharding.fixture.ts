@@ -1,7 +1,7 @@
 /** Helpers that simulate a sharded store with a single move, a resize, or automatic rebalancing. */
-import { fault } from "../../../core/faults.ts";
-import { networks } from "../../../core/networks.ts";
-import type { WorkloadSpec } from "../../../core/system.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import type { WorkloadSpec } from "../../../core/spec/system.ts";
 import { shardedStore } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import type { HistoryRow } from "../../../simulation/timed/history.ts";

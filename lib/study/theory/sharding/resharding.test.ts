@@ -1,9 +1,9 @@
 /** Compares simulated resharding with the models in `models/sharding`. Tolerances were fixed in advance. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { keySampler, popularity } from "../../../core/key-popularity.ts";
-import { networks } from "../../../core/networks.ts";
-import { workload } from "../../../core/workloads.ts";
+import { keySampler, popularity } from "../../../core/random/key-popularity.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { hotShard } from "../../../models/sharding/hot-shard.ts";
 import { keysMoved } from "../../../models/sharding/keys-moved.ts";
 import { resharding } from "../../../models/sharding/resharding.ts";

@@ -4,12 +4,12 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { few, thorough } from "../../../cases.fixture.ts";
-import { linearizable } from "../../../checkers/linearizable.ts";
-import { fault } from "../../../core/faults.ts";
-import { popularity } from "../../../core/key-popularity.ts";
+import { linearizable } from "../../../checkers/linearizability/linearizable.ts";
+import { popularity } from "../../../core/random/key-popularity.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
-import { network } from "../../../input/rtt-matrix.ts";
+import { network } from "../../../input/rtt/matrix.ts";
 import { models } from "../../../models/index.ts";
 import { raft, shardedStore } from "../../../protocols/builders.ts";
 import { closeWorkers } from "../../../runs/threads.ts";

@@ -4,9 +4,9 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { disk } from "../../../core/machines.ts";
-import { networks } from "../../../core/networks.ts";
-import { workload } from "../../../core/workloads.ts";
+import { disk } from "../../../core/spec/machines.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { models } from "../../../models/index.ts";
 import { COMMIT_VARIANTS, type CommitVariant } from "../../../models/transactions/commit-costs.ts";
 import { buildSystem } from "../../../protocols/system.ts";

@@ -1,10 +1,10 @@
 /** Compares the round-counting commit model with simulated Spanner and Percolator. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { disk } from "../../../core/machines.ts";
-import { networks } from "../../../core/networks.ts";
+import { disk } from "../../../core/spec/machines.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
 import { models } from "../../../models/index.ts";
 import { percolator, spanner } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";

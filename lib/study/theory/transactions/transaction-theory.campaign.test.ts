@@ -1,11 +1,11 @@
 /** Compares models of transactions under contention with message-level simulations. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { disk } from "../../../core/machines.ts";
-import { networks } from "../../../core/networks.ts";
-import type { WorkloadSpec } from "../../../core/system.ts";
+import { disk } from "../../../core/spec/machines.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import type { WorkloadSpec } from "../../../core/spec/system.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
 import { models } from "../../../models/index.ts";
 import { calvin, saga, transactionStore } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";

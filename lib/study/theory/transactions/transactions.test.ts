@@ -1,9 +1,9 @@
 /** Tests that studies of transactional stores count the anomalies that weak isolation levels allow. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../../../core/networks.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
 import { percolator, transactionStore } from "../../../protocols/builders.ts";
 import { study } from "../../study.ts";
 

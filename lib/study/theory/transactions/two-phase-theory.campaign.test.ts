@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { few } from "../../../cases.fixture.ts";
-import { disk } from "../../../core/machines.ts";
+import { disk } from "../../../core/spec/machines.ts";
+import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
-import { workload } from "../../../core/workloads.ts";
-import { network } from "../../../input/rtt-matrix.ts";
+import { network } from "../../../input/rtt/matrix.ts";
 import { models } from "../../../models/index.ts";
 import { twoPhaseCommit } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";

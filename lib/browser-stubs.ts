@@ -1,0 +1,89 @@
+/**
+ * Browser replacements for the modules that need Node. The `browser` field in package.json maps them to this
+ * file.
+ *
+ * Studies, models, and charts work unchanged in a browser. Functions that need a file system, threads, or a
+ * compiler throw a UsageError.
+ */
+
+import type * as plotlyFiles from "./charts/export/plotly-file.ts";
+import type * as saving from "./charts/export/save-figure.ts";
+import type * as spaceTimePages from "./charts/space-time/html.ts";
+import { UsageError } from "./core/errors.ts";
+import type * as textTables from "./input/tables/text-table.ts";
+import { THREADS } from "./runs/backend-name.ts";
+import type * as places from "./runs/backends.ts";
+import type * as protocolCode from "./runs/code/protocol-code.ts";
+import { inThisThread } from "./runs/executor.ts";
+import type * as scenarioFiles from "./scenario/files.ts";
+import type * as references from "./study/export/references.ts";
+import type * as exporting from "./study/export/result-export.ts";
+import type * as rowExporting from "./study/export/row-export.ts";
+import type * as tableSaving from "./study/export/save-table.ts";
+import type * as prices from "./study/prices.ts";
+import type * as forecasts from "./study/progress/forecast.ts";
+import type * as protocolFormulas from "./study/sizing/protocol-formulas.ts";
+
+const needsNode = (what: string) => (): never => {
+  throw new UsageError(`${what}: not available in a browser; run it in Node`);
+};
+const needsDisk = (what: string) => async (): Promise<never> => needsNode(what)();
+
+/** Runs the work on the calling thread, which should be a web worker so that the page stays responsive. */
+export const openPlace: typeof places.openPlace = async ({ work, on = THREADS, journal }, given = null) => {
+  if (on !== THREADS) throw new UsageError(`${work.where}: the "on" option must be ${THREADS} in a browser`);
+  if (journal !== null)
+    throw new UsageError(`${work.where}: journal needs a file system, so it is not available in a browser`);
+  return { executor: given ?? inThisThread, close: async () => {} };
+};
+
+/** A page runs its tasks on one thread and shows its own progress, so it announces no durations. */
+export const forecast: typeof forecasts.forecast = (executor) => ({
+  executor,
+  watch: (other) => other,
+  looked() {},
+  ended() {},
+});
+export const planningForecast: typeof forecasts.planningForecast = () => (pass) => pass;
+
+/** In a browser, user-defined protocols run directly, so there is no code to bundle. */
+export const protocolCodes: typeof protocolCode.protocolCodes = async () => ({
+  codes: new Map(),
+  portable: true,
+});
+
+/**
+ * Returns no models. A page bundles only the models that its study names, so models cannot be looked up by
+ * protocol.
+ */
+export const formulasReading: typeof protocolFormulas.formulasReading = () => [];
+
+export const bibtex: typeof references.bibtex = needsNode("bibtex");
+export const readHeadedTable: typeof textTables.readHeadedTable = needsNode("reading a file");
+export const withPrices: typeof prices.withPrices = needsNode("prices");
+export const rentedMachine: typeof prices.rentedMachine = needsNode("prices");
+export const rentedMachines: typeof prices.rentedMachines = needsNode("prices");
+export const exportResult: typeof exporting.exportResult = needsDisk("result.export");
+export const exportRows: typeof rowExporting.exportRows = needsDisk("result.export");
+export const saveTable: typeof tableSaving.saveTable = needsDisk("table.save");
+export const saveFigure: typeof saving.saveFigure = needsDisk("figure.save");
+export const saveEdited: typeof saving.saveEdited = needsDisk("figure.save");
+export const saveDrawing: typeof saving.saveDrawing = needsDisk("diagram.save");
+export const plotlyFile: typeof plotlyFiles.plotlyFile = needsNode("standaloneHtml");
+export const plotlyLibrary: typeof plotlyFiles.plotlyLibrary = needsNode("standaloneHtml");
+export const spaceTimeFragment: typeof spaceTimePages.spaceTimeFragment = needsNode("spaceTime");
+export const spaceTimePage: typeof spaceTimePages.spaceTimePage = needsNode("spaceTime");
+
+/**
+ * Reports that no file exists, because a browser has no file system. Scenarios still work in a browser unless
+ * a setting names a file.
+ */
+export const fileExists: typeof scenarioFiles.fileExists = () => false;
+export const configFiles: typeof scenarioFiles.configFiles = needsNode("config (use configText)");
+export const fileText: typeof scenarioFiles.fileText = needsNode("reading a file");
+export const measuredLatency: typeof scenarioFiles.measuredLatency = needsNode("reading a file");
+export const measuredStalls: typeof scenarioFiles.measuredStalls = needsNode("reading a file");
+export const recordsIn: typeof scenarioFiles.recordsIn = needsNode("reading a file");
+export const rttNetwork: typeof scenarioFiles.rttNetwork = needsNode("rttMatrix");
+export const replayedLoad: typeof scenarioFiles.replayedLoad = needsNode("replay");
+export const scheduledLoad: typeof scenarioFiles.scheduledLoad = needsNode("schedule");

@@ -1,0 +1,179 @@
+/** Saves one chart to a file, at the size and font size of its target page. */
+import { extname } from "node:path";
+import { DataError, DomainError, refuseUnknown, show, UsageError, unknownName } from "../../core/errors.ts";
+import { writeAtomic } from "../../files/atomic-file.ts";
+import { captionFiles } from "../caption.ts";
+import { type Drawing, isAsBuilt, REDRAW } from "../drawing.ts";
+import type { Figure } from "../figure.ts";
+import { type FigureText, TEXT_KEYS, withLayoutOptions } from "../figure-text.ts";
+import { mergeLayout } from "../layout-changes.ts";
+import { type FigureWidth, pixelsOf } from "../page-width.ts";
+import { staticSvg } from "../svg/svg.ts";
+import { type ExportJob, exportFigures, FIGURE_FORMATS, type FigureFormat } from "./export.ts";
+import { figureTitle, standaloneHtml } from "./html.ts";
+
+/**
+ * Options for `Chart.save`. Omitted text options keep the chart's values. HTML output resizes with the
+ * browser window, so it ignores the size and font size.
+ */
+export interface SaveOptions extends Omit<FigureText, "height"> {
+  /** A number of pixels or a length such as `"60 mm"`. Defaults to the height that the plot needs. */
+  readonly height?: FigureWidth;
+  /** Printed font size, in points. Defaults to 8 if `width` is a string, and to 9 otherwise. */
+  readonly fontSize?: number;
+  /** PNG resolution, in dots per inch. Defaults to 300. */
+  readonly dpi?: number;
+}
+
+/** The font size that builders use, in points (12 pixels). */
+const BASE_POINTS = 9;
+const PRINTED_POINTS = 8;
+/** CSS pixels per inch. */
+const INCH = 96;
+
+/** Redraws a figure at the requested size and writes it to a file, with its caption beside it. */
+export async function saveFigure(
+  draw: (changes: FigureText) => Figure,
+  file: string,
+  options: SaveOptions,
+): Promise<string> {
+  const where = "figure.save";
+  const { path, format } = parseFileName(where, file);
+  refuseUnknown(where, "option", Object.getOwnPropertyNames(options), [...TEXT_KEYS, "fontSize", "dpi"]);
+  const { dpi = 300, ...sized } = withLayoutOptions(options as FigureText) as SaveOptions;
+  const { width: _, height: __, ...unsized } = sized;
+  const { figure, image } = layOut(where, draw, format === "html" ? unsized : sized);
+  checkDpi(where, dpi);
+  return exportOne({ figure: image, path, formats: [format], scale: dpi / INCH }, file, figure);
+}
+
+/** A figure that is laid out for a page, and the image to export. */
+export interface PrintedFigure {
+  readonly figure: Figure;
+  readonly image: Figure | Drawing;
+}
+
+/** Lays a chart out as `save` does. Any other figure, and a chart with edits, keeps its size. */
+export function printed(where: string, figure: Figure, options: SaveOptions): PrintedFigure {
+  const draw = (figure as { [REDRAW]?: (changes: FigureText) => Figure })[REDRAW];
+  return draw !== undefined && isAsBuilt(figure) ? layOut(where, draw, options) : { figure, image: figure };
+}
+
+/**
+ * Draws a figure for the requested size.
+ *
+ * To change the font size, it lays the figure out on a smaller or larger canvas and scales the result, so
+ * lines, symbols, and gaps scale too.
+ */
+function layOut(where: string, draw: (changes: FigureText) => Figure, options: SaveOptions): PrintedFigure {
+  const { fontSize, width, height, ...textOptions } = options;
+  const points = fontSize ?? (typeof width === "string" ? PRINTED_POINTS : BASE_POINTS);
+  if (!(points >= 4 && points <= 36))
+    throw new DomainError(`${where}: fontSize must be 4 to 36 points, got ${show(fontSize)}`);
+  const scale = points / BASE_POINTS;
+  const pixels = width === undefined ? undefined : pixelsOf(where, width);
+  const drawAt = (factor: number, more: FigureText = {}): Figure =>
+    draw({
+      ...textOptions,
+      ...more,
+      ...(width === undefined ? {} : { width: canvasLength(where, width, factor) }),
+      ...(height === undefined ? {} : { height: canvasLength(where, height, factor, 160) }),
+    });
+  const figure = drawAt(scale);
+  if (isAsBuilt(figure)) return { figure, image: drawingOf(figure, pixels, scale) };
+  // Plotly's output is not scaled afterward, so the canvas must have the final size.
+  const layout = mergeLayout({ font: { size: (points * INCH) / 72 } }, textOptions.layout ?? {});
+  const unscaled = drawAt(1, fontSize === undefined ? {} : { layout });
+  return { figure: unscaled, image: unscaled };
+}
+
+/**
+ * Saves a figure whose JSON was edited after it was built. Redrawing would lose the edits, so Plotly renders
+ * the JSON as is, and text options are rejected.
+ */
+export async function saveEdited(figure: Figure, file: string, options: SaveOptions): Promise<string> {
+  const where = "figure.save";
+  const { path, format } = parseFileName(where, file);
+  const { width, height, dpi = 300, ...textOptions } = options;
+  const [unsupported] = Object.keys(textOptions);
+  if (unsupported !== undefined)
+    throw new UsageError(
+      `${where}: ${unsupported} has no effect on a figure whose data or layout was edited; edit the layout directly, or pass the option when creating the plot`,
+    );
+  const size = {
+    ...(width === undefined ? {} : { width: pixelsOf(where, width) }),
+    ...(height === undefined ? {} : { height: pixelsOf(where, height) }),
+  };
+  return exportOne({ figure, path, formats: [format], scale: dpi / INCH, ...size }, file, figure);
+}
+
+/** Saves a drawing at its own size and returns the file's path. */
+export async function saveDrawing(drawing: Drawing, file: string, dpi = 300): Promise<string> {
+  const where = "figure.save";
+  const { path, format } = parseFileName(where, file);
+  checkDpi(where, dpi);
+  return exportOne({ figure: drawing, path, formats: [format], scale: dpi / INCH }, file);
+}
+
+function checkDpi(where: string, dpi: number): void {
+  if (!(dpi >= 48 && dpi <= 768)) throw new DomainError(`${where}: dpi must be 48 to 768, got ${show(dpi)}`);
+}
+
+/**
+ * Exports one file and returns its path. An image gets the caption of `captioned` beside it. Reports a skipped
+ * file or an I/O error as a DataError.
+ */
+async function exportOne(job: ExportJob, file: string, captioned?: Figure): Promise<string> {
+  try {
+    const { skipped, hint } = await exportFigures([job], { warn: () => {} });
+    if (skipped.length > 0) throw new DataError(String(hint));
+    if (hint !== undefined) console.warn(hint);
+    if (captioned !== undefined && !["html", "json"].includes(job.formats[0]))
+      for (const [path, text] of captionFiles(job.path, captioned)) await writeAtomic(path, text);
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (typeof code !== "string") throw error;
+    throw new DataError(`${file}: cannot be written (${message})`);
+  }
+  return `${job.path}.${job.formats[0]}`;
+}
+
+/** Splits a file name into its path without the extension and its format. */
+function parseFileName(
+  where: string,
+  file: unknown,
+): { readonly path: string; readonly format: FigureFormat } {
+  if (typeof file !== "string" || file === "")
+    throw new UsageError(`${where}: file must be a name such as "latency.pdf", got ${show(file)}`);
+  const extension = extname(file).slice(1).toLowerCase();
+  const format = FIGURE_FORMATS.find((known) => known === extension);
+  if (format === undefined) throw unknownName(where, "file extension", extension, FIGURE_FORMATS);
+  return { path: file.slice(0, -extname(file).length), format };
+}
+
+/** Returns the canvas length, in pixels, that becomes `length` after scaling. */
+function canvasLength(where: string, length: FigureWidth, scale: number, least = 240): number {
+  const pixels = Math.round(pixelsOf(where, length) / scale);
+  if (pixels >= least) return pixels;
+  throw new DomainError(
+    `${where}: ${show(length)} is too small for a font size of ${Math.round(scale * BASE_POINTS)} points`,
+  );
+}
+
+/** Wraps a figure as a drawing that uses `staticSvg`, scaled to the requested size. */
+function drawingOf(figure: Figure, width: number | undefined, scale: number): Drawing {
+  const own = { width: figure.layout.width ?? 860, height: figure.layout.height ?? 500 };
+  const factor = width === undefined ? scale : width / own.width;
+  const [across, down] = [own.width, own.height].map((length) => Math.round(length * factor));
+  const svg = (): string =>
+    staticSvg(figure).replace(/ width="[\d.]+" height="[\d.]+"/, ` width="${across}" height="${down}"`);
+  const page = (): string => standaloneHtml([figure]);
+  return {
+    title: figureTitle(figure),
+    svg,
+    html: page,
+    fragment: page,
+    bundle: () => ({}),
+    data: () => figure,
+  };
+}

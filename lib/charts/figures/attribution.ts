@@ -1,0 +1,437 @@
+/** Latency breakdown as stacked bars, with the simulation next to the model. */
+import type { Data } from "plotly.js";
+import { DomainError, refuseUnknown, show, UsageError } from "../../core/errors.ts";
+import { type Axis, type AxisInput, makeAxis, plotlyAxis, tickWidth, valueText, withTicks } from "../axis.ts";
+import { type Chart, chart } from "../chart.ts";
+import { finite, interval, nonEmpty } from "../checks.ts";
+import { areaOf, baseLayout, CONFIG, type Figure, legendName } from "../figure.ts";
+import type { FigureText, Framed } from "../figure-text.ts";
+import { isNarrow, withEntries } from "../narrow.ts";
+import { INK, seriesStyles } from "../palette.ts";
+import { hatchLines } from "../svg/marks.ts";
+import { escapeText, joinLines, wrap } from "../text.ts";
+
+/** The latency breakdown of one case, in SI units. */
+export interface AttributionGroup {
+  /** Label of the case, such as `1 MiB`. */
+  readonly label: string;
+  readonly simulated: Readonly<Record<string, number>>;
+  /**
+   * The latency components that the model predicts, with the same keys as `simulated`. Omit components that
+   * the model lacks.
+   */
+  readonly model?: Readonly<Record<string, number>>;
+  /** `low` and `high` bound the confidence interval of the simulated total. */
+  readonly low?: number;
+  readonly high?: number;
+  /** Totals that were measured on a real system. They are drawn as stars beside the bar. */
+  readonly measured?: readonly { readonly mean: number; readonly low?: number; readonly high?: number }[];
+}
+
+/** Input to `attributionFigure`: the latency components of several cases. */
+export interface AttributionFigureInput extends FigureText {
+  readonly y: AxisInput;
+  readonly groups: readonly AttributionGroup[];
+  /** Component names, from the bottom of the stack up. Defaults to the order of first appearance. */
+  readonly components?: readonly string[];
+  /** The parameter that varies between cases, such as `payload`. */
+  readonly groupName?: string;
+}
+
+const KEYS = ["y", "groups", "components", "groupName"];
+const GROUP_KEYS = ["label", "simulated", "model", "low", "high", "measured"];
+/** Offset of each bar from the center of its group, and the bar width. A group is 1 unit wide. */
+const BAR_OFFSET = 0.21;
+const BAR_WIDTH = 0.36;
+/** Minimum number of components that get numbers, because their colors are too alike in grayscale. */
+const MIN_NUMBERED = 4;
+/** Height of a component's number, in pixels. */
+const NUMBER_SIZE = 10;
+
+/** One stacked bar. `at` is the index of its group. */
+interface Bar {
+  readonly at: number;
+  readonly model: boolean;
+  readonly group: AttributionGroup;
+  readonly parts: Readonly<Record<string, number>>;
+  readonly total: number;
+}
+
+/**
+ * Draws a latency breakdown as stacked bars, solid for the simulation and hatched for the model. Each
+ * component has its own color, and totals appear above the bars. Four or more components are also numbered.
+ *
+ * @param input non-negative components, in SI units
+ * @throws DomainError if there are no groups, a component is negative or not finite, or there are more than 8
+ *   components
+ * @throws UsageError if a component is missing from `components`, or if the y-axis is logarithmic
+ * @example
+ * attributionFigure({ title: "T", y: { name: "latency", dimension: "time" }, groups: [{ label: "1 KiB", simulated: { disk: 0.001, network: 0.002 } }] }).data.slice(0, 2).map((trace) => trace.y[0]); // => [1, 2]
+ */
+export function attributionFigure(input: AttributionFigureInput): Chart {
+  return chart("attributionFigure", KEYS, input, draw);
+}
+
+function draw(where: string, input: Framed<AttributionFigureInput>): Figure {
+  if (input.y?.scale === "log")
+    throw new UsageError(
+      `${where}: y.scale must be linear (stacked bars cannot be compared on a log axis), got "log"`,
+    );
+  const groups = nonEmpty(where, "groups", input.groups, "case");
+  const names = componentNames(where, input);
+  const bars = groups.flatMap((group, i) => readGroup(where, group, i, names));
+  const tops = bars.flatMap((bar) => [bar.total, ...(bar.model ? [] : endsOf(bar.group))]);
+  const measured = groups.flatMap(({ measured = [] }, i) =>
+    measured.map(({ mean, high }) => Math.max(finite(where, `groups[${i}].measured`, mean), high ?? 0)),
+  );
+  const y = makeAxis(`${where}: y`, input.y, [...tops, ...measured], { fromZero: true, pad: 0.1 });
+  const legend = withEntries(
+    [
+      ...componentTraces(bars, names, y),
+      ...whiskers(bars, y, !isNarrow(input.width)),
+      ...styleLegend(bars),
+      ...stars(bars, y),
+    ],
+    input.width,
+  );
+  const [stacks, keys] = [legend.slice(0, names.length), legend.slice(names.length)];
+  const width = input.width ?? 860;
+  const roughWidth = (width - (isNarrow(width) ? 80 : 260)) / groups.length;
+  const labels = groups.map((group) => wrap(group.label, roughWidth - 6, 12).slice(0, 2));
+  const twoBars = bars.some((bar) => bar.model);
+  const labelBars = roughWidth * BAR_OFFSET * 2 > 58;
+  const needs = {
+    tickWidth: tickWidth(y, 12),
+    below: 16 * (Math.max(...labels.map((lines) => lines.length)) + (twoBars && labelBars ? 1 : 0)) - 16,
+  };
+  const area = areaOf(input, [...stacks, ...keys], needs);
+  const plot = { width: area.width - area.left - area.right, height: area.height - area.top - area.bottom };
+  const { x, texts } = groupAxis(input, bars, labels, twoBars && labelBars);
+  const lift = (3 / plot.height) * (y.range[1] - y.range[0]);
+  const layout = baseLayout(input, [...stacks, ...keys], area, needs);
+  return {
+    data: [
+      ...stacks,
+      ...hatching(bars, names, y, plot),
+      ...numbers(bars, names, y, plot.height),
+      ...keys,
+      ...totals(bars, y, roughWidth, lift),
+    ],
+    layout: {
+      ...layout,
+      legend: { ...layout.legend, itemclick: false, itemdoubleclick: false },
+      barmode: "stack",
+      xaxis: {
+        ...plotlyAxis(x, { title: x.title !== "" }),
+        ticktext: texts,
+        ticks: "",
+        tickangle: 0,
+        showgrid: false,
+      },
+      yaxis: plotlyAxis(y),
+    },
+    config: CONFIG,
+  };
+}
+
+function componentNames(where: string, input: Framed<AttributionFigureInput>): string[] {
+  const found = new Set<string>();
+  for (const group of input.groups)
+    for (const name of Object.keys({ ...group.simulated, ...group.model })) found.add(name);
+  const names = [...(input.components ?? found)];
+  refuseUnknown(where, "component", found, names);
+  if (names.length < 1 || names.length > 8)
+    throw new DomainError(`${where}: number of components must be 1 to 8, got ${names.length}`);
+  return names;
+}
+
+function endsOf(group: AttributionGroup): number[] {
+  return [group.low, group.high].filter((end): end is number => end !== undefined && Number.isFinite(end));
+}
+
+function readGroup(where: string, group: AttributionGroup, i: number, names: readonly string[]): Bar[] {
+  const at = `groups[${i}]`;
+  refuseUnknown(where, `option of ${at}`, Object.keys(group), GROUP_KEYS);
+  if (typeof group.label !== "string" || group.label === "")
+    throw new DomainError(`${where}: ${at}.label must be a non-empty string, got ${show(group.label)}`);
+  const bar = (source: "simulated" | "model", given: Readonly<Record<string, number>>): Bar => {
+    let total = 0;
+    for (const name of names) {
+      const part = finite(where, `${at}.${source}.${name}`, given[name] ?? 0);
+      if (part < 0)
+        throw new DomainError(`${where}: ${at}.${source}.${name} must be >= 0, got ${show(part)}`);
+      total += part;
+    }
+    return { at: i, model: source === "model", group, parts: given, total };
+  };
+  const simulated = bar("simulated", group.simulated);
+  // The error bar is drawn on the stacked total, so the interval must contain it, up to rounding error.
+  const slack = simulated.total * 1e-9;
+  const { low, high } = group;
+  interval(where, `${at} total`, simulated.total, {
+    ...(low === undefined ? {} : { low: low - slack }),
+    ...(high === undefined ? {} : { high: high + slack }),
+  });
+  return group.model === undefined ? [simulated] : [simulated, bar("model", group.model)];
+}
+
+/** Returns a bar's x position. The bar is centered if its group has no model. */
+function barPosition(bar: Bar): number {
+  if (bar.group.model === undefined) return bar.at;
+  return bar.at + (bar.model ? BAR_OFFSET : -BAR_OFFSET);
+}
+
+function componentTraces(bars: readonly Bar[], names: readonly string[], y: Axis): Data[] {
+  const styles = seriesStyles(names.length);
+  return names.map((name, i) => ({
+    type: "bar",
+    name: legendName(names.length < MIN_NUMBERED ? name : `${i + 1}: ${name}`),
+    x: bars.map(barPosition),
+    y: bars.map((bar) => (bar.parts[name] ?? 0) / y.factor),
+    xaxis: "x",
+    yaxis: "y",
+    width: BAR_WIDTH,
+    legendgroup: name,
+    showlegend: true,
+    marker: {
+      color: bars.map((bar) => (bar.model ? "#ffffff" : styles[i].color)),
+      line: { width: 1, color: bars.map((bar) => (bar.model ? styles[i].color : "#ffffff")) },
+    },
+    text: bars.map((bar) =>
+      [
+        `${bar.group.label} · ${bar.model ? "model" : "simulated"}`,
+        `${name} ${valueText(y, bar.parts[name] ?? 0)} of ${valueText(y, bar.total)}`,
+      ]
+        .map(escapeText)
+        .join("<br>"),
+    ),
+    textposition: "none",
+    hoverinfo: "text",
+  }));
+}
+
+/**
+ * Draws the hatching of the model's bars as separate lines, because Plotly's fill patterns make a PDF 100
+ * times larger. Clicking a legend entry would hide a component and move the bars but not these lines, so
+ * legend clicks are disabled for this figure.
+ */
+function hatching(
+  bars: readonly Bar[],
+  names: readonly string[],
+  y: Axis,
+  plot: { width: number; height: number },
+): Data[] {
+  const groups = new Set(bars.map((bar) => bar.at)).size;
+  const across = plot.width / groups;
+  const upwards = plot.height / (y.range[1] - y.range[0]);
+  const styles = seriesStyles(names.length);
+  return names.flatMap((name, n): Data[] => {
+    const strokes = bars
+      .filter((bar) => bar.model)
+      .flatMap((bar) => {
+        const below = names.slice(0, n).reduce((sum, other) => sum + (bar.parts[other] ?? 0), 0) / y.factor;
+        const box = {
+          x: (barPosition(bar) - BAR_WIDTH / 2) * across,
+          y: below * upwards,
+          width: BAR_WIDTH * across,
+          height: ((bar.parts[name] ?? 0) / y.factor) * upwards,
+        };
+        return box.height === 0 ? [] : hatchLines(box, 7);
+      });
+    if (strokes.length === 0) return [];
+    return [
+      {
+        type: "scatter",
+        mode: "lines",
+        name: escapeText(`${name} · model`),
+        x: strokes.flatMap(([a, b]) => [a[0] / across, b[0] / across, null]),
+        y: strokes.flatMap(([a, b]) => [a[1] / upwards, b[1] / upwards, null]),
+        xaxis: "x",
+        yaxis: "y",
+        legendgroup: name,
+        showlegend: false,
+        hoverinfo: "skip",
+        connectgaps: false,
+        line: { color: styles[n].color, width: 1.5 },
+      },
+    ];
+  });
+}
+
+/** Writes each component's number from the legend on the segments that are tall enough for it. */
+function numbers(bars: readonly Bar[], names: readonly string[], y: Axis, height: number): Data[] {
+  if (names.length < MIN_NUMBERED) return [];
+  const styles = seriesStyles(names.length);
+  const least = (NUMBER_SIZE / height) * (y.range[1] - y.range[0]);
+  const labels = bars.flatMap((bar) => {
+    let top = 0;
+    return names.flatMap((name, i) => {
+      const size = (bar.parts[name] ?? 0) / y.factor;
+      top += size;
+      return size < least ? [] : [{ x: barPosition(bar), y: top - size / 2, i }];
+    });
+  });
+  return [
+    {
+      type: "scatter",
+      // The marker gives the number a solid background on a hatched bar.
+      mode: "text+markers",
+      name: "component numbers",
+      x: labels.map((label) => label.x),
+      y: labels.map((label) => label.y),
+      text: labels.map(({ i }) => String(i + 1)),
+      textposition: "middle center",
+      textfont: { size: NUMBER_SIZE, color: "#ffffff" },
+      marker: {
+        symbol: "square",
+        size: NUMBER_SIZE,
+        color: labels.map(({ i }) => styles[i].color),
+        line: { width: 0, color: "#ffffff" },
+      },
+      xaxis: "x",
+      yaxis: "y",
+      hoverinfo: "skip",
+      showlegend: false,
+    },
+  ];
+}
+
+/** Draws the measured totals to the left of the simulated bars. */
+function stars(bars: readonly Bar[], y: Axis): Data[] {
+  const points = bars.flatMap((bar) =>
+    bar.model
+      ? []
+      : (bar.group.measured ?? []).map((one) => ({ ...one, x: barPosition(bar) - BAR_WIDTH / 2 - 0.05 })),
+  );
+  if (points.length === 0) return [];
+  return [
+    {
+      type: "scatter",
+      mode: "markers",
+      name: "measured",
+      x: points.map(({ x }) => x),
+      y: points.map(({ mean }) => mean / y.factor),
+      error_y: {
+        type: "data",
+        symmetric: false,
+        array: points.map(({ mean, high = mean }) => (high - mean) / y.factor),
+        arrayminus: points.map(({ mean, low = mean }) => (mean - low) / y.factor),
+        color: INK.text,
+        thickness: 1,
+        width: 2,
+      },
+      marker: { symbol: "star", size: 10, color: INK.text, line: { width: 0, color: INK.text } },
+      xaxis: "x",
+      yaxis: "y",
+      hoverinfo: "y",
+      showlegend: true,
+    },
+  ];
+}
+
+/** Draws the confidence intervals of the simulated totals. */
+function whiskers(bars: readonly Bar[], y: Axis, showlegend: boolean): Data[] {
+  const own = bars.filter((bar) => !bar.model && endsOf(bar.group).length === 2);
+  if (own.length === 0) return [];
+  const cap = 0.05;
+  const strokes = own.flatMap((bar) => {
+    const [low, high] = endsOf(bar.group).map((end) => end / y.factor);
+    const x = barPosition(bar);
+    return [
+      [x - cap, low],
+      [x + cap, low],
+      [x, low],
+      [x, high],
+      [x - cap, high],
+      [x + cap, high],
+      [null, null],
+    ];
+  });
+  return [
+    {
+      type: "scatter",
+      mode: "lines",
+      name: "interval of the total",
+      x: strokes.map(([x]) => x),
+      y: strokes.map(([, at]) => at),
+      xaxis: "x",
+      yaxis: "y",
+      legendgroup: "interval",
+      showlegend,
+      hoverinfo: "skip",
+      line: { color: "#000000", width: 1.5 },
+    },
+  ];
+}
+
+/**
+ * Labels each bar with its total, unless the bars are too narrow. Each label is drawn `lift` above the top of
+ * the bar, or above the error bar if there is one.
+ */
+function totals(bars: readonly Bar[], y: Axis, groupWidth: number, lift: number): Data[] {
+  if (groupWidth * BAR_WIDTH < 40) return [];
+  const top = (bar: Bar) => Math.max(bar.total, ...(bar.model ? [] : endsOf(bar.group)));
+  return [
+    {
+      type: "scatter",
+      mode: "text",
+      name: "total",
+      x: bars.map(barPosition),
+      y: bars.map((bar) => top(bar) / y.factor + lift),
+      text: bars.map((bar) => escapeText(valueText(y, bar.total))),
+      textposition: "top center",
+      textfont: { size: 11, color: INK.text },
+      xaxis: "x",
+      yaxis: "y",
+      hoverinfo: "skip",
+      showlegend: false,
+      cliponaxis: false,
+    },
+  ];
+}
+
+function styleLegend(bars: readonly Bar[]): Data[] {
+  if (!bars.some((bar) => bar.model)) return [];
+  const key = (name: string, shape: string): Data =>
+    ({
+      type: "bar",
+      x: [null],
+      y: [null],
+      name,
+      legendgroup: `key ${name}`,
+      showlegend: true,
+      hoverinfo: "skip",
+      xaxis: "x",
+      yaxis: "y",
+      marker: {
+        color: INK.muted,
+        line: { width: 1, color: "#ffffff" },
+        pattern: { shape: [shape], fillmode: "replace", bgcolor: "#ffffff", size: 6, solidity: 0.45 },
+      },
+    }) as Data;
+  return [key("simulated", ""), key("model", "/")];
+}
+
+/**
+ * Builds the x-axis, with one label per group. If `labelBars` is true, each bar is also labeled "simulated"
+ * or "model". The returned `texts` are already escaped for Plotly.
+ */
+function groupAxis(
+  input: Framed<AttributionFigureInput>,
+  bars: readonly Bar[],
+  labels: readonly (readonly string[])[],
+  labelBars: boolean,
+): { x: Axis; texts: string[] } {
+  const range = [-0.5, labels.length - 0.5] as const;
+  const axis = makeAxis("attributionFigure: x", { name: "case", range }, [0]);
+  const ticks = [
+    ...labels.map((lines, at) => ({ at, text: joinLines(labelBars ? ["", ...lines] : lines) })),
+    ...(labelBars
+      ? bars.map((bar) => ({ at: barPosition(bar), text: bar.model ? "model" : "simulated" }))
+      : []),
+  ];
+  return {
+    x: { ...withTicks(axis, ticks), title: input.groupName ?? "" },
+    texts: ticks.map((tick) => tick.text),
+  };
+}

@@ -1,0 +1,351 @@
+/** CDF plots. The empirical CDF is a step function, and the model's CDF is a dashed line. */
+import type { Dash, Data } from "plotly.js";
+import { DomainError, refuseStray, refuseUnknown, show, UsageError } from "../../core/errors.ts";
+import { type Axis, type AxisInput, axesIn, fractionAt, makeAxis, tickWidth } from "../axis.ts";
+import { type Chart, chart } from "../chart.ts";
+import { finite, nonEmpty } from "../checks.ts";
+import { withOpacity } from "../color.ts";
+import { areaOf, baseLayout, CONFIG, type Figure, legendName } from "../figure.ts";
+import type { FigureText, Framed } from "../figure-text.ts";
+import { withEntries } from "../narrow.ts";
+import { INK, type SeriesStyle, seriesStyles } from "../palette.ts";
+import { escapeText } from "../text.ts";
+import { checkLevel } from "./series.ts";
+
+/** A point on a CDF: P(X <= x) = p. */
+export interface ProbabilityPoint {
+  readonly x: number;
+  readonly p: number;
+}
+
+/** One distribution, given as samples, a model's CDF, or both. Values are in SI units. */
+export interface CdfSeries {
+  readonly name: string;
+  readonly samples?: ArrayLike<number>;
+  readonly model?: readonly ProbabilityPoint[];
+  /** Single percentiles that a model predicts. They are drawn as open markers. */
+  readonly percentiles?: readonly ProbabilityPoint[];
+  /** Percentiles that were measured on a real system. They are drawn as stars. */
+  readonly measured?: readonly ProbabilityPoint[];
+}
+
+/** Input to `cdfFigure`: one or more distributions of the same quantity. */
+export interface CdfFigureInput extends FigureText {
+  readonly x: AxisInput;
+  readonly series: readonly CdfSeries[];
+  /** Whether to plot the CCDF, P(X > x), on a log axis, which makes the tail visible. */
+  readonly complementary?: boolean;
+  /**
+   * Confidence level, in percent, of a band around each empirical CDF. The band uses the
+   * Dvoretzky-Kiefer-Wolfowitz inequality with Massart's constant (Ann. Prob. 18(3), 1990). It is valid only
+   * for independent samples, and consecutive latencies from one run are not independent.
+   */
+  readonly band?: number;
+}
+
+const KEYS = ["x", "series", "complementary", "band"];
+/** Maximum number of steps drawn per CDF. Half are spaced evenly, and half are concentrated in the tail. */
+const MAX_STEPS = 400;
+
+type Point = readonly [number, number];
+
+/**
+ * Draws the cumulative distribution functions (CDFs) of samples and models.
+ *
+ * @param input up to 8 series, in SI units
+ * @throws DomainError if there are no series, a sample list is empty, a value is not finite, or a probability
+ *   is outside 0 to 1
+ * @example
+ * cdfFigure({ title: "Half within 1 ms", x: { name: "latency", dimension: "time" }, series: [{ name: "run", samples: [0.001, 0.002] }] }).layout.xaxis.title.text; // => "latency [ms]"
+ */
+export function cdfFigure(input: CdfFigureInput): Chart {
+  return chart("cdfFigure", KEYS, input, draw);
+}
+
+function draw(where: string, input: Framed<CdfFigureInput>): Figure {
+  if (input.band !== undefined) checkLevel(`${where}: band`, input.band);
+  const series = nonEmpty(where, "series", input.series, "distribution").map((s, i) =>
+    readSeries(where, i, s, input),
+  );
+  const xs = series.flatMap((s) =>
+    [...s.stairs, ...s.model, ...s.percentiles, ...s.measured].map(([x]) => x),
+  );
+  const ps = series.flatMap((s) => [...s.stairs, ...s.model, ...s.measured].map(([, p]) => p));
+  const x = makeAxis(`${where}: x`, input.x, xs);
+  const y = probabilityAxis(where, input, ps);
+  const styles = seriesStyles(series.length, where);
+  const traces: Data[] = [
+    ...series.flatMap((s, i) => bandTrace(s, x, y, styles[i])),
+    ...series.flatMap((s, i) => lineTraces(s, x, styles[i], y, series.length > 1)),
+    ...series.flatMap((s, i) =>
+      markerTraces(s, x, y, styles[i], series.length > 1 ? (i + 0.5) / series.length : null),
+    ),
+    ...styleLegend(series, input.band),
+  ];
+  const data = withEntries(traces, input.width);
+  const needs = { tickWidth: tickWidth(y, 12) };
+  const area = areaOf(input, data, needs);
+  return {
+    data,
+    layout: { ...baseLayout(input, data, area, needs), ...axesIn(area, x, y) },
+    config: CONFIG,
+  };
+}
+
+interface Distribution {
+  readonly name: string;
+  readonly stairs: readonly Point[];
+  readonly model: readonly Point[];
+  readonly percentiles: readonly Point[];
+  readonly measured: readonly Point[];
+  readonly low: readonly Point[];
+  readonly high: readonly Point[];
+}
+
+function readSeries(where: string, index: number, series: CdfSeries, input: CdfFigureInput): Distribution {
+  const at = `series[${index}]`;
+  refuseUnknown(where, `option of ${at}`, Object.keys(series), [
+    "name",
+    "samples",
+    "model",
+    "percentiles",
+    "measured",
+  ]);
+  const complementary = input.complementary ?? false;
+  if (typeof series.name !== "string" || series.name === "")
+    throw new DomainError(`${where}: ${at}.name must be a non-empty string, got ${show(series.name)}`);
+  if (series.samples === undefined && series.model === undefined)
+    throw new UsageError(`${where}: ${at} must have samples, a model, or both, got neither`);
+  const keep = (points: readonly Point[]) =>
+    complementary ? points.map(([x, p]) => [x, 1 - p] as const).filter(([, p]) => p > 0) : points;
+  const [model, percentiles, measured] = (["model", "percentiles", "measured"] as const).map((key) =>
+    keep(
+      (series[key] ?? []).map((point, i) => {
+        refuseStray(where, `${at}.${key}[${i}]`, point, ["x", "p"]);
+        const { x, p } = point;
+        finite(where, `${at}.${key}[${i}].x`, x);
+        if (!(p >= 0 && p <= 1))
+          throw new DomainError(
+            `${where}: ${at}.${key}[${i}].p must be a probability, 0 to 1, got ${show(p)}`,
+          );
+        return [x, p] as const;
+      }),
+    ),
+  );
+  if (series.samples === undefined)
+    return { name: series.name, stairs: [], model, percentiles, measured, low: [], high: [] };
+  const steps = empirical(where, at, series.samples);
+  const halfWidth = input.band === undefined ? 0 : massart(series.samples.length, input.band);
+  const shifted = (by: number) =>
+    staircase(steps).map(([x, p]) => [x, Math.min(1, Math.max(0, p + by))] as const);
+  return {
+    name: series.name,
+    stairs: keep(staircase(steps)),
+    model,
+    percentiles,
+    measured,
+    low: halfWidth === 0 ? [] : shifted(-halfWidth),
+    high: halfWidth === 0 ? [] : shifted(halfWidth),
+  };
+}
+
+/**
+ * Returns the half-width of the confidence band around an empirical CDF: sqrt(ln(2/alpha) / 2n) (Massart
+ * 1990).
+ */
+function massart(count: number, percent: number): number {
+  return Math.sqrt(Math.log(2 / (1 - percent / 100)) / (2 * count));
+}
+
+/** Returns the downsampled steps of the empirical CDF as [sample, cumulative fraction] pairs. */
+function empirical(where: string, at: string, samples: ArrayLike<number>): Point[] {
+  if (samples.length === 0)
+    throw new DomainError(`${where}: ${at}.samples must contain at least one sample, got []`);
+  for (let i = 0; i < samples.length; i++) finite(where, `${at}.samples[${i}]`, samples[i]);
+  const sorted = Float64Array.from(samples).sort((a, b) => a - b);
+  const n = sorted.length;
+  const ranks = new Set<number>([0, n - 1]);
+  if (n <= MAX_STEPS) for (let i = 0; i < n; i++) ranks.add(i);
+  else {
+    const half = MAX_STEPS / 2;
+    for (let k = 0; k <= half; k++) ranks.add(Math.round(((n - 1) * k) / half));
+    // Sample the upper tail on a log scale, with 1 - p going from 1 down to 1/n.
+    for (let k = 0; k <= half; k++) ranks.add(n - Math.max(1, Math.round(n ** (1 - k / half))));
+  }
+  return [...ranks].sort((a, b) => a - b).map((i) => [sorted[i], (i + 1) / n] as const);
+}
+
+/** Returns the corners of a step function that starts at 0. */
+function staircase(steps: readonly Point[]): Point[] {
+  let before = 0;
+  return steps.flatMap(([x, p]) => {
+    const corners: Point[] = [
+      [x, before],
+      [x, p],
+    ];
+    before = p;
+    return corners;
+  });
+}
+
+function probabilityAxis(where: string, input: CdfFigureInput, ps: readonly number[]): Axis {
+  const name = input.complementary ? `fraction with greater ${input.x.name}` : "cumulative probability";
+  if (!input.complementary) return makeAxis(`${where}: y`, { name, range: [0, 1.02] }, [0, 0.5, 1]);
+  const least = Math.min(0.1, ...ps.filter((p) => p > 0));
+  return makeAxis(`${where}: y`, { name, scale: "log", range: [least / 1.3, 1.3] }, [least, 1]);
+}
+
+function lineTraces(series: Distribution, x: Axis, style: SeriesStyle, y: Axis, isMarked: boolean): Data[] {
+  const trace = (points: readonly Point[], source: string, parts: Partial<Data>): Data =>
+    ({
+      type: "scatter",
+      mode: "lines",
+      x: points.map(([at]) => at / x.factor),
+      y: points.map(([, p]) => p),
+      xaxis: "x",
+      yaxis: "y",
+      legendgroup: series.name,
+      name: escapeText(`${series.name} · ${source}`),
+      showlegend: false,
+      // Use a template instead of one string per point, because a CDF has many points.
+      hovertemplate: `${escapeText(`${series.name} · ${source}`)}<br>${escapeText(x.name)} %{x:.4~g} ${escapeText(x.unit)}<br>${escapeText(y.name)} %{y:.4~g}<extra></extra>`,
+      ...parts,
+    }) as Data;
+  const dashed = { color: style.color, width: 2, dash: style.dash as Dash };
+  const name = legendName(series.name);
+  const both = series.stairs.length > 0;
+  return [
+    ...(both
+      ? [
+          trace(series.stairs, "simulated", {
+            name,
+            showlegend: !isMarked,
+            line: { color: style.color, width: 2 },
+          }),
+        ]
+      : []),
+    ...(series.model.length > 0
+      ? [trace(series.model, "model", both ? { line: dashed } : { name, showlegend: true, line: dashed })]
+      : []),
+  ];
+}
+
+/** Number of symbols along each empirical CDF. */
+const SYMBOLS = 4;
+
+const starOf = (color: string) => ({
+  symbol: "star",
+  size: 10,
+  color,
+  line: { width: 0.8, color: INK.text },
+});
+
+/**
+ * Draws predicted and measured percentiles, and symbols along the empirical CDF that identify it in grayscale.
+ *
+ * @param offset staggers the symbols of different series, from 0 to 1. With null, there are no symbols.
+ */
+function markerTraces(
+  series: Distribution,
+  x: Axis,
+  y: Axis,
+  style: SeriesStyle,
+  offset: number | null,
+): Data[] {
+  const { color, symbol } = style;
+  const trace = (points: readonly Point[], parts: Partial<Data>): Data =>
+    ({
+      type: "scatter",
+      mode: "markers",
+      x: points.map(([at]) => at / x.factor),
+      y: points.map(([, p]) => p),
+      legendgroup: series.name,
+      showlegend: false,
+      hoverinfo: "skip",
+      marker: { symbol, size: 7, color, line: { width: 1, color } },
+      ...parts,
+    }) as Data;
+  const open = { symbol: `${symbol}-open`, size: 11, color, line: { width: 1.5, color } };
+  const single = [
+    ...(series.percentiles.length === 0 ? [] : [trace(series.percentiles, { marker: open })]),
+    ...(series.measured.length === 0
+      ? []
+      : [trace(series.measured, { name: escapeText(`${series.name} · measured`), marker: starOf(color) })]),
+  ];
+  if (offset === null || series.stairs.length === 0) return single;
+  const marked = Array.from({ length: SYMBOLS }, (_, i) => {
+    const distance = ([, p]: Point): number => Math.abs(fractionAt(y, p) - (i + offset) / SYMBOLS);
+    return series.stairs.reduce((best, point) => (distance(point) < distance(best) ? point : best));
+  });
+  const key = { x: [null], y: [null], mode: "lines+markers", line: { color, width: 2 } } as Partial<Data>;
+  return [
+    trace(marked, {}),
+    trace([], { ...key, name: legendName(series.name), showlegend: true } as Partial<Data>),
+    ...single,
+  ];
+}
+
+function bandTrace(series: Distribution, x: Axis, y: Axis, style: SeriesStyle): Data[] {
+  if (series.low.length === 0) return [];
+  const outline = [...series.high, ...series.low.slice().reverse()];
+  const clamp = (p: number) => Math.min(y.range[1], Math.max(y.range[0], p));
+  const shown = y.log ? outline.map(([at, p]) => [at, 1 - p] as const) : outline;
+  return [
+    {
+      type: "scatter",
+      mode: "lines",
+      x: shown.map(([at]) => at / x.factor),
+      y: shown.map(([, p]) => clamp(p)),
+      xaxis: "x",
+      yaxis: "y",
+      name: escapeText(`${series.name} · band`),
+      legendgroup: series.name,
+      showlegend: false,
+      hoverinfo: "skip",
+      fill: "toself",
+      fillcolor: withOpacity(style.color, 0.18),
+      line: { width: 0, color: style.color },
+    },
+  ];
+}
+
+/** Returns the legend entries that explain the solid line, the band, and the dashed line. */
+function styleLegend(series: readonly Distribution[], band: number | undefined): Data[] {
+  const key = (name: string, parts: Partial<Data>): Data =>
+    ({
+      type: "scatter",
+      mode: "lines",
+      x: [null],
+      y: [null],
+      name,
+      legendgroup: `key ${name}`,
+      showlegend: true,
+      hoverinfo: "skip",
+      ...parts,
+    }) as Data;
+  const keys: Data[] = [];
+  if (series.some((s) => s.stairs.length > 0))
+    keys.push(key("simulated", { line: { color: INK.muted, width: 2 } }));
+  if (band !== undefined && series.some((s) => s.low.length > 0))
+    keys.push(
+      key(`${band}% band`, {
+        fill: "toself",
+        fillcolor: withOpacity(INK.muted, 0.25),
+        line: { width: 0, color: INK.muted },
+      }),
+    );
+  if (series.some((s) => s.model.length > 0))
+    keys.push(key("model", { line: { color: INK.muted, width: 2, dash: "7px,4px" as Dash } }));
+  if (series.some((s) => s.percentiles.length > 0)) {
+    const marker = {
+      symbol: "circle-open",
+      size: 11,
+      color: INK.muted,
+      line: { width: 1.5, color: INK.muted },
+    };
+    keys.push(key("model percentile", { mode: "markers", marker }));
+  }
+  if (series.some((s) => s.measured.length > 0))
+    keys.push(key("measured", { mode: "markers", marker: starOf(INK.muted) }));
+  return keys;
+}

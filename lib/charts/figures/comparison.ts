@@ -1,0 +1,331 @@
+/** Model accuracy plots: simulated against predicted values, or the relative error of each point. */
+import type { Data } from "plotly.js";
+import { DomainError, refuseUnknown, show, UsageError } from "../../core/errors.ts";
+import { type Axis, type AxisInput, axesIn, makeAxis, tickWidth, valueText, withTicks } from "../axis.ts";
+import { type Chart, chart } from "../chart.ts";
+import { finite, interval, nonEmpty } from "../checks.ts";
+import { withOpacity } from "../color.ts";
+import { areaOf, baseLayout, CONFIG, type Figure } from "../figure.ts";
+import type { FigureText, Framed } from "../figure-text.ts";
+import { heightBelow, isNarrow, withEntries } from "../narrow.ts";
+import { INK, VERDICT_STYLE } from "../palette.ts";
+import { escapeText } from "../text.ts";
+import { errorText } from "./heatmap-scale.ts";
+
+/** One point of a sweep, with its simulated value, predicted value, and verdict. Values are in SI units. */
+export interface ComparisonPoint {
+  /** Label of the point, such as `1 MiB, 1000/s`. */
+  readonly label: string;
+  readonly simulated: number;
+  readonly low?: number;
+  readonly high?: number;
+  readonly predicted: number;
+  readonly verdict: "agrees" | "differs" | "undecided";
+}
+
+/** Input to `comparisonFigure`: simulated and predicted values of one metric. */
+export interface ComparisonFigureInput extends FigureText {
+  /** The metric being compared, such as commit latency. */
+  readonly quantity: AxisInput;
+  readonly points: readonly ComparisonPoint[];
+  /** Tolerance as a fraction of the prediction, such as 0.05. Choose it before the run. */
+  readonly tolerance: number;
+  /** `scatter` (default) plots simulated against predicted. `error` plots each point's relative error. */
+  readonly view?: "scatter" | "error";
+}
+
+const KEYS = ["quantity", "points", "tolerance", "view"];
+const POINT_KEYS = ["label", "simulated", "low", "high", "predicted", "verdict"];
+const VERDICTS = ["agrees", "differs", "undecided"] as const;
+const MAX_LABELED_POINTS = 60;
+
+/**
+ * Draws simulated values against a model's predictions. The figure shows the line of exact agreement, the
+ * tolerance band, and each point with its confidence interval. Symbol and color indicate the verdict, and the
+ * legend counts each verdict.
+ *
+ * @param input values in SI units
+ * @throws DomainError if there are no points, a value is not finite, an interval does not contain its value,
+ *   the tolerance is negative, or the `error` view has a prediction of 0 or more than 60 points
+ * @throws UsageError for an unknown verdict or view
+ * @example
+ * comparisonFigure({ title: "T", quantity: { name: "latency", dimension: "time" }, points: [{ label: "a", simulated: 0.011, predicted: 0.01, verdict: "differs" }], tolerance: 0.05 }).layout.xaxis.title.text; // => "predicted latency [ms]"
+ */
+export function comparisonFigure(input: ComparisonFigureInput): Chart {
+  return chart("comparisonFigure", KEYS, input, draw);
+}
+
+function draw(where: string, input: Framed<ComparisonFigureInput>): Figure {
+  const points = nonEmpty(where, "points", input.points, "point");
+  for (const [i, point] of points.entries()) checkPoint(where, `points[${i}]`, point);
+  if (!(input.tolerance >= 0) || !Number.isFinite(input.tolerance))
+    throw new DomainError(`${where}: tolerance must be finite and >= 0, got ${show(input.tolerance)}`);
+  const view = input.view ?? "scatter";
+  if (view === "scatter") return scatterView(where, input);
+  if (view === "error") return errorView(where, input);
+  throw new UsageError(`${where}: view must be scatter or error, got ${show(view)}`);
+}
+
+function checkPoint(where: string, at: string, point: ComparisonPoint): void {
+  refuseUnknown(where, `option of ${at}`, Object.keys(point), POINT_KEYS);
+  finite(where, `${at}.simulated`, point.simulated);
+  finite(where, `${at}.predicted`, point.predicted);
+  interval(where, at, point.simulated, point);
+  if (!VERDICTS.includes(point.verdict))
+    throw new UsageError(
+      `${where}: ${at}.verdict must be one of ${VERDICTS.join(", ")}, got ${show(point.verdict)}`,
+    );
+}
+
+/** Returns the bounds of a point's confidence interval. Both default to the simulated value. */
+function ends(point: ComparisonPoint): [number, number] {
+  return [point.low ?? point.simulated, point.high ?? point.simulated];
+}
+
+function hover(point: ComparisonPoint, axis: Axis): string {
+  const [low, high] = ends(point);
+  const band = low === high ? "no interval" : `interval ${valueText(axis, low)} to ${valueText(axis, high)}`;
+  const error = point.predicted === 0 ? "" : errorText(point.simulated / point.predicted - 1);
+  return [
+    `${point.label} · ${point.verdict}`,
+    `simulated ${valueText(axis, point.simulated)}, ${band}`,
+    `predicted ${valueText(axis, point.predicted)}`,
+    ...(error === "" ? [] : [`error ${error}`]),
+  ]
+    .map(escapeText)
+    .join("<br>");
+}
+
+/** Draws error bars from [x0, y0, x1, y1] segments. */
+function intervalBars(
+  strokes: readonly (readonly [number, number, number, number])[],
+  color: string,
+): Data[] {
+  if (strokes.length === 0) return [];
+  return [
+    {
+      type: "scatter",
+      mode: "lines",
+      name: "interval",
+      x: strokes.flatMap(([x0, , x1]) => [x0, x1, null]),
+      y: strokes.flatMap(([, y0, , y1]) => [y0, y1, null]),
+      xaxis: "x",
+      yaxis: "y",
+      showlegend: false,
+      hoverinfo: "skip",
+      line: { color, width: 1.5 },
+    },
+  ];
+}
+
+/** Draws the points grouped by verdict, with each verdict's count in the legend. */
+function verdictTraces(
+  points: readonly ComparisonPoint[],
+  axis: Axis,
+  position: (point: ComparisonPoint, i: number) => readonly [number, number],
+  stroke: (point: ComparisonPoint, i: number) => readonly [number, number, number, number],
+): Data[] {
+  return VERDICTS.flatMap((verdict): Data[] => {
+    const own = points.map((point, i) => ({ point, i })).filter(({ point }) => point.verdict === verdict);
+    if (own.length === 0) return [];
+    const { color, symbol } = VERDICT_STYLE[verdict];
+    const at = own.map(({ point, i }) => position(point, i));
+    const strokes = own
+      .filter(({ point }) => point.low !== undefined)
+      .map(({ point, i }) => stroke(point, i));
+    return [
+      ...intervalBars(strokes, color),
+      {
+        type: "scatter",
+        mode: "markers",
+        name: `${verdict} (${own.length})`,
+        x: at.map(([x]) => x),
+        y: at.map(([, y]) => y),
+        xaxis: "x",
+        yaxis: "y",
+        legendgroup: verdict,
+        showlegend: true,
+        marker: {
+          symbol,
+          size: 9,
+          color,
+          line: {
+            width: symbol.includes("open") ? 1.8 : 0.8,
+            color: symbol === "circle" ? "#ffffff" : color,
+          },
+        },
+        text: own.map(({ point }) => hover(point, axis)),
+        hoverinfo: "text",
+      },
+    ];
+  });
+}
+
+function line(name: string, xs: readonly number[], ys: readonly number[], parts: Partial<Data>): Data {
+  return {
+    type: "scatter",
+    mode: "lines",
+    name,
+    x: [...xs],
+    y: [...ys],
+    xaxis: "x",
+    yaxis: "y",
+    legendgroup: name,
+    showlegend: true,
+    hoverinfo: "skip",
+    ...parts,
+  } as Data;
+}
+
+function toleranceName(tolerance: number): string {
+  return `tolerance ±${Number((100 * tolerance).toPrecision(3))}%`;
+}
+
+const BAND = {
+  fill: "toself",
+  fillcolor: withOpacity(INK.muted, 0.2),
+  line: { width: 0, color: INK.muted },
+} as const;
+
+function scatterView(where: string, input: Framed<ComparisonFigureInput>): Figure {
+  const { points, tolerance, quantity } = input;
+  const log = quantity.scale === "log";
+  const values = points.flatMap((point) => [point.simulated, point.predicted]);
+  const bounds = points.flatMap(ends).filter((end) => Number.isFinite(end) && (!log || end > 0));
+  const axis = makeAxis(`${where}: quantity`, quantity, [...values, ...bounds], { fromZero: true });
+  const x = { ...axis, title: axis.title.replace(axis.name, `predicted ${axis.name}`) };
+  const y = { ...axis, title: axis.title.replace(axis.name, `simulated ${axis.name}`) };
+  const [low, high] = axis.range;
+  const clamp = (v: number) => Math.min(high, Math.max(low, v));
+  const unit = (v: number) => v / axis.factor;
+  const band = bandCorners(low, high, tolerance);
+  const traces: Data[] = [
+    ...(tolerance > 0 ? [line(toleranceName(tolerance), band.x, band.y, BAND)] : []),
+    line("predicted = simulated", [low, high], [low, high], {
+      line: { color: INK.text, width: 1.2, dash: "dash" },
+    }),
+    ...verdictTraces(
+      points,
+      axis,
+      (p) => [unit(p.predicted), unit(p.simulated)],
+      (p) => [unit(p.predicted), clamp(unit(ends(p)[0])), unit(p.predicted), clamp(unit(ends(p)[1]))],
+    ),
+  ];
+  // Make the plot nearly square, because both axes have the same range.
+  const text = { width: 700, ...(isNarrow(input.width) ? {} : { height: 560 }), ...input };
+  const needs = { tickWidth: tickWidth(axis, 12), shape: 0.85 };
+  const data = withEntries(traces, text.width);
+  const area = areaOf(text, data, needs);
+  return {
+    data,
+    layout: { ...baseLayout(text, data, area, needs), ...axesIn(area, x, y) },
+    config: CONFIG,
+  };
+}
+
+/** Returns the polygon of the band simulated = predicted × (1 ± tolerance). */
+function bandCorners(low: number, high: number, tolerance: number): { x: number[]; y: number[] } {
+  const up = 1 + tolerance;
+  const down = Math.max(0, 1 - tolerance);
+  // End each edge at the border of the plot area, so that no clipping is needed.
+  const upper: [number, number][] = [
+    [low, Math.min(high, Math.max(low, low * up))],
+    [high / up, high],
+    [high, high],
+  ];
+  const lower: [number, number][] =
+    down > 0 && low / down < high
+      ? [
+          [high, high * down],
+          [Math.max(low, low / down), Math.max(low, low / down) * down],
+          [low, low],
+        ]
+      : [
+          [high, low],
+          [low, low],
+        ];
+  const corners = [...upper, ...lower];
+  return { x: corners.map(([x]) => x), y: corners.map(([, y]) => y) };
+}
+
+function errorView(where: string, input: Framed<ComparisonFigureInput>): Figure {
+  const { points, tolerance } = input;
+  checkErrorPoints(where, points);
+  const error = (point: ComparisonPoint, v: number) => (v - point.predicted) / Math.abs(point.predicted);
+  const errors = points.flatMap((p) => [
+    error(p, p.simulated),
+    ...ends(p)
+      .filter(Number.isFinite)
+      .map((end) => error(p, end)),
+  ]);
+  const x = makeAxis(
+    `${where}: error`,
+    { name: "relative error (simulated − predicted)/predicted", unit: "%" },
+    [...errors, tolerance, -tolerance, 0],
+  );
+  const clamp = (v: number) => Math.min(x.range[1], Math.max(x.range[0], v));
+  const row = (i: number) => points.length - 1 - i;
+  const rows = makeAxis(`${where}: points`, { name: "point", range: [-0.6, points.length - 0.4] }, [0]);
+  const y = {
+    ...withTicks(
+      rows,
+      points.map((point, i) => ({ at: row(i), text: point.label })),
+    ),
+    title: "",
+  };
+  const quantity = makeAxis(
+    `${where}: quantity`,
+    { ...input.quantity, scale: "linear" },
+    points.map((p) => p.simulated),
+  );
+  const [bottom, top] = y.range;
+  const tolerancePercent = tolerance * 100;
+  const traces: Data[] = [
+    ...(tolerance > 0
+      ? [
+          line(
+            toleranceName(tolerance),
+            [-tolerancePercent, tolerancePercent, tolerancePercent, -tolerancePercent],
+            [bottom, bottom, top, top],
+            BAND,
+          ),
+        ]
+      : []),
+    line("predicted = simulated", [0, 0], [bottom, top], {
+      line: { color: INK.text, width: 1.2, dash: "dash" },
+    }),
+    ...verdictTraces(
+      points,
+      quantity,
+      (p, i) => [100 * error(p, p.simulated), row(i)],
+      (p, i) => [clamp(100 * error(p, ends(p)[0])), row(i), clamp(100 * error(p, ends(p)[1])), row(i)],
+    ),
+  ];
+  const data = withEntries(traces, input.width);
+  const text = {
+    height: 200 + 22 * points.length + (isNarrow(input.width) ? heightBelow(data, input.width ?? 0) : 0),
+    ...input,
+  };
+  const needs = { tickWidth: tickWidth(y, 12) - 26 };
+  const area = areaOf(text, data, needs);
+  return {
+    data,
+    layout: {
+      ...baseLayout(text, data, area, needs),
+      ...axesIn(area, x, y),
+    },
+    config: CONFIG,
+  };
+}
+
+function checkErrorPoints(where: string, points: readonly ComparisonPoint[]): void {
+  if (points.length > MAX_LABELED_POINTS)
+    throw new DomainError(
+      `${where}: view "error" can show at most ${MAX_LABELED_POINTS} points (use view "scatter" for more), got ${points.length}`,
+    );
+  for (const [i, point] of points.entries())
+    if (point.predicted === 0)
+      throw new DomainError(
+        `${where}: points[${i}].predicted must be nonzero to plot a relative error, got 0`,
+      );
+}

@@ -1,0 +1,218 @@
+/** Input types and validation for line charts. */
+import { DomainError, refuseStray, refuseUnknown, show } from "../../core/errors.ts";
+import type { AxisInput } from "../axis.ts";
+import { finite, interval, nonEmpty } from "../checks.ts";
+import { extent } from "../ticks.ts";
+
+/**
+ * A simulated value and its confidence interval at one point of a sweep, in SI units. An infinite bound is
+ * drawn to the edge of the plot.
+ */
+export interface EstimatePoint {
+  readonly x: number;
+  readonly y: number;
+  readonly low?: number;
+  readonly high?: number;
+  /** The lowest and highest value of any single run, which is drawn as a pale bar. */
+  readonly range?: readonly [low: number, high: number];
+  /** Extra tooltip text, such as `90% got no reply`. */
+  readonly note?: string;
+}
+
+/** A model's prediction at one point, in SI units, or the reason why the model is unstable there. */
+export type ModelPoint =
+  | { readonly x: number; readonly y: number }
+  | { readonly x: number; readonly unstable: string };
+
+/** One line of a chart, with any of simulated points, real measurements, and model points. */
+export interface SeriesInput {
+  /** Series name, such as `1 MiB`. Lines of the same series share a color. */
+  readonly series?: string;
+  /** Metric name, such as `p50` or `p99`. Metrics of the same series differ in marker fill. */
+  readonly measure?: string;
+  readonly simulated?: readonly EstimatePoint[];
+  /** Measurements of a real system. They are drawn as stars, with their own error bars. */
+  readonly measured?: readonly EstimatePoint[];
+  /** Legend name for the measurements. Defaults to `measured`. */
+  readonly measuredName?: string;
+  readonly model?: readonly ModelPoint[];
+  /** The x values at which the model does not apply. Its line is interrupted there. */
+  readonly modelGaps?: readonly number[];
+  /** Legend name for the model, to distinguish it from other models in the chart. Defaults to `model`. */
+  readonly modelName?: string;
+}
+
+/** A vertical line that marks the highest load that meets a target. */
+export interface KneeInput {
+  readonly x: number;
+  /** Label text, to which the value is appended. Defaults to `knee`. */
+  readonly label?: string;
+}
+
+/** A horizontal line that marks a target, such as a latency SLO. */
+export interface TargetInput {
+  readonly y: number;
+  /** Label text, to which the value is appended. Defaults to `target`. */
+  readonly label?: string;
+}
+
+/** The contents of one panel. */
+export interface PanelInput {
+  readonly series: readonly SeriesInput[];
+  readonly knees?: readonly KneeInput[];
+  readonly target?: TargetInput;
+}
+
+/** A validated line, with its points sorted by x. */
+export interface SeriesLine {
+  readonly series: string;
+  readonly measure: string;
+  readonly simulated: readonly EstimatePoint[];
+  readonly measured: readonly EstimatePoint[];
+  readonly measuredName: string;
+  readonly model: readonly ModelPoint[];
+  readonly modelGaps: readonly number[];
+  readonly modelName: string;
+}
+
+const POINT_KEYS = ["x", "y", "low", "high", "range", "note"];
+const SERIES_KEYS = [
+  "series",
+  "measure",
+  "simulated",
+  "measured",
+  "measuredName",
+  "model",
+  "modelGaps",
+  "modelName",
+];
+
+/** Validates a panel and returns its lines. */
+export function readLines(where: string, panel: PanelInput): SeriesLine[] {
+  const lines = nonEmpty(where, "series", panel.series, "series").map((input, i) =>
+    readLine(where, `series[${i}]`, input),
+  );
+  const seen = new Set<string>();
+  for (const { series, measure } of lines) {
+    const name = JSON.stringify([series, measure]);
+    if (seen.has(name))
+      throw new DomainError(
+        `${where}: each pair of series and measure must be unique, got ${show([series, measure])} twice`,
+      );
+    seen.add(name);
+  }
+  for (const [i, knee] of (panel.knees ?? []).entries()) {
+    refuseStray(where, `knees[${i}]`, knee, ["x", "label"]);
+    finite(where, `knees[${i}].x`, knee.x);
+  }
+  if (panel.target !== undefined) {
+    refuseStray(where, "target", panel.target, ["y", "label"]);
+    finite(where, "target.y", panel.target.y);
+  }
+  return lines;
+}
+
+function readLine(where: string, name: string, input: SeriesInput): SeriesLine {
+  if (input === null || typeof input !== "object")
+    throw new DomainError(`${where}: ${name} must be { series, simulated, model }, got ${show(input)}`);
+  refuseUnknown(where, `option of ${name}`, Object.keys(input), SERIES_KEYS);
+  const { series = "", measure = "", simulated = [], model = [], modelName = "" } = input;
+  const { measured = [], measuredName = "measured", modelGaps = [] } = input;
+  if (simulated.length + measured.length + model.length === 0)
+    throw new DomainError(`${where}: ${name} must contain at least one simulated or model point, got none`);
+  for (const [kind, points] of Object.entries({ simulated, measured }))
+    for (const [i, point] of points.entries()) {
+      refuseStray(where, `${name}.${kind}[${i}]`, point, POINT_KEYS);
+      finite(where, `${name}.${kind}[${i}].x`, point.x);
+      finite(where, `${name}.${kind}[${i}].y`, point.y);
+      interval(where, `${name}.${kind}[${i}]`, point.y, point);
+      for (const end of point.range ?? []) finite(where, `${name}.${kind}[${i}].range`, end);
+    }
+  for (const [i, x] of modelGaps.entries()) finite(where, `${name}.modelGaps[${i}]`, x);
+  for (const [i, point] of model.entries()) {
+    refuseStray(where, `${name}.model[${i}]`, point, ["x", "unstable" in point ? "unstable" : "y"]);
+    finite(where, `${name}.model[${i}].x`, point.x);
+    if ("unstable" in point) {
+      if (typeof point.unstable !== "string" || point.unstable === "")
+        throw new DomainError(
+          `${where}: ${name}.model[${i}].unstable must be a non-empty reason, got ${show(point.unstable)}`,
+        );
+    } else finite(where, `${name}.model[${i}].y`, point.y);
+  }
+  return {
+    series,
+    measure,
+    simulated: [...simulated].sort((a, b) => a.x - b.x),
+    model: [...model].sort((a, b) => a.x - b.x),
+    measured: [...measured].sort((a, b) => a.x - b.x),
+    measuredName,
+    modelGaps,
+    modelName,
+  };
+}
+
+/** Returns true if a line has a model with at least one prediction. */
+export const hasPrediction = (line: Pick<SeriesInput, "model">): boolean =>
+  (line.model ?? []).some((point) => !("unstable" in point));
+
+/** Largest relative distance between a stable and an unstable point that still locates a saturation point. */
+const LIMIT_PRECISION = 1e-3;
+
+/** Returns the x values at which a model saturates, as far as its points locate them precisely. */
+export function limitsOf(model: readonly ModelPoint[]): number[] {
+  return model.slice(1).flatMap((point, i) => {
+    const before = model[i];
+    const isEdge = "unstable" in point !== "unstable" in before;
+    const isTight = point.x - before.x <= LIMIT_PRECISION * Math.abs(point.x);
+    return isEdge && isTight ? ["unstable" in point ? point.x : before.x] : [];
+  });
+}
+
+/** Collects all x and y values that the panels' axes must cover, in SI units. */
+export function valuesOf(
+  panels: readonly { lines: readonly SeriesLine[]; input: PanelInput }[],
+  y: AxisInput,
+): { xs: number[]; ys: number[] } {
+  const [xs, ys]: [number[], number[]] = [[], []];
+  for (const { lines, input } of panels) {
+    const points = lines.flatMap(({ simulated, measured }) => [...simulated, ...measured]);
+    const observed = points.flatMap((point) => [point.y, ...endsToShow(point, y), ...(point.range ?? [])]);
+    for (const { x } of [...points, ...lines.flatMap((line) => line.model)]) xs.push(x);
+    for (const value of observed) ys.push(value);
+    for (const { model } of lines) for (const value of predictionsToShow(model, observed, y)) ys.push(value);
+    for (const knee of input.knees ?? []) xs.push(knee.x);
+    if (input.target !== undefined) ys.push(input.target.y);
+  }
+  return { xs, ys };
+}
+
+/** Minimum number of points from which the shape of a curve reveals an asymptote. */
+const DENSE = 30;
+
+/**
+ * Returns the predictions that the axis must cover. A curve that diverges leaves the plot a little above the
+ * observed values, because its asymptote would otherwise flatten them.
+ */
+function predictionsToShow(
+  model: readonly ModelPoint[],
+  observed: readonly number[],
+  y: AxisInput,
+): number[] {
+  const values = model.flatMap((point) => ("unstable" in point ? [] : [point.y])).sort((a, b) => a - b);
+  const quantile = (q: number): number => values[Math.floor(q * (values.length - 1))];
+  const isSteep = values.length >= DENSE && quantile(1) > 3 * quantile(0.9);
+  const diverges = observed.length > 0 ? isSteep || values.length < model.length : limitsOf(model).length > 0;
+  if (!diverges || !(quantile(0.5) > 0)) return values;
+  const headroom = y.scale === "log" ? 2.5 : 1.25;
+  const ceiling = headroom * Math.max(extent(observed)[1], (observed.length > 0 ? 1.25 : 4) * quantile(0.5));
+  return values.map((value) => Math.min(value, ceiling));
+}
+
+/**
+ * Returns the interval bounds that the axis must cover. Skips infinite bounds and, on a log axis, bounds more
+ * than 10 times above or below the estimate.
+ */
+function endsToShow({ y: value, low, high }: EstimatePoint, y: AxisInput): number[] {
+  const ends = [low, high].filter((end): end is number => end !== undefined && Number.isFinite(end));
+  return y.scale === "log" ? ends.filter((end) => end >= value / 10 && end <= value * 10) : ends;
+}

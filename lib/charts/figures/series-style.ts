@@ -1,0 +1,81 @@
+/** Assigns colors, markers, and dash patterns to the lines of a chart. */
+import { DomainError, show } from "../../core/errors.ts";
+import { type SeriesStyle, seriesStyles } from "../palette.ts";
+import { hasPrediction, type SeriesLine } from "./series-input.ts";
+
+/**
+ * The styles of a chart's lines. Color encodes the series, and marker fill encodes the metric. With a single
+ * series, color encodes the metric instead.
+ */
+export interface Styling {
+  readonly colours: ReadonlyMap<string, SeriesStyle>;
+  readonly fills: ReadonlyMap<string, string>;
+  /**
+   * Dash pattern of each metric that has a model but no simulated points. These patterns apply only if other
+   * metrics in the chart are simulated.
+   */
+  readonly extraDashes: ReadonlyMap<string, string>;
+  readonly bySeries: boolean;
+  /** True if any line has a model prediction. */
+  readonly modelled: boolean;
+}
+
+/** Plotly symbol suffixes for the first, second, and third metric: filled, open, and open with a dot. */
+const MARKER_FILLS = ["", "-open", "-open-dot"];
+
+/** Dash patterns of the primary model and of additional models, in charts that compare several. */
+export const PRIMARY_DASH = "7px,4px";
+const EXTRA_DASHES = ["1.5px,3px", "10px,3px,1.5px,3px", "1.5px,6px"];
+
+/**
+ * Assigns a style to each series and metric.
+ *
+ * @throws DomainError if there are more than 8 series, or several series with more than 3 metrics
+ */
+export function styleLines(where: string, lines: readonly SeriesLine[]): Styling {
+  const series = [...new Set(lines.map((line) => line.series))];
+  const measures = [...new Set(lines.map((line) => line.measure))];
+  const simulated = measures.filter((measure) =>
+    lines.some((line) => line.measure === measure && line.simulated.length + line.measured.length > 0),
+  );
+  // Named models are told apart by their dashes, as in a chart with several series, if there are enough.
+  const hasRivals =
+    lines.some(({ modelName }) => modelName !== "") &&
+    simulated.length > 0 &&
+    simulated.length <= MARKER_FILLS.length &&
+    measures.length > simulated.length &&
+    measures.length <= simulated.length + EXTRA_DASHES.length;
+  const bySeries = series.length > 1 || measures.length === 1 || hasRivals;
+  const further =
+    bySeries && simulated.length > 0 ? measures.filter((measure) => !simulated.includes(measure)) : [];
+  const filled = measures.filter((measure) => !further.includes(measure));
+  for (const [most, list] of [
+    [MARKER_FILLS.length, filled] as const,
+    [EXTRA_DASHES.length, further] as const,
+  ])
+    if (bySeries && list.length > most)
+      throw new DomainError(
+        `${where}: a chart with several series can show at most ${most} metrics, got ${show(list)}`,
+      );
+  const named = bySeries ? series : measures;
+  const styles = seriesStyles(named.length, where);
+  const fills = bySeries ? filled : [""];
+  return {
+    bySeries,
+    modelled: lines.some(hasPrediction),
+    colours: new Map(named.map((name, i) => [name, styles[i]])),
+    fills: new Map(fills.map((name, i) => [name, MARKER_FILLS[i]])),
+    extraDashes: new Map(further.map((name, i) => [name, EXTRA_DASHES[i]])),
+  };
+}
+
+/** Returns a line's legend group, style, and marker fill. */
+export function styleOf(
+  styling: Styling,
+  line: SeriesLine,
+): { name: string; style: SeriesStyle; fill: string } {
+  const name = styling.bySeries ? line.series : line.measure;
+  const style = styling.colours.get(name);
+  if (style === undefined) throw new Error(`charts: no style for ${name}`);
+  return { name, style, fill: styling.fills.get(line.measure) ?? "" };
+}

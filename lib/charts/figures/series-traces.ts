@@ -1,0 +1,452 @@
+/** Draws one panel of a line chart: simulated and measured points, their intervals, and model lines. */
+import type { Dash, Data, Shape } from "plotly.js";
+import { type Axis, coordinate, fractionAt, valueText } from "../axis.ts";
+import { withOpacity } from "../color.ts";
+import { legendName, type TopLabel } from "../figure.ts";
+import { INK, type SeriesStyle } from "../palette.ts";
+import { escapeText } from "../text.ts";
+import {
+  type EstimatePoint,
+  hasPrediction,
+  limitsOf,
+  type PanelInput,
+  type SeriesLine,
+} from "./series-input.ts";
+import { PRIMARY_DASH, type Styling, styleOf } from "./series-style.ts";
+
+export { PRIMARY_DASH, type Styling, styleLines, styleOf } from "./series-style.ts";
+
+/** The traces, labels, and shapes of one panel. */
+export interface Panel {
+  readonly data: Data[];
+  readonly labels: TopLabel[];
+  readonly shapes: Partial<Shape>[];
+}
+
+/** The legend's label for data points. */
+export type PointWord = "simulated" | "measured";
+
+/** A panel's axes and their Plotly IDs. */
+export interface PanelAxes {
+  readonly x: Axis;
+  readonly y: Axis;
+  readonly xref: string;
+  readonly yref: string;
+  /** Vertical extent of the panel in paper coordinates, for drawing vertical lines. */
+  readonly domain: readonly [number, number];
+  /** Confidence level in percent, shown in tooltips. */
+  readonly level: number;
+  readonly points: PointWord;
+}
+
+/** Draws one panel. Bands are drawn first, so that they do not cover the points of other series. */
+export function drawPanel(
+  lines: readonly SeriesLine[],
+  input: PanelInput,
+  axes: PanelAxes,
+  styling: Styling,
+): Panel {
+  const all = lines.flatMap((line) => unstableRegions(line, axes, styling));
+  const regions = all.filter(
+    (region, i) => all.findIndex((r) => r.text === region.text && r.from === region.from) === i,
+  );
+  // With several series, shading one model's unstable range would cover the valid points of the others.
+  const shaded = hasSeveralSeries(styling) ? [] : regions;
+  const knees = (input.knees ?? []).map((knee) => ({
+    at: knee.x / axes.x.factor,
+    text: `${knee.label ?? "knee"}: ${valueText(axes.x, knee.x)}`,
+  }));
+  return {
+    data: [
+      ...lines.flatMap((line) => bandTraces(line, axes, styling)),
+      ...lines.flatMap((line) => rangeTraces(line, axes, styling)),
+      ...lines.flatMap((line) => modelTrace(line, axes, styling)),
+      ...lines.flatMap((line) => simulatedTrace(line, axes, styling)),
+      ...lines.flatMap((line) => measuredTrace(line, axes, styling)),
+      ...lines.flatMap((line) => unstableMarks(line, axes, styling)),
+      ...targetTrace(input, axes),
+    ],
+    labels: [
+      ...regions.flatMap(({ from, to, limits, text, color }) => {
+        if (text === "") return [];
+        const [left, right] = limits.length > 0 ? [limits[0], limits[0]] : [from, to];
+        return [{ ...labelOver(axes.x, left, right, text, color), region: true }];
+      }),
+      ...knees.map(({ at, text }) => labelOver(axes.x, at, at, text, INK.text)),
+    ],
+    shapes: [
+      ...shaded.map((region) => shade(region, axes)),
+      ...regions.flatMap(({ limits, color }) =>
+        limits.map((at) => verticalLine("saturation", at, { ...LIMIT_LINE, color }, axes)),
+      ),
+      ...knees.map(({ at }) => verticalLine("knee", at, { color: INK.text, width: 1.4, dash: "dot" }, axes)),
+    ],
+  };
+}
+
+function labelOver(x: Axis, from: number, to: number, text: string, color: string): TopLabel {
+  const position = (coordinate(x, from) + coordinate(x, to)) / 2;
+  return {
+    text,
+    color,
+    region: false,
+    fraction: (fractionAt(x, from) + fractionAt(x, to)) / 2,
+    coordinate: position,
+  };
+}
+
+/** Formats a point's tooltip. */
+function hoverText(head: string, axes: PanelAxes, x: number, values: readonly string[]): string {
+  const position = `${axes.x.name} ${valueText(axes.x, x)}`;
+  return [head, position, ...values]
+    .filter((line) => line !== "")
+    .map(escapeText)
+    .join("<br>");
+}
+
+function heading(line: SeriesLine, source: string): string {
+  return [line.series, line.measure, source].filter((word) => word !== "").join(" · ");
+}
+
+/** Returns the inclusive index ranges of consecutive items that pass `test`. */
+function runs<T>(items: readonly T[], test: (item: T) => boolean): { from: number; to: number }[] {
+  const found: { from: number; to: number }[] = [];
+  for (const [i, item] of items.entries()) {
+    if (!test(item)) continue;
+    const last = found[found.length - 1];
+    if (last !== undefined && last.to === i - 1) last.to = i;
+    else found.push({ from: i, to: i });
+  }
+  return found;
+}
+
+/** Maximum number of points in a line with error bars. More bars would merge, so they become a band. */
+const MAX_ERROR_BARS = 40;
+
+/** Returns true if a line's confidence intervals are drawn as a band. */
+export const isBanded = (line: SeriesLine): boolean => line.simulated.length > MAX_ERROR_BARS;
+
+/** Draws the confidence intervals of a long line as filled bands. An isolated interval is a bar. */
+function bandTraces(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
+  if (!isBanded(line)) return [];
+  const { name, style } = styleOf(styling, line);
+  const [floor, ceiling] = axes.y.range;
+  const clamp = (end: number) => Math.min(ceiling, Math.max(floor, end / axes.y.factor));
+  return runs(line.simulated, (point) => point.low !== undefined && point.high !== undefined).map(
+    ({ from, to }) => {
+      const points = line.simulated.slice(from, to + 1);
+      const xs = points.map((p) => p.x / axes.x.factor);
+      const lows = points.map((p) => clamp(p.low ?? p.y));
+      const highs = points.map((p) => clamp(p.high ?? p.y));
+      const lone = points.length === 1;
+      return {
+        type: "scatter",
+        mode: "lines",
+        name: escapeText(heading(line, "interval")),
+        x: lone ? [xs[0], xs[0]] : [...xs, ...xs.slice().reverse()],
+        y: lone ? [lows[0], highs[0]] : [...highs, ...lows.slice().reverse()],
+        xaxis: axes.xref,
+        yaxis: axes.yref,
+        legendgroup: name,
+        showlegend: false,
+        hoverinfo: "skip",
+        line: { color: style.color, width: lone ? 2 : 0 },
+        ...(lone ? {} : { fill: "toself", fillcolor: withOpacity(style.color, 0.2) }),
+      } satisfies Data;
+    },
+  );
+}
+
+/** Returns the line style of the bar that shows the range of single runs. */
+export const rangeLine = (color: string): { color: string; width: number } => ({
+  color: withOpacity(color, 0.25),
+  width: 9,
+});
+
+/** Draws the range of single runs as a pale bar behind each simulated point that has one. */
+function rangeTraces(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
+  const { name, style } = styleOf(styling, line);
+  return line.simulated.flatMap(({ x, range }): Data[] =>
+    range === undefined
+      ? []
+      : [
+          {
+            type: "scatter",
+            mode: "lines",
+            name: escapeText(heading(line, "single runs")),
+            x: range.map(() => x / axes.x.factor),
+            y: range.map((end) => end / axes.y.factor),
+            xaxis: axes.xref,
+            yaxis: axes.yref,
+            legendgroup: name,
+            showlegend: false,
+            hoverinfo: "skip",
+            line: rangeLine(style.color),
+          },
+        ],
+  );
+}
+
+/**
+ * Returns the style of the line that connects simulated points. Points with a model are not connected, so that
+ * the only curve through them is the prediction. Beside other lines' models, the connector is pale.
+ */
+export function connectorOf(
+  line: SeriesLine,
+  styling: Styling,
+  color: string,
+): { color: string; width: number } {
+  const width = hasPrediction(line) && !isBanded(line) ? 0 : 1.4;
+  return { color: styling.modelled ? withOpacity(color, 0.4) : color, width };
+}
+
+/** Returns a series' marker size. It is small enough to leave short error bars visible. */
+export const markerSize = (style: SeriesStyle): number => 3 + style.size * 0.4;
+
+/** Returns the Plotly marker with the given symbol. */
+export function markerOf(symbol: string, color: string, size: number): object {
+  return { symbol, size, color, line: { width: 1.2, color } };
+}
+
+/** Returns the marker of measurements. Its shape differs from all simulated markers, and between series. */
+export function measuredMarker(styling: Styling, style: SeriesStyle, fill = ""): object {
+  const symbol = MEASURED_SYMBOLS[[...styling.colours.values()].indexOf(style) % MEASURED_SYMBOLS.length];
+  return { ...markerOf(`${symbol}${fill}`, style.color, 10), line: { width: 0.8, color: INK.text } };
+}
+
+const MEASURED_SYMBOLS = ["star", "hexagram", "star-diamond", "star-square"];
+
+/** Returns Plotly's error bars for the points. Infinite bounds end at the edge of the plot. */
+function errorBars(points: readonly EstimatePoint[], { y }: PanelAxes, color: string): object {
+  if (points.every((point) => point.low === undefined)) return {};
+  const length = (point: EstimatePoint, end: number | undefined, edge: number): number => {
+    if (end === undefined) return 0;
+    const isDrawable = Number.isFinite(end) && (!y.log || end > 0);
+    return Math.abs((isDrawable ? end / y.factor : edge) - point.y / y.factor);
+  };
+  const array = points.map((point) => length(point, point.high, y.range[1]));
+  const arrayminus = points.map((point) => length(point, point.low, y.range[0]));
+  return { error_y: { type: "data", symmetric: false, array, arrayminus, color, thickness: 1.2, width: 4 } };
+}
+
+/** Returns the positions and tooltips of a trace of points. */
+function pointsTrace(
+  head: string,
+  points: readonly EstimatePoint[],
+  axes: PanelAxes,
+  interval: string,
+): object {
+  return {
+    type: "scatter",
+    name: escapeText(head),
+    x: points.map((p) => p.x / axes.x.factor),
+    y: points.map((p) => p.y / axes.y.factor),
+    xaxis: axes.xref,
+    yaxis: axes.yref,
+    showlegend: false,
+    text: points.map((p) =>
+      hoverText(head, axes, p.x, [
+        `${axes.y.name} ${valueText(axes.y, p.y)}`,
+        p.low === undefined || p.high === undefined
+          ? "no interval"
+          : `${interval} ${valueText(axes.y, p.low)} to ${valueText(axes.y, p.high)}`,
+        p.note ?? "",
+      ]),
+    ),
+    hoverinfo: "text",
+  };
+}
+
+function simulatedTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
+  if (line.simulated.length === 0) return [];
+  const { name, style, fill } = styleOf(styling, line);
+  const connector = connectorOf(line, styling, style.color);
+  return [
+    {
+      ...pointsTrace(heading(line, axes.points), line.simulated, axes, `${axes.level}% interval`),
+      ...(isBanded(line) ? {} : errorBars(line.simulated, axes, style.color)),
+      mode: connector.width > 0 ? "lines+markers" : "markers",
+      legendgroup: name,
+      line: connector,
+      marker: markerOf(`${style.symbol}${fill}`, style.color, markerSize(style)),
+    } as Data,
+  ];
+}
+
+function measuredTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
+  if (line.measured.length === 0) return [];
+  const { name, style, fill } = styleOf(styling, line);
+  return [
+    {
+      ...pointsTrace(heading(line, line.measuredName), line.measured, axes, "interval"),
+      ...errorBars(line.measured, axes, INK.text),
+      mode: "markers",
+      legendgroup: name,
+      marker: measuredMarker(styling, style, fill),
+    } as Data,
+  ];
+}
+
+/** Returns the dash pattern of a line's model. */
+export function dashOf(line: SeriesLine, styling: Styling): string {
+  const first = styling.extraDashes.size > 0 ? PRIMARY_DASH : styleOf(styling, line).style.dash;
+  return styling.extraDashes.get(line.measure) ?? first;
+}
+
+/**
+ * Draws the model as a dashed line, with gaps where it is unstable or does not apply. A prediction without a
+ * neighbor is a short horizontal stroke.
+ */
+function modelTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
+  if (!hasPrediction(line)) return [];
+  const { name, style, fill } = styleOf(styling, line);
+  const points = [
+    ...line.model.map((p) => ({ x: p.x, y: "unstable" in p ? null : p.y })),
+    ...line.modelGaps.map((x) => ({ x, y: null })),
+  ].sort((a, b) => a.x - b.x);
+  const head = heading(line, "model");
+  const trace = (part: typeof points): object => ({
+    type: "scatter",
+    name: escapeText(head),
+    x: part.map((p) => p.x / axes.x.factor),
+    y: part.map((p) => (p.y === null ? null : p.y / axes.y.factor)),
+    xaxis: axes.xref,
+    yaxis: axes.yref,
+    legendgroup: name,
+    showlegend: false,
+    text: part.map(({ x, y }) =>
+      y === null ? "" : hoverText(head, axes, x, [`${axes.y.name} ${valueText(axes.y, y)}`]),
+    ),
+    hoverinfo: "text",
+  });
+  const isolated = runs(points, (p) => p.y !== null).flatMap(({ from, to }) =>
+    from === to ? [points[from]] : [],
+  );
+  const width = fill === "" && !styling.extraDashes.has(line.measure) ? 1.8 : 1.2;
+  const stroke = { color: style.color, width, dash: dashOf(line, styling) as Dash };
+  return [
+    { ...trace(points), mode: "lines", connectgaps: false, line: stroke },
+    ...(isolated.length === 0
+      ? []
+      : [{ ...trace(isolated), mode: "markers", marker: markerOf("line-ew-open", style.color, 14) }]),
+  ] as Data[];
+}
+
+/** Returns the unstable points of a model whose saturation point is unknown. Each gets a cross. */
+export function crossesOf({ model }: SeriesLine): { x: number; unstable: string }[] {
+  return limitsOf(model).length > 0 ? [] : model.flatMap((point) => ("unstable" in point ? [point] : []));
+}
+
+/** Draws crosses on the top edge. Their tooltips give the reason why the model is unstable. */
+function unstableMarks(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
+  const points = crossesOf(line);
+  if (points.length === 0) return [];
+  const { name, style } = styleOf(styling, line);
+  return [
+    {
+      type: "scatter",
+      mode: "markers",
+      name: escapeText(heading(line, "model unstable")),
+      x: points.map((p) => p.x / axes.x.factor),
+      y: points.map(() => axes.y.range[1]),
+      xaxis: axes.xref,
+      yaxis: axes.yref,
+      legendgroup: name,
+      showlegend: false,
+      cliponaxis: false,
+      marker: { symbol: "x", size: 7, color: style.color, line: { width: 0, color: style.color } },
+      text: points.map((p) => hoverText(heading(line, "model"), axes, p.x, [`unstable: ${p.unstable}`])),
+      hoverinfo: "text",
+    },
+  ];
+}
+
+/** An x range in which a model is unstable, in display units. */
+interface Region {
+  readonly from: number;
+  readonly to: number;
+  /** The ends of the range that are saturation points. */
+  readonly limits: readonly number[];
+  readonly text: string;
+  readonly color: string;
+}
+
+export const hasSeveralSeries = (styling: Styling): boolean => styling.bySeries && styling.colours.size > 1;
+
+/** The style of the vertical line at a saturation point. */
+const LIMIT_LINE = { width: 0.8, dash: "solid" } as const;
+
+/**
+ * Returns the x ranges in which a model is known to be unstable. A range that includes the first or the last
+ * point extends to the edge of the plot.
+ */
+function unstableRegions(line: SeriesLine, axes: PanelAxes, styling: Styling): Region[] {
+  const { model } = line;
+  const { x } = axes;
+  const several = hasSeveralSeries(styling);
+  const known = limitsOf(model);
+  return runs(model, (point) => "unstable" in point).map(({ from, to }) => {
+    const limits = known.filter((at) => at === model[from].x || at === model[to].x);
+    const value = limits.length === 0 ? "" : valueText(x, limits[0]).replace(" 1/s", "/s");
+    const alone = value === "" ? "model unstable" : `saturation: ${value}`;
+    return {
+      from: from === 0 ? x.range[0] : model[from].x / x.factor,
+      to: to === model.length - 1 ? x.range[1] : model[to].x / x.factor,
+      limits: limits.map((at) => at / x.factor),
+      text: several ? value : alone,
+      color: several ? styleOf(styling, line).style.color : INK.muted,
+    };
+  });
+}
+
+/** Shades a region in translucent gray. */
+function shade(region: Region, axes: PanelAxes): Partial<Shape> {
+  return {
+    type: "rect",
+    name: "unstable",
+    xref: axes.xref as "x",
+    yref: "paper",
+    x0: region.from,
+    x1: region.to,
+    y0: axes.domain[0],
+    y1: axes.domain[1],
+    fillcolor: withOpacity(INK.muted, 0.07),
+    line: { width: 0, color: INK.muted },
+    layer: "below",
+  };
+}
+
+function verticalLine(name: string, at: number, line: Shape["line"], axes: PanelAxes): Partial<Shape> {
+  return {
+    type: "line",
+    name,
+    xref: axes.xref as "x",
+    yref: "paper",
+    x0: at,
+    x1: at,
+    y0: axes.domain[0],
+    y1: axes.domain[1],
+    line,
+    layer: "below",
+  };
+}
+
+function targetTrace(input: PanelInput, axes: PanelAxes): Data[] {
+  if (input.target === undefined) return [];
+  const at = input.target.y / axes.y.factor;
+  return [
+    {
+      type: "scatter",
+      mode: "lines",
+      name: legendName(`${input.target.label ?? "target"} ${valueText(axes.y, input.target.y)}`),
+      x: [...axes.x.range],
+      y: [at, at],
+      xaxis: axes.xref,
+      yaxis: axes.yref,
+      legendgroup: "target",
+      showlegend: axes.xref === "x",
+      hoverinfo: "skip",
+      line: { color: INK.muted, width: 1.5, dash: "longdashdot" },
+    },
+  ];
+}

@@ -1,0 +1,179 @@
+/** Timelines: stacked panels that share a time axis, with an event marked across all of them. */
+import type { Dash, Data, Layout, Shape } from "plotly.js";
+import { type Axis, type AxisInput, fractionAt, makeAxis, plotlyAxis, tickWidth } from "../axis.ts";
+import { type Chart, chart } from "../chart.ts";
+import { withOpacity } from "../color.ts";
+import {
+  areaOf,
+  baseLayout,
+  CONFIG,
+  type Figure,
+  labelAnnotations,
+  legendName,
+  placeLabels,
+} from "../figure.ts";
+import type { FigureText, Framed } from "../figure-text.ts";
+import { withEntries } from "../narrow.ts";
+import { INK, type SeriesStyle, seriesStyles } from "../palette.ts";
+import type { EstimatePoint } from "./series-input.ts";
+
+/** The points of one line in time order. A null interrupts the line. */
+type Course = readonly (EstimatePoint | null)[];
+
+/** Input to `timelineFigure`. All values are in SI units. */
+export interface TimelineFigureInput extends FigureText {
+  readonly x: AxisInput;
+  /** Legend labels. Every panel has one line per name. An empty name gets no legend entry. */
+  readonly names: readonly string[];
+  /** The panels, from top to bottom. */
+  readonly panels: readonly { readonly y: AxisInput; readonly lines: readonly Course[] }[];
+  /** The event, which is shaded if it has a duration. */
+  readonly event: { readonly label: string; readonly from: number; readonly to: number };
+}
+
+/** Gap between two panels, as a fraction of the plot's height. */
+const GAP = 0.06;
+
+/** Draws several metrics over time, each in a panel with its own y axis. */
+export function timelineFigure(input: TimelineFigureInput): Chart {
+  return chart("timelineFigure", ["x", "names", "panels", "event"], input, draw);
+}
+
+const pointsOf = (lines: readonly Course[]): EstimatePoint[] =>
+  lines.flat().filter((point): point is EstimatePoint => point !== null);
+
+const suffix = (panel: number): string => (panel === 0 ? "" : String(panel + 1));
+
+function draw(where: string, input: Framed<TimelineFigureInput>): Figure {
+  const { names, panels, event } = input;
+  const times = panels.flatMap(({ lines }) => pointsOf(lines).map((point) => point.x));
+  const x = makeAxis(`${where}: x`, input.x, times);
+  const ys = panels.map(({ y, lines }) =>
+    makeAxis(
+      `${where}: y`,
+      y,
+      pointsOf(lines).map((point) => point.y),
+      { fromZero: true, pad: 0.08 },
+    ),
+  );
+  const styles = seriesStyles(names.length, where);
+  const traces = panels.flatMap(({ lines }, panel) => {
+    const refs = { xaxis: `x${suffix(panel)}`, yaxis: `y${suffix(panel)}` };
+    const bands = lines.flatMap((line, i) => bandsOf(line, x, ys[panel], styles[i]));
+    const curves = lines.map((line, i) => ({
+      ...curveOf(line, x, ys[panel], styles[i], i),
+      name: legendName(names[i]),
+      legendgroup: names[i],
+      showlegend: panel === 0 && names[i] !== "",
+    }));
+    return [...bands, ...curves].map((trace) => ({ ...trace, ...refs }) as Data);
+  });
+  const data = withEntries(traces, input.width);
+  const [from, to] = [event.from, event.to].map((time) => Math.min(x.range[1], time / x.factor));
+  const middle = (from + to) / 2;
+  const label = {
+    text: event.label,
+    color: INK.text,
+    region: false,
+    fraction: fractionAt(x, middle),
+    coordinate: middle,
+  };
+  const needs = {
+    tickWidth: Math.max(...ys.map((y) => tickWidth(y, 12))),
+    labels: [label],
+    shape: 0.45 * panels.length,
+  };
+  const area = areaOf(input, data, needs);
+  const base = baseLayout(input, data, area, needs);
+  const width = area.width - area.left - area.right;
+  const layout: Partial<Layout> = {
+    ...base,
+    ...stackedAxes(x, ys, width, area.height - area.top - area.bottom),
+    annotations: [
+      ...(base.annotations ?? []),
+      ...labelAnnotations(placeLabels([label], width), { xref: "x", top: 1 }),
+    ],
+    shapes: [...eventShapes(from, to), ...(base.shapes ?? [])],
+  };
+  return { data, layout, config: CONFIG };
+}
+
+/** Builds the axes of all panels. Only the lowest panel labels the time. Sizes are in pixels. */
+function stackedAxes(x: Axis, ys: readonly Axis[], width: number, height: number): Partial<Layout> {
+  const share = (1 - GAP * (ys.length - 1)) / ys.length;
+  const axes = ys.flatMap((y, panel) => {
+    const isLowest = panel === ys.length - 1;
+    const top = 1 - panel * (share + GAP);
+    const horizontal = plotlyAxis(x, {
+      title: isLowest,
+      labels: isLowest,
+      pixels: width,
+      each: tickWidth(x, 12) + 8,
+    });
+    const vertical = plotlyAxis(y, { pixels: share * height });
+    const id = suffix(panel);
+    return [
+      [
+        `xaxis${id}`,
+        { ...horizontal, domain: [0, 1], anchor: `y${id}`, ...(panel === 0 ? {} : { matches: "x" }) },
+      ],
+      [`yaxis${id}`, { ...vertical, domain: [Math.max(0, top - share), top], anchor: `x${id}` }],
+    ];
+  });
+  return Object.fromEntries(axes);
+}
+
+/** Draws one line. All lines but the first are dashed, so that they differ in grayscale. */
+function curveOf(line: Course, x: Axis, y: Axis, style: SeriesStyle, index: number): Partial<Data> {
+  return {
+    type: "scatter",
+    // Markers keep a point between two gaps visible.
+    mode: "lines+markers",
+    x: line.map((point) => point && point.x / x.factor),
+    y: line.map((point) => point && point.y / y.factor),
+    connectgaps: false,
+    line: { color: style.color, width: 1.6, dash: (index === 0 ? "solid" : style.dash) as Dash },
+    marker: { symbol: style.symbol, size: 3.5, color: style.color, line: { width: 0, color: style.color } },
+  };
+}
+
+/** Draws a confidence band for each stretch of points that have an interval. */
+function bandsOf(line: Course, x: Axis, y: Axis, { color }: SeriesStyle): Partial<Data>[] {
+  const stretches: EstimatePoint[][] = [[]];
+  for (const point of line)
+    if (point?.low === undefined) stretches.push([]);
+    else stretches.at(-1)?.push(point);
+  const clamp = (end = 0): number => Math.min(y.range[1], Math.max(y.range[0], end / y.factor));
+  return stretches
+    .filter(({ length }) => length > 1)
+    .map((points) => ({
+      type: "scatter",
+      mode: "lines",
+      x: [...points, ...points.slice().reverse()].map((point) => point.x / x.factor),
+      y: [
+        ...points.map(({ high }) => clamp(high)),
+        ...points
+          .slice()
+          .reverse()
+          .map(({ low }) => clamp(low)),
+      ],
+      fill: "toself",
+      fillcolor: withOpacity(color, 0.15),
+      line: { width: 0, color },
+      showlegend: false,
+      hoverinfo: "skip",
+    }));
+}
+
+function eventShapes(from: number, to: number): Partial<Shape>[] {
+  const common = { name: "fault", xref: "x", yref: "paper", y0: 0, y1: 1, x0: from, layer: "below" } as const;
+  const start: Partial<Shape> = {
+    ...common,
+    type: "line",
+    x1: from,
+    line: { color: INK.text, width: 1.2, dash: "dot" },
+  };
+  if (to === from) return [start];
+  const fillcolor = withOpacity(INK.muted, 0.12);
+  return [{ ...common, type: "rect", x1: to, fillcolor, line: { width: 0, color: INK.muted } }, start];
+}

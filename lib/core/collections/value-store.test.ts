@@ -1,0 +1,24 @@
+/** Compares `ValueStore` with a plain `Map`. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { randomStreams } from "../random/random.ts";
+import { ValueStore } from "./value-store.ts";
+
+test("matches a Map for small and large keys, and copies are independent", () => {
+  const stream = randomStreams(1).stream("keys");
+  const anyKey = () => stream.integer(stream.integer(2) === 0 ? 2000 : 1_000_000);
+  const [store, table] = [new ValueStore(), new Map<number, number>()];
+  const inOrder = (of: Map<number, number>) => [...of].sort(([a], [b]) => a - b);
+  for (let value = 0; value < 5000; value++) {
+    const [written, other] = [anyKey(), anyKey()];
+    store.set(written, value);
+    table.set(written, value);
+    assert.equal(store.get(other), table.get(other) ?? -1);
+    assert.equal(store.get(written), value);
+  }
+  assert.deepEqual(store.entries(), inOrder(table));
+  const copy = store.copy();
+  for (const [key, value] of table) copy.set(key, value + 1);
+  assert.deepEqual(store.entries(), inOrder(table));
+  assert.equal(copy.get(store.entries()[0][0]), store.entries()[0][1] + 1);
+});

@@ -1,0 +1,30 @@
+/** Parses `--set key=value` arguments. The values stay strings. */
+import { show, UsageError } from "../errors.ts";
+
+/**
+ * Settings by name. Every setting is an own property of the object, so a setting named `__proto__` is
+ * rejected like any other unknown name.
+ */
+export type Settings = Readonly<Record<string, string>>;
+
+/**
+ * Splits each `key=value` string at its first `=`.
+ *
+ * @param option the flag to name in errors, such as `--set`
+ * @throws UsageError for a missing `=`, an empty key, or a duplicate key
+ */
+export function readSettings(where: string, option: string, texts: readonly string[]): Settings {
+  const settings = new Map<string, string>();
+  for (const text of texts) {
+    const equals = text.indexOf("=");
+    if (equals < 1) throw new UsageError(`${where}: ${option} must be key=value, got ${show(text)}`);
+    const key = text.slice(0, equals).trim();
+    if (settings.has(key)) throw new UsageError(`${where}: ${key} must be set once, got it twice`);
+    settings.set(key, text.slice(equals + 1).trim());
+  }
+  return Object.fromEntries(settings);
+}
+
+export function without(settings: Settings, names: readonly string[]): Settings {
+  return Object.fromEntries(Object.entries(settings).filter(([name]) => !names.includes(name)));
+}

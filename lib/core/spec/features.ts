@@ -1,0 +1,209 @@
+/**
+ * The fixed list of system and workload features that an analytical model may ignore. If a system uses a
+ * feature that its model ignores, comparisons report the feature as "not represented."
+ */
+import { distributionFrom } from "../distributions.ts";
+import { refuseUnknown } from "../errors.ts";
+import { longestRtt } from "./longest-rtt.ts";
+import type { SystemSpec, WorkloadSpec } from "./system.ts";
+import { hasLargeValues } from "./tcp.ts";
+
+const hasJitter = (s: SystemSpec): boolean =>
+  s.network.oneWay.some((row) => row.some((link) => distributionFrom(link).variance > 0));
+
+/**
+ * Returns true if some clients are remote from the leader. In a leaderless protocol, returns true if some
+ * clients are not colocated with any node.
+ */
+function hasDistantClients({ settings }: SystemSpec, { clients }: WorkloadSpec): boolean {
+  const { initialLeader } = settings;
+  return clients.some(({ at }) => {
+    const node = /^node (\d+)$/.exec(at);
+    return node === null ? at !== "leader" : initialLeader !== undefined && Number(node[1]) !== initialLeader;
+  });
+}
+
+/** Conflicts between concurrent operations matter if they affect more than this fraction of operations. */
+const CONFLICT_THRESHOLD = 0.005;
+
+/** Returns true if EPaxos commands often interfere with an in-flight command on the same key. */
+function hasFrequentInterference(
+  { protocol, network }: SystemSpec,
+  { arrivals, keys, popularity, reads }: WorkloadSpec,
+): boolean {
+  if (protocol !== "epaxos") return false;
+  if (popularity !== undefined || arrivals.process === "closed") return true;
+  // Two commands interfere if at least one of them writes. They conflict if one is sent up to a one-way delay
+  // before or after the other, so the conflict window is one round trip long.
+  const interfering = (arrivals.rate * (1 - reads * reads)) / keys;
+  return interfering * longestRtt(network, "sites") > CONFLICT_THRESHOLD;
+}
+
+/**
+ * Returns true if, in Fast Paxos or Mencius, proposals from different client locations often overlap in time.
+ */
+function hasConcurrentProposers(
+  { protocol, network }: SystemSpec,
+  { arrivals, clients }: WorkloadSpec,
+): boolean {
+  if (protocol !== "fast-paxos" && protocol !== "mencius") return false;
+  if (new Set(clients.filter(({ share }) => share > 0).map(({ at }) => at)).size < 2) return false;
+  if (arrivals.process === "closed") return true;
+  return arrivals.rate * longestRtt(network, "sites") > CONFLICT_THRESHOLD;
+}
+
+/**
+ * Returns true if a workload's rate varies over time, so that it has no steady state.
+ *
+ * @example
+ * changes(workload.poisson(100)); // => false
+ */
+export const changes = ({ arrivals }: WorkloadSpec): boolean =>
+  arrivals.process === "schedule" || arrivals.process === "replay";
+
+const hasCpuCost = ({ cpu }: SystemSpec): boolean =>
+  distributionFrom(cpu.receive).mean > 0 || distributionFrom(cpu.send).mean > 0 || cpu.perByte > 0;
+
+/**
+ * Squared coefficient of variation (SCV) above which quantiles cannot be inferred from the mean. An
+ * exponential distribution has an SCV of 1.
+ */
+const HIGH_SCV = 1.5;
+const isHighlyVariable = (spec: Parameters<typeof distributionFrom>[0]): boolean => {
+  const { mean, variance } = distributionFrom(spec);
+  return variance > HIGH_SCV * mean * mean;
+};
+
+/**
+ * Utilizations above which a CPU counts as busy. `BUSY` is the general threshold. The next constant applies
+ * when messages arrive in bursts.
+ */
+const BUSY = 0.7;
+const BUSY_IN_BURSTS = 0.2;
+
+/**
+ * Returns true if the most utilized CPU counts as busy, and a network round trip takes less time than that
+ * CPU spends on one operation.
+ */
+function hasShortRoundTrips(
+  { network, cpu }: SystemSpec,
+  { arrivals }: WorkloadSpec,
+  busiest: number,
+): boolean {
+  if (busiest < BUSY || arrivals.process === "closed" || !("rate" in arrivals)) return false;
+  return longestRtt(network, "nodes") < (busiest * cpu.cores) / arrivals.rate;
+}
+
+/**
+ * Maps each feature to a test of whether a system or its workload uses it. `busiest` is the model's estimate
+ * of the highest CPU utilization.
+ */
+const FEATURE_TESTS = {
+  "client distance": hasDistantClients,
+  "payload size": (_s, w) => distributionFrom(w.payload).mean > 0,
+  "payload spread": (_s, w) => distributionFrom(w.payload).variance > 0,
+  "quantiles of mixed sizes": (_s, w) => isHighlyVariable(w.payload),
+  reads: (_s, w) => w.reads > 0,
+  "uneven keys": (_s, w) => w.popularity !== undefined,
+  "interfering commands": hasFrequentInterference,
+  "concurrent proposers": hasConcurrentProposers,
+  "non-Poisson arrivals": (_s, w) => w.arrivals.process !== "poisson",
+  "changing load": (_s, w) => changes(w),
+  "overload in bursts": (_s, w) => w.arrivals.process === "on-off",
+  "client timeout": (_s, w) => w.timeout !== null,
+  "egress bandwidth": (s) => s.network.egress !== null,
+  "ingress bandwidth": (s) => s.network.ingress !== null,
+  framing: (s) => s.network.framing !== undefined,
+  "shared links": ({ network }, w) =>
+    network.linkSharing === "fair" && network.egress !== null && hasLargeValues(w),
+  pacing: (s, w) => s.network.pacing === "bbr" && hasLargeValues(w),
+  jitter: hasJitter,
+  "unequal links": (s) => new Set(s.network.placement).size > 1,
+  "in-order links": (s) => s.network.order === "stream",
+  // On an in-order link, requests that are held up behind a slow one reach the leader in a burst.
+  "bunched requests": (s, w) => s.network.order === "stream" && hasJitter(s) && hasDistantClients(s, w),
+  // A follower rejects an out-of-order append, which must then be resent (Raft: Ongaro 2014, §3.5; Zab
+  // assumes TCP).
+  "overtaken appends": (s) =>
+    (s.protocol === "raft" || s.protocol === "zab") && s.network.order === "datagram" && hasJitter(s),
+  cpu: hasCpuCost,
+  "quantiles of uneven processor times": (s) =>
+    isHighlyVariable(s.cpu.receive) || isHighlyVariable(s.cpu.send),
+  cores: (s) => s.cpu.cores > 1,
+  "cost of requests": (s) => s.cpu.request !== undefined || s.cpu.reply !== undefined,
+  "delay of requests": (s) => (s.cpu.requestDelay ?? s.cpu.readDelay) !== undefined,
+  "delay of messages": (s) => s.cpu.delay !== undefined,
+  stalls: (s) => s.cpu.stalls !== undefined,
+  "unequal machines": (s) => s.machines !== undefined,
+  disk: (s) => s.disk !== null,
+  "disk bandwidth": (s) => s.disk !== null && s.disk.bandwidth !== null,
+  headers: (s) => Number(s.settings.headerBytes ?? 0) > 0,
+  batching: (s) => Number(s.settings.batchMax ?? 1) > 1,
+  // With no batch delay, a batch consists of the requests that arrive while the leader's CPU is busy.
+  "batches of a busy leader": (s) =>
+    Number(s.settings.batchMax ?? 1) > 1 && Number(s.settings.batchDelay ?? 0) === 0 && hasCpuCost(s),
+  "batch delay": (s) => Number(s.settings.batchDelay ?? 0) > 0,
+  "limited pipeline": (s) => Number(s.settings.pipeline ?? 0) > 0,
+  heartbeats: (s) => Number(s.settings.heartbeatInterval ?? 0) > 0,
+  // Head-of-line blocking makes messages reach the CPU in bursts.
+  "jitter at a busy processor": (s, _w, busiest) =>
+    s.network.order === "stream" && hasJitter(s) && busiest > BUSY_IN_BURSTS,
+  "quantiles at a busy processor": (_s, _w, busiest) => busiest > BUSY,
+  "short round trips at a busy processor": hasShortRoundTrips,
+} as const satisfies Record<string, (system: SystemSpec, workload: WorkloadSpec, busiest: number) => boolean>;
+
+export type Feature = keyof typeof FEATURE_TESTS;
+
+/** All features that a model may ignore, in the order in which an operation encounters them. */
+export const FEATURES: readonly Feature[] = Object.keys(FEATURE_TESTS) as Feature[];
+
+/** Features that are relevant only to models that predict quantiles as well as the mean. */
+const QUANTILE_FEATURES: readonly Feature[] = [
+  "quantiles of mixed sizes",
+  "quantiles of uneven processor times",
+  "quantiles at a busy processor",
+];
+
+/**
+ * Features that describe how network jitter and CPU time interact. They are relevant only to models that
+ * represent both jitter and CPU time.
+ */
+const JITTER_AND_CPU_FEATURES: readonly Feature[] = [
+  "jitter at a busy processor",
+  "short round trips at a busy processor",
+];
+
+/** Features that no model represents. They are reported even if a model does not list them. */
+const NEVER_REPRESENTED: readonly Feature[] = ["shared links", "pacing", "stalls", "unequal machines"];
+
+/**
+ * Returns the features that a simple model ignores, which are those not listed in `represented`.
+ *
+ * Omits features that apply only to quantile predictions or to the interaction of jitter and CPU time.
+ *
+ * @example allFeaturesBut("cpu").includes("disk"); // => true
+ */
+export function allFeaturesBut(...represented: readonly Feature[]): Feature[] {
+  const special = [...represented, ...QUANTILE_FEATURES, ...JITTER_AND_CPU_FEATURES];
+  return FEATURES.filter((feature) => !special.includes(feature));
+}
+
+/**
+ * Returns the features that a system and workload use but a model does not represent.
+ *
+ * @param busiest the model's estimate of the highest CPU utilization, if it has one
+ * @returns members of `FEATURES`, or an empty list if the model represents every feature in use
+ * @throws UsageError if the model's `ignores` lists an unknown feature
+ * @example
+ * unrepresented({ id: "demo", ignores: ["reads", "disk"] }, raft({ network: network.lan({ nodes: 3, rtt: ms(1) }), disk: null }), workload.poisson(100, { reads: 0.5 })); // => ["reads"]
+ */
+export function unrepresented(
+  model: { readonly id: string; readonly ignores?: readonly Feature[] },
+  system: SystemSpec,
+  workload: WorkloadSpec,
+  busiest = 0,
+): Feature[] {
+  refuseUnknown(model.id, "feature", model.ignores ?? [], FEATURES);
+  const ignores = new Set<Feature>([...(model.ignores ?? []), ...NEVER_REPRESENTED]);
+  return [...ignores].filter((feature) => FEATURE_TESTS[feature](system, workload, busiest));
+}

@@ -1,0 +1,152 @@
+/** Builders of `CpuSpec` and `DiskSpec`. */
+
+import {
+  type Distribution,
+  type DistributionSpec,
+  deterministic,
+  lognormal,
+  toDistribution,
+} from "../distributions.ts";
+import { DomainError, refuseMisplaced, refuseStray, show } from "../errors.ts";
+import { checkNumber } from "../settings/parameters.ts";
+import { type BandwidthInput, parseQuantity, type TimeInput } from "../units.ts";
+import { builders } from "./builder-family.ts";
+import { stallsOf } from "./stall-input.ts";
+import type { CpuSpec, DiskSpec } from "./system.ts";
+
+type DurationInput = TimeInput | Distribution | DistributionSpec;
+
+/** CPU costs of a node. Each time can be a constant or a distribution. */
+export interface CpuOptions {
+  /** CPU time to receive one message. Defaults to 0. */
+  readonly receive?: DurationInput;
+  /** CPU time to send one message. Defaults to 0. */
+  readonly send?: DurationInput;
+  /** CPU time per byte received or sent, in s/B. Defaults to 0. */
+  readonly perByte?: number | string;
+  /** Number of cores per node. Defaults to 1. */
+  readonly cores?: number;
+  /** CPU time to receive a client request. Defaults to `receive`. */
+  readonly request?: DurationInput;
+  /** CPU time to send a reply to a client. Defaults to `send`. */
+  readonly reply?: DurationInput;
+  /**
+   * Extra latency of each message between nodes, from thread handoffs, the kernel, or the RPC stack.
+   *
+   * This latency uses no CPU time, so the delays of different messages can overlap. Defaults to 0.
+   */
+  readonly delay?: DurationInput;
+  /** Like `delay`, but for a client request and its reply combined. Defaults to 0. */
+  readonly requestDelay?: DurationInput;
+  /** Replaces `requestDelay` for reads. */
+  readonly readDelay?: DurationInput;
+  /**
+   * Whether clients on a node's own machine use a socket, so that `perByte` also applies to their requests.
+   * Defaults to false.
+   */
+  readonly loopback?: boolean | "true" | "false";
+  /**
+   * Periods in which a node does no work, so that all of its clients wait at once. Give their duration and the
+   * mean time between them, as in `"20 ms every 5 s"`, or the result of `measuredStalls`. None by default.
+   */
+  readonly stalls?: string | { readonly lasts: DurationInput; readonly every: TimeInput };
+}
+
+/** Costs that appear in the spec only if they are given. */
+const OPTIONAL_COSTS = ["request", "reply", "delay", "requestDelay", "readDelay"] as const;
+
+function duration(where: string, given: DurationInput): DistributionSpec {
+  const drawn = toDistribution(where, given);
+  if (drawn.minimum < 0) throw new DomainError(`${where} must be >= 0 s, got ${drawn.describe()}`);
+  return drawn.spec;
+}
+
+function loopbackOf({ loopback = false }: CpuOptions): Pick<CpuSpec, "loopback"> {
+  if (!["true", "false"].includes(String(loopback)))
+    throw new DomainError(`cpu: loopback must be true or false, got ${show(loopback)}`);
+  return String(loopback) === "true" ? { loopback: true } : {};
+}
+
+/**
+ * Describes a node's CPU: its number of cores and the time that it spends on each message.
+ *
+ * @example cpu({ receive: us(10) }).cores; // => 1
+ */
+export function cpu(options: CpuOptions = {}): CpuSpec {
+  refuseMisplaced("cpu", "option", options, [
+    "receive",
+    "send",
+    "perByte",
+    "cores",
+    ...OPTIONAL_COSTS,
+    "loopback",
+    "stalls",
+  ]);
+  const perByte = parseQuantity("cpu: perByte", options.perByte ?? 0, "timePerByte");
+  return {
+    receive: duration("cpu: receive", options.receive ?? 0),
+    send: duration("cpu: send", options.send ?? 0),
+    perByte: checkNumber("cpu", "perByte", perByte, {
+      dimension: "timePerByte",
+      min: 0,
+      meaning: "time per byte",
+    }),
+    cores: checkNumber("cpu", "cores", options.cores ?? 1, {
+      dimension: "one",
+      integer: true,
+      min: 1,
+      meaning: "cores",
+    }),
+    ...Object.fromEntries(
+      OPTIONAL_COSTS.flatMap((name) => {
+        const given = options[name];
+        return given === undefined ? [] : [[name, duration(`cpu: ${name}`, given)]];
+      }),
+    ),
+    ...loopbackOf(options),
+    ...(options.stalls === undefined ? {} : { stalls: stallsOf("cpu: stalls", options.stalls) }),
+  };
+}
+
+/** Builders of disk specs. */
+export const disk = builders("disk", {
+  /**
+   * Describes a disk by its fsync time: a duration, a distribution, or the p50 and p99 of a lognormal.
+   *
+   * @example disk.fsync(ms(1)).bandwidth; // => null
+   */
+  fsync(
+    time: DurationInput | { readonly p50: TimeInput; readonly p99: TimeInput },
+    options: { readonly bandwidth?: BandwidthInput } = {},
+  ): DiskSpec {
+    refuseMisplaced("disk.fsync", "option", options, ["bandwidth"]);
+    const percentiles = typeof time === "object" && "p50" in time ? time : null;
+    if (percentiles !== null) refuseStray("disk.fsync", "the time", percentiles, ["p50", "p99"]);
+    const fsync =
+      percentiles === null
+        ? duration("disk: fsync", time as DurationInput)
+        : lognormal({
+            p50: parseQuantity("disk: p50", percentiles.p50, "time"),
+            p99: parseQuantity("disk: p99", percentiles.p99, "time"),
+          }).spec;
+    const { bandwidth } = options;
+    if (bandwidth === undefined) return { fsync, bandwidth: null };
+    const bits = parseQuantity("disk: bandwidth", bandwidth, "bandwidth");
+    return {
+      fsync,
+      bandwidth: checkNumber("disk", "bandwidth", bits, {
+        dimension: "bandwidth",
+        above: 0,
+        meaning: "bandwidth",
+      }),
+    };
+  },
+});
+
+/** A CPU that handles messages in zero time. */
+export const FREE_CPU: CpuSpec = {
+  receive: deterministic(0).spec,
+  send: deterministic(0).spec,
+  perByte: 0,
+  cores: 1,
+};

@@ -1,0 +1,171 @@
+/**
+ * Rejects unknown fields in system and workload specs.
+ *
+ * Builders check their own options, but a program can also copy a spec and add fields to the copy. Without
+ * this check, the added fields would be silently ignored.
+ */
+import type { DistributionSpec } from "../distributions.ts";
+import { refuseStray } from "../errors.ts";
+import type { FaultSpec } from "./fault-types.ts";
+import type {
+  ArrivalSpec,
+  CpuSpec,
+  DiskSpec,
+  NetworkSpec,
+  NodeMachine,
+  SystemSpec,
+  WorkloadSpec,
+} from "./system.ts";
+
+/** Lists the fields of a type. The compiler checks that the list is exact. */
+const fieldsOf = <Spec extends object>(fields: Readonly<Record<keyof Spec, true>>): readonly string[] =>
+  Object.keys(fields);
+
+const NETWORK = fieldsOf<NetworkSpec>({
+  sites: true,
+  placement: true,
+  oneWay: true,
+  egress: true,
+  ingress: true,
+  order: true,
+  framing: true,
+  linkSharing: true,
+  pacing: true,
+  notes: true,
+});
+const CPU = fieldsOf<CpuSpec>({
+  receive: true,
+  send: true,
+  perByte: true,
+  cores: true,
+  request: true,
+  reply: true,
+  delay: true,
+  requestDelay: true,
+  readDelay: true,
+  loopback: true,
+  stalls: true,
+});
+const DISK = fieldsOf<DiskSpec>({ fsync: true, bandwidth: true });
+const MACHINE = fieldsOf<NodeMachine>({ nodes: true, cpu: true, disk: true, bandwidth: true });
+const SYSTEM = fieldsOf<SystemSpec>({
+  protocol: true,
+  settings: true,
+  network: true,
+  cpu: true,
+  disk: true,
+  machines: true,
+  faults: true,
+  prices: true,
+});
+const WORKLOAD = fieldsOf<WorkloadSpec>({
+  arrivals: true,
+  payload: true,
+  reads: true,
+  keys: true,
+  popularity: true,
+  clients: true,
+  timeout: true,
+  retry: true,
+  semantics: true,
+  transactionSize: true,
+  roles: true,
+});
+const ARRIVALS: Readonly<Record<ArrivalSpec["process"], readonly string[]>> = {
+  poisson: ["rate"],
+  deterministic: ["rate"],
+  "on-off": ["rate", "onMean", "offMean"],
+  schedule: ["rate", "points", "every"],
+  replay: ["rate", "instants"],
+  closed: ["clients", "think"],
+  mixed: ["rate", "clients"],
+};
+
+const AT_NODE = ["node", "role", "site", "nodes", "share"];
+const FAULTS: Readonly<Record<FaultSpec["fault"], readonly string[]>> = {
+  crash: [...AT_NODE, "killed"],
+  pause: AT_NODE,
+  "slow node": [...AT_NODE, "factor"],
+  "slow disk": [...AT_NODE, "factor"],
+  "failing disk": AT_NODE,
+  clock: [...AT_NODE, "offset", "drift"],
+  loss: ["links", "probability"],
+  duplication: ["links", "probability"],
+  reordering: ["links", "probability", "extra"],
+  delay: ["links", "extra"],
+  partition: ["groups"],
+  cut: ["links"],
+  isolation: [...AT_NODE, "way"],
+  command: [...AT_NODE, "command", "argument"],
+  lying: [...AT_NODE, "bug"],
+};
+const TIMES = {
+  scheduled: ["times", "at", "lasts", "every", "until"],
+  random: ["times", "mttf", "mttr", "until"],
+} as const;
+
+/**
+ * Rejects unknown fields in the spec of a constant distribution. Other distributions are checked when they
+ * are built from their specs, but constants skip that step.
+ */
+function checkConstant(where: string, part: string, spec: DistributionSpec | undefined): void {
+  if (spec?.distribution === "deterministic") refuseStray(where, part, spec, ["distribution", "value"]);
+}
+
+function checkCpu(where: string, part: string, spec: CpuSpec): void {
+  refuseStray(where, part, spec, CPU);
+  for (const name of ["receive", "send", "request", "reply", "delay", "requestDelay", "readDelay"] as const)
+    checkConstant(where, `${part}.${name}`, spec[name]);
+}
+
+function checkDisk(where: string, part: string, spec: DiskSpec): void {
+  refuseStray(where, part, spec, DISK);
+  checkConstant(where, `${part}.fsync`, spec.fsync);
+}
+
+/** Rejects unknown fields in the network, CPU, disk, and faults of a system. */
+export function refuseStrayMachines(
+  where: string,
+  spec: {
+    readonly network: NetworkSpec;
+    readonly cpu?: CpuSpec;
+    readonly disk?: DiskSpec | null;
+    readonly faults?: readonly FaultSpec[];
+  },
+): void {
+  refuseStray(where, "network", spec.network, NETWORK);
+  if (spec.cpu !== undefined) checkCpu(where, "cpu", spec.cpu);
+  if (spec.disk != null) checkDisk(where, "disk", spec.disk);
+  for (const [i, fault] of (spec.faults ?? []).entries()) {
+    const part = `faults[${i}]`;
+    const own = Object.hasOwn(FAULTS, fault?.fault) ? FAULTS[fault.fault] : [];
+    refuseStray(where, part, fault, ["fault", "when", ...own]);
+    if (fault.when !== undefined)
+      refuseStray(where, `${part}.when`, fault.when, TIMES[fault.when.times] ?? []);
+  }
+}
+
+/** Rejects unknown fields anywhere in a system spec. */
+export function refuseStraySystem(where: string, spec: SystemSpec): void {
+  refuseStray(where, "system", spec, SYSTEM);
+  if (spec.network !== undefined) refuseStrayMachines(where, spec);
+  for (const [i, machine] of (spec.machines ?? []).entries()) {
+    const part = `machines[${i}]`;
+    refuseStray(where, part, machine, MACHINE);
+    if (machine.cpu !== undefined) checkCpu(where, `${part}.cpu`, machine.cpu);
+    if (machine.disk !== undefined) checkDisk(where, `${part}.disk`, machine.disk);
+  }
+}
+
+/** Rejects unknown fields anywhere in a workload spec. */
+export function refuseStrayLoad(where: string, spec: WorkloadSpec): void {
+  refuseStray(where, "workload", spec, WORKLOAD);
+  const { arrivals, clients = [] } = spec;
+  refuseStray(where, "arrivals", arrivals, ["process", ...(ARRIVALS[arrivals?.process] ?? [])]);
+  for (const [i, client] of clients.entries()) refuseStray(where, `clients[${i}]`, client, ["at", "share"]);
+  checkConstant(where, "payload", spec.payload);
+  for (const [i, role] of (spec.roles ?? []).entries()) {
+    refuseStray(where, `roles[${i}]`, role, ["name", "load"]);
+    refuseStrayLoad(`${where}: ${role.name}`, role.load);
+  }
+}

@@ -1,0 +1,244 @@
+/**
+ * Specs of systems and workloads. The simulator and the analytical models both read these specs.
+ *
+ * Specs are plain JSON data. The builders (`network`, `disk`, `cpu`, `workload`, and one per protocol)
+ * validate specs and fill in defaults. A spec can be sent to worker threads or saved to a file, and its
+ * canonical JSON identifies its results. JSON has no Infinity, so `null` means unlimited bandwidth or no
+ * timeout.
+ */
+
+import type { DistributionSpec } from "../distributions.ts";
+import type { PopularitySpec } from "../random/key-popularity.ts";
+import type { FaultSpec } from "./fault-types.ts";
+import type { PriceSpec } from "./prices.ts";
+
+/** Index of a node, from 0 to nodes − 1. */
+export type NodeId = number;
+
+/** A network: the site of each node, the delays between sites, and bandwidth limits. */
+export interface NetworkSpec {
+  /** Site names, such as regions, availability zones, or a single LAN. */
+  readonly sites: readonly string[];
+  /** Site of each node, as an index into `sites`. Its length is the number of nodes. */
+  readonly placement: readonly number[];
+  /** One-way delay from site i to site j, in seconds. The diagonal applies to two nodes at the same site. */
+  readonly oneWay: readonly (readonly DistributionSpec[])[];
+  /** Egress bandwidth of each node in bit/s, or null if unlimited. The send queue is FIFO. */
+  readonly egress: number | null;
+  /** Ingress bandwidth of each node in bit/s, or null if unlimited. Reception is FIFO and cut-through. */
+  readonly ingress: number | null;
+  /** `stream` links deliver in order, like TCP or a QUIC stream. `datagram` links may reorder, like UDP. */
+  readonly order: "stream" | "datagram";
+  /**
+   * Splits messages into packets of up to `payload` bytes, each with `overhead` extra bytes. If this field is
+   * absent, messages are not split.
+   */
+  readonly framing?: { readonly payload: number; readonly overhead: number };
+  /**
+   * How a node's connections share its outgoing link. `fifo`, the default, sends one whole message after
+   * another. `fair` gives an equal share to each connection that has data to send.
+   */
+  readonly linkSharing?: "fifo" | "fair";
+  /**
+   * `bbr` spreads out the packets of large messages between nodes, as TCP's BBR congestion control does. This
+   * takes up to half a round trip. Defaults to `none`.
+   */
+  readonly pacing?: "none" | "bbr";
+  /**
+   * Notes on a network that was read from a file. They list assumptions made about the file's format, and any
+   * inconsistent measurements.
+   */
+  readonly notes?: readonly string[];
+}
+
+/**
+ * A node's CPU, modeled as a FIFO queue with `cores` servers.
+ *
+ * Messages from one stream link are handled in order, regardless of the number of cores.
+ */
+export interface CpuSpec {
+  /** CPU time to receive one message, in seconds. */
+  readonly receive: DistributionSpec;
+  /** CPU time to send one message, in seconds. */
+  readonly send: DistributionSpec;
+  /** CPU time per byte received or sent, in s/B. */
+  readonly perByte: number;
+  readonly cores: number;
+  /**
+   * CPU time to receive a client request (`request`) and to send the reply, in seconds. By default, these are
+   * the same as `receive` and `send`.
+   */
+  readonly request?: DistributionSpec;
+  readonly reply?: DistributionSpec;
+  /** Extra latency of each message between nodes, in seconds. It uses no CPU time. None if absent. */
+  readonly delay?: DistributionSpec;
+  /** Extra latency of a client request and its reply combined, in seconds. It uses no CPU time. */
+  readonly requestDelay?: DistributionSpec;
+  /** Replaces `requestDelay` for reads. */
+  readonly readDelay?: DistributionSpec;
+  /** Whether `perByte` also applies to the requests of colocated clients. False if absent. */
+  readonly loopback?: boolean;
+  /** Periods in which a node does no work. None if absent. */
+  readonly stalls?: StallSpec;
+}
+
+/** Stalls of a node's process, such as garbage collections. They start at random times. */
+export interface StallSpec {
+  /** Duration of a stall, in seconds. */
+  readonly lasts: DistributionSpec;
+  /** Mean time from the start of one stall to the start of the next, in seconds. */
+  readonly every: number;
+}
+
+/** A disk with group commit: all writes that are queued when an fsync completes share the next fsync. */
+export interface DiskSpec {
+  /** Duration of one fsync, in seconds. */
+  readonly fsync: DistributionSpec;
+  /** Sequential write bandwidth in bit/s, or null if unlimited. Transfer time is added to the fsync time. */
+  readonly bandwidth: number | null;
+}
+
+/**
+ * Hardware overrides for specific nodes.
+ *
+ * Omitted fields use the system's values. If several overrides apply to a node, the last one wins.
+ */
+export interface NodeMachine {
+  readonly nodes: readonly NodeId[];
+  readonly cpu?: CpuSpec;
+  readonly disk?: DiskSpec;
+  /** Egress and ingress bandwidth, in bit/s. */
+  readonly bandwidth?: number;
+}
+
+/** A system: a protocol, its settings, and the hardware and network that it runs on. */
+export interface SystemSpec {
+  /** Name under which the protocol is registered. */
+  readonly protocol: string;
+  /** Protocol settings, with defaults filled in. */
+  readonly settings: Readonly<Record<string, number | boolean | string>>;
+  readonly network: NetworkSpec;
+  readonly cpu: CpuSpec;
+  /** Null if state is kept only in memory. */
+  readonly disk: DiskSpec | null;
+  /** Per-node hardware overrides. Absent if all nodes are identical. */
+  readonly machines?: readonly NodeMachine[];
+  /** Faults to inject. Absent if there are none. */
+  readonly faults?: readonly FaultSpec[];
+  /** Prices for cost estimates. Absent if no estimate is needed. */
+  readonly prices?: PriceSpec;
+}
+
+/**
+ * Poisson arrivals whose rate is interpolated linearly between points of (time in seconds, rate per second).
+ */
+export interface ScheduleSpec {
+  readonly process: "schedule";
+  /** Mean rate up to the last point, or over one cycle if the schedule repeats. */
+  readonly rate: number;
+  readonly points: readonly (readonly [at: number, rate: number])[];
+  /**
+   * Cycle length in seconds. The rate returns to its first value at the end of each cycle. If null, the
+   * schedule does not repeat, and the last rate continues.
+   */
+  readonly every: number | null;
+}
+
+/**
+ * Recorded arrival times, in seconds since the first arrival.
+ *
+ * The recording repeats, starting one mean inter-arrival time after its last arrival.
+ */
+export interface ReplaySpec {
+  readonly process: "replay";
+  readonly rate: number;
+  readonly instants: readonly number[];
+}
+
+/** An arrival process. In open-loop processes, arrival times do not depend on the system's responses. */
+export type ArrivalSpec =
+  | { readonly process: "poisson"; readonly rate: number }
+  | { readonly process: "deterministic"; readonly rate: number }
+  /** Exponential on and off periods, with Poisson arrivals while on. `rate` is the long-run mean. */
+  | { readonly process: "on-off"; readonly rate: number; readonly onMean: number; readonly offMean: number }
+  | ScheduleSpec
+  | ReplaySpec
+  /** Closed loop: each of `clients` clients thinks, sends one request, and waits for the reply. */
+  | { readonly process: "closed"; readonly clients: number; readonly think: DistributionSpec }
+  /**
+   * The combined arrivals of several client groups (roles) that have different arrival processes. `rate` is
+   * the total open-loop rate, and `clients` is the number of closed-loop clients.
+   */
+  | { readonly process: "mixed"; readonly rate: number; readonly clients: number };
+
+/** A group of clients, either colocated with the leader or another node, or located at a site. */
+export interface ClientSpec {
+  /**
+   * Location of the clients: `leader`, a site name, or a node such as `node 3`. Clients that are colocated
+   * with a node have no network delay to that node.
+   */
+  readonly at: string;
+  /** Fraction of all operations that these clients send. The fractions in a workload sum to 1. */
+  readonly share: number;
+}
+
+/** Operation semantics other than reads and writes: the name of a built-in, or custom JavaScript source. */
+export type SemanticsSpec = string | { readonly name: string; readonly code: string };
+
+/** A named group of clients with its own workload, such as producers or consumers. */
+export interface RoleSpec {
+  readonly name: string;
+  readonly load: WorkloadSpec;
+}
+
+/** A workload: its arrival process, operation mix, and client locations. */
+export interface WorkloadSpec {
+  readonly arrivals: ArrivalSpec;
+  /** Size of each operation's value, in bytes. */
+  readonly payload: DistributionSpec;
+  /** Fraction of operations that are reads. Read requests carry no payload. */
+  readonly reads: number;
+  /** Number of keys. Operations access keys 0 to `keys` − 1. */
+  readonly keys: number;
+  /** Key access distribution. Uniform if absent. */
+  readonly popularity?: PopularitySpec;
+  readonly clients: readonly ClientSpec[];
+  /** Client timeout in seconds, after which the outcome is unknown. If null, clients wait forever. */
+  readonly timeout: number | null;
+  /**
+   * Seconds without a reply after which a client resends the operation to the next node. No retries if
+   * absent.
+   */
+  readonly retry?: number;
+  /** Semantics of the operations. Reads and writes if absent. */
+  readonly semantics?: SemanticsSpec;
+  /** Number of keys per transaction, in transactional workloads. */
+  readonly transactionSize?: number;
+  /** Per-role workloads. If present, the other fields describe the aggregate of all roles. */
+  readonly roles?: readonly RoleSpec[];
+}
+
+/**
+ * Serializes a value as JSON with sorted keys and no whitespace, so that equal data gives equal hashes.
+ *
+ * @example
+ * canonicalJson({ b: 1, a: 2 }); // => '{"a":2,"b":1}'
+ */
+export function canonicalJson(value: unknown): string {
+  if (value === null || typeof value !== "object") return JSON.stringify(value) ?? "null";
+  if (Array.isArray(value)) return `[${value.map(canonicalJson).join(",")}]`;
+  const entries = Object.entries(value)
+    .filter(([, v]) => v !== undefined)
+    .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
+  return `{${entries.map(([k, v]) => `${JSON.stringify(k)}:${canonicalJson(v)}`).join(",")}}`;
+}
+
+/**
+ * Returns the size of a majority quorum: the smallest size at which any two sets of nodes must intersect.
+ *
+ * @example
+ * majority(5); // => 3
+ */
+export function majority(nodes: number): number {
+  return Math.floor(nodes / 2) + 1;
+}

@@ -1,0 +1,134 @@
+/** Extracts a single number, such as throughput or median latency, from the output of a benchmark tool. */
+import { DataError } from "../../core/errors.ts";
+import { choicesIn, readFileText } from "../file-text.ts";
+import { measuredLatency } from "../latency/file.ts";
+import { failureNotes, failuresInJson, failuresInText } from "./failed-requests.ts";
+import { jsonIn } from "./tool-json.ts";
+
+const NUMBER = String.raw`(\d[\d.]*(?:e[+-]?\d+)?)`;
+
+/** Patterns that capture the throughput in each tool's output. */
+const THROUGHPUT_PATTERNS: readonly RegExp[] = [
+  new RegExp(`\\b${NUMBER} requests per second`, "g"), // redis-benchmark
+  new RegExp(`^tps = ${NUMBER}(?![\\d.]| \\(including)`, "gm"), // pgbench, which also included connecting until 13
+  new RegExp(`Requests/sec:\\s*${NUMBER}`, "g"), // hey, wrk, wrk2, oha, etcd's benchmark
+  new RegExp(`Requests per second:\\s*${NUMBER}`, "g"), // ab
+  new RegExp(`Reqs/sec\\s+${NUMBER}`, "g"), // bombardier
+  new RegExp(`"requestsPerSec":\\s*${NUMBER}`, "g"), // oha's JSON
+  new RegExp(`http_reqs[. ]*:\\s*\\d+\\s+${NUMBER}/s`, "g"), // k6
+  new RegExp(`"http_reqs":\\s*\\{[^}]*?"rate":\\s*${NUMBER}`, "g"), // k6's JSON summary
+  new RegExp(`^"?(?!test\\b)[A-Z][^",\\n]*"?,"${NUMBER}"`, "gm"), // redis-benchmark --csv
+];
+
+const throughputsIn = (text: string): number[] =>
+  THROUGHPUT_PATTERNS.flatMap((pattern) => [...text.matchAll(pattern)].map(([, value]) => Number(value)));
+
+/** Patterns that capture the number of clients. */
+const CLIENT_PATTERNS: readonly RegExp[] = [
+  /(\d+) parallel clients/, // redis-benchmark
+  /^number of clients: (\d+)/m, // pgbench
+  /\d+ threads and (\d+) connections/, // wrk, wrk2
+  /^Concurrency Level:\s*(\d+)/m, // ab
+  /using (\d+) connection\(s\)/, // bombardier
+];
+
+/** For the tools that round latencies coarsely: a pattern that identifies the tool, and its step in seconds. */
+const RESOLUTIONS: readonly (readonly [RegExp, number])[] = [
+  [/^\s*50(?:\.0+)?%+ in \d+\.\d{4} secs/m, 1e-4], // hey, oha, etcd's benchmark
+  [/^response-time,/m, 1e-4], // hey -o csv
+  [/^Percentage of the requests served/m, 1e-3], // ab
+  [/parallel clients|"p50_latency_ms"/, 8e-6], // redis-benchmark
+];
+
+/** What a benchmark's output says about how it was run. Each field is undefined if the output does not say. */
+export interface BenchmarkSetup {
+  readonly clients: number | undefined;
+  /** Typical number of requests in flight: the throughput times the median latency (Little's law). */
+  readonly inFlight: number | undefined;
+  /** Size of each value, in bytes. */
+  readonly bytes: number | undefined;
+  /** The step to which the tool rounds latencies, in seconds. */
+  readonly resolution: number | undefined;
+}
+
+/** Reads how a benchmark was run, so that the caller can check that it is the benchmark that was asked for. */
+export function benchmarkSetup(path: string): BenchmarkSetup {
+  const text = readFileText(choicesIn(path)[0]);
+  const first = (patterns: readonly RegExp[]): number | undefined =>
+    patterns.flatMap((pattern) => pattern.exec(text)?.[1] ?? []).map(Number)[0];
+  const throughputs = throughputsIn(text);
+  let inFlight: number | undefined;
+  try {
+    if (throughputs.length === 1) inFlight = throughputs[0] * typicalLatency(path);
+  } catch (error) {
+    // A throughput benchmark does not have to report latencies.
+    if (!(error instanceof DataError)) throw error;
+  }
+  return {
+    clients: first(CLIENT_PATTERNS),
+    inFlight,
+    bytes: first([/(\d+) bytes payload/]),
+    resolution: RESOLUTIONS.find(([pattern]) => pattern.test(text))?.[1],
+  };
+}
+
+/** Largest fraction of failed requests in a benchmark that calibrates a product. */
+const MAX_FAILED_FRACTION = 0.01;
+
+/**
+ * Returns a note about the failed requests of a benchmark, if there are any.
+ *
+ * @throws DataError if so many failed that its throughput and latency are misleading
+ */
+export function benchmarkFailures(path: string): string[] {
+  const [file] = choicesIn(path);
+  const text = readFileText(file);
+  const json = jsonIn(file, text);
+  return failureNotes(
+    path,
+    json === undefined ? failuresInText(text) : failuresInJson(json),
+    MAX_FAILED_FRACTION,
+  );
+}
+
+/**
+ * Reads the throughput of one benchmark run, in requests per second.
+ *
+ * Supports redis-benchmark, pgbench, hey, wrk, wrk2, oha, ab, bombardier, k6, and etcd's benchmark.
+ *
+ * @throws DataError unless the file reports exactly one positive throughput, and few failed requests
+ */
+export function measuredThroughput(path: string): number {
+  benchmarkFailures(path);
+  const found = throughputsIn(readFileText(choicesIn(path)[0]));
+  if (found.length === 1 && found[0] > 0) return found[0];
+  throw new DataError(
+    found.length === 1
+      ? `${path}: requests per second must be > 0, got ${found[0]}`
+      : `${path}: file must contain the requests per second of exactly one benchmark run, got ${found.length || "none"}`,
+  );
+}
+
+/**
+ * Reads the median latency, in seconds, from any file that `measuredLatency` accepts. For pgbench, which
+ * prints no percentiles, returns the mean without the time that requests waited in a rate-limited client.
+ *
+ * @throws DataError if the file has no latencies, or too many requests failed
+ */
+export function typicalLatency(path: string): number {
+  benchmarkFailures(path);
+  const text = readFileText(choicesIn(path)[0]);
+  const mean = /^latency average = ([\d.]+) ms/m.exec(text)?.[1];
+  if (mean === undefined) return measuredLatency(path).distribution.quantile(0.5);
+  const lag = /^rate limit schedule lag: avg ([\d.]+)/m.exec(text)?.[1] ?? 0;
+  return (Number(mean) - Number(lag)) / 1000;
+}
+
+/**
+ * Like `typicalLatency`, for disk writes. If fio reports both write and sync latency, uses the sync latency.
+ */
+export function typicalWrite(path: string): number {
+  const [file, choices] = choicesIn(path);
+  const hasBoth = choices.length === 0 && /^\s*sync percentiles/m.test(readFileText(file));
+  return typicalLatency(hasBoth ? `${path}#sync sync` : path);
+}

@@ -1,0 +1,230 @@
+/** Parses the text reports of fio, YCSB, vegeta, k6, memtier, redis-benchmark, and ab. */
+
+import { type Format, numbered, type ToolOutput } from "../latency/output.ts";
+import { type Entry, shortNames, summaryOf } from "../latency/statistics-by-name.ts";
+import type { LatencySummary } from "../latency/summary.ts";
+import { unitIn } from "../tables/column-names.ts";
+import { DURATION, secondsIn } from "../tables/durations.ts";
+
+/** The statistics that a tool printed for one measurement. */
+interface Found {
+  readonly name: readonly string[];
+  readonly entries: Entry[];
+}
+
+/** Converts parsed statistics to a `ToolOutput`. Returns undefined if they include no latencies. */
+function outputOf(
+  tool: string,
+  kind: string,
+  found: readonly Found[],
+  usual?: string,
+): ToolOutput | undefined {
+  const summaries = found.flatMap(({ name, entries }) => {
+    const summary = summaryOf(entries);
+    return summary === undefined || summary.count === 0 ? [] : [{ name, summary }];
+  });
+  if (summaries.length === 0) return undefined;
+  const names = numbered(shortNames(summaries.map(({ name }) => name)));
+  return {
+    tool,
+    kind,
+    measurements: summaries.map(({ summary }, i) => ({
+      name: names[i],
+      read: (): { summary: LatencySummary; notes: string[] } => ({ summary, notes: [] }),
+    })),
+    ...(usual !== undefined && names.includes(usual) ? { usual } : {}),
+  };
+}
+
+const linesOf = (text: string): string[] => text.split(/\r\n|\r|\n/);
+const perSecond = (unit: string): number => unitIn([unit.toLowerCase()]) ?? Number.NaN;
+
+/**
+ * Groups statistics by measurement name. If a statistic appears again under the same name, it must come from
+ * another benchmark run, so it starts a new group.
+ */
+class Runs {
+  readonly found: Found[] = [];
+
+  add(name: readonly string[], entries: readonly Entry[]): void {
+    const same = this.found.filter((one) => one.name.join("\n") === name.join("\n")).at(-1);
+    const isAgain = same?.entries.some(([known]) => entries.some(([what]) => what === known)) ?? true;
+    if (same === undefined || isAgain) this.found.push({ name, entries: [...entries] });
+    else same.entries.push(...entries);
+  }
+}
+
+/** Parses a number with fio's suffixes, as in `max=1233k`. */
+const fioNumber = (text: string): number =>
+  Number.parseFloat(text) * (/k$/i.test(text) ? 1e3 : /m$/i.test(text) ? 1e6 : 1);
+
+/** Parses fio's report, which has statistics and percentiles for each job and I/O direction. */
+const fio: Format = (_path, text) => {
+  if (!/^\s*(?:clat|lat|sync) percentiles \(\w+\):|^\s*(?:c?lat) \(\w+\): *min=/m.test(text))
+    return undefined;
+  const runs = new Runs();
+  let [job, way, kind, unit] = ["", "", "", 1];
+  for (const line of linesOf(text)) {
+    const start = /^\s*(\S.*?): \(groupid=/.exec(line);
+    if (start !== null) [job, way] = [start[1], ""];
+    way = /^\s*(read|write|trim|mixed)\s*:/.exec(line)?.[1] ?? (/^\s*fsync\//.test(line) ? "sync" : way);
+    const title = /^\s*(clat|lat|sync)(?: percentiles)? \((\w+)\):/.exec(line);
+    if (title !== null) [kind, unit] = [title[1], perSecond(title[2])];
+    const quantiles = [...line.matchAll(/([\d.]+)th=\[ *([\d.]+[km]?)\]/gi)];
+    const others = title === null ? [] : [...line.matchAll(/\b(min|max|avg|stdev)= *([\d.]+[km]?)/gi)];
+    const entries = [
+      ...quantiles.map(([, share, time]): Entry => [`${share}th`, fioNumber(time) / unit]),
+      ...others.map(([, what, time]): Entry => [what, fioNumber(time) / unit]),
+    ];
+    if (entries.length > 0) runs.add([job, way, kind], entries);
+  }
+  const withQuantiles = runs.found.filter(({ entries }) => entries.some(([name]) => name.endsWith("th")));
+  return outputOf("fio", "measurement", withQuantiles.length > 0 ? withQuantiles : runs.found);
+};
+
+/** YCSB sections that do not describe successful operations. */
+const NO_OPERATION = /^(?:OVERALL|CLEANUP|TOTAL.*|.*-FAILED)$/;
+
+/**
+ * Parses YCSB's text (`[READ], 99thPercentileLatency(us), 875`) and JSON output, and go-ycsb's (`READ -
+ * Takes(s): …, 99th(us): 875`).
+ */
+const ycsb: Format = (_path, text) => {
+  const runs = new Runs();
+  const entryOf = (name: string, value: string): Entry[] => {
+    const [, what, unit] = /^([^(]*)(?:\((\w+)\))?$/.exec(name) ?? [];
+    return what === undefined ? [] : [[what, Number(value) / (unit === undefined ? 1 : perSecond(unit))]];
+  };
+  const lines = /\[([\w-]+)\],\s*(\w[^,\n]*),\s*([\d.]+(?:E\d+)?)/gi;
+  const json =
+    /"metric"\s*:\s*"([^"]+)"\s*,\s*"measurement"\s*:\s*"([^"]+)"\s*,\s*"value"\s*:\s*"?([\d.E+]+)/gi;
+  // Keep only the latencies and the operation count.
+  for (const pattern of [lines, json])
+    for (const [, operation, name, value] of text.matchAll(pattern))
+      if (/Latency\(\w+\)$|^Operations$/.test(name) && !NO_OPERATION.test(operation))
+        runs.add([operation], entryOf(name, value));
+  // go-ycsb reports every ten seconds. The last line for each operation covers the whole run.
+  const takes = new Map(
+    [...text.matchAll(/^\s*(\w+)\s+- Takes\(s\): [\d.]+, (.*)$/gm)].map(([, operation, list]) => [
+      operation,
+      list,
+    ]),
+  );
+  for (const [operation, list] of takes)
+    if (!NO_OPERATION.test(operation))
+      runs.add(
+        [operation],
+        [...list.matchAll(/([\w.]+(?:\(\w+\))?): ([\d.]+)/g)].flatMap(([, name, value]) =>
+          entryOf(name, value),
+        ),
+      );
+  return outputOf("YCSB", "operation", runs.found);
+};
+
+/**
+ * Parses vegeta's report, which lists statistic names in brackets and then their values in the same order.
+ */
+const vegeta: Format = (_path, text) => {
+  const found = [...text.matchAll(/^\W*Latencies\s+\[([^\]]*)\]\s+(.*)$/gm)].map(
+    ([, names, times], i): Found => {
+      const values = times.split(/,\s*/).map(secondsIn);
+      const requests = [...text.matchAll(/^\W*Requests\s+\[total.*?\]\s+(\d+)/gm)][i];
+      const entries = names
+        .split(/,\s*/)
+        .map((name, at): Entry => [/^\d/.test(name) ? `${name}th` : name, values[at] ?? Number.NaN]);
+      return { name: [""], entries: [...entries, ["count", Number(requests?.[1] ?? Number.NaN)]] };
+    },
+  );
+  return outputOf("vegeta", "run", found);
+};
+
+/** The k6 metrics that measure a request's total duration. */
+const REQUESTS = ["http_req_duration", "grpc_req_duration"];
+
+/** Returns k6's request-duration metric, if exactly one is among the names. */
+export const requestMetric = (names: readonly string[]): string | undefined => {
+  const known = REQUESTS.filter((name) => names.includes(name));
+  return known.length === 1 ? known[0] : undefined;
+};
+
+/**
+ * Parses k6's summary, such as `http_req_duration...: avg=1.17ms min=264.58µs med=798µs p(95)=3ms`, including
+ * sub-metrics.
+ */
+const k6: Format = (_path, text) => {
+  const found: Found[] = [];
+  let metric = "";
+  for (const line of linesOf(text)) {
+    const start = /^[^\w{]*(\w+|\{.*?\})\s*\.*\s*: +(?=\w+(?:\(.*?\))?=)/.exec(line);
+    if (start === null) continue;
+    if (!start[1].startsWith("{")) metric = start[1];
+    const pairs = new RegExp(`([a-z]+(?:\\([\\d.]+\\))?)=(${DURATION})`, "g");
+    const entries = [...line.matchAll(pairs)].map(
+      ([, name, time]): Entry => [name, secondsIn(time) ?? Number.NaN],
+    );
+    const name = start[1].startsWith("{") ? `${metric}${start[1]}` : metric;
+    const count =
+      metric === REQUESTS[0] && name === metric ? /\bhttp_reqs\.*: +(\d+)/.exec(text)?.[1] : undefined;
+    found.push({ name: [name], entries: [...entries, ["count", Number(count ?? Number.NaN)]] });
+  }
+  return outputOf("k6", "metric", found, requestMetric(found.map(({ name }) => name[0])));
+};
+
+/** Parses memtier_benchmark's table, which has one row per command, with latencies in milliseconds. */
+const memtier: Format = (_path, text) => {
+  const lines = linesOf(text);
+  const found: Found[] = [];
+  let header: readonly string[] | undefined;
+  for (const line of lines) {
+    const cells = line.trim().split(/\s{2,}/);
+    if (/^\W*Type\s+Ops\/sec/.test(line)) header = cells;
+    else if (cells.length === header?.length)
+      found.push({
+        name: [cells[0]],
+        entries: header.flatMap((name, i): Entry[] =>
+          /Latency$/.test(name) ? [[name, Number(cells[i]) / 1000]] : [],
+        ),
+      });
+  }
+  return outputOf("memtier", "command", found, "Totals");
+};
+
+/** Parses redis-benchmark's summary: a line of names, then a line of times in milliseconds. */
+const redisBenchmark: Format = (_path, text) => {
+  const sections = text.split(/^\W*====== (?=.* ======)/m).slice(1);
+  const found = sections.flatMap((section): Found[] => {
+    const table = /latency summary \(msec\):\s*\n(.*)\n(.*)/.exec(section.replaceAll("\r", ""));
+    if (table === null) return [];
+    const [names, times] = table.slice(1).map((line) => line.trim().split(/\s+/));
+    const count = Number(/(\d+) requests completed/.exec(section)?.[1] ?? Number.NaN);
+    const entries = names.map((name, i): Entry => [name, Number(times[i]) / 1000]);
+    return [
+      { name: [section.slice(0, section.indexOf(" ======"))], entries: [...entries, ["count", count]] },
+    ];
+  });
+  return outputOf("redis-benchmark", "command", found);
+};
+
+/** Parses ApacheBench's percentile table, which is in whole milliseconds. */
+const apacheBench: Format = (_path, text) => {
+  const counts = [...text.matchAll(/Complete requests:\s+(\d+)/g)];
+  const tables = text.split(/^.*requests served within a certain time \(ms\).*$/m).slice(1);
+  const found = tables.map((table, i): Found => {
+    const entries = [...table.matchAll(/^\s*(\d+)%\s+(\d+)/gm)].map(
+      ([, share, time]): Entry => [`${share}%`, Number(time) / 1000],
+    );
+    return { name: [""], entries: [...entries, ["count", Number(counts[i]?.[1] ?? Number.NaN)]] };
+  });
+  return outputOf("ApacheBench", "run", found);
+};
+
+/** The parsers in this module, in the order tried. */
+export const namedQuantiles: readonly Format[] = [
+  fio,
+  ycsb,
+  vegeta,
+  k6,
+  memtier,
+  redisBenchmark,
+  apacheBench,
+];

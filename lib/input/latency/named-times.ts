@@ -1,0 +1,137 @@
+/**
+ * Finds labeled statistics in free-form text, such as `Latency 99th percentile : 12.4 ms`, `8 ms 95th`, or
+ * `p99=12ms`.
+ */
+import { unitIn, wordsOf } from "../tables/column-names.ts";
+import { type Format, numbered, type Recorded } from "./output.ts";
+import { type Entry, statisticOf, summaryOf } from "./statistics-by-name.ts";
+
+const NUMBER = "\\d+(?:\\.\\d+)?";
+const UNIT = "(?:ns|nsec|us|µs|μs|usec|usecs|microseconds|ms|msec|msecs|milliseconds|s|sec|secs|seconds)";
+const NAME_FIRST = new RegExp(
+  `^(?<name>.*?)(?:\\s*[:=]+\\s*|\\s+)(?<value>${NUMBER}) ?(?<unit>${UNIT})?$`,
+  "i",
+);
+const NAME_LAST = new RegExp(`^(?<value>${NUMBER}) ?(?<unit>${UNIT}) (?<name>.+?)\\.?$`, "i");
+/** Matches slash-separated lists, such as `min/median/99th latency: 100/250/1500 µs`. */
+const SLASH_SEPARATED = new RegExp(
+  `([\\w.]+(?:/[\\w.]+)+)\\b[^:=\\d]*[:=] *([\\d.]+(?:/[\\d.]+)+) *(${UNIT})?`,
+  "i",
+);
+
+/** Matches a line that holds only a number. A file with many such lines is read as raw samples instead. */
+const SAMPLE_LINE = new RegExp(`^[ \\t]*${NUMBER} ?(?:${UNIT})?[ \\t\\r]*$`, "gm");
+const MAX_BARE_NUMBERS = 5;
+
+/**
+ * A time or count with its label. `unit` is the number of stated time units in a second, such as 1000 for ms,
+ * or undefined if no unit is stated.
+ */
+type LabeledValue = readonly [name: string, value: number, unit: number | undefined];
+
+interface Section {
+  readonly title: string;
+  readonly stated: LabeledValue[];
+}
+
+const unitOf = (text: string | undefined): number | undefined =>
+  text === undefined ? undefined : unitIn([text.toLowerCase()]);
+
+/** Parses a fragment that pairs a statistic's name with a value. Returns undefined for any other text. */
+function parseStatistic(part: string): LabeledValue | undefined {
+  const text = part.trim();
+  const { name = "", value, unit } = (NAME_FIRST.exec(text) ?? NAME_LAST.exec(text))?.groups ?? {};
+  // Strip any prefix with the tool's name: `sockperf: ---> percentile 99.000 = 18.600`.
+  const own = name.replace(/^.*(?:: |-> )(?=.)/, "");
+  const isNumber = /^\d+(?:\.\d+)?$/.test(own);
+  if (value === undefined || (!isNumber && statisticOf(own) === undefined)) return undefined;
+  return [own, Number(value), unitOf(unit) ?? unitIn(wordsOf(own))];
+}
+
+function parseSlashSeparated(line: string): LabeledValue[] {
+  const [, names, times, unit] = SLASH_SEPARATED.exec(line) ?? [];
+  if (names === undefined) return [];
+  const values = times.split("/").map(Number);
+  return names
+    .split("/")
+    .flatMap((name, i): LabeledValue[] =>
+      statisticOf(name) === undefined || values[i] === undefined ? [] : [[name, values[i], unitOf(unit)]],
+    );
+}
+
+/**
+ * Splits text into sections, each starting at a line that ends with a colon, and collects their statistics.
+ */
+function sectionsOf(text: string): Section[] {
+  const sections: Section[] = [{ title: "", stated: [] }];
+  for (const line of text.split(/\r\n|\r|\n/)) {
+    const title = /^\s*([^:=]*\p{L}[^:=]*):\s*$/u.exec(line)?.[1];
+    if (title !== undefined) sections.push({ title, stated: [] });
+    const parts = line
+      .replace(/\bp\((\d+(?:\.\d+)?)\)/g, "p$1")
+      .replace(/ ?\((ns|us|µs|ms|s|\w*sec\w*)\)/gi, " $1")
+      .split(/[,;[\]()]+/)
+      .map(parseStatistic);
+    const inOrder = parseSlashSeparated(line);
+    sections[sections.length - 1].stated.push(
+      ...(inOrder.length > 0 ? inOrder : parts.flatMap((one) => (one === undefined ? [] : [one]))),
+    );
+  }
+  return sections;
+}
+
+const isCount = (name: string): boolean => statisticOf(name) === "count";
+
+/** Parses any text that contains labeled quantiles, or a labeled mean and standard deviation. */
+export const namedTimes: Format = (_path, whole, given) => {
+  // Ignore comments, which may summarize a table of raw samples below them.
+  const text = whole.replace(/^[ \t]*#.*$/gm, "");
+  const numbersAlone = text.match(SAMPLE_LINE)?.length ?? 0;
+  if (/^\s*[[{]/.test(text) || !/[:=%\p{L}]/u.test(text) || numbersAlone > MAX_BARE_NUMBERS) return undefined;
+  // A value without a unit takes the unit in its section's title. Failing that, if the whole text mentions
+  // only one unit, that unit is used.
+  const mentioned = new Set(
+    [...text.matchAll(new RegExp(`(?<![\\p{L}\\d])${UNIT}(?![\\p{L}])`, "gu"))].map(([unit]) => unitOf(unit)),
+  );
+  const only = mentioned.size === 1 ? [...mentioned][0] : undefined;
+  const found = sectionsOf(text).flatMap(({ title, stated }) => {
+    const unit = given ?? unitIn(title.toLowerCase().split(/[^\p{L}]+/u)) ?? only;
+    const entries = stated.map(
+      ([name, value, own]): Entry => [name, isCount(name) ? value : value / (own ?? unit ?? 1000)],
+    );
+    const summary = summaryOf(entries);
+    const isGuessed =
+      unit === undefined && stated.some(([name, , own]) => !isCount(name) && own === undefined);
+    const recorded = { notes: isGuessed ? ["times in ms"] : [] };
+    return summary === undefined ? [] : [{ title: title.trim(), recorded: { ...recorded, summary } }];
+  });
+  const best = found.filter(({ recorded }) => recorded.summary.quantiles.length > 0);
+  const chosen = best.length > 0 ? best : found;
+  if (chosen.length === 0) return undefined;
+  const names = numbered(chosen.map(({ title }) => title));
+  return {
+    tool: "labeled statistics",
+    kind: "section",
+    measurements: chosen.map(({ recorded }, i) => ({ name: names[i], read: (): Recorded => recorded })),
+  };
+};
+
+/** Matches a duration within a line, as in `GET /a took 12 ms` or `duration=12ms`. */
+const IN_LINE = new RegExp(`(?<=[ =(:])(${NUMBER}) ?(${UNIT})(?![\\w/])`, "g");
+
+/** Parses a log that has one duration per line. */
+export const timesInLines: Format = (_path, text) => {
+  const lines = text.split(/\r\n|\r|\n/).filter((line) => line.trim() !== "");
+  const timesOf = (line: string): RegExpMatchArray[] =>
+    /[\t;|]/.test(line) ? [] : [...line.matchAll(IN_LINE)];
+  if (
+    lines.length < 2 ||
+    !lines.slice(0, 20).every((line) => timesOf(line).length === 1 && /\S \S+ \S/.test(line))
+  )
+    return undefined;
+  const times = lines.map(timesOf).filter((found) => found.length === 1);
+  const left = lines.length - times.length;
+  const values = times.map(([[, number, unit]]) => Number(number) / (unitOf(unit) ?? Number.NaN));
+  const notes = left === 0 ? [] : [`${left} lines without a time left out`];
+  return { tool: "log", kind: "log", measurements: [{ name: "log", read: () => ({ values, notes }) }] };
+};

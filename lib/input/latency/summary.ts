@@ -1,0 +1,95 @@
+/** Reconstructs a distribution from summary statistics: quantiles, mean, minimum, and maximum. */
+import { type Distribution, empirical, lognormal } from "../../core/distributions.ts";
+import { normalQuantile } from "../../core/math/special.ts";
+import { formatQuantity } from "../../core/units.ts";
+
+/** Summary statistics of latencies, in seconds. */
+export interface LatencySummary {
+  /** Pairs of a cumulative probability and the latency at that quantile. */
+  readonly quantiles: readonly (readonly [p: number, time: number])[];
+  readonly count?: number;
+  readonly mean?: number;
+  readonly deviation?: number;
+  readonly least?: number;
+  readonly most?: number;
+}
+
+/** Assumed sample size if a summary does not state one. */
+const DEFAULT_COUNT = 10_000;
+/**
+ * Number of points at which the distribution is sampled in each range of percentiles: 0 to 90%, 90 to 99%,
+ * and so on.
+ */
+const STEPS = 180;
+
+/**
+ * Builds a distribution that passes through the stated quantiles, with lognormal interpolation between them.
+ *
+ * If there are too few quantiles, fits a lognormal distribution to the mean and standard deviation instead.
+ * Returns undefined if that is not possible either.
+ */
+export function fromSummary(summary: LatencySummary): Distribution | undefined {
+  const { mean, deviation, quantiles, least = 0, most = Number.POSITIVE_INFINITY } = summary;
+  const known = knots(summary);
+  // A single quantile suffices if the minimum and maximum are also known.
+  if (quantiles.length < 1 || known.length < (quantiles.length === 1 ? 3 : 2))
+    return mean === undefined || deviation === undefined || !(mean > 0)
+      ? undefined
+      : lognormal({ mean, scv: (deviation / mean) ** 2 });
+  const decades = Math.min(6, Math.max(2, Math.ceil(Math.log10(summary.count ?? DEFAULT_COUNT))));
+  const whole = 10 ** (decades + 2);
+  const [values, weights]: [number[], number[]] = [[], []];
+  let reached = 0;
+  for (let decade = 0; decade < decades; decade++) {
+    const step = (0.005 * whole) / 10 ** decade;
+    for (let i = 0; i < STEPS; i++) {
+      const end = Math.round(reached + step);
+      const stated = known.find(([p]) => Math.abs(p - end / whole) < 1e-12);
+      const between = (): number =>
+        Math.min(most, Math.max(least, timeAt(known, (reached + end) / 2 / whole)));
+      values.push(stated?.[1] ?? between());
+      weights.push(end - reached);
+      reached = end;
+    }
+  }
+  values.push(summary.most ?? timeAt(known, (reached + whole) / 2 / whole));
+  weights.push(whole - reached);
+  // Extrapolating from two quantiles that are close together can overflow.
+  return values.every(Number.isFinite) ? empirical({ values, weights }) : undefined;
+}
+
+/**
+ * Returns the known points of the quantile function in ascending order, including the minimum and maximum.
+ */
+function knots({
+  quantiles,
+  count = DEFAULT_COUNT,
+  least,
+  most,
+}: LatencySummary): (readonly [number, number])[] {
+  const end = 0.5 / count;
+  const inside = quantiles.filter(([p]) => p > end && p < 1 - end);
+  return [
+    ...(least === undefined ? [] : [[end, least] as const]),
+    ...inside,
+    ...(most === undefined ? [] : [[1 - end, most] as const]),
+  ].sort(([a], [b]) => a - b);
+}
+
+/** Interpolates or extrapolates the p-quantile, treating log latency as linear in the normal quantile. */
+function timeAt(known: readonly (readonly [number, number])[], p: number): number {
+  const next = known.findIndex(([share]) => share >= p);
+  const right = Math.max(1, next < 0 ? known.length - 1 : next);
+  const [[p0, low], [p1, high]] = [known[right - 1], known[right]];
+  const part = (normalQuantile(p) - normalQuantile(p0)) / (normalQuantile(p1) - normalQuantile(p0));
+  // Histograms in whole milliseconds can start at 0, which has no logarithm, so interpolate linearly.
+  if (low <= 0) return Math.max(0, low + Math.min(1, part) * (high - low));
+  return low * (high / low) ** part;
+}
+
+/** Returns a note that compares the distribution's mean with the mean that the tool reported. */
+export function meanNote({ mean, quantiles }: LatencySummary, { mean: got }: Distribution): string[] {
+  if (mean === undefined || quantiles.length === 0) return [];
+  const [stated, here] = [mean, got].map((time) => formatQuantity(time, "time"));
+  return [`interpolated between the reported quantiles; mean ${here}, reported ${stated}`];
+}

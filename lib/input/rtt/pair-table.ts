@@ -1,0 +1,202 @@
+/**
+ * Reads round-trip times from a table with one row per pair of sites, with columns such as `from`, `to`, and
+ * `rtt_ms`.
+ */
+import { DataError, show, unknownName } from "../../core/errors.ts";
+import { siteKey, tidy } from "../file-text.ts";
+import { endColumns, timeColumns, unitIn, wordsOf } from "../tables/column-names.ts";
+import { Dates } from "../tables/dates.ts";
+import type { Sheet, SheetRow } from "../tables/sheet.ts";
+import {
+  checkWidth,
+  type Entry,
+  HEADER_SEARCH_ROWS,
+  type Layout,
+  NAME_SEARCH_COLUMNS,
+  type RowChoice,
+  unitAbove,
+  waysIn,
+} from "./layout.ts";
+
+/**
+ * Finds the first header that has source, destination, and time columns, and reads the rows below it. Returns
+ * undefined if there is no such header.
+ */
+export function pairTable(where: string, sheet: Sheet, choice: RowChoice): Layout | undefined {
+  const { path, rows } = sheet;
+  for (const [i, header] of rows.slice(0, HEADER_SEARCH_ROWS).entries()) {
+    const pairs = isMatrixHeader(header, rows.slice(i + 1)) ? [] : endColumns(header.cells);
+    if (pairs.length === 0 || (choice.region !== undefined && regionColumn(header) < 0)) continue;
+    const ends = pairs.length === 1 ? pairs[0] : pairWith(pairs, rows.slice(i + 1), choice.place);
+    const others = header.cells.map((name, column) => (ends.includes(column) ? "" : name));
+    const times = timeColumns(others);
+    if (times.length === 0) continue;
+    if (times.length > 1) {
+      const names = times.map((column) => show(header.cells[column])).join(" or ");
+      throw new DataError(
+        `${path}:${header.line}: exactly one column must hold the round-trip time, got ${names}; remove the others`,
+      );
+    }
+    return longLayout(where, sheet, i, [...ends, times[0]], choice);
+  }
+  return undefined;
+}
+
+/** Compares two rows. Used to skip the repeated headers of concatenated files. */
+const isSameRow = ({ cells }: SheetRow, other: SheetRow): boolean =>
+  cells.length === other.cells.length && cells.every((cell, i) => cell === other.cells[i]);
+
+/**
+ * Returns true if most column names are also row names, as in a matrix of sites. In a matrix, a header such
+ * as `DC1, DC2` names two sites. It must not be mistaken for the source and destination columns of a list of
+ * site pairs.
+ */
+function isMatrixHeader({ cells }: SheetRow, below: readonly SheetRow[]): boolean {
+  const names = cells.filter((name) => name !== "").map(siteKey);
+  return cells.slice(0, NAME_SEARCH_COLUMNS).some((_, column) => {
+    const starts = new Set(below.map((row) => siteKey(row.cells[column] ?? "")));
+    return names.filter((name) => starts.has(name)).length > names.length / 2;
+  });
+}
+
+/** Separators between two sites, as in `Oslo -> Lima`, most reliable first. */
+const PAIR_SEPARATORS = [" -> ", "->", "→", "<->", "↔", " to ", " - ", " – ", "/", "|", ":", "–", "-"];
+
+const PATH = /^(?:pair|route|path|link|connection|between|regions|places|sites)$/i;
+
+/** Splits `Oslo -> Lima` into its two sites. Returns undefined if the text is not a pair. */
+function endsIn(path: string): readonly string[] | undefined {
+  return PAIR_SEPARATORS.map((sign) => path.split(sign).map((end) => end.trim())).find(
+    (ends) => ends.length === 2 && ends.every((end) => /\p{L}/u.test(end)),
+  );
+}
+
+/**
+ * Splits a column of site pairs, such as `route`, into `from` and `to` columns. Returns other tables
+ * unchanged.
+ */
+export function splitPairColumn(sheet: Sheet): Sheet {
+  const top = sheet.rows
+    .slice(0, HEADER_SEARCH_ROWS)
+    .findIndex(({ cells }) => cells.some((name) => PATH.test(name)));
+  const names = top < 0 ? ["", "rtt"] : sheet.rows[top].cells;
+  const column = Math.max(
+    0,
+    names.findIndex((name) => PATH.test(name)),
+  );
+  const below = sheet.rows.slice(top + 1).filter(({ cells }) => cells.length > 1);
+  const paths = below.map(({ cells }) => endsIn(cells[column] ?? ""));
+  const isOther =
+    endColumns(names).length > 0 ||
+    below.length === 0 ||
+    (top < 0 && below.some(({ cells }) => cells.length > 2));
+  if (isOther || paths.includes(undefined)) return sheet;
+  const withEnds = (cells: readonly string[], ends: readonly string[]): string[] => [
+    ...cells.slice(0, column),
+    ...ends,
+    ...cells.slice(column + 1),
+  ];
+  const header = { line: sheet.rows[Math.max(0, top)].line, cells: withEnds(names, ["from", "to"]) };
+  const rows = below.map(({ cells, line }, i) => ({ line, cells: withEnds(cells, paths[i] ?? []) }));
+  return { ...sheet, rows: [...sheet.rows.slice(0, Math.max(0, top)), header, ...rows] };
+}
+
+type Pair = readonly [from: number, to: number];
+
+/**
+ * Returns the pair of source and destination columns that contains the given site. If no pair contains the
+ * site, returns the first pair.
+ */
+function pairWith(pairs: readonly Pair[], rows: readonly SheetRow[], site = ""): Pair {
+  const has = (pair: Pair): boolean =>
+    rows.some(({ cells }) => pair.some((end) => siteKey(cells[end] ?? "") === siteKey(site)));
+  return pairs.find(has) ?? pairs[0];
+}
+
+const regionColumn = ({ cells }: SheetRow): number =>
+  cells.findIndex((name) => name.toLowerCase() === "region");
+
+function longLayout(
+  where: string,
+  sheet: Sheet,
+  top: number,
+  [from, to, time]: readonly number[],
+  choice: RowChoice,
+): Layout {
+  const { path, rows } = sheet;
+  const header = rows[top];
+  const column = header.cells[time];
+  const twice = header.cells.find((name, i) => name !== "" && header.cells.indexOf(name) !== i);
+  if (twice !== undefined)
+    throw new DataError(`${path}:${header.line}: column ${show(twice)} must occur once, got it twice`);
+  // A row with no source and no destination is a comment.
+  const isPair = ({ cells }: SheetRow): boolean => (cells[from] ?? "") !== "" || (cells[to] ?? "") !== "";
+  const body = rows.slice(top + 1).filter((row) => isPair(row) && !isSameRow(row, header));
+  for (const row of body) checkWidth(path, row, header.cells.length);
+  if (body.length === 0)
+    throw new DataError(`${path}:${header.line + 1}: table must have at least 1 row, got none`);
+  const inWindow = windowOf(where, path, header, body, choice);
+  const region = regionColumn(header);
+  const entries = body
+    .filter(
+      (row) =>
+        inWindow(row) &&
+        (choice.region === undefined || siteKey(row.cells[region] ?? "") === siteKey(choice.region)),
+    )
+    // Skip single-cell rows, which are footnotes.
+    .filter(({ cells }) => cells.length > 1)
+    .map(({ cells, line }): Entry => {
+      const empty = [from, to].find((end) => (cells[end] ?? "") === "");
+      if (empty !== undefined)
+        throw new DataError(
+          `${path}:${line}: column ${show(header.cells[empty])} must be a site name, got ""`,
+        );
+      return { from: cells[from], to: cells[to], text: cells[time] ?? "", line, column };
+    });
+  const words = wordsOf(column);
+  const { ways } = waysIn([column]);
+  return {
+    entries,
+    unit: unitIn(words) ?? unitAbove(sheet, top),
+    ways,
+    notes: [
+      ...(words[0] === "rtt" ? [] : [`round-trip times from column ${show(column)}`]),
+      ...(ways === 2 ? ["one-way delays doubled"] : []),
+      ...(top > 0 ? [`header on line ${header.line}`] : []),
+    ],
+  };
+}
+
+/** Returns a filter for the rows of the requested measurement window, which defaults to the latest. */
+function windowOf(
+  where: string,
+  path: string,
+  header: SheetRow,
+  body: readonly SheetRow[],
+  { window: wanted, region }: RowChoice,
+): (row: SheetRow) => boolean {
+  const column = header.cells.findIndex((name) => ["window", "period"].includes(wordsOf(name)[0]));
+  if (column < 0) {
+    if (wanted !== undefined) throw unknownName(where, "window", wanted, []);
+    return () => true;
+  }
+  const texts = [
+    ...new Set(body.filter(({ cells }) => cells.length > 1).map(({ cells }) => cells[column] ?? "")),
+  ];
+  if (texts.length === 0) return () => true;
+  const dates = new Dates(texts);
+  const named = wanted === undefined ? undefined : dates.same(tidy(wanted));
+  // A measurement window may exist in the file of RTTs between regions but be missing from the file of RTTs
+  // between availability zones.
+  if (wanted !== undefined && named === undefined && region === undefined)
+    throw unknownName(where, "window", wanted, texts);
+  const chosen = named === undefined ? dates.latest() : [named];
+  const [window] = chosen;
+  if (chosen.length === 1) return ({ cells }) => (cells[column] ?? "") === window;
+  const name = show(header.cells[column]);
+  const reason =
+    chosen.length === 0
+      ? `must be dates, got ${texts.slice(0, 4).map(show).join(", ")}`
+      : `could be day first or month first, so the latest date is ${chosen.map(show).join(" or ")}`;
+  throw new DataError(`${path}:${header.line}: column ${name} ${reason}; choose one with the window option`);
+}

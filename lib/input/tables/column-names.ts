@@ -1,0 +1,175 @@
+/** Infers a column's content and unit from its name. */
+import { show, UsageError } from "../../core/errors.ts";
+import { tidy } from "../file-text.ts";
+
+/**
+ * The number of each time unit in one second. Values are divided by these numbers, so that 35 ms becomes
+ * exactly 0.035 s. Multiplying by 0.001 would add rounding error.
+ */
+const PER_SECOND: Readonly<Record<string, number>> = {
+  s: 1,
+  sec: 1,
+  secs: 1,
+  second: 1,
+  seconds: 1,
+  sek: 1,
+  sekunden: 1,
+  secondes: 1,
+  segundos: 1,
+  ms: 1e3,
+  msec: 1e3,
+  msecs: 1e3,
+  millis: 1e3,
+  millisec: 1e3,
+  millisecs: 1e3,
+  millisecond: 1e3,
+  milliseconds: 1e3,
+  millisekunden: 1e3,
+  millisecondes: 1e3,
+  milisegundos: 1e3,
+  us: 1e6,
+  µs: 1e6,
+  μs: 1e6,
+  usec: 1e6,
+  usecs: 1e6,
+  micros: 1e6,
+  microsec: 1e6,
+  microsecs: 1e6,
+  microsecond: 1e6,
+  microseconds: 1e6,
+  mikrosekunden: 1e6,
+  microsecondes: 1e6,
+  microsegundos: 1e6,
+  ns: 1e9,
+  nsec: 1e9,
+  nsecs: 1e9,
+  nanos: 1e9,
+  nanosec: 1e9,
+  nanosecs: 1e9,
+  nanosecond: 1e9,
+  nanoseconds: 1e9,
+  nanosekunden: 1e9,
+};
+
+/**
+ * Splits a name into lowercase words, so that `Latency (MS)`, `latencyMs`, and `latency_ms` are equivalent.
+ */
+export function wordsOf(name: string): string[] {
+  return tidy(name)
+    .replace(/['’]s\b/g, "")
+    .replace(/(\p{Ll})(\p{Lu})/gu, "$1 $2")
+    .toLowerCase()
+    .split(/[^\p{L}\p{N}]+/u)
+    .filter((word) => word !== "");
+}
+
+/** Words that show that "us" is part of a region, as in `us-east-1`, `us-central1`, or `West US 2`. */
+const US_REGION_WORDS = /^(?:gov|iso\w?|(?:north|south|east|west|central)\w*)$/;
+
+/** Returns the last time unit among the words, as units per second, or undefined if there is none. */
+export function unitIn(words: readonly string[]): number | undefined {
+  const isRegion = words.includes("us") && words.some((word) => US_REGION_WORDS.test(word));
+  const unit = [...words]
+    .reverse()
+    .find((word) => Object.hasOwn(PER_SECOND, word) && !(isRegion && word === "us"));
+  return unit === undefined ? undefined : PER_SECOND[unit];
+}
+
+/** Strips a trailing unit from a name such as `p99_ms`, `p99 (ms)`, or `latency [us]`. */
+export const bareName = (name: string): string =>
+  name.replace(
+    /(?:[\s_.-]+[([]?|[([]|(?<=\d))\s*(?:ns|us|µs|μs|ms|msec|s|sec|secs|seconds|milliseconds|microseconds)\s*[)\]]?$/iu,
+    "",
+  );
+
+/**
+ * Returns the unit in a title or comment such as `RTT in ms` or `Latency (us)`. Only a word after "in" or in
+ * brackets counts.
+ */
+export function unitStated(texts: readonly string[]): number | undefined {
+  const stated = /(?:\bin |(?:^|\s)[([] ?(?=\p{L}+ ?[)\]]))(\p{L}+)/giu;
+  const words = texts.flatMap((text) => [...text.matchAll(stated)].map((match) => match[1]));
+  // Uppercase "US" is the country, not microseconds.
+  return unitIn(words.filter((word) => word !== "US").map((word) => word.toLowerCase()));
+}
+
+/** Converts a unit name from the caller to units per second. Throws a `UsageError` if it is unknown. */
+export function unitNamed(where: string, name: string): number {
+  const unit = unitIn([name.toLowerCase()]);
+  if (unit === undefined) throw new UsageError(`${where}: unit must be s, ms, us or ns, got ${show(name)}`);
+  return unit;
+}
+
+/** Words that mark a column as something other than the typical latency, such as its maximum or a count. */
+const OTHER_STATISTICS =
+  /^(?:min|minimum|max|maximum|p(?!50$)\d+|stdev|stddev|std|sd|dev|mdev|var|variance|jitter|loss|lost|count|samples|n|error|ci|low|high|lower|upper|percent|throughput|distance|km|[kmgt]?(?:bits?|bytes?|bps))$/;
+
+/** Groups of words that suggest a latency column, most reliable first. */
+const LATENCY_WORDS: readonly (readonly string[])[] = [
+  ["rtt", "rtts", "roundtrip", "round", "ping"],
+  // In JMeter, `elapsed` is the response time, whereas `Latency` is the time to first byte.
+  ["elapsed"],
+  ["latency", "latencies", "lat", "latenz", "delay", "lag", "duration", "response", "took", "rt"],
+  ["dauer", "laufzeit", "antwortzeit"],
+  ["mean", "avg", "average", "mittel"],
+  ["median", "p50"],
+  ["time", "value", "wert", "zeit"],
+  Object.keys(PER_SECOND),
+];
+
+/**
+ * Returns the columns most likely to hold a latency. Returns several columns if their names suggest a latency
+ * equally strongly.
+ */
+export function timeColumns(names: readonly string[]): number[] {
+  const words = names.map(wordsOf);
+  const usual = words.map((list) => list.length > 0 && !list.some((word) => OTHER_STATISTICS.test(word)));
+  const holding = (some: readonly string[], among: readonly number[]): number[] =>
+    among.filter((i) => words[i].some((word) => some.includes(word)));
+  const all = words.flatMap((_, i) => (usual[i] ? [i] : []));
+  const found = LATENCY_WORDS.map((some) => holding(some, all)).find((columns) => columns.length > 0) ?? [];
+  if (found.length < 2) return found;
+  // Break ties in favor of the mean, then the median: `rtt_avg_ms` wins over `rtt_median_ms`.
+  const mean = LATENCY_WORDS.slice(4, 6).map((some) => holding(some, found));
+  return mean.find((columns) => columns.length > 0) ?? found;
+}
+
+/** Pairs of words that name the source and destination columns. */
+const ENDPOINT_WORDS: readonly (readonly [from: readonly string[], to: readonly string[]])[] = [
+  [["from"], ["to"]],
+  [
+    ["source", "src", "origin", "start"],
+    ["destination", "dest", "dst", "target", "end"],
+  ],
+  [["client"], ["server"]],
+  [
+    ["sending", "sender"],
+    ["receiving", "receiver"],
+  ],
+  [["von"], ["nach"]],
+  [["a"], ["b"]],
+  [["1"], ["2"]],
+];
+
+/**
+ * Returns the pairs of columns that hold a source site and a destination site. There can be several pairs,
+ * for example one with site names and one with site codes.
+ */
+export function endColumns(names: readonly string[]): readonly (readonly [from: number, to: number])[] {
+  // A header longer than 40 characters is a comment, not a name.
+  const words = names.map((name) =>
+    name.length > 40 ? [] : wordsOf(name.replace(/(\p{L})([12])$/u, "$1 $2")),
+  );
+  for (const [from, to] of ENDPOINT_WORDS) {
+    const [starts, ends] = [from, to].map((some) => {
+      const columns = words.flatMap((list, i) => (list.some((word) => some.includes(word)) ? [i] : []));
+      const alone = columns.filter((i) => words[i].length === 1);
+      return alone.length > 0 ? alone : columns;
+    });
+    const pairs = starts.flatMap((start, i) =>
+      i < ends.length && start !== ends[i] ? [[start, ends[i]] as const] : [],
+    );
+    if (pairs.length > 0) return pairs;
+  }
+  return [];
+}

@@ -1,0 +1,261 @@
+/**
+ * Converts JSON to rows. Supports arrays of records, JSON Lines, arrays of arrays, and nested maps of sites.
+ */
+import { DataError, show } from "../../core/errors.ts";
+import { readFileText, tidy } from "../file-text.ts";
+import { isJsonLines, type TextSource, wholeText } from "../text-source.ts";
+import { unitIn, wordsOf } from "./column-names.ts";
+import { type JsonRecord, jsonRecords, parseJson } from "./json-records.ts";
+import { type Sheet, type SheetRow, sheetOf } from "./sheet.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Reads all rows of a table from a JSON or delimited text file. */
+export function readSheet(path: string, text = readFileText(path)): Sheet {
+  const sheet = sheetIn(wholeText(path, text));
+  const rows = [...sheet.every()];
+  return { ...sheet, rows, every: () => rows };
+}
+
+/**
+ * Parses a table from JSON or delimited text. For a long table, only the first rows are kept in memory, and
+ * the rest are streamed.
+ */
+export function sheetIn(source: TextSource): Sheet {
+  const { path, start } = source;
+  // Web server logs also start with a bracket: [25/Dec/2026:09:00:00 +0000].
+  const isList = /^\s*\[(?!\d+\/)/.test(start);
+  if (!isList && !/^\s*\{/.test(start) && !/\.json$/i.test(path)) return sheetOf(source);
+  if (isList || isJsonLines(start) || /\.(?:jsonl|ndjson)$/i.test(path))
+    return listSheet(path, "value", () => jsonRecords(path, source.pieces(), isList));
+  const value = parseJson(path, start);
+  const sites = siteRows(value, sharesNames);
+  const list = sites === undefined ? listIn(value, "value") : undefined;
+  const comments = unitsBeside(value).map((unit) => `in ${unit}`);
+  if (list !== undefined) return { ...listSheet(path, list.name, () => recordsOf(list.items)), comments };
+  const rows = sites ?? siteRows(value, holdsNumbers) ?? numbersByName(value);
+  if (rows !== undefined)
+    return {
+      ...jsonSheet(
+        path,
+        rows.map((cells) => rowOf(cells)),
+      ),
+      comments,
+    };
+  throw new DataError(
+    `${path}: JSON must be a list of records or a nested map of sites such as {"Oslo": {"Lima": 183}}, got ${show(value)}`,
+  );
+}
+
+const rowOf = (cells: readonly unknown[], line = 1): SheetRow => ({ line, cells: cells.map(cellText) });
+
+const cellText = (cell: unknown): string =>
+  tidy(
+    cell === null || cell === undefined ? "" : typeof cell === "object" ? JSON.stringify(cell) : String(cell),
+  );
+
+const jsonSheet = (
+  path: string,
+  rows: readonly SheetRow[],
+  every = (): Iterable<SheetRow> => rows,
+): Sheet => ({
+  path,
+  rows,
+  every,
+  separator: "json",
+  notes: ["JSON"],
+  comments: [],
+  totals: [],
+});
+
+const isFields = (value: unknown): value is Fields =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+
+const fieldsIn = (value: Fields): [string, Fields][] =>
+  Object.entries(value).filter((entry): entry is [string, Fields] => isFields(entry[1]));
+
+// Nested maps of sites, such as {"Oslo": {"Lima": 183}}.
+
+function siteRows(value: unknown, isSiteMap: (value: Fields) => boolean): unknown[][] | undefined {
+  if (!isFields(value)) return undefined;
+  const found = findSites(value, "", isSiteMap);
+  if (found === undefined) return undefined;
+  const [name, sites] = found;
+  const pairs = fieldsIn(sites).flatMap(([from, there]) =>
+    Object.entries(there).map(([to, item]) => ({ from, to, item })),
+  );
+  const records = pairs.filter(({ item }) => isFields(item)).map(({ item }) => item as Fields);
+  if (records.length > 0) {
+    const keys = [...new Set(records.flatMap(Object.keys))];
+    return [
+      ["from", "to", ...keys],
+      ...pairs.map(({ from, to, item }) => [
+        from,
+        to,
+        ...keys.map((key) => (isFields(item) ? item[key] : null)),
+      ]),
+    ];
+  }
+  const unit = [name, ...unitsBeside(value)].find((text) => unitIn(wordsOf(text)) !== undefined);
+  return [["from", "to", `rtt ${unit ?? ""}`], ...pairs.map(({ from, to, item }) => [from, to, item])];
+}
+
+/** Finds the object whose keys are sites, and returns it with its name. */
+function findSites(
+  value: Fields,
+  name: string,
+  isSiteMap: (value: Fields) => boolean,
+): readonly [name: string, places: Fields] | undefined {
+  if (isSiteMap(value)) return [name, value];
+  for (const [key, inner] of fieldsIn(value)) {
+    const found = findSites(inner, key, isSiteMap);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/**
+ * Returns true if a key of a nested object is also a top-level key. In a map of sites, this happens when a
+ * site is both a source and a destination.
+ */
+function sharesNames(value: Fields): boolean {
+  const inner = fieldsIn(value);
+  const ends = new Set(inner.flatMap(([, there]) => Object.keys(there)));
+  const hasLists = inner.some(([, there]) => Object.values(there).some(Array.isArray));
+  return !hasLists && inner.some(([name]) => ends.has(name));
+}
+
+/** Returns true if an inner object holds a number. This also matches a map that has only one source site. */
+const holdsNumbers = (value: Fields): boolean =>
+  fieldsIn(value).some(([, there]) => Object.values(there).some((item) => /^\d/.test(String(item))));
+
+/** Returns the values of all `unit` or `units` fields, at any depth. */
+function unitsBeside(value: unknown): string[] {
+  if (!isFields(value)) return [];
+  return Object.entries(value).flatMap(([key, item]) =>
+    isFields(item) ? unitsBeside(item) : /^units?$/i.test(key) && typeof item === "string" ? [item] : [],
+  );
+}
+
+// Arrays of records, rows, or values.
+
+/**
+ * A JSON array that holds a table. Its items are either whole rows or the values of a single column, which is
+ * called `name`.
+ */
+interface List {
+  readonly name: string;
+  readonly items: readonly unknown[];
+}
+
+/** Number of records inspected to determine the columns. */
+const SAMPLE = 1000;
+
+function* recordsOf(items: readonly unknown[]): Generator<JsonRecord> {
+  for (const value of items) yield { line: 1, value };
+}
+
+/** Builds a sheet with one row per record. Only the first `SAMPLE` or so are kept in memory. */
+function listSheet(path: string, name: string, records: () => Iterable<JsonRecord>): Sheet {
+  const first: JsonRecord[] = [];
+  for (const record of records()) if (first.push(record) > SAMPLE) break;
+  if (first.length === 0) throw new DataError(`${path}:1: table must have rows, got none`);
+  const columns = columnsIn(first.map(({ value }) => value));
+  const cellsOf = (value: unknown): SheetRow["cells"] =>
+    columns === undefined
+      ? (Array.isArray(value) ? value : [value]).map(cellText)
+      : columns.map((column) => cellText(column.path.reduce(fieldOf, value)));
+  const row = ({ line, value }: JsonRecord): SheetRow => ({ line, cells: cellsOf(value) });
+  const isColumn = columns === undefined && !first.some(({ value }) => Array.isArray(value));
+  const header =
+    columns === undefined ? (isColumn ? [name] : undefined) : columns.map((column) => column.name);
+  const top: SheetRow[] = header === undefined ? [] : [{ line: first[0].line, cells: header }];
+  const rows = [...top, ...first.map(row)];
+  if (first.length <= SAMPLE) return jsonSheet(path, rows);
+  return jsonSheet(path, rows, function* () {
+    yield* top;
+    for (const record of records()) yield row(record);
+  });
+}
+
+const fieldOf = (value: unknown, key: string): unknown => (isFields(value) ? value[key] : undefined);
+
+interface Column {
+  readonly name: string;
+  readonly path: readonly string[];
+}
+
+/**
+ * Returns one column per field, flattening nested records. Returns undefined if any value is not a record.
+ */
+function columnsIn(values: readonly unknown[]): readonly Column[] | undefined {
+  if (!values.every(isFields)) return undefined;
+  const paths = new Map<string, readonly string[]>();
+  const add = (value: Fields, above: readonly string[]): void => {
+    for (const [key, item] of Object.entries(value)) {
+      const path = [...above, key];
+      if (isFields(item) && path.length < 4) add(item, path);
+      else paths.set(path.join("."), path);
+    }
+  };
+  for (const value of values) add(value, []);
+  const all = [...paths.values()];
+  // Name a column after the last segment of its path, unless another column's path ends with the same
+  // segment.
+  const isOnly = (name: string): boolean => all.filter((path) => path.at(-1) === name).length === 1;
+  return all.map((path) => ({
+    path,
+    name: isOnly(path.at(-1) as string) ? `${path.at(-1)}` : path.join("."),
+  }));
+}
+
+const isObject = (value: unknown): boolean => typeof value === "object" && value !== null;
+const isTexts = (list: readonly unknown[]): boolean =>
+  list.length > 0 && list.every((item) => typeof item === "string");
+
+/** Returns the first table-like structure in a value, searching through any wrapper objects. */
+function listIn(value: unknown, name: string): List | undefined {
+  if (Array.isArray(value))
+    return (
+      (value.length === 1 ? listIn(value[0], name) : undefined) ??
+      (value.length === 0 ? undefined : { name, items: value })
+    );
+  if (!isFields(value)) return undefined;
+  const lists = Object.entries(value).filter((entry): entry is [string, unknown[]] =>
+    Array.isArray(entry[1]),
+  );
+  const texts = lists.find(([, list]) => isTexts(list))?.[1];
+  const matrix = lists.find(([, list]) => list.length > 0 && list.every(Array.isArray))?.[1] as
+    | unknown[][]
+    | undefined;
+  if (texts !== undefined && matrix !== undefined) {
+    const isSquare = matrix.length === texts.length && matrix.every((row) => row.length === texts.length);
+    return {
+      name,
+      items: isSquare ? [["", ...texts], ...matrix.map((row, i) => [texts[i], ...row])] : [texts, ...matrix],
+    };
+  }
+  // One list per source site: {"Oslo": [{"to": "Lima", "ms": 183}]}
+  if (lists.length > 1 && lists.every(([, list]) => list.length > 0 && list.every(isFields)))
+    return {
+      name,
+      items: lists.flatMap(([from, list]) => list.map((record) => ({ from, ...(record as Fields) }))),
+    };
+  const columns = lists.filter(([, list]) => list.length > 0 && !list.some(isObject));
+  if (columns.length > 1) {
+    const longest = Math.max(...columns.map(([, list]) => list.length));
+    const rows = Array.from({ length: longest }, (_, i) => columns.map(([, list]) => list[i]));
+    return { name, items: [columns.map(([key]) => key), ...rows] };
+  }
+  for (const [key, item] of Object.entries(value)) {
+    const found = listIn(item, key);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/** Converts a map of numbers, such as `{"1": 950, "2": 1780}`, to rows. */
+function numbersByName(value: unknown): unknown[][] | undefined {
+  const numbers = isFields(value) ? Object.entries(value).filter(([, item]) => typeof item === "number") : [];
+  return numbers.length > 1 ? numbers : undefined;
+}

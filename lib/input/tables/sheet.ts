@@ -1,0 +1,308 @@
+/** Parses delimited text into rows. Detects the separator and drops empty rows. */
+import { type Options, parse } from "csv-parse/sync";
+import { DataError, show } from "../../core/errors.ts";
+import { tidy } from "../file-text.ts";
+import { startOfText, type TextSource, wholeLines } from "../text-source.ts";
+import { unitIn, wordsOf } from "./column-names.ts";
+import { tabsForSpaces } from "./space-columns.ts";
+
+/** A row and the number of the line on which it starts. */
+export interface SheetRow {
+  readonly line: number;
+  readonly cells: readonly string[];
+}
+
+/** Candidate separators. The comma comes last, because it also appears inside numbers and names. */
+const SEPARATORS = { "\t": "tabs", ";": "semicolons", "|": "bars", ",": "commas" } as const;
+export type Separator = keyof typeof SEPARATORS;
+
+/** The rows of a file, including any title and header rows. */
+export interface Sheet {
+  /** The path as the caller gave it, used as the prefix of error messages. */
+  readonly path: string;
+  /**
+   * The leading comment lines, without their `#`. If a row below the header gives one unit for all columns,
+   * that unit is added as a comment.
+   */
+  readonly comments: readonly string[];
+  /**
+   * The column separator, or `json` if the rows came from JSON. Numbers in JSON always use a decimal point,
+   * never a decimal comma.
+   */
+  readonly separator: Separator | "json";
+  /** The nonempty rows, without trailing empty cells. For a large file, this holds only the first rows. */
+  readonly rows: readonly SheetRow[];
+  /** Iterates over all rows. A large file is read again on each call. */
+  readonly every: () => Iterable<SheetRow>;
+  /** Summary rows at the end of the table, such as totals. They are not included in `rows`. */
+  readonly totals: readonly SheetRow[];
+  /** Assumptions made while parsing. */
+  readonly notes: readonly string[];
+}
+
+/** Parses delimited text. Throws a `DataError` if it has no rows or a misplaced quote. */
+export function sheetOf(source: TextSource): Sheet {
+  const { path, isWhole } = source;
+  if (/^\s*<(?:!doctype|html|\?xml|body|table|div|p)\b/i.test(source.start))
+    throw new DataError(
+      `${path}:1: file must be a table, got a web page or XML; copy the table into a CSV file`,
+    );
+  let body = source.start;
+  let skipped = 0;
+  const comments: string[] = [];
+  for (;;) {
+    // A `#` that is followed by a separator is a column name, not a comment.
+    const line = /^(?:\s*#(?!\s*[,;\t|])(.*)|[ \t]*)(?:\r\n|\r|\n)/.exec(body);
+    if (line === null) break;
+    if (line[1] !== undefined) comments.push(line[1].trim());
+    body = body.slice(line[0].length);
+    skipped++;
+  }
+  // Excel's `sep=` line declares the separator.
+  const declared = /^"?sep=(.)"?(?:\r\n|\r|\n)/i.exec(body);
+  if (declared !== null) {
+    body = body.slice(declared[0].length);
+    skipped++;
+  }
+  const toTabs = declared === null ? tabsForSpaces(body) : undefined;
+  const separator =
+    declared !== null && isSeparator(declared[1]) ? declared[1] : toTabs ? "\t" : separatorOf(body);
+  const parsed = (text: string, line: number): SheetRow[] =>
+    parseRows(path, toTabs?.(text) ?? text, separator, line);
+  const all = parsed(body, skipped);
+  const margin = marginOf(all);
+  const rows = withoutMargin(all, margin);
+  if (rows.length === 0) throw new DataError(`${path}:${skipped + 1}: table must have rows, got none`);
+  // Spreadsheets quote comments that contain commas, so these show up as rows.
+  while (rows.length > 1 && /^#.{40}/.test(rows[0].cells[0]))
+    comments.push(rows.shift()?.cells[0].slice(1).trim() ?? "");
+  const totals = isWhole ? takeTotals(rows) : [];
+  const separatorName = toTabs !== undefined ? "spaces" : SEPARATORS[separator];
+  const plain = separatorName === "commas" || rows.every(({ cells }) => cells.length === 1);
+  const last = rows[rows.length - 1].line;
+  return {
+    path,
+    separator,
+    rows,
+    totals,
+    comments: [...comments, ...takeUnits(rows)],
+    notes: [
+      ...(plain ? [] : [`columns separated by ${separatorName}`]),
+      ...totals.map(({ cells }) => `row "${nameOfRow(cells)}" left out`),
+    ],
+    every: () =>
+      isWhole
+        ? rows
+        : furtherRows(rows, source, (text, line) => withoutMargin(parsed(text, line), margin), last),
+  };
+}
+
+/** Yields the rows already in memory, and then streams the rest of a large file. */
+function* furtherRows(
+  first: readonly SheetRow[],
+  source: TextSource,
+  parsed: (text: string, line: number) => SheetRow[],
+  last: number,
+): Generator<SheetRow, void, undefined> {
+  yield* first;
+  // Hold back the most recent chunk of rows. If the file ends with that chunk, its summary rows must be
+  // removed first.
+  let held: SheetRow[] = [];
+  for (const { text, line } of wholeLines(source.pieces())) {
+    const rows = parsed(text, line).filter((row) => row.line > last);
+    if (rows.length < 3) held.push(...rows);
+    else {
+      yield* held;
+      held = rows;
+    }
+  }
+  takeTotals(held);
+  yield* held;
+}
+
+const TOTAL =
+  /^(?:(?:grand )?(?:totals?|sum|average|avg|mean|summe|gesamt|mittelwert|somme|moyenne|suma|promedio):?|\(?\d+ rows?\b.*)$/i;
+
+const nameOfRow = (cells: readonly string[]): string => cells.find((cell) => cell !== "") ?? "";
+
+/** Removes and returns trailing summary rows, such as spreadsheet totals or a database's row count. */
+function takeTotals(rows: SheetRow[]): SheetRow[] {
+  let end = rows.length;
+  while (end > 2 && TOTAL.test(nameOfRow(rows[end - 1].cells))) end--;
+  // If every row has such a name, it is the name of a series.
+  return end === 2 && TOTAL.test(nameOfRow(rows[1].cells)) ? [] : rows.splice(end);
+}
+
+const timeUnit = (cell: string): string | undefined => {
+  const words = wordsOf(cell);
+  return words.length === 1 && unitIn(words) !== undefined ? words[0] : undefined;
+};
+
+/** Matches the entries that a row of units may have for columns that are not times. */
+const OTHER_UNIT =
+  /^(?:[-–—%#]?|[([]?(?:count|text|bytes|[kmg]?i?b(?:\/s)?|(?:1|ops|req|requests)\/s)[)\]]?)$/i;
+
+const REQUEST_RATE = /(?:1|ops|req|requests)\/s/i;
+
+/**
+ * Removes a row of units below the header. If all times share one unit, returns that unit as a comment.
+ * Otherwise, appends each column's unit to its name. A request rate's unit is always appended.
+ */
+function takeUnits(rows: SheetRow[]): string[] {
+  const at = rows
+    .slice(0, 20)
+    .findIndex(
+      ({ cells }, i) =>
+        i > 0 &&
+        cells.some((cell) => timeUnit(cell) !== undefined) &&
+        cells.every((cell) => OTHER_UNIT.test(cell) || timeUnit(cell) !== undefined),
+    );
+  if (at < 0) return [];
+  const [{ cells }] = rows.splice(at, 1);
+  const units = cells.map(timeUnit);
+  const different = [...new Set(units.filter((unit) => unit !== undefined))];
+  const isShared = different.length === 1;
+  const header = rows[at - 1];
+  const names = header.cells.map((name, i) => {
+    if (REQUEST_RATE.test(cells[i] ?? "")) return `${name} (${cells[i].replace(/[()[\]]/g, "")})`;
+    return isShared || units[i] === undefined ? name : `${name} (${units[i]})`;
+  });
+  rows[at - 1] = { line: header.line, cells: names };
+  return isShared ? [`in ${different[0]}`] : [];
+}
+
+const isSeparator = (text: string): text is Separator => Object.hasOwn(SEPARATORS, text);
+
+/** Returns the separator that splits the most rows into the same number of cells (at least two). */
+function separatorOf(text: string): Separator {
+  const sample = startOfText(text);
+  if (hasOneColumn(sample)) return ";";
+  let best: { readonly separator: Separator; readonly share: number } = { separator: ",", share: 0 };
+  for (const separator of Object.keys(SEPARATORS) as Separator[]) {
+    const widths = widthsOf(sample, separator);
+    for (const width of new Set(widths.filter((cells) => cells > 1))) {
+      const share = widths.filter((cells) => cells === width).length / widths.length;
+      if (share > best.share) best = { separator, share };
+    }
+  }
+  return best.separator;
+}
+
+/**
+ * Returns true if the text has a single column of numbers, which means that its commas are decimal commas and
+ * not separators. Lines without any comma indicate a single column.
+ */
+function hasOneColumn(sample: string): boolean {
+  const lines = sample.split(/\r\n|\r|\n/).filter((line) => line.trim() !== "");
+  const first = lines.findIndex((line) => /^\s*[+-]?\d+,\d+\s*$/.test(line));
+  if (first < 0 || !lines.slice(first).every((line) => /^\s*[+-]?\d+(?:,\d+)?\s*$/.test(line))) return false;
+  const isBare = (line: string | undefined): boolean => line !== undefined && !/[,;\t|]/.test(line);
+  // In 0,08 the comma must be a decimal mark, because a second column would not hold 08.
+  const hasFractions = first === 0 && lines.some((line) => /,0\d/.test(line));
+  return hasFractions || isBare(lines[first - 1]) || lines.slice(first).some(isBare);
+}
+
+function widthsOf(sample: string, separator: Separator): number[] {
+  try {
+    const rows = parse(sample, { ...optionsFor(separator), to: 100 }) as unknown as string[][];
+    return rows.filter((cells) => cells.some((cell) => cell.trim() !== "")).map((cells) => cells.length);
+  } catch {
+    return [];
+  }
+}
+
+const optionsFor = (separator: Separator): Options => ({
+  delimiter: separator,
+  relax_column_count: true,
+  // In tab-separated files, spaces belong to the cell and are trimmed later.
+  trim: separator !== "\t",
+  record_delimiter: ["\r\n", "\n", "\r"],
+});
+
+function parseRows(path: string, given: string, separator: Separator, skipped: number): SheetRow[] {
+  const rows: SheetRow[] = [];
+  let line = skipped;
+  // A leading bar is a table border, not a separator.
+  const text = separator === "|" ? given.replace(/^[ \t]*\|/gm, "") : given;
+  for (const record of recordsOf(path, text, separator, skipped)) {
+    line++;
+    const cells = separator === "|" ? record.map((cell) => stripMarkdown(tidy(cell))) : record.map(tidy);
+    while (cells.at(-1) === "") cells.pop();
+    if (cells.length > 0 && !isRule(cells)) rows.push({ line, cells });
+    // A quoted cell can span several lines.
+    for (const cell of record) if (cell.includes("\n")) line += cell.split("\n").length - 1;
+  }
+  return rows;
+}
+
+const firstFilled = ({ cells }: SheetRow): number => cells.findIndex((cell) => cell !== "");
+
+/** Counts the empty columns to the left of the table. Ignores single-cell rows, such as titles. */
+function marginOf(rows: readonly SheetRow[]): number {
+  const wide = rows.filter(({ cells }) => cells.length > 1);
+  return wide.length === 0 ? 0 : wide.reduce((least, row) => Math.min(least, firstFilled(row)), 100);
+}
+
+const withoutMargin = (rows: SheetRow[], margin: number): SheetRow[] =>
+  margin === 0
+    ? rows
+    : rows.map((row) => ({ line: row.line, cells: row.cells.slice(Math.min(margin, firstFilled(row))) }));
+
+/**
+ * Returns true for a horizontal rule in Markdown or database output, such as `|---|---:|` or `+-----+----+`.
+ */
+const isRule = (cells: readonly string[]): boolean =>
+  cells.length > 1
+    ? cells.every((cell) => cell === "" || /^:?-+:?$/.test(cell)) && cells.some((cell) => /--|:/.test(cell))
+    : /^(?=.*\+)[-+=]{3,}$/.test(cells[0]);
+
+/** Strips Markdown formatting from a cell such as `**Oslo**`, `` `eu-west-1` ``, or `[Oslo](https://…)`. */
+function stripMarkdown(cell: string): string {
+  const plain = cell
+    .replace(/^\[([^\]]+)\]\([^)]*\)$/, "$1")
+    .replace(/^(\*\*\*|\*\*|__|~~|[*_`])(?=\S)(.*\S)\1$/, "$2");
+  return plain === cell ? cell : stripMarkdown(plain);
+}
+
+function recordsOf(path: string, text: string, separator: Separator, skipped: number): readonly string[][] {
+  // Fast path. Files can have millions of rows, and without quotes, splitting is enough.
+  if (!text.includes('"')) {
+    const lines = text.split(/\r\n|\r|\n/);
+    const cut = (cell: string): string => cell.trim();
+    return lines.map((line) => (separator === "\t" ? line.split("\t") : line.split(separator).map(cut)));
+  }
+  try {
+    return parse(text, optionsFor(separator)) as unknown as string[][];
+  } catch (error) {
+    throw new DataError(quoteError(path, error, skipped));
+  }
+}
+
+/** Converts a CSV parser error to a message with the file's line number. */
+export function quoteError(path: string, error: unknown, skipped: number): string {
+  const { message, lines } = error as { message: string; lines?: number };
+  const reason = message.startsWith("Quote Not Closed")
+    ? "quote must be closed before the end of the file"
+    : message.startsWith("Invalid Closing Quote")
+      ? "a closing quote must be at the end of its field"
+      : message.startsWith("Invalid Opening Quote")
+        ? "an opening quote must be at the start of its field"
+        : `row cannot be read (${message})`;
+  return `${path}:${(lines ?? 1) + skipped}: ${reason}`;
+}
+
+/** Maximum number of cells listed in a message. */
+const MAX_CELLS_LISTED = 8;
+
+/** Formats cells for an error message. */
+export function cellsText(cells: readonly string[]): string {
+  const more = cells.length > MAX_CELLS_LISTED ? `, and ${cells.length - MAX_CELLS_LISTED} more` : "";
+  return `${cells.slice(0, MAX_CELLS_LISTED).map(show).join(", ")}${more}`;
+}
+
+/** Returns the error for a row that has more cells than the header. */
+export function tooWide(path: string, { cells, line }: SheetRow, width: number): DataError {
+  return new DataError(
+    `${path}:${line}: row must have ${width} fields, got ${cells.length} (a decimal comma?)`,
+  );
+}

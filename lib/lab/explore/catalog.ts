@@ -1,0 +1,109 @@
+/**
+ * Lists the systems that Explore offers, which are all protocols and products, and describes each one. In a
+ * browser, `page-catalog.ts` replaces this module and holds only the systems that the page has loaded.
+ */
+import { unknownName } from "../../core/errors.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
+import { modelNamed as shippedModel } from "../../models/index.ts";
+import { productIndex } from "../../products/index.ts";
+import { protocolIndex } from "../../protocols/index.ts";
+import { defaultModels } from "../../scenario/default-models.ts";
+import type { SimulateInput } from "../../scenario/input.ts";
+import { readSystem } from "../../scenario/systems.ts";
+import type { ComparableModel } from "../../study/estimation/comparison.ts";
+import { measureTitle } from "../../study/estimation/metrics.ts";
+import { defaultMetricsWithoutWorkload } from "../../study/planning/default-measures.ts";
+import { productKnobs, protocolKnobs, sharedKnobs } from "./derived-knobs.ts";
+import { capitalized, choiceKnob, type ExploredModel, type ExploredSystem, type Knob } from "./knobs.ts";
+import { PRESETS, type Preset } from "./presets.ts";
+
+/** Names that Explore uses in its URL. A setting with such a name gets no slider. */
+const RESERVED = ["system", "seed", "crash", "down", "need", "vs", "v", "story", "embed", "shows"];
+/** The largest number of a system's own settings that are shown without being folded. */
+const MAX_UNFOLDED = 4;
+
+const described = new Map<string, ExploredSystem>();
+const ownModels = new Map<string, ComparableModel>();
+
+/** The ids of the shipped systems. */
+export const SHIPPED: readonly string[] = [
+  ...new Set([...protocolIndex.keys(), ...Object.keys(PRESETS), ...productIndex.keys()]),
+];
+
+/** Adds a user's system, and its model if it has one. */
+export function addSystem(system: ExploredSystem, model?: ComparableModel): void {
+  described.set(system.id, system);
+  if (model !== undefined) ownModels.set(model.id, model);
+}
+
+/** @throws UsageError if no system has this id */
+export function systemNamed(id: string): ExploredSystem {
+  if (!described.has(id) && !SHIPPED.includes(id)) throw unknownName("address", "system", id, SHIPPED);
+  const system = described.get(id) ?? describeSystem(id);
+  described.set(id, system);
+  return system;
+}
+
+export const modelNamed = (id: string): ComparableModel =>
+  ownModels.get(id) ?? (shippedModel(id) as unknown as ComparableModel);
+
+/** Returns the model that `protolab simulate` compares the system with, or null if there is none. */
+function defaultModel({ system, workload }: SimulateInput): ExploredModel | null {
+  const [spec] = defaultModels([{ system, workload, point: {} }]);
+  return spec === undefined ? null : { id: spec.model.id, output: "commitLatency", inputs: null };
+}
+
+/** Returns the drop-down list of metrics for a system without clients, or nothing if it has no metrics. */
+function metricKnob({ protocol: { name, measures = {} }, workload }: SimulateInput): Knob[] {
+  const [first] = hasClients(workload) ? [] : defaultMetricsWithoutWorkload(name);
+  if (first === undefined) return [];
+  const titles = Object.entries(measures).map(([key, { title }]) => [key, capitalized(title)]);
+  return [choiceKnob("shows", "Metric", first.measure, Object.fromEntries(titles))];
+}
+
+/** Puts a preset's controls first, and folds the others. A preset without controls changes nothing. */
+function withPreset(derived: readonly Knob[], { main, hasMore }: Preset): Knob[] {
+  const first = Object.entries(main).map(([name, changes]) => {
+    const { optional, domain, off, folded, ...knob }: Partial<Knob> =
+      derived.find((one) => one.name === name) ?? {};
+    return { ...knob, name, ...changes } as Knob;
+  });
+  if (first.length === 0) return [...derived];
+  const others = hasMore === false ? [] : derived.filter(({ name }) => !Object.hasOwn(main, name));
+  return [...first, ...others.map((knob): Knob => ({ ...knob, folded: true }))];
+}
+
+/** Describes a protocol or product from its tables of settings. A user's protocol must be registered first. */
+export function describeSystem(id: string): ExploredSystem {
+  const preset: Preset | undefined = Object.hasOwn(PRESETS, id) ? PRESETS[id] : undefined;
+  const scenario = preset?.scenario ?? id;
+  const input = readSystem("explore", scenario, []);
+  const { protocol, workload } = input;
+  const product = productIndex.get(scenario);
+  const axis = hasClients(workload) && workload.arrivals.process !== "closed" ? "rate" : "nodes";
+  const own = (product === undefined ? protocolKnobs(protocol) : productKnobs(product)).filter(
+    ({ name }) => !RESERVED.includes(name),
+  );
+  const derived = [
+    ...metricKnob(input),
+    ...sharedKnobs(input).filter(({ name }) => axis === "rate" || name !== "place"),
+    ...own.map((knob, i): Knob => (i < MAX_UNFOLDED ? knob : { ...knob, folded: true })),
+  ];
+  const title = product?.title ?? protocol.title.replace(/:.*/, "");
+  const measure = measureTitle("commitLatency", [protocol.name]);
+  const { main: _, hasMore: __, ...stated } = preset ?? {};
+  return {
+    id,
+    title,
+    topic: product === undefined ? "Protocols and systems" : "Products",
+    question: `${capitalized(title)}: ${axis === "rate" ? `how does ${measure} grow with the load?` : "what changes with the number of nodes?"}`,
+    scenario,
+    fixed: {},
+    knobs: preset === undefined ? derived : withPreset(derived, preset),
+    axis,
+    measure,
+    model: axis === "rate" ? defaultModel(input) : null,
+    crashes: axis === "rate" && protocol.durable !== undefined ? { what: "node", node: 0 } : null,
+    ...stated,
+  };
+}

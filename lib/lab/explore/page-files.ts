@@ -1,0 +1,32 @@
+/**
+ * Replaces `scenario/files.ts` in the browser bundle of the Explore page. The page cannot read files, so it
+ * uses one built-in table of round-trip times.
+ */
+import { networks } from "../../core/spec/networks.ts";
+import { parseQuantity } from "../../core/units.ts";
+import type * as files from "../../scenario/files.ts";
+import { measuredRoundTrips } from "./measured-regions.ts";
+
+export {
+  configFiles,
+  fileExists,
+  fileText,
+  measuredLatency,
+  measuredStalls,
+  recordsIn,
+  replayedLoad,
+  scheduledLoad,
+} from "../../browser-stubs.ts";
+
+export const rttNetwork: typeof files.rttNetwork = (_table, { place, within = 0, window: _, ...options }) => {
+  const { sites: all, rtt } = measuredRoundTrips();
+  const sites = Object.keys(place);
+  const local = parseQuantity("explore: within", within, "time");
+  const between = (a: string, b: string): number => (a === b ? local : rtt[all.indexOf(a)][all.indexOf(b)]);
+  return networks.fromMatrix({
+    ...options,
+    sites,
+    place,
+    rtt: sites.map((a) => sites.map((b) => between(a, b))),
+  });
+};

@@ -1,0 +1,37 @@
+/**
+ * Converts slider values to the arguments of `scenario`. Both the Explore page and its generated notebooks
+ * use this conversion.
+ */
+import type { PointShape } from "../../study/planning/points.ts";
+import { DISK_SCV, type ExploredSystem, type Knob, placement, REGIONS_TABLE, type Values } from "./knobs.ts";
+import { statedKnobs } from "./table.ts";
+
+/** Whether the disk write time varies around the slider's value, which it does in the presets. */
+export const hasVaryingDisk = ({ knobs }: ExploredSystem): boolean =>
+  knobs.some(({ name, optional }) => name === "fsync" && !optional);
+
+/**
+ * Returns the scenario settings for the given slider values.
+ *
+ * @param textOf returns the value of a slider. When a notebook is generated, this callback instead returns a
+ *   placeholder for the matching notebook parameter.
+ */
+export function settingsOf(
+  system: ExploredSystem,
+  values: Values,
+  textOf = (name: string): string => values[name],
+): PointShape {
+  const place = placement(values);
+  const isSetting = ({ name }: Knob): boolean =>
+    !["place", "shows", system.axis, ...(place === null ? [] : ["nodes", "rtt"])].includes(name);
+  const stated = statedKnobs(system, values)
+    .filter(isSetting)
+    .map(({ name, choices }) => [name, choices === undefined ? textOf(name) : values[name]]);
+  const regions = Object.entries(place ?? {}).map((pair) => pair.join("="));
+  return {
+    ...(place === null ? {} : { rttMatrix: REGIONS_TABLE, place: regions.join(), within: textOf("rtt") }),
+    ...Object.fromEntries(stated),
+    ...system.fixed,
+    ...(hasVaryingDisk(system) ? { fsync: `lognormal(mean=${textOf("fsync")}, scv=${DISK_SCV})` } : {}),
+  };
+}

@@ -1,0 +1,45 @@
+/** Finds the smallest system that meets a latency target. */
+import type { PointShape } from "../../study/planning/points.ts";
+import type { SizingAnswer } from "../../study/sizing/result.ts";
+import { findSmallest } from "../../study/sizing/smallest.ts";
+import { study } from "../../study/study.ts";
+import { sizesOf } from "./sizing-figure.ts";
+import { type ModeledSystem, modeledSystem } from "./systems.ts";
+import { type ExploreState, sizeKnob } from "./table.ts";
+
+/** Finds the smallest number of servers or nodes that meets the target in `state.need`. */
+export function findSmallestSize(state: ExploreState, signal: AbortSignal): Promise<SizingAnswer> {
+  const { system, values, seed, need } = state;
+  const knob = sizeKnob(system);
+  if (need === null || knob === undefined) throw new Error("explore: the state has no sizing target");
+  const { name } = knob;
+  const at = (point: PointShape): ModeledSystem =>
+    modeledSystem(system, { ...values, [name]: String(point[name]) });
+  const { described, comparison } = modeledSystem(system, values);
+  const simulated = study<PointShape>({
+    system: (point) => at(point).system,
+    workload: study(described).workloadAt({ rate: need.rate }),
+  });
+  const sizingStudy =
+    comparison === null
+      ? simulated
+      : simulated.compareWith(comparison.model, {
+          ...comparison.options,
+          inputs: (point, spec, load) =>
+            (at(point).comparison?.options.inputs?.({ ...point, rate: need.rate }, spec, load) ??
+              comparison.model.fromSystem?.(spec, load)) as object,
+        });
+  const component = system.crashes?.what;
+  return findSmallest(
+    "explore",
+    sizingStudy as never,
+    { [name]: sizesOf(knob) },
+    {
+      meet: `responseTime${need.isTail ? ".p99" : ""} <= ${need.limit}`,
+      ...(need.survives && component !== undefined ? { survive: `1 ${component}` } : {}),
+      seed,
+      signal,
+      progress: false,
+    },
+  );
+}

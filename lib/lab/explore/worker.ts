@@ -1,0 +1,79 @@
+/**
+ * Explore's web worker, which draws the model's curve and runs simulations. The page starts several
+ * instances, so that the sliders never wait for a simulation.
+ *
+ * This is the worker's core. Systems and rarely used tools are separate parts, which `worker-script.ts` appends
+ * when they are needed.
+ */
+import { nextTurn } from "../../runs/yielding.ts";
+import type { Answer, ExploredPoint, Question } from "../messages.ts";
+import { exploreFigure, type StateWithCurves } from "./figure.ts";
+import { motion } from "./motion.ts";
+import { simulatePoints } from "./points.ts";
+import { timeLine } from "./single-run.ts";
+import { type Curve, curveOf, Explored, sketchOf } from "./study.ts";
+import { type ExploreState, readState, variantsOf } from "./table.ts";
+import { tools } from "./worker-parts.ts";
+
+/** The part of the worker's global scope that this module uses. */
+declare const self: {
+  onmessage: (event: { readonly data: Question }) => void;
+  postMessage(answer: Answer): void;
+};
+
+const reply = (answer: Answer): void => self.postMessage(answer);
+
+let shown: StateWithCurves | undefined;
+let running = new AbortController();
+/** The id of the most recently requested curve. */
+let latest = 0;
+
+const renderChart = (points: readonly ExploredPoint[], width: number, titled: boolean): string =>
+  shown === undefined ? "" : exploreFigure(shown, points, { width, titled });
+
+async function drawCurve(id: number, state: ExploreState, width: number, sketch: boolean): Promise<void> {
+  latest = id;
+  const all = variantsOf(state).map((variant) => new Explored(variant.state));
+  const curves: Curve[] = sketch ? all.map(sketchOf) : [];
+  for (const explored of sketch ? [] : all) {
+    const steps = curveOf(explored);
+    let step = steps.next();
+    for (; step.done !== true; step = steps.next()) {
+      await nextTurn();
+      if (latest !== id) return;
+    }
+    curves.push(step.value);
+  }
+  shown = { state, curves };
+  const [{ hasModel, inapplicable }] = all;
+  const why =
+    inapplicable === null
+      ? "Explore has no model of this system."
+      : `The model does not apply (${inapplicable}).`;
+  reply({ is: "curve", id, svg: renderChart([], width, false), noModel: hasModel ? null : why });
+}
+
+async function handleRequest(request: Question): Promise<void> {
+  const { id } = request;
+  if (request.ask === "draw") {
+    const { points, width, titled } = request;
+    reply({ is: "drawn", id, svg: renderChart(points, width, titled), titled });
+  } else if (request.ask === "simulate") {
+    running.abort();
+    running = new AbortController();
+    if (request.state !== null) await simulatePoints(id, readState(request.state), running.signal, reply);
+  } else if (request.ask === "curve")
+    await drawCurve(id, readState(request.state), request.width, request.sketch);
+  else if (request.ask === "motion")
+    reply({ is: "motion", id, motion: motion(readState(request.state), request.faults) });
+  else if (request.ask === "timeLine")
+    reply({ is: "timeLine", id, line: timeLine(readState(request.state), request.width) });
+  else await tools.handle(request, reply);
+}
+
+self.onmessage = ({ data }) => {
+  handleRequest(data).catch((error: unknown) => {
+    const message = error instanceof Error ? error.message : String(error);
+    reply({ is: "wrong", id: data.id, message });
+  });
+};

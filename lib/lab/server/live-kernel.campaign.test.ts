@@ -1,0 +1,55 @@
+/** Tests `LiveNotebook` with a real kernel. */
+import assert from "node:assert/strict";
+import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import type { NotebookEvent } from "../messages.ts";
+import { notebooksIn } from "./folder.ts";
+import { LiveNotebook } from "./live-notebook.ts";
+import { SHIPPED } from "./notebook-list.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "protolab-live-"));
+after(() => rmSync(folder, { recursive: true, force: true }));
+
+test("the kernel provides completions and help, and runs queued cells after a failure but not after a stop", {
+  timeout: 120_000,
+}, async () => {
+  const file = join(folder, "emoji.ipynb");
+  copyFileSync(notebooksIn(SHIPPED ?? "")[0], file);
+  const events: NotebookEvent[] = [];
+  const live = new LiveNotebook(file, (event) => events.push(event));
+  const code = 'const mood = "🙂🙂"; mood.toUpperC';
+  try {
+    const found = await live.introspect("complete_request", code, code.length);
+    assert.deepEqual(found["matches"], ["toUpperCase"]);
+    const [start, end] = ["cursor_start", "cursor_end"].map((name) => Number(found[name]));
+    assert.equal(code.slice(start, end), "toUpperC");
+    const help = await live.introspect("inspect_request", code, code.indexOf("mood.") + 1);
+    assert.match(JSON.stringify(help["data"]), /const mood/);
+    // Nothing has run yet, so names must be resolved from the source of the cells above.
+    const above = [{ id: "a", source: 'import { ms } from "protolab";\nlet wait = ms(5)' }];
+    const first = await live.introspect("inspect_request", "wait", 1, above);
+    assert.match(JSON.stringify(first["data"]), /let wait: Seconds/);
+
+    const failing = live.run(
+      "fails",
+      "await new Promise((done) => setTimeout(done, 300)); throw new Error('no')",
+    );
+    assert.deepEqual(await Promise.all([failing, live.run("next", "'runs'")]), [false, true]);
+    const waits = [
+      live.run("loops", "await new Promise(() => setInterval(() => {}, 50))"),
+      live.run("waits", "1"),
+    ];
+    await new Promise((done) => setTimeout(done, 300));
+    assert.equal(await live.stop(), true);
+    assert.deepEqual(await Promise.all(waits), [false, false]);
+    assert.deepEqual(
+      events.at(-1),
+      { cell: "waits", is: "finished", ok: false },
+      "stopping cancels the queued cell",
+    );
+  } finally {
+    await live.end();
+  }
+});

@@ -1,0 +1,93 @@
+/** Lists the notebooks for the Home page, each with its title and a one-sentence summary. */
+import { existsSync } from "node:fs";
+import { dirname, join, relative, sep } from "node:path";
+import { DataError } from "../../core/errors.ts";
+import { packagePath } from "../../files/package-paths.ts";
+import { joined, type Notebook, readNotebook } from "../../notebook/notebook-file.ts";
+import { findingsOf } from "../../notebook/summary-outputs.ts";
+import type { ListedNotebook } from "../messages.ts";
+import { type Folder, notebooksIn } from "./folder.ts";
+
+/** The `notebooks` directory of the checkout or the installed package. */
+export const SHIPPED = [packagePath("notebooks")].find(existsSync);
+
+/** Returns true for notebooks in a checkout that are test fixtures or project templates. */
+function isPartOfSources(path: string): boolean {
+  const [first = ""] = SHIPPED === undefined ? [] : relative(dirname(SHIPPED), path).split(sep);
+  return ["data", "lib", "scripts"].includes(first);
+}
+
+/**
+ * Lists the user's notebooks and those that ship with Protolab. Yields after each notebook, so that a large
+ * folder does not block the server.
+ */
+export function* listNotebooks(folder: Folder): Generator<void, ListedNotebook[]> {
+  const own = notebooksIn(folder.root).filter((path) => !isPartOfSources(path));
+  // In a checkout, the shipped notebooks are already among the user's. Do not list them twice.
+  const shipped = SHIPPED === undefined ? [] : notebooksIn(SHIPPED).filter((path) => !own.includes(path));
+  const notebooks: ListedNotebook[] = [];
+  for (const path of own) {
+    notebooks.push(listEntry(folder.root, path, false));
+    yield;
+  }
+  for (const path of shipped) {
+    notebooks.push(listEntry(SHIPPED as string, path, true));
+    yield;
+  }
+  return notebooks;
+}
+
+function listEntry(root: string, file: string, shipped: boolean): ListedNotebook {
+  const path = relative(root, file).replaceAll(sep, "/");
+  const topic = dirname(path).replace(/^notebooks\/?|^\.$/, "");
+  try {
+    return { path, shipped, topic, broken: false, ...summarize(readNotebook(file), path) };
+  } catch (error) {
+    if (!(error instanceof DataError)) throw error;
+    const answer = error.message.replace(`${file}:`, "line ");
+    return { path, shipped, topic, broken: true, title: path, answer };
+  }
+}
+
+export const isShipped = (file: string): boolean => SHIPPED !== undefined && file.startsWith(SHIPPED + sep);
+
+/** Returns the absolute path of the shipped notebook with the given name, or undefined if there is none. */
+export function shippedNotebook(name: string): string | undefined {
+  return SHIPPED === undefined
+    ? undefined
+    : notebooksIn(SHIPPED).find((path) => path === join(SHIPPED as string, name));
+}
+
+/**
+ * Extracts a notebook's first heading and its first finding. A notebook without a summary is described by the
+ * first sentence of its "Answer" paragraph instead.
+ */
+export function summarize(
+  notebook: Notebook,
+  path: string,
+): { readonly title: string; readonly answer: string } {
+  const text = notebook.cells
+    .filter(({ cell_type }) => cell_type === "markdown")
+    .slice(0, 3)
+    .map(({ source }) => joined(source))
+    .join("\n\n");
+  const title = /^#\s+(.+)$/m.exec(text)?.[1];
+  // Skip an optional remark in parentheses, as in `**Answer** (each number is computed below). It takes …`.
+  const answer = /\*\*Answer\.?\*\*\.?\s*(?:\([^)]*\)\.?)?\s*([^\n]+)/.exec(text)?.[1] ?? "";
+  const finding: string | undefined = findingsOf(notebook)[0];
+  return {
+    title: stripMarkdown(title ?? path),
+    answer: finding?.replaceAll("`", "") ?? firstSentence(stripMarkdown(answer)),
+  };
+}
+
+const stripMarkdown = (markdown: string): string =>
+  markdown
+    .replace(/\[([^\]]*)\]\([^)]*\)/g, "$1")
+    .replace(/[*`]|\$(?=\S)|(?<=\S)\$/g, "")
+    .trim();
+
+/** Returns the first sentence of a text. The periods in `1.7 ms` and `vs. two` do not end a sentence. */
+export function firstSentence(text: string): string {
+  return /^.*?[.!?](?=\s+["“(]?[A-Z0-9]|$)/s.exec(text)?.[0] ?? text;
+}

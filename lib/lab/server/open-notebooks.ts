@@ -1,0 +1,131 @@
+/**
+ * Tracks open notebooks and their browser tabs, and handles the requests that tabs send over WebSockets.
+ *
+ * Browsers allow only six HTTP connections per server, so an event stream per tab would block the seventh
+ * tab. WebSockets do not count toward that limit.
+ */
+import type { IncomingMessage } from "node:http";
+import { dirname } from "node:path";
+import type { Duplex } from "node:stream";
+import { type WebSocket, WebSocketServer } from "ws";
+import type { NotebookEvent, WrittenCode } from "../messages.ts";
+import { LiveNotebook } from "./live-notebook.ts";
+import { textHtml } from "./notebook-view.ts";
+
+/** A request from a page. The reply carries the same `id`. */
+type PageRequest = { readonly id: number } & (
+  | { readonly ask: "run"; readonly cell: string; readonly code: string }
+  | { readonly ask: "stop" | "restart" }
+  | {
+      readonly ask: "complete" | "inspect";
+      readonly code: string;
+      readonly cursor: number;
+      readonly above: readonly WrittenCode[];
+    }
+  | { readonly ask: "render"; readonly text: string }
+);
+
+/** How long a kernel stays alive after its last tab closes, so that variables survive a reload. */
+const IDLE_TIMEOUT_MS = 600_000;
+
+/** The maximum size of a WebSocket message. Requests contain only cell sources. */
+const MAX_MESSAGE_BYTES = 1 << 24;
+
+interface Open {
+  readonly live: LiveNotebook;
+  readonly sockets: Set<WebSocket>;
+  end: NodeJS.Timeout | undefined;
+}
+
+export class OpenNotebooks {
+  readonly #open = new Map<string, Open>();
+  readonly #upgrades = new WebSocketServer({ noServer: true, maxPayload: MAX_MESSAGE_BYTES });
+
+  /** Returns the `LiveNotebook` for a file. All tabs share the same instance. */
+  of(file: string): LiveNotebook {
+    return this.#openOf(file).live;
+  }
+
+  #openOf(file: string): Open {
+    const found = this.#open.get(file);
+    if (found !== undefined) return found;
+    const sockets = new Set<WebSocket>();
+    const broadcast = (event: NotebookEvent): void => {
+      const text = JSON.stringify(event);
+      for (const socket of sockets) socket.send(text);
+    };
+    const open: Open = { live: new LiveNotebook(file, broadcast), sockets, end: undefined };
+    this.#open.set(file, open);
+    return open;
+  }
+
+  /** Accepts the WebSocket of a page that has passed the access checks. */
+  connect(file: string, request: IncomingMessage, stream: Duplex, head: Buffer): void {
+    this.#upgrades.handleUpgrade(request, stream, head, (socket) => this.#join(file, socket));
+  }
+
+  /** Adds a tab to a notebook, and starts the kernel so that it is ready for the first cell. */
+  #join(file: string, socket: WebSocket): void {
+    const open = this.#openOf(file);
+    clearTimeout(open.end);
+    socket.on("message", (text) => void this.#reply(open.live, socket, String(text)));
+    // A dropped connection is normal, for example when a tab closes.
+    socket.on("error", () => socket.terminate());
+    socket.on("close", () => {
+      open.sockets.delete(socket);
+      if (open.sockets.size === 0) this.#scheduleShutdown(file, open);
+    });
+    open.sockets.add(socket);
+    socket.send(JSON.stringify(open.live.kernelState));
+    // `start` has already reported any failure to the pages.
+    open.live.start().catch(() => {});
+  }
+
+  async #reply(live: LiveNotebook, socket: WebSocket, text: string): Promise<void> {
+    let id = -1;
+    try {
+      const request = JSON.parse(text) as PageRequest;
+      ({ id } = request);
+      socket.send(JSON.stringify({ id, answer: (await handleRequest(live, request)) ?? null }));
+    } catch (error) {
+      socket.send(JSON.stringify({ id, error: error instanceof Error ? error.message : String(error) }));
+    }
+  }
+
+  #scheduleShutdown(file: string, open: Open): void {
+    clearTimeout(open.end);
+    open.end = setTimeout(() => {
+      if (open.live.isRunning) return this.#scheduleShutdown(file, open);
+      this.#open.delete(file);
+      void open.live.end();
+    }, IDLE_TIMEOUT_MS).unref();
+  }
+
+  async end(): Promise<void> {
+    const all = [...this.#open.values()];
+    this.#open.clear();
+    for (const { end, sockets } of all) {
+      clearTimeout(end);
+      for (const socket of sockets) socket.close();
+    }
+    await Promise.all(all.map(({ live }) => live.end()));
+    // Do not wait for pages that have not completed the close handshake.
+    for (const { sockets } of all) for (const socket of sockets) socket.terminate();
+  }
+}
+
+async function handleRequest(live: LiveNotebook, request: PageRequest): Promise<unknown> {
+  switch (request.ask) {
+    case "run":
+      return live.run(request.cell, request.code);
+    case "stop":
+      return live.stop();
+    case "restart":
+      return live.restart();
+    case "complete":
+    case "inspect":
+      return live.introspect(`${request.ask}_request`, request.code, request.cursor, request.above);
+    case "render":
+      return textHtml(request.text, dirname(live.file));
+  }
+}

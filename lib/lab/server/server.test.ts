@@ -1,0 +1,250 @@
+/** Tests the server's access control and file handling in temporary folders. No kernel is started. */
+import assert from "node:assert/strict";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { type IncomingHttpHeaders, request } from "node:http";
+import { connect } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { notebookText, writeNotebook } from "../../notebook/notebook-file.ts";
+import { exploredNotebook } from "../explore/explored-notebook.ts";
+import { readState } from "../explore/table.ts";
+import type { ListedNotebook, OpenedNotebook } from "../messages.ts";
+import { firstSentence } from "./notebook-list.ts";
+import { type Lab, startLab } from "./server.ts";
+
+const outside = mkdtempSync(join(tmpdir(), "protolab-outside-"));
+const folder = mkdtempSync(join(tmpdir(), "protolab-lab-"));
+const notebook = exploredNotebook(readState("system=mmc"), [10, 20]);
+const pages = async () => ({ "home.js": "1", "lab.css": "" });
+let lab: Lab;
+let cookie = "";
+
+before(async () => {
+  lab = await startLab({ folder, port: 0, pages });
+  writeNotebook(join(folder, "queue.ipynb"), notebook);
+  writeNotebook(join(outside, "secret.ipynb"), notebook);
+  writeFileSync(join(folder, "broken.ipynb"), "{ no");
+  symlinkSync(outside, join(folder, "link"));
+  symlinkSync(join(outside, "secret.ipynb"), join(folder, "alias.ipynb"));
+});
+after(async () => {
+  await lab.close();
+  for (const made of [folder, outside]) rmSync(made, { recursive: true, force: true });
+});
+
+interface Reply {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly text: string;
+}
+
+interface Asked {
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: unknown;
+}
+
+/** Sends a request to the test server. By default, it has the headers that a workbench page would send. */
+function ask(path: string, { method = "GET", headers = {}, body }: Asked = {}): Promise<Reply> {
+  const { port, host } = new URL(lab.address);
+  const own = { host, cookie, ...(method === "GET" ? {} : { origin: `http://${host}` }), ...headers };
+  return new Promise((resolve, reject) => {
+    const sent = request({ host: "127.0.0.1", port, path, method, headers: own }, (response) => {
+      let text = "";
+      response.on("data", (chunk: Buffer) => {
+        text += chunk.toString("utf8");
+      });
+      response.on("end", () =>
+        resolve({ status: response.statusCode ?? 0, headers: response.headers, text }),
+      );
+    });
+    sent.on("error", reject);
+    sent.end(body === undefined ? undefined : JSON.stringify(body));
+  });
+}
+
+const open = async (path: string): Promise<OpenedNotebook> =>
+  JSON.parse((await ask(`/api/notebook?path=${path}`)).text) as OpenedNotebook;
+
+test("only the printed URL grants access", async () => {
+  assert.equal((await ask("/")).status, 401);
+  assert.equal((await ask("/?token=guess")).status, 401);
+  const { pathname, search, host } = new URL(lab.address);
+  const entry = await ask(`${pathname}${search}`);
+  const [set] = entry.headers["set-cookie"] ?? [];
+  assert.match(set, /^protolab-\d+=[\w-]{32}; HttpOnly; SameSite=Strict; Path=\/$/);
+  assert.equal((await ask("/", { headers: { cookie: set.split(";")[0].replace(/.$/, "!") } })).status, 401);
+  cookie = set.split(";")[0];
+  assert.equal((await ask("/")).status, 200);
+  const refused: readonly (readonly [string, Asked])[] = [
+    ["DNS rebinding", { headers: { host: `evil.example:${host.split(":")[1]}` } }],
+    ["another site", { headers: { origin: "http://evil.example" } }],
+    ["another local server", { headers: { origin: "http://127.0.0.1:1" } }],
+    ["a POST with an empty Origin", { method: "POST", headers: { origin: "" } }],
+  ];
+  for (const [what, asked] of refused) assert.equal((await ask("/", asked)).status, 403, what);
+});
+
+test("pages run only their own scripts, load nothing from other origins, and cannot be framed", async () => {
+  const { headers, text } = await ask("/explore");
+  const policy = String(headers["content-security-policy"]);
+  for (const rule of ["default-src 'none'", "script-src 'self'", "frame-ancestors 'none'"])
+    assert.ok(policy.includes(rule), rule);
+  assert.doesNotMatch(policy, /unsafe-eval|https?:/);
+  assert.doesNotMatch(text, /https?:/);
+  assert.equal((await ask("/home.js")).text, "1");
+  assert.equal((await ask("/server.ts")).status, 404);
+});
+
+test("the server survives clients that drop the connection while being rejected", async () => {
+  const { port, host } = new URL(lab.address);
+  const upgrade = [
+    "GET /api/live?path=queue.ipynb HTTP/1.1",
+    `Host: ${host}`,
+    `Origin: http://${host}`,
+    "Cookie: protolab=old",
+    "Connection: Upgrade",
+    "Upgrade: websocket",
+    "Sec-WebSocket-Version: 13",
+    "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==",
+  ].join("\r\n");
+  for (const text of [`${upgrade}\r\n\r\n`, "GET / HTTP/1.1\r\nHost: "]) {
+    for (let tab = 0; tab < 10; tab++) {
+      const socket = connect(Number(port), "127.0.0.1");
+      const closed = new Promise((done) => socket.once("close", done));
+      socket.on("error", () => {});
+      await new Promise<void>((sent) => socket.write(text, () => sent()));
+      if (tab % 2 === 0) await new Promise((later) => setImmediate(later));
+      socket.resetAndDestroy();
+      await closed;
+    }
+  }
+  assert.equal((await ask("/")).status, 200);
+});
+
+test("paths outside the folder are rejected", async () => {
+  const refused = {
+    "../secret.ipynb": 403,
+    "link/secret.ipynb": 403,
+    "alias.ipynb": 403,
+    "/etc/passwd": 400,
+  };
+  for (const [path, status] of Object.entries(refused)) {
+    for (const method of ["GET", "PUT"]) {
+      const body = method === "PUT" ? { cells: [], seen: null } : undefined;
+      const reply = await ask(`/api/notebook?path=${encodeURIComponent(path)}`, { method, body });
+      assert.equal(reply.status, status, `${method} ${path}: ${reply.text}`);
+    }
+  }
+  assert.equal(readFileSync(join(outside, "secret.ipynb"), "utf8"), notebookText(notebook));
+});
+
+test("Home lists notebooks by title, and explains why one cannot be opened", async () => {
+  const { notebooks } = JSON.parse((await ask("/api/notebooks")).text) as { notebooks: ListedNotebook[] };
+  const own = notebooks.filter(({ shipped }) => !shipped);
+  assert.deepEqual(
+    own.map(({ path, title, broken }) => [path, title, broken]),
+    [
+      ["broken.ipynb", "broken.ipynb", true],
+      ["queue.ipynb", "How long does a request take when servers share a queue?", false],
+    ],
+  );
+  assert.match(own[0].answer, /^line 1: must be JSON/);
+  const start = notebooks.find(({ path }) => path === "start-here.ipynb");
+  assert.match(String(start?.answer), /^At 2000 writes per second, .* commits in 2\.3 ms on average\.$/);
+  const copied = await ask("/api/copy", { method: "POST", body: { path: "start-here.ipynb" } });
+  assert.deepEqual(JSON.parse(copied.text), { path: "start-here.ipynb" });
+  assert.equal((await ask("/api/copy", { method: "POST", body: { path: "../README.md" } })).status, 404);
+  assert.equal(
+    firstSentence("It takes 1.7 ms, vs. two before. Then more."),
+    "It takes 1.7 ms, vs. two before.",
+  );
+});
+
+test("saving writes a notebook only if it changed, and detects conflicting edits", async () => {
+  const file = join(folder, "queue.ipynb");
+  const old = new Date(Date.now() - 60_000);
+  utimesSync(file, old, old);
+  const { cells, seen } = await open("queue.ipynb");
+  const put = (changed: object) =>
+    ask("/api/notebook?path=queue.ipynb", { method: "PUT", body: { cells, seen, ...changed } });
+  assert.equal((await put({})).status, 200);
+  assert.equal(
+    Math.round(statSync(file).mtimeMs),
+    Math.round(old.getTime()),
+    "an unchanged notebook is not rewritten",
+  );
+  const edited = cells.map((cell) =>
+    cell.id === "parameters" ? { ...cell, source: "let servers = 9;" } : cell,
+  );
+  assert.equal((await put({ cells: edited.slice(1) })).status, 200);
+  const [, imported, parameters, ...rest] = notebook.cells;
+  const after = { ...notebook, cells: [imported, { ...parameters, source: "let servers = 9;" }, ...rest] };
+  assert.equal(readFileSync(file, "utf8"), notebookText(after));
+  const late = await put({});
+  assert.equal(late.status, 409);
+  assert.match(late.text, /the file has changed since this page read it/);
+  assert.equal((await put({ seen: null })).status, 200);
+  assert.equal(readFileSync(file, "utf8"), notebookText(notebook), "a deleted cell is fully restored");
+  rmSync(file);
+  assert.match((await put({})).text, /the file no longer exists/);
+  assert.equal((await put({ seen: null })).status, 200);
+  assert.equal(readFileSync(file, "utf8"), notebookText(notebook), "a deleted file is fully restored");
+});
+
+test("Explore saves notebooks under unused names, and reports are served in a sandbox", async () => {
+  const body = { state: "system=mmc&servers=2", rates: [10] };
+  for (const path of ["mmc.ipynb", "mmc-2.ipynb"])
+    assert.deepEqual(JSON.parse((await ask("/api/explored", { method: "POST", body })).text), { path });
+  const wrong = await ask("/api/explored", { method: "POST", body: { state: "system=mmd", rates: [10] } });
+  assert.equal(wrong.status, 400);
+  assert.match(wrong.text, /did you mean mmc/);
+  const { path } = JSON.parse((await ask("/api/report?path=mmc.ipynb", { method: "POST" })).text);
+  assert.equal(path, "report/mmc.html");
+  const page = await ask(`/report?path=${path}`);
+  assert.equal(page.text, readFileSync(join(folder, path), "utf8"));
+  assert.match(String(page.headers["content-security-policy"]), /^sandbox allow-scripts/);
+  mkdirSync(join(folder, "other"));
+  writeFileSync(join(folder, "other", "page.html"), "");
+  assert.equal((await ask("/report?path=other/page.html")).status, 404);
+});
+
+test("an app page contains the prose and results, and embeds the code as data", async () => {
+  const { status, text } = await ask("/app?path=queue.ipynb");
+  assert.equal(status, 200);
+  assert.match(text, /<main class="app">[\s\S]*data-cell="parameters"/);
+  const data = /<script type="application\/json" id="notebook">(.*?)<\/script>/.exec(text)?.[1] ?? "";
+  const { cells } = JSON.parse(data) as { readonly cells: readonly { readonly isParameters: boolean }[] };
+  assert.equal(cells.filter(({ isParameters }) => isParameters).length, 1);
+});
+
+test("a missing notebook gives a one-line error and starts no kernel", async () => {
+  const message = `There is no notebook gone.ipynb in ${folder}.`;
+  const opened = await ask("/api/notebook?path=gone.ipynb");
+  assert.deepEqual([opened.status, JSON.parse(opened.text)], [404, { error: message }]);
+  const upgrade = { connection: "Upgrade", upgrade: "websocket", origin: new URL(lab.address).origin };
+  const live = await ask("/api/live?path=gone.ipynb", { headers: upgrade });
+  assert.equal(live.status, 404);
+});
+
+test("a port in use or a missing folder gives a one-line error", async () => {
+  const port = Number(new URL(lab.address).port);
+  await assert.rejects(startLab({ folder, port, pages }), {
+    name: "DataError",
+    message: `lab: --port must be a free port, got ${port} (already in use); use 0 to pick any free port`,
+  });
+  const nowhere = join(folder, "nowhere");
+  await assert.rejects(startLab({ folder: nowhere, pages }), {
+    message: `lab: FOLDER must be a folder that can be read, got ${nowhere} (no such folder)`,
+  });
+});

@@ -1,0 +1,159 @@
+/** Bundles code for the workbench's pages and workers, replacing the modules that cannot work in a browser. */
+import { existsSync, readFileSync } from "node:fs";
+import { basename, join, relative } from "node:path";
+import { DataError } from "../../core/errors.ts";
+import { codePath, moduleExtension, modulePath } from "../../files/package-paths.ts";
+import type { AnyDefinition } from "../../formula/model-program.ts";
+import { preparedSource } from "../../formula/prepared-source.ts";
+import { modelIndex } from "../../models/index.ts";
+import { loadEsbuild, type PluginBuild } from "../../runs/code/esbuild.ts";
+import { measuredRoundTrips } from "../explore/measured-regions.ts";
+import { type BundleOutput, withNotices } from "./license-notices.ts";
+
+export const ROOT = codePath();
+
+/** Returns the absolute path of a module, given its path within `lib` without an extension. */
+export const libraryFile = (name: string): string => modulePath(`lib/${name}`);
+/** Returns a path relative to the package, with forward slashes, as esbuild's metafile has it. */
+export const shortPath = (file: string): string => relative(ROOT, file).replaceAll("\\", "/");
+
+/**
+ * Modules that Explore never calls: history checkers, measurements, result tables and figures, config parsers,
+ * derivatives, the loader of worker threads, and the methods of a study other than `run`.
+ */
+const UNUSED = [
+  "checkers/.+",
+  "study/analyses",
+  "study/(?:paired|day|derived|plots|sensitivity|validity)/.+",
+  "study/results/(?:capacity|replay|measurements|measurement-.+)",
+  "study/tables/(?:text-table|estimate-tables|print-.+|study-table|latex-.+|table-lines)",
+  "study/export/latex-numbers",
+  "charts/figures/dots",
+  "protocols/load-protocol",
+  "products/config/.+",
+  "scenario/source",
+  "formula/model-slope",
+];
+const UNUSED_MODULES = new RegExp(`lib/(?:${UNUSED.join("|")})\\.[jt]s$`.replaceAll("/", "[\\\\/]"));
+
+/** Returns a stub module with the same export names as `source`. Each export throws when called. */
+function stubModule(source: string): string {
+  const names = source.matchAll(/^export (?:async )?(?:function\*?|class|const) (\w+)/gm);
+  const none = 'function none() { throw new Error("this function is not included in the page bundle"); }';
+  return [none, ...[...names].map(([, name]) => `export { none as ${name} };`)].join("\n");
+}
+
+/** Returns code that adds precompiled models to the table in which `defineModel` looks them up. */
+export function precompiled(models: readonly unknown[]): string {
+  if (models.length === 0) return "";
+  const table = preparedSource(models as AnyDefinition[], "never").replace(
+    "export const PREPARED",
+    "const own",
+  );
+  return `import { PREPARED as __prepared } from ${JSON.stringify(libraryFile("formula/prepared-formulas"))};
+{
+${table}
+for (const kind of ["expressions", "models"]) for (const [key, value] of own[kind]) __prepared[kind].set(key, value);
+}
+`;
+}
+
+/**
+ * Replaces modules that cannot work in a page. Pages forbid `eval`, so models are precompiled and mathjs is
+ * omitted. Pages have no file system, so the measured round-trip times are inlined. The indexes of protocols,
+ * conditions, and products start empty, and each system adds its own entries when it loads.
+ */
+function replaceModules(build: PluginBuild): void {
+  const replace = (filter: RegExp, contents: (source: string) => string): void =>
+    build.onLoad({ filter }, ({ path }) => ({
+      contents: contents(readFileSync(path, "utf8")),
+      loader: moduleExtension(),
+    }));
+  build.onResolve({ filter: /^\.\/files\.[jt]s$/ }, ({ resolveDir }) =>
+    basename(resolveDir) === "scenario" ? { path: libraryFile("lab/explore/page-files") } : undefined,
+  );
+  build.onResolve({ filter: /\/catalog\.[jt]s$/ }, ({ path, resolveDir }) =>
+    join(resolveDir, path) === libraryFile("lab/explore/catalog")
+      ? { path: libraryFile("lab/explore/page-catalog") }
+      : undefined,
+  );
+  replace(
+    /explore[\\/]measured-regions\.[jt]s$/,
+    () => `export const measuredRoundTrips = () => (${JSON.stringify(measuredRoundTrips())});`,
+  );
+  replace(/lib[\\/]protocols[\\/]index\.[jt]s$/, (source) =>
+    source.replace(/^import \{ \w+ \} from "\.\/[\w-]+\/[^"]+";$|^ +erased\(\w+\),/gm, ""),
+  );
+  replace(/lib[\\/]protocols[\\/]conditions[\\/]index\.[jt]s$/, (source) =>
+    source
+      .replace(/^import \{ [A-Z]+ \} from .*|^ +\.\.\.[A-Z]+,/gm, "")
+      .replace(/^const BUILT_IN/m, "export $&"),
+  );
+  replace(/lib[\\/]products[\\/]index\.[jt]s$/, () => "export const productIndex = new Map();");
+  replace(UNUSED_MODULES, stubModule);
+  replace(/lib[\\/]models[\\/].+\.[jt]s$/, (source) => {
+    const exported = [...source.matchAll(/^export const (\w+)/gm)].flatMap(
+      ([, name]) => modelIndex.get(name) ?? [],
+    );
+    return `${precompiled(exported)}${source}`;
+  });
+  replace(/formula[\\/]prepared-formulas\.[jt]s$/, () => preparedSource([]));
+  replace(
+    /formula[\\/]mathjs\.[jt]s$/,
+    () =>
+      'export const loadMathjs = () => { throw new Error("a page can use only the models that its file exports"); };',
+  );
+}
+
+/** One output of the bundler. */
+export interface Bundled {
+  readonly name: string;
+  readonly code: string;
+}
+
+/**
+ * Runs esbuild. Returns the outputs, with the licenses of their packages, and the source files.
+ *
+ * @param options esbuild options, in addition to the usual ones
+ * @param setUp a plugin that runs before the usual replacements
+ * @throws DataError if bundling fails, for example because a development dependency is missing
+ */
+export async function bundleForPage(
+  options: Readonly<Record<string, unknown>>,
+  setUp: (build: PluginBuild) => void = () => {},
+): Promise<{ readonly outputs: readonly Bundled[]; readonly inputs: readonly string[] }> {
+  const built = (await loadEsbuild()
+    .build({
+      absWorkingDir: ROOT,
+      outdir: join(ROOT, "out"),
+      bundle: true,
+      minify: true,
+      format: "esm",
+      platform: "browser",
+      target: "es2022",
+      metafile: true,
+      write: false,
+      logLevel: "silent",
+      legalComments: "none",
+      plugins: [
+        { name: "given", setup: setUp },
+        { name: "for-page", setup: replaceModules },
+      ],
+      ...options,
+    })
+    .catch((error: Error) => {
+      const [, reason = error.message] = error.message.split("\n");
+      const advice = /^lib\/.*Could not resolve/.test(reason)
+        ? " (run npm ci to install their dependencies)"
+        : "";
+      throw new DataError(`lab: cannot bundle the pages: ${reason.trim()}${advice}`);
+    })) as Awaited<ReturnType<ReturnType<typeof loadEsbuild>["build"]>> & {
+    readonly metafile: { readonly inputs: object; readonly outputs: Readonly<Record<string, BundleOutput>> };
+  };
+  const outputs = built.outputFiles.map(({ path, text }) => ({
+    name: basename(path),
+    code: withNotices(text, built.metafile.outputs[shortPath(path)], ROOT),
+  }));
+  const inputs = Object.keys(built.metafile.inputs).map((input) => join(ROOT, input));
+  return { outputs, inputs: inputs.filter((input) => existsSync(input)) };
+}

@@ -1,0 +1,205 @@
+/**
+ * Publishes Explore, notebooks, and the manual as a static site.
+ *
+ * The site works on any web host, in a subdirectory, or from disk. Explore loads each system from a script in
+ * `systems/`, the manual is in `manual/`, and the other pages are self-contained. Each page embeds its own Content Security Policy.
+ */
+import { existsSync, statSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { DataError, UsageError } from "../../core/errors.ts";
+import { publishFile, readNotebook } from "../../notebook/notebook-file.ts";
+import { formulaStyle } from "../../notebook/report/formulas.ts";
+import { provenance } from "../../notebook/report/provenance.ts";
+import { notebookReport, provenanceSection } from "../../notebook/report/report.ts";
+import { escapeHtml } from "../../notebook/report/sanitize-html.ts";
+import { atOnce } from "../../runs/yielding.ts";
+import { appBody, codeCells } from "../app/app-page.ts";
+import { exploreFigure } from "../explore/figure.ts";
+import { curveOf, Explored } from "../explore/study.ts";
+import { readState } from "../explore/table.ts";
+import { manualFiles } from "../manual/manual.ts";
+import type { StoryCard } from "../messages.ts";
+import { summarize } from "../server/notebook-list.ts";
+import type { Pages } from "./pages.ts";
+import { partsOf, systemScripts } from "./worker-script.ts";
+
+export interface SiteOptions {
+  /** The paths of the notebooks to publish, with their saved outputs. */
+  readonly notebooks?: readonly string[];
+  readonly pages: Pages;
+}
+
+const POLICY = [
+  "default-src 'none'",
+  "script-src 'self' file: 'unsafe-inline' blob:",
+  "worker-src blob:",
+  "style-src 'unsafe-inline'",
+  "img-src data: blob:",
+  "font-src data:",
+  "base-uri 'none'",
+  "form-action 'none'",
+].join("; ");
+
+/**
+ * Writes the static site.
+ *
+ * @param folder the output directory, which is created if necessary. Other files in it are kept.
+ * @returns the relative paths of the pages, and the notebooks that cannot run in a browser
+ * @throws DataError if a notebook cannot be read or `folder` is a file
+ * @throws UsageError if two notebooks have the same file name
+ */
+export async function writeSite(
+  folder: string,
+  { notebooks = [], pages }: SiteOptions,
+): Promise<{ readonly files: readonly string[]; readonly fixed: readonly FixedNotebook[] }> {
+  if (existsSync(folder) && !statSync(folder).isDirectory())
+    throw new DataError(`site: ${folder} must be a folder, got a file`);
+  const reports: Report[] = [];
+  for (const file of notebooks) reports.push(await reportOf(file, pages));
+  const twice = reports.find(({ name }, i) => reports.findIndex((other) => other.name === name) !== i);
+  if (twice !== undefined)
+    throw new UsageError(`site: two notebooks would be written to ${twice.name}; rename one of them`);
+  const files: Readonly<Record<string, string>> = {
+    "index.html": indexPage(pages, reports),
+    "explore.html": explorePage(pages),
+    ...Object.fromEntries(reports.map(({ name, page }) => [name, page])),
+  };
+  for (const [name, content] of Object.entries({ ...files, ...systemScripts(pages, true) }))
+    publishFile(join(folder, name), content);
+  for (const [name, render] of manualFiles(pages, { home: "index.html", explore: "explore.html" }))
+    publishFile(join(folder, "manual", name), render());
+  return { files: Object.keys(files), fixed: reports.flatMap(({ fixed }) => fixed ?? []) };
+}
+
+/** A notebook that is published with static results, and the reason why it cannot run in a browser. */
+export interface FixedNotebook {
+  readonly notebook: string;
+  readonly why: string;
+}
+
+interface Report {
+  readonly name: string;
+  readonly title: string;
+  readonly answer: string;
+  readonly page: string;
+  readonly fixed?: FixedNotebook;
+}
+
+/**
+ * Renders a notebook as an interactive app. If the notebook requires Node.js, the page instead shows the
+ * saved results and a command that runs the notebook locally.
+ */
+async function reportOf(file: string, pages: Pages): Promise<Report> {
+  const notebook = readNotebook(file);
+  const name = basename(file, ".ipynb");
+  const about = { name: `notebooks/${name}.html`, ...summarize(notebook, basename(file)) };
+  const command = `npx protolab lab ${basename(file)} --app`;
+  const from = provenance({ path: file, notebook });
+  const cells = codeCells(notebook);
+  const parameters = cells.find(({ isParameters }) => isParameters)?.id;
+  try {
+    // Import the bundler lazily, because it loads all models. A site without notebooks does not need the
+    // models.
+    const { bundleNotebook } = await import("../app/bundle-notebook.ts");
+    const { script } = await bundleNotebook(cells, parameters, resolve(file));
+    const body = appBody(notebook, dirname(file), { command, after: provenanceSection(from) });
+    const style = `${formulaStyle(body)}${pages["lab.css"]}`;
+    const page = htmlDocument(
+      about.title,
+      style,
+      `${navigationBar("../")}\n${body}\n${scripts(script, pages["app.js"])}`,
+    );
+    return { ...about, page };
+  } catch (error) {
+    const why = error instanceof Error ? error.message : String(error);
+    const note = `<p class="old-note">This page shows saved results. To change the parameters, run this in a project that has Protolab installed: <code>${command}</code></p>`;
+    const report = notebookReport(notebook, { folder: dirname(file), provenance: from });
+    return { ...about, page: report.replace("<main>", `<main>\n${note}`), fixed: { notebook: file, why } };
+  }
+}
+
+const htmlDocument = (title: string, style: string, body: string): string => `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="${POLICY}">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>${escapeHtml(title)}</title>
+<link rel="icon" href="data:,">
+<style>${style}</style>
+</head>
+<body>
+${body}
+</body>
+</html>
+`;
+
+/** Escapes code for a `<script>` element. In JavaScript strings, `\x3c` is equivalent to `<`. */
+const escapeScript = (code: string): string => code.replace(/<(?=\/script|!--)/gi, "\\x3c");
+
+/** Returns the elements that embed a page's script and its worker's script. */
+const scripts = (worker: string, page: string): string =>
+  `<noscript>This page runs simulations in your browser and requires JavaScript.</noscript>
+<script type="text/plain" id="worker-code">${escapeScript(worker)}</script>
+<script type="module">${escapeScript(page)}</script>`;
+
+/** The width of the prerendered chart, in pixels. The page scales it to fit. */
+const FIRST_WIDTH = 860;
+
+/**
+ * Prerenders the default system's chart, which is shown while scripts load. The chart is removed if the URL
+ * specifies its own system or slider values.
+ */
+function firstView(): string {
+  const state = readState("");
+  const svg = exploreFigure({ state, curves: [atOnce(curveOf(new Explored(state)))] }, [], {
+    width: FIRST_WIDTH,
+  });
+  return `<div id="first">${navigationBar("")}
+<main class="explore"><div class="answer"><h1>${escapeHtml(state.system.question)}</h1><p class="verdict"></p><div class="figure">${svg}</div></div></main></div>
+<script>if (location.hash.length > 1) document.getElementById("first").remove();</script>`;
+}
+
+const explorePage = (pages: Pages): string =>
+  htmlDocument(
+    "Protolab",
+    pages["lab.css"],
+    `${firstView()}\n${scripts(pages["explore-worker.js"], pages["explore.js"])}`,
+  );
+
+/**
+ * Returns the navigation bar.
+ *
+ * @param root the relative path from the page to the site's root
+ */
+const navigationBar = (root: string, isHome = false): string =>
+  `<header class="top"><a class="name" href="${root}index.html">Protolab</a>
+<nav aria-label="Pages"><a href="${root}index.html"${isHome ? ' aria-current="page"' : ""}>Home</a> <a href="${root}explore.html">Explore</a> <a href="${root}manual/index.html">Manual</a></nav></header>`;
+
+function indexPage(pages: Pages, reports: readonly Report[]): string {
+  const own = partsOf(pages)
+    .systems.filter(({ file }) => file !== undefined)
+    .map(({ id, question }) => `<li><a href="explore.html#system=${id}">${escapeHtml(question)}</a></li>`);
+  const notebooks = reports.map(
+    ({ name, title, answer }) =>
+      `<li><a href="${encodeURI(name)}">${escapeHtml(title)}</a><p>${escapeHtml(answer)}</p></li>`,
+  );
+  return htmlDocument(
+    "Protolab: how fast is this distributed system?",
+    pages["lab.css"],
+    `${navigationBar("", true)}
+<main class="gallery">
+<h1>How fast is this distributed system, and how well does a model predict it?</h1>
+<p>Each question opens its chart with sliders. Dashed curves are a model's predictions. Everything else is simulated in your browser.</p>
+${own.length === 0 ? "" : `<h2>Protocols of this project</h2>\n<ul>\n${own.join("\n")}\n</ul>\n<h2>Stories</h2>`}
+<ul class="stories">
+${(JSON.parse(pages["stories.json"]) as StoryCard[]).map(card).join("\n")}
+</ul>
+<p>The <a href="manual/gallery.html">gallery of notebooks</a> has complete studies, and the <a href="manual/start/tutorial.html">tutorial</a> shows how to write your own.</p>
+${notebooks.length === 0 ? "" : `<h2>Notebooks</h2>\n<ul>\n${notebooks.join("\n")}\n</ul>`}
+</main>`,
+  );
+}
+
+const card = ({ question, query, picture }: StoryCard): string =>
+  `<li><a class="card" href="explore.html#${escapeHtml(query)}"><strong>${escapeHtml(question)}</strong><img class="card-picture" src="${picture}" alt=""></a></li>`;

@@ -1,0 +1,95 @@
+/** Tests imports of the user's files and the "Out of date" line, on one kernel that is driven as Jupyter does. */
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { thorough } from "../../cases.fixture.ts";
+import { KernelClient } from "../kernel/client.ts";
+import type { WireContent } from "../kernel/jupyter-wire.ts";
+import type { MimeBundle } from "../mime.ts";
+import { project, topic } from "../notebook-run.fixture.ts";
+
+let kernel: KernelClient;
+let value: unknown;
+/** The current text of the "Out of date" line. */
+let notice: unknown = "";
+
+before(async () => {
+  writeFileSync(join(project, "mine.ts"), 'export const twice = "from the root";');
+  writeFileSync(join(project, "shared.ts"), "export const shared = 7;");
+  writeFileSync(join(topic, "mine.ts"), 'import { n } from "./n.js";\nexport const twice = n.repeat(2);');
+  writeFileSync(join(topic, "n.ts"), 'export const n: string = "a";');
+  kernel = await KernelClient.start({ folder: topic });
+  kernel.onMessage = ({ header, content }) => {
+    const text = (content["data"] as MimeBundle | undefined)?.["text/plain"];
+    if (header.msg_type === "execute_result") value = text;
+    if (header.msg_type.endsWith("display_data")) notice = text;
+  };
+});
+after(() => kernel.shutdown());
+
+function run(cellId: string, code: string, deletedCells: readonly string[] = []): Promise<WireContent> {
+  value = undefined;
+  return kernel.request("execute_request", { code, silent: false }, () => {}, { cellId, deletedCells });
+}
+
+const marked = (...replies: readonly WireContent[]): string =>
+  `Out of date: ${replies.map((reply) => `[${reply["execution_count"]}]`).join(", ")}`;
+
+test("imports resolve from the notebook's folder with any extension, and otherwise from the root", async () => {
+  const reply = await run(
+    "spellings",
+    `import * as ts from "./mine.ts"; import * as js from "./mine.js"; import { shared } from "./shared";
+[ts.twice, js.twice, (await import("./mine")).twice, require("../topic/mine").twice, shared].join()`,
+  );
+  assert.equal(value, "aa,aa,aa,aa,7", JSON.stringify(reply));
+  const files = ["notebooks/topic/mine.ts", "notebooks/topic/n.ts", "shared.ts"];
+  assert.deepEqual(Object.keys(reply["files"] as object), files);
+});
+
+test("an edit to an indirect import marks the dependent cells, and takes effect when they are rerun", async () => {
+  const imports = 'import { twice } from "./mine";';
+  const cells = [await run("import", imports, ["spellings"]), await run("use", "twice")];
+  writeFileSync(join(topic, "n.ts"), 'export const n: string = "b"; export const added = 1;');
+  await run("other", "1");
+  assert.equal(notice, marked(...cells));
+  await run("import", imports);
+  assert.equal(notice, marked(cells[1]));
+  await run("use", "twice");
+  assert.deepEqual([value, notice], ["bb", ""]);
+  await run("other", 'import { added } from "./n.ts"; added');
+  assert.equal(value, "1", "the compiler sees the edit too");
+});
+
+thorough(
+  "a failed import works once the missing file exists, or once the file that it imports is fixed",
+  async () => {
+    const code = 'import { checked } from "./late.ts"; checked';
+    assert.match(String((await run("late", code))["evalue"]), /^Cannot find module '\.\/late\.ts'/);
+    writeFileSync(join(topic, "digits.ts"), "export const digits = -1;");
+    const late = 'import { digits } from "./digits.ts"; export const checked = (1).toFixed(digits);';
+    writeFileSync(join(topic, "late.ts"), late);
+    assert.equal((await run("late", code))["ename"], "RangeError");
+    writeFileSync(join(topic, "digits.ts"), "export const digits = 1;");
+    await run("late", code);
+    assert.equal(value, "1.0");
+  },
+);
+
+test("a deleted cell loses its mark", async () => {
+  await run("n", "const n = 3;");
+  const reader = await run("q", "const q = n * 2; q");
+  await run("n", "const n = 5;");
+  assert.equal(notice, marked(reader));
+  await run("other", "1", ["q"]);
+  assert.equal(notice, "");
+});
+
+test("a cell that assigns a name and then throws marks its readers, unlike one that does not compile", async () => {
+  await run("r", "let r = 1;");
+  const reader = await run("reader", "r + 1");
+  await run("r", "let r = 2; nope();");
+  assert.equal(notice, "");
+  await run("r", 'let r = 2; throw new Error("x");');
+  assert.equal(notice, marked(reader));
+});

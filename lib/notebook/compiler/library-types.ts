@@ -1,0 +1,71 @@
+/**
+ * Reduces Protolab's sources to their types for the kernel's compiler, and caches the results in one file.
+ * The built package does not need this, because it ships declaration files.
+ */
+import { createHash } from "node:crypto";
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type ts from "typescript";
+import { cachePath, codePath } from "../../files/package-paths.ts";
+import { moduleTypes } from "./module-types.ts";
+
+const LIBRARY = codePath("lib/").replaceAll("\\", "/");
+const FILE = cachePath("types.json");
+
+/** Type-only source text, keyed by the hash of the original source. */
+type TypeCache = Record<string, string>;
+
+const hashOf = (text: string): string => createHash("sha256").update(text).digest("base64url");
+
+/**
+ * Returns a file reader that strips Protolab's sources down to their types and passes other files through.
+ *
+ * @param compiler loads the compiler; called only on a cache miss
+ * @param file path of the cache
+ */
+export function typesOfLibrary(
+  compiler: () => typeof ts,
+  file = FILE,
+): (path: string, read: () => string | undefined) => string | undefined {
+  let cache: TypeCache | undefined;
+  const used: TypeCache = {};
+  let saving = false;
+  const save = (): void => {
+    saving = false;
+    // Save only the entries that this kernel used, which evicts stale ones.
+    writeCache(file, used);
+  };
+  return (path, read) => {
+    const text = read();
+    if (text === undefined || !path.startsWith(LIBRARY) || !/(?<!\.d)\.ts$/.test(path)) return text;
+    const hash = hashOf(text);
+    cache ??= readCache(file);
+    const types = cache[hash] ?? moduleTypes(compiler(), path, text);
+    used[hash] = types;
+    if (!(hash in cache) && !saving) {
+      saving = true;
+      setImmediate(save);
+    }
+    return types;
+  };
+}
+
+function readCache(file: string): TypeCache {
+  try {
+    return JSON.parse(readFileSync(file, "utf8")) as TypeCache;
+  } catch {
+    return {}; // The cache is missing or corrupt.
+  }
+}
+
+function writeCache(file: string, types: TypeCache): void {
+  try {
+    mkdirSync(dirname(file), { recursive: true });
+    // Write atomically, because another kernel may be reading the file.
+    const tempPath = join(dirname(file), `types.${process.pid}.json`);
+    writeFileSync(tempPath, JSON.stringify(types));
+    renameSync(tempPath, file);
+  } catch {
+    // The cache is not writable, so the next kernel will regenerate the types.
+  }
+}

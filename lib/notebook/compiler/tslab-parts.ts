@@ -1,0 +1,56 @@
+/** Loads the tslab modules that the kernel uses. tslab's server is not among them. */
+import { createRequire, Module } from "node:module";
+import { tslabRequire } from "../../runs/code/compiler.ts";
+import type { WireContent } from "../kernel/jupyter-wire.ts";
+import type { MimeBundle } from "../mime.ts";
+
+/** The argument of tslab's `lastWriteDisplayData`. */
+interface DisplayData {
+  readonly data: MimeBundle;
+  readonly metadata?: WireContent;
+  readonly transient?: { readonly display_id?: string };
+}
+
+export interface TslabParts {
+  readonly converter: typeof import("tslab/dist/converter.js");
+  readonly executor: typeof import("tslab/dist/executor.js");
+  readonly inspect: { printQuickInfo(info: unknown): string };
+  readonly metadata: typeof import("tslab/dist/metadata.js");
+  readonly jupyter: { lastWriteDisplayData: ((display: DisplayData, update: boolean) => void) | null };
+  readonly versions: { readonly tslab: string; readonly typescript: string; readonly node: string };
+}
+
+/** Loads the tslab modules. Call `prepareKernelTypeScript` first. */
+export function loadTslab(): TslabParts {
+  const require = createRequire(import.meta.url);
+  deferSemver();
+  const metadata = require("tslab/dist/metadata.js") as {
+    getCodeMetadata: TslabParts["metadata"]["getCodeMetadata"];
+  };
+  const { getCodeMetadata } = metadata;
+  // Cell metadata is written in JSDoc comments, so skip loading the compiler if the cell has none.
+  metadata.getCodeMetadata = (text) => (text.includes("/**") ? getCodeMetadata(text) : {});
+  return {
+    converter: require("tslab/dist/converter.js") as TslabParts["converter"],
+    executor: require("tslab/dist/executor.js") as TslabParts["executor"],
+    inspect: require("tslab/dist/inspect.js") as TslabParts["inspect"],
+    metadata,
+    jupyter: require("tslab/dist/jupyter.js") as TslabParts["jupyter"],
+    versions: (require("tslab") as { versions: TslabParts["versions"] }).versions,
+  };
+}
+
+/** Makes tslab load semver's 45 files on first use. It needs them only to compile a cell. */
+function deferSemver(): void {
+  const require = tslabRequire();
+  const path = require.resolve("semver");
+  if (path in require.cache) return;
+  const exports = {
+    major(version: string): number {
+      return (require("semver") as { major(version: string): number }).major(version);
+    },
+  };
+  require.cache[path] = Object.assign(new Module(path), { exports, loaded: true });
+  require("./converter.js");
+  delete require.cache[path];
+}

@@ -1,0 +1,272 @@
+/**
+ * Loads tslab's TypeScript (5.0.4). This module patches it in two ways before tslab starts.
+ *
+ * First, it checks and emits only the notebook's own code. By default, tslab also checks and emits every
+ * source file that a cell imports, which for "protolab" is the whole library and takes many seconds. Node loads
+ * the library and the user's files instead, and `checkUnderKernelCompiler` checks the library. Their types
+ * are still read, so an incorrect call in a cell is still an error. In a source checkout, the compiler sees
+ * only each library module's exported types (`library-types.ts`).
+ *
+ * Second, it resolves this installation's packages from any folder. A notebook outside any project can still
+ * import "protolab" and use the types in `@types/node`.
+ */
+import { existsSync } from "node:fs";
+import { createRequire, Module } from "node:module";
+import { delimiter, dirname, join } from "node:path";
+import type ts from "typescript";
+import { compilerPath, loadCompiler, readCompiler, tslabRequire } from "../../runs/code/compiler.ts";
+import { KERNEL_LAUNCHER } from "../kernel/client.ts";
+import { insertInterruptChecks, LOOP_PREFIX } from "../kernel/stop.ts";
+import { isUserFile } from "./imported-files.ts";
+import { installPolyfills, modernBuiltinTypes } from "./library.ts";
+import { typesOfLibrary } from "./library-types.ts";
+import { sharingVariables } from "./variables.ts";
+
+export const loadKernelTypeScript = loadCompiler;
+
+/** The subset of TypeScript's builder program that this module uses. */
+interface Builder {
+  getProgram(): ts.Program;
+  getAllDependencies(file: ts.SourceFile): readonly string[];
+}
+type AfterProgramCreate = (builder: Builder) => void;
+interface WatchHost {
+  afterProgramCreate?: AfterProgramCreate;
+}
+
+/** The parts of the TypeScript API that are patched, with the signatures that tslab uses. */
+interface PatchedApi {
+  createWatchCompilerHost(files: string[], options: ts.CompilerOptions, ...rest: unknown[]): WatchHost;
+  getDefaultTypeRoots(folder: string, host: object): string[] | undefined;
+  sys: ts.System;
+  transpileModule(input: string, options: ts.TranspileOptions): ts.TranspileOutput;
+}
+
+/**
+ * Installs the patches. Call it before loading tslab, which would otherwise keep the original functions.
+ *
+ * @param folder the kernel's working directory
+ */
+export function prepareKernelTypeScript(folder: string): void {
+  const packages = packageFolder();
+  addToNodePath(packages);
+  installPolyfills();
+  installLazyCompiler((original) => patchCompiler(original, folder, packages));
+}
+
+/**
+ * Replaces tslab's compiler module with a proxy that loads and patches the compiler on first use. Cells whose
+ * compiled code is cached never need the compiler.
+ */
+function installLazyCompiler(change: (original: PatchedApi) => PatchedApi): void {
+  const require = tslabRequire();
+  const path = compilerPath();
+  const { version } = require("@tslab/typescript-for-tslab/package.json") as { readonly version: string };
+  let changed: PatchedApi | undefined;
+  // tslab writes a property of `sys` while it loads. Buffer such writes until the compiler is loaded.
+  const pendingSysWrites = {};
+  const load = (): PatchedApi => {
+    if (changed !== undefined) return changed;
+    changed = change(readCompiler("kernel") as unknown as PatchedApi);
+    Object.assign(changed.sys, pendingSysWrites);
+    (require.cache[path] as NodeJS.Module).exports = changed;
+    return changed;
+  };
+  const sys = new Proxy(pendingSysWrites, { get: (_, name) => Reflect.get(load().sys, name) });
+  // With `__esModule` set, `import *` uses the proxy directly instead of copying its properties.
+  const known: Readonly<Record<PropertyKey, unknown>> = { __esModule: true, version, sys };
+  const module = new Module(path);
+  module.exports = new Proxy(
+    {},
+    { get: (_, name) => (changed === undefined ? known[name] : undefined) ?? Reflect.get(load(), name) },
+  );
+  require.cache[path] = Object.assign(module, { loaded: true });
+}
+
+function patchCompiler(original: PatchedApi, folder: string, packages: string): PatchedApi {
+  const require = tslabRequire();
+  const changes: PatchedApi = {
+    createWatchCompilerHost: (files, options, ...rest) =>
+      withCellsOnly(
+        original.createWatchCompilerHost(files, { ...options, allowImportingTsExtensions: true }, ...rest),
+      ),
+    getDefaultTypeRoots: (from, host) => [
+      ...(original.getDefaultTypeRoots(from, host) ?? []),
+      dirname(dirname(require.resolve("@types/node/package.json"))),
+    ],
+    sys: systemWithPackages(
+      withLibraryTypes(recordingInputs(withoutWatching(original.sys))),
+      slashes(join(folder, "node_modules")),
+      slashes(packages),
+    ),
+    // tslab's final compilation step, which turns a cell from a module into a function body.
+    transpileModule: (input, options) => {
+      const compiler = loadKernelTypeScript();
+      const output = original.transpileModule(input, {
+        ...options,
+        transformers: { before: [insertInterruptChecks(compiler)] },
+      });
+      return { ...output, outputText: LOOP_PREFIX + sharingVariables(compiler, input, output.outputText) };
+    },
+  };
+  // The module's exports are read-only getters, so return a copy with the patched ones replaced.
+  return Object.defineProperties(
+    {},
+    {
+      ...Object.getOwnPropertyDescriptors(original),
+      ...Object.fromEntries(
+        Object.entries(changes).map(([name, value]) => [name, { value, enumerable: true, writable: true }]),
+      ),
+    },
+  ) as PatchedApi;
+}
+
+/** Matches a documentation comment at the start of a line. */
+const DOC_COMMENT = /^[ \t]*\/\*\*[^*]*\*+(?:[^/*][^*]*\*+)*\//gm;
+let readsDocumentation = false;
+
+/**
+ * Makes the compiler read the documentation comments of packages. They are skipped until a user asks for help,
+ * because they make up most of the text.
+ *
+ * @returns true if the caller must replace the compiler
+ */
+export function startReadingDocumentation(): boolean {
+  const wasSkipped = !readsDocumentation;
+  readsDocumentation = true;
+  return wasSkipped;
+}
+
+/** Extends the standard library with newer built-ins, and reduces Protolab's sources to their types. */
+function withLibraryTypes(system: ts.System): ts.System {
+  const current = Object.create(system) as ts.System;
+  const typesOf = typesOfLibrary(loadKernelTypeScript);
+  current.readFile = (path, encoding) => {
+    const types = typesOf(path, () => system.readFile(path, encoding));
+    const isSlim = !readsDocumentation && path.endsWith(".ts") && !isUserFile(path);
+    const text = isSlim ? types?.replace(DOC_COMMENT, "") : types;
+    return path.endsWith("/lib.es2022.d.ts")
+      ? `/// <reference lib="es2023.array" />\n${text}\n${modernBuiltinTypes()}`
+      : text;
+  };
+  return current;
+}
+
+/**
+ * Disables file watching, because a change during a cell makes tslab's compiler fail with "Unexpected pending
+ * rebuildTimer". `forgetChangedInputs` detects changes instead.
+ */
+function withoutWatching(system: ts.System): ts.System {
+  const quiet = Object.create(system) as ts.System;
+  quiet.watchFile = () => ({ close() {} });
+  quiet.watchDirectory = () => ({ close() {} });
+  return quiet;
+}
+
+/** For each of the compiler's lookups among the user's files, a test of whether its result has changed. */
+const inputs = new Map<string, () => boolean>();
+
+/**
+ * Records the compiler's file lookups in `inputs`. Failed lookups are recorded too, because a missing file
+ * may appear later.
+ */
+function recordingInputs(system: ts.System): ts.System {
+  const recorded =
+    <Result>(kind: string, lookUp: (path: string) => Result) =>
+    (path: string): Result => {
+      const result = lookUp(path);
+      const key = `${kind} ${path}`;
+      if (isUserFile(path) && !inputs.has(key)) inputs.set(key, () => lookUp(path) !== result);
+      return result;
+    };
+  const recording = Object.create(system) as ts.System;
+  recording.readFile = recorded("text", (path) => system.readFile(path));
+  recording.fileExists = recorded("file", (path) => system.fileExists(path));
+  recording.directoryExists = recorded("folder", (path) => system.directoryExists(path));
+  return recording;
+}
+
+/**
+ * Returns true if one of the user's files was edited, created, or deleted since the compiler looked for it.
+ * In that case, the recorded lookups are cleared, and the caller must replace the compiler.
+ */
+export function forgetChangedInputs(): boolean {
+  const hasChanged = [...inputs.values()].some((isChanged) => isChanged());
+  if (hasChanged) inputs.clear();
+  return hasChanged;
+}
+
+let latest: Builder | undefined;
+
+/**
+ * Returns the files that the last cell's types came from, for cache invalidation. Returns undefined if they
+ * include the user's own files, which can change while the kernel runs.
+ */
+export function sourcesOfCell(): readonly string[] | undefined {
+  const program = latest?.getProgram();
+  if (program === undefined) return undefined;
+  const files = program
+    .getSourceFiles()
+    .filter(({ fileName }) => !/\/__(?:tslab|prev)__(?:\.d)?\.ts$/.test(fileName));
+  const isOwn = (file: ts.SourceFile): boolean =>
+    !file.isDeclarationFile && !program.isSourceFileFromExternalLibrary(file);
+  return files.some(isOwn) ? undefined : files.map(({ fileName }) => fileName);
+}
+
+/** Intercepts the builder that tslab receives, so that it lists no file on disk as a dependency. */
+function withCellsOnly(host: WatchHost): WatchHost {
+  let callback: AfterProgramCreate | undefined;
+  return Object.defineProperty(host, "afterProgramCreate", {
+    get: () => callback,
+    set: (given: AfterProgramCreate) => {
+      callback = (builder) => {
+        latest = builder;
+        given(ownSourcesOf(builder));
+      };
+    },
+  });
+}
+
+function ownSourcesOf(builder: Builder): Builder {
+  const own = Object.create(builder) as Builder;
+  own.getAllDependencies = (file) => builder.getAllDependencies(file).filter((name) => !existsSync(name));
+  return own;
+}
+
+/** Returns the `node_modules` folder that holds Protolab's dependencies. */
+function packageFolder(): string {
+  const tslab = createRequire(KERNEL_LAUNCHER).resolve("tslab");
+  return dirname(dirname(dirname(tslab)));
+}
+
+/** Appends `packages` to NODE_PATH, which Node searches after the notebook's ancestor folders. */
+function addToNodePath(packages: string): void {
+  const own = process.env["NODE_PATH"];
+  process.env["NODE_PATH"] = own === undefined || own === "" ? packages : `${own}${delimiter}${packages}`;
+  // Node reads NODE_PATH at startup. This internal function makes it read the variable again.
+  (Module as unknown as { _initPaths(): void })._initPaths();
+}
+
+/**
+ * Makes the compiler fall back to Protolab's `node_modules` for packages that the working directory lacks.
+ */
+function systemWithPackages(system: ts.System, missing: string, packages: string): ts.System {
+  if (missing === packages) return system;
+  const redirect = (path: string): string =>
+    path.startsWith(`${missing}/`) && !system.fileExists(path) && !system.directoryExists(path)
+      ? packages + path.slice(missing.length)
+      : path;
+  const own: ts.System = Object.create(system) as ts.System;
+  own.fileExists = (path) => system.fileExists(redirect(path));
+  own.readFile = (path, encoding) => system.readFile(redirect(path), encoding);
+  // Report that the folder exists even if it does not. Otherwise, the compiler would never search it.
+  own.directoryExists = (path) => path === missing || system.directoryExists(redirect(path));
+  own.getDirectories = (path) => system.getDirectories(redirect(path));
+  own.realpath = (path) => (system.realpath ?? ((same: string) => same))(redirect(path));
+  return own;
+}
+
+/** Converts a path to forward slashes, which the compiler uses on every platform. */
+function slashes(path: string): string {
+  return path.replaceAll("\\", "/");
+}

@@ -1,0 +1,418 @@
+/** Runs cells on tslab's executor and captures their output, displays, result, and errors. */
+import { AsyncLocalStorage } from "node:async_hooks";
+import { format } from "node:util";
+import { CellCompiler, type Compilation } from "../compiler/cell-compiler.ts";
+import type { PreparedCell } from "../compiler/cell-source.ts";
+import { ImportedFiles } from "../compiler/imported-files.ts";
+import { loadTslab, type TslabParts } from "../compiler/tslab-parts.ts";
+import { shareVariables } from "../compiler/variables.ts";
+import { asMimeBundle, type MimeBundle } from "../mime.ts";
+import { type CellFailure, describeThrown, readableStack } from "./cell-failure.ts";
+import { type CellContext, CellStreams } from "./cell-streams.ts";
+import { SHARED } from "./control.ts";
+import type { WireContent } from "./jupyter-wire.ts";
+import { charactersBefore, unitsBefore } from "./positions.ts";
+import { fileState, statesOf, watchReads } from "./read-files.ts";
+import { Interrupted, interruptHelpers, type OwningCell, stopControl } from "./stop.ts";
+
+type Converter = import("tslab/dist/converter.js").Converter;
+type Executor = import("tslab/dist/executor.js").Executor;
+
+/** Per-cell state that async callbacks can still reach after the cell has finished. */
+interface StartedCell extends OwningCell {
+  readonly context: CellContext;
+  /** Paths of the files that the cell has read. */
+  readonly files: Set<string>;
+  /** The fingerprint of each file that the cell has imported, as it was loaded. */
+  readonly imports: Map<string, string>;
+}
+
+const NO_CELL: Compilation = {
+  cell: {
+    code: "",
+    endsInAssignment: false,
+    awaitsInLoop: false,
+    importsFiles: false,
+    disposables: [],
+    column: (_, column) => column,
+  },
+  result: { diagnostics: [] },
+};
+
+/** Runs cells sequentially in one JavaScript context. */
+export class CellRunner {
+  readonly #tslab: TslabParts = loadTslab();
+  readonly #compiler: CellCompiler;
+  readonly #executor: Executor;
+  #streams: CellStreams | undefined;
+  #context: CellContext | undefined;
+  readonly #owningCell = new AsyncLocalStorage<StartedCell>();
+  readonly #folder: string;
+  #files = new Set<string>();
+  #imports = new Map<string, string>();
+  readonly #shared: Int32Array;
+  #stop: AbortController | undefined;
+  /** Type declarations accumulated from earlier cells. */
+  #declarations = "";
+  #compiled = NO_CELL;
+  #source = "";
+  #interrupted = false;
+  #problems: Problem[] = [];
+  #pending: Promise<void> | undefined;
+
+  /**
+   * @param folder the working directory
+   * @param notebookFolder the folder from which relative imports are resolved
+   * @param shared flags shared with the control thread; see `SHARED`
+   */
+  constructor(folder: string, notebookFolder: string, shared: Int32Array) {
+    this.#shared = shared;
+    this.#folder = folder;
+    const imported = new ImportedFiles(folder, notebookFolder);
+    this.#compiler = new CellCompiler(this.#tslab, folder, (specifier) => imported.prefixOf(specifier));
+    const node: Converter = {
+      convert: () => this.#compiled.result,
+      inspect: (...given) => this.#compiler.inspect(...given),
+      complete: (...given) => this.#compiler.converter().complete(...given),
+      addModule: (...given) => this.#compiler.addModule(...given),
+      close: () => this.#compiler.close(),
+    };
+    const converters = { node, browser: node, close: () => node.close() };
+    this.#executor = this.#tslab.executor.createExecutor(folder, converters, {
+      log: (value: unknown) => this.#showResult(value),
+      error: (...values: unknown[]) => this.#problems.push(readProblem(values)),
+    });
+    shareVariables();
+    Object.assign(cellScope(), interruptHelpers(this.#owningCell, shared), {
+      require: imported.track(cellScope().require, (path, state) =>
+        this.#owningCell.getStore()?.imports.set(path, state),
+      ),
+      importedText: (path: string) => imported.textOf(path),
+    });
+    watchReads((path) => this.#owningCell.getStore()?.files.add(path));
+  }
+
+  /** The JavaScript that the last cell compiled to. Empty if it did not compile. */
+  get javascript(): string {
+    return this.#compiled.result.output ?? "";
+  }
+
+  /** Returns a fingerprint of each file that the last cell read or imported. */
+  filesRead(): Readonly<Record<string, string>> {
+    const stateOf = (path: string): string => this.#imports.get(path) ?? fileState(path);
+    return statesOf([...this.#files, ...this.#imports.keys()], this.#folder, stateOf);
+  }
+
+  /** Type-checks the upcoming cells without running them. Returns the first failure and its cell's index. */
+  check(cells: readonly string[]): (CellFailure & { readonly at: number }) | undefined {
+    let failed: ReturnType<CellCompiler["check"]>;
+    try {
+      failed = this.#compiler.check(this.#declarations, cells);
+    } catch {
+      // tslab threw an exception. The same exception will occur when the cell runs, and it will be reported
+      // then.
+      this.#compiler.close();
+    }
+    if (failed === undefined) return undefined;
+    const { at, cell, result } = failed;
+    const messages = result.diagnostics.map(({ fileName = "", start, messageText }) => ({
+      file: fileName,
+      line: start.line + 1,
+      column: start.character + 1,
+      message: messageText,
+    }));
+    return { at, ...compileFailure(messages, cells[at], cell) };
+  }
+
+  /** Runs one cell. Resolves to its failure, or to `undefined` if it succeeded. */
+  async run(code: string, context: CellContext): Promise<CellFailure | undefined> {
+    this.#streams?.flush();
+    this.#source = code;
+    this.#compiled = NO_CELL;
+    this.#context = context;
+    this.#problems = [];
+    this.#pending = undefined;
+    this.#interrupted = false;
+    this.#shared.fill(0, 0, SHARED.closed);
+    const stop = stopControl();
+    this.#stop = stop;
+    const streams = new CellStreams(context);
+    this.#streams = streams;
+    // As in IPython, later output from a timer is attributed to the most recent cell.
+    process.stdout.write = streams.writer("stdout");
+    process.stderr.write = streams.writer("stderr");
+    this.#tslab.jupyter.lastWriteDisplayData = (display, update) => {
+      streams.flush();
+      const { data, metadata = {}, transient = {} } = display;
+      context.publish(update ? "update_display_data" : "display_data", { data, metadata, transient });
+    };
+    const { cells = [] } = cellScope();
+    // Evict the previous cell's JSON imports, so that they are read from disk again.
+    for (const file of this.#files) delete cellScope().require.cache[file];
+    this.#files = new Set();
+    this.#imports = new Map();
+    let earlier: readonly unknown[] = [];
+    let ok = false;
+    try {
+      this.#compiled = this.#compiler.compile(this.#declarations, code);
+      const { cell } = this.#compiled;
+      // A cell that is rerun moves to the end of the list. See `runs/code/notebook-cells.ts`.
+      const ran = { name: `cell ${context.count}`, code: cell.code };
+      cellScope().cells = [...cells.filter((other) => other.code !== ran.code), ran];
+      earlier = cell.disposables.map((name) => cellScope().exports[name]);
+      const started = { context, signal: stop.signal, files: this.#files, imports: this.#imports };
+      ok = await this.#owningCell.run(started, () => this.#execute(stop.signal));
+      await this.#pending;
+    } catch (error) {
+      // tslab or a value's display method threw. Fail the cell, but keep the kernel running.
+      this.#problems.push({ thrown: error });
+    }
+    // A cell that failed to compile declared nothing, so remove it from the list.
+    if (this.#problems.some((problem) => "message" in problem)) cellScope().cells = cells;
+    this.#dispose(earlier);
+    this.#stop = undefined;
+    this.#shared.fill(0, 0, SHARED.closed);
+    streams.flush();
+    return ok && this.#problems.length === 0 ? undefined : this.#failure();
+  }
+
+  /**
+   * Evaluates an expression and returns its display data or its error. It is not recorded as a cell that ran.
+   */
+  async evaluate(expression: string, { count, publish }: CellContext): Promise<WireContent> {
+    const { cells = [] } = cellScope();
+    let value: WireContent = { data: { "text/plain": "undefined" }, metadata: {} };
+    const failure = await this.run(`(${expression}\n)`, {
+      count,
+      publish: (type, content) => {
+        if (type !== "execute_result") publish(type, content);
+        else value = { data: content["data"], metadata: content["metadata"] };
+      },
+    });
+    cellScope().cells = cells;
+    return failure === undefined ? { status: "ok", ...value } : { status: "error", ...failure };
+  }
+
+  /**
+   * Loads the compiled cell's packages, and runs it.
+   *
+   * Interrupts take effect only between these steps. A module that is interrupted while loading stays half
+   * initialized, and every later import of it would fail.
+   */
+  async #execute(signal: AbortSignal): Promise<boolean> {
+    const { cell, result } = this.#compiled;
+    for (const name of importedPackages(result.output ?? "")) {
+      await drainSignals();
+      signal.throwIfAborted();
+      try {
+        cellScope().require(name);
+      } catch {
+        // The cell's own import will fail too and report the error.
+      }
+    }
+    await drainSignals();
+    signal.throwIfAborted();
+    Atomics.store(this.#shared, SHARED.inCell, 1);
+    const ok = await this.#executor.execute(cell.code);
+    if (ok) this.#declarations = result.declOutput ?? this.#declarations;
+    return ok;
+  }
+
+  /**
+   * Disposes of the cell's top-level `using` declarations, skipping any that execution did not reach.
+   *
+   * @param earlier the values of those variables before the cell ran
+   */
+  #dispose(earlier: readonly unknown[]): void {
+    const { exports } = cellScope();
+    for (const [i, name] of this.#compiled.cell.disposables.entries()) {
+      if (exports[name] === earlier[i]) continue;
+      try {
+        (exports[name] as Partial<Disposable> | undefined)?.[Symbol.dispose]?.();
+      } catch (error) {
+        this.#problems.push({ thrown: error });
+      }
+      delete exports[name];
+    }
+  }
+
+  /**
+   * Reports an exception that was thrown after its cell finished. The report goes to the stderr of the cell
+   * that started the failing task. It starts with `kind`, by which the notebook runner recognizes it.
+   */
+  reportLateError(kind: "UncaughtException" | "UnhandledRejection", thrown: unknown): void {
+    if (thrown instanceof Interrupted) return;
+    const text = `${kind}: ${readableStack(thrown).join("\n")}\n`;
+    const cell = this.#owningCell.getStore()?.context;
+    if (cell === undefined || cell === this.#context) process.stderr.write(text);
+    else cell.publish("stream", { name: "stderr", text });
+  }
+
+  /** Publishes any buffered output. */
+  flush(): void {
+    this.#streams?.flush();
+  }
+
+  /** Interrupts the running cell and aborts the work that it is awaiting. */
+  interrupt(): void {
+    if (this.#stop === undefined) return;
+    this.#interrupted = true;
+    this.#stop.abort(new Interrupted());
+    this.#executor.interrupt();
+  }
+
+  close(): void {
+    this.#executor.close();
+  }
+
+  info(): WireContent {
+    const { tslab, typescript, node } = this.#tslab.versions;
+    return {
+      status: "ok",
+      protocol_version: "5.3",
+      implementation: "protolab",
+      implementation_version: tslab,
+      banner: `Protolab: TypeScript ${typescript} on Node ${node}`,
+      help_links: [],
+      language_info: {
+        name: "typescript",
+        version: typescript,
+        mimetype: "text/typescript",
+        file_extension: ".ts",
+        // JupyterLab and the classic notebook use this for syntax highlighting.
+        codemirror_mode: { mode: "typescript", name: "javascript", typescript: true },
+      },
+    };
+  }
+
+  isComplete(code: string): WireContent {
+    const { completed, indent = "" } = this.#tslab.converter.isCompleteCode(code);
+    return completed ? { status: "complete" } : { status: "incomplete", indent };
+  }
+
+  /**
+   * @param cursor offset in Unicode code points, as in all Jupyter messages, rather than in UTF-16 code units
+   */
+  inspect(code: string, cursor: number): WireContent {
+    const info: unknown = this.#executor.inspect(code, unitsBefore(code, cursor));
+    const found = info !== undefined && info !== null;
+    const data = found ? { "text/plain": this.#tslab.inspect.printQuickInfo(info) } : {};
+    return { status: "ok", found, data, metadata: {} };
+  }
+
+  complete(code: string, cursor: number): WireContent {
+    const { start, end, candidates } = this.#executor.complete(code, unitsBefore(code, cursor));
+    const [cursor_start, cursor_end] = [start, end].map((at) => charactersBefore(code, at));
+    return { status: "ok", cursor_start, cursor_end, matches: candidates, metadata: {} };
+  }
+
+  /**
+   * Publishes the value of a cell's last expression, as rich output if the value supports it and otherwise as
+   * text.
+   */
+  #showResult(value: unknown): void {
+    const context = this.#context;
+    if (context === undefined || this.#compiled.cell.endsInAssignment) return;
+    const publish = (data: MimeBundle): void => {
+      this.#streams?.flush();
+      context.publish("execute_result", { execution_count: context.count, data, metadata: {} });
+    };
+    const bundle = asMimeBundle(value);
+    if (bundle === undefined) publish({ "text/plain": format(value) });
+    else
+      this.#pending = Promise.resolve(bundle).then(publish, (error: unknown) => {
+        this.#problems.push({ thrown: error });
+      });
+  }
+
+  #failure(): CellFailure {
+    if (this.#interrupted || this.#problems.some(isSignalInterrupt))
+      return { ename: "Interrupted", evalue: "the cell was interrupted", traceback: ["Interrupted"] };
+    const thrown = this.#problems.find((problem) => "thrown" in problem);
+    if (thrown !== undefined && "thrown" in thrown) return describeThrown(thrown.thrown);
+    const messages = this.#problems.filter((problem): problem is Diagnostic => "message" in problem);
+    return compileFailure(messages, this.#source, this.#compiled.cell);
+  }
+}
+
+function compileFailure(messages: readonly Diagnostic[], source: string, cell: PreparedCell): CellFailure {
+  const evalue = messages[0]?.message ?? "the cell failed without a message";
+  const traceback = describeDiagnostics(messages, source, cell);
+  return { ename: "TypeScriptError", evalue, traceback: traceback.length > 0 ? traceback : [evalue] };
+}
+
+/** Returns the global from which tslab's cells get `exports` and `require`. */
+function cellScope(): CellScope {
+  return (globalThis as unknown as { __tslab__: CellScope }).__tslab__;
+}
+
+interface CellScope {
+  /** The cells that have run, in execution order. */
+  cells?: readonly { readonly name: string; readonly code: string }[];
+  readonly require: NodeJS.Require;
+  readonly exports: Record<string, unknown>;
+}
+
+/** Returns the packages that a compiled cell imports at the top level. */
+function importedPackages(javascript: string): string[] {
+  const imports = /^(?:const [\w$]+ = )?(?:__import\w+\()?require\("([^"\\./][^"\\]*)"\)/gm;
+  return [...javascript.matchAll(imports)].map((found) => found[1]!);
+}
+
+/**
+ * Waits two event loop iterations, so that any signal received while the thread was busy has been handled.
+ */
+async function drainSignals(): Promise<void> {
+  for (let turn = 0; turn < 2; turn++) await new Promise((resolve) => setImmediate(resolve));
+}
+
+/** A compiler diagnostic. `line` and `column` are 1-based. */
+interface Diagnostic {
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+  readonly message: string;
+}
+type Problem = { readonly thrown: unknown } | Diagnostic;
+
+/**
+ * Parses a `console.error` call from tslab: either one thrown value, or a format string and four diagnostic
+ * fields.
+ */
+function readProblem(values: readonly unknown[]): Problem {
+  if (values.length < 5) return { thrown: values[0] };
+  const [, file, line, column, message] = values;
+  return { file: String(file).trim(), line: Number(line), column: Number(column), message: String(message) };
+}
+
+function isSignalInterrupt(problem: Problem): boolean {
+  const code = "thrown" in problem ? (problem.thrown as NodeJS.ErrnoException | null)?.code : undefined;
+  return code === "ERR_SCRIPT_EXECUTION_INTERRUPTED";
+}
+
+/**
+ * Formats diagnostics by position: `cell:3:5 message`, any further messages, the source line, and a caret.
+ */
+function describeDiagnostics(
+  messages: readonly Diagnostic[],
+  original: string,
+  cell: PreparedCell,
+): string[] {
+  const byPosition = new Map<string, { readonly diagnostic: Diagnostic; readonly texts: Set<string> }>();
+  for (const diagnostic of messages) {
+    const { file, line, column, message } = diagnostic;
+    const position = `${file}:${line}:${column}`;
+    const known = byPosition.get(position);
+    if (known === undefined) byPosition.set(position, { diagnostic, texts: new Set([message]) });
+    else known.texts.add(message);
+  }
+  return [...byPosition.values()].flatMap(({ diagnostic, texts }) => {
+    const { file, line } = diagnostic;
+    const inCell = file === "";
+    const column = inCell ? cell.column(line, diagnostic.column) : diagnostic.column;
+    const [first, ...more] = texts;
+    const head = [`${inCell ? "cell" : file}:${line}:${column} ${first}`, ...more.map((text) => `  ${text}`)];
+    const source = inCell ? original.split("\n")[line - 1] : undefined;
+    return source === undefined ? head : [...head, `    ${source}`, `    ${" ".repeat(column - 1)}^`];
+  });
+}

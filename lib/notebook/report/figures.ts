@@ -1,0 +1,59 @@
+import { runInNewContext } from "node:vm";
+import { plotlyFile } from "../../charts/export/plotly-file.ts";
+import type { PlotlyFigure } from "../mime.ts";
+import { upgradeFigure } from "./older-figures.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/**
+ * Offline replacements for tile map traces, which need the network: outline maps that accept the same data.
+ */
+const OFFLINE_MAP_TYPES: Readonly<Record<string, string>> = {
+  scattermap: "scattergeo",
+  scattermapbox: "scattergeo",
+  choroplethmap: "choropleth",
+  choroplethmapbox: "choropleth",
+};
+const GEO = new Set(Object.values(OFFLINE_MAP_TYPES));
+const typeOf = (trace: object): string => String((trace as { type?: unknown }).type ?? "scatter");
+
+/** Adapts a figure for an offline report: upgrades it to Plotly 3 and replaces tile maps. */
+export function pageFigure(figure: PlotlyFigure): PlotlyFigure {
+  const { data, layout } = upgradeFigure(figure);
+  if (!data.some((trace) => Object.hasOwn(OFFLINE_MAP_TYPES, typeOf(trace))))
+    return { ...figure, data, layout };
+  const traces = data.map((trace) => {
+    const type = OFFLINE_MAP_TYPES[typeOf(trace)];
+    if (type === undefined) return trace;
+    const { subplot: _, below: __, ...kept } = trace as Fields;
+    return { ...kept, type };
+  });
+  const grey = { landcolor: "#f2f2f2", countrycolor: "#cccccc", coastlinecolor: "#999999" };
+  const geo = { fitbounds: "locations", showcountries: true, showland: true, ...grey };
+  return { ...figure, data: traces, layout: { geo, ...layout } };
+}
+
+/**
+ * Returns a script that embeds the TopoJSON that the figures' maps need, or `undefined` if there are no maps.
+ */
+export function mapOutlines(figures: readonly PlotlyFigure[]): string | undefined {
+  const names = new Set(figures.flatMap(outlinesOf));
+  if (names.size === 0) return undefined;
+  const page: { Plotly?: { topojson: Fields } } = {};
+  runInNewContext(plotlyFile("plotly-geo-assets.js"), { window: page, self: page });
+  const all = page.Plotly?.topojson ?? {};
+  const topojson = Object.fromEntries([...names].map((name) => [name, all[name]]));
+  return `window.PlotlyGeoAssets=${JSON.stringify({ topojson }).replaceAll("<", "\\u003c")};`;
+}
+
+/** Returns Plotly's names for the TopoJSON files that a figure uses, such as `europe_50m`. */
+function outlinesOf({ data, layout = {} }: PlotlyFigure): string[] {
+  if (!data.some((trace) => GEO.has(typeOf(trace)))) return [];
+  const { template } = layout as { readonly template?: { readonly layout?: { readonly geo?: Fields } } };
+  const maps = Object.entries(layout).filter(([name]) => /^geo\d*$/.test(name));
+  const first = Object.hasOwn(layout, "geo") ? [] : [["geo", {}] as const];
+  return [...first, ...maps].map(([, map]) => {
+    const { scope = "world", resolution = 110 } = { ...template?.layout?.geo, ...(map as Fields) };
+    return `${String(scope).replaceAll(" ", "-")}_${String(resolution)}m`;
+  });
+}

@@ -1,0 +1,62 @@
+/** Tests in a real browser that the report of every shipped notebook opens on its answer. */
+import assert from "node:assert/strict";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before, describe, test } from "node:test";
+import { pathToFileURL } from "node:url";
+import { type Browser, chromium, type Page } from "playwright-core";
+import { findBrowser } from "../../charts/export/browser.ts";
+import { readNotebook } from "../notebook-file.ts";
+import { notebookReport } from "./report.ts";
+
+const found = findBrowser();
+const SCREEN = { width: 1440, height: 900 };
+const PHONE = { width: 390, height: 844 };
+const notebooks = readdirSync("notebooks", { recursive: true, encoding: "utf8" }).filter(
+  (path) => path.endsWith(".ipynb") && !path.includes(".ipynb_checkpoints"),
+);
+
+describe("the first screen of a report", { skip: found === undefined ? "no browser found" : false }, () => {
+  const folder = mkdtempSync(join(tmpdir(), "protolab-first-screen-"));
+  let browser: Browser;
+  let page: Page;
+  before(async () => {
+    browser = await chromium.launch({
+      executablePath: found?.path ?? "",
+      args: ["--no-sandbox", "--disable-gpu"],
+    });
+    page = await browser.newPage();
+    page.setDefaultTimeout(120_000);
+  });
+  after(async () => {
+    await browser?.close();
+    rmSync(folder, { recursive: true });
+  });
+
+  for (const path of notebooks)
+    test(`${path} shows its key chart, findings, and equation without scrolling`, async () => {
+      const file = join(folder, "report.html");
+      const notebook = readNotebook(join("notebooks", path));
+      // The cells below the summary cannot move it, and drawing their charts would triple the time.
+      writeFileSync(file, notebookReport({ ...notebook, cells: notebook.cells.slice(0, 3) }));
+      await page.setViewportSize(SCREEN);
+      await page.goto(pathToFileURL(file).href);
+      // Without this check, a notebook that has no summary fails only after the timeout.
+      assert.ok((await page.locator(".key-chart").count()) > 0, "the summary is missing");
+      for (const part of [".key-chart .plot .main-svg", ".key-findings", ".key-equation"]) {
+        const box = await page.locator(part).first().boundingBox();
+        assert.ok(box !== null && box.height > 40, `${part} is missing`);
+        assert.ok(box.y + box.height <= SCREEN.height, `${part} ends at ${box.y + box.height} px`);
+      }
+      const tooWide =
+        "[...document.querySelectorAll('.key-equation .formula')].some((e) => e.scrollWidth > e.clientWidth + 2)";
+      assert.equal(await page.evaluate(tooWide), false, "the equation is cut off");
+      assert.equal(await page.locator(".formula-error").count(), 0);
+      await page.setViewportSize(PHONE);
+      assert.ok(
+        (await page.evaluate("document.documentElement.scrollWidth")) === PHONE.width,
+        "too wide for a phone",
+      );
+    });
+});

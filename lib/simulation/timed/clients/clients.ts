@@ -1,0 +1,418 @@
+/**
+ * Tracks client locations and the operations in flight.
+ *
+ * Every operation ends exactly once, as ok, failed (definitely not applied), or unknown (the client timed
+ * out). In-flight operations are stored in typed arrays indexed by handle. Handles are reused, so memory
+ * depends on concurrency and not on the length of the run.
+ */
+import { distributionFrom } from "../../../core/distributions.ts";
+import { DomainError, unknownName } from "../../../core/errors.ts";
+import type { RandomStreams } from "../../../core/random/random.ts";
+import type { NodeId, RoleSpec, SystemSpec, WorkloadSpec } from "../../../core/spec/system.ts";
+import type { Plain } from "../../../semantics/semantics.ts";
+import type { RoleObserver } from "../../observations.ts";
+import type { Operation } from "../../protocol.ts";
+import { grown, NO_INTS, NO_REALS, padded, renewed } from "../event-slots.ts";
+import { type HistoryRecorder, type HistoryRow, OK } from "../history.ts";
+import { type ArrivalParts, SAMPLED_AT } from "../load-watch.ts";
+import { SamplePath } from "../sample-path.ts";
+import type { Attribution } from "../tracer.ts";
+import { CallAnswers } from "./call-replies.ts";
+import { type OperationSource, PlainSource } from "./operation-source.ts";
+import { RoleSource } from "./role-source.ts";
+import { SessionVersions } from "./session-versions.ts";
+
+/**
+ * Receives each measured operation as it ends. Latencies are in seconds. `commitLatency` is NaN unless the
+ * operation succeeded.
+ */
+export type Completion = (
+  commitLatency: number,
+  clientLatency: number,
+  isRead: boolean,
+  outcome: number,
+  attribution: Attribution | null,
+  sentAt: number,
+) => void;
+
+/** A client location. */
+export interface Place {
+  readonly site: number;
+  /** The node on the same machine, which is reached without the network, or -1 if there is none. */
+  colocated: NodeId;
+  /** The node to which these clients currently send requests. */
+  target: NodeId;
+  readonly followsLeader: boolean;
+  /** The nearest node, to which clients return after a fault. -1 if only the leader serves requests. */
+  readonly home: NodeId;
+}
+
+const FIRST_CAPACITY = 256;
+const PARTS = 8;
+
+export class Clients {
+  readonly places: readonly Place[];
+  readonly path = new SamplePath();
+  readonly marks = new SessionVersions();
+  readonly answers = new CallAnswers();
+  /**
+   * Arrival times of attempts, by operation handle. `reaches` holds the time at which the latest attempt
+   * reaches a node, or Infinity before the first attempt. `reachedBefore` holds that time for an earlier
+   * attempt.
+   */
+  private reaches = NO_REALS;
+  private reachedBefore = NO_REALS;
+  invoked = NO_REALS;
+  issued = 0;
+  readonly ended = [0, 0, 0];
+  /** Number of measured operations that have not ended. */
+  measuredLeft: number;
+  /** When the first measured operation was issued, or NaN during warm-up. */
+  measuredFrom = Number.NaN;
+  /** The shortest timeout of any client, in seconds, or Infinity if no client has one. */
+  readonly timeout: number;
+  /** Number of operations that succeeded at or after `measuredFrom`. */
+  endedInWindow = 0;
+  /**
+   * End times of the operations that ended during the warm-up. A handler's local time can be ahead of the
+   * event queue's time, so some of these times may turn out to be after `measuredFrom`.
+   */
+  private earlyEnds: number[] = [];
+  /** Latency breakdown of the operation that is ending, if tracing is on. */
+  attribution: Attribution | null = null;
+  private lastInvoked = 0;
+  /** The latest end time of any operation. */
+  lastEnd = 0;
+  /** Generates the operations and their arrival times. */
+  readonly source: OperationSource;
+  private operationAt: (Operation | null)[] = [];
+  private placeAt = NO_INTS;
+  private userAt = NO_INTS;
+  private readonly free: number[] = [];
+  /**
+   * ID of the first measured request. The ID is raised for as long as the virtual time is before
+   * `warmUpUntil`, which extends the warm-up.
+   */
+  warmUp: number;
+  /** Called when the run's load should be sampled. */
+  onSample: ((time: number) => void) | null = null;
+  private samplesTaken = 0;
+  /** ID of the next request that ends the warm-up or triggers a sample. */
+  private nextMilestone: number;
+  private readonly warmUpUntil: number;
+  /**
+   * The measured requests are split into eight consecutive groups. These arrays hold each group's sum of
+   * latencies and number of successes.
+   */
+  private readonly partSeconds = new Float64Array(PARTS);
+  private readonly partCounts = new Float64Array(PARTS);
+  private readonly measured: number;
+  private readonly history: HistoryRecorder | null;
+  private readonly completion: Completion | null;
+  readonly roles: readonly RoleSpec[];
+  /** Receives per-role latencies. Null if the workload has no roles. */
+  ofRole: RoleObserver | null = null;
+
+  constructor(
+    system: SystemSpec,
+    workload: WorkloadSpec,
+    entry: "leader" | "any",
+    streams: RandomStreams,
+    options: {
+      readonly warmUp: number;
+      /** Virtual time, in seconds, before which no request is measured. */
+      readonly warmUpUntil?: number;
+      readonly measured: number;
+      readonly history: HistoryRecorder | null;
+      readonly completion: Completion | null;
+    },
+  ) {
+    this.warmUp = options.warmUp;
+    this.nextMilestone = options.warmUp;
+    this.warmUpUntil = options.warmUpUntil ?? 0;
+    this.measured = options.measured;
+    this.measuredLeft = options.measured;
+    this.history = options.history;
+    this.completion = options.completion;
+    if (this.history !== null) {
+      this.history.openSince = () => this.earliestOpen();
+      this.history.open = () => this.inFlight;
+    }
+    const wanted = options.warmUp + options.measured;
+    this.source =
+      workload.roles === undefined
+        ? new PlainSource(workload, streams, wanted)
+        : new RoleSource(workload.roles, streams, wanted);
+    this.roles = workload.roles ?? [];
+    this.timeout = shortestTimeout(workload);
+    this.places = workload.clients.map((client) => placeOf(system, client.at, entry));
+    this.grow();
+  }
+
+  /**
+   * Makes the clients at the operation's location send their requests to `leader`. Clients that are
+   * configured to stay with the leader also move to that node.
+   */
+  redirect(operation: Operation, leader: NodeId): void {
+    const place = this.places[this.placeOf(operation)];
+    place.target = leader;
+    if (place.followsLeader) place.colocated = leader;
+  }
+
+  get inFlight(): number {
+    return this.operationAt.length - this.free.length;
+  }
+
+  /** Issues an operation at `time`. `user` is the closed-loop user, or -1 for an open-loop arrival. */
+  issue(time: number, place: number, user: number): Operation {
+    if (this.free.length === 0) this.grow();
+    const handle = this.free.pop() as number;
+    const id = this.issued++;
+    const client = user >= 0 ? user : this.source.users + place;
+    const seen = this.marks.issue(handle, client);
+    const operation = this.source.draw(id, handle, client, seen, time, place);
+    this.operationAt[handle] = operation;
+    this.placeAt[handle] = place;
+    this.userAt[handle] = user;
+    this.invoked[handle] = time;
+    this.reaches[handle] = Number.POSITIVE_INFINITY;
+    this.lastInvoked = time;
+    this.path.arrive(time);
+    if (id === this.nextMilestone) this.onMilestone(id, time);
+    return operation;
+  }
+
+  /** Returns whether the operation is still in flight. Replies to operations that have ended are ignored. */
+  isOpen(operation: Operation): boolean {
+    return this.operationAt[operation.handle] === operation;
+  }
+
+  /** Whether the operation's client has timed out by `time`. */
+  isLate(operation: Operation, time: number): boolean {
+    return time - this.invoked[operation.handle] > this.source.patience(this.placeOf(operation));
+  }
+
+  /** Stores the result of a call and returns the index for its reply to carry. */
+  keepAnswer(operation: Operation, answer: Plain): number {
+    return this.isOpen(operation) ? this.answers.keep(operation, answer) : 0;
+  }
+
+  placeOf(operation: Operation): number {
+    return this.placeAt[operation.handle];
+  }
+
+  userOf(operation: Operation): number {
+    return this.userAt[operation.handle];
+  }
+
+  /** Records that an attempt sent at `now` will reach a node at time `at`. */
+  recordAttempt({ handle }: Operation, at: number, now: number): void {
+    const last = this.reaches[handle];
+    const before = this.reachedBefore[handle];
+    if (last === Number.POSITIVE_INFINITY) this.reachedBefore[handle] = at;
+    else if (last <= now || last < before) this.reachedBefore[handle] = last;
+    this.reaches[handle] = at;
+  }
+
+  /**
+   * Returns the last time, no later than `moment`, at which an attempt of the operation reached a node.
+   * Commit latency is measured from that time. A retry that has not arrived yet is ignored. If several
+   * attempts were in flight at once, the first attempt's arrival is used.
+   */
+  reachedBy({ handle }: Operation, moment: number): number {
+    const last = this.reaches[handle];
+    return last <= moment ? last : this.reachedBefore[handle];
+  }
+
+  /** Reallocates the operation table to reduce garbage-collection overhead (see `renewed`). */
+  renew(): void {
+    this.operationAt = renewed(this.operationAt);
+  }
+
+  /** Ends an operation. `commitLatency` is NaN unless the operation succeeded. */
+  end(operation: Operation, time: number, outcome: number, value: number, commitLatency: number): void {
+    const handle = operation.handle;
+    const invoked = this.invoked[handle];
+    const latency = time - invoked;
+    const isRead = operation.kind === "read";
+    this.operationAt[handle] = null;
+    this.free.push(handle);
+    this.ended[outcome]++;
+    this.path.depart(time, latency);
+    if (time > this.lastEnd) this.lastEnd = time;
+    if (outcome === OK) {
+      this.marks.take(operation);
+      if (time >= this.measuredFrom) this.endedInWindow++;
+      else if (Number.isNaN(this.measuredFrom)) this.earlyEnds.push(time);
+    }
+    const answer = operation.call === undefined ? undefined : this.answers.take(operation, value);
+    if (this.history !== null) {
+      // Simulated writes use their ID as their value. The value of an unacknowledged write is therefore
+      // known, although the write may not have been applied.
+      const recordedValue = outcome === OK || isRead ? value : operation.id;
+      this.history.record(
+        operation.id,
+        operation.client,
+        isRead,
+        operation.key,
+        recordedValue,
+        invoked,
+        time,
+        outcome,
+        this.marks.of(operation),
+        operation.call,
+        answer,
+      );
+    }
+    const index = operation.id - this.warmUp;
+    if (index < 0 || index >= this.measured) return;
+    this.measuredLeft--;
+    if (outcome === OK) {
+      const part = ((index * PARTS) / this.measured) | 0;
+      this.partSeconds[part] += latency;
+      this.partCounts[part]++;
+    }
+    if (this.completion !== null)
+      this.completion(commitLatency, latency, isRead, outcome, this.attribution, invoked);
+    if (this.ofRole !== null && outcome === OK) this.ofRole(operation.role ?? "", latency);
+  }
+
+  /** Mean latency and failure rate for each eighth of the measured requests, in send order. */
+  get byArrival(): ArrivalParts {
+    const { measured, partSeconds, partCounts } = this;
+    const firstOf = (part: number): number => Math.ceil((part * measured) / PARTS);
+    return {
+      latency: Array.from(partCounts, (count, part) => (count === 0 ? 0 : partSeconds[part] / count)),
+      lost: Array.from(partCounts, (count, part) => {
+        const size = firstOf(part + 1) - firstOf(part);
+        return size === 0 ? 0 : 1 - count / size;
+      }),
+    };
+  }
+
+  /**
+   * Ends the warm-up or takes a load sample. Both tasks share this method so that `issue`, which is on the
+   * hot path, needs only one comparison to detect that either task is due.
+   */
+  private onMilestone(id: number, time: number): void {
+    if (time < this.warmUpUntil) {
+      this.warmUp = id + 1;
+      this.nextMilestone = id + 1;
+      return;
+    }
+    if (id === this.warmUp) this.beginMeasuring(time);
+    while (this.nextSampleId() === id) {
+      this.samplesTaken++;
+      this.onSample?.(time);
+    }
+    this.nextMilestone = this.nextSampleId();
+  }
+
+  /** Returns the ID of the request that triggers the next load sample, or -1 after the last sample. */
+  private nextSampleId(): number {
+    if (this.samplesTaken === SAMPLED_AT.length) return -1;
+    return this.warmUp + Math.floor(SAMPLED_AT[this.samplesTaken] * (this.measured - 1));
+  }
+
+  private beginMeasuring(time: number): void {
+    this.measuredFrom = time;
+    for (const end of this.earlyEnds) if (end >= time) this.endedInWindow++;
+    this.earlyEnds = [];
+  }
+
+  /** Returns a lower bound on the invocation time of any operation that has yet to end. */
+  private earliestOpen(): number {
+    let earliest = this.lastInvoked;
+    for (const invoked of this.openSince()) if (invoked < earliest) earliest = invoked;
+    return earliest;
+  }
+
+  /** Invocation times of the operations still in flight. */
+  *openSince(): Generator<number> {
+    for (let handle = 0; handle < this.operationAt.length; handle++) {
+      if (this.operationAt[handle] !== null) yield this.invoked[handle];
+    }
+  }
+
+  /** Returns the operations still in flight as history rows with an unknown outcome. */
+  openRows(): HistoryRow[] {
+    return this.operationAt.flatMap((operation, handle) =>
+      operation === null
+        ? []
+        : [
+            {
+              id: operation.id,
+              client: operation.client,
+              kind: operation.kind,
+              key: operation.key,
+              value: operation.kind === "read" ? -1 : operation.id,
+              invoked: this.invoked[handle],
+              completed: Number.POSITIVE_INFINITY,
+              outcome: "unknown",
+              ...(operation.call === undefined ? {} : { call: operation.call }),
+            },
+          ],
+    );
+  }
+
+  /** Returns whether an operation is among the measured ones. */
+  isMeasured(id: number): boolean {
+    return id >= this.warmUp && id < this.warmUp + this.measured;
+  }
+
+  private grow(): void {
+    const old = this.operationAt.length;
+    const capacity = Math.max(FIRST_CAPACITY, 2 * old);
+    this.operationAt = padded(this.operationAt, capacity);
+    for (let i = capacity - 1; i >= old; i--) this.free.push(i);
+    this.reaches = grown(this.reaches, new Float64Array(capacity));
+    this.reachedBefore = grown(this.reachedBefore, new Float64Array(capacity));
+    this.invoked = grown(this.invoked, new Float64Array(capacity));
+    this.placeAt = grown(this.placeAt, new Int32Array(capacity));
+    this.userAt = grown(this.userAt, new Int32Array(capacity));
+  }
+}
+
+const shortestTimeout = ({ timeout, roles }: WorkloadSpec): number =>
+  Math.min(...(roles ?? [{ load: { timeout } }]).map(({ load }) => load.timeout ?? Number.POSITIVE_INFINITY));
+
+/**
+ * Resolves a client location, such as "leader", "node 2", or a site name, and picks its initial target node.
+ */
+export function placeOf(system: SystemSpec, at: string, usual: "leader" | "any"): Place {
+  // If followers forward requests to the leader, clients can use any node.
+  const entry = system.settings.forwarding === true ? "any" : usual;
+  const { sites, placement } = system.network;
+  // Without an initial leader, clients start at node 0 and get redirected.
+  const leader = Math.max(0, Number(system.settings.initialLeader ?? 0));
+  if (at === "leader")
+    return { site: placement[leader], colocated: leader, target: leader, followsLeader: true, home: -1 };
+  const numbered = /^node (\d+)$/.exec(at);
+  if (numbered !== null) {
+    const node = Number(numbered[1]);
+    if (node >= placement.length) {
+      throw new DomainError(`workload: client at "${at}" must name a node from 0 to ${placement.length - 1}`);
+    }
+    return {
+      site: placement[node],
+      colocated: node,
+      target: entry === "any" ? node : leader,
+      followsLeader: false,
+      home: entry === "any" ? node : -1,
+    };
+  }
+  const site = sites.indexOf(at);
+  if (site < 0) throw unknownName("workload", "client location", at, ["leader", "node 0", ...sites]);
+  const home = entry === "any" ? nearestNode(system, site) : -1;
+  return { site, colocated: -1, target: home < 0 ? leader : home, followsLeader: false, home };
+}
+
+/** Returns the node with the lowest mean delay from a site. */
+function nearestNode(system: SystemSpec, site: number): NodeId {
+  const { oneWay, placement } = system.network;
+  const delays = oneWay[site].map((link) => distributionFrom(link).mean);
+  return placement.reduce(
+    (nearest, at, node) => (delays[at] < delays[placement[nearest]] ? node : nearest),
+    0,
+  );
+}

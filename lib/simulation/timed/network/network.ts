@@ -1,0 +1,275 @@
+/**
+ * The network model: sender NICs, links, and receiver NICs.
+ *
+ * A message of s bytes waits in the sender's FIFO egress queue and takes 8s / bandwidth to transmit. It then
+ * travels for a one-way delay drawn from the link's distribution and enters the receiver's NIC. Ingress is
+ * cut-through, so it adds no delay unless it is slower than the sender's NIC or busy with another message.
+ * Clients have unlimited bandwidth. `Connections` adds links that are shared fairly, and pacing.
+ */
+import type { Distribution } from "../../../core/distributions.ts";
+import { distributionFrom } from "../../../core/distributions.ts";
+import { ExponentialBlock } from "../../../core/random/exponential-block.ts";
+import type { RandomStream } from "../../../core/random/random.ts";
+import type { NetworkSpec, NodeMachine } from "../../../core/spec/system.ts";
+import { Connections } from "./connections.ts";
+import { LinkOrder } from "./link-order.ts";
+
+const BITS_PER_BYTE = 8;
+
+/** The distribution of the extra software delay on each message between nodes, with its random stream. */
+interface SoftwareDelay {
+  readonly time: Distribution;
+  readonly random: RandomStream;
+}
+
+interface PerNodeNics {
+  readonly egress: readonly number[];
+  readonly ingress: readonly number[];
+}
+
+/** The NICs and links of one run. Endpoints below `nodes` are nodes, and the rest are client locations. */
+export class Network {
+  readonly nodes: number;
+  readonly endpoints: number;
+  /** Busy seconds of each endpoint's NIC, by direction. */
+  readonly egressBusy: Float64Array;
+  readonly ingressBusy: Float64Array;
+  /**
+   * The time at which the first bit of the most recently sent message reaches the receiver. Read this field
+   * right after `send`.
+   */
+  firstBit = 0;
+  /**
+   * Breakdown of the last `send`, for latency attribution: egress queueing, transmission, and propagation.
+   * The initial -0 makes V8 store a double from the start. Otherwise, the first wait would deoptimize `send`.
+   */
+  egressWait = -0;
+  transmission = 0;
+  propagation = 0;
+  /** Null if links are FIFO and nothing is paced. */
+  readonly connections: Connections | null;
+  /** True if any NIC has limited bandwidth or connections are paced, so that message sizes matter. */
+  readonly limited: boolean;
+  readonly ingressLimited: boolean;
+  /** True if links deliver messages in FIFO order. */
+  readonly ordered: boolean;
+  /** Enforces FIFO order. Null if reordering is allowed or cannot happen. */
+  readonly order: LinkOrder | null;
+  /** When each endpoint's NIC becomes idle, by direction. */
+  readonly egressFree: Float64Array;
+  readonly ingressFree: Float64Array;
+  /** Delay distributions by pair of sites. A table by pair of nodes would take gigabytes for 10,000 nodes. */
+  private readonly links: readonly Distribution[];
+  private readonly rowOf: Int32Array;
+  readonly siteOf: Int32Array;
+  /** True if there is only one site. Skipping the site lookup avoids cache misses in large clusters. */
+  private readonly oneSite: boolean;
+  /**
+   * Fast path for links whose delay is a constant plus exponential jitter: the constant and the mean jitter
+   * of each link. NaN if any link has another distribution.
+   */
+  private readonly constant: Float64Array;
+  private readonly jitter: Float64Array;
+  private readonly exponentials: ExponentialBlock;
+  private readonly egressPerByte: number;
+  private readonly ingressPerByte: number;
+  /** Seconds per byte for each node and direction. Null if all nodes have the same bandwidth. */
+  private readonly perNode: PerNodeNics | null;
+  private readonly random: RandomStream;
+  /** Bytes sent between each pair of sites. Null unless traffic has a price. */
+  carried: Float64Array | null = null;
+  /** Extra software delay added to each message between nodes. The delay occupies no resource. */
+  private readonly software: SoftwareDelay | null;
+  /** Payload bytes per packet, or 0 if framing is not modeled. */
+  private readonly packet: number;
+  /** Header bytes per packet. */
+  private readonly perPacket: number;
+
+  /**
+   * @param places the site index of each client location
+   * @param inTurn true if each endpoint sends in time order and no fault slows a link
+   */
+  constructor(
+    spec: NetworkSpec,
+    places: readonly number[],
+    random: RandomStream,
+    software: SoftwareDelay | null = null,
+    inTurn = false,
+    machines: readonly NodeMachine[] = [],
+  ) {
+    this.software = software;
+    this.packet = spec.framing?.payload ?? 0;
+    this.perPacket = spec.framing?.overhead ?? 0;
+    this.nodes = spec.placement.length;
+    this.endpoints = this.nodes + places.length;
+    this.links = spec.oneWay.flatMap((row) => row.map((link) => distributionFrom(link)));
+    this.siteOf = Int32Array.from([...spec.placement, ...places]);
+    this.oneSite = spec.oneWay.length === 1;
+    this.rowOf = this.siteOf.map((site) => site * spec.oneWay.length);
+    this.egressPerByte = spec.egress === null ? 0 : BITS_PER_BYTE / spec.egress;
+    this.ingressPerByte = spec.ingress === null ? 0 : BITS_PER_BYTE / spec.ingress;
+    this.perNode = perNodeNics(this.nodes, [this.egressPerByte, this.ingressPerByte], machines);
+    const isPaced = spec.pacing === "bbr";
+    const isShared = spec.linkSharing === "fair" && (spec.egress !== null || this.perNode !== null);
+    this.connections = isPaced || isShared ? new Connections(spec, this.endpoints) : null;
+    this.limited = spec.egress !== null || spec.ingress !== null || this.perNode !== null || isPaced;
+    this.ingressLimited = spec.ingress !== null || this.perNode !== null;
+    this.ordered = spec.order === "stream";
+    this.random = random;
+    const simple = this.links.map(constantAndJitter);
+    const allSimple = !simple.includes(null);
+    this.constant = Float64Array.from(simple, (link) => (link !== null && allSimple ? link[0] : Number.NaN));
+    this.jitter = Float64Array.from(simple, (link) => (link !== null && allSimple ? link[1] : Number.NaN));
+    this.exponentials = new ExponentialBlock(random);
+    this.egressFree = new Float64Array(this.endpoints);
+    this.ingressFree = new Float64Array(this.endpoints);
+    this.egressBusy = new Float64Array(this.endpoints);
+    this.ingressBusy = new Float64Array(this.endpoints);
+    const canOvertake = !inTurn || software !== null || !this.jitter.every((jitter) => jitter === 0);
+    this.order = this.ordered && canOvertake ? new LinkOrder(this.endpoints) : null;
+  }
+
+  /** Enables counting of the bytes sent between sites. */
+  countBytes(): void {
+    this.carried = new Float64Array(this.links.length);
+  }
+
+  /**
+   * Sends a message at `time` and returns when its last bit reaches the receiver's NIC.
+   *
+   * @param extra additional link delay for this message, in seconds. On a stream link, it also delays the
+   *   messages behind it.
+   */
+  send(from: number, to: number, bytes: number, time: number, extra = 0): number {
+    if (this.carried !== null) this.carried[this.linkOf(from, to)] += this.wireBytes(bytes);
+    let left = time;
+    let transmission = 0;
+    const perByte = this.perNode === null ? this.egressPerByte : this.perNode.egress[from];
+    if (perByte > 0 && from < this.nodes) {
+      const free = this.egressFree[from];
+      if (free > left) left = free;
+      transmission = this.wireBytes(bytes) * perByte;
+      this.egressWait = left - time;
+      left += transmission;
+      this.egressFree[from] = left;
+      this.egressBusy[from] += transmission;
+    } else {
+      this.egressWait = 0;
+    }
+    const { connections } = this;
+    if (connections !== null && from < this.nodes) {
+      const rtt = to < this.nodes ? this.roundTrip(from, to) : 0;
+      left = connections.send(from, to, bytes, time, perByte > 0 ? transmission : null, left, rtt);
+      this.egressWait = Math.max(0, left - time - transmission);
+    }
+    let arrival = left + this.delayOn(this.linkOf(from, to)) + extra;
+    if (this.software !== null && from < this.nodes && to < this.nodes)
+      arrival += this.software.time.sample(this.software.random);
+    if (this.order !== null) arrival = this.order.keep(from, to, arrival);
+    this.transmission = transmission;
+    this.propagation = arrival - left;
+    this.firstBit = arrival - transmission;
+    if (connections !== null && from < this.nodes) connections.expect(left, arrival);
+    return arrival;
+  }
+
+  /**
+   * Estimates the seconds that a node's NIC has spent sending up to `time`. Handlers run ahead of the event
+   * clock, so some messages may be scheduled that the CPU has not produced by `time`. The estimate assumes
+   * that the NIC idles between those messages as much as it has so far.
+   */
+  sentUntil(time: number, node: number, cpuFree: number, cpuBusy: number): number {
+    const [free, busy] = [this.egressFree[node], this.egressBusy[node]];
+    if (free <= time) return busy;
+    const ahead = Math.max(0, Math.min(free, cpuFree) - time);
+    const idle = ahead > 0 ? ahead * Math.max(0, 1 - busy / cpuBusy) : 0;
+    return Math.max(0, busy - (free - time - idle));
+  }
+
+  /** Returns the size of a message including packet headers. Every message takes at least one packet. */
+  private wireBytes(bytes: number): number {
+    if (this.packet === 0) return bytes;
+    return bytes + this.perPacket * Math.max(1, Math.ceil(bytes / this.packet));
+  }
+
+  /** Fast version of `send` for networks with unlimited bandwidth and no ordering to enforce. */
+  sendFast(from: number, to: number, time: number): number {
+    const arrival = time + this.delayOn(this.linkOf(from, to));
+    this.firstBit = arrival;
+    return arrival;
+  }
+
+  private linkOf(from: number, to: number): number {
+    return this.oneSite === true ? 0 : this.rowOf[from] + this.siteOf[to];
+  }
+
+  /** Draws the one-way delay of a link. */
+  private delayOn(link: number): number {
+    const jitter = this.jitter[link];
+    return jitter > 0
+      ? this.constant[link] + jitter * this.exponentials.draw()
+      : this.otherDelay(link, jitter);
+  }
+
+  private otherDelay(link: number, jitter: number): number {
+    return jitter === 0 ? this.constant[link] : this.links[link].sample(this.random);
+  }
+
+  /** Returns the mean round-trip time between two endpoints. */
+  roundTrip(from: number, to: number): number {
+    return this.links[this.linkOf(from, to)].mean + this.links[this.linkOf(to, from)].mean;
+  }
+
+  /** Delays the last message sent by `seconds`. */
+  holdBack(seconds: number): void {
+    this.firstBit += seconds;
+    this.propagation += seconds;
+  }
+
+  /** Returns the arrival time of a duplicate that leaves at `left`, with an independently drawn delay. */
+  copyArrival(from: number, to: number, left: number): number {
+    return left + this.delayOn(this.linkOf(from, to));
+  }
+
+  /** Passes a message through the receiver's NIC and returns when its last bit has been received. */
+  receive(to: number, bytes: number, firstBit: number, lastBit: number): number {
+    const perByte = this.perNode === null ? this.ingressPerByte : this.perNode.ingress[to];
+    if (perByte === 0 || to >= this.nodes) return lastBit;
+    const time = this.wireBytes(bytes) * perByte;
+    const free = this.ingressFree[to];
+    const start = free > firstBit ? free : firstBit;
+    const passed = start + time;
+    const done = passed > lastBit ? passed : lastBit;
+    this.ingressFree[to] = done;
+    this.ingressBusy[to] += time;
+    return done;
+  }
+}
+
+function perNodeNics(
+  nodes: number,
+  [egress, ingress]: readonly [number, number],
+  machines: readonly NodeMachine[],
+): PerNodeNics | null {
+  if (machines.every(({ bandwidth }) => bandwidth === undefined)) return null;
+  const ports = {
+    egress: new Array<number>(nodes).fill(egress),
+    ingress: new Array<number>(nodes).fill(ingress),
+  };
+  for (const { nodes: named, bandwidth } of machines)
+    if (bandwidth !== undefined)
+      for (const node of named) {
+        ports.egress[node] = BITS_PER_BYTE / bandwidth;
+        ports.ingress[node] = BITS_PER_BYTE / bandwidth;
+      }
+  return ports;
+}
+
+/** Splits a delay into [constant, mean exponential jitter]. Returns null if it does not have that form. */
+function constantAndJitter({ spec, mean }: Distribution): [number, number] | null {
+  if (spec.distribution === "deterministic") return [mean, 0];
+  if (spec.distribution === "exponential") return [0, mean];
+  if (spec.distribution === "shifted" && spec.of.distribution === "exponential")
+    return [spec.by, spec.of.mean];
+  return null;
+}

@@ -1,0 +1,149 @@
+/**
+ * Nagle's algorithm (RFC 896), for connections that do not set TCP_NODELAY.
+ *
+ * Full packets are sent immediately. A partial packet is sent only if no earlier partial packet to the same
+ * node is unacknowledged. Otherwise, it waits for that acknowledgment, which takes one round trip, or until
+ * later messages fill it. This is Minshall's variant, as in Linux's `tcp_nagle_check`. Delayed ACKs are not
+ * modeled, which is accurate if receivers reply to every message.
+ */
+
+import type { EventQueue } from "../../../core/collections/event-queue.ts";
+import { DomainError } from "../../../core/errors.ts";
+import type { ParameterTable, ValuesOf } from "../../../core/settings/parameters.ts";
+import type { AnyProtocol, MessageShape } from "../../protocol.ts";
+import {
+  BYTES,
+  DEAD,
+  type EventSlots,
+  FIRST_BIT,
+  FROM,
+  INTS,
+  MESSAGE,
+  REALS,
+  TO,
+  TRACE,
+} from "../event-slots.ts";
+import type { Tracer } from "../tracer.ts";
+import type { Network } from "./network.ts";
+
+/** TCP payload bytes per Ethernet packet. */
+const PACKET = 1448;
+/** Size of each message's length prefix, in bytes. */
+const LENGTH_PREFIX = 4;
+const NO_LINK = -1;
+
+/** A delayed message: its event slot and its scheduled arrival time. */
+interface Waiting {
+  readonly slot: number;
+  readonly arrival: number;
+}
+
+/** The parts of the engine that this module uses. */
+interface Engine {
+  readonly network: Network;
+  readonly slots: EventSlots;
+  readonly queue: EventQueue;
+  readonly tracer: Tracer | null;
+}
+
+export class SmallMessages {
+  private readonly kinds: readonly string[];
+  private readonly engine: Engine;
+  /** When the last partial packet on each link is acknowledged. */
+  private readonly acknowledged: Float64Array;
+  /** Bytes buffered on each link while the link waits for its last partial packet to be acknowledged. */
+  private readonly bytes: Float64Array;
+  private readonly waiting: (Waiting[] | undefined)[] = [];
+  /** The link of the most recently sent message, or -1 if that message was not delayed. */
+  private last = NO_LINK;
+
+  constructor(kinds: readonly string[], engine: Engine) {
+    const links = engine.network.nodes ** 2;
+    this.kinds = kinds;
+    this.engine = engine;
+    this.acknowledged = new Float64Array(links).fill(-1);
+    this.bytes = new Float64Array(links);
+  }
+
+  /** Returns the seconds by which the message that was just sent is delayed. */
+  holdBack(from: number, to: number, { kind }: MessageShape, bytes: number, time: number): number {
+    const wait = this.kinds.includes(kind) ? this.wait(from, to, bytes, time) : 0;
+    this.last = wait > 0 ? from * this.engine.network.nodes + to : NO_LINK;
+    if (wait > 0) this.engine.network.holdBack(wait);
+    return wait;
+  }
+
+  /**
+   * If the most recently sent message was delayed, records its event slot so that the message can be released
+   * early.
+   */
+  hold(slot: number, arrival: number): void {
+    const { last, waiting } = this;
+    if (last === NO_LINK) return;
+    const held = waiting[last] ?? [];
+    held.push({ slot, arrival });
+    waiting[last] = held;
+  }
+
+  private wait(from: number, to: number, size: number, time: number): number {
+    const { acknowledged, bytes } = this;
+    const { network } = this.engine;
+    const link = from * network.nodes + to;
+    if (bytes[link] > 0 && acknowledged[link] <= time) {
+      // The buffered bytes already left as one packet, when the previous packet was acknowledged.
+      acknowledged[link] += network.roundTrip(from, to);
+      this.clearBuffer(link);
+    }
+    const all = bytes[link] + size + LENGTH_PREFIX;
+    const until = acknowledged[link];
+    if (all >= PACKET && bytes[link] > 0) {
+      for (const one of this.waiting[link] ?? []) this.releaseEarly(one, until - time);
+      this.clearBuffer(link);
+    }
+    const rest = all % PACKET;
+    if (rest === 0) return 0;
+    if (until <= time) {
+      acknowledged[link] = time + network.roundTrip(from, to);
+      return 0;
+    }
+    bytes[link] = rest;
+    return until - time;
+  }
+
+  private clearBuffer(link: number): void {
+    this.bytes[link] = 0;
+    const waiting = this.waiting[link];
+    if (waiting !== undefined) waiting.length = 0;
+  }
+
+  /** Moves a delayed message's arrival `seconds` earlier, because later messages filled its packet. */
+  private releaseEarly({ slot, arrival }: Waiting, seconds: number): void {
+    const { slots, queue, tracer } = this.engine;
+    if (slots.type(slot) !== MESSAGE) return;
+    const at = slot * INTS;
+    const [to, from, trace] = [slots.ints[at + TO], slots.ints[at + FROM], slots.ints[at + TRACE]];
+    const [bytes, firstBit] = [slots.reals[slot * REALS + BYTES], slots.reals[slot * REALS + FIRST_BIT]];
+    const moved = slots.take(MESSAGE, to, from, slots.body[slot], bytes, firstBit - seconds);
+    slots.body[slot] = null;
+    slots.setType(slot, DEAD);
+    queue.push(arrival - seconds, moved);
+    if (tracer === null) return;
+    slots.ints[moved * INTS + TRACE] = trace;
+    tracer.shorten(trace, seconds);
+  }
+}
+
+/** Creates the Nagle model for a protocol. Returns null if all of its messages are sent immediately. */
+export function smallMessages(
+  { name, nagle }: AnyProtocol,
+  settings: ValuesOf<ParameterTable>,
+  engine: Engine,
+): SmallMessages | null {
+  const kinds = nagle?.(settings) ?? [];
+  if (kinds.length === 0) return null;
+  if (engine.network.connections !== null)
+    throw new DomainError(
+      `${name}: Nagle's algorithm cannot be simulated with linkSharing=fair or pacing=bbr`,
+    );
+  return new SmallMessages(kinds, engine);
+}

@@ -1,0 +1,399 @@
+/**
+ * Defines the metrics of a study, with their names and units, and parses references such as
+ * `commitLatency.p99`.
+ */
+
+import { DomainError, nearest, refuseUnknown, show, unknownName } from "../../core/errors.ts";
+import { preferredName, storedKey } from "../../core/settings/preferred-names.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import type { Dimension } from "../../core/units.ts";
+import { findProtocol, protocolIndex } from "../../protocols/index.ts";
+import { ownProtocols } from "../../protocols/registry.ts";
+import type { OwnMeasure, TalliedMeasure } from "../../simulation/custom-metrics.ts";
+import { deploymentInfo, endpointLatency, endpointOfMeasure } from "../../simulation/deployment.ts";
+import { observedNames } from "../../simulation/observations.ts";
+import { momentInfo, readMomentName, timeName } from "../../simulation/recovery-metric-names.ts";
+import { roleInfo, roleLatencies, roleOfMeasure } from "../../simulation/role-names.ts";
+
+/** Description of a metric. */
+export interface MeasureInfo {
+  readonly dimension: Dimension;
+  /** Label for chart axes. */
+  readonly title: string;
+  readonly meaning: string;
+}
+
+/** Latency metrics, which have quantiles as well as a mean. */
+export const LATENCIES = {
+  commitLatency: {
+    dimension: "time",
+    title: "commit latency",
+    meaning:
+      "time from a request's arrival at the serving node until that node replies, for successful operations only",
+  },
+  clientLatency: {
+    dimension: "time",
+    title: "client latency",
+    meaning:
+      "time from when a client sends a request until it receives the reply, for successful operations only",
+  },
+} as const satisfies Readonly<Record<string, MeasureInfo>>;
+
+/** Metrics with a single value per run. */
+export const SCALARS = {
+  throughput: {
+    dimension: "rate",
+    title: "throughput",
+    meaning: "successful operations per second, starting at the first measured operation",
+  },
+  cpuUtilisation: {
+    dimension: "one",
+    title: "CPU utilization of the leader",
+    meaning: "fraction of the measured time that the CPU of the leader (at the end of the run) was busy",
+  },
+  cpuUtilisationMax: {
+    dimension: "one",
+    title: "highest CPU utilization",
+    meaning: "CPU utilization of the busiest node",
+  },
+  egressUtilisation: {
+    dimension: "one",
+    title: "egress utilization of the leader",
+    meaning:
+      "fraction of the measured time that the egress link of the leader (at the end of the run) was busy",
+  },
+  egressUtilisationMax: {
+    dimension: "one",
+    title: "highest egress utilization",
+    meaning: "egress link utilization of the busiest node",
+  },
+  diskUtilisation: {
+    dimension: "one",
+    title: "disk utilization of the leader",
+    meaning: "fraction of the measured time that the disk of the leader (at the end of the run) was busy",
+  },
+  diskUtilisationMax: {
+    dimension: "one",
+    title: "highest disk utilization",
+    meaning: "disk utilization of the busiest node",
+  },
+  messagesPerOperation: {
+    dimension: "one",
+    title: "messages per operation",
+    meaning: "messages sent between nodes in the whole run, per operation issued",
+  },
+} as const satisfies Readonly<Record<string, MeasureInfo>>;
+
+/** Fractions of requests that did not succeed. Latencies exclude these requests. */
+export const SHARES = {
+  unansweredShare: {
+    dimension: "one",
+    title: "requests without a reply",
+    meaning: "fraction of measured requests that had no reply when the client gave up or the run ended",
+  },
+  failedShare: {
+    dimension: "one",
+    title: "requests rejected or aborted",
+    meaning: "fraction of measured requests that were rejected or aborted, and so had no effect",
+  },
+} as const satisfies Readonly<Record<string, MeasureInfo>>;
+
+/** Cost metrics, available if the system has prices. */
+export const COSTS = {
+  monthlyCost: {
+    dimension: "one",
+    title: "cost per month [$]",
+    meaning:
+      "US dollars per month for machines, inter-site traffic, and requests at this load, if the system has prices",
+  },
+  costPerMillion: {
+    dimension: "one",
+    title: "cost per million requests [$]",
+    meaning: "US dollars per million requests served, if the system has prices",
+  },
+} as const satisfies Readonly<Record<string, MeasureInfo>>;
+
+export type LatencyName = keyof typeof LATENCIES;
+export type ScalarName = keyof typeof SCALARS;
+export type ShareName = keyof typeof SHARES;
+export type MeasureName = LatencyName | ScalarName | ShareName;
+
+export const LATENCY_NAMES = Object.keys(LATENCIES) as LatencyName[];
+export const SCALAR_NAMES = Object.keys(SCALARS) as ScalarName[];
+export const SHARE_NAMES = Object.keys(SHARES) as ShareName[];
+/**
+ * Protocol-specific metrics of all built-in protocols. If several protocols define the same metric name, the
+ * last definition wins.
+ */
+const PROTOCOL_METRICS: Readonly<Record<string, MeasureInfo>> = Object.assign(
+  {},
+  ...[...protocolIndex.values()].map((protocol) => protocol.measures ?? {}),
+);
+/** All built-in metrics, with latencies first and protocol-specific metrics last. */
+export const MEASURES: Readonly<Record<MeasureName, MeasureInfo> & Record<string, MeasureInfo>> = {
+  ...LATENCIES,
+  ...SCALARS,
+  ...SHARES,
+  ...COSTS,
+  ...PROTOCOL_METRICS,
+};
+/**
+ * Returns the description of a metric, including role latencies and recovery times. Definitions by the given
+ * protocols take precedence, because another protocol may use the same name for something else.
+ */
+export const measureInfo = (name: string, protocols: readonly string[] = []): MeasureInfo =>
+  protocols.flatMap((protocol) => ownMeasure(protocol, name))[0] ??
+  MEASURES[name] ??
+  definedMeasures()[name] ??
+  roleInfo(name) ??
+  deploymentInfo(name) ??
+  (momentInfo(name) as MeasureInfo);
+const ownMeasure = (protocol: string, name: string): MeasureInfo[] => {
+  const { measures = {} } = findProtocol(protocol) ?? {};
+  return Object.hasOwn(measures, name) ? [measures[name]] : [];
+};
+/**
+ * Returns true if a metric has quantiles: a latency, a role's latency, or a value that a protocol observes
+ * per event.
+ */
+export const hasQuantiles = (name: string): boolean =>
+  (LATENCY_NAMES as string[]).includes(name) ||
+  roleOfMeasure(name) !== undefined ||
+  endpointOfMeasure(name) !== undefined ||
+  observedMeasures().includes(name);
+const observedMeasures = (): string[] =>
+  [...protocolIndex.values(), ...ownProtocols().map(({ protocol }) => protocol)].flatMap(({ measures }) =>
+    observedNames(measures),
+  );
+/**
+ * Returns true if, for the given protocols, a metric is the fraction of trials in which an event occurred.
+ */
+export const isCountedShare = (name: string, protocols: readonly string[]): boolean =>
+  (SHARE_NAMES as string[]).includes(name) ||
+  // The name may be unknown here, because a design decision can define metrics of its own.
+  (
+    (measureInfo(name, protocols) as Partial<OwnMeasure> | undefined)?.of as
+      | Partial<TalliedMeasure>
+      | undefined
+  )?.isShare === true;
+/** Lists the names of all metrics, with those of user-defined protocols last. */
+export const measureNames = (): string[] => [
+  ...new Set([...Object.keys(MEASURES), ...Object.keys(definedMeasures())]),
+];
+const definedMeasures = (): Readonly<Record<string, MeasureInfo>> =>
+  Object.assign({}, ...ownProtocols().map(({ protocol }) => protocol.measures ?? {}));
+/** Names of the metrics that all protocols have. */
+export const GENERAL_NAMES: readonly string[] = [...LATENCY_NAMES, ...SCALAR_NAMES, ...SHARE_NAMES];
+
+/** Name and title of the commit latency for protocols that commit nothing, such as a queue. */
+const RESPONSE_TIME = { name: "responseTime", title: "response time" } as const;
+
+/** Returns true if there is at least one protocol and none of them commits anything. */
+const commitsNothing = (protocols: readonly string[]): boolean =>
+  protocols.length > 0 && protocols.every((name) => findProtocol(name)?.commits === false);
+
+/**
+ * Returns the phrase that metric titles use for the node whose utilization is reported. It is "the leader"
+ * only for protocols that have one.
+ */
+function firstNode(protocols: readonly string[]): string {
+  if (protocols.every((name) => name === "balancer")) return "the load balancer";
+  return commitsNothing(protocols) ? "the first node" : "the leader";
+}
+
+/**
+ * Returns a metric's axis title for the given protocols. For example, `commitLatency` is "response time" for
+ * a queue and "commit latency" for a log. If the protocols give different titles to a protocol-specific
+ * metric, the titles are joined with "or".
+ */
+export function measureTitle(measure: string, protocols: readonly string[]): string {
+  if (measure === "commitLatency") {
+    const titles = new Set(protocols.map((name) => findProtocol(name)?.latencyTitle));
+    const [title] = titles;
+    if (titles.size === 1 && title !== undefined) return title;
+    if (commitsNothing(protocols)) return RESPONSE_TIME.title;
+  }
+  const own = new Set(
+    protocols.flatMap((protocol) => ownMeasure(protocol, measure)).map(({ title }) => title),
+  );
+  if (own.size > 1) return [...own].join(" or ");
+  const { title } = measureInfo(measure, protocols);
+  return protocols.length > 0 ? title.replace(/of the leader$/, `of ${firstNode(protocols)}`) : title;
+}
+
+/**
+ * Returns the title of a statistic, such as `99th percentile of response time`. A mean uses the metric's
+ * title alone.
+ */
+export function statisticTitle(
+  { measure, statistic }: MeasureReference,
+  protocols: readonly string[],
+): string {
+  const title = measureTitle(measure, protocols);
+  if (statistic === "mean") return title;
+  return statistic === "p50" ? `median of ${title}` : `${ordinal(statistic.slice(1))} percentile of ${title}`;
+}
+
+/** Formats an ordinal, such as `1st`, `99th`, or `99.9th`. */
+function ordinal(number: string): string {
+  const ending = /(?:^|[^1.])([123])$/.exec(number)?.[1];
+  return `${number}${ending === undefined || number.includes(".") ? "th" : ["st", "nd", "rd"][Number(ending) - 1]}`;
+}
+
+/**
+ * Formats a metric reference for display, such as `responseTime.p99` for a queue. Saved files use
+ * `referenceText` instead.
+ */
+export function shownReference(reference: MeasureReference, protocols: readonly string[]): string {
+  const own = reference.measure === "commitLatency" && commitsNothing(protocols);
+  const name = preferredName(findProtocol(protocols[0] ?? "")?.measures ?? {}, reference.measure);
+  return referenceText({ ...reference, measure: own ? RESPONSE_TIME.name : name });
+}
+
+/** Lists the metrics that are specific to a protocol. */
+export const ownMeasuresOf = (protocol: string): string[] =>
+  Object.keys(findProtocol(protocol)?.measures ?? {});
+
+/** Lists the metrics of a deployment's endpoints and services. */
+export const deploymentMeasures = (system: SystemSpec | undefined): string[] =>
+  system === undefined
+    ? []
+    : Object.keys(findProtocol(system.protocol)?.deployment?.measures(system.settings) ?? {});
+
+/** Lists a protocol's metrics that are recovery conditions. */
+export const momentsOf = (protocol: string): string[] =>
+  Object.entries(findProtocol(protocol)?.measures ?? {}).flatMap(([name, { moment }]) =>
+    moment === undefined ? [] : [name],
+  );
+
+/** Lists the recovery-time metrics that the given references depend on, without duplicates. */
+export const momentsAmong = (references: readonly MeasureReference[]): string[] => [
+  ...new Set(
+    references.flatMap(({ measure }) => (readMomentName(measure) === undefined ? [] : [timeName(measure)])),
+  ),
+];
+
+/** Lists the distinct protocols of the given rows or plans. */
+export function protocolsOf(rows: readonly { readonly system: { readonly protocol: string } }[]): string[] {
+  return [...new Set(rows.map((row) => row.system.protocol))];
+}
+
+/** A value for each metric. Protocol-specific metrics are present only at points that run that protocol. */
+export type ByMeasure<T> = Readonly<Record<MeasureName, T> & Record<string, T>>;
+
+/**
+ * Rejects a metric that none of the protocols has, or the latency of a role that is in none of the workloads.
+ * @throws UsageError that lists the available metrics
+ */
+export function refuseForeign(
+  where: string,
+  references: readonly MeasureReference[],
+  plans: readonly {
+    readonly protocol: string;
+    readonly system?: SystemSpec;
+    readonly workload: WorkloadSpec;
+  }[],
+): void {
+  const protocols = [...new Set(plans.map(({ protocol }) => protocol))];
+  const ofRoles = references.some(({ measure }) => roleOfMeasure(measure) !== undefined);
+  const available = [
+    ...protocols.flatMap((name) => Object.keys(findProtocol(name)?.measures ?? {})),
+    ...(ofRoles ? plans.flatMap(({ workload }) => roleLatencies(workload.roles)) : []),
+  ];
+  const isNamed = references.some(
+    ({ measure }) => deploymentInfo(measure) !== undefined || measure === "serversInUse",
+  );
+  const named =
+    isNamed && protocols.includes("services")
+      ? plans.flatMap(({ system }) => deploymentMeasures(system))
+      : [];
+  const known = [...GENERAL_NAMES, ...Object.keys(COSTS), ...new Set([...available, ...named])];
+  const endpoints = [...new Set(named.flatMap((name) => endpointOfMeasure(name) ?? []))];
+  refuseUnknown(
+    where,
+    "endpoint",
+    references.flatMap(({ measure }) => endpointOfMeasure(measure) ?? []),
+    endpoints,
+  );
+  for (const { measure } of references)
+    if (!known.includes(measure) && readMomentName(measure) === undefined)
+      throw unknownName(where, `metric of ${protocols.join(", ")}`, measure, known);
+}
+
+/** A reference to the mean or a quantile of a metric. */
+export interface MeasureReference {
+  readonly measure: string;
+  /** `mean`, or the label of a quantile such as `p99`. */
+  readonly statistic: string;
+}
+
+/**
+ * Returns the label of a quantile, such as `p50`, `p99`, or `p99.9`.
+ *
+ * @example quantileLabel(0.999); // => "p99.9"
+ */
+export function quantileLabel(p: number): string {
+  return `p${Number((100 * p).toPrecision(12))}`;
+}
+
+/**
+ * Parses a quantile label such as `p99`. Returns undefined if the label is invalid or the quantile is not
+ * strictly between 0 and 1.
+ * @example quantileOfLabel("p50"); // => 0.5
+ */
+export function quantileOfLabel(label: string): number | undefined {
+  const match = /^p(\d+(?:\.\d+)?)$/.exec(label);
+  if (match === null) return undefined;
+  const p = Number(match[1]) / 100;
+  return p > 0 && p < 1 ? p : undefined;
+}
+
+/** Returns the metric's name in a reference such as `commitLatency.p99`. An endpoint's name may contain dots. */
+export function measureIn(reference: string): string {
+  const dot = reference.indexOf(".", reference.lastIndexOf(")") + 1);
+  return dot < 0 ? reference : reference.slice(0, dot);
+}
+
+/**
+ * Parses a reference such as `commitLatency`, `commitLatency.mean`, or `commitLatency.p99`. `responseTime` is
+ * an alias of `commitLatency`, and `GET /cart p99` is short for `latency(GET /cart).p99`.
+ * @throws UsageError if the metric is unknown
+ * @throws DomainError if the argument is not a string or the metric has no such statistic
+ */
+export function readMeasure(where: string, text: unknown): MeasureReference {
+  if (typeof text !== "string")
+    throw new DomainError(
+      `${where}: measure must be a string such as "commitLatency.p99", got ${show(text)}`,
+    );
+  const [, endpoint, ofEndpoint] = /^(?!\w+\()(.*\S)\s+(mean|p[\d.]+)$/.exec(text) ?? [];
+  if (endpoint !== undefined) return readMeasure(where, `${endpointLatency(endpoint)}.${ofEndpoint}`);
+  const written = measureIn(text);
+  const names = measureNames();
+  const key = names.includes(written) ? written : storedKey(PROTOCOL_METRICS, written);
+  const measure = written === RESPONSE_TIME.name ? "commitLatency" : key;
+  const statistic = written === text ? "mean" : text.slice(written.length + 1);
+  const moment = readMomentName(measure);
+  const isNamed = (roleOfMeasure(measure) ?? deploymentInfo(measure)) !== undefined;
+  if (!names.includes(measure) && moment === undefined && !isNamed) {
+    // Listing all protocol-specific metrics would fill a page, so list only the closest match.
+    const meant = nearest(measure, names);
+    const own = meant !== undefined && !GENERAL_NAMES.includes(meant) ? [meant] : [];
+    throw unknownName(where, "metric", measure, [...GENERAL_NAMES, ...own]);
+  }
+  if (statistic === "mean") return { measure, statistic };
+  if (!hasQuantiles(measure) && moment?.never !== false)
+    throw new DomainError(
+      `${where}: ${measure} has only one value per run, so it has no statistic ${show(statistic)}`,
+    );
+  const p = quantileOfLabel(statistic);
+  if (p === undefined)
+    throw new DomainError(
+      `${where}: statistic of ${measure} must be mean or a percentile such as p99, got ${show(statistic)}`,
+    );
+  return { measure, statistic: quantileLabel(p) };
+}
+
+/** Formats a reference as `commitLatency` for a mean or `commitLatency.p99` for a quantile. */
+export function referenceText({ measure, statistic }: MeasureReference): string {
+  return statistic === "mean" ? measure : `${measure}.${statistic}`;
+}

@@ -1,0 +1,348 @@
+/**
+ * Defines the columns of exported results. Each point is one row, and each metric has columns for its
+ * estimate and the bounds of its confidence interval.
+ *
+ * CSV and Parquet files have the same columns, and `columns.json` describes them.
+ */
+
+import { DomainError, show } from "../../core/errors.ts";
+import { type Dimension, SI_UNIT } from "../../core/units.ts";
+import { PARTS } from "../../simulation/timed/tracer.ts";
+import type { Interval } from "../../statistics/interval.ts";
+import type { Comparison, Prediction } from "../estimation/comparison.ts";
+import { ignoredBy } from "../estimation/comparison.ts";
+import {
+  GENERAL_NAMES,
+  LATENCIES,
+  LATENCY_NAMES,
+  measureInfo,
+  protocolsOf,
+  quantileLabel,
+  SCALAR_NAMES,
+  SHARE_NAMES,
+} from "../estimation/metrics.ts";
+import type { StudyResult } from "../results/result.ts";
+import type { StudyRow } from "../results/row.ts";
+import { parameterNames } from "../tables/estimate-tables.ts";
+
+export type CellValue = number | string | boolean | null;
+
+/** The cells of a column, as an array or as an object that computes slices on demand. */
+export interface CellValues {
+  readonly length: number;
+  slice(from?: number, to?: number): readonly CellValue[];
+}
+
+export interface DataColumn {
+  readonly name: string;
+  readonly type: "number" | "text" | "boolean";
+  /** SI unit, or an empty string if the column has none. */
+  readonly unit: string;
+  readonly meaning: string;
+  readonly values: CellValues;
+}
+
+/** Number of rows to compute per batch. */
+const BATCH_ROWS = 1000;
+
+/**
+ * Returns cells that are computed on demand. Materializing all cells of a large result would double its
+ * memory use.
+ */
+function cellsOf(rows: readonly StudyRow[], cell: (row: StudyRow) => CellValue): CellValues {
+  return { length: rows.length, slice: (from, to) => rows.slice(from, to).map(cell) };
+}
+
+/**
+ * Iterates over a table in batches of rows. Yields the index of each batch's first row, and its cells by
+ * column.
+ */
+export function* rowBatches(
+  columns: readonly DataColumn[],
+): Generator<readonly [first: number, cells: readonly (readonly CellValue[])[]]> {
+  const rows = columns[0]?.values.length ?? 0;
+  for (let row = 0; row < rows; row += BATCH_ROWS)
+    yield [row, columns.map(({ values }) => values.slice(row, row + BATCH_ROWS))];
+}
+
+/** Joins parts into a column name and replaces dots, as in `commitLatency_p99_9_low`. */
+function columnName(...parts: readonly string[]): string {
+  return parts.join("_").replaceAll(".", "_");
+}
+
+/** Checks that every cell is null or has the column's type, and that all numbers are finite. */
+export function checkColumn(column: DataColumn): DataColumn {
+  const kind = { number: "number", text: "string", boolean: "boolean" }[column.type];
+  const isValid = (value: CellValue): boolean =>
+    value === null || (typeof value === kind && (kind !== "number" || Number.isFinite(value)));
+  for (const [first, [cells]] of rowBatches([column])) {
+    const wrong = cells.findIndex((value) => !isValid(value));
+    if (wrong < 0) continue;
+    const rule = kind === "number" ? "a finite number or null" : `a ${kind} or null`;
+    throw new DomainError(
+      `export: column ${column.name} must be ${rule} at row ${first + wrong}, got ${show(cells[wrong])}`,
+    );
+  }
+  return column;
+}
+
+/** Returns all columns of a result, validated. */
+export function columnsOf(result: StudyResult): DataColumn[] {
+  const { rows } = result;
+  return [
+    ...parameterColumns(result, rows),
+    ...stateColumns(rows),
+    ...measureColumns(result, rows),
+    ...comparisonColumns(result, rows),
+    ...attributionColumns(rows),
+    ...unadjustedColumns(rows),
+  ].map(checkColumn);
+}
+
+function parameterColumns(result: StudyResult, rows: readonly StudyRow[]): DataColumn[] {
+  return parameterNames(rows).map((name) => {
+    const values = rows.map((row) => row.point[name]);
+    const kinds = new Set(values.map((value) => typeof value));
+    const [kind] = kinds.size === 1 ? kinds : ["string"];
+    const type = kind === "number" ? "number" : kind === "boolean" ? "boolean" : "text";
+    return {
+      name,
+      type,
+      unit: type === "number" ? unitText(result.study.unitOf(name)) : "",
+      meaning: "swept parameter",
+      values: type === "text" ? values.map(String) : values,
+    };
+  });
+}
+
+function unitText(dimension: Dimension): string {
+  return dimension === "one" ? "" : SI_UNIT[dimension];
+}
+
+function stateColumns(rows: readonly StudyRow[]): DataColumn[] {
+  const count = (name: string, meaning: string, value: (row: StudyRow) => number | null): DataColumn => ({
+    name,
+    type: "number",
+    unit: "",
+    meaning,
+    values: cellsOf(rows, value),
+  });
+  const text = (name: string, meaning: string, value: (row: StudyRow) => string | null): DataColumn => ({
+    name,
+    type: "text",
+    unit: "",
+    meaning,
+    values: cellsOf(rows, value),
+  });
+  return [
+    text(
+      "state",
+      "steady, partly answered, unstable, unsettled, limit, or no answers; latencies are null except in the first two states",
+      (r) => r.state,
+    ),
+    text("reason", "reason that the state is not steady", (r) => r.reason),
+    count(
+      "replications",
+      "number of independent runs, which is the sample size of every confidence interval",
+      (r) => r.replications,
+    ),
+    count("operations", "operations measured per run", (r) => r.operations),
+    count("warmUp", "warm-up operations discarded per run", (r) => r.warmUp),
+    {
+      name: "precisionReached",
+      type: "boolean",
+      unit: "",
+      meaning: "whether the main metrics reached the requested precision",
+      values: cellsOf(rows, (row) => row.precisionReached),
+    },
+    count("ok", "measured operations that succeeded", (r) => r.ended.ok),
+    count("failed", "measured operations that definitely failed", (r) => r.ended.failed),
+    count(
+      "unknown",
+      "measured operations that timed out, so their outcome is unknown",
+      (r) => r.ended.unknown,
+    ),
+    count("requests", "measured requests: answers + refused + unanswered", (r) => r.requests ?? null),
+    count(
+      "answers",
+      "measured requests that succeeded; latencies cover only these",
+      (r) => r.answers ?? null,
+    ),
+    count("refused", "measured requests that were rejected or aborted", (r) => r.refused ?? null),
+    count(
+      "unanswered",
+      "measured requests that timed out or were still pending when the run ended",
+      (r) => r.unanswered ?? null,
+    ),
+    text("bottleneck", "the resource that is closest to its capacity", (r) => r.bottleneck?.resource ?? null),
+    text(
+      "warnings",
+      "warnings about the row, separated by ' | '",
+      (r) => r.warnings?.map(({ message }) => message).join(" | ") || null,
+    ),
+  ];
+}
+
+/** Returns three columns: an estimate and the two bounds of its confidence interval. */
+function intervalColumns(
+  name: string,
+  unit: string,
+  meaning: string,
+  rows: readonly StudyRow[],
+  interval: (row: StudyRow) => Interval | null | undefined,
+  estimate: string,
+): DataColumn[] {
+  const column = (part: "mean" | "low" | "high", suffix: string, words: string): DataColumn => ({
+    name: suffix === "" ? name : columnName(name, suffix),
+    type: "number",
+    unit,
+    meaning: `${meaning}: ${words}`,
+    values: cellsOf(rows, (row) => interval(row)?.[part] ?? null),
+  });
+  return [
+    column("mean", estimate, "estimate"),
+    column("low", "low", "lower bound of the confidence interval"),
+    column("high", "high", "upper bound of the confidence interval"),
+  ];
+}
+
+function measureColumns(result: StudyResult, rows: readonly StudyRow[]): DataColumn[] {
+  const labels = result.facts.settings.quantiles.map(quantileLabel);
+  const latencies = LATENCY_NAMES.flatMap((name) => {
+    const { meaning } = LATENCIES[name];
+    return [
+      ...intervalColumns(name, "s", meaning, rows, (row) => row.measures[name], "mean"),
+      ...labels.flatMap((label) =>
+        intervalColumns(
+          columnName(name, label),
+          "s",
+          `${label} of ${meaning}`,
+          rows,
+          (row) => row.measures[name]?.quantiles[label],
+          "",
+        ),
+      ),
+      ...intervalColumns(
+        columnName(name, "transient"),
+        "s",
+        `${meaning}; measured in runs that have no steady state, so the value depends on the run length`,
+        rows,
+        (row) => row.transient?.[name],
+        "mean",
+      ),
+    ];
+  });
+  const own = [...new Set(rows.flatMap((row) => Object.keys(row.measures)))].filter(
+    (name) => !GENERAL_NAMES.includes(name),
+  );
+  const scalars = [...SHARE_NAMES, ...SCALAR_NAMES, ...own].flatMap((name) => {
+    const { dimension, meaning } = measureInfo(name, protocolsOf(rows));
+    const unit = unitText(dimension);
+    const known = labels.filter((label) => rows.some((row) => row.measures[name]?.quantiles[label]));
+    return [
+      ...intervalColumns(name, unit, meaning, rows, (row) => row.measures[name], "mean"),
+      ...known.flatMap((label) =>
+        intervalColumns(
+          columnName(name, label),
+          unit,
+          `${label} of ${meaning}`,
+          rows,
+          (row) => row.measures[name]?.quantiles[label],
+          "",
+        ),
+      ),
+    ];
+  });
+  return [...latencies, ...scalars];
+}
+
+/**
+ * Returns columns for the mean latencies before the control variate adjustment, or none if no row was
+ * adjusted.
+ */
+function unadjustedColumns(rows: readonly StudyRow[]): DataColumn[] {
+  if (rows.every((row) => row.unadjusted === undefined)) return [];
+  return LATENCY_NAMES.flatMap((name) => {
+    const meaning = `${LATENCIES[name].meaning}; before the control variate adjustment`;
+    const column = columnName(name, "unadjusted");
+    return intervalColumns(column, "s", meaning, rows, (row) => row.unadjusted?.[name], "mean");
+  });
+}
+
+function comparisonColumns(result: StudyResult, rows: readonly StudyRow[]): DataColumn[] {
+  return result.study.compared.flatMap(({ model, map }) => {
+    const measures = map.map(({ reference }) => reference);
+    const own = measures.flatMap((reference): DataColumn[] => {
+      const text =
+        reference.statistic === "mean" ? reference.measure : `${reference.measure}.${reference.statistic}`;
+      const found = (cell: (comparison: Comparison) => CellValue): CellValues =>
+        cellsOf(rows, (row) => {
+          const comparison = row.comparisons.find((c) => c.model === model.id && c.measure === text);
+          return comparison === undefined ? null : cell(comparison);
+        });
+      const unit = unitText(measureInfo(reference.measure, protocolsOf(rows)).dimension);
+      const base = columnName(model.id, text);
+      return [
+        {
+          name: columnName(base, "prediction"),
+          type: "number",
+          unit,
+          meaning: `${text} as predicted by ${model.id}`,
+          values: found((c) => c.prediction),
+        },
+        {
+          name: columnName(base, "error"),
+          type: "number",
+          unit: "",
+          meaning: "(simulated - predicted)/|predicted|",
+          values: found((c) => c.error),
+        },
+        {
+          name: columnName(base, "verdict"),
+          type: "text",
+          unit: "",
+          meaning:
+            "agrees, differs, or undecided, based on the tolerance set before the run; null if the model does not apply",
+          values: found((c) => c.verdict),
+        },
+      ];
+    });
+    const text = (name: string, meaning: string, cell: (of: Prediction) => string | null): DataColumn => ({
+      name: columnName(model.id, name),
+      type: "text",
+      unit: "",
+      meaning,
+      values: cellsOf(rows, (row) => {
+        const prediction = row.predictions.find((p) => p.model === model.id);
+        return prediction === undefined ? null : cell(prediction);
+      }),
+    });
+    return [
+      ...own,
+      text(
+        "unstable",
+        `reason that ${model.id} predicts no steady state`,
+        (prediction) => prediction.unstable,
+      ),
+      text(
+        "notRepresented",
+        `features of the system that ${model.id} ignores`,
+        (prediction) => ignoredBy(prediction).join(", ") || null,
+      ),
+    ];
+  });
+}
+
+function attributionColumns(rows: readonly StudyRow[]): DataColumn[] {
+  if (rows.every((row) => row.attribution === null)) return [];
+  return PARTS.flatMap((part) =>
+    intervalColumns(
+      columnName("part", part),
+      "s",
+      `mean time per operation spent in ${part}`,
+      rows,
+      (row) => row.attribution?.parts[part],
+      "mean",
+    ),
+  );
+}

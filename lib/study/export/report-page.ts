@@ -1,0 +1,95 @@
+/**
+ * Renders a study as a self-contained HTML page with its table, charts, settings, and provenance. The page
+ * works offline.
+ */
+
+import { escapeHtml, figureHtml } from "../../charts/export/html.ts";
+import { plotlyLibrary } from "../../charts/export/plotly-file.ts";
+import type { Figure } from "../../charts/figure.ts";
+import { FONT_FAMILY } from "../../charts/text.ts";
+import { hasMeans } from "../diagnosis/state.ts";
+import type { StudyResult } from "../results/result.ts";
+import { resultProvenance } from "./result-provenance.ts";
+
+const STYLE = `body{margin:24px auto;padding:0 20px;max-width:1200px;color:#1c1c1c;background:#fff;font:15px/1.5 ${FONT_FAMILY}}
+h1{font-size:26px;line-height:1.25}h2{font-size:19px;margin-top:36px}
+.scroll{overflow-x:auto}table{border-collapse:collapse;font-size:13px;font-variant-numeric:tabular-nums}
+th,td{padding:3px 10px;border-bottom:1px solid #ddd;white-space:nowrap}th{border-bottom:2px solid #888}
+p.note{color:#555;font-size:13px;margin:6px 0}details pre{background:#f6f6f6;padding:10px;overflow-x:auto;font-size:12px}`;
+
+/** Maximum number of table rows, to keep the page readable and fast to render. */
+const MAX_ROWS = 2000;
+
+/** Escapes JavaScript source so that it cannot close its `<script>` element. */
+function escapeScript(source: string): string {
+  return source.replace(/<(?=\/script|!--|script)/gi, "\\x3c");
+}
+
+function section(heading: string, body: string): string {
+  return `<section>\n<h2>${escapeHtml(heading)}</h2>\n${body}\n</section>`;
+}
+
+function details(heading: string, value: unknown): string {
+  const text = escapeHtml(JSON.stringify(value, null, 2));
+  return `<details><summary>${escapeHtml(heading)}</summary><pre>${text}</pre></details>`;
+}
+
+/** Returns the section that lists the ID and title of each compared model. */
+function modelList(result: StudyResult): string {
+  const items = result.study.compared.map(
+    ({ model }) => `<li><b>${escapeHtml(model.id)}</b>: ${escapeHtml(model.title)}</li>`,
+  );
+  return items.length === 0 ? "" : section("Models compared", `<ul>\n${items.join("\n")}\n</ul>`);
+}
+
+/** Returns the HTML of the report. */
+export function reportPage(result: StudyResult, figures: Readonly<Record<string, Figure>>): string {
+  const { rows, study, facts } = result;
+  const drawn = Object.values(figures).map((figure, i) => figureHtml(figure, { id: `figure-${i + 1}` }));
+  const table =
+    rows.length === 0
+      ? "<p>No points finished.</p>"
+      : `<div class="scroll">${result.table({ first: MAX_ROWS }).html()}</div>${rows.length > MAX_ROWS ? `<p class="note">Showing the first ${MAX_ROWS} of ${rows.length} points. See rows.csv for all of them.</p>` : ""}`;
+  const traced = rows.some((row) => row.attribution !== null && hasMeans(row.state));
+  const stopped = facts.complete
+    ? ""
+    : `<p><b>Stopped early: ${rows.length} of ${facts.points} points finished.</b></p>`;
+  return [
+    "<!DOCTYPE html>",
+    '<html lang="en">',
+    "<head>",
+    '<meta charset="utf-8">',
+    '<meta name="viewport" content="width=device-width, initial-scale=1">',
+    `<title>${escapeHtml(study.title)}</title>`,
+    `<style>${STYLE}</style>`,
+    drawn.length === 0 ? "" : `<script>${escapeScript(plotlyLibrary())}</script>`,
+    "</head>",
+    "<body>",
+    `<h1>${escapeHtml(study.title)}</h1>`,
+    stopped,
+    section("Results", table),
+    drawn.length === 0 ? "" : section("Figures", drawn.join("\n")),
+    traced
+      ? section("Latency breakdown", `<div class="scroll">${result.attributionTable().html()}</div>`)
+      : "",
+    modelList(result),
+    section(
+      "Reproducibility",
+      [
+        details("Provenance", resultProvenance(facts, rows)),
+        details("Run settings", (result.toJSON() as { settings: object }).settings),
+        rows.length === 0
+          ? ""
+          : details("System and workload of the first point", {
+              system: rows[0].system,
+              workload: rows[0].workload,
+            }),
+      ].join("\n"),
+    ),
+    "</body>",
+    "</html>",
+    "",
+  ]
+    .filter((part, i, all) => part !== "" || i === all.length - 1)
+    .join("\n");
+}

@@ -1,0 +1,212 @@
+/**
+ * Exports a study's result as data files, charts, an HTML report, and provenance.
+ *
+ * Each file is written atomically. Data files contain no timestamps, so the same seed gives byte-identical
+ * files.
+ */
+import { basename, join, relative } from "node:path";
+import { captionFiles } from "../../charts/caption.ts";
+import { type ExportJob, exportFigures, type FigureFormat } from "../../charts/export/export.ts";
+import { printed } from "../../charts/export/save-figure.ts";
+import type { Figure } from "../../charts/figure.ts";
+import { type FigureWidth, pixelsOf } from "../../charts/page-width.ts";
+import { DomainError, refuseUnknown, show } from "../../core/errors.ts";
+import { defaultFigures } from "../plots/result-figure-set.ts";
+import type { StudyResult } from "../results/result.ts";
+import { MEASURED_FILE, measuredCsv } from "../tables/measured-columns.ts";
+import { columnsOf } from "./columns.ts";
+import { latexNumbers } from "./latex-numbers.ts";
+import { reportPage } from "./report-page.ts";
+import { messageOf, PROVENANCE, ResultFolder } from "./result-folder.ts";
+import { resultProvenance } from "./result-provenance.ts";
+import { checkExport, printExportSummary, writeTables } from "./row-export.ts";
+import { jsonParts, jsonText } from "./table-files.ts";
+
+/** The export formats: tables, `result.json`, the HTML report, LaTeX and BibTeX files, and charts. */
+export const RESULT_FORMATS = ["csv", "parquet", "json", "html", "tex", "svg", "png", "pdf"] as const;
+const FIGURES = ["svg", "png", "pdf"] as const;
+/** The pixel ratio that gives a PNG 300 dots per inch. */
+const PRINT_SCALE = 300 / 96;
+export type ResultFormat = (typeof RESULT_FORMATS)[number];
+
+/** Options of `StudyResult.export`. */
+export interface ExportOptions {
+  /** Defaults to all formats. */
+  readonly formats?: readonly ResultFormat[];
+  /** Charts to write, by file name. By default, they are chosen from the swept parameters. */
+  readonly figures?: Readonly<Record<string, Figure>>;
+  /**
+   * Width of the images, as in `Chart.save`. Defaults to `"column"` for the default charts. Charts given in
+   * `figures` keep their own width by default.
+   */
+  readonly figureWidth?: FigureWidth;
+  /** Receives warnings, such as one about a missing browser. Defaults to printing them to standard error. */
+  readonly warn?: (line: string) => void;
+  /**
+   * Cancels the export, which then rejects with the signal's reason. Files that were already written are
+   * kept.
+   */
+  readonly signal?: AbortSignal;
+  /** Called with the path of each file once it is complete. */
+  readonly onFile?: (path: string) => void;
+}
+
+/** The files that an export wrote or skipped. */
+export interface ExportedFiles {
+  readonly folder: string;
+  readonly files: readonly string[];
+  /** Files that were not written because they need a browser. */
+  readonly skipped: readonly string[];
+  /** The command that installs the missing browser. */
+  readonly hint?: string;
+}
+
+/**
+ * Writes `rows.csv`, `rows.parquet`, `columns.json`, `result.json`, `provenance.json`, `report.html`,
+ * `table.tex`, `numbers.tex`, `references.bib`, and `figures/` with the charts and their captions.
+ *
+ * If one file fails, the others are still written. If the folder already holds a complete result, the new
+ * files go into the subfolder `unfinished` and replace the old ones only once they are complete.
+ *
+ * @throws DataError listing the files that failed, after all others are written
+ * @throws UsageError for an unknown format
+ */
+export async function exportResult(
+  result: StudyResult,
+  folder: string,
+  options: ExportOptions,
+): Promise<ExportedFiles> {
+  const formats = readOptions(folder, options);
+  const into = new ResultFolder(folder, options);
+  try {
+    const drawn = await writeAll(result, into, formats, options);
+    const skipped = drawn.skipped.map((path) => relative(into.place, path));
+    for (const name of skipped) into.markStale(name);
+    const files = into.finish(result.complete);
+    if (options.onFile === undefined) printExportSummary(folder, files);
+    const { hint } = drawn;
+    return {
+      folder,
+      files,
+      skipped: skipped.map((name) => join(folder, name)),
+      ...(hint === undefined ? {} : { hint }),
+    };
+  } catch (error) {
+    if (options.signal?.aborted) into.reportStaged();
+    throw error;
+  }
+}
+
+async function writeAll(
+  result: StudyResult,
+  into: ResultFolder,
+  formats: readonly ResultFormat[],
+  options: ExportOptions,
+): Promise<{ readonly skipped: readonly string[]; readonly hint?: string }> {
+  const wants = (format: ResultFormat): boolean => formats.includes(format);
+  await writeTables(into, () => columnsOf(result), formats);
+  if (wants("csv") && result.measurements.length > 0)
+    await into.write(MEASURED_FILE, () => measuredCsv(result));
+  else if (wants("csv")) into.markStale(MEASURED_FILE);
+  if (wants("json")) await into.write("result.json", () => resultParts(result));
+  await into.write(PROVENANCE, () => jsonText(resultProvenance(result.facts, result.rows)));
+  if (wants("tex") && result.rows.length > 0) {
+    // Any print option skips the table for the screen, which takes much memory in a large sweep.
+    await into.write("table.tex", () => `${result.table({ intervals: true }).latex()}\n`);
+    await into.write("numbers.tex", () => latexNumbers(result));
+    // Import lazily, because this module loads every model and would slow down the start of every study.
+    const { bibtex, hasSources } = await import("./references.ts");
+    await into.write("references.bib", () => `${bibtex(namesIn(result).filter(hasSources))}\n`);
+  }
+  const wanted = FIGURES.filter(wants);
+  if (wanted.length === 0 && !wants("html")) return { skipped: [] };
+  const onDrawFailure = (name: string, error: unknown): void => {
+    into.recordFailure(join("figures", name), `cannot be drawn (${messageOf(error)})`);
+    for (const end of [...FIGURES, "caption.txt", "caption.tex"])
+      into.markStale(join("figures", `${name}.${end}`));
+  };
+  const figures = options.figures ?? (result.rows.length > 0 ? defaultFigures(result, onDrawFailure) : {});
+  if (wants("html")) await into.write("report.html", () => reportPage(result, figures));
+  return draw(into, figures, wanted, options, onDrawFailure);
+}
+
+/** Returns the names of the simulated protocols and the compared models. */
+function namesIn({ rows }: StudyResult): string[] {
+  const names = rows.flatMap(({ system, predictions }) => [
+    system.protocol,
+    ...predictions.map(({ model }) => model),
+  ]);
+  return [...new Set(names)];
+}
+
+function resultParts(result: StudyResult): Generator<string> {
+  const { rows, ...head } = result.toJSON() as { readonly rows: StudyResult["rows"] };
+  return jsonParts(head, "rows", rows);
+}
+
+function readOptions(folder: string, options: ExportOptions): readonly ResultFormat[] {
+  refuseUnknown("export", "option", Object.getOwnPropertyNames(options), [
+    "formats",
+    "figures",
+    "figureWidth",
+    "warn",
+    "signal",
+    "onFile",
+  ]);
+  const formats = options.formats ?? RESULT_FORMATS;
+  checkExport(folder, formats, RESULT_FORMATS);
+  if (options.figureWidth !== undefined) pixelsOf("export: figureWidth", options.figureWidth);
+  for (const name of Object.keys(options.figures ?? {})) {
+    if (!/^[\w][\w.-]*$/.test(name))
+      throw new DomainError(
+        `export: figure name must contain only letters, digits, dots, and dashes, got ${show(name)}`,
+      );
+  }
+  return formats;
+}
+
+async function draw(
+  into: ResultFolder,
+  figures: Readonly<Record<string, Figure>>,
+  formats: readonly FigureFormat[],
+  options: ExportOptions,
+  onDrawFailure: (name: string, error: unknown) => void,
+): Promise<{ readonly skipped: readonly string[]; readonly hint?: string }> {
+  if (formats.length === 0) return { skipped: [] };
+  const width = options.figureWidth ?? (options.figures === undefined ? "column" : undefined);
+  const jobs: ExportJob[] = [];
+  for (const [name, given] of Object.entries(figures)) {
+    const path = join("figures", name);
+    try {
+      const { figure, image } =
+        width === undefined ? { figure: given, image: given } : printed("export", given, { width });
+      jobs.push({
+        figure: image,
+        path: join(into.place, path),
+        formats,
+        ...(width === undefined ? {} : { scale: PRINT_SCALE }),
+      });
+      for (const [file, text] of captionFiles(path, figure)) await into.write(file, () => text);
+    } catch (error) {
+      options.signal?.throwIfAborted();
+      onDrawFailure(name, error);
+    }
+  }
+  if (jobs.length === 0) return { skipped: [] };
+  const failed = (path: string, error: unknown): void => {
+    if (typeof (error as NodeJS.ErrnoException | null)?.code === "string") into.notWritten(path, error);
+    else onDrawFailure(basename(path), error);
+  };
+  try {
+    return await exportFigures(jobs, {
+      ...(options.signal === undefined ? {} : { signal: options.signal }),
+      ...(options.warn === undefined ? {} : { warn: options.warn }),
+      onFile: (path) => into.wrote(path),
+      onFailure: failed,
+    });
+  } catch (error) {
+    options.signal?.throwIfAborted();
+    failed(join(into.place, "figures"), error);
+    return { skipped: [] };
+  }
+}

@@ -1,0 +1,152 @@
+/**
+ * An export writes every file that it can, and keeps the previous complete result until the new one is
+ * complete.
+ */
+import assert from "node:assert/strict";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import type { PointShape } from "../planning/points.ts";
+import { defaultFigures } from "../plots/result-figure-set.ts";
+import { StudyResult } from "../results/result.ts";
+import { mm1Study } from "../study.fixture.ts";
+
+process.env["PROTOLAB_BROWSER"] = "none";
+const folder = mkdtempSync(join(tmpdir(), "protolab-folder-"));
+after(() => rmSync(folder, { recursive: true }));
+
+const small = {
+  seed: 1,
+  operations: 500,
+  maxReplications: 5,
+  workers: 1,
+  progress: false,
+  warmUp: { rule: "fixed", operations: 100 },
+} as const;
+const one = (await mm1Study([100]).run(small)) as unknown as StudyResult;
+
+/** Returns a result that repeats one row at the given points. */
+function at(points: readonly PointShape[], complete = true): StudyResult {
+  const rows = points.map((point) => ({ ...one.rows[0], point, key: JSON.stringify(point) }));
+  return new StudyResult(one.study, rows, { ...one.facts, complete, points: points.length });
+}
+
+const quiet = { warn: () => {}, onFile: () => {} };
+
+test("series are split over several charts if there are too few colors", () => {
+  const nine = Array.from({ length: 9 }, (_, i) => i + 1);
+  const figures = defaultFigures(at(nine.flatMap((rate) => nine.map((nodes) => ({ rate, nodes })))));
+  assert.deepEqual(Object.keys(figures).slice(0, 2), ["clientLatency-1", "clientLatency-2"]);
+});
+
+test("a fine grid is downsampled, and the chart says so", () => {
+  const points = Array.from({ length: 6000 }, (_, i) => ({ rate: 1 + (i >> 1), nodes: 1 + (i & 1) }));
+  const { data, caption } = defaultFigures(at(points))["clientLatency"];
+  const sizes = (data as { x: unknown[] }[]).map(({ x }) => x.length);
+  assert.equal(Math.max(...sizes), 500, "a confidence band has two edges of 250 points each");
+  assert.match(caption, /500 of 6000 points are shown/);
+});
+
+test("a sweep over strings gives a dot plot with confidence intervals", () => {
+  const points = ["random", "round-robin", "join-shortest-queue"].map((policy) => ({ policy }));
+  const figure = defaultFigures(at(points))["clientLatency"];
+  const { ticktext } = figure.layout.yaxis as { ticktext: string[] };
+  assert.deepEqual(ticktext, ["random", "round-robin", "join-shortest-queue"]);
+  const { mean, low, high } = one.rows[0].measures.clientLatency as {
+    mean: number;
+    low: number;
+    high: number;
+  };
+  const drawn = figure.data as { mode: string; x: (number | null)[]; y: (number | null)[] }[];
+  const dots = drawn.find(({ mode, x }) => mode === "markers" && x.length === 3);
+  assert.ok(dots?.x.every((x) => Math.abs((x as number) / (1000 * mean) - 1) < 1e-9));
+  const bars = drawn.find(({ mode, x }) => mode === "lines" && x.length === 9 && x[2] === null);
+  assert.deepEqual(
+    bars?.x.slice(0, 2).map((x) => (x as number) / 1000),
+    [low, high],
+  );
+  assert.throws(() => at(points).plot({ x: "policy", xScale: "log" }), {
+    message: "study: plot: xScale needs a numeric x axis, got policy random",
+  });
+});
+
+test("files that fail are listed in the error, and the others are still written", async () => {
+  const into = join(folder, "blocked");
+  mkdirSync(join(into, "rows.parquet", "x"), { recursive: true });
+  const figures = { good: defaultFigures(at([{ rate: 1 }, { rate: 2 }]))["clientLatency"], bad: {} as never };
+  const files: string[] = [];
+  const told = { warn: () => {}, onFile: (path: string) => files.push(path) };
+  await assert.rejects(
+    at([{ rate: 1 }]).export(into, { ...told, figures, formats: ["csv", "parquet", "svg"] }),
+    {
+      name: "DataError",
+      message: /^\S*rows\.parquet: cannot be written \(E.*\); \S*bad: cannot be drawn \(.*\)$/,
+    },
+  );
+  assert.deepEqual(
+    files.map((file) => file.slice(into.length + 1)),
+    [
+      "rows.csv",
+      "columns.json",
+      "provenance.json",
+      join("figures", "good.caption.txt"),
+      join("figures", "good.caption.tex"),
+      join("figures", "good.svg"),
+    ],
+  );
+  assert.ok(files.every((file) => existsSync(file)));
+});
+
+test("a complete result is kept until a new one is complete", async () => {
+  const into = join(folder, "kept");
+  const formats = ["csv", "json", "svg"] as const;
+  await at([{ rate: 1 }, { rate: 2 }, { rate: 3 }]).export(into, { ...quiet, formats });
+  const contents = (): Record<string, string> =>
+    Object.fromEntries(
+      ["rows.csv", "result.json", "provenance.json"].map((name) => [
+        name,
+        readFileSync(join(into, name), "utf8"),
+      ]),
+    );
+  const before = contents();
+  const said: string[] = [];
+  const stopped = await at([{ rate: 1 }], false).export(into, {
+    ...quiet,
+    formats,
+    warn: (line) => said.push(line),
+  });
+  assert.deepEqual(contents(), before);
+  const unfinished = join(into, "unfinished");
+  assert.deepEqual(said, [
+    `${into} keeps its previous complete result; the new, partial result is in ${unfinished}`,
+  ]);
+  assert.ok(
+    stopped.files.length >= 4 &&
+      stopped.files.every((file) => file.startsWith(unfinished) && existsSync(file)),
+  );
+
+  // If one write fails, no new file may be mixed in with the old ones.
+  rmSync(unfinished, { recursive: true });
+  mkdirSync(join(unfinished, "result.json", "x"), { recursive: true });
+  await assert.rejects(at([{ rate: 7 }]).export(into, { ...quiet, formats }), { name: "DataError" });
+  assert.deepEqual(contents(), before);
+
+  rmSync(unfinished, { recursive: true });
+  await at([{ rate: 9 }, { rate: 8 }]).export(into, { ...quiet, formats });
+  assert.match(contents()["rows.csv"], /\r\n9,/);
+  assert.ok(!existsSync(unfinished), "the staging folder is removed");
+  writeFileSync(join(into, "rows.csv"), "edited");
+  assert.deepEqual(
+    readdirSync(into).sort((a, b) => (a < b ? -1 : 1)),
+    ["columns.json", "figures", "provenance.json", "result.json", "rows.csv"],
+  );
+});

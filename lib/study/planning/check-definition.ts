@@ -1,0 +1,26 @@
+/** Validates the argument of `study`. */
+import { DomainError, refuseMisplaced, show, UsageError } from "../../core/errors.ts";
+
+const KEYS = ["system", "workload", "name", "title", "units", "presets"];
+
+/** @throws UsageError for a missing or unknown field; DomainError for an invalid name */
+export function checkDefinition(definition: {
+  readonly system: unknown;
+  readonly workload?: unknown;
+  readonly name?: string;
+}): void {
+  if (definition === null || typeof definition !== "object")
+    throw new UsageError(`study: definition must be { system, workload }, got ${show(definition)}`);
+  refuseMisplaced("study", "field", definition, KEYS);
+  for (const part of ["system", "workload"] as const) {
+    const given: unknown = definition[part];
+    if (part === "workload" && given === undefined) continue;
+    if (given === null || (typeof given !== "object" && typeof given !== "function"))
+      throw new UsageError(`study: ${part} must be given, got ${show(given)}`);
+  }
+  const { name } = definition;
+  if (name !== undefined && !/^[A-Za-z0-9][\w. -]*$/.test(name))
+    throw new DomainError(
+      `study: name must contain only letters, digits, spaces, dots, and dashes, got ${show(name)}`,
+    );
+}

@@ -1,0 +1,96 @@
+/**
+ * Detects hardware settings that have no effect, such as a disk that is never written or a bandwidth limit on
+ * an unused link. A study rejects them, because the user would wrongly assume that the results reflect them.
+ */
+import { DomainError } from "../../core/errors.ts";
+import { formatQuantity } from "../../core/units.ts";
+import type { Replication } from "../estimation/task.ts";
+import type { PointPlan } from "./plan.ts";
+import { pointText } from "./point-function.ts";
+
+/** A setting that may turn out to have no effect. */
+export type IdlePart = keyof Replication["used"] | "payload";
+
+/**
+ * The error for settings that have no effect. A caller that supplied them as defaults can remove all of
+ * `parts` and retry.
+ */
+export class IdleError extends DomainError {
+  readonly part: IdlePart;
+  readonly parts: readonly IdlePart[];
+
+  constructor(parts: readonly [IdlePart, ...IdlePart[]], message: string) {
+    super(message);
+    this.part = parts[0];
+    this.parts = parts;
+  }
+}
+
+/** Maximum number of other points to probe when a resource is unused at one point. */
+const MAX_PROBED_POINTS = 8;
+
+/**
+ * Rejects hardware settings that have no effect, such as a disk that is never written. A setting is rejected
+ * only if its resource is unused at every sweep point that was probed. A single point may leave the resource
+ * unused for good reason, such as having one node or serving all reads locally.
+ */
+export class IdleMachines {
+  private readonly plans: readonly PointPlan[];
+  private readonly usedAt = new Map<IdlePart, Promise<boolean>>();
+
+  /** @param allowed resources that may be unused, because they are defaults that the user did not set */
+  constructor(plans: readonly PointPlan[], allowed: readonly IdlePart[] = []) {
+    this.plans = plans;
+    for (const part of allowed) this.usedAt.set(part, Promise.resolve(true));
+  }
+
+  /**
+   * Throws an IdleError if a resource is unused both at this sweep point and at the other points that are
+   * probed.
+   *
+   * @param probe simulates a short run of another point, and returns null if the run ended early
+   */
+  async refuse(
+    plan: PointPlan,
+    replications: readonly Replication[],
+    probe: (other: PointPlan) => Promise<Replication | null>,
+  ): Promise<void> {
+    const { network, disk } = plan.system;
+    const idle: (keyof Replication["used"])[] = [];
+    for (const part of ["disk", "egress", "ingress"] as const) {
+      const isConfigured = part === "disk" ? disk !== null : network[part] !== null;
+      if (!isConfigured || replications.some(({ used }) => used[part])) continue;
+      const elsewhere = this.usedAt.get(part) ?? this.isUsed(part, plan, probe);
+      this.usedAt.set(part, elsewhere);
+      if (!(await elsewhere)) idle.push(part);
+    }
+    const [first, ...others] = idle;
+    if (first !== undefined) throw new IdleError([first, ...others], unusedResourceMessage(first, plan));
+  }
+
+  private async isUsed(
+    part: keyof Replication["used"],
+    plan: PointPlan,
+    probe: (other: PointPlan) => Promise<Replication | null>,
+  ): Promise<boolean> {
+    const others = this.plans.filter(({ index }) => index !== plan.index);
+    const stride = Math.max(1, Math.ceil(others.length / MAX_PROBED_POINTS));
+    for (let i = others.length - 1; i >= 0; i -= stride)
+      if ((await probe(others[i]))?.used[part]) return true;
+    return false;
+  }
+}
+
+function unusedResourceMessage(part: keyof Replication["used"], { system, nodes, point }: PointPlan): string {
+  const { network, protocol } = system;
+  const where = pointText(point);
+  if (part === "disk")
+    return `study: the disk has no effect because ${protocol} never writes to it; remove it${where}`;
+  const side = network.egress === network.ingress ? "" : `${part} `;
+  const why =
+    nodes === 1
+      ? "there is only one node"
+      : `${protocol} sends no messages between nodes in this configuration`;
+  const width = formatQuantity(network[part] ?? 0, "bandwidth");
+  return `study: ${side}bandwidth ${width} has no effect because ${why}; remove it${where}`;
+}

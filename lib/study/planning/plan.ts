@@ -1,0 +1,450 @@
+/**
+ * Plans a study: builds each point's system and workload, chooses its run length, and rejects parameters that
+ * have no effect.
+ */
+import { meanOf } from "../../core/distributions.ts";
+import { DomainError, show, UsageError } from "../../core/errors.ts";
+import { LoadSchedule } from "../../core/spec/load-schedule.ts";
+import { longestRtt } from "../../core/spec/longest-rtt.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
+import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
+import { formatQuantity } from "../../core/units.ts";
+import { idleSettings } from "../../protocols/idle-settings.ts";
+import { protocolNamed } from "../../protocols/index.ts";
+import { requireCalls } from "../../protocols/require-calls.ts";
+import { checkMoment } from "../../simulation/recovery-metric-names.ts";
+import { momentsOf } from "../estimation/metrics.ts";
+import { MAX_OPERATIONS, MIN_STEADY_OPERATIONS, type RunSettings, type WarmUp } from "../options.ts";
+import { isPermanent } from "../requests.ts";
+import { coveringFaults } from "./fault-cycles.ts";
+import { IdleError } from "./idle-machines.ts";
+import { pointText } from "./point-function.ts";
+import { type PointShape, type PointValue, pointKey, valuesOfParameter } from "./points.ts";
+import { rejectTimerFlood } from "./timer-flood.ts";
+
+/** A point of the sweep, ready to simulate. */
+export interface PointPlan {
+  readonly index: number;
+  readonly point: PointShape;
+  readonly key: string;
+  /**
+   * The system to simulate. It is rebuilt on every access, because storing the systems of a million points
+   * would exhaust memory.
+   */
+  readonly system: SystemSpec;
+  readonly workload: WorkloadSpec;
+  readonly protocol: string;
+  readonly nodes: number;
+  /** Names of the recovery times that are measured at this point. */
+  readonly moments: readonly string[];
+  /**
+   * Time limit of a run without clients, in simulated seconds, or null for no limit. A recovery condition
+   * that is not reached by then counts as "never".
+   */
+  readonly horizon: number | null;
+  /**
+   * Number of operations to measure per run. Without clients, this is the number of nodes, which serves as a
+   * proxy for the run's cost.
+   */
+  readonly operations: number;
+  /** Number of warm-up operations, or null if pilot runs will determine it. */
+  readonly warmUp: number | null;
+  /** Simulated time in seconds before which nothing is measured, even if the warm-up operations are done. */
+  readonly warmUpUntil?: number;
+}
+
+/** Returns a copy of a plan that holds its system and workload, for code that reads them many times. */
+export const built = (plan: PointPlan): PointPlan => ({ ...plan });
+
+/** Builds the system and the workload for a point. */
+export interface PointBuilder {
+  system(point: PointShape): SystemSpec;
+  workload(point: PointShape): WorkloadSpec;
+}
+
+export const MIN_OPERATIONS = 5000;
+const MIN_WARM_UP = 1000;
+/**
+ * Number of warm-up operations for each parallel queue, such as each server behind a load balancer. Every
+ * queue starts empty and needs requests of its own to reach a steady state. If this number is too low, the
+ * runs are lengthened later.
+ */
+const WARM_UP_PER_QUEUE = 50;
+/** Upper limit on the default warm-up for an autoscaler, in requests. */
+const MAX_AUTOSCALER_WARM_UP = 200_000;
+
+/**
+ * Builds and validates the system and workload of every point before any simulation starts. Yields once per
+ * point, so that the caller can stay responsive.
+ */
+export function* planPoints(
+  points: readonly PointShape[],
+  builder: PointBuilder,
+  settings: RunSettings,
+  quantiles: readonly number[],
+  requested: readonly string[] = [],
+): Generator<void, PointPlan[]> {
+  const plans: PointPlan[] = [];
+  for (const [index, point] of points.entries()) {
+    yield;
+    const system = builder.system(point);
+    const workload = builder.workload(point);
+    const protocol = protocolNamed(system.protocol);
+    const { name } = protocol;
+    requireCalls("study", protocol, system.settings, workload);
+    const moments = requested.filter((moment) => recoveryMetricError(moment, system, workload) === null);
+    if (!hasClients(workload) && moments.length === 0 && settings.horizon === undefined)
+      requireEndCondition(name, requested, system, workload);
+    rejectUnusedLengthOptions(settings, workload);
+    if (protocol.answers === "decision") rejectLaterRequests(name, settings, workload);
+    if (protocol.readsPayload !== true) rejectUnusedPayload(system, workload);
+    const lengths = defaultLengths(system, workload, quantiles);
+    const operations = settings.operations ?? lengths.operations;
+    const warmUp = warmUpOf(settings.warmUp, lengths.warmUp);
+    rejectOverlongRun(operations + (warmUp ?? 0), system, workload, point);
+    const { arrivals } = workload;
+    // A run that waits for a recovery condition or for closed-loop clients has no known duration.
+    if (!hasClients(workload)) {
+      if (moments.length === 0) rejectTimerFlood(system, settings.horizon ?? 0);
+    } else if (arrivals.process !== "closed")
+      rejectTimerFlood(system, (operations + (warmUp ?? 0)) / arrivals.rate);
+    plans.push({
+      index,
+      point,
+      key: pointKey(point),
+      get system() {
+        return builder.system(point);
+      },
+      get workload() {
+        return builder.workload(point);
+      },
+      protocol: name,
+      nodes: system.network.placement.length,
+      moments,
+      horizon: horizonOf(system, moments, settings.horizon),
+      operations,
+      warmUp,
+    });
+  }
+  return plans;
+}
+
+/**
+ * Rejects workloads with more than one request per client for single-decree protocols. Once the value is
+ * decided, further requests would return immediately and pull the mean latency down.
+ */
+function rejectLaterRequests(
+  protocol: string,
+  { operations }: RunSettings,
+  { arrivals }: WorkloadSpec,
+): void {
+  if (arrivals.process !== "closed" || (operations ?? 0) > arrivals.clients)
+    throw new UsageError(
+      `study: ${protocol} decides one value per run, so it needs a closed-loop workload with one operation per client; scenario("${protocol}") provides one`,
+    );
+}
+
+/** Rejects runs that are too long to ever finish. */
+function rejectOverlongRun(
+  operations: number,
+  system: SystemSpec,
+  { arrivals }: WorkloadSpec,
+  point: PointShape,
+): void {
+  if (operations <= 2 * MAX_OPERATIONS) return;
+  const load =
+    arrivals.process === "closed" ? `${arrivals.clients} clients` : formatQuantity(arrivals.rate, "rate");
+  const over = formatQuantity(longestRtt(system.network, "sites"), "time");
+  const length = `${operations.toPrecision(3)} for ${load} with round trips of ${over}`;
+  throw new DomainError(
+    `study: a run must have <= ${2 * MAX_OPERATIONS} operations including its warm-up, got ${length}${pointText(point)}; set the operations and warmUp options to shorten it`,
+  );
+}
+
+/** Returns the error that explains why a recovery time cannot be measured for a system, or null if it can. */
+function recoveryMetricError(moment: string, system: SystemSpec, workload: WorkloadSpec): Error | null {
+  try {
+    checkMoment("study", moment, protocolNamed(system.protocol), system, hasClients(workload));
+    return null;
+  } catch (error) {
+    return error as Error;
+  }
+}
+
+/**
+ * Checks that each requested recovery time can be measured for at least one point.
+ *
+ * @throws UsageError with the reason that applies to the first point
+ */
+export function checkRecoveryMetrics(requested: readonly string[], plans: readonly PointPlan[]): void {
+  for (const moment of requested) {
+    if (plans.length === 0 || plans.some(({ moments }) => moments.includes(moment))) continue;
+    throw recoveryMetricError(moment, plans[0].system, plans[0].workload);
+  }
+}
+
+/**
+ * Rejects a run that has no clients and no horizon, unless the protocol has a recovery condition to end it.
+ */
+function requireEndCondition(
+  protocol: string,
+  requested: readonly string[],
+  system: SystemSpec,
+  workload: WorkloadSpec,
+): void {
+  if (momentsOf(protocol).length > 0) return;
+  for (const moment of requested) throw recoveryMetricError(moment, system, workload);
+  throw new UsageError(
+    `study: ${protocol} needs a workload or a horizon, because it has no recovery condition that would end a run`,
+  );
+}
+
+/**
+ * Rejects run-length options that do not apply: `horizon` if there is a workload, or `operations` and
+ * `warmUp` if there is no workload.
+ */
+function rejectUnusedLengthOptions(
+  { operations, warmUp, horizon }: RunSettings,
+  workload: WorkloadSpec,
+): void {
+  const hasWorkload = hasClients(workload);
+  const idle = Object.entries(hasWorkload ? { horizon } : { operations, warmUp }).find(
+    ([, given]) => given != null,
+  );
+  if (idle !== undefined)
+    throw new UsageError(
+      `study: the ${idle[0]} option has no effect ${hasWorkload ? "with" : "without"} a workload; remove it`,
+    );
+}
+
+/** Default time to wait for a recovery condition after the last fault, in seconds. */
+const RECOVERY_TIMEOUT = 600;
+
+/** Returns the time limit of a run without clients, in simulated seconds, or null for no limit. */
+export function horizonOf(
+  { faults = [] }: SystemSpec,
+  moments: readonly string[],
+  stated: number | null = null,
+): number | null {
+  if (moments.length === 0 || stated !== null) return stated;
+  const last = faults.map(({ when }) =>
+    when.times === "random" ? meanOf(when.mttf) + meanOf(when.mttr) : when.at + (when.lasts ?? 0),
+  );
+  return RECOVERY_TIMEOUT + Math.max(0, ...last);
+}
+
+function warmUpOf(rule: WarmUp | null, fallback: number): number | null {
+  if (rule === null) return fallback;
+  return rule.rule === "fixed" ? rule.operations : null;
+}
+
+/** Describes a warm-up rule for result files and reports. The wording is part of result format 1. */
+export function warmUpText(rule: WarmUp | null): string {
+  if (rule === null)
+    return `fixed: ${MIN_WARM_UP} operations, or those of 3 longest round trips, 4 closed rounds or 5 bursts if more; up to 16 times as many where runs prove too short`;
+  return rule.rule === "fixed" ? `fixed: ${rule.operations} operations` : "MSER-5 on 5 pilots of each point";
+}
+
+/** Parses the output of `warmUpText`. Returns null for the default rule. */
+export function readWarmUpText(text: string): WarmUp | null {
+  const [, operations] = /^fixed: (\d+) operations$/.exec(text) ?? [];
+  if (operations !== undefined) return { rule: "fixed", operations: Number(operations) };
+  return text.startsWith("MSER-5") ? { rule: "mser-5" } : null;
+}
+
+/**
+ * Returns the default warm-up and run length, in operations.
+ *
+ * The warm-up must outlast the empty initial state. For example, at 20,000 requests per second and a round
+ * trip of 200 ms, the first 4,000 requests arrive before any reply.
+ */
+export function defaultLengths(
+  system: SystemSpec,
+  workload: WorkloadSpec,
+  quantiles: readonly number[] = [],
+): { readonly warmUp: number; readonly operations: number } {
+  const { arrivals } = workload;
+  let [warmUp, operations] = [MIN_WARM_UP, MIN_OPERATIONS];
+  if (!hasClients(workload)) return { warmUp: 0, operations: system.network.placement.length };
+  // Measure a recorded trace or a load schedule exactly once, in full.
+  if (arrivals.process === "replay") return { warmUp: 0, operations: arrivals.instants.length };
+  if (arrivals.process === "schedule")
+    return { warmUp: 0, operations: Math.ceil(new LoadSchedule(arrivals).whole) };
+  const { stay, answers } = protocolNamed(system.protocol);
+  if (answers === "decision" && arrivals.process === "closed")
+    return { warmUp: 0, operations: arrivals.clients };
+  if (arrivals.process === "closed") {
+    warmUp = Math.max(warmUp, 4 * arrivals.clients);
+    operations = Math.max(operations, 20 * arrivals.clients);
+  } else {
+    const inFlight = arrivals.rate * (longestRtt(system.network, "sites") + (stay?.(system.settings) ?? 0));
+    const burst = arrivals.process === "on-off" ? arrivals.rate * (arrivals.onMean + arrivals.offMean) : 0;
+    const users = arrivals.process === "mixed" ? arrivals.clients : 0;
+    warmUp = Math.max(warmUp, 3 * inFlight, 5 * burst, 4 * users);
+    operations = Math.max(operations, 5 * inFlight, 20 * burst, 20 * users);
+  }
+  const { caches, autoscaler } = startUpOf(system, workload);
+  // Extend the warm-up to let an autoscaler adapt, but only if no fault could then occur during the warm-up.
+  // If the warm-up is too short for the autoscaler, the diagnosis gives a warning.
+  const scaling =
+    (system.faults ?? []).every(isPermanent) && autoscaler <= MAX_AUTOSCALER_WARM_UP ? autoscaler : 0;
+  warmUp = Math.max(warmUp, caches.warmUp, scaling);
+  operations = Math.max(operations, caches.cycle, scaling);
+  for (const p of quantiles) operations = Math.max(operations, 5 / Math.min(p, 1 - p) - 1e-9);
+  warmUp = Math.max(warmUp, Math.min(operations, WARM_UP_PER_QUEUE * queuesOf(system)));
+  if (arrivals.process !== "closed")
+    ({ warmUp, operations } = coveringFaults({ warmUp, operations }, system, arrivals.rate));
+  return { warmUp: Math.ceil(warmUp), operations: Math.ceil(operations) };
+}
+
+/** Number of requests that a system needs to leave its initial state. */
+interface StartUp {
+  /** Requests to fill the caches (`warmUp`), and requests in one expiry cycle of their entries (`cycle`). */
+  readonly caches: { readonly warmUp: number; readonly cycle: number };
+  /**
+   * Requests until the autoscaler has adapted to the load. Zero for a closed-loop workload, whose rate is
+   * unknown.
+   */
+  readonly autoscaler: number;
+}
+
+export function startUpOf(
+  { protocol, settings }: SystemSpec,
+  { arrivals, keys, popularity }: WorkloadSpec,
+): StartUp {
+  const { fills, adapts } = protocolNamed(protocol);
+  const rate = arrivals.process === "closed" ? Number.POSITIVE_INFINITY : arrivals.rate;
+  const caches = fills?.(settings, { rate, keys, popularity }) ?? [];
+  const longest = (part: "warmUp" | "cycle"): number => Math.max(0, ...caches.map((cache) => cache[part]));
+  return {
+    caches: { warmUp: longest("warmUp"), cycle: longest("cycle") },
+    autoscaler: Number.isFinite(rate) ? rate * (adapts?.seconds(settings) ?? 0) : 0,
+  };
+}
+
+/**
+ * Returns the time limit of a run in simulated seconds, or null for closed-loop workloads and one-time
+ * events.
+ *
+ * The limit is twice the time that the operations take to arrive, plus five times the longest round trip and
+ * service time. An operation that is unfinished at the time limit is stuck in a growing queue. Without the
+ * limit, an overloaded run would keep generating arrivals until the last measured operation was served.
+ */
+export function runTimeLimit(
+  { system, workload, operations }: Pick<PointPlan, "system" | "workload" | "operations">,
+  warmUp: number,
+): number | null {
+  const { arrivals } = workload;
+  if (arrivals.process === "closed" || operations < MIN_STEADY_OPERATIONS) return null;
+  const count = warmUp + operations;
+  const most = count + 6 * Math.sqrt(count) + 10;
+  // A scheduled load can be far below its mean rate, such as at night. Compute the time that the operations
+  // take to arrive from the schedule rather than from the mean.
+  const arrivalTime =
+    arrivals.process === "schedule" ? new LoadSchedule(arrivals).timeOf(most) : most / arrivals.rate;
+  const bursts = arrivals.process === "on-off" ? 10 * (arrivals.onMean + arrivals.offMean) : 0;
+  const stay = protocolNamed(system.protocol).stay?.(system.settings) ?? 0;
+  const slowest = 5 * (longestRtt(system.network, "sites") + stay);
+  return 2 * arrivalTime + bursts + backlogOf(system, workload, count) + slowest;
+}
+
+/**
+ * Returns a generous bound on the seconds needed to drain a replayed trace after its last arrival. Returns 0
+ * for other workloads.
+ */
+function backlogOf(
+  { settings, cpu, disk, network }: SystemSpec,
+  { arrivals }: WorkloadSpec,
+  count: number,
+): number {
+  if (arrivals.process !== "replay" || count > arrivals.instants.length) return 0;
+  const messages = 4 * network.placement.length * (meanOf(cpu.receive) + meanOf(cpu.send));
+  const each = Number(settings.serviceTime ?? 0) + messages + (disk === null ? 0 : meanOf(disk.fsync));
+  return Number.isFinite(each) ? 4 * (count + 20) * each : 0;
+}
+
+/**
+ * Returns the number of parallel queues, such as the servers behind a load balancer or in a sharded store.
+ * Each queue receives only a fraction of the operations, so runs must be longer by this factor.
+ */
+export function queuesOf({ settings, network }: SystemSpec): number {
+  return Math.max(1, Math.min(Number(settings.servers ?? 1), network.placement.length - 1));
+}
+
+/** Estimates the cost of one run as operations times nodes. The scheduler starts expensive points first. */
+export function costOf(plan: PointPlan): number {
+  return (plan.operations + (plan.warmUp ?? plan.operations)) * plan.nodes;
+}
+
+/** Rejects a payload size if no resource or price depends on it. */
+function rejectUnusedPayload({ network, cpu, disk, prices }: SystemSpec, { payload }: WorkloadSpec): void {
+  const mean = meanOf(payload);
+  const charged =
+    network.egress !== null ||
+    network.ingress !== null ||
+    network.pacing === "bbr" ||
+    cpu.perByte > 0 ||
+    prices?.perByte !== undefined ||
+    (disk !== null && disk.bandwidth !== null);
+  if (mean === 0 || charged) return;
+  throw new IdleError(
+    ["payload"],
+    `study: payload ${formatQuantity(mean, "size")} has no effect without a bandwidth or a CPU time per byte; set one of them, or remove the payload`,
+  );
+}
+
+/**
+ * Maximum number of sweep points that a study samples to check that each swept parameter has an effect. This
+ * is also the maximum number of values tried per parameter.
+ */
+const MAX_SAMPLES = 24;
+
+/**
+ * Rejects a swept parameter if changing its value alters neither the system nor the workload at any sampled
+ * point.
+ */
+export function rejectUnusedParameters(points: readonly PointShape[], builder: PointBuilder): void {
+  for (const name of Object.keys(points[0])) {
+    const values = valuesOfParameter(points, name);
+    if (values.length < 2 || hasEffect(name, values, points, builder)) continue;
+    const idle = points
+      .slice(0, MAX_SAMPLES)
+      .filter((point) => !fingerprint(point, builder).startsWith("refused"))
+      .flatMap((point) => idleSettings(builder.system(point), builder.workload(point)))
+      .find((one) => one.name === name);
+    throw new DomainError(
+      `study: swept parameter ${name} must have an effect, got ${values.length} values that change neither the system nor the workload${idle === undefined ? "" : `; ${idle.message}`}`,
+    );
+  }
+}
+
+function hasEffect(
+  name: string,
+  values: readonly PointValue[],
+  points: readonly PointShape[],
+  builder: PointBuilder,
+): boolean {
+  const stride = Math.ceil(points.length / MAX_SAMPLES);
+  const step = Math.ceil(values.length / MAX_SAMPLES);
+  for (let i = 0; i < points.length; i += stride) {
+    const before = fingerprint(points[i], builder);
+    for (let j = 0; j < values.length; j += step) {
+      if (fingerprint({ ...points[i], [name]: values[j] }, builder) !== before) return true;
+    }
+  }
+  return false;
+}
+
+/**
+ * Serializes a point's system and workload for comparison. An invalid point yields its error message, so it
+ * differs from every valid point.
+ */
+function fingerprint(point: PointShape, builder: PointBuilder): string {
+  try {
+    return canonicalJson([builder.system(point), builder.workload(point)]);
+  } catch (error) {
+    // Any other error indicates a bug in the user's function, so rethrow it.
+    if (!(error instanceof DomainError || error instanceof UsageError)) throw error;
+    return `refused: ${show(error.message)}`;
+  }
+}

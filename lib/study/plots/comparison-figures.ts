@@ -1,0 +1,283 @@
+/** Charts of model error and of latency attribution. */
+
+import type { Chart } from "../../charts/chart.ts";
+import type { FigureText } from "../../charts/figure-text.ts";
+import { type AttributionGroup, attributionFigure } from "../../charts/figures/attribution.ts";
+import { type ComparisonPoint, comparisonFigure } from "../../charts/figures/comparison.ts";
+import { type HeatmapCell, heatmapFigure } from "../../charts/figures/heatmap.ts";
+import { refuseUnknown, UsageError, unknownName } from "../../core/errors.ts";
+import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
+import { hasMeans } from "../diagnosis/state.ts";
+import type { Comparison } from "../estimation/comparison.ts";
+import {
+  type MeasureReference,
+  measureInfo,
+  protocolsOf,
+  readMeasure,
+  referenceText,
+  statisticTitle,
+} from "../estimation/metrics.ts";
+import type { StudyResult } from "../results/result.ts";
+import type { RowAttribution, StudyRow } from "../results/row.ts";
+import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
+import {
+  chartText,
+  type FigureWords,
+  type FixedValues,
+  fixedText,
+  modelTitle,
+  parameterTitle,
+  pointText,
+  requireDistinct,
+  requireNumbers,
+  rowsAt,
+  scaleOf,
+  studyTitle,
+  valueLabel,
+  WORD_KEYS,
+} from "./figure-text.ts";
+
+/** Selects the model and the metric that a chart compares. */
+export interface ComparisonChoice {
+  /** The model's ID. Defaults to the first compared model. */
+  readonly model?: string;
+  /**
+   * The metric to compare. Defaults to the study's main metric if the model predicts that metric. Otherwise,
+   * defaults to the first metric that the model predicts.
+   */
+  readonly measure?: string;
+}
+
+interface Chosen {
+  readonly model: string;
+  readonly reference: MeasureReference;
+  readonly tolerance: number;
+}
+
+function chooseComparison(where: string, result: StudyResult, choice: ComparisonChoice): Chosen {
+  const { compared } = result.study;
+  if (compared.length === 0)
+    throw new UsageError(`${where} needs a model to compare, got none; add one with compareWith`);
+  const ids = compared.map((spec) => spec.model.id);
+  const spec = compared.find(({ model }) => model.id === (choice.model ?? ids[0]));
+  if (spec === undefined) throw unknownName(where, "model", String(choice.model), ids);
+  const measures = spec.map.map((m) => referenceText(m.reference));
+  const main = referenceText(result.mainMeasure);
+  const requested =
+    choice.measure === undefined ? undefined : referenceText(readMeasure(where, choice.measure));
+  const wanted = requested ?? (measures.includes(main) ? main : measures[0]);
+  if (!measures.includes(wanted)) throw unknownName(where, "compared metric", wanted, measures);
+  const { tolerance } = spec.map[measures.indexOf(wanted)];
+  const relative = typeof tolerance === "number" ? tolerance : (tolerance.relative ?? 0);
+  return { model: spec.model.id, reference: readMeasure(where, wanted), tolerance: relative };
+}
+
+/** Options of `StudyResult.errorMap`, which charts a model's error over two swept parameters. */
+export interface ErrorMapOptions extends FigureWords, ComparisonChoice {
+  readonly x: string;
+  readonly y: string;
+  readonly at?: FixedValues;
+}
+
+/** Returns the label of a cell that has no relative error. */
+function noteOf({ state }: StudyRow, { unstable }: Comparison): string {
+  if (unstable !== null) return "unstable";
+  return state === "steady" ? "partly answered" : state;
+}
+
+/** Draws a heatmap of a model's relative error over two swept parameters. */
+export function errorMap(result: StudyResult, options: ErrorMapOptions): Chart {
+  const where = "study: errorMap";
+  if (options === null || typeof options !== "object") throw new UsageError(`${where} needs { x, y }`);
+  refuseUnknown(where, "option", Object.getOwnPropertyNames(options), [
+    "x",
+    "y",
+    "at",
+    "model",
+    "measure",
+    ...WORD_KEYS,
+  ]);
+  const rows = rowsAt(where, result, options.at);
+  const [x, y] = [requireNumbers(where, rows, options.x), requireNumbers(where, rows, options.y)];
+  requireDistinct(where, rows, [x, y]);
+  const { model, reference } = chooseComparison(where, result, options);
+  const wanted = referenceText(reference);
+  const cells = rows.map((row): HeatmapCell => {
+    const place = { x: row.point[x] as number, y: row.point[y] as number };
+    const comparison = row.comparisons.find((c) => c.model === model && c.measure === wanted);
+    if (comparison === undefined || comparison.verdict === null) return { ...place, note: "does not apply" };
+    const { verdict, error } = comparison;
+    if (error !== null) return { ...place, value: error, verdict };
+    return { ...place, verdict, note: noteOf(row, comparison) };
+  });
+  const axis = (name: string) => ({
+    name: parameterTitle(name),
+    dimension: result.study.unitOf(name),
+    scale: scaleOf(rows.map((row) => row.point[name] as number)),
+  });
+  const title = studyTitle(
+    result,
+    `error of “${modelTitle(result, model)}” in predicting ${statisticTitle(reference, protocolsOf(rows))}`,
+  );
+  return heatmapFigure({
+    ...chartText(result, options, title, fixedText(result, rows, [x, y]), { model }),
+    x: axis(x),
+    y: axis(y),
+    value: { name: "relative error", kind: "error" },
+    cells,
+  });
+}
+
+/** Options of `StudyResult.comparisonPlot`, which charts predicted against simulated values. */
+export interface ComparisonPlotOptions extends FigureWords, ComparisonChoice {
+  readonly view?: "scatter" | "error";
+}
+
+/**
+ * Plots the predicted against the simulated value, or the relative error, for every steady point that has a
+ * prediction.
+ */
+export function comparisonPlot(result: StudyResult, options: ComparisonPlotOptions): Chart {
+  const where = "study: comparisonPlot";
+  refuseUnknown(where, "option", Object.getOwnPropertyNames(options), [
+    "view",
+    "model",
+    "measure",
+    ...WORD_KEYS,
+  ]);
+  const { model, reference, tolerance } = chooseComparison(where, result, options);
+  const wanted = referenceText(reference);
+  const points = result.rows.flatMap((row): ComparisonPoint[] => {
+    const comparison = row.comparisons.find((c) => c.model === model && c.measure === wanted);
+    const simulated = simulatedAt(row, reference);
+    if (comparison?.prediction == null || comparison.verdict === null || simulated === undefined) return [];
+    const { mean, low, high } = simulated;
+    const label = pointText(result, row.point) || result.study.name;
+    return [
+      { label, simulated: mean, low, high, predicted: comparison.prediction, verdict: comparison.verdict },
+    ];
+  });
+  if (points.length === 0)
+    throw new UsageError(`${where} needs a steady point with a prediction of ${wanted}, got none`);
+  const info = measureInfo(reference.measure, protocolsOf(result.rows));
+  const values = points.flatMap((p) => [p.simulated, p.predicted]);
+  return comparisonFigure({
+    ...chartText(
+      result,
+      options,
+      studyTitle(result, `“${modelTitle(result, model)}” versus simulation`),
+      "",
+      { model },
+    ),
+    quantity: {
+      name: statisticTitle(reference, protocolsOf(result.rows)),
+      dimension: info.dimension,
+      scale: scaleOf(values),
+    },
+    points,
+    tolerance,
+    ...(options.view === undefined ? {} : { view: options.view }),
+  });
+}
+
+/** Options of `StudyResult.attributionPlot`, which charts the components of latency. */
+export interface AttributionPlotOptions extends FigureWords {
+  /** Restricts the chart to points with these parameter values. */
+  readonly at?: FixedValues;
+  /** The model to show beside the simulation. Defaults to the first one that predicts latency components. */
+  readonly model?: string;
+}
+
+/** Legend labels for the latency components in `PARTS`. */
+const COMPONENT_LABELS: Readonly<Record<Part, string>> = {
+  clientPropagation: "client to leader and back",
+  ingress: "ingress link",
+  cpuWait: "CPU wait",
+  cpu: "CPU time",
+  egressWait: "egress wait",
+  egressTransmission: "egress transmission",
+  propagation: "nearest follower",
+  quorumWait: "rest of the quorum",
+  diskWait: "disk wait",
+  disk: "disk write",
+  batchWait: "batch or pipeline wait",
+};
+
+/** Maximum number of components that a chart can distinguish. The smallest ones are merged into "other". */
+const MAX_COMPONENTS = 8;
+
+/** Draws each point's latency as a stacked bar of components, beside the model's prediction of them. */
+export function attributionPlot(result: StudyResult, options: AttributionPlotOptions): Chart {
+  const where = "study: attributionPlot";
+  refuseUnknown(where, "option", Object.getOwnPropertyNames(options), ["at", "model", ...WORD_KEYS]);
+  const rows = rowsAt(where, result, options.at).filter(
+    (row) => row.attribution !== null && hasMeans(row.state),
+  );
+  if (rows.length === 0)
+    throw new UsageError(`${where} needs a steady point from a study run with attribution: true, got none`);
+  const ids = [...new Set(rows.flatMap((row) => Object.keys(row.attribution?.model ?? {})))];
+  const model = options.model ?? ids[0];
+  if (model !== undefined && !ids.includes(model))
+    throw unknownName(where, "model with latency components", model, ids);
+  const varying = parameterNames(rows).filter((name) => new Set(rows.map((row) => row.point[name])).size > 1);
+  const bars = rows.map((row) => ({
+    label:
+      varying.map((name) => valueLabel(result.study, name, row.point[name])).join(", ") || result.study.name,
+    parts: (row.attribution as RowAttribution).parts,
+    model: model === undefined ? undefined : row.attribution?.model[model],
+  }));
+  const title = studyTitle(result, "latency breakdown");
+  return breakdownFigure(
+    chartText(result, options, title, fixedText(result, rows, varying)),
+    bars,
+    varying.map(parameterTitle).join(", "),
+  );
+}
+
+/** The simulated and the predicted latency components of one point, in seconds. */
+export interface BreakdownBar {
+  readonly label: string;
+  readonly parts: RowAttribution["parts"];
+  readonly model: Readonly<Partial<Record<Part, number>>> | undefined;
+  /** Half-width of the confidence interval of the simulated total. */
+  readonly halfWidth?: number | undefined;
+  readonly measured?: AttributionGroup["measured"];
+}
+
+/** Draws stacked bars of latency components. */
+export function breakdownFigure(text: FigureText, bars: readonly BreakdownBar[], groupName = ""): Chart {
+  const size = (part: Part): number =>
+    Math.max(...bars.map(({ parts, model }) => Math.max(parts[part].mean, model?.[part] ?? 0)));
+  const present = PARTS.filter((part) => size(part) > 0);
+  const ranked = [...present].sort((a, b) => size(b) - size(a));
+  const kept =
+    present.length <= MAX_COMPONENTS
+      ? present
+      : present.filter((p) => ranked.indexOf(p) < MAX_COMPONENTS - 1);
+  const labeledComponents = (given: (part: Part) => number): Record<string, number> => {
+    // Rounding can make a component slightly negative.
+    const value = (part: Part): number => Math.max(0, given(part));
+    const parts: Record<string, number> = Object.fromEntries(
+      kept.map((part) => [COMPONENT_LABELS[part], value(part)]),
+    );
+    const rest = present.filter((part) => !kept.includes(part));
+    if (rest.length > 0) parts["other"] = rest.reduce((sum, part) => sum + value(part), 0);
+    return parts;
+  };
+  return attributionFigure({
+    ...text,
+    y: { name: "client latency", dimension: "time" },
+    groups: bars.map(({ label, parts, model, halfWidth, measured = [] }) => {
+      const simulated = labeledComponents((part) => parts[part].mean);
+      const total = Object.values(simulated).reduce((sum, seconds) => sum + seconds, 0);
+      return {
+        label,
+        simulated,
+        measured,
+        ...(model === undefined ? {} : { model: labeledComponents((part) => model[part] ?? 0) }),
+        ...(halfWidth ? { low: Math.max(0, total - halfWidth), high: total + halfWidth } : {}),
+      };
+    }),
+    ...(groupName === "" ? {} : { groupName }),
+  });
+}

@@ -1,0 +1,147 @@
+/** The sentences of a caption that explain a chart's marks, its models, and its missing points. */
+import { chooseUnit, shortened, unitFactor } from "../../charts/axis.ts";
+import { limitsOf, type ModelPoint, type SeriesInput } from "../../charts/figures/series-input.ts";
+import { extent, tickText } from "../../charts/ticks.ts";
+import type { Dimension } from "../../core/units.ts";
+import { hasMeans } from "../diagnosis/state.ts";
+import type { StudyRow } from "../results/row.ts";
+
+/** Returns the sentence that explains the stars, given the names of their experiments. */
+export function starNotes(experiments: readonly string[]): string[] {
+  const names = [...new Set(experiments)].filter((name) => name !== "measured");
+  const which = names.length === 0 ? "" : ` (${names.join(", ")})`;
+  return experiments.length === 0 ? [] : [`Stars are measurements of a real system${which}`];
+}
+
+/** Returns the sentences that explain the points and the stars. */
+export const markNotes = (lines: readonly SeriesInput[]): string[] => [
+  ...(lines.some(({ simulated = [] }) => simulated.length > 0) ? ["Points are simulated"] : []),
+  ...starNotes(
+    lines.flatMap(({ measured = [], measuredName = "measured" }) => measured.map(() => measuredName)),
+  ),
+];
+
+/** A model's line. `label` names its series, and is empty if the chart has only one. */
+export interface ModelLine {
+  readonly title: string;
+  readonly label: string;
+  readonly model: readonly ModelPoint[];
+}
+
+/** Joins items as in `a, b, and c`. */
+export const listed = (items: readonly string[]): string => new Intl.ListFormat("en-US").format(items);
+
+/**
+ * Returns a warning about the measured points that a chart cannot show.
+ *
+ * @param hidden the titles of the metrics that each such point has
+ * @param total the number of measured points, including those that are shown
+ * @param needed the title of the metric that the hidden points lack
+ */
+export function hiddenStarWarnings(
+  hidden: readonly (readonly string[])[],
+  total: number,
+  needed: string,
+): string[] {
+  if (hidden.length === 0) return [];
+  const which = hidden.length === total ? "the measurements" : `${hidden.length} of ${total} measured points`;
+  return [
+    `${which} are not shown, because they have no ${needed}, only ${listed([...new Set(hidden.flat())])}`,
+  ];
+}
+
+/** Formats the range of some counts, such as `3` or `3 to 5`. */
+export const countRange = (counts: readonly number[]): string => [...new Set(extent(counts))].join(" to ");
+
+/** A measured value, as far as a caption describes it. */
+interface Star {
+  readonly low?: number | null;
+  /** Number of runs behind the value. */
+  readonly count?: number;
+}
+
+/**
+ * Fits the method notes of a simulation to the marks that are drawn. The sentence about error bars is dropped
+ * without simulated points, and the error bars of stars get their own.
+ */
+export function barNotes(
+  notes: readonly string[],
+  lines: readonly SeriesInput[],
+  stars: readonly Star[],
+): string[] {
+  const counts = stars.flatMap(({ low, count = 1 }) => (typeof low === "number" ? [count] : []));
+  const repeated = counts.filter((count) => count > 1);
+  const origins = [
+    ...(repeated.length > 0 ? [`are based on ${countRange(repeated)} measured runs`] : []),
+    ...(repeated.length < counts.length ? ["show the reported error"] : []),
+  ];
+  const hasPoints = lines.some(({ simulated = [] }) => simulated.length > 0);
+  const hasRanges = lines.some(({ simulated = [] }) => simulated.some(({ range }) => range !== undefined));
+  return notes.flatMap((note) => {
+    if (!note.startsWith("Error bars show ")) return note;
+    const simulated = stars.length === 0 ? note : note.replace("bars", "bars of simulated points");
+    return [
+      ...(hasPoints ? [simulated] : []),
+      ...(hasRanges ? ["Pale bars show the range of single simulated runs"] : []),
+      ...(origins.length > 0 ? [`Error bars of stars ${origins.join(" or ")}`] : []),
+    ];
+  });
+}
+
+/** An x axis whose unit is already chosen. */
+export interface AxisUnit {
+  readonly dimension: Dimension;
+  readonly unit: string;
+}
+
+/**
+ * Chooses the unit that the x axis and the caption share. Only the swept sizes decide between kB and KiB,
+ * because a curve also has points between them.
+ */
+export function axisUnit(
+  dimension: Dimension,
+  scale: "linear" | "log",
+  lines: readonly SeriesInput[],
+  swept: readonly number[],
+): AxisUnit {
+  const drawn = lines.flatMap(({ simulated = [], measured = [], model = [] }) =>
+    [...simulated, ...measured, ...model].map(({ x }) => x),
+  );
+  return { dimension, unit: chooseUnit(dimension === "size" ? swept : drawn, dimension, scale) };
+}
+
+/** Describes each model: its series, and its saturation points in the unit of the x axis. */
+export function modelNotes(
+  lines: readonly ModelLine[],
+  { dimension, unit }: AxisUnit = { dimension: "one", unit: "" },
+): string[] {
+  const factor = unitFactor("plot", unit, dimension);
+  const limitText = (at: number): string =>
+    `${tickText(shortened(at / factor))} ${unit}`.replace(" 1/s", "/s").trim();
+  return [...new Set(lines.map(({ title }) => title))].map((title) => {
+    const own = [
+      ...new Map(lines.filter((one) => one.title === title).map((one) => [one.label, one])).values(),
+    ];
+    // In a list, `Raft (n = 3)` is easier to read than `Raft, n = 3`.
+    const names = own.map(({ label }) => label.replace(/, (.*)/, " ($1)"));
+    const limits = own.flatMap(({ model }, i) =>
+      limitsOf(model).map((at) => `at ${limitText(at)}${own.length > 1 ? ` for ${names[i]}` : ""}`),
+    );
+    const [whose, link] = names[0] === "" ? ["", ", which"] : [` for ${listed(names)}`, ". It"];
+    const saturation = limits.length === 0 ? "" : `${link} saturates ${listed(limits)}`;
+    return `Lines show the model “${title}”${whose}${saturation}`;
+  });
+}
+
+/** Returns a note that counts the points without a steady state, by state, and says if they are not drawn. */
+export function unsteadyNotes(rows: readonly StudyRow[], isDrawn: (row: StudyRow) => boolean): string[] {
+  const unsteady = rows.filter((row) => !hasMeans(row.state));
+  if (unsteady.length === 0) return [];
+  const states = [...new Set(unsteady.map((row) => row.state))].map(
+    (state) => `${unsteady.filter((row) => row.state === state).length} ${state}`,
+  );
+  const hidden = unsteady.filter((row) => !isDrawn(row)).length;
+  const values = hidden < unsteady.length ? `the simulated values of ${hidden}` : "their simulated values";
+  const effect = hidden === 0 ? "" : `, so ${values} are not shown`;
+  return [`No steady state at ${unsteady.length} of ${rows.length} points (${states.join(", ")})${effect}`];
+}

@@ -1,0 +1,270 @@
+/** Helpers that all charts of a result share: titles and notes, axis scales, and row selection. */
+import { sentences } from "../../charts/caption.ts";
+import { DEFAULT_TITLE, type FigureText, TEXT_KEYS, withOverrides } from "../../charts/figure-text.ts";
+import { isBareValue } from "../../charts/narrow.ts";
+import { extent } from "../../charts/ticks.ts";
+import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts";
+import { canonicalJson } from "../../core/spec/system.ts";
+import { type Dimension, formatQuantity } from "../../core/units.ts";
+import type { Warning } from "../../core/warning.ts";
+import { findProtocol } from "../../protocols/index.ts";
+import { isAboutStalls } from "../diagnosis/product-costs.ts";
+import { hasMeans } from "../diagnosis/state.ts";
+import { type Labeled, mergeWarnings, warningMessages } from "../diagnosis/warning-text.ts";
+import type { PointShape, PointValue } from "../planning/points.ts";
+import { unsafeNotes } from "../results/fault-text.ts";
+import type { StudyResult } from "../results/result.ts";
+import type { StudyRow } from "../results/row.ts";
+import { pointText, valueText } from "../results/row-warnings.ts";
+import { notesOf, parameterNames } from "../tables/estimate-tables.ts";
+
+export { pointText, valueText };
+
+/** Text and size options that a caller may set for a chart. Warnings always come from the result. */
+export type FigureWords = Omit<FigureText, "warning">;
+
+/** The keys of `FigureWords`. They exclude `warning`, so that a caller cannot hide a warning. */
+export const WORD_KEYS: readonly string[] = TEXT_KEYS.filter((key) => key !== "warning");
+
+/** Selects points by parameter. A single value fixes a parameter, and a list keeps several of its values. */
+export type FixedValues = Readonly<Record<string, PointValue | readonly PointValue[]>>;
+
+export function requireParameter(where: string, rows: readonly StudyRow[], name: unknown): string {
+  const names = parameterNames(rows);
+  if (typeof name !== "string" || !names.includes(name))
+    throw unknownName(where, "parameter", String(name), names);
+  return name;
+}
+
+/** Checks that a parameter is numeric in every row, so that it can be an axis. */
+export function requireNumbers(where: string, rows: readonly StudyRow[], name: unknown): string {
+  const known = requireParameter(where, rows, name);
+  const odd = rows.find((row) => typeof row.point[known] !== "number");
+  if (odd !== undefined)
+    throw new DomainError(
+      `${where}: ${known} must be numeric to be used as an axis, got ${show(odd.point[known])}`,
+    );
+  return known;
+}
+
+/** Returns the rows that match `at`. Throws if there are none. */
+export function rowsAt(where: string, result: StudyResult, at: FixedValues = {}): StudyRow[] {
+  for (const name of Object.keys(at)) requireParameter(where, result.rows, name);
+  const rows = result.rows.filter((row) =>
+    Object.entries(at).every(([name, kept]) => [kept].flat().includes(row.point[name])),
+  );
+  if (rows.length === 0)
+    throw new UsageError(
+      `${where}: the "at" option must match at least 1 finished point, got 0 for ${show(canonicalJson(at))}`,
+    );
+  return rows;
+}
+
+/**
+ * Rejects rows that would overlap in a chart because they differ only in parameters that the chart does not
+ * show.
+ */
+export function requireDistinct(where: string, rows: readonly StudyRow[], used: readonly string[]): void {
+  const seen = new Set<string>();
+  for (const row of rows) {
+    const key = canonicalJson(used.map((name) => row.point[name] ?? null));
+    if (!seen.has(key)) {
+      seen.add(key);
+      continue;
+    }
+    const others = parameterNames(rows).filter((name) => !used.includes(name));
+    throw new UsageError(
+      `${where}: the "at" option must select one value of ${others.join(", ")}, for example { at: ${show(canonicalJson(Object.fromEntries(others.map((name) => [name, row.point[name]]))))} }`,
+    );
+  }
+}
+
+/** Additional notes and warnings for a chart. */
+export interface ExtraText {
+  readonly notes?: readonly string[];
+  readonly warning?: readonly string[];
+  /** Limits the notes to this model. By default, they cover all compared models. */
+  readonly model?: string;
+  /** Limits the notes to the models that are drawn as curves. */
+  readonly models?: readonly string[];
+  /** Rewrites the notes about the simulation. */
+  readonly method?: (notes: string[]) => string[];
+}
+
+/** Maximum number of warnings of one kind to show above a chart. */
+const MAX_WARNINGS_PER_KIND = 2;
+
+/**
+ * Returns the warnings for the points whose values the chart shows. The remaining points need no warning,
+ * because the chart marks them as having no steady state.
+ */
+function drawnWarnings(result: StudyResult): string[] {
+  const rows = result.rows.filter(({ state }) => hasMeans(state));
+  const varying = parameterNames(rows).filter((name) =>
+    rows.some(({ point }) => point[name] !== rows[0].point[name]),
+  );
+  return bannerOf(
+    rows.map(({ point, warnings = [] }) => ({ label: pointLabel(result.study, point, varying), warnings })),
+  );
+}
+
+/** Words the warnings of several points for a chart. The names of settings are spelled as words. */
+export const bannerOf = (points: readonly Labeled[], general: readonly Warning[] = []): string[] =>
+  warningMessages(
+    [...general, ...mergeWarnings(points)].filter((warning) => !isAboutStalls(warning)),
+    MAX_WARNINGS_PER_KIND,
+  ).map((message) =>
+    message.replace(/\b[a-z]{2,}(?:[A-Z][a-z]+)+\b/g, parameterTitle).replace(/(?<=\d) 1\/s/g, "/s"),
+  );
+
+/** Returns the caption's note about stalls. It applies to nearly every product, so it gets no banner. */
+export const stallNotes = (rows: readonly { readonly warnings?: readonly Warning[] }[]): string[] =>
+  rows.some(({ warnings = [] }) => warnings.some(isAboutStalls))
+    ? ["No stalls are simulated, so tail latencies are lower bounds"]
+    : [];
+
+/** Builds a chart's title, subtitle, notes, and warnings, and applies the caller's overrides. */
+export function chartText(
+  result: StudyResult,
+  given: FigureWords,
+  fallback: string,
+  fixed: string,
+  { notes = [], warning = [], model, models, method: rewrite = (own) => own }: ExtraText = {},
+): FigureText {
+  const warnings = [
+    ...(result.complete ? [] : [`stopped after ${result.rows.length} of ${result.facts.points} points`]),
+    ...unsafeNotes(result.rows),
+    ...drawnWarnings(result),
+    ...warning,
+  ];
+  const count = result.rows.length;
+  const isPart = result.complete && count < result.facts.points;
+  const drawn = isPart ? [`${count} of ${result.facts.points} points are shown`] : [];
+  const method = methodNotes(
+    result,
+    models ?? (model === undefined ? undefined : [model]),
+    models !== undefined,
+  );
+  return generatedText(given, {
+    title: fallback,
+    fixed,
+    notes: [...drawn, ...notes, ...stallNotes(result.rows), ...rewrite(method)],
+    warnings,
+  });
+}
+
+/** The text that Protolab writes for a chart. `fixed` describes the parameters that do not vary. */
+interface Generated {
+  readonly title: string;
+  readonly fixed: string;
+  readonly notes: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+/** Applies the caller's overrides to generated text. A narrow figure moves the title into its caption. */
+export function generatedText(given: FigureWords, { title, fixed, notes, warnings }: Generated): FigureText {
+  const own = {
+    title,
+    [DEFAULT_TITLE]: title,
+    ...(fixed === "" ? {} : { subtitle: fixed }),
+    note: sentences(notes),
+    ...(warnings.length > 0 ? { warning: warnings } : {}),
+  };
+  const words = Object.entries(given).filter(
+    ([key, value]) => WORD_KEYS.includes(key) && value !== undefined,
+  );
+  return withOverrides(own, Object.fromEntries(words));
+}
+
+/** Rewrites the notes of a result's table for a caption. Only the shown models are named, by their titles. */
+function methodNotes(result: StudyResult, shown: readonly string[] | undefined, isCurve: boolean): string[] {
+  return notesOf(result).flatMap((note) => {
+    const spec = result.study.compared.find(({ model }) => note.startsWith(`${model.id}: `));
+    if (spec === undefined)
+      return capitalized(note.replace(/^± /, isCurve ? "Error bars show " : "Estimates have "));
+    const { id, title } = spec.model;
+    if (shown?.includes(id) === false) return [];
+    // A curve has no verdict, so its tolerance does not matter.
+    const rest = note.slice(id.length + 2);
+    const [, ignored] = rest.split("; the model ignores ");
+    if (!isCurve) return `“${title}”: ${rest}`;
+    return ignored === undefined
+      ? []
+      : `“${title}” ignores ${ignored.split(", ").map(parameterTitle).join(", ")}`;
+  });
+}
+
+/** Capitalizes a sentence, unless it starts with a tag such as `unsafe:`. */
+export const capitalized = (text: string): string =>
+  text.replace(/^[a-z](?!\w*:)/, (first) => first.toUpperCase());
+
+/** Prefixes a chart's title with the study's title, if the study has one. */
+export const studyTitle = ({ study }: StudyResult, text: string): string =>
+  study.title === "study" ? capitalized(text) : `${protocolTitle(study.title)}: ${text}`;
+
+/** Spells a parameter's name as words, such as `service time` for `serviceTime` and `RTT` for `rtt`. */
+export function parameterTitle(name: string): string {
+  return name
+    .replace(/(?<=[a-z\d])[A-Z](?![A-Z])/g, (letter) => ` ${letter.toLowerCase()}`)
+    .replace(/(?<=[a-z])(?=[A-Z])|_/g, " ")
+    .replace(/\b(?:rtt|cpu|gpu|ttl)\b/g, (word) => word.toUpperCase())
+    .replace("utilisation", "utilization");
+}
+
+/** Gives the dimensions of parameters. */
+interface Units {
+  unitOf(parameter: string): Dimension;
+}
+
+/** Spells a protocol's name as its title does, such as `Raft` for `raft`. Other text is returned unchanged. */
+export function protocolTitle(name: string): string {
+  const start = findProtocol(name)?.title.slice(0, name.length) ?? name;
+  return start.toLowerCase().replaceAll(" ", "-") === name ? start : name;
+}
+
+/** Formats a parameter's value for a legend or a caption. */
+export function valueLabel(units: Units, name: string, value: PointValue): string {
+  if (typeof value !== "number")
+    return /^(protocol|system)$/.test(name) ? protocolTitle(String(value)) : String(value);
+  const dimension = units.unitOf(name);
+  return dimension === "one" ? `${value}` : formatQuantity(value, dimension).replace(/ 1\/s$/, "/s");
+}
+
+/** Labels a point by some of its parameters, such as `Raft, n = 3`. */
+export const pointLabel = (units: Units, point: PointShape, names: readonly string[]): string =>
+  names
+    .filter((name) => point[name] !== undefined)
+    .map((name) => {
+      const text = valueLabel(units, name, point[name]);
+      const isBare = typeof point[name] !== "string" || (isBareValue(text) && !text.endsWith(` ${name}`));
+      return isBare ? `${parameterSymbol(name)} = ${text}` : text;
+    })
+    .join(", ");
+
+/** Returns the title of a compared model. */
+export const modelTitle = ({ study }: StudyResult, id: string): string =>
+  study.compared.find(({ model }) => model.id === id)?.model.title ?? id;
+
+/** Returns a parameter's name for legend entries such as `n = 3`. */
+export const parameterSymbol = (name: string): string => (name === "nodes" ? "n" : parameterTitle(name));
+
+/** Describes the parameters that have the same value in all rows shown. */
+export function fixedText(
+  result: StudyResult,
+  rows: readonly StudyRow[],
+  used: readonly (string | null)[],
+): string {
+  const point = rows[0].point;
+  const fixed = Object.entries(point).filter(
+    ([name, value]) => !used.includes(name) && rows.every((row) => row.point[name] === value),
+  );
+  return fixed
+    .map(([name, value]) => `${parameterSymbol(name)} = ${valueLabel(result.study, name, value)}`)
+    .join(", ");
+}
+
+/** Chooses an axis scale. It is logarithmic if the values are positive and span more than a factor of 20. */
+export function scaleOf(values: readonly number[]): "linear" | "log" {
+  const [low, high] = extent(values);
+  return low > 0 && high / low > 20 ? "log" : "linear";
+}

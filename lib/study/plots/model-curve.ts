@@ -1,0 +1,176 @@
+/** Evaluates a model between the swept points, so that a chart shows a smooth curve and its saturation point. */
+import type { ModelPoint } from "../../charts/figures/series-input.ts";
+import type { Dimension } from "../../core/units.ts";
+import { type CompareSpec, type Prediction, predict } from "../estimation/comparison.ts";
+import type { PointShape } from "../planning/points.ts";
+import type { StudyResult } from "../results/result.ts";
+import type { StudyRow } from "../results/row.ts";
+
+/** A model's prediction at one value of the x parameter. */
+export interface Sample {
+  readonly x: number;
+  readonly prediction: Pick<Prediction, "outputs" | "unstable">;
+}
+
+/** The x axis of a curve. */
+export interface CurveAxis {
+  readonly dimension: Dimension;
+  readonly log: boolean;
+  /** Further values that the curve must reach, such as those of measurements. */
+  readonly reach: readonly number[];
+}
+
+/** Number of steps in each stable stretch of a curve. */
+const STEPS = 48;
+/** Number of times that the last step before a saturation point is halved, where the curve is steepest. */
+const HALVINGS = 5;
+/** Relative precision of a saturation point. */
+const PRECISION = 1e-5;
+/** Limit on bisection steps, because an edge at 0 never reaches a relative precision. */
+const MAX_BISECTIONS = 40;
+/** Small counts, such as cluster sizes, are not interpolated, because a sweep skips even sizes on purpose. */
+const SMALL_COUNT = 15;
+
+const kindOf = ({ prediction }: Sample): string =>
+  prediction.outputs !== null ? "stable" : prediction.unstable !== null ? "unstable" : "inapplicable";
+
+const sorted = (samples: readonly Sample[]): Sample[] =>
+  [...new Map(samples.map((sample) => [sample.x, sample])).values()].sort((a, b) => a.x - b.x);
+
+/** Returns the predictions that the rows hold. */
+export function sweptSamples(
+  rows: readonly StudyRow[],
+  { model }: CompareSpec,
+  position: (row: StudyRow) => number,
+): Sample[] {
+  return sorted(
+    rows.flatMap((row) => {
+      const prediction = row.predictions.find((one) => one.model === model.id);
+      return prediction === undefined ? [] : [{ x: position(row), prediction }];
+    }),
+  );
+}
+
+/**
+ * Returns a function that evaluates a compared model at any point. It returns undefined if the system cannot be
+ * built there, or if the study no longer reproduces the rows' predictions, as with a result read from a file.
+ */
+export function evaluatorOf(
+  { study, rows }: StudyResult,
+  spec: CompareSpec,
+): (point: PointShape) => Prediction | undefined {
+  const evaluate = (point: PointShape): Prediction | undefined => {
+    try {
+      return predict(spec, { point, system: study.systemAt(point), workload: study.workloadAt(point) });
+    } catch {
+      // The user's functions need not accept values that were not swept.
+      return undefined;
+    }
+  };
+  const stored = (row: StudyRow): Prediction | undefined =>
+    row.predictions.find(({ model, inapplicable }) => model === spec.model.id && inapplicable === null);
+  const outcomeOf = (one?: Prediction): string => JSON.stringify([one?.outputs, one?.unstable]);
+  const probe = rows.find(stored);
+  return probe && outcomeOf(evaluate(probe.point)) === outcomeOf(stored(probe)) ? evaluate : () => undefined;
+}
+
+/** Samples a compared model along a parameter. Returns only the swept points if another parameter varies too. */
+export function modelSamples(
+  result: StudyResult,
+  rows: readonly StudyRow[],
+  spec: CompareSpec,
+  { name, ...axis }: Omit<CurveAxis, "dimension"> & { readonly name: string },
+): Sample[] {
+  const swept = sweptSamples(rows, spec, (row) => row.point[name] as number);
+  const base = rows[0].point;
+  const isAlone = rows.every(({ point }) =>
+    Object.keys(base).every((k) => k === name || point[k] === base[k]),
+  );
+  if (!isAlone) return swept;
+  const evaluate = evaluatorOf(result, spec);
+  return denseSamples(swept, { ...axis, dimension: result.study.unitOf(name) }, (x) => {
+    const prediction = evaluate({ ...base, [name]: x });
+    return prediction === undefined ? [] : [{ x, prediction }];
+  });
+}
+
+/**
+ * Adds samples between the swept ones, and locates the saturation points. A count or a size takes only whole
+ * values.
+ */
+export function denseSamples(
+  swept: readonly Sample[],
+  { dimension, log, reach }: CurveAxis,
+  evaluate: Sampler["evaluate"],
+): Sample[] {
+  if (swept.every((sample) => kindOf(sample) === "inapplicable")) return sorted(swept);
+  const known = sorted([...[...new Set(reach)].flatMap(evaluate), ...swept]);
+  const isWhole = ["one", "size"].includes(dimension) && swept.every(({ x }) => Number.isInteger(x));
+  if (isWhole && swept.every(({ x }) => x <= SMALL_COUNT)) return known;
+  const between = (from: number, to: number, fraction: number): number => {
+    const x = log && from > 0 ? from * (to / from) ** fraction : from + (to - from) * fraction;
+    return isWhole ? Math.round(x) : x;
+  };
+  const sampler = { evaluate, between };
+  return withEdges(filled(withEdges(known, sampler), sampler), sampler);
+}
+
+interface Sampler {
+  /** Returns the sample at a value, or none if the system cannot be built there. */
+  evaluate(x: number): Sample[];
+  /** Returns the valid value at a fraction of the way from one value to another. */
+  between(from: number, to: number, fraction: number): number;
+}
+
+/** Bisects between neighbors of different kinds, and adds the two samples that enclose each edge. */
+function withEdges(samples: readonly Sample[], { evaluate, between }: Sampler): Sample[] {
+  const edges = samples.slice(1).flatMap((next, i) => {
+    let [low, high] = [samples[i], next];
+    if (kindOf(low) === kindOf(high)) return [];
+    for (let step = 0; step < MAX_BISECTIONS && high.x - low.x > PRECISION * Math.abs(high.x); step++) {
+      const x = between(low.x, high.x, 0.5);
+      const [middle] = x > low.x && x < high.x ? evaluate(x) : [];
+      if (middle === undefined) break;
+      if (kindOf(middle) === kindOf(low)) low = middle;
+      else high = middle;
+    }
+    return [low, high];
+  });
+  return sorted([...samples, ...edges]);
+}
+
+/** Adds evenly spaced samples to each stable stretch, and closer ones toward a saturation point. */
+function filled(samples: readonly Sample[], { evaluate, between }: Sampler): Sample[] {
+  const wanted = new Set<number>();
+  const near = Array.from({ length: HALVINGS }, (_, i) => 0.5 ** (i + 1) / STEPS);
+  const isUnstable = (i: number): boolean => i in samples && kindOf(samples[i]) === "unstable";
+  for (let first = 0, last = 0; first < samples.length; first = ++last) {
+    if (kindOf(samples[first]) !== "stable") continue;
+    while (last + 1 < samples.length && kindOf(samples[last + 1]) === "stable") last++;
+    const fractions = [
+      ...(last - first < STEPS ? Array.from({ length: STEPS - 1 }, (_, i) => (i + 1) / STEPS) : []),
+      ...(isUnstable(first - 1) ? near : []),
+      ...(isUnstable(last + 1) ? near.map((fraction) => 1 - fraction) : []),
+    ];
+    for (const fraction of fractions) wanted.add(between(samples[first].x, samples[last].x, fraction));
+  }
+  for (const { x } of samples) wanted.delete(x);
+  return sorted([...samples, ...[...wanted].flatMap(evaluate)]);
+}
+
+/** Converts samples to a chart's points for one of the model's outputs. */
+export function curveOf(
+  samples: readonly Sample[],
+  output: string,
+): { model: ModelPoint[]; modelGaps: number[] } {
+  const model: ModelPoint[] = [];
+  const modelGaps: number[] = [];
+  for (const { x, prediction } of samples) {
+    const y = prediction.outputs?.[output];
+    if (prediction.unstable !== null)
+      model.push({ x, unstable: prediction.unstable.replace(/^unstable: /, "") });
+    else if (y !== undefined && Number.isFinite(y)) model.push({ x, y });
+    else modelGaps.push(x);
+  }
+  return { model, modelGaps };
+}

@@ -1,0 +1,193 @@
+/** Chooses the default charts for a result, based on its swept parameters. */
+
+import type { Chart } from "../../charts/chart.ts";
+import { SERIES_COLOURS } from "../../charts/palette.ts";
+import { canonicalJson } from "../../core/spec/system.ts";
+import { hasQuantiles, measureInfo, measureTitle, protocolsOf } from "../estimation/metrics.ts";
+import type { PointValue } from "../planning/points.ts";
+import { plotEstimates } from "../results/common.ts";
+import type { StudyResult } from "../results/result.ts";
+import type { StudyRow } from "../results/row.ts";
+import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
+import { listed } from "./figure-notes.ts";
+import { type FixedValues, parameterTitle, rowsAt, studyTitle } from "./figure-text.ts";
+import { type PlotOptions, plot } from "./result-figures.ts";
+
+const MAX_FIGURES = 12;
+const MAX_PANELS = 4;
+const MAX_BARS = 12;
+const MAX_POINTS = 5000;
+const MAX_VALUES = 250;
+
+/** A chart's name and a function that draws it. */
+type Suggestion = readonly [name: string, draw: () => Chart];
+
+/**
+ * Draws the default charts of a result:
+ *
+ * - The main metric over one parameter, with a second parameter as the series. Each combination of the
+ *   remaining parameters gets its own chart.
+ * - Predicted against simulated values, for each model.
+ * - The latency breakdown, if attribution was enabled.
+ *
+ * @param onFailure called if a chart cannot be drawn. Without it, the error is thrown.
+ */
+export function defaultFigures(
+  result: StudyResult,
+  onFailure?: (name: string, error: unknown) => void,
+): Record<string, Chart> {
+  const figures: Record<string, Chart> = {};
+  const shown = downsample(result);
+  for (const [name, draw] of [...alongParameters(shown), ...comparisons(shown), ...attributions(result)]) {
+    try {
+      figures[name] = draw();
+    } catch (error) {
+      if (onFailure === undefined) throw error;
+      onFailure(name, error);
+    }
+  }
+  return figures;
+}
+
+/**
+ * Charts the main metric over the whole sweep. Without a sweep, it shows the mean and the percentiles.
+ */
+export function mainFigure(result: StudyResult): Chart {
+  const shown = downsample(result);
+  const parts = sweepParts(shown);
+  if (parts.length > 0) return wholeSweep(shown, parts);
+  const { rows, warnings, mainMeasure } = result;
+  const { measure } = mainMeasure;
+  const estimate = rows.length === 1 ? rows[0].measures[measure] : null;
+  const name = measureTitle(measure, protocolsOf(rows));
+  return plotEstimates({
+    title: studyTitle(result, name),
+    name: "statistic",
+    metric: { name, dimension: measureInfo(measure, protocolsOf(rows)).dimension },
+    entries: [["mean", estimate], ...Object.entries(estimate?.quantiles ?? {})],
+    warnings,
+  });
+}
+
+/** Returns the parameter for the x axis of a chart that names none, or undefined if nothing varies. */
+export const defaultAxis = (result: StudyResult): string | undefined => sweepParts(result).at(0)?.x;
+
+/** Draws all parts of a sweep as panels or as series. If they do not fit, it draws the first and says so. */
+function wholeSweep(result: StudyResult, parts: readonly PlotOptions[]): Chart {
+  if (parts.length === 1) return plot(result, parts[0]);
+  const { rows } = result;
+  const { at = {}, ...options } = parts[0];
+  const { x, y = "", series } = options;
+  const split = Object.keys(at).filter((name) => [at[name]].flat().length < valuesOf(rows, name).length);
+  const isNumeric = rows.every(({ point }) => typeof point[x] === "number");
+  if (isNumeric && split.length === 1 && split[0] !== series && parts.length <= MAX_PANELS)
+    return result.plot({ ...options, panels: split[0] });
+  const lines = new Set(rows.map(({ point }) => canonicalJson({ ...point, [x]: null })));
+  if (lines.size <= SERIES_COLOURS.length) return result.plot({ x, y: [y] });
+  const count = rowsAt("study: plot", result, at).length;
+  return plot(result, parts[0], [
+    `only ${count} of ${rows.length} points are shown; other values of ${listed(split.map(parameterTitle))} are left out`,
+  ]);
+}
+
+const valuesOf = (rows: readonly StudyRow[], name: string): PointValue[] => [
+  ...new Set(rows.map((row) => row.point[name])),
+];
+
+/**
+ * Downsamples a result that has too many points to plot. It takes the swept parameter with the most values
+ * and keeps an evenly spaced subset of them.
+ */
+function downsample(result: StudyResult): StudyResult {
+  const { rows } = result;
+  if (rows.length <= MAX_POINTS) return result;
+  const lists = parameterNames(rows).map((name) => [name, valuesOf(rows, name)] as const);
+  const [finest, values] = lists.reduce((a, b) => (b[1].length > a[1].length ? b : a));
+  const step = (values.length - 1) / (MAX_VALUES - 1);
+  const kept = new Set(
+    step <= 1 ? values : Array.from({ length: MAX_VALUES }, (_, i) => values[Math.round(i * step)]),
+  );
+  // Inherit everything from the result except its rows.
+  return Object.create(result, {
+    rows: { value: rows.filter((row) => kept.has(row.point[finest])) },
+  }) as StudyResult;
+}
+
+function alongParameters(result: StudyResult): Suggestion[] {
+  const parts = sweepParts(result);
+  const { measure } = result.mainMeasure;
+  return parts
+    .slice(0, MAX_FIGURES)
+    .map((part, i) => [parts.length === 1 ? measure : `${measure}-${i + 1}`, () => result.plot(part)]);
+}
+
+/** Splits a sweep into charts of the main metric, each with one parameter for x and one for the series. */
+function sweepParts(result: StudyResult): PlotOptions[] {
+  const { rows } = result;
+  const reference = { ...result.mainMeasure, statistic: "mean" };
+  const { measure } = reference;
+  const varying = parameterNames(rows).filter((name) => valuesOf(rows, name).length > 1);
+  const numeric = varying.filter((name) => rows.every((row) => typeof row.point[name] === "number"));
+  // The x axis is the rate if it is swept. Otherwise, it is the parameter with the most values, preferably a
+  // numeric one.
+  const finest = (names: readonly string[]): string | undefined =>
+    [...names].sort((a, b) => valuesOf(rows, b).length - valuesOf(rows, a).length)[0];
+  const x = numeric.includes("rate") ? "rate" : (finest(numeric) ?? finest(varying));
+  if (x === undefined || !rows.some((row) => simulatedAt(row, reference) !== undefined)) return [];
+  const [series, ...fixed] = varying.filter((name) => name !== x);
+  const p99 =
+    hasQuantiles(measure) &&
+    rows.some((row) => simulatedAt(row, { measure, statistic: "p99" }) !== undefined);
+  const combinations = new Map<string, Record<string, PointValue>>();
+  for (const row of rows) {
+    const at = Object.fromEntries(fixed.map((name) => [name, row.point[name]]));
+    combinations.set(canonicalJson(at), at);
+  }
+  const parts =
+    series === undefined ? [{}] : splitByPalette(valuesOf(rows, series)).map((list) => ({ [series]: list }));
+  const all: FixedValues[] = [...combinations.values()].flatMap((at) =>
+    parts.map((part) => ({ ...at, ...part })),
+  );
+  return all.map((at) => ({
+    x,
+    y: measure,
+    ...(series === undefined ? {} : { series }),
+    at,
+    ...(p99 ? { quantiles: ["mean", "p99"] } : {}),
+  }));
+}
+
+/**
+ * Splits the series into groups of similar size, one per chart. It uses as few groups as possible such that
+ * every series in a group gets its own color.
+ */
+function splitByPalette(values: readonly PointValue[]): PointValue[][] {
+  const size = Math.ceil(values.length / Math.ceil(values.length / SERIES_COLOURS.length));
+  return Array.from({ length: Math.ceil(values.length / size) }, (_, i) =>
+    values.slice(i * size, (i + 1) * size),
+  );
+}
+
+function comparisons(result: StudyResult): Suggestion[] {
+  const { rows } = result;
+  return result.study.compared.flatMap(({ model, map }): Suggestion[] => {
+    const shown = map.find(({ reference }) =>
+      rows.some(
+        (row) =>
+          simulatedAt(row, reference) !== undefined &&
+          row.comparisons.some((c) => c.model === model.id && c.prediction !== null && c.verdict !== null),
+      ),
+    );
+    if (shown === undefined) return [];
+    const { measure, statistic } = shown.reference;
+    const text = statistic === "mean" ? measure : `${measure}.${statistic}`;
+    return [[`comparison-${model.id}`, () => result.comparisonPlot({ model: model.id, measure: text })]];
+  });
+}
+
+function attributions(result: StudyResult): Suggestion[] {
+  const traced = result.rows.filter((row) => row.attribution !== null);
+  return traced.length > 0 && traced.length <= MAX_BARS
+    ? [["attribution", () => result.attributionPlot()]]
+    : [];
+}

@@ -1,0 +1,65 @@
+/** Builds a table from values that the caller computed, with one unit per column. */
+import { DomainError, refuseUnknown, show } from "../../core/errors.ts";
+import { parseQuantity } from "../../core/units.ts";
+import type { Interval } from "../../statistics/interval.ts";
+import { MISSING } from "./table-text.ts";
+import { type ColumnUnit, digits, intervalText, PERCENT, TextTable } from "./text-table.ts";
+
+/** A cell of `dataTable`: text, a number, an estimate with its confidence interval, or nothing. */
+export type DataCell = string | number | Pick<Interval, "mean" | "low" | "high"> | null | undefined;
+
+const WHERE = "dataTable";
+
+/** Returns the unit in a heading's brackets. Other units than `%` and those of time leave values as they are. */
+function unitOf(heading: string): ColumnUnit {
+  const unit = /\[([^\]]+)\]$/.exec(heading)?.[1] ?? "";
+  if (unit === "%") return PERCENT;
+  const isTime = /^(?:[nuµm]?s|min|h|d|yr)$/.test(unit);
+  return { unit, factor: isTime ? parseQuantity(WHERE, `1 ${unit}`, "time") : 1 };
+}
+
+function cellText(cell: DataCell, heading: string): string {
+  if (cell == null) return MISSING;
+  if (typeof cell === "string") return cell;
+  const unit = unitOf(heading);
+  const numbers = typeof cell === "number" ? [cell] : [cell.mean, cell.low, cell.high];
+  if (!numbers.every(Number.isFinite))
+    throw new DomainError(
+      `${WHERE}: column ${show(heading)} must hold text, finite numbers, or { mean, low, high }, got ${show(cell)}`,
+    );
+  if (typeof cell !== "number")
+    return intervalText(
+      { halfWidth: (cell.high - cell.low) / 2, ...cell } as Interval,
+      unit,
+      unit === PERCENT,
+    );
+  const value = cell / unit.factor;
+  return Math.abs(value) >= 1000 ? value.toFixed(0) : digits(value, 3);
+}
+
+/**
+ * Builds a table with one row per object and one column per key. It displays like the table of a study.
+ *
+ * A heading that ends in `[%]` or in a time unit, such as `[ms]`, converts its column from fractions or
+ * seconds. Numbers are rounded to three significant digits, or to whole numbers from 1000 up. An estimate is
+ * rounded to the precision of its confidence interval.
+ *
+ * @throws DomainError if there are no rows, or if a number is not finite
+ * @example
+ * dataTable([{ policy: "random", "latency [ms]": 0.012345 }]).cells; // => [["random", "12.3"]]
+ */
+export function dataTable(
+  rows: readonly Readonly<Record<string, DataCell>>[],
+  options: { readonly notes?: readonly string[] } = {},
+): TextTable {
+  refuseUnknown(WHERE, "option", Object.keys(options), ["notes"]);
+  if (!Array.isArray(rows) || rows.length === 0)
+    throw new DomainError(`${WHERE}: rows must be a list of at least one object, got ${show(rows)}`);
+  const headings = [...new Set(rows.flatMap((row) => Object.keys(row)))];
+  const columns = headings.map((heading) => {
+    const isText = rows.every((row) => typeof (row[heading] ?? "") === "string");
+    return { heading, align: isText ? "left" : "right" } as const;
+  });
+  const cells = rows.map((row) => headings.map((heading) => cellText(row[heading], heading)));
+  return new TextTable(columns, cells, rows, options.notes);
+}

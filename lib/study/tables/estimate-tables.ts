@@ -1,0 +1,434 @@
+/**
+ * Builds the tables of a study's result: estimates, model comparisons, and latency breakdown.
+ */
+
+import { extent } from "../../charts/ticks.ts";
+import { UsageError } from "../../core/errors.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
+import { type Dimension, formatQuantity } from "../../core/units.ts";
+import { measuredNotes, networkNotes } from "../../input/file-notes.ts";
+import { neverName, readMomentName, timeName } from "../../simulation/recovery-metric-names.ts";
+import { PARTS } from "../../simulation/timed/tracer.ts";
+import type { Interval } from "../../statistics/interval.ts";
+import type { Tolerance } from "../../statistics/verdict.ts";
+import { hasMeans } from "../diagnosis/state.ts";
+import { warningSentences } from "../diagnosis/warning-text.ts";
+import type { Comparison } from "../estimation/comparison.ts";
+import { ignoredBy } from "../estimation/comparison.ts";
+import { pickEstimate } from "../estimation/estimates.ts";
+import {
+  isCountedShare,
+  LATENCY_NAMES,
+  type MeasureReference,
+  measureInfo,
+  measureTitle,
+  protocolsOf,
+  readMeasure,
+  referenceText,
+  SHARE_NAMES,
+  shownReference,
+} from "../estimation/metrics.ts";
+import { MIN_STEADY_OPERATIONS } from "../options.ts";
+import type { PointShape, PointValue } from "../planning/points.ts";
+import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
+import type { StudyResult } from "../results/result.ts";
+import type { StudyRow } from "../results/row.ts";
+import { warningsOf } from "../results/row-warnings.ts";
+import { measuredColumns, measurementNotes, percentileNotes } from "./measured-columns.ts";
+import { type Line, recordsOf } from "./table-lines.ts";
+import {
+  type ColumnUnit,
+  columnUnit,
+  digits,
+  headed,
+  intervalText,
+  PERCENT,
+  plusMinus,
+  signedPercent,
+  type TableColumn,
+  TextTable,
+} from "./text-table.ts";
+
+/** A column with one cell per row. */
+export interface Column extends TableColumn {
+  readonly cells: readonly string[];
+}
+
+export const EMPTY = "";
+
+/** Returns the names of the swept parameters, in sweep order. */
+export function parameterNames(rows: readonly { readonly point: PointShape }[]): string[] {
+  return [...new Set(rows.flatMap((row) => Object.keys(row.point)))];
+}
+
+/**
+ * Returns a row's estimate of a metric, or undefined if it has none, such as a latency without a steady
+ * state.
+ */
+export function simulatedAt(row: StudyRow, reference: MeasureReference): Interval | undefined {
+  const estimate = row.measures[reference.measure];
+  return estimate == null ? undefined : pickEstimate({ [reference.measure]: estimate } as never, reference);
+}
+
+/** Like `simulatedAt`, but falls back to the transient estimate if the row has no steady state. */
+export function simulatedOrTransient(row: StudyRow, reference: MeasureReference): Interval | undefined {
+  return simulatedAt(row, reference) ?? pickEstimate(row.transient as never, reference);
+}
+
+export function parameterColumns(
+  result: StudyResult,
+  rows: readonly { readonly point: PointShape }[],
+): Column[] {
+  return parameterNames(rows).map((name) => {
+    const values = rows.map((row) => row.point[name]);
+    const numbers = values.filter((value): value is number => typeof value === "number");
+    const dimension = result.study.unitOf(name);
+    const unit = columnUnit(dimension, numbers);
+    const text = (value: PointValue | undefined): string =>
+      typeof value === "number" ? parameterText(value, dimension, unit) : String(value ?? EMPTY);
+    const mixed = numbers.length === 0 || dimension === "size" || dimension === "bandwidth";
+    return {
+      heading: mixed ? name : headed(name, unit),
+      align: numbers.length === values.length ? "right" : "left",
+      cells: values.map(text),
+    };
+  });
+}
+
+/**
+ * Formats a parameter value. Sizes and bandwidths span orders of magnitude, so each value gets its own unit.
+ */
+function parameterText(value: number, dimension: Dimension, unit: ColumnUnit): string {
+  if (dimension === "size" || dimension === "bandwidth") return formatQuantity(value, dimension);
+  return digits(value / unit.factor, Number.isInteger(value) ? 12 : 4);
+}
+
+/**
+ * Returns the metrics to show. By default, these are the study's main metrics. If the study is not compared
+ * with a model, the default also includes the p99 latency and the throughput. Measured metrics come last.
+ */
+export function shownMeasures(
+  result: StudyResult,
+  requested: readonly string[] | undefined,
+): MeasureReference[] {
+  const names = requested ?? [...defaultMeasures(result), ...result.measurements.map(({ metric }) => metric)];
+  return [...new Set(names)].map((text) => readMeasure("study: table", text));
+}
+
+function defaultMeasures(result: StudyResult): string[] {
+  const main = result.facts.measures.map(referenceText);
+  if (result.study.compared.length > 0) return main;
+  const { measure } = result.mainMeasure;
+  const p99 = { measure, statistic: "p99" };
+  const tail = result.rows.some((row) => simulatedAt(row, p99) !== undefined) ? [referenceText(p99)] : [];
+  const served = result.rows.some((row) => row.operations >= MIN_STEADY_OPERATIONS) ? ["throughput"] : [];
+  return [...main, ...tail, ...served];
+}
+
+/** Builds the main table: each point's estimates, with each model's prediction, error, and verdict. */
+export function resultTable(
+  result: StudyResult,
+  lines: readonly Line[],
+  references: readonly MeasureReference[],
+  forPrint: () => TextTable,
+): TextTable {
+  const rows = lines.flatMap(({ row }) => row ?? []);
+  // A point that was only measured has no row, so it gets `filler` in the columns of the simulation.
+  const spread = (column: Column, filler = EMPTY): Column => {
+    let next = 0;
+    return { ...column, cells: lines.map(({ row }) => (row === undefined ? filler : column.cells[next++])) };
+  };
+  const firstLatency = references.find(({ measure }) => (LATENCY_NAMES as string[]).includes(measure));
+  const columns = [
+    ...parameterColumns(result, lines),
+    ...references.flatMap((reference) => {
+      const unit = unitOfMeasure(result, lines, reference);
+      const [simulated, ...others] = measureColumns(rows, reference, unit, reference === firstLatency);
+      return [
+        spread(simulated, "not simulated"),
+        ...others.map((column) => spread(column)),
+        ...measuredColumns(lines, referenceText(reference), unit),
+      ];
+    }),
+    ...[stateColumn(rows) ?? [], { heading: "n", cells: rows.map((row) => String(row.replications)) }]
+      .flat()
+      .map((column) => spread(column)),
+  ];
+  const notes = [...new Set([...tableNotes(result), ...percentileNotes(result, references)])];
+  return new TextTable(columns, transposed(columns), recordsOf(lines), notes, { forPrint });
+}
+
+/** Chooses a metric's display unit from its simulated, predicted, and measured values. */
+function unitOfMeasure(result: StudyResult, lines: readonly Line[], reference: MeasureReference): ColumnUnit {
+  if (isCountedShare(reference.measure, protocolsOf(result.rows))) return PERCENT;
+  const text = referenceText(reference);
+  const values = lines.flatMap(({ row, measured }) => [
+    (row && simulatedAt(row, reference))?.mean ?? 0,
+    ...(row?.comparisons ?? []).map(({ measure, prediction }) => (measure === text && prediction) || 0),
+    ...measured.map(({ metric, mean }) => (metric === text ? mean : 0)),
+  ]);
+  return columnUnit(measureInfo(reference.measure, protocolsOf(result.rows)).dimension, values);
+}
+
+export function transposed(columns: readonly Column[]): string[][] {
+  return (columns[0]?.cells ?? []).map((_, i) => columns.map((column) => column.cells[i]));
+}
+
+function titleOf({ measure, statistic }: MeasureReference, rows: readonly StudyRow[]): string {
+  const title = measureTitle(measure, protocolsOf(rows));
+  return statistic === "mean" ? title : `${title} ${statistic}`;
+}
+
+/**
+ * Returns the text of a table cell that has no estimate. For a recovery time, it shows the fraction of runs
+ * that never recovered. For other metrics, it shows the row's state. If the row is steady and just did not
+ * measure the metric, the cell is empty.
+ */
+export function missingEstimateText({ state, measures }: StudyRow, { measure }: MeasureReference): string {
+  const never = readMomentName(measure) === undefined ? null : measures[neverName(measure)];
+  if (never == null || never.mean === 0) return hasMeans(state) ? EMPTY : state;
+  const [mean, low, high] = [never.mean, never.low, never.high].map((share) => digits(100 * share, 2));
+  return `never in ${mean}% of runs (${low} to ${high}%)`;
+}
+
+/**
+ * Returns columns for the fractions of requests that got no reply or were rejected, which latencies exclude.
+ * Omits a column that is zero in every row.
+ */
+function shareColumns(rows: readonly StudyRow[]): Column[] {
+  return SHARE_NAMES.flatMap((name): Column[] => {
+    if (rows.every((row) => !row.measures[name]?.mean)) return [];
+    const cells = rows.map(({ measures: { [name]: share } }) =>
+      share == null ? EMPTY : intervalText(share, PERCENT, true),
+    );
+    return [{ heading: headed(SHARE_HEADINGS[name], PERCENT), cells }];
+  });
+}
+
+const SHARE_HEADINGS = { unansweredShare: "no reply", failedShare: "rejected" } as const;
+
+function measureColumns(
+  rows: readonly StudyRow[],
+  reference: MeasureReference,
+  unit: ColumnUnit,
+  withShares: boolean,
+): Column[] {
+  const text = referenceText(reference);
+  const simulated = rows.map((row) => simulatedAt(row, reference));
+  const models = [...new Set(rows.flatMap((row) => row.comparisons.map((c) => c.model)))];
+  const found = (row: StudyRow, model: string): Comparison | undefined =>
+    row.comparisons.find((c) => c.model === model && c.measure === text);
+  const protocols = protocolsOf(rows);
+  const simulatedColumn: Column = {
+    heading: headed(titleOf(reference, rows), unit),
+    cells: simulated.map((e, i) =>
+      e === undefined ? missingEstimateText(rows[i], reference) : estimateText(e, reference, unit, protocols),
+    ),
+  };
+  const compared = models.filter((model) => rows.some((row) => found(row, model) !== undefined));
+  const columnsOf = (heading: string, list: readonly (Comparison | undefined)[], none: string): Column[] => [
+    { heading, cells: list.map((c) => predictionText(c, unit)) },
+    { heading: "error", cells: list.map((c) => (c?.error == null ? EMPTY : signedPercent(c.error))) },
+    { heading: "verdict", align: "left", cells: list.map((c) => c?.verdict ?? none) },
+  ];
+  const applying = rows.map((row) => row.comparisons.filter((c) => c.measure === text && c.verdict !== null));
+  // If at most one model applies to each row, all models share one set of columns.
+  const modelColumns: Column[] =
+    compared.length > 1 && applying.every(({ length }) => length <= 1)
+      ? [
+          { heading: "model", align: "left", cells: applying.map(([c]) => c?.model ?? EMPTY) },
+          ...columnsOf(
+            "predicted",
+            applying.map(([c]) => c),
+            "no model",
+          ),
+        ]
+      : compared.flatMap((model) =>
+          columnsOf(
+            model,
+            rows.map((row) => found(row, model)),
+            "does not apply",
+          ),
+        );
+  return [simulatedColumn, ...(withShares ? shareColumns(rows) : []), ...modelColumns];
+}
+
+/** Formats an estimate. Quantiles always use the ± notation, even if their intervals are asymmetric. */
+const estimateText = (
+  estimate: Interval,
+  { measure, statistic }: MeasureReference,
+  unit: ColumnUnit,
+  protocols: readonly string[],
+): string =>
+  statistic === "mean"
+    ? intervalText(estimate, unit, isCountedShare(measure, protocols))
+    : plusMinus(estimate.mean, estimate.halfWidth, unit);
+
+function predictionText(comparison: Comparison | undefined, unit: ColumnUnit): string {
+  if (comparison === undefined) return EMPTY;
+  if (comparison.unstable !== null) return "unstable";
+  return comparison.prediction === null ? EMPTY : digits(comparison.prediction / unit.factor);
+}
+
+/** Returns the state column, or null if every point is steady and reached its precision. */
+function stateColumn(rows: readonly StudyRow[]): Column | null {
+  const cells = rows.map((row) => {
+    if (row.state !== "steady") return row.state;
+    return row.precisionReached ? EMPTY : "precision not reached";
+  });
+  return cells.every((cell) => cell === EMPTY) ? null : { heading: "state", align: "left", cells };
+}
+
+export function range(values: readonly number[]): string {
+  const [low, high] = extent(values);
+  return low === high ? String(low) : `${low} to ${high}`;
+}
+
+/** Returns the confidence level, such as `95%`. */
+export const levelText = ({ facts }: StudyResult): string =>
+  `${Number((100 * facts.settings.level).toPrecision(4))}%`;
+
+/** Returns the notes below a table. Unlike a chart's notes, they also explain how input files were parsed. */
+export const tableNotes = (result: StudyResult): string[] => [
+  ...notesOf(result),
+  ...measurementNotes(result),
+  ...warningSentences(warningsOf(result)),
+  ...result.assumptions,
+  ...networkNotes(result.rows).map((note) => `Network file: ${note}`),
+  ...measuredNotes(result.rows),
+];
+
+/**
+ * Returns the notes that a reader needs to interpret the results. If `shown` names a model, omits notes on
+ * other models.
+ */
+export function notesOf(result: StudyResult, shown?: string): string[] {
+  const { rows, facts } = result;
+  const { settings } = facts;
+  const level = levelText(result);
+  const rule = settings.warmUp?.rule === "mser-5" ? "MSER-5" : "fixed";
+  const lengths = rows.every((row) => !hasClients(row.workload))
+    ? "without clients, each lasting until the events being timed had occurred"
+    : `of ${range(rows.map((row) => row.operations))} operations after a warm-up of ${range(rows.map((row) => row.warmUp))} (${rule})`;
+  const notes = [
+    `± ${level} confidence intervals over ${range(rows.map((row) => row.replications))} runs ${lengths}; seed ${settings.seed}`,
+  ];
+  const controlled = rows.filter((row) => row.unadjusted !== undefined).length;
+  if (controlled > 0)
+    notes.push(
+      `Control variates reduce the noise in the mean latencies of ${controlled} of ${rows.length} points; the rows also contain the unadjusted means`,
+    );
+  for (const spec of result.study.compared) {
+    const { model, tolerance, map } = spec;
+    if (shown !== undefined && shown !== model.id) continue;
+    const missing = new Set(
+      rows.flatMap((row) => ignoredBy(row.predictions.find((p) => p.model === model.id))),
+    );
+    const own = map
+      .filter((entry) => entry.tolerance !== tolerance)
+      .map(
+        (entry) =>
+          `, ${toleranceText(entry.tolerance)} for ${shownReference(entry.reference, protocolsOf(rows))}`,
+      );
+    const stated = `${toleranceText(tolerance)}${own.join("")}`;
+    const ignored = missing.size === 0 ? "" : `; the model ignores ${[...missing].join(", ")}`;
+    notes.push(`${model.id}: tolerance ${stated}${ignored}`);
+  }
+  if (rows.some((row) => row.unanswered + row.refused > 0))
+    notes.push("Latencies cover only successful requests");
+  notes.push(...censoringNotes(rows), ...faultNotes(rows), ...unsafeNotes(rows));
+  if (!facts.complete) notes.push(`Stopped early: ${rows.length} of ${facts.points} points finished`);
+  return notes;
+}
+
+/** Returns a note for each recovery condition that some runs did not reach. */
+function censoringNotes(rows: readonly StudyRow[]): string[] {
+  const names = new Set(rows.flatMap(({ measures }) => Object.keys(measures)));
+  const censored = [...names].filter(
+    (name) => readMomentName(name)?.never && rows.some(({ measures }) => (measures[name]?.mean ?? 0) > 0),
+  );
+  return censored.map(
+    (name) =>
+      `${measureInfo(timeName(name)).title}: some runs ended before this event (right-censored), so the fraction of such runs is shown instead of a mean`,
+  );
+}
+
+/** Builds a table with one row for each point, model, and compared metric. */
+export function comparisonTable(result: StudyResult): TextTable {
+  const { rows } = result;
+  const lines = rows.flatMap((row) =>
+    row.comparisons.map((comparison) => ({ row, comparison, point: row.point })),
+  );
+  if (lines.length === 0)
+    throw new UsageError("study: comparison needs a model to compare, got none; add one with compareWith");
+  const references = lines.map(({ comparison }) => readMeasure("study", comparison.measure));
+  const protocols = protocolsOf(rows);
+  const quantity = (value: number | null | undefined, i: number): string =>
+    value == null ? EMPTY : formatQuantity(value, measureInfo(references[i].measure, protocols).dimension);
+  const simulated = lines.map(({ row }, i) => simulatedAt(row, references[i]));
+  const columns: Column[] = [
+    ...parameterColumns(result, lines),
+    {
+      heading: "metric",
+      align: "left",
+      cells: lines.map(({ row }, i) => shownReference(references[i], [row.system.protocol])),
+    },
+    { heading: "simulated", cells: lines.map((l, i) => quantity(simulated[i]?.mean, i) || l.row.state) },
+    { heading: "low", cells: lines.map((_, i) => quantity(simulated[i]?.low, i)) },
+    { heading: "high", cells: lines.map((_, i) => quantity(simulated[i]?.high, i)) },
+    ...shareColumns(lines.map(({ row }) => row)),
+    { heading: "model", align: "left", cells: lines.map((l) => l.comparison.model) },
+    {
+      heading: "predicted",
+      cells: lines.map(({ comparison: c }, i) =>
+        c.unstable === null ? quantity(c.prediction, i) : "unstable",
+      ),
+    },
+    {
+      heading: "error",
+      cells: lines.map(({ comparison: c }) => (c.error === null ? EMPTY : signedPercent(c.error))),
+    },
+    { heading: "verdict", align: "left", cells: lines.map((l) => l.comparison.verdict ?? "does not apply") },
+    {
+      heading: "not modeled",
+      align: "left",
+      cells: lines.map(({ row, comparison }) =>
+        ignoredBy(row.predictions.find(({ model }) => model === comparison.model)).join(", "),
+      ),
+    },
+  ];
+  const records = lines.map(({ row, comparison }, i) => ({
+    point: row.point,
+    ...comparison,
+    simulated: simulated[i] ?? null,
+    state: row.state,
+  }));
+  return new TextTable(columns, transposed(columns), records, tableNotes(result));
+}
+
+/** Builds a table with one column per latency component. Omits components that are zero at every point. */
+export function attributionTable(result: StudyResult): TextTable {
+  const rows = result.rows.filter((row) => row.attribution !== null && hasMeans(row.state));
+  if (rows.length === 0)
+    throw new UsageError(
+      "study: attributionTable needs a steady point from a study run with attribution: true, got none",
+    );
+  const parts = PARTS.filter((part) => rows.some((row) => (row.attribution?.parts[part].mean ?? 0) !== 0));
+  const all = rows.flatMap((row) => parts.map((part) => row.attribution?.parts[part].mean ?? 0));
+  const unit = columnUnit("time", all);
+  const columns: Column[] = [
+    ...parameterColumns(result, rows),
+    ...parts.map((part) => ({
+      heading: headed(part, unit),
+      cells: rows.map((row) => {
+        const time = row.attribution?.parts[part];
+        return time === undefined ? EMPTY : plusMinus(time.mean, time.halfWidth, unit);
+      }),
+    })),
+  ];
+  const records = rows.map((row) => ({ point: row.point, ...row.attribution }));
+  return new TextTable(columns, transposed(columns), records, tableNotes(result));
+}
+
+const toleranceText = (tolerance: Tolerance): string =>
+  typeof tolerance === "number" ? `${Number((100 * tolerance).toPrecision(4))}%` : JSON.stringify(tolerance);

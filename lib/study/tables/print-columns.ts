@@ -1,0 +1,240 @@
+/** Builds the columns of one metric in a table for print: the simulation, the models, and the measurements. */
+import type { Comparison } from "../estimation/comparison.ts";
+import {
+  isCountedShare,
+  type MeasureReference,
+  measureInfo,
+  measureTitle,
+  protocolsOf,
+  referenceText,
+} from "../estimation/metrics.ts";
+import type { StudyResult } from "../results/result.ts";
+import { missingEstimateText, simulatedAt } from "./estimate-tables.ts";
+import { isEstimated, missingPercentile } from "./measured-columns.ts";
+import {
+  fixed,
+  intervalFormat,
+  type PrintValue,
+  percentPoints,
+  sharedDecimals,
+  uncertaintyOf,
+} from "./print-numbers.ts";
+import { type ComparedMeasurement, type Line, labelsOf, measuredAt } from "./table-lines.ts";
+import { type ColumnUnit, columnUnit, PERCENT, roundedUp } from "./text-table.ts";
+
+/** The kinds of columns that a metric can have. */
+export const PARTS = ["simulated", "model", "measured", "error", "verdict"] as const;
+export type Part = (typeof PARTS)[number];
+
+/** A column below a metric's heading. A cell is empty if the line has no such value. */
+export interface PrintColumn {
+  /** The headings from the outermost to the innermost. */
+  readonly path: readonly string[];
+  /** Replaces the path and the metric's unit in formats with one row of headings. */
+  readonly title?: string;
+  /** Replaces the metric's unit in the outermost heading, such as `error (%)`. */
+  readonly quantity?: string;
+  readonly part: Part;
+  readonly cell: (line: Line) => string;
+}
+
+/** The columns of a metric under their common heading, and the sentences that explain them. */
+export interface MetricBlock {
+  /** The heading without its unit. */
+  readonly name: string;
+  readonly heading: string;
+  readonly columns: readonly PrintColumn[];
+  readonly notes: readonly string[];
+  /** The largest distance from an estimate to a bound of its interval, as a fraction of the estimate. */
+  readonly uncertainty: number;
+}
+
+/** The inputs that all metrics of a table share. */
+export interface PrintContext {
+  readonly result: StudyResult;
+  readonly lines: readonly Line[];
+  readonly references: readonly MeasureReference[];
+  readonly headings: Readonly<Record<string, string>>;
+  readonly intervals: boolean;
+  /** The name of each model in headings, by ID. Null if no line has two models, which then share a column. */
+  readonly modelNames: ReadonlyMap<string, string> | null;
+}
+
+/** Capitalizes the first word, unless it is a name with capitals of its own, such as `gRPC`. */
+export const capitalized = (text: string): string =>
+  /^\S+\p{Lu}/u.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
+
+/** Returns a unit as it is printed, such as `µs`. */
+export const unitText = ({ unit }: ColumnUnit): string => (unit === "us" ? "µs" : unit);
+
+/** Appends a unit to a heading, as in `Latency (ms)`. */
+export const withUnit = (heading: string, unit: ColumnUnit): string =>
+  unit.unit === "" ? heading.replace(/ \[(.+)\]$/, " ($1)") : `${heading} (${unitText(unit)})`;
+
+/** Returns a line's comparisons of a metric with the models that apply to it. */
+export const applying = ({ row }: Line, metric: string): Comparison[] =>
+  (row?.comparisons ?? []).filter(({ measure, verdict }) => measure === metric && verdict !== null);
+
+/** A model's column. A column that all models share has no name. */
+interface ModelColumn {
+  readonly name: string | undefined;
+  readonly at: (line: Line) => Comparison | undefined;
+}
+
+function modelColumns({ modelNames }: PrintContext, metric: string): ModelColumn[] {
+  if (modelNames === null) return [{ name: undefined, at: (line) => applying(line, metric)[0] }];
+  return [...modelNames].map(([id, name]) => ({
+    name,
+    at: (line) => applying(line, metric).find(({ model }) => model === id),
+  }));
+}
+
+const errorText = (error: number | null | undefined): string => (error == null ? "" : percentPoints(error));
+
+/** Returns the columns of errors: against each experiment, or else of the simulation against each model. */
+function errorColumns(
+  models: readonly ModelColumn[],
+  labels: readonly string[],
+  metric: string,
+): PrintColumn[] {
+  const column = (
+    path: readonly string[],
+    title: string,
+    error: (line: Line) => number | null | undefined,
+  ): PrintColumn => ({
+    path,
+    title,
+    part: "error",
+    cell: (line) => errorText(error(line)),
+  });
+  if (labels.length === 0)
+    return models.map(({ name, at }) =>
+      column(
+        ["Error (%)", ...(name === undefined ? [] : [name])],
+        name === undefined ? "Error (%)" : `Error vs. ${name} (%)`,
+        (line) => at(line)?.error,
+      ),
+    );
+  return labels.flatMap((label) => {
+    const suffix = labels.length === 1 ? "(%)" : `vs. ${label} (%)`;
+    const found = (line: Line): ComparedMeasurement | undefined => measuredAt(line, metric, label);
+    return [
+      column(["Simulated"], `Simulation error ${suffix}`, (line) => found(line)?.error),
+      ...models.map(({ name = "Model", at }) =>
+        column(
+          [name],
+          `${name} error ${suffix}`,
+          (line) => found(line)?.predictions.find(({ model }) => model === at(line)?.model)?.error,
+        ),
+      ),
+    ].map((one) => ({ ...one, quantity: `error ${suffix}` }));
+  });
+}
+
+function metricTitle({ measure, statistic }: MeasureReference, protocols: readonly string[]): string {
+  const title = measureTitle(measure, protocols);
+  return statistic === "mean" ? capitalized(title) : `${statistic === "p50" ? "Median" : statistic} ${title}`;
+}
+
+/** Whether an event never occurred, so that only an upper bound is known. */
+const isUnseen = ({ mean, low, high }: PrintValue): boolean => mean === 0 && low === 0 && (high ?? 0) > 0;
+
+/** Returns one note with the highest bound of all the events that never occurred. */
+function unseenNotes(name: string, values: readonly PrintValue[], unit: ColumnUnit): string[] {
+  const bound = values.filter(isUnseen).reduce((most, { high }) => Math.max(most, high ?? 0), 0);
+  const suffix = unit === PERCENT ? "%" : ` ${unitText(unit)}`.trimEnd();
+  return bound === 0
+    ? []
+    : [`${name}: 0 means none seen, at most ${roundedUp(bound / unit.factor)}${suffix}`];
+}
+
+/** Chooses one unit for all statistics of a metric, so that a mean and a percentile can be compared. */
+function unitOf({ result, lines, references }: PrintContext, measure: string): ColumnUnit {
+  const protocols = protocolsOf(result.rows);
+  if (isCountedShare(measure, protocols)) return PERCENT;
+  const values = references
+    .filter((reference) => reference.measure === measure)
+    .flatMap((reference) =>
+      lines.flatMap(({ row, measured }) => [
+        (row && simulatedAt(row, reference))?.mean ?? 0,
+        ...measured.map(({ metric, mean }) => (metric === referenceText(reference) ? mean : 0)),
+      ]),
+    );
+  const predicted = lines.flatMap((line) => applying(line, measure).map(({ prediction }) => prediction ?? 0));
+  return columnUnit(measureInfo(measure, protocols).dimension, [...values, ...predicted]);
+}
+
+const verdictColumn = ({ name, at }: ModelColumn): PrintColumn => ({
+  path: ["Verdict", ...(name === undefined ? [] : [name])],
+  part: "verdict",
+  cell: (line) => at(line)?.verdict ?? "",
+});
+
+/** Returns every column that a metric can have. The caller chooses among them. */
+export function metricBlock(context: PrintContext, reference: MeasureReference): MetricBlock {
+  const { result, lines, headings, intervals } = context;
+  const metric = referenceText(reference);
+  const protocols = protocolsOf(result.rows);
+  const labels = labelsOf(lines, metric);
+  const simulated = ({ row }: Line): PrintValue | undefined => row && simulatedAt(row, reference);
+  const sources = [simulated, ...labels.map((label) => (line: Line) => measuredAt(line, metric, label))];
+  const valuesOf = (source: typeof simulated): PrintValue[] => lines.flatMap((line) => source(line) ?? []);
+  const all = sources.flatMap(valuesOf);
+  const unit = unitOf(context, reference.measure);
+  const scaled = ({ mean, low, high }: PrintValue): PrintValue => ({
+    mean: mean / unit.factor,
+    low: low === null ? null : low / unit.factor,
+    high: high === null ? null : high / unit.factor,
+  });
+  const models = modelColumns(context, metric);
+  const predicted = lines.flatMap((line) =>
+    applying(line, metric).flatMap(({ prediction }) => prediction ?? []),
+  );
+  const decimals = sharedDecimals(
+    (all.length > 0 ? all : predicted.map((mean) => ({ mean, low: null, high: null }))).map(scaled),
+  );
+  const estimates = (source: typeof simulated, missing: (line: Line) => string): PrintColumn["cell"] => {
+    const format = intervalFormat(valuesOf(source).map(scaled), decimals);
+    return (line) => {
+      const value = source(line);
+      if (value === undefined) return missing(line);
+      return intervals && !isUnseen(value)
+        ? format(scaled(value))
+        : fixed(value.mean / unit.factor, decimals);
+    };
+  };
+  const prediction = (value: number | null | undefined): string =>
+    value === undefined ? "" : value === null ? "unstable" : fixed(value / unit.factor, decimals);
+  const columns: PrintColumn[] = [
+    {
+      path: ["Simulated"],
+      part: "simulated",
+      cell: estimates(simulated, ({ row }) =>
+        row && isEstimated(result, reference) ? missingEstimateText(row, reference) : "",
+      ),
+    },
+    ...models.map(
+      ({ name = "Model", at }): PrintColumn => ({
+        path: [name],
+        part: "model",
+        cell: (line) => prediction(at(line)?.prediction),
+      }),
+    ),
+    ...labels.map(
+      (label, i): PrintColumn => ({
+        path: [label === "measured" ? "Measured" : label],
+        part: "measured",
+        cell: estimates(sources[i + 1], () => ""),
+      }),
+    ),
+    ...errorColumns(models, labels, metric),
+    ...models.map(verdictColumn),
+  ];
+  const name = headings[metric] ?? metricTitle(reference, protocols);
+  const missing = missingPercentile(result, reference);
+  const notes = [
+    ...unseenNotes(name, all, unit),
+    ...(missing === undefined ? [] : [`${name} was not simulated, because ${missing.cause}`]),
+  ];
+  return { name, heading: withUnit(name, unit), columns, notes, uncertainty: uncertaintyOf(all) };
+}

@@ -1,0 +1,77 @@
+/** Formats a table's cells as Markdown or CSV. */
+import type { TableColumn } from "./text-table.ts";
+
+/** Marks a cell of a printed table that has no value. */
+export const MISSING = "–";
+
+/** Returns a column's heading together with those of its groups, for formats with one row of headings. */
+const fullHeading = (column: TableColumn): string =>
+  column.fullHeading ?? [...(column.groups ?? []), column.heading].join(", ");
+
+/** Returns the rows of headings. A group's heading appears above the first of its columns. */
+export function headingRows(columns: readonly TableColumn[]): string[][] {
+  const depth = Math.max(0, ...columns.map(({ groups = [] }) => groups.length));
+  const above = Array.from({ length: depth }, (_, level) => {
+    const paths = columns.map(({ groups = [] }) => groups.slice(0, level + 1).join("\n"));
+    return columns.map(({ groups = [] }, i) => (paths[i] === paths[i - 1] ? "" : (groups[level] ?? "")));
+  });
+  return [...above, columns.map(({ heading }) => heading)];
+}
+
+/**
+ * Prefixes an apostrophe to strings that a spreadsheet would execute as formulas, such as `=1+2` or
+ * `@SUM(A1)`. See OWASP, "CSV Injection".
+ */
+function escapeFormula(text: string): string {
+  return /^[=+\-@\t\r]./s.test(text) && !Number.isFinite(Number(text)) ? `'${text}` : text;
+}
+
+/** Formats one CSV field. Null is an empty field, and an empty string is `""`. */
+export function csvField(value: number | string | boolean | null): string {
+  if (value === null) return "";
+  // Preserve negative zero, which `String` would print as "0".
+  if (typeof value === "number") return Object.is(value, -0) ? "-0" : String(value);
+  if (typeof value === "boolean") return String(value);
+  const text = escapeFormula(value);
+  return text === "" || /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}
+
+/** The forms of an interval in a cell, and the headings of the CSV columns for their parts. */
+const INTERVALS = [
+  [/^(\S+) ± (\S+)$/, ["±"]],
+  [/^(\S+) \[(\S+), (\S+)\]$/, ["low", "high"]],
+] as const;
+
+/** Returns the table as CSV. An interval gets separate columns, so that spreadsheets see numbers. */
+export function csvTable(columns: readonly TableColumn[], cells: readonly (readonly string[])[]): string {
+  const forms = columns.map((_, i) => INTERVALS.find(([form]) => cells.some((row) => form.test(row[i]))));
+  const header = columns
+    .map(fullHeading)
+    .flatMap((heading, i) => [heading, ...(forms[i]?.[1] ?? []).map((part) => `${heading} ${part}`)]);
+  const rows = cells.map((row) =>
+    row.flatMap(
+      (cell, i) => forms[i]?.[0].exec(cell)?.slice(1) ?? [cell, ...(forms[i]?.[1] ?? []).map(() => "")],
+    ),
+  );
+  return [header, ...rows]
+    .map(
+      (row) => `${row.map((text) => csvField(text === "" || text === MISSING ? null : text)).join(",")}\r\n`,
+    )
+    .join("");
+}
+
+const markdownText = (text: string): string =>
+  text.replace(/[\\|*_`<$~]|\](?=\()/g, "\\$&").replace(/\s+/g, " ");
+
+/** Returns the table in GitHub's Markdown, with each note as a paragraph below it. */
+export function markdownTable(
+  columns: readonly TableColumn[],
+  cells: readonly (readonly string[])[],
+  notes: readonly string[],
+): string {
+  const line = (texts: readonly string[]): string => `| ${texts.map(markdownText).join(" | ")} |`;
+  const rule = columns.map(({ align }) => (align === "left" ? ":--" : "--:"));
+  return [[columns.map(fullHeading), rule, ...cells].map(line).join("\n"), ...notes.map(markdownText)].join(
+    "\n\n",
+  );
+}

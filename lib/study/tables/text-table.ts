@@ -1,0 +1,327 @@
+/** Renders tables as aligned text, HTML, LaTeX, Markdown, CSV, or JSON, and formats the numbers in them. */
+import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
+import { escapeHtml } from "../../charts/export/html.ts";
+import { type FigureWidth, pixelsOf } from "../../charts/page-width.ts";
+import { refuseUnknown, show, UsageError } from "../../core/errors.ts";
+import type { Dimension } from "../../core/units.ts";
+import type { Interval } from "../../statistics/interval.ts";
+import { saveTable } from "../export/save-table.ts";
+import { latexTable, PAGE_WIDTH } from "./latex-layout.ts";
+import { csvTable, headingRows, markdownTable } from "./table-text.ts";
+
+/** A table column's heading and alignment. Columns are right-aligned by default. */
+export interface TableColumn {
+  /** The heading in formats with one row of headings. Defaults to the groups followed by the heading. */
+  readonly fullHeading?: string;
+  readonly heading: string;
+  readonly align?: "left" | "right";
+  /** Headings that this column shares with its neighbors, from the outermost to the innermost. */
+  readonly groups?: readonly string[];
+  /** Whether the column identifies the rows. Such columns are repeated if a wide table is split. */
+  readonly isKey?: boolean;
+}
+
+/** Options of a table's `latex`, `markdown`, and `save` methods. */
+export interface TableFileOptions {
+  /** The width that LaTeX may use: `"column"`, `"two columns"`, or a length. Defaults to a one-column page. */
+  readonly width?: FigureWidth;
+  /** Whether to print the note below the table. Defaults to true. */
+  readonly note?: boolean;
+}
+
+/** The relation of a table to its layout for print. */
+interface PrintLayout {
+  /** The one note that a table for print shows instead of all its notes. */
+  readonly footnote?: string;
+  /** Builds the table that LaTeX, Markdown, and CSV show instead of this one. */
+  readonly forPrint?: () => TextTable;
+}
+
+/** Points per CSS pixel, reduced by 5% because the columns of USENIX and ACM are narrower than `"column"`. */
+const POINTS_PER_PIXEL = 0.75 * 0.95;
+
+function readFileOptions(
+  where: string,
+  options: TableFileOptions,
+): { readonly points: number; readonly note: boolean } {
+  refuseUnknown(where, "option", Object.keys(options), ["width", "note"]);
+  const { width, note = true } = options;
+  return { points: width === undefined ? PAGE_WIDTH : POINTS_PER_PIXEL * pixelsOf(where, width), note };
+}
+
+/** Makes an array display as a table in consoles and notebooks. It otherwise remains a plain array. */
+export function shownAs<Row>(rows: Row[], table: () => TextTable): Row[] {
+  const text = (): string => table().toString();
+  return Object.defineProperties(rows, {
+    [inspect.custom]: { value: text },
+    [RICH_DISPLAY]: { value: () => ({ "text/html": table().html(), "text/plain": text() }) },
+  });
+}
+
+/**
+ * A printable table of results. Text and HTML show rounded numbers, while `toJSON` returns full precision in
+ * SI units with stable field names.
+ */
+export class TextTable {
+  readonly columns: readonly TableColumn[];
+  readonly cells: readonly (readonly string[])[];
+  /** Notes to show below the table. */
+  readonly notes: readonly string[];
+  private readonly records: readonly object[];
+  readonly #layout: PrintLayout;
+
+  constructor(
+    columns: readonly TableColumn[],
+    cells: readonly (readonly string[])[],
+    records: readonly object[],
+    notes: readonly string[] = [],
+    layout: PrintLayout = {},
+  ) {
+    this.#layout = layout;
+    this.columns = columns;
+    this.cells = cells;
+    this.records = records;
+    this.notes = notes;
+  }
+
+  private get shownNotes(): readonly string[] {
+    const { footnote } = this.#layout;
+    return footnote === undefined ? this.notes : [footnote].filter((note) => note !== "");
+  }
+
+  private get printed(): TextTable {
+    return this.#layout.forPrint?.() ?? this;
+  }
+
+  /** Returns the table as aligned text, with one line per row. */
+  toString(): string {
+    const { columns, cells, shownNotes: notes } = this;
+    const head = headingRows(columns);
+    const widths = columns.map((_, i) =>
+      [...head, ...cells].reduce((widest, row) => Math.max(widest, [...row[i]].length), 0),
+    );
+    const pad = (text: string, i: number): string => {
+      const space = " ".repeat(widths[i] - [...text].length);
+      return columns[i].align === "left" ? text + space : space + text;
+    };
+    const line = (texts: readonly string[]): string => texts.map(pad).join("  ").trimEnd();
+    const rule = widths.map((width) => "-".repeat(width)).join("  ");
+    const body = [...head.map(line), rule, ...cells.map(line)];
+    return [...body, ...(notes.length > 0 ? ["", ...notes] : [])].join("\n");
+  }
+
+  /** Returns the table as HTML. */
+  html(): string {
+    const cell = (tag: "th" | "td", text: string, i: number): string =>
+      `<${tag} style="text-align:${this.columns[i].align ?? "right"}">${escapeHtml(text)}</${tag}>`;
+    const row = (tag: "th" | "td", texts: readonly string[]): string =>
+      `<tr>${texts.map((text, i) => cell(tag, text, i)).join("")}</tr>`;
+    const head = headingRows(this.columns)
+      .map((texts) => row("th", texts))
+      .join("");
+    const notes = this.shownNotes.map((note) => `<p class="note">${escapeHtml(note)}</p>`).join("\n");
+    return `<table class="protolab-table">\n<thead>${head}</thead>\n<tbody>\n${this.cells
+      .map((texts) => row("td", texts))
+      .join("\n")}\n</tbody>\n</table>${notes === "" ? "" : `\n${notes}`}`;
+  }
+
+  /** Returns the table as LaTeX for `\input`, sized to fit the page. The document needs `\usepackage{booktabs}`. */
+  latex(options: TableFileOptions = {}): string {
+    const { points, note } = readFileOptions("table.latex", options);
+    const { printed } = this;
+    return latexTable(printed, (note && printed.#layout.footnote) || "", points);
+  }
+
+  /** Returns the table as Markdown. */
+  markdown(options: Pick<TableFileOptions, "note"> = {}): string {
+    const { note } = readFileOptions("table.markdown", options);
+    const { columns, cells, shownNotes } = this.printed;
+    return markdownTable(columns, cells, note ? shownNotes : []);
+  }
+
+  /** Returns the table as CSV, with the numbers rounded as in print and without notes. */
+  csv(): string {
+    const { columns, cells } = this.printed;
+    return csvTable(columns, cells);
+  }
+
+  /**
+   * Writes the table in the format of the file's extension (`.tex`, `.md`, or `.csv`), and returns the path.
+   *
+   * @throws UsageError for another extension; DataError if the file cannot be written
+   */
+  async save(file: string, options: TableFileOptions = {}): Promise<string> {
+    readFileOptions("table.save", options);
+    const format = /\.(tex|md|csv)$/i.exec(file)?.[1].toLowerCase();
+    if (format === undefined)
+      throw new UsageError(`table.save: file must end with .tex, .md, or .csv, got ${show(file)}`);
+    return saveTable(
+      file,
+      format === "tex" ? this.latex(options) : format === "md" ? this.markdown(options) : this.csv(),
+    );
+  }
+
+  /** Returns the rows at full precision, in SI units. */
+  toJSON(): readonly object[] {
+    return this.records;
+  }
+
+  /** Prints the table to standard output. */
+  print(): void {
+    console.log(this.toString());
+  }
+
+  [inspect.custom](): string {
+    return this.toString();
+  }
+
+  [RICH_DISPLAY](): Readonly<Record<string, unknown>> {
+    return { "text/html": this.html(), "text/plain": this.toString() };
+  }
+}
+
+/** Renders a summary above its supporting table, as both text and HTML. */
+export const withTable = (
+  summary: string,
+  table: TextTable,
+): { readonly text: string; readonly html: string } => ({
+  text: `${summary}\n\n${table}`,
+  html: `${summary
+    .split("\n")
+    .map((line) => `<p>${escapeHtml(line)}</p>`)
+    .join("\n")}\n${table.html()}`,
+});
+
+/** Display units for each dimension with their SI factors, largest first. */
+const DISPLAY_UNITS: { readonly [D in Dimension]: readonly (readonly [string, number])[] } = {
+  time: [
+    ["s", 1],
+    ["ms", 1e-3],
+    ["us", 1e-6],
+    ["ns", 1e-9],
+  ],
+  size: [
+    ["GiB", 1024 ** 3],
+    ["MiB", 1024 ** 2],
+    ["KiB", 1024],
+    ["B", 1],
+  ],
+  bandwidth: [
+    ["Gbit/s", 1e9],
+    ["Mbit/s", 1e6],
+    ["kbit/s", 1e3],
+    ["bit/s", 1],
+  ],
+  rate: [["1/s", 1]],
+  timePerByte: [["ns/B", 1e-9]],
+  one: [["", 1]],
+};
+
+/** The display unit of a column, with its size in SI units. */
+export interface ColumnUnit {
+  readonly unit: string;
+  readonly factor: number;
+}
+
+/** The unit of every column of counted fractions, whose one-sided bounds are always percentages. */
+export const PERCENT: ColumnUnit = { unit: "%", factor: 0.01 };
+
+/**
+ * Chooses a column's display unit. It takes the median of the nonzero absolute values, and picks the largest
+ * unit in which that median is at least 1.
+ */
+export function columnUnit(dimension: Dimension, values: readonly number[]): ColumnUnit {
+  const ladder = DISPLAY_UNITS[dimension];
+  const sizes = values.map(Math.abs).filter((value) => value > 0);
+  sizes.sort((a, b) => a - b);
+  const median = sizes[Math.floor(sizes.length / 2)] ?? 0;
+  const [unit, factor] = ladder.find(([, size]) => median >= size) ?? ladder[ladder.length - 1];
+  return { unit, factor };
+}
+
+/** Appends the unit to a heading, as in `rate [1/s]`. */
+export function headed(name: string, { unit }: ColumnUnit): string {
+  return unit === "" ? name : `${name} [${unit}]`;
+}
+
+/**
+ * Formats a number to the given significant digits. Only very large and very small numbers use an exponent.
+ */
+export function digits(value: number, significant = 4): string {
+  const text = Number(value.toPrecision(significant)).toString();
+  return text.includes("e") ? value.toExponential(significant - 1) : text;
+}
+
+/**
+ * Formats an estimate and its half-width, such as `12.34 ± 0.56`. The half-width determines the number of
+ * digits.
+ */
+export function plusMinus(mean: number, halfWidth: number, { factor }: ColumnUnit): string {
+  const [value, half] = [mean / factor, halfWidth / factor];
+  // Treat floating-point noise as zero width. For example, a saturated link is 100% busy in every run.
+  if (half <= 1e-9 * Math.abs(value)) return `${digits(value, 5)} ± 0`;
+  // Show two significant digits of the half-width, but at most six of the value.
+  const maxDecimals = 5 - Math.floor(Math.log10(Math.max(Math.abs(value), half)));
+  const decimals = Math.min(12, Math.max(0, Math.min(1 - Math.floor(Math.log10(half)), maxDecimals)));
+  const shown = half.toFixed(decimals);
+  return `${value.toFixed(decimals)} ± ${Number(shown) === 0 ? digits(half, 1) : shown}`;
+}
+
+/**
+ * An interval is printed with ± only if it is nearly symmetric. Its midpoint may differ from the estimate by
+ * at most this fraction of the half-width.
+ */
+const MAX_ASYMMETRY = 0.1;
+
+/**
+ * Formats an estimate with its confidence interval in one of these forms:
+ *
+ * - `12.34 ± 0.56` if the interval is roughly symmetric.
+ * - `2.4 (0.4 to 8.4)` if it is not.
+ * - `none seen; at most 0.03%` if no event was observed.
+ * - `all; at least 99.97%` if the event occurred in every trial.
+ *
+ * @param isShare whether the estimate is a fraction of trials, whose one-sided bounds are shown as
+ *   percentages
+ * @param isOutward whether the bounds of an asymmetric interval are rounded outward, as in tables for print
+ */
+export function intervalText(
+  { mean, low, high, halfWidth }: Interval,
+  unit: ColumnUnit,
+  isShare = false,
+  isOutward = false,
+): string {
+  if (mean === 0 && low === 0 && high > 0) {
+    const { unit: name, factor } = isShare ? PERCENT : unit;
+    const suffix = name === "%" ? name : name === "1/s" ? "/s" : ` ${name}`.trimEnd();
+    return `none seen; at most ${roundedUp(high / factor)}${suffix}`;
+  }
+  if (isShare && mean === 1 && high === 1 && low < 1)
+    return `all; at least ${digits(100 - Number(roundedUp(100 * (1 - low))), 12)}%`;
+  if (Math.abs(low + high - 2 * mean) <= 2 * MAX_ASYMMETRY * halfWidth)
+    return plusMinus(mean, halfWidth, unit);
+  const [value, from, to] = [mean, low, high].map((end) => end / unit.factor);
+  const ends = isOutward ? [-ceiling(-from, 3), ceiling(to, 3)] : [from, to];
+  return `${digits(value, 3)} (${ends.map((end) => digits(end, 3)).join(" to ")})`;
+}
+
+/** Rounds a number up to the given significant digits. */
+function ceiling(value: number, significant: number): number {
+  if (value === 0 || !Number.isFinite(value)) return value;
+  const step = 10 ** (Math.floor(Math.log10(Math.abs(value))) + 1 - significant);
+  return Math.ceil(value / step - 1e-9) * step;
+}
+
+/** Rounds an upper bound up to two significant digits. */
+export function roundedUp(value: number): string {
+  return digits(ceiling(value, 2), 2);
+}
+
+/**
+ * Formats a fraction as a signed percentage, such as `+1.2%`. Shows three significant digits but at most two
+ * decimals, because simulations are no more precise than that. Errors from a million percent have an exponent.
+ */
+export function signedPercent(share: number): string {
+  const value = Math.round(100 * Number((100 * share).toPrecision(3))) / 100;
+  return `${value > 0 ? "+" : ""}${Math.abs(value) >= 1e6 ? value.toExponential(1) : value}%`;
+}

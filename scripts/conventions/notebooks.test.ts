@@ -1,0 +1,43 @@
+/** Checks that every shipped notebook opens on its answer and has no raw output. See CONTRIBUTING.md. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { type Cell, joined, type MultilineText, readNotebook } from "../../lib/notebook/notebook-file.ts";
+import { findingsOf, keyChartOf, summaryPartOf } from "../../lib/notebook/summary-outputs.ts";
+import { notebookFiles } from "../test-runner/parts.ts";
+
+/** Text that a reader should never see, with the reason. */
+const RAW: readonly (readonly [RegExp, string])[] = [
+  [/\b\d+ of \d+ points$/m, "a progress line"],
+  [/\d\.\d{9}/, "an unrounded number"],
+  [/\b(?:NaN|undefined|Infinity)\b|\[object /, "a raw value"],
+  [/\d %/, "a space before a percent sign"],
+  [/\d 1\/s\b/, "a rate that is not written as 2000/s"],
+];
+
+/** Returns the text that a cell shows, without its code. */
+function shownBy(cell: Cell): string[] {
+  if (cell.cell_type !== "code") return [joined(cell.source)];
+  return cell.outputs.map((output) =>
+    joined(
+      ("data" in output ? output.data["text/plain"] : "text" in output ? output.text : "") as MultilineText,
+    ),
+  );
+}
+
+for (const file of notebookFiles())
+  test(`${file} opens on its answer`, () => {
+    const notebook = readNotebook(file);
+    const [title, first] = notebook.cells;
+    assert.match(joined(title.source), /^# .*\?\n\n[^\n]{1,330}$/, "a question and one short paragraph");
+    const parts =
+      first.cell_type === "code" ? first.outputs.map((output) => summaryPartOf(output)?.part) : [];
+    assert.deepEqual(parts, ["chart", "findings", "equation"]);
+    assert.ok(keyChartOf(notebook), "the key chart has a static image");
+    assert.match(shownBy(first)[2], /\S/, "the summary has an equation");
+    const findings = findingsOf(notebook);
+    assert.ok(findings.length >= 2 && findings.length <= 5, `${findings.length} findings`);
+    for (const finding of findings) assert.match(finding, /^.{20,220}\.$/);
+    for (const text of notebook.cells.flatMap(shownBy))
+      for (const [pattern, reason] of RAW)
+        assert.doesNotMatch(text, pattern, `${reason}: ${pattern.exec(text)}`);
+  });
