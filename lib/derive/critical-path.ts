@@ -43,7 +43,7 @@ function namesOf(messages: readonly TraceMessage[]): string[] {
 }
 
 /** Keeps the part of a trace from `from` to `to`, starting at time 0 and stretched by `factor`. */
-function cut(
+export function cut(
   trace: SpaceTime,
   kept: readonly TraceMessage[],
   from: number,
@@ -72,7 +72,7 @@ function cut(
 }
 
 /** Returns the chain of messages from the request to `last` along which no count ever decreases. */
-function chainTo(
+export function chainTo(
   last: number,
   first: number,
   messages: readonly TraceMessage[],

@@ -19,7 +19,7 @@ const SHORTFALL = 0.85;
  *
  * @returns the number of requests that the protocol serves per idle latency, or null if only resources limit it
  */
-async function inFlightLimit(structure: Structure): Promise<number | null> {
+export async function inFlightLimit(structure: Structure): Promise<number | null> {
   const { subject, typical, behavior } = structure.screened;
   const equations = exactEquations(structure, null);
   const slower = (factor: number): Point => ({

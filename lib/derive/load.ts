@@ -108,7 +108,7 @@ function inBursts(screened: Screened, given: Point, run: number): Meter {
 }
 
 /** Names each node's role. Without roles from the protocol, the leader or the entry node stands apart. */
-function rolesAt(subject: Subject, point: Point): string[] {
+export function rolesAt(subject: Subject, point: Point): string[] {
   const { protocol } = subject;
   const system = systemAt(subject, point);
   const { clients } = workloadAt(subject, point);
@@ -142,7 +142,7 @@ interface MeasuredLoad {
  * Returns the nodes that are as busy as the busiest, within sampling error. The maximum of noisy values alone
  * would overestimate the load.
  */
-function busiestAmong(nodes: readonly number[], work: (node: number) => Measured): number[] {
+export function busiestAmong(nodes: readonly number[], work: (node: number) => Measured): number[] {
   const all = nodes.map(work);
   const top = Math.max(...all.map(({ value }) => value));
   const noise = Math.sqrt(mean(all.map(({ error }) => error ** 2)));

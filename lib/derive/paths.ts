@@ -129,7 +129,7 @@ interface Candidate {
 }
 
 /** A long path or one with special cases is harder to read. An approximate one is less safe to extrapolate. */
-const priceOf = (form: Form): number =>
+export const priceOf = (form: Form): number =>
   PART_PRICE *
   Object.values(form).reduce(
     (sum, { parts, isExact }) =>
@@ -138,7 +138,7 @@ const priceOf = (form: Form): number =>
   );
 
 /** Returns the relative error at each target, less its sampling error. */
-const errorsOf = (paths: readonly Candidate[], targets: readonly Target[]): number[] =>
+export const errorsOf = (paths: readonly Candidate[], targets: readonly Target[]): number[] =>
   targets.map(({ latency: { value, error } }, i) =>
     Math.max(
       0,
@@ -147,7 +147,7 @@ const errorsOf = (paths: readonly Candidate[], targets: readonly Target[]): numb
   );
 
 /** Improves a set of paths by adding, removing, or replacing one path at a time. */
-function improved(
+export function improved(
   paths: readonly Candidate[],
   candidates: readonly Candidate[],
   targets: readonly Target[],

@@ -27,7 +27,7 @@ const PRECISION = 0.015;
 const EVENT_BUDGET = 1.5e5;
 
 /** Returns the wait of each request in a single queue with a constant service time (Lindley's recursion). */
-function idealWaits(gaps: readonly number[], service: number): number[] {
+export function idealWaits(gaps: readonly number[], service: number): number[] {
   let wait = 0;
   return gaps.map((gap, i) => {
     wait = i === 0 ? 0 : Math.max(0, wait + service - gap);
@@ -39,7 +39,7 @@ function idealWaits(gaps: readonly number[], service: number): number[] {
  * Estimates the mean of `ys`, using `xs` as a control variate with mean `known`. The standard error includes the
  * uncertainty of the slope.
  */
-function controlled(xs: readonly number[], ys: readonly number[], known: number): Interval {
+export function controlled(xs: readonly number[], ys: readonly number[], known: number): Interval {
   const n = xs.length;
   const spread = sampleVariance([...xs]) * (n - 1);
   const { m, b } = spread > 0 ? linearRegression(xs.map((x, i) => [x, ys[i]])) : { m: 0, b: mean([...ys]) };
@@ -50,7 +50,7 @@ function controlled(xs: readonly number[], ys: readonly number[], known: number)
 }
 
 /** Returns the number of requests in a run: many per idle latency, and more where queues are long. */
-function requestsFor({ idleLatency, fullRate, messages }: Expected, rate: number): number {
+export function requestsFor({ idleLatency, fullRate, messages }: Expected, rate: number): number {
   const affordable = Math.max(160, EVENT_BUDGET / (messages + 1));
   return Math.ceil(
     Math.max(Math.min(affordable, 160 + 40 / (1 - rate / fullRate) ** 2), 10 * rate * idleLatency),
@@ -63,7 +63,7 @@ function requestsFor({ idleLatency, fullRate, messages }: Expected, rate: number
  * @param seconds if not null, requests are grouped by when they end, into periods of this length. Each batch
  *   then holds whole rounds.
  */
-function batchesOf(
+export function batchesOf(
   gaps: readonly number[],
   latencies: readonly number[],
   seconds: number | null,

@@ -84,7 +84,7 @@ async function simulated(
   };
 }
 
-function ignoredFeatures(model: AnyModel, system: SystemSpec, workload: WorkloadSpec): string[] {
+export function ignoredFeatures(model: AnyModel, system: SystemSpec, workload: WorkloadSpec): string[] {
   const { cpu, disk, faults = [] } = system;
   const varies = (specs: readonly (SystemSpec["cpu"]["send"] | undefined)[]): boolean =>
     specs.some((spec) => spec !== undefined && distributionFrom(spec).variance > 0);
@@ -98,7 +98,11 @@ function ignoredFeatures(model: AnyModel, system: SystemSpec, workload: Workload
   ];
 }
 
-function warningsOf(at: OperatingPoint, validation: Validation, ignored: readonly string[]): Warning[] {
+export function warningsOf(
+  at: OperatingPoint,
+  validation: Validation,
+  ignored: readonly string[],
+): Warning[] {
   const { commitLatency, simulated: seen, error, utilization } = at;
   const time = (seconds: number): string => formatQuantity(seconds, "time");
   const messages = [

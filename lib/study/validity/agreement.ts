@@ -126,7 +126,7 @@ export async function checkPoint(
   };
 }
 
-function findingOf(
+export function findingOf(
   { reference, output, tolerance }: Claim,
   prediction: Prediction,
   { diagnosis, replications, control, plan }: PointOutcome,

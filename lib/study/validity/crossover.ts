@@ -74,7 +74,7 @@ interface Prepared {
 const pointsOf = (sides: Prepared["sides"], name: string, value: number): PointShape[] =>
   sides.map(({ point }) => ({ ...point, [name]: value }));
 
-function prepare(from: Subject, given: Span, options: CrossoverOptions): Prepared {
+export function prepare(from: Subject, given: Span, options: CrossoverOptions): Prepared {
   checkOptions(WHERE, options, ["between", "models", "margin"]);
   const fineness = readFineness(WHERE, options, { grid: 5, refine: 32 });
   const margin = checkFraction(WHERE, "margin", options.margin ?? 0.1);
@@ -172,7 +172,7 @@ export async function findCrossover(
  * Whether the winner may change between two values. Next to a tie, bisection continues only while the winner's
  * lead is wide, because a closer value would be another tie.
  */
-function isOpen(a: Duel, b: Duel): boolean {
+export function isOpen(a: Duel, b: Duel): boolean {
   if (a.winner === b.winner) return false;
   if (a.winner !== null && b.winner !== null) return true;
   const [won, tied] = a.winner === null ? [b, a] : [a, b];
@@ -212,7 +212,7 @@ function checkWorkloads(
 }
 
 /** Returns the range of rates up to the higher capacity, so that it includes the overload of the other side. */
-async function upToCapacity(
+export async function upToCapacity(
   on: Simulator,
   from: Subject,
   span: Span,
@@ -228,7 +228,7 @@ async function upToCapacity(
  * @returns a warning if commit latency is compared, but leaves out more of the client latency on one side
  * @throws DomainError if a model predicts only commit latency, and that is not the latency that clients see
  */
-async function checkMeaning(
+export async function checkMeaning(
   on: Simulator,
   sides: readonly Side[],
   models: readonly SideModel[],

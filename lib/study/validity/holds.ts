@@ -120,7 +120,7 @@ function once<Given extends number[], T>(compute: (...given: Given) => T): (...g
 }
 
 /** Searches every line of the grid. The lines along the first parameter come first. */
-function searchGrid(
+export function searchGrid(
   axes: readonly Axis[],
   check: (x: number, y: number) => Promise<Checked>,
 ): Promise<Line[]> {
@@ -141,7 +141,7 @@ function searchGrid(
 }
 
 /** Whether a point between two neighbors could locate a boundary better. */
-function isOpen({ row: a }: Checked, { row: b }: Checked): boolean {
+export function isOpen({ row: a }: Checked, { row: b }: Checked): boolean {
   // If the model is too high at one point and too low at the next, its error may pass through zero.
   if (a.verdict === b.verdict) return a.verdict === "outside" && (a.error ?? 0) * (b.error ?? 0) < 0;
   if (a.verdict !== "undecided" && b.verdict !== "undecided")
@@ -153,7 +153,7 @@ function isOpen({ row: a }: Checked, { row: b }: Checked): boolean {
 }
 
 /** Traces the first point outside some of the boundaries, or the closest miss if the model holds nowhere. */
-async function traceBoundaries(
+export async function traceBoundaries(
   on: Simulator,
   claim: Claim,
   lines: readonly Line[],
@@ -181,7 +181,7 @@ async function traceBoundaries(
 }
 
 /** Picks the model, the metric, and the tolerance. */
-function claimOf(from: Subject, points: readonly PointShape[], options: ValidityOptions): Claim {
+export function claimOf(from: Subject, points: readonly PointShape[], options: ValidityOptions): Claim {
   const spec = modelOf(from, points, options.model);
   const { id, outputs } = spec.model;
   const usual = spec.map[0]
