@@ -8,7 +8,7 @@ import { Command, CommanderError, Help, type Option } from "commander";
 import { DataError, UsageError } from "../lib/core/errors.ts";
 import { useKillable } from "../lib/runs/killable.ts";
 import type { ModelQuery } from "../lib/scenario/model-query.ts";
-import { protolabVersion } from "../lib/study/version.ts";
+import { protolabVersion } from "../lib/study/export/version.ts";
 import type { CheckFlags } from "./commands/check.ts";
 import { toUsageError } from "./commands/command-errors.ts";
 import type { CoverageFlags } from "./commands/coverage.ts";

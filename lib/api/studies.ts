@@ -19,9 +19,22 @@ export {
   type TraceImportOptions,
 } from "../scenario/import-traces.ts";
 export * from "../scenario/index.ts";
-export type { JobOptions, JobProgress } from "../study/backends/job-options.ts";
 export { loadStudyFile, type StudyFile } from "../study/backends/study-file.ts";
-export { claim } from "../study/claim.ts";
+export { balancerTheory } from "../study/comparison/balancer-theory.ts";
+export type {
+  ComparableModel,
+  CompareOptions,
+  CompareSpec,
+  Comparison,
+  Prediction,
+} from "../study/comparison/comparison.ts";
+export {
+  type PriceOptions,
+  type RentedMachine,
+  rentedMachine,
+  rentedMachines,
+  withPrices,
+} from "../study/costs/prices.ts";
 export {
   type DayAnswer,
   type DayMeasure,
@@ -29,26 +42,12 @@ export {
   type DayPartAnswer,
   simulateDay,
 } from "../study/day/simulate-day.ts";
+export type { DeriveOptions } from "../study/derive-study.ts";
 export type { Derivation, PathDiagramOptions } from "../study/derived/derivation.ts";
-export type { DeriveOptions } from "../study/derived/derive-study.ts";
 export { formulaTable } from "../study/derived/formula-table.ts";
 export type { Bottleneck } from "../study/diagnosis/diagnose.ts";
 export type { LoadState } from "../study/diagnosis/state.ts";
-export { balancerTheory } from "../study/estimation/balancer-theory.ts";
-export type {
-  ComparableModel,
-  CompareOptions,
-  CompareSpec,
-  Comparison,
-  Prediction,
-} from "../study/estimation/comparison.ts";
 export type { Estimate, Estimates } from "../study/estimation/estimates.ts";
-export {
-  type MeasureName,
-  type MeasureReference,
-  quantileLabel,
-  quantileOfLabel,
-} from "../study/estimation/metrics.ts";
 export {
   type AvailabilityOptions,
   AvailabilityResult,
@@ -92,7 +91,13 @@ export {
 export { bibtex } from "../study/export/references.ts";
 export type { ExportedFiles, ExportOptions as StudyExportOptions } from "../study/export/result-export.ts";
 export type { RowExportOptions } from "../study/export/row-export.ts";
-export type { RunOptions, RunSettings, WarmUp } from "../study/options.ts";
+export {
+  type MeasureName,
+  type MeasureReference,
+  quantileLabel,
+  quantileOfLabel,
+} from "../study/metrics/metrics.ts";
+export { type Overlay, type OverlayEntry, type OverlayOptions, overlay } from "../study/overlay.ts";
 export {
   compareDesigns,
   type DesignDifference,
@@ -101,6 +106,8 @@ export {
 } from "../study/paired/designs.ts";
 export type { DesignComparison } from "../study/paired/result.ts";
 export type { DifferenceOptions } from "../study/paired/session.ts";
+export type { JobOptions, JobProgress } from "../study/planning/job-options.ts";
+export type { RunOptions, RunSettings, WarmUp } from "../study/planning/options.ts";
 export type { Axes, NumericPoint, PointShape, PointValue } from "../study/planning/points.ts";
 export type {
   AttributionPlotOptions,
@@ -109,27 +116,17 @@ export type {
   ErrorMapOptions,
 } from "../study/plots/comparison-figures.ts";
 export { type ModelSweep, type ModelSweepRow, sweepModel } from "../study/plots/model-sweep.ts";
-export { type Overlay, type OverlayEntry, type OverlayOptions, overlay } from "../study/plots/overlay.ts";
 export type { BreakdownPlotOptions, CdfPlotOptions } from "../study/plots/replayed-plots.ts";
 export type { PlotOptions } from "../study/plots/result-figures.ts";
 export type { LatencyThroughputOptions, TailPlotOptions } from "../study/plots/standard-plots.ts";
 export type { SweepPlotOptions } from "../study/plots/sweep-options.ts";
 export type { TimelinePlotOptions } from "../study/plots/timeline-plot.ts";
-export {
-  type PriceOptions,
-  type RentedMachine,
-  rentedMachine,
-  rentedMachines,
-  withPrices,
-} from "../study/prices.ts";
+export { claim } from "../study/presentation/claim.ts";
+export type { Result } from "../study/presentation/common.ts";
 export type { ProgressReport } from "../study/progress/progress.ts";
 export { type ProgressLine, useProgressLines } from "../study/progress/progress-line.ts";
-export type { KneeRequest, KneeRow, ModelledKnee } from "../study/results/capacity.ts";
-export type { Result } from "../study/results/common.ts";
 export { faultText } from "../study/results/fault-text.ts";
 export type { Measurement, MeasurementOptions } from "../study/results/measurements.ts";
-export { PointResult, Replay, type ReplayOptions } from "../study/results/replay.ts";
-export { type RunFacts, StudyResult } from "../study/results/result.ts";
 export type { RowAttribution, StudyRow } from "../study/results/row.ts";
 export { TimeSample } from "../study/results/time-sample.ts";
 export type { ParameterEffect, RangeEnd } from "../study/sensitivity/effects.ts";
@@ -142,6 +139,9 @@ export type { Targets } from "../study/sizing/requirements.ts";
 export type { SizingAnswer, SizingCost, SizingScenario, TriedCandidate } from "../study/sizing/result.ts";
 export type { Price, SizingOptions } from "../study/sizing/smallest.ts";
 export { Study, type StudyDefinition, study } from "../study/study.ts";
+export { type RunFacts, StudyResult } from "../study/study-result.ts";
+export type { KneeRequest, KneeRow, ModelledKnee } from "../study/sweep/capacity.ts";
+export { PointResult, Replay, type ReplayOptions } from "../study/sweep/replay.ts";
 export { type DataCell, dataTable } from "../study/tables/data-table.ts";
 export type { TableOptions } from "../study/tables/study-table.ts";
 export type { TableColumn, TableFileOptions, TextTable } from "../study/tables/text-table.ts";

@@ -6,7 +6,7 @@ import { workload } from "../core/spec/workloads.ts";
 import { campaign } from "../fuzzing/campaign.ts";
 import type { Operation } from "../simulation/protocol.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
-import { measureTitle } from "../study/estimation/metrics.ts";
+import { measureTitle } from "../study/metrics/metrics.ts";
 import { study } from "../study/study.ts";
 import { ServiceStation } from "./balancing/service-station.ts";
 import { defineProtocol } from "./define-protocol.ts";

@@ -7,8 +7,8 @@ import {
   ignoredBy,
   predict,
   readCompare,
-} from "../study/estimation/comparison.ts";
-import { LATENCY_NAMES } from "../study/estimation/metrics.ts";
+} from "../study/comparison/comparison.ts";
+import { LATENCY_NAMES } from "../study/metrics/metrics.ts";
 import type { PointPlan } from "../study/planning/plan.ts";
 import type { PointShape } from "../study/planning/points.ts";
 import { formulasReading } from "../study/sizing/protocol-formulas.ts";

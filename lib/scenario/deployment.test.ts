@@ -7,9 +7,9 @@ import { readGraph } from "../core/services/read-graph.ts";
 import { networks } from "../core/spec/networks.ts";
 import { workload } from "../core/spec/workloads.ts";
 import { services } from "../protocols/services/describe-services.ts";
-import { machineCost } from "../study/run-cost.ts";
+import { machineCost } from "../study/costs/run-cost.ts";
+import { placementText } from "../study/sizing/zones.ts";
 import { study } from "../study/study.ts";
-import { placementText } from "../study/zones.ts";
 import { scenario } from "./scenario.ts";
 import { readSystem } from "./systems.ts";
 

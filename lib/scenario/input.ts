@@ -12,7 +12,7 @@ import type { FileRecords } from "../input/record-file.ts";
 import { buildSystem } from "../protocols/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { usualOf } from "../simulation/shared-settings.ts";
-import { MAX_OPERATIONS, type RunOptions, type WarmUp } from "../study/options.ts";
+import { MAX_OPERATIONS, type RunOptions, type WarmUp } from "../study/planning/options.ts";
 import {
   faultDefaults,
   splitPaths,

@@ -2,7 +2,7 @@
 import { UsageError } from "../core/errors.ts";
 import { valueAt } from "../core/services/paths.ts";
 import { productIndex } from "../products/index.ts";
-import type { JobOptions } from "../study/backends/job-options.ts";
+import type { JobOptions } from "../study/planning/job-options.ts";
 import type { PointShape } from "../study/planning/points.ts";
 import type { StudyQuestion } from "../study/presets.ts";
 import { isPathOf } from "./deployment.ts";

@@ -4,7 +4,7 @@ import { show, UsageError } from "../core/errors.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import type { OwnSystemBuilder } from "../protocols/define-protocol.ts";
 import { registerProtocol } from "../protocols/registry.ts";
-import type { RunOptions } from "../study/options.ts";
+import type { RunOptions } from "../study/planning/options.ts";
 import type { PointShape, PointValue } from "../study/planning/points.ts";
 import type { StudyDefinition } from "../study/study.ts";
 import { defaultModels } from "./default-models.ts";

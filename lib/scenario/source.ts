@@ -5,9 +5,9 @@
 import { UsageError } from "../core/errors.ts";
 import { type Dimension, formatQuantity, parseQuantity, SI_UNIT } from "../core/units.ts";
 import { ownProtocol } from "../protocols/registry.ts";
-import { JOB_KEYS } from "../study/backends/job-options.ts";
-import { referenceText } from "../study/estimation/metrics.ts";
-import type { RunOptions } from "../study/options.ts";
+import { referenceText } from "../study/metrics/metrics.ts";
+import { JOB_KEYS } from "../study/planning/job-options.ts";
+import type { RunOptions } from "../study/planning/options.ts";
 import type { PointShape, PointValue } from "../study/planning/points.ts";
 import type { StudyQuestion } from "../study/presets.ts";
 import { readRequirements, type Targets } from "../study/sizing/requirements.ts";

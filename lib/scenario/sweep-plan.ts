@@ -5,7 +5,7 @@ import { readParameter } from "../core/settings/parameters.ts";
 import { storedKey } from "../core/settings/preferred-names.ts";
 import { type Settings, without } from "../core/settings/setting-texts.ts";
 import { parseQuantity } from "../core/units.ts";
-import type { RunOptions } from "../study/options.ts";
+import type { RunOptions } from "../study/planning/options.ts";
 import { gridFactors, type PointShape, type PointValue } from "../study/planning/points.ts";
 import { type Study, study } from "../study/study.ts";
 import { readAxis } from "./axis-text.ts";

@@ -6,7 +6,7 @@ import { refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { canonicalJson } from "../core/spec/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import type { DayOptions } from "./day/setup.ts";
-import type { DeriveOptions } from "./derived/derive-study.ts";
+import type { DeriveOptions } from "./derive-study.ts";
 import type { DifferenceOptions } from "./paired/session.ts";
 import type { GridFactor, PointShape } from "./planning/points.ts";
 import type { StudyPresets, StudyQuestion } from "./presets.ts";
@@ -108,7 +108,7 @@ export class StudyAnalyses {
   }
 
   async derive(options: DeriveOptions) {
-    const { deriveFrom } = await import("./derived/derive-study.ts");
+    const { deriveFrom } = await import("./derive-study.ts");
     const { study } = this;
     if (!isObject(options)) throw new UsageError(`derive: options must be an object, got ${show(options)}`);
     const [first = {}] = study.points();

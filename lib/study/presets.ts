@@ -1,7 +1,7 @@
 /** Connects a study to the scenario that it was created from. */
-import type { CompareSpec } from "./estimation/comparison.ts";
-import type { RunOptions } from "./options.ts";
+import type { CompareSpec } from "./comparison/comparison.ts";
 import type { IdlePart } from "./planning/idle-machines.ts";
+import type { RunOptions } from "./planning/options.ts";
 import type { GridFactor, PointShape, PointValue } from "./planning/points.ts";
 import type { Source } from "./results/origin.ts";
 

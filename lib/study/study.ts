@@ -15,42 +15,35 @@ import { type Executor, inThisThread } from "../runs/executor.ts";
 import type { Outcomes, Task } from "../runs/task.ts";
 import { atOnce, inTurns } from "../runs/yielding.ts";
 import { StudyAnalyses } from "./analyses.ts";
-import { readJournal, readOn } from "./backends/job-options.ts";
-import { partOf, splitIntoParts } from "./backends/part.ts";
-import { runPlans } from "./backends/schedule.ts";
-import type { DayAnswer } from "./day/result.ts";
-import type { DayOptions } from "./day/setup.ts";
-import type { Derivation } from "./derived/derivation.ts";
-import type { DeriveOptions } from "./derived/derive-study.ts";
-import { scaledParameterWarnings, withWarnings } from "./diagnosis/scaled-parameters.ts";
 import {
   type ComparableModel,
   type CompareOptions,
   type CompareSpec,
   readCompare,
   refuseInapplicable,
-} from "./estimation/comparison.ts";
-import { type MeasureReference, momentsAmong, refuseForeign } from "./estimation/metrics.ts";
+} from "./comparison/comparison.ts";
+import type { DayAnswer } from "./day/result.ts";
+import type { DayOptions } from "./day/setup.ts";
+import type { DeriveOptions } from "./derive-study.ts";
+import type { Derivation } from "./derived/derivation.ts";
+import { scaledParameterWarnings, withWarnings } from "./diagnosis/scaled-parameters.ts";
 import { longReplications, replications } from "./estimation/replication.ts";
 import type { ReplicationTask, TaskResult } from "./estimation/task.ts";
+import { partOf, splitIntoParts } from "./execution/part.ts";
+import { type MeasureReference, momentsAmong, refuseForeign } from "./metrics/metrics.ts";
+import type { DesignComparison } from "./paired/result.ts";
+import type { DifferenceOptions } from "./paired/session.ts";
+import { checkDefinition } from "./planning/check-definition.ts";
+import type { IdlePart } from "./planning/idle-machines.ts";
+import { readJournal, readOn } from "./planning/job-options.ts";
 import {
   mergeRunOptions,
   quantilesWith,
   type RunOptions,
   type RunSettings,
   readRunOptions,
-} from "./options.ts";
-import type { DesignComparison } from "./paired/result.ts";
-import type { DifferenceOptions } from "./paired/session.ts";
-import { checkDefinition } from "./planning/check-definition.ts";
-import {
-  defaultMetricsWithoutWorkload,
-  defaultMetricsWithWorkload,
-  withClientLatencies,
-} from "./planning/default-measures.ts";
-import type { IdlePart } from "./planning/idle-machines.ts";
+} from "./planning/options.ts";
 import { checkRecoveryMetrics, type PointBuilder, type PointPlan } from "./planning/plan.ts";
-import { type Planned, planSweep } from "./planning/plan-sweep.ts";
 import { callAtPoint, requireSpec } from "./planning/point-function.ts";
 import {
   type Axes,
@@ -74,13 +67,20 @@ import {
   type MeasurementSource,
 } from "./results/measurements.ts";
 import { withSource } from "./results/origin.ts";
-import { type RunFacts, StudyResult } from "./results/result.ts";
 import type { UncertainRange } from "./sensitivity/ranges.ts";
 import type { SensitivityAnswer } from "./sensitivity/result.ts";
 import type { SensitivityOptions } from "./sensitivity/sensitivity.ts";
 import type { Range } from "./sizing/candidates.ts";
 import type { SizingAnswer } from "./sizing/result.ts";
 import type { SizingOptions } from "./sizing/smallest.ts";
+import { type RunFacts, StudyResult } from "./study-result.ts";
+import {
+  defaultMetricsWithoutWorkload,
+  defaultMetricsWithWorkload,
+  withClientLatencies,
+} from "./sweep/default-measures.ts";
+import { type Planned, planSweep } from "./sweep/plan-sweep.ts";
+import { runPlans } from "./sweep/schedule.ts";
 import type { CrossoverOptions } from "./validity/crossover.ts";
 import type { CrossoverResult } from "./validity/crossover-result.ts";
 import type { ValidityOptions } from "./validity/holds.ts";

@@ -11,7 +11,7 @@ import { neededBy } from "../../lib/notebook/archive-files.ts";
 import { reasonOf } from "../../lib/runs/file-error.ts";
 import { quoted } from "../../lib/scenario/source.ts";
 import { PROVENANCE } from "../../lib/study/export/result-folder.ts";
-import { protolabVersion } from "../../lib/study/version.ts";
+import { protolabVersion } from "../../lib/study/export/version.ts";
 import { checkOutputFile } from "./output-paths.ts";
 import { packProtolab } from "./package-tarball.ts";
 import type { Terminal } from "./terminal.ts";

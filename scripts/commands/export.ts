@@ -14,7 +14,7 @@ import { DataError, UsageError, unknownName } from "../../lib/core/errors.ts";
 import { publishFile } from "../../lib/notebook/notebook-file.ts";
 import { exportResult as writeResult } from "../../lib/study/export/result-export.ts";
 import { PROVENANCE } from "../../lib/study/export/result-folder.ts";
-import { readJsonFile, readStoredResult } from "../../lib/study/export/stored-result.ts";
+import { readJsonFile, readStoredResult } from "../../lib/study/stored-result.ts";
 import { fileLines } from "./file-list.ts";
 import { checkOutputFolder } from "./output-paths.ts";
 import type { Terminal } from "./terminal.ts";

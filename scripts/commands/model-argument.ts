@@ -1,6 +1,6 @@
 /** Resolves a model argument, which is the name of a shipped model or a file that exports a user's model. */
 import { UsageError } from "../../lib/core/errors.ts";
-import type { ComparableModel } from "../../lib/study/estimation/comparison.ts";
+import type { ComparableModel } from "../../lib/study/comparison/comparison.ts";
 import { importAllowed, isPath } from "./protocol-argument.ts";
 
 const isModel = (value: unknown): value is ComparableModel => {

@@ -1,12 +1,12 @@
 /** Runs a study from the command line: shows progress, prints the table, and writes the result files. */
 import { DomainError, UsageError } from "../../lib/core/errors.ts";
 import type { Executor } from "../../lib/runs/executor.ts";
-import type { RunOptions } from "../../lib/study/options.ts";
+import type { RunOptions } from "../../lib/study/planning/options.ts";
 import type { PointPlan } from "../../lib/study/planning/plan.ts";
 import type { PointShape } from "../../lib/study/planning/points.ts";
 import { progressText } from "../../lib/study/progress/progress.ts";
-import type { StudyResult } from "../../lib/study/results/result.ts";
 import type { Study } from "../../lib/study/study.ts";
+import type { StudyResult } from "../../lib/study/study-result.ts";
 import { untilStopped, type Written } from "./export.ts";
 import { fileLines } from "./file-list.ts";
 import type { Progress } from "./progress.ts";

@@ -11,7 +11,6 @@ import { findProtocol } from "../../lib/protocols/index.ts";
 import { isDescriptionFile } from "../../lib/scenario/deployment.ts";
 import { readSeed } from "../../lib/scenario/input.ts";
 import { studyOf, withSettings } from "../../lib/scenario/sweep-plan.ts";
-import { readPart } from "../../lib/study/backends/part.ts";
 import { initParts, journalOf } from "../../lib/study/backends/parts-folder.ts";
 import {
   isStudy,
@@ -19,7 +18,8 @@ import {
   loadUserModule,
   type StudyFile,
 } from "../../lib/study/backends/study-file.ts";
-import type { RunOptions } from "../../lib/study/options.ts";
+import { readPart } from "../../lib/study/execution/part.ts";
+import type { RunOptions } from "../../lib/study/planning/options.ts";
 import { checkOutputFolder } from "./output-paths.ts";
 import { progressOf } from "./progress.ts";
 import { readOn, readWorkers } from "./run-flags.ts";

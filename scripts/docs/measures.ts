@@ -1,6 +1,6 @@
 /** Generates the table of metrics in `docs/reference/metrics.md`. */
 import { SI_UNIT } from "../../lib/core/units.ts";
-import { GENERAL_NAMES, MEASURES } from "../../lib/study/estimation/metrics.ts";
+import { GENERAL_NAMES, MEASURES } from "../../lib/study/metrics/metrics.ts";
 import { code, plain, table } from "./markdown.ts";
 
 /**

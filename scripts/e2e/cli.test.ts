@@ -96,7 +96,7 @@ test("every command has help with an example, and help loads nothing heavy", asy
     "lib/runs/file-error.ts",
     "lib/runs/killable.ts",
     "lib/scenario/names.ts",
-    "lib/study/version.ts",
+    "lib/study/export/version.ts",
     "scripts/cli.ts",
     "scripts/commands/command-errors.ts",
     "scripts/commands/describe-error.ts",

@@ -14,8 +14,8 @@ import { notebookText, parseNotebook, readNotebook } from "../../lib/notebook/no
 import { notebookReport } from "../../lib/notebook/report/report.ts";
 import { readJournal, replicationAt } from "../../lib/runs/journal.ts";
 import type { Replication } from "../../lib/study/estimation/task.ts";
-import { readStoredResult } from "../../lib/study/export/stored-result.ts";
 import { defaultFigures } from "../../lib/study/plots/result-figure-set.ts";
+import { readStoredResult } from "../../lib/study/stored-result.ts";
 import { runCli } from "../cli.ts";
 import { recordingTerminal } from "../commands/recording-terminal.ts";
 

@@ -19,7 +19,7 @@ import { DataError, show } from "../../lib/core/errors.ts";
 import { checkNumber } from "../../lib/core/settings/parameters.ts";
 import { parseQuantity } from "../../lib/core/units.ts";
 import { lastingPath } from "../../lib/notebook/kernel/spec.ts";
-import { protolabVersion } from "../../lib/study/version.ts";
+import { protolabVersion } from "../../lib/study/export/version.ts";
 import { PROGRAM } from "../commands/program-path.ts";
 import type { Terminal } from "../commands/terminal.ts";
 import { type AllowedFiles, type Arguments, admit, loadAllowed } from "./gate.ts";

@@ -1,6 +1,6 @@
 /** Replaces `catalog.ts` in a browser. It holds the systems that have been loaded so far. */
 import { unknownName } from "../../core/errors.ts";
-import type { ComparableModel } from "../../study/estimation/comparison.ts";
+import type { ComparableModel } from "../../study/comparison/comparison.ts";
 import type { ExploredSystem } from "./knobs.ts";
 
 const systems = new Map<string, ExploredSystem>();

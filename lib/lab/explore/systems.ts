@@ -2,7 +2,7 @@
 
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { scenario } from "../../scenario/scenario.ts";
-import type { ComparableModel, CompareOptions } from "../../study/estimation/comparison.ts";
+import type { ComparableModel, CompareOptions } from "../../study/comparison/comparison.ts";
 import type { PointShape } from "../../study/planning/points.ts";
 import { type StudyDefinition, study } from "../../study/study.ts";
 import { modelNamed } from "./catalog.ts";

@@ -17,6 +17,12 @@ import { causes } from "../../study/diagnosis/silence.ts";
 import { hasMeans } from "../../study/diagnosis/state.ts";
 import { meanInterval } from "../../study/estimation/estimates.ts";
 import {
+  countRequests,
+  type EndedRequests,
+  lossMessage,
+  type RequestCounts,
+} from "../../study/estimation/requests.ts";
+import {
   deploymentMeasures,
   LATENCIES,
   measureInfo,
@@ -24,14 +30,13 @@ import {
   measureTitle,
   momentsAmong,
   quantileLabel,
-} from "../../study/estimation/metrics.ts";
-import { type RunOptions, readRunOptions } from "../../study/options.ts";
+} from "../../study/metrics/metrics.ts";
 import type { IdlePart } from "../../study/planning/idle-machines.ts";
+import { type RunOptions, readRunOptions } from "../../study/planning/options.ts";
 import { horizonOf, runTimeLimit } from "../../study/planning/plan.ts";
 import { pointKey } from "../../study/planning/points.ts";
 import { LONG_SECONDS, longJobNotice } from "../../study/progress/progress.ts";
 import { slowCause } from "../../study/progress/run-shape.ts";
-import { countRequests, type EndedRequests, lossMessage, type RequestCounts } from "../../study/requests.ts";
 import type { StudyRow } from "../../study/results/row.ts";
 import { Study } from "../../study/study.ts";
 import { comparisonOf, defaultModels } from "../default-models.ts";

@@ -20,7 +20,7 @@ import { closeWorkers } from "../../runs/threads.ts";
 import { availability, runAvailability } from "../experiments/availability.ts";
 import { type ElectionOptions, elections, runElections } from "../experiments/elections.ts";
 import { type QueueGroup, runQueues, simulateQueues } from "../experiments/queues.ts";
-import type { JobProgress } from "./job-options.ts";
+import type { JobProgress } from "../planning/job-options.ts";
 import { loadUserModule } from "./study-file.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-jobs-"));

@@ -8,8 +8,8 @@ import { setFlagsFromString } from "node:v8";
 import { parquetReadObjects } from "hyparquet";
 import type { Interval } from "../../statistics/interval.ts";
 import { type Estimate, estimateOf } from "../estimation/estimates.ts";
-import { StudyResult } from "../results/result.ts";
 import { mm1Study } from "../study.fixture.ts";
+import { StudyResult } from "../study-result.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab long "));
 after(() => rmSync(folder, { recursive: true }));

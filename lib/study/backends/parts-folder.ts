@@ -12,8 +12,8 @@ import { DataError, show } from "../../core/errors.ts";
 import { FILE_FORMATS, readFormat } from "../../core/file-format.ts";
 import { writeAtomic } from "../../files/atomic-file.ts";
 import { reasonOf } from "../../runs/file-error.ts";
-import type { RunOptions } from "../options.ts";
-import { protolabVersion } from "../version.ts";
+import { protolabVersion } from "../export/version.ts";
+import type { RunOptions } from "../planning/options.ts";
 import { copyOfStudy } from "./study-copy.ts";
 import { loadStudyFile, type StudyFile } from "./study-file.ts";
 

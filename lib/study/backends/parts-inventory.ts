@@ -8,8 +8,8 @@ import { recallJournals } from "../../runs/journal.ts";
 import type { Task } from "../../runs/task.ts";
 import { codeOf } from "../../runs/threads.ts";
 import { replications } from "../estimation/replication.ts";
+import { splitIntoParts } from "../execution/part.ts";
 import type { PointPlan } from "../planning/plan.ts";
-import { splitIntoParts } from "./part.ts";
 import { inParts, journalsIn, type StudyInParts } from "./parts-folder.ts";
 
 /** Maximum number of unfinished parts to list in a message. */

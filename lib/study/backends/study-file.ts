@@ -7,7 +7,7 @@ import { extname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { DataError, show, UsageError } from "../../core/errors.ts";
 import { modulePath } from "../../files/package-paths.ts";
-import type { RunOptions } from "../options.ts";
+import type { RunOptions } from "../planning/options.ts";
 import type { PointShape } from "../planning/points.ts";
 import type { Study } from "../study.ts";
 

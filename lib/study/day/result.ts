@@ -12,7 +12,7 @@ import { warningMessages, warningSentences } from "../diagnosis/warning-text.ts"
 import type { ExportedFiles } from "../export/result-export.ts";
 import type { RowExportOptions } from "../export/row-export.ts";
 import { type FigureWords, WORD_KEYS } from "../plots/figure-text.ts";
-import { asResult, type Result } from "../results/common.ts";
+import { asResult, type Result } from "../presentation/common.ts";
 import {
   type ColumnUnit,
   columnUnit,

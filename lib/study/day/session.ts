@@ -8,7 +8,7 @@ import type { Observation } from "../../simulation/observations.ts";
 import type { ArrivalProcess } from "../../simulation/timed/clients/arrivals.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import type { SteppedRun } from "../../simulation/timed/stepped-run.ts";
-import { protocolOf, type SystemTask } from "../protocol-run.ts";
+import { protocolOf, type SystemTask } from "../estimation/protocol-run.ts";
 
 /** A system and its scheduled workload. */
 export interface DaySystemTask extends SystemTask {

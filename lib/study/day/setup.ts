@@ -7,9 +7,9 @@ import type { ScheduleSpec, SystemSpec, WorkloadSpec } from "../../core/spec/sys
 import { parseQuantity, type TimeInput } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { checkSeed } from "../../runs/seeds.ts";
-import { checkListeners, JOB_KEYS, type JobOptions } from "../backends/job-options.ts";
 import { demandsOf } from "../diagnosis/demand.ts";
-import { isPermanent } from "../requests.ts";
+import { isPermanent } from "../estimation/requests.ts";
+import { checkListeners, JOB_KEYS, type JobOptions } from "../planning/job-options.ts";
 import { recoveryTime } from "../sizing/staging.ts";
 import { type DayPart, type DayPiece, partsOf, piecesOf } from "./parts.ts";
 import type { DaySystemTask } from "./session.ts";

@@ -8,7 +8,7 @@ import type { ScheduleSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { balancer } from "../../protocols/builders.ts";
 import { services } from "../../protocols/services/describe-services.ts";
-import { withPrices } from "../prices.ts";
+import { withPrices } from "../costs/prices.ts";
 import { partsOf, piecesOf } from "./parts.ts";
 import { type DayAnswer, simulateDay } from "./simulate-day.ts";
 

@@ -1,6 +1,6 @@
 /** Worker entry points for a day's probes and runs. */
 import { type Outcomes, runSeeds, type Work } from "../../runs/task.ts";
-import { outcomeOfTask, type SystemTask } from "../protocol-run.ts";
+import { outcomeOfTask, type SystemTask } from "../estimation/protocol-run.ts";
 import { type Probed, type ProbeTask, probeDay } from "./probe.ts";
 import { type DayRun, type DayTask, runDay } from "./run.ts";
 

@@ -21,7 +21,7 @@ import type { Interval } from "../../statistics/interval.ts";
 import { verdict } from "../../statistics/verdict.ts";
 import { saveTable } from "../export/save-table.ts";
 import { type FigureWords, WORD_KEYS } from "../plots/figure-text.ts";
-import { BaseResult, type Result } from "../results/common.ts";
+import { BaseResult, type Result } from "../presentation/common.ts";
 import { TextTable } from "../tables/text-table.ts";
 import { latencyFormula, loadFormula, markdownOf, summaryOf } from "./derivation-text.ts";
 import { percent, type Validation } from "./summary.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultModels } from "../../scenario/default-models.ts";
 import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
-import { predict } from "../estimation/comparison.ts";
+import { predict } from "../comparison/comparison.ts";
 import { study } from "../study.ts";
 import type { Derivation } from "./derivation.ts";
 

@@ -16,8 +16,8 @@ import { balancer, log, raft, station } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { services } from "../../protocols/services/describe-services.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
-import type { RunOptions } from "../options.ts";
 import { compareDesigns } from "../paired/designs.ts";
+import type { RunOptions } from "../planning/options.ts";
 import type { StudyRow } from "../results/row.ts";
 import { study } from "../study.ts";
 

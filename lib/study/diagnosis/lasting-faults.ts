@@ -7,9 +7,9 @@ import { changes } from "../../core/spec/features.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
-import { momentsAmong } from "../estimation/metrics.ts";
-import { MIN_STEADY_OPERATIONS } from "../options.ts";
-import { neverEnds } from "../requests.ts";
+import { neverEnds } from "../estimation/requests.ts";
+import { momentsAmong } from "../metrics/metrics.ts";
+import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import type { Runs } from "./state.ts";
 
 export const startOf = ({ when }: FaultSpec): number => (when.times === "scheduled" ? when.at : 0);

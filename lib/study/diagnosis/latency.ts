@@ -9,10 +9,10 @@ import type { ArrivalSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
+import { requestsIn } from "../estimation/requests.ts";
 import type { Replication } from "../estimation/task.ts";
 import { queuesOf } from "../planning/plan.ts";
-import { requestsIn } from "../requests.ts";
-import { spanText } from "../span-text.ts";
+import { spanText } from "./span-text.ts";
 import { percent, type Runs, type Steadiness, unsettled } from "./state.ts";
 
 /** Timeouts indicate overload only if more than this fraction of the requests time out. */

@@ -5,9 +5,9 @@ import { changes } from "../../core/spec/features.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { LoadProfile } from "../../simulation/timed/load-watch.ts";
-import { momentsAmong } from "../estimation/metrics.ts";
-import { MIN_STEADY_OPERATIONS } from "../options.ts";
+import { momentsAmong } from "../metrics/metrics.ts";
 import { type FaultCycle, faultCycles, secondsFor } from "../planning/fault-cycles.ts";
+import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import { percent, type Runs } from "./state.ts";
 
 /** Relative error in the time spent under a scheduled fault above which a warning is given. */

@@ -1,7 +1,7 @@
 /** The states that a diagnosis can assign to a point, and the inputs of the diagnosis. */
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
-import type { MeasureReference } from "../estimation/metrics.ts";
 import type { Replication } from "../estimation/task.ts";
+import type { MeasureReference } from "../metrics/metrics.ts";
 
 /**
  * The diagnosed state of a simulated point.

@@ -11,7 +11,7 @@ import { workload } from "../../core/spec/workloads.ts";
 import { ms, us } from "../../core/units.ts";
 import { network } from "../../input/rtt/matrix.ts";
 import { raft, station } from "../../protocols/builders.ts";
-import type { RunOptions } from "../options.ts";
+import type { RunOptions } from "../planning/options.ts";
 import { study } from "../study.ts";
 
 const SEEDS = 400;

@@ -10,7 +10,7 @@ import { ms } from "../../core/units.ts";
 import { network } from "../../input/rtt/matrix.ts";
 import { station } from "../../protocols/builders.ts";
 import { closeWorkers } from "../../runs/threads.ts";
-import type { RunOptions } from "../options.ts";
+import type { RunOptions } from "../planning/options.ts";
 import { study } from "../study.ts";
 
 after(closeWorkers);

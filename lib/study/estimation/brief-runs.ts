@@ -6,9 +6,9 @@ import { changes } from "../../core/spec/features.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { widenedByParts } from "../../statistics/parts-spread.ts";
+import type { MeasureReference } from "../metrics/metrics.ts";
 import { defaultLengths, MIN_OPERATIONS, type PointPlan } from "../planning/plan.ts";
 import { intervalOf, partsOf } from "./estimates.ts";
-import type { MeasureReference } from "./metrics.ts";
 import type { Replication } from "./task.ts";
 
 /**

@@ -13,9 +13,9 @@ import { balancer, raft, station } from "../../protocols/builders.ts";
 import { closeWorkers } from "../../runs/threads.ts";
 import { controlLine, controlledValues } from "../../statistics/control-variate.ts";
 import { columnsOf } from "../export/columns.ts";
-import type { RunOptions } from "../options.ts";
-import type { StudyResult } from "../results/result.ts";
+import type { RunOptions } from "../planning/options.ts";
 import { study } from "../study.ts";
+import type { StudyResult } from "../study-result.ts";
 import { PILOT_RUNS } from "./control-variates.ts";
 
 after(closeWorkers);

@@ -34,9 +34,9 @@ import { criticalValue } from "../../statistics/critical-value.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
 import { widenedByParts } from "../../statistics/parts-spread.ts";
+import { LATENCY_NAMES, type LatencyName, type MeasureReference } from "../metrics/metrics.ts";
 import type { PointPlan } from "../planning/plan.ts";
 import { partsOf } from "./estimates.ts";
-import { LATENCY_NAMES, type LatencyName, type MeasureReference } from "./metrics.ts";
 import type { Replication } from "./task.ts";
 
 /**

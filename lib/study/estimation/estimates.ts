@@ -6,7 +6,6 @@ import { countedInterval, shareOfRuns } from "../../statistics/counted.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { quantileInterval } from "../../statistics/quantiles.ts";
 import { sectionedQuantiles } from "../../statistics/sections.ts";
-import { type EndedRequests, openIn, requestsIn } from "../requests.ts";
 import {
   type ByMeasure,
   LATENCY_NAMES,
@@ -18,7 +17,8 @@ import {
   type ScalarName,
   SHARE_NAMES,
   type ShareName,
-} from "./metrics.ts";
+} from "../metrics/metrics.ts";
+import { type EndedRequests, openIn, requestsIn } from "./requests.ts";
 import type { LatencySample, Replication } from "./task.ts";
 
 /**

@@ -25,10 +25,10 @@ import { type Attribution, PARTS } from "../../simulation/timed/tracer.ts";
 import { Halves } from "../../statistics/halves.ts";
 import { cleared, LatencyHistogram } from "../../statistics/histogram.ts";
 import { Moments } from "../../statistics/moments.ts";
-import { outcomeOfTask, protocolOf } from "../protocol-run.ts";
-import { costsOf } from "../run-cost.ts";
+import { costsOf } from "../costs/run-cost.ts";
+import type { ScalarName } from "../metrics/metrics.ts";
 import { rehearse } from "./jit-warm-up.ts";
-import type { ScalarName } from "./metrics.ts";
+import { outcomeOfTask, protocolOf } from "./protocol-run.ts";
 import type { LatencySample, Pilot, Replication, ReplicationTask, TaskResult } from "./task.ts";
 
 /** Executes the runs of a task in order, stopping at the first one that hits a limit or fails. */

@@ -2,8 +2,9 @@
  * The range of a metric over single runs. A confidence interval describes the mean of many runs, so one
  * measurement often falls outside it. The range shows how far single runs of the same length differ.
  */
+
+import { LATENCY_NAMES, quantileLabel } from "../metrics/metrics.ts";
 import { countsOf } from "./estimates.ts";
-import { LATENCY_NAMES, quantileLabel } from "./metrics.ts";
 import type { Replication } from "./task.ts";
 
 /** The lowest and the highest value of any run. */

@@ -5,8 +5,8 @@ import type { Tally } from "../../simulation/custom-metrics.ts";
 import type { LoadProfile } from "../../simulation/timed/load-watch.ts";
 import type { HistogramData } from "../../statistics/histogram.ts";
 import type { MomentsData } from "../../statistics/moments.ts";
-import type { SystemTask } from "../protocol-run.ts";
-import type { LatencyName, ScalarName } from "./metrics.ts";
+import type { LatencyName, ScalarName } from "../metrics/metrics.ts";
+import type { SystemTask } from "./protocol-run.ts";
 
 /** A few runs of one point, executed together. */
 export interface ReplicationTask extends SystemTask {

@@ -4,7 +4,7 @@ import { majority } from "../../core/spec/system.ts";
 import { simulateOneOfMany } from "../../runs/long-runs.ts";
 import { type Outcomes, runSeeds, type Work } from "../../runs/task.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
-import { outcomeOfTask, protocolOf, type SystemTask } from "../protocol-run.ts";
+import { outcomeOfTask, protocolOf, type SystemTask } from "../estimation/protocol-run.ts";
 
 /** A batch of availability runs for one cluster. */
 export interface AvailabilityTask extends SystemTask {

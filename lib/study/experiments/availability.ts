@@ -16,13 +16,13 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { checkSeed, replicationSeed } from "../../runs/seeds.ts";
 import { countedInterval } from "../../statistics/counted.ts";
 import { DEFAULT_LEVEL, type Interval } from "../../statistics/interval.ts";
-import { type JobFacts, localJobFacts, runJob } from "../backends/job.ts";
-import { checkListeners, JOB_KEYS, type JobOptions } from "../backends/job-options.ts";
 import { settingWarnings } from "../diagnosis/setup.ts";
+import { type JobFacts, localJobFacts, runJob } from "../execution/job.ts";
+import { checkListeners, JOB_KEYS, type JobOptions } from "../planning/job-options.ts";
 import type { FigureWords } from "../plots/figure-text.ts";
-import { BaseResult, type Result } from "../results/common.ts";
+import { BaseResult, type Result } from "../presentation/common.ts";
+import { type Metric, metricPlot, metricTable, notesOf } from "../presentation/metric-table.ts";
 import { withOrigin } from "../results/origin.ts";
-import { type Metric, metricPlot, metricTable, notesOf } from "../tables/metric-table.ts";
 import type { TextTable } from "../tables/text-table.ts";
 import {
   type AvailabilityTask,

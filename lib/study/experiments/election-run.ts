@@ -9,7 +9,7 @@ import { simulateOneOfMany } from "../../runs/long-runs.ts";
 import { type Outcomes, runSeeds, type Work } from "../../runs/task.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
-import { outcomeOfTask, protocolOf, type SystemTask } from "../protocol-run.ts";
+import { outcomeOfTask, protocolOf, type SystemTask } from "../estimation/protocol-run.ts";
 
 /** A batch of elections for one cluster. */
 export interface ElectionTask extends SystemTask {

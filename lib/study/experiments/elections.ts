@@ -21,14 +21,14 @@ import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { shareOfRuns } from "../../statistics/counted.ts";
 import { DEFAULT_LEVEL, type Interval, momentsInterval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
-import { type JobFacts, localJobFacts, runJob } from "../backends/job.ts";
-import { checkListeners, JOB_KEYS, type JobOptions } from "../backends/job-options.ts";
 import { settingWarnings } from "../diagnosis/setup.ts";
+import { type JobFacts, localJobFacts, runJob } from "../execution/job.ts";
+import { checkListeners, JOB_KEYS, type JobOptions } from "../planning/job-options.ts";
 import type { FigureWords } from "../plots/figure-text.ts";
-import { BaseResult, type Result } from "../results/common.ts";
+import { BaseResult, type Result } from "../presentation/common.ts";
+import { type Metric, metricPlot, metricTable, notesOf } from "../presentation/metric-table.ts";
 import { withOrigin } from "../results/origin.ts";
 import { TimeSample } from "../results/time-sample.ts";
-import { type Metric, metricPlot, metricTable, notesOf } from "../tables/metric-table.ts";
 import type { TextTable } from "../tables/text-table.ts";
 import {
   type Election,

@@ -11,7 +11,7 @@ import { simulateOneOfMany } from "../../runs/long-runs.ts";
 import { type Outcomes, runSeeds, type Work } from "../../runs/task.ts";
 import type { HistoryRow } from "../../simulation/timed/history.ts";
 import type { CountedRun } from "../../statistics/counted.ts";
-import { outcomeOfTask, protocolOf, type SystemTask } from "../protocol-run.ts";
+import { outcomeOfTask, protocolOf, type SystemTask } from "../estimation/protocol-run.ts";
 
 /** A batch of partition runs for one system. */
 export interface PartitionTask extends SystemTask {

@@ -18,17 +18,17 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { checkSeed, replicationSeed } from "../../runs/seeds.ts";
 import { countedInterval } from "../../statistics/counted.ts";
 import { DEFAULT_LEVEL, type Interval } from "../../statistics/interval.ts";
-import { runJob } from "../backends/job.ts";
-import { checkListeners, JOB_KEYS, type JobOptions } from "../backends/job-options.ts";
 import { settingWarnings } from "../diagnosis/setup.ts";
 import { mergeWarnings } from "../diagnosis/warning-text.ts";
 import { meanInterval } from "../estimation/estimates.ts";
+import { runJob } from "../execution/job.ts";
+import { checkListeners, JOB_KEYS, type JobOptions } from "../planning/job-options.ts";
 import { type PlotSource, plainMetric } from "../plots/source.ts";
 import type { SweepPlotOptions } from "../plots/sweep-options.ts";
 import { sweepPlot } from "../plots/sweep-plot.ts";
-import { BaseResult, type Result } from "../results/common.ts";
+import { BaseResult, type Result } from "../presentation/common.ts";
+import { notesOf } from "../presentation/metric-table.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
-import { notesOf } from "../tables/metric-table.ts";
 import {
   columnUnit,
   headed,

@@ -22,14 +22,14 @@ import type { QueueTotals } from "../../protocols/balancing/queue-run.ts";
 import { balancer } from "../../protocols/builders.ts";
 import { valueIn } from "../../runs/task.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
-import { type JobFacts, localJobFacts, runJob } from "../backends/job.ts";
-import { checkListeners, JOB_KEYS, type JobOptions } from "../backends/job-options.ts";
+import { type JobFacts, localJobFacts, runJob } from "../execution/job.ts";
 import type { ExportedFiles } from "../export/result-export.ts";
 import type { RowExportOptions } from "../export/row-export.ts";
+import { checkListeners, JOB_KEYS, type JobOptions } from "../planning/job-options.ts";
 import type { FigureWords } from "../plots/figure-text.ts";
-import { asResult, type Result } from "../results/common.ts";
+import { asResult, type Result } from "../presentation/common.ts";
+import { type Metric, metricPlot, metricTable } from "../presentation/metric-table.ts";
 import { withOrigin } from "../results/origin.ts";
-import { type Metric, metricPlot, metricTable } from "../tables/metric-table.ts";
 import { type QueueTask, queueRuns, runQueueTask } from "./queue-task.ts";
 
 /**

@@ -19,15 +19,15 @@ import type { StorageSystem, StorageTotals } from "../../protocols/replication/s
 import { valueIn } from "../../runs/task.ts";
 import { rateInterval, shareInterval } from "../../statistics/counted.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
-import { type JobFacts, localJobFacts, runJob } from "../backends/job.ts";
-import { checkListeners, JOB_KEYS, type JobOptions } from "../backends/job-options.ts";
 import { warningSentences } from "../diagnosis/warning-text.ts";
+import { type JobFacts, localJobFacts, runJob } from "../execution/job.ts";
 import type { ExportedFiles } from "../export/result-export.ts";
 import type { RowExportOptions } from "../export/row-export.ts";
+import { checkListeners, JOB_KEYS, type JobOptions } from "../planning/job-options.ts";
 import type { FigureWords } from "../plots/figure-text.ts";
-import { asResult, type Result } from "../results/common.ts";
+import { asResult, type Result } from "../presentation/common.ts";
+import { type Metric, metricPlot, metricTable } from "../presentation/metric-table.ts";
 import { withOrigin } from "../results/origin.ts";
-import { type Metric, metricPlot, metricTable } from "../tables/metric-table.ts";
 import { runStorageTask, type StorageTask, storageRuns } from "./storage-task.ts";
 
 /**

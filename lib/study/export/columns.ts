@@ -9,8 +9,8 @@ import { DomainError, show } from "../../core/errors.ts";
 import { type Dimension, SI_UNIT } from "../../core/units.ts";
 import { PARTS } from "../../simulation/timed/tracer.ts";
 import type { Interval } from "../../statistics/interval.ts";
-import type { Comparison, Prediction } from "../estimation/comparison.ts";
-import { ignoredBy } from "../estimation/comparison.ts";
+import type { Comparison, Prediction } from "../comparison/comparison.ts";
+import { ignoredBy } from "../comparison/comparison.ts";
 import {
   GENERAL_NAMES,
   LATENCIES,
@@ -20,9 +20,9 @@ import {
   quantileLabel,
   SCALAR_NAMES,
   SHARE_NAMES,
-} from "../estimation/metrics.ts";
-import type { StudyResult } from "../results/result.ts";
+} from "../metrics/metrics.ts";
 import type { StudyRow } from "../results/row.ts";
+import type { StudyResult } from "../study-result.ts";
 import { parameterNames } from "../tables/estimate-tables.ts";
 
 export type CellValue = number | string | boolean | null;

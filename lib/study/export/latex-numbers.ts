@@ -12,10 +12,10 @@ import {
   measureInfo,
   protocolsOf,
   quantileLabel,
-} from "../estimation/metrics.ts";
+} from "../metrics/metrics.ts";
 import type { PointShape } from "../planning/points.ts";
-import type { StudyResult } from "../results/result.ts";
 import type { StudyRow } from "../results/row.ts";
+import type { StudyResult } from "../study-result.ts";
 import { valueText } from "../tables/measured-columns.ts";
 import { type PrintValue, percentPoints } from "../tables/print-numbers.ts";
 import { type Line, linesOf } from "../tables/table-lines.ts";

@@ -10,7 +10,7 @@ import { projectFile } from "../../input/project-file.ts";
 import { publishedNames, publishedTable } from "../../input/published-table.ts";
 import { modelIndex } from "../../models/index.ts";
 import { findProtocol, protocolIndex } from "../../protocols/index.ts";
-import { protolabVersion } from "../version.ts";
+import { protolabVersion } from "./version.ts";
 
 /** A BibTeX entry, with the year and authors by which citations are matched to it. */
 interface Work {

@@ -8,7 +8,7 @@ import { plotlyLibrary } from "../../charts/export/plotly-file.ts";
 import type { Figure } from "../../charts/figure.ts";
 import { FONT_FAMILY } from "../../charts/text.ts";
 import { hasMeans } from "../diagnosis/state.ts";
-import type { StudyResult } from "../results/result.ts";
+import type { StudyResult } from "../study-result.ts";
 import { resultProvenance } from "./result-provenance.ts";
 
 const STYLE = `body{margin:24px auto;padding:0 20px;max-width:1200px;color:#1c1c1c;background:#fff;font:15px/1.5 ${FONT_FAMILY}}

@@ -12,7 +12,7 @@ import type { Figure } from "../../charts/figure.ts";
 import { type FigureWidth, pixelsOf } from "../../charts/page-width.ts";
 import { DomainError, refuseUnknown, show } from "../../core/errors.ts";
 import { defaultFigures } from "../plots/result-figure-set.ts";
-import type { StudyResult } from "../results/result.ts";
+import type { StudyResult } from "../study-result.ts";
 import { MEASURED_FILE, measuredCsv } from "../tables/measured-columns.ts";
 import { columnsOf } from "./columns.ts";
 import { latexNumbers } from "./latex-numbers.ts";

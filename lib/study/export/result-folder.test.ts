@@ -17,8 +17,8 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import type { PointShape } from "../planning/points.ts";
 import { defaultFigures } from "../plots/result-figure-set.ts";
-import { StudyResult } from "../results/result.ts";
 import { mm1Study } from "../study.fixture.ts";
+import { StudyResult } from "../study-result.ts";
 
 process.env["PROTOLAB_BROWSER"] = "none";
 const folder = mkdtempSync(join(tmpdir(), "protolab-folder-"));

@@ -1,10 +1,10 @@
 import { packagePath } from "../../files/package-paths.ts";
 import { measuredNotes, networkNotes } from "../../input/file-notes.ts";
 import { type ConfigAccount, configurationsOf } from "../../protocols/given-settings.ts";
-import { runGit } from "../git-commit.ts";
-import type { RunFacts } from "../results/result.ts";
 import type { StudyRow } from "../results/row.ts";
-import { protolabVersion } from "../version.ts";
+import type { RunFacts } from "../study-result.ts";
+import { runGit } from "./git-commit.ts";
+import { protolabVersion } from "./version.ts";
 
 /** The software versions, platform, seed, and timing of a study. */
 export interface ResultProvenance {

@@ -4,7 +4,7 @@ import type { Chart } from "../../charts/chart.ts";
 import { staticSvg } from "../../charts/svg/svg.ts";
 import { DomainError, refuseUnknown, show, unknownName } from "../../core/errors.ts";
 import { FILE_FORMATS } from "../../core/file-format.ts";
-import type { Result } from "../results/common.ts";
+import type { Result } from "../presentation/common.ts";
 import { type Origin, originOf } from "../results/origin.ts";
 import type { CellValue, DataColumn } from "./columns.ts";
 import type { ExportedFiles, ExportOptions } from "./result-export.ts";

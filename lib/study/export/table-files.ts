@@ -2,8 +2,8 @@
 import type { ColumnSource } from "hyparquet-writer";
 import { DomainError, show } from "../../core/errors.ts";
 import { csvField } from "../tables/table-text.ts";
-import { protolabVersion } from "../version.ts";
 import { type DataColumn, rowBatches } from "./columns.ts";
+import { protolabVersion } from "./version.ts";
 
 /**
  * Formats a table as CSV (RFC 4180), with a header and CRLF line endings. Numbers use the shortest decimal

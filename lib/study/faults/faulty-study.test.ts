@@ -11,8 +11,8 @@ import { raft } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { faultText } from "../results/fault-text.ts";
-import { Replay } from "../results/replay.ts";
 import { study } from "../study.ts";
+import { Replay } from "../sweep/replay.ts";
 
 const crash = fault.crash({ node: "leader", at: "5 s", lasts: "4 s" });
 const system = raft({

@@ -10,9 +10,9 @@ import type { SystemSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { models } from "../../models/index.ts";
 import { abd, atomicCommit, raft, zab } from "../../protocols/builders.ts";
-import type { ComparableModel } from "../estimation/comparison.ts";
-import type { StudyResult } from "../results/result.ts";
+import type { ComparableModel } from "../comparison/comparison.ts";
 import { study } from "../study.ts";
+import type { StudyResult } from "../study-result.ts";
 
 const network = networks.lan({ nodes: 3, rtt: 0.001 });
 /** The faults start 2 s into a 10 s run, so 80% of the requests cannot be served. */

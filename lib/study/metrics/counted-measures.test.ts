@@ -7,7 +7,7 @@ import { atomicCommit, balancer, quorumStore } from "../../protocols/builders.ts
 import { closeWorkers } from "../../runs/threads.ts";
 import { estimateOwn } from "../estimation/estimates.ts";
 import type { Replication } from "../estimation/task.ts";
-import type { RunOptions } from "../options.ts";
+import type { RunOptions } from "../planning/options.ts";
 import { study } from "../study.ts";
 import { intervalText } from "../tables/text-table.ts";
 

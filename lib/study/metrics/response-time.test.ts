@@ -10,8 +10,8 @@ import { workload } from "../../core/spec/workloads.ts";
 import { network } from "../../input/rtt/matrix.ts";
 import { models } from "../../models/index.ts";
 import { raft, station } from "../../protocols/builders.ts";
-import { measureTitle } from "../estimation/metrics.ts";
 import { study } from "../study.ts";
+import { measureTitle } from "./metrics.ts";
 
 const queue = station({
   network: network.lan({ nodes: 1, rtt: 0 }),

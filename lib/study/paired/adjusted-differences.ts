@@ -14,7 +14,7 @@ import {
 } from "../../statistics/control-variate.ts";
 import { MIN_EXPLAINED_VARIANCE } from "../estimation/control-variates.ts";
 import { partsOf } from "../estimation/estimates.ts";
-import type { MeasureReference } from "../estimation/metrics.ts";
+import type { MeasureReference } from "../metrics/metrics.ts";
 import type { PairedPoint } from "./paired-run.ts";
 
 /** Paired differences after adjustment by control variates. */

@@ -7,6 +7,8 @@ import { Moments } from "../../statistics/moments.ts";
 import { widenedByParts } from "../../statistics/parts-spread.ts";
 import { quantileValues } from "../../statistics/quantile-values.ts";
 import { intervalOf, sampleOf } from "../estimation/estimates.ts";
+import { openIn, requestsIn } from "../estimation/requests.ts";
+import type { Replication } from "../estimation/task.ts";
 import {
   LATENCY_NAMES,
   type LatencyName,
@@ -15,9 +17,7 @@ import {
   SCALAR_NAMES,
   type ScalarName,
   SHARE_NAMES,
-} from "../estimation/metrics.ts";
-import type { Replication } from "../estimation/task.ts";
-import { openIn, requestsIn } from "../requests.ts";
+} from "../metrics/metrics.ts";
 import { adjustDifferences } from "./adjusted-differences.ts";
 import type { PairedPoint } from "./paired-run.ts";
 

@@ -11,6 +11,7 @@ import { precisionPlan } from "../../statistics/sequential.ts";
 import { type Diagnosis, diagnose, UNDIAGNOSED } from "../diagnosis/diagnose.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { ControlVariates, supportsControlVariates } from "../estimation/control-variates.ts";
+import type { Replication } from "../estimation/task.ts";
 import {
   LENGTHEN,
   LONGER_RUNS,
@@ -18,8 +19,7 @@ import {
   refuseIdle,
   runRound,
   runsOf,
-} from "../estimation/point-run.ts";
-import type { Replication } from "../estimation/task.ts";
+} from "../execution/point-run.ts";
 import type { PointPlan } from "../planning/plan.ts";
 
 /** A point and its runs. Each run is paired with the run of the same index at every other point. */

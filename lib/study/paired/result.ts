@@ -3,20 +3,20 @@ import type { Chart } from "../../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
+import { spanText } from "../diagnosis/span-text.ts";
 import { percent } from "../diagnosis/state.ts";
 import { mergeWarnings, warningSentences } from "../diagnosis/warning-text.ts";
+import { isRequestLoss } from "../estimation/requests.ts";
 import {
   measureInfo,
   measureTitle,
   readMeasure,
   shownReference,
   statisticTitle,
-} from "../estimation/metrics.ts";
+} from "../metrics/metrics.ts";
 import type { FigureWords } from "../plots/figure-text.ts";
-import { isRequestLoss } from "../requests.ts";
-import { BaseResult, plotEstimates, type Result } from "../results/common.ts";
-import { spanText } from "../span-text.ts";
-import { notesOf } from "../tables/metric-table.ts";
+import { BaseResult, plotEstimates, type Result } from "../presentation/common.ts";
+import { notesOf } from "../presentation/metric-table.ts";
 import { columnUnit, digits, headed, plusMinus, TextTable, withTable } from "../tables/text-table.ts";
 import type { DesignDifference, SimulatedDesign } from "./designs.ts";
 

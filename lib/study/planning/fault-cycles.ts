@@ -5,7 +5,7 @@
 import { meanOf } from "../../core/distributions.ts";
 import type { FaultSpec } from "../../core/spec/fault-types.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
-import { isPermanent } from "../requests.ts";
+import { isPermanent } from "../estimation/requests.ts";
 
 /** The timing of a recurring fault. Times are in seconds, and are means for a random fault. */
 export interface FaultCycle {

@@ -1,6 +1,6 @@
 /** Estimates the cost of a study before it runs. */
 import { DomainError } from "../../core/errors.ts";
-import type { RunSettings } from "../options.ts";
+import type { RunSettings } from "./options.ts";
 import type { PointPlan } from "./plan.ts";
 import { type GridFactor, gridSize } from "./points.ts";
 

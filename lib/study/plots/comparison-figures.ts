@@ -7,8 +7,8 @@ import { type ComparisonPoint, comparisonFigure } from "../../charts/figures/com
 import { type HeatmapCell, heatmapFigure } from "../../charts/figures/heatmap.ts";
 import { refuseUnknown, UsageError, unknownName } from "../../core/errors.ts";
 import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
+import type { Comparison } from "../comparison/comparison.ts";
 import { hasMeans } from "../diagnosis/state.ts";
-import type { Comparison } from "../estimation/comparison.ts";
 import {
   type MeasureReference,
   measureInfo,
@@ -16,9 +16,9 @@ import {
   readMeasure,
   referenceText,
   statisticTitle,
-} from "../estimation/metrics.ts";
-import type { StudyResult } from "../results/result.ts";
+} from "../metrics/metrics.ts";
 import type { RowAttribution, StudyRow } from "../results/row.ts";
+import type { StudyResult } from "../study-result.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
 import {
   chartText,

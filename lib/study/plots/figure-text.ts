@@ -13,9 +13,9 @@ import { hasMeans } from "../diagnosis/state.ts";
 import { type Labeled, mergeWarnings, warningMessages } from "../diagnosis/warning-text.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { unsafeNotes } from "../results/fault-text.ts";
-import type { StudyResult } from "../results/result.ts";
 import type { StudyRow } from "../results/row.ts";
 import { pointText, valueText } from "../results/row-warnings.ts";
+import type { StudyResult } from "../study-result.ts";
 import { notesOf, parameterNames } from "../tables/estimate-tables.ts";
 
 export { pointText, valueText };

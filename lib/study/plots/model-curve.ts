@@ -1,10 +1,10 @@
 /** Evaluates a model between the swept points, so that a chart shows a smooth curve and its saturation point. */
 import type { ModelPoint } from "../../charts/figures/series-input.ts";
 import type { Dimension } from "../../core/units.ts";
-import { type CompareSpec, type Prediction, predict } from "../estimation/comparison.ts";
+import { type CompareSpec, type Prediction, predict } from "../comparison/comparison.ts";
 import type { PointShape } from "../planning/points.ts";
-import type { StudyResult } from "../results/result.ts";
 import type { StudyRow } from "../results/row.ts";
+import type { StudyResult } from "../study-result.ts";
 
 /** A model's prediction at one value of the x parameter. */
 export interface Sample {

@@ -4,7 +4,7 @@ import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts
 import { type Dimension, SI_UNIT } from "../../core/units.ts";
 import type { AnyModel } from "../../formula/model-types.ts";
 import { atOnce } from "../../runs/yielding.ts";
-import type { ComparableModel } from "../estimation/comparison.ts";
+import type { ComparableModel } from "../comparison/comparison.ts";
 import { expandPoints, gridFactors, type PointShape, type PointValue } from "../planning/points.ts";
 import { parameterTitle } from "./figure-text.ts";
 import { type ModelValue, type PlotSource, plainMetric } from "./source.ts";

@@ -6,9 +6,9 @@ import { mm1 } from "../../models/queueing/mm1.ts";
 import { mmc } from "../../models/queueing/mmc.ts";
 import { elections } from "../experiments/elections.ts";
 import { simulateQueues } from "../experiments/queues.ts";
+import { overlay } from "../overlay.ts";
 import { raftSystem } from "../study.fixture.ts";
 import { sweepModel } from "./model-sweep.ts";
-import { overlay } from "./overlay.ts";
 import { assertClose, tracesNamed } from "./plots.fixture.ts";
 
 test("a model sweep is a smooth curve for each series", () => {

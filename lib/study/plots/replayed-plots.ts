@@ -7,7 +7,7 @@ import { OUTCOMES } from "../../simulation/timed/history.ts";
 import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { hasMeans } from "../diagnosis/state.ts";
-import { LATENCY_NAMES, quantileLabel, quantileOfLabel } from "../estimation/metrics.ts";
+import { LATENCY_NAMES, quantileLabel, quantileOfLabel } from "../metrics/metrics.ts";
 import { predictedParts } from "../results/row.ts";
 import { type BreakdownBar, breakdownFigure } from "./comparison-figures.ts";
 import { countRange, modelNotes, starNotes } from "./figure-notes.ts";

@@ -3,11 +3,11 @@
 import type { Chart } from "../../charts/chart.ts";
 import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
-import { hasQuantiles, measureInfo, measureTitle, protocolsOf } from "../estimation/metrics.ts";
+import { hasQuantiles, measureInfo, measureTitle, protocolsOf } from "../metrics/metrics.ts";
 import type { PointValue } from "../planning/points.ts";
-import { plotEstimates } from "../results/common.ts";
-import type { StudyResult } from "../results/result.ts";
+import { plotEstimates } from "../presentation/common.ts";
 import type { StudyRow } from "../results/row.ts";
+import type { StudyResult } from "../study-result.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
 import { listed } from "./figure-notes.ts";
 import { type FixedValues, parameterTitle, rowsAt, studyTitle } from "./figure-text.ts";

@@ -13,11 +13,11 @@ import {
   readMeasure,
   referenceText,
   statisticTitle,
-} from "../estimation/metrics.ts";
+} from "../metrics/metrics.ts";
 import { type PointValue, pointKey } from "../planning/points.ts";
 import type { Measurement } from "../results/measurements.ts";
-import type { StudyResult } from "../results/result.ts";
 import type { StudyRow } from "../results/row.ts";
+import type { StudyResult } from "../study-result.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
 import {
   axisUnit,

@@ -1,12 +1,12 @@
 /** Converts a result's rows, models, and measurements into the lines of a chart. */
 import { type EstimatePoint, hasPrediction, type SeriesInput } from "../../charts/figures/series-input.ts";
-import type { CompareSpec } from "../estimation/comparison.ts";
-import { LATENCY_NAMES, type MeasureReference, referenceText } from "../estimation/metrics.ts";
+import type { CompareSpec } from "../comparison/comparison.ts";
+import { sharesText } from "../estimation/requests.ts";
+import { LATENCY_NAMES, type MeasureReference, referenceText } from "../metrics/metrics.ts";
 import { type PointShape, type PointValue, pointKey } from "../planning/points.ts";
-import { sharesText } from "../requests.ts";
 import type { Measurement } from "../results/measurements.ts";
-import type { StudyResult } from "../results/result.ts";
 import type { StudyRow } from "../results/row.ts";
+import type { StudyResult } from "../study-result.ts";
 import { simulatedAt, simulatedOrTransient } from "../tables/estimate-tables.ts";
 import { pointLabel, valueLabel } from "./figure-text.ts";
 import { curveOf, modelSamples, type Sample, sweptSamples } from "./model-curve.ts";

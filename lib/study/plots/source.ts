@@ -5,8 +5,8 @@ import { canonicalJson } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
-import type { StudyResult } from "../results/result.ts";
 import type { StudyRow } from "../results/row.ts";
+import type { StudyResult } from "../study-result.ts";
 import {
   bannerOf,
   capitalized,

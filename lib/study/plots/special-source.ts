@@ -2,8 +2,8 @@
 import { unknownName } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Interval } from "../../statistics/interval.ts";
-import { quantileOfLabel } from "../estimation/metrics.ts";
-import type { Result } from "../results/common.ts";
+import { quantileOfLabel } from "../metrics/metrics.ts";
+import type { Result } from "../presentation/common.ts";
 import { TimeSample } from "../results/time-sample.ts";
 import { type PlotMetric, type PlotSource, plainMetric } from "./source.ts";
 

@@ -6,9 +6,9 @@ import { staticSvg } from "../../charts/svg/svg.ts";
 import { fault } from "../../core/spec/faults.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
+import { overlay } from "../overlay.ts";
 import { mm1Study, raftSystem, server } from "../study.fixture.ts";
 import { study } from "../study.ts";
-import { overlay } from "./overlay.ts";
 import { assertClose, tracesNamed } from "./plots.fixture.ts";
 import { binned } from "./timeline-plot.ts";
 

@@ -2,7 +2,7 @@
 import type { Chart } from "../../charts/chart.ts";
 import { UsageError } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
-import { hasQuantiles, quantileLabel, quantileOfLabel } from "../estimation/metrics.ts";
+import { hasQuantiles, quantileLabel, quantileOfLabel } from "../metrics/metrics.ts";
 import type { StudyRow } from "../results/row.ts";
 import {
   groupRows,

@@ -1,8 +1,8 @@
 /** Presents the result of a study to the charts. */
 import type { Warning } from "../../core/warning.ts";
+import { type CompareSpec, ignoredBy, inputsOf, type Prediction } from "../comparison/comparison.ts";
 import { freeResources } from "../diagnosis/free-resources.ts";
 import { hasMeans } from "../diagnosis/state.ts";
-import { type CompareSpec, ignoredBy, inputsOf, type Prediction } from "../estimation/comparison.ts";
 import {
   measureInfo,
   measureTitle,
@@ -11,12 +11,12 @@ import {
   readMeasure,
   referenceText,
   statisticTitle,
-} from "../estimation/metrics.ts";
+} from "../metrics/metrics.ts";
 import { type PointShape, pointKey } from "../planning/points.ts";
 import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
 import type { Measurement } from "../results/measurements.ts";
-import type { StudyResult } from "../results/result.ts";
 import type { StudyRow } from "../results/row.ts";
+import type { StudyResult } from "../study-result.ts";
 import { simulatedAt } from "../tables/estimate-tables.ts";
 import { countRange, unsteadyNotes } from "./figure-notes.ts";
 import { parameterTitle, protocolTitle } from "./figure-text.ts";

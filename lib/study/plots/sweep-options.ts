@@ -4,7 +4,7 @@ import type { KneeInput, TargetInput } from "../../charts/figures/series-input.t
 import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { refuseUnknown, show, UsageError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
-import { measureIn } from "../estimation/metrics.ts";
+import { measureIn } from "../metrics/metrics.ts";
 import { listed } from "./figure-notes.ts";
 import { type FigureWords, type FixedValues, WORD_KEYS } from "./figure-text.ts";
 import {

@@ -6,7 +6,7 @@ import { DomainError, UsageError } from "../../core/errors.ts";
 import { formatQuantity, parseQuantity, type TimeInput } from "../../core/units.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { quantileOfLabel } from "../estimation/metrics.ts";
+import { quantileOfLabel } from "../metrics/metrics.ts";
 import { labelsOf, notesWith, type ReplayPlotOptions } from "./replayed-plots.ts";
 import { refuseCrowded, replayRun, runsToReplay } from "./replays.ts";
 import { type PlotSource, percentOf, textOf } from "./source.ts";

@@ -5,10 +5,10 @@ import type { Chart } from "../../charts/chart.ts";
 import { staticSvg } from "../../charts/svg/svg.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
+import { overlay } from "../overlay.ts";
 import { AS_FAST, QUICK, twoServers } from "../results/two-systems.fixture.ts";
 import { raftSystem, server } from "../study.fixture.ts";
 import { study } from "../study.ts";
-import { overlay } from "./overlay.ts";
 import { assertClose, tracesNamed } from "./plots.fixture.ts";
 
 const SHORT = { ...QUICK, operations: 200 };

@@ -12,7 +12,7 @@ import type { Executor } from "../../runs/executor.ts";
 import { reuseFolder } from "../../runs/reuse.ts";
 import { type Pulse, withPulses } from "../../runs/run-progress.ts";
 import type { Task } from "../../runs/task.ts";
-import type { RunSettings } from "../options.ts";
+import type { RunSettings } from "../planning/options.ts";
 import type { PointPlan } from "../planning/plan.ts";
 import { ROUGH_SPEED } from "../planning/study-size.ts";
 import { isWorthNotice, longJobNotice, SETTLING_SECONDS } from "./progress.ts";

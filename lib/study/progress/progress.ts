@@ -1,7 +1,7 @@
 /** Tracks a study's progress, and reports it to a callback or a progress line. */
 
-import type { JobOptions, JobProgress } from "../backends/job-options.ts";
-import { type MeasureReference, statisticTitle } from "../estimation/metrics.ts";
+import { type MeasureReference, statisticTitle } from "../metrics/metrics.ts";
+import type { JobOptions, JobProgress } from "../planning/job-options.ts";
 import type { PointPlan } from "../planning/plan.ts";
 import { progressLine } from "./progress-line.ts";
 

@@ -3,7 +3,7 @@ import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Pulse } from "../../runs/run-progress.ts";
-import { momentsOf } from "../estimation/metrics.ts";
+import { momentsOf } from "../metrics/metrics.ts";
 import { defaultLengths } from "../planning/plan.ts";
 
 /** The expected size of a day's task. A backlog can make the task much larger. */

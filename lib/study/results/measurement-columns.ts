@@ -14,10 +14,10 @@ import {
   quantileOfLabel,
   referenceText,
   shownReference,
-} from "../estimation/metrics.ts";
+} from "../metrics/metrics.ts";
 import type { PointPlan } from "../planning/plan.ts";
 import type { PointValue } from "../planning/points.ts";
-import type { RunFacts } from "./result.ts";
+import type { RunFacts } from "../study-result.ts";
 
 /** The parameters and metrics of a study that measurements can refer to. They are known before it runs. */
 export interface MeasuredScope {

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import type { PointValue } from "../planning/points.ts";
+import { StudyResult } from "../study-result.ts";
 import type { Measurement, MeasurementOptions } from "./measurements.ts";
-import { StudyResult } from "./result.ts";
 import { QUICK, withFastModel } from "./two-systems.fixture.ts";
 
 const result = await withFastModel.run(QUICK);

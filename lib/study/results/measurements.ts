@@ -4,7 +4,7 @@ import { type Dimension, formatQuantity, parseQuantity, SI_UNIT } from "../../co
 import { Numerals } from "../../input/tables/numerals.ts";
 import { type HeadedTable, readHeadedTable } from "../../input/tables/text-table.ts";
 import { replicationInterval, studentInterval } from "../../statistics/interval.ts";
-import { measureInfo, readMeasure, referenceText } from "../estimation/metrics.ts";
+import { measureInfo, readMeasure, referenceText } from "../metrics/metrics.ts";
 import { type PointShape, type PointValue, pointKey } from "../planning/points.ts";
 import {
   type MeasuredScope,

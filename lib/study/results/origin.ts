@@ -5,8 +5,8 @@
 import { UsageError } from "../../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { processors } from "../../runs/builtin.ts";
-import type { JobFacts } from "../backends/job.ts";
-import type { JobOptions } from "../backends/job-options.ts";
+import type { JobFacts } from "../execution/job.ts";
+import type { JobOptions } from "../planning/job-options.ts";
 
 export interface Case {
   readonly system: SystemSpec;

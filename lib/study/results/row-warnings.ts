@@ -3,7 +3,7 @@ import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import { mergeWarnings } from "../diagnosis/warning-text.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
-import type { StudyResult } from "./result.ts";
+import type { StudyResult } from "../study-result.ts";
 import type { StudyRow } from "./row.ts";
 
 /** Formats a parameter's value for legends and labels. */

@@ -10,9 +10,9 @@ import { measuresUnder } from "../../simulation/deployment.ts";
 import { observedNames } from "../../simulation/observations.ts";
 import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
+import { type CompareSpec, type Comparison, compare, type Prediction } from "../comparison/comparison.ts";
 import type { Bottleneck } from "../diagnosis/diagnose.ts";
 import { hasMeans, type LoadState } from "../diagnosis/state.ts";
-import { type CompareSpec, type Comparison, compare, type Prediction } from "../estimation/comparison.ts";
 import {
   type Estimate,
   type Estimates,
@@ -23,12 +23,12 @@ import {
   intervalOnly,
   scalarInterval,
 } from "../estimation/estimates.ts";
-import { type ByMeasure, LATENCY_NAMES, SCALAR_NAMES, SHARE_NAMES } from "../estimation/metrics.ts";
-import type { PointOutcome } from "../estimation/point-run.ts";
+import { countRequests, type RequestCounts, unservedShare } from "../estimation/requests.ts";
 import { type RunRange, runRangesOf } from "../estimation/run-ranges.ts";
-import type { RunSettings } from "../options.ts";
+import type { PointOutcome } from "../execution/point-run.ts";
+import { type ByMeasure, LATENCY_NAMES, SCALAR_NAMES, SHARE_NAMES } from "../metrics/metrics.ts";
+import type { RunSettings } from "../planning/options.ts";
 import type { PointShape } from "../planning/points.ts";
-import { countRequests, type RequestCounts, unservedShare } from "../requests.ts";
 
 /** A point's latency, broken down into components. Times are means over all traced operations, in seconds. */
 export interface RowAttribution {

@@ -5,8 +5,8 @@
 import { DomainError, UsageError } from "../../core/errors.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { SAMPLE_SIZES } from "../../statistics/variance-shares.ts";
-import { type CompareSpec, inputsOf } from "../estimation/comparison.ts";
-import { type MeasureReference, referenceText } from "../estimation/metrics.ts";
+import { type CompareSpec, inputsOf } from "../comparison/comparison.ts";
+import { type MeasureReference, referenceText } from "../metrics/metrics.ts";
 import type { Difference, PairedSystems } from "../paired/session.ts";
 import { errorAtPoint } from "../planning/point-function.ts";
 import type { PointShape } from "../planning/points.ts";

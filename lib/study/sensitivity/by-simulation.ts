@@ -2,7 +2,7 @@
 import { replicationSeed } from "../../runs/seeds.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { intervalOf, intervalOnly } from "../estimation/estimates.ts";
-import type { MeasureReference } from "../estimation/metrics.ts";
+import type { MeasureReference } from "../metrics/metrics.ts";
 import { differenceOf, valueIn } from "../paired/differences.ts";
 import type { PairedPoint } from "../paired/paired-run.ts";
 import type { Difference, Session } from "../paired/session.ts";

@@ -7,8 +7,8 @@
 import { DomainError, show } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
 import { MOST_INPUTS } from "../../statistics/variance-shares.ts";
-import type { CompareSpec } from "../estimation/comparison.ts";
-import { referenceText } from "../estimation/metrics.ts";
+import type { CompareSpec } from "../comparison/comparison.ts";
+import { referenceText } from "../metrics/metrics.ts";
 import { type PrecisionTarget, targetHalfWidthOf } from "../paired/paired-run.ts";
 import {
   type Difference,

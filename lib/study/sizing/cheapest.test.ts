@@ -6,7 +6,7 @@ import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { mmc } from "../../models/queueing/mmc.ts";
 import { balancer, raft, station } from "../../protocols/builders.ts";
-import { rentedMachine, withPrices } from "../prices.ts";
+import { rentedMachine, withPrices } from "../costs/prices.ts";
 import { study } from "../study.ts";
 import { atPeak } from "./loads.ts";
 

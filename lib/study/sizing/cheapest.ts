@@ -5,7 +5,7 @@
  * size that would still be cheaper than the best result so far. That single test rules out most
  * configurations.
  */
-import { isAutoscaled, machineCost } from "../run-cost.ts";
+import { isAutoscaled, machineCost } from "../costs/run-cost.ts";
 import { type RunTrial, Search, type SizingProblem } from "./decide.ts";
 import type { SizingAnswer } from "./result.ts";
 

@@ -3,13 +3,13 @@
 import { DomainError, unknownName } from "../../core/errors.ts";
 import { LoadSchedule } from "../../core/spec/load-schedule.ts";
 import type { Interval } from "../../statistics/interval.ts";
+import { SECONDS_PER_MONTH } from "../costs/run-cost.ts";
 import { QUANTILES } from "../day/measures.ts";
 import { type DayOptions, setupOf } from "../day/setup.ts";
 import { simulateStaged, stageDay } from "../day/simulate-day.ts";
-import { quantileOfLabel, referenceText } from "../estimation/metrics.ts";
+import { quantileOfLabel, referenceText } from "../metrics/metrics.ts";
 import type { PointShape } from "../planning/points.ts";
 import type { Watch } from "../progress/forecast.ts";
-import { SECONDS_PER_MONTH } from "../run-cost.ts";
 import type { SizingProblem } from "./decide.ts";
 import type { Requirement } from "./requirements.ts";
 import type { Scenario } from "./scenarios.ts";

@@ -1,10 +1,10 @@
 /** Solves one sizing problem: finds the first candidate that meets every target in every failure scenario. */
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Dimension } from "../../core/units.ts";
-import type { CompareSpec } from "../estimation/comparison.ts";
+import type { CompareSpec } from "../comparison/comparison.ts";
+import { billingSentence, machineCost, pricedMachines } from "../costs/run-cost.ts";
 import type { PointShape } from "../planning/points.ts";
 import { ROUGH_SPEED } from "../planning/study-size.ts";
-import { billingSentence, machineCost, pricedMachines } from "../run-cost.ts";
 import type { ScenarioRequirement, SearchFindings } from "./facts.ts";
 import { deploymentNotes } from "./fleet.ts";
 import { formulasFor, guessForSchedule, sizeWithModel } from "./formula.ts";

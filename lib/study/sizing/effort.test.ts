@@ -8,7 +8,7 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { balancer, log } from "../../protocols/builders.ts";
 import { services } from "../../protocols/services/describe-services.ts";
-import type { PointOutcome } from "../estimation/point-run.ts";
+import type { PointOutcome } from "../execution/point-run.ts";
 import type { PointShape } from "../planning/points.ts";
 import { study } from "../study.ts";
 import { readCandidates } from "./candidates.ts";

@@ -7,17 +7,17 @@
 import { DomainError } from "../../core/errors.ts";
 import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
+import { machineCost, pricedMachines } from "../costs/run-cost.ts";
 import { demandsOf } from "../diagnosis/demand.ts";
 import { percent } from "../diagnosis/state.ts";
 import type { PointShape } from "../planning/points.ts";
-import { machineCost, pricedMachines } from "../run-cost.ts";
-import { placementText, replicasByZone } from "../zones.ts";
 import type { Candidates } from "./candidates.ts";
 import type { RunTrial, SizingProblem } from "./decide.ts";
 import { NO_FAILURE, type Scenario } from "./scenarios.ts";
 import { lowestGood } from "./search.ts";
 import { stage } from "./staging.ts";
 import { outageText, overloaded, type Trial } from "./trials.ts";
+import { placementText, replicasByZone } from "./zones.ts";
 
 /** Largest number of combinations above the lower bounds that are simulated. */
 const MAX_COMBINATIONS = 200;

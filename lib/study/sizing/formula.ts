@@ -4,8 +4,8 @@
  */
 import { unrepresented } from "../../core/spec/features.ts";
 import type { WorkloadSpec } from "../../core/spec/system.ts";
-import { type CompareSpec, inputsOf, predict } from "../estimation/comparison.ts";
-import { LATENCY_NAMES, quantileOfLabel } from "../estimation/metrics.ts";
+import { type CompareSpec, inputsOf, predict } from "../comparison/comparison.ts";
+import { LATENCY_NAMES, quantileOfLabel } from "../metrics/metrics.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { type LoadLevel, loadLevels } from "./loads.ts";
 import { formulasReading } from "./protocol-formulas.ts";

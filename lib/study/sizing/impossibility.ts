@@ -3,7 +3,7 @@ import { randomStreams } from "../../core/random/random.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
-import { quantileOfLabel } from "../estimation/metrics.ts";
+import { quantileOfLabel } from "../metrics/metrics.ts";
 import type { SizingProblem } from "./decide.ts";
 import { allowsRejections, isLatency } from "./target-verdict.ts";
 

@@ -4,9 +4,9 @@ import { seriesFigure } from "../../charts/figures/series.ts";
 import { DomainError, refuseUnknown } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
 import { warningMessages } from "../diagnosis/warning-text.ts";
-import { statisticTitle } from "../estimation/metrics.ts";
+import { statisticTitle } from "../metrics/metrics.ts";
 import { type FigureWords, WORD_KEYS } from "../plots/figure-text.ts";
-import { plotEstimates } from "../results/common.ts";
+import { plotEstimates } from "../presentation/common.ts";
 import type { SearchFindings } from "./facts.ts";
 
 /** Number of colors in the chart palette. */

@@ -7,7 +7,7 @@ import {
   readMeasure,
   referenceText,
   shownReference,
-} from "../estimation/metrics.ts";
+} from "../metrics/metrics.ts";
 
 /**
  * The targets (SLOs) that a system must meet. Give a string such as `"clientLatency.p99 <= 100 ms"`, an array

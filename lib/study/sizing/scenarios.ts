@@ -9,8 +9,8 @@ import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts
 import type { NodeId, SystemSpec } from "../../core/spec/system.ts";
 import { parseQuantity } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
-import { replicasByZone, zonesOf } from "../zones.ts";
 import { type Crash, crashesOf, siteCrashes } from "./crashes.ts";
+import { replicasByZone, zonesOf } from "./zones.ts";
 
 /** The conditions under which a candidate is simulated: the nodes that are down, and the load. */
 export interface Scenario {

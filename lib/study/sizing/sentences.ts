@@ -1,9 +1,9 @@
 /** Writes the sentences that report a sizing result. */
 import { formatQuantity } from "../../core/units.ts";
+import { percentSpan, spanText } from "../diagnosis/span-text.ts";
 import { percent } from "../diagnosis/state.ts";
-import { measureTitle } from "../estimation/metrics.ts";
+import { measureTitle } from "../metrics/metrics.ts";
 import type { PointValue } from "../planning/points.ts";
-import { percentSpan, spanText } from "../span-text.ts";
 import type { SearchFindings } from "./facts.ts";
 import type { FormulaAnswer } from "./formula.ts";
 import { LOST, type TargetVerdict } from "./target-verdict.ts";

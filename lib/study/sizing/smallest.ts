@@ -17,6 +17,10 @@ import { protocolCodes } from "../../runs/code/protocol-code.ts";
 import { inThisThread } from "../../runs/executor.ts";
 import { checkSeed } from "../../runs/seeds.ts";
 import { deploymentInfo } from "../../simulation/deployment.ts";
+import type { PriceOptions } from "../costs/prices.ts";
+import { machineCost } from "../costs/run-cost.ts";
+import { replications } from "../estimation/replication.ts";
+import { refuseForeign } from "../metrics/metrics.ts";
 import {
   checkListeners,
   JOB_KEYS,
@@ -24,16 +28,12 @@ import {
   readJournal,
   readOn,
   readWorkers,
-} from "../backends/job-options.ts";
-import { refuseForeign } from "../estimation/metrics.ts";
-import { replications } from "../estimation/replication.ts";
+} from "../planning/job-options.ts";
 import type { PointShape } from "../planning/points.ts";
-import type { PriceOptions } from "../prices.ts";
 import { forecast } from "../progress/forecast.ts";
 import { runCounter } from "../progress/progress.ts";
 import { stopSignal } from "../progress/stop-signal.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
-import { machineCost } from "../run-cost.ts";
 import { type Candidates, type Range, readCandidates } from "./candidates.ts";
 import { cheapestOf } from "./cheapest.ts";
 import { longScheduleOf, runDayTrial } from "./day-trial.ts";
@@ -243,7 +243,7 @@ async function withPriceAndPeak(
   const { compared } = source;
   if (price === undefined)
     return { compared, unitOf, workloadAt, systemAt: (point) => source.systemAt(point) };
-  const { withPrices } = await import("../prices.ts");
+  const { withPrices } = await import("../costs/prices.ts");
   return {
     compared,
     unitOf,

@@ -17,9 +17,9 @@ import { Moments } from "../../statistics/moments.ts";
 import { cautiousInterval } from "../estimation/brief-runs.ts";
 import type { ControlVariates } from "../estimation/control-variates.ts";
 import { intervalOf } from "../estimation/estimates.ts";
-import { LATENCY_NAMES, type LatencyName, quantileOfLabel } from "../estimation/metrics.ts";
+import { countRequests, requestsIn, unservedShare } from "../estimation/requests.ts";
 import type { LatencySample, Replication } from "../estimation/task.ts";
-import { countRequests, requestsIn, unservedShare } from "../requests.ts";
+import { LATENCY_NAMES, type LatencyName, quantileOfLabel } from "../metrics/metrics.ts";
 import type { Requirement } from "./requirements.ts";
 
 /** The verdict on one target. */

@@ -11,10 +11,10 @@ import { neverName, readMomentName, timeName } from "../../simulation/recovery-m
 import { PARTS } from "../../simulation/timed/tracer.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import type { Tolerance } from "../../statistics/verdict.ts";
+import type { Comparison } from "../comparison/comparison.ts";
+import { ignoredBy } from "../comparison/comparison.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { warningSentences } from "../diagnosis/warning-text.ts";
-import type { Comparison } from "../estimation/comparison.ts";
-import { ignoredBy } from "../estimation/comparison.ts";
 import { pickEstimate } from "../estimation/estimates.ts";
 import {
   isCountedShare,
@@ -27,13 +27,13 @@ import {
   referenceText,
   SHARE_NAMES,
   shownReference,
-} from "../estimation/metrics.ts";
-import { MIN_STEADY_OPERATIONS } from "../options.ts";
+} from "../metrics/metrics.ts";
+import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
-import type { StudyResult } from "../results/result.ts";
 import type { StudyRow } from "../results/row.ts";
 import { warningsOf } from "../results/row-warnings.ts";
+import type { StudyResult } from "../study-result.ts";
 import { measuredColumns, measurementNotes, percentileNotes } from "./measured-columns.ts";
 import { type Line, recordsOf } from "./table-lines.ts";
 import {

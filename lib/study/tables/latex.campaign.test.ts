@@ -11,8 +11,8 @@ import { modelIndex } from "../../models/index.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
 import { protocolIndex } from "../../protocols/index.ts";
 import { bibtex } from "../export/references.ts";
-import { StudyResult } from "../results/result.ts";
 import { AS_FAST, QUICK, withFastModel } from "../results/two-systems.fixture.ts";
+import { StudyResult } from "../study-result.ts";
 
 const isInstalled = ["pdflatex", "bibtex"].every((name) => spawnSync(name, ["--version"]).status === 0);
 const skip = isInstalled ? false : "needs pdflatex and bibtex";

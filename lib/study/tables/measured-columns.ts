@@ -6,9 +6,9 @@ import {
   quantileLabel,
   quantileOfLabel,
   readMeasure,
-} from "../estimation/metrics.ts";
-import { DEFAULT_QUANTILES, operationsFor } from "../options.ts";
-import type { StudyResult } from "../results/result.ts";
+} from "../metrics/metrics.ts";
+import { DEFAULT_QUANTILES, operationsFor } from "../planning/options.ts";
+import type { StudyResult } from "../study-result.ts";
 import type { Column } from "./estimate-tables.ts";
 import type { PrintValue } from "./print-numbers.ts";
 import {

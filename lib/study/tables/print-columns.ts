@@ -1,5 +1,5 @@
 /** Builds the columns of one metric in a table for print: the simulation, the models, and the measurements. */
-import type { Comparison } from "../estimation/comparison.ts";
+import type { Comparison } from "../comparison/comparison.ts";
 import {
   isCountedShare,
   type MeasureReference,
@@ -7,8 +7,8 @@ import {
   measureTitle,
   protocolsOf,
   referenceText,
-} from "../estimation/metrics.ts";
-import type { StudyResult } from "../results/result.ts";
+} from "../metrics/metrics.ts";
+import type { StudyResult } from "../study-result.ts";
 import { missingEstimateText, simulatedAt } from "./estimate-tables.ts";
 import { isEstimated, missingPercentile } from "./measured-columns.ts";
 import {

@@ -1,9 +1,9 @@
 /** Writes the one note below a table for print. */
 import type { Tolerance } from "../../statistics/verdict.ts";
+import type { CompareSpec, Comparison } from "../comparison/comparison.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { warningSentences } from "../diagnosis/warning-text.ts";
-import type { CompareSpec, Comparison } from "../estimation/comparison.ts";
-import { referenceText } from "../estimation/metrics.ts";
+import { referenceText } from "../metrics/metrics.ts";
 import type { PointValue } from "../planning/points.ts";
 import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
 import { warningsOf } from "../results/row-warnings.ts";

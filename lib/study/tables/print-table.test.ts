@@ -7,9 +7,9 @@ import { after, test } from "node:test";
 import { ms, us } from "../../core/units.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
 import { latexNumbers } from "../export/latex-numbers.ts";
-import { readStoredResult } from "../export/stored-result.ts";
-import { StudyResult } from "../results/result.ts";
 import { AS_FAST, QUICK, twoServers, withFastModel } from "../results/two-systems.fixture.ts";
+import { readStoredResult } from "../stored-result.ts";
+import { StudyResult } from "../study-result.ts";
 import { intervalFormat, parameterDecimals, sharedDecimals } from "./print-numbers.ts";
 import { TextTable } from "./text-table.ts";
 

@@ -11,9 +11,9 @@ import {
   readMeasure,
   referenceText,
   SHARE_NAMES,
-} from "../estimation/metrics.ts";
+} from "../metrics/metrics.ts";
 import { type PointValue, pointKey } from "../planning/points.ts";
-import type { StudyResult } from "../results/result.ts";
+import type { StudyResult } from "../study-result.ts";
 import { parameterNames, tableNotes } from "./estimate-tables.ts";
 import { missingPercentile } from "./measured-columns.ts";
 import {

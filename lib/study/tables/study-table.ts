@@ -2,7 +2,7 @@
 import { refuseUnknown, UsageError } from "../../core/errors.ts";
 import { type PointSelector, readSelector } from "../planning/point-selector.ts";
 import type { PointShape } from "../planning/points.ts";
-import type { StudyResult } from "../results/result.ts";
+import type { StudyResult } from "../study-result.ts";
 import { resultTable, shownMeasures } from "./estimate-tables.ts";
 import { type PrintOptions, printTable } from "./print-table.ts";
 import { linesOf } from "./table-lines.ts";

@@ -1,12 +1,12 @@
 /** Joins a result's simulated rows with its measurements, by point. */
 import { relativeError } from "../../statistics/verdict.ts";
 import { pickEstimate } from "../estimation/estimates.ts";
-import { readMeasure } from "../estimation/metrics.ts";
 import type { RunRange } from "../estimation/run-ranges.ts";
+import { readMeasure } from "../metrics/metrics.ts";
 import { type PointShape, pointKey } from "../planning/points.ts";
 import type { Measurement } from "../results/measurements.ts";
-import type { StudyResult } from "../results/result.ts";
 import type { StudyRow } from "../results/row.ts";
+import type { StudyResult } from "../study-result.ts";
 
 /** A measurement with the simulated and predicted values at its point. Errors are relative to the measurement. */
 export interface ComparedMeasurement extends Measurement {

@@ -2,16 +2,16 @@
 import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { relativeError, type Tolerance, verdict } from "../../statistics/verdict.ts";
+import { type Prediction, predict } from "../comparison/comparison.ts";
 import { overloadText, provenOverload } from "../diagnosis/demand.ts";
 import type { Bottleneck } from "../diagnosis/diagnose.ts";
 import { hasMeans, type LoadState, percent } from "../diagnosis/state.ts";
-import { type Prediction, predict } from "../estimation/comparison.ts";
 import { intervalOf, intervalOnly } from "../estimation/estimates.ts";
-import { LATENCY_NAMES, type MeasureReference } from "../estimation/metrics.ts";
-import { type PointOutcome, runPoint } from "../estimation/point-run.ts";
+import { countRequests, isIncomplete, unservedShare } from "../estimation/requests.ts";
+import { type PointOutcome, runPoint } from "../execution/point-run.ts";
+import { LATENCY_NAMES, type MeasureReference } from "../metrics/metrics.ts";
 import type { PointPlan } from "../planning/plan.ts";
 import type { PointShape } from "../planning/points.ts";
-import { countRequests, isIncomplete, unservedShare } from "../requests.ts";
 import type { Simulator } from "./simulator.ts";
 import type { Predictor } from "./subject.ts";
 

@@ -1,8 +1,8 @@
 /** Finds the highest request rate that a system sustains, by simulation or from a model. */
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
+import { type CompareSpec, predict } from "../comparison/comparison.ts";
 import { demandsOf, offeredLoad } from "../diagnosis/demand.ts";
-import { type CompareSpec, predict } from "../estimation/comparison.ts";
 import type { Replication } from "../estimation/task.ts";
 import type { PairedSystems } from "../paired/session.ts";
 import type { PointShape } from "../planning/points.ts";

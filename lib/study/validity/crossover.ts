@@ -6,7 +6,7 @@
 import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
-import { LATENCY_NAMES, type MeasureReference, readMeasure } from "../estimation/metrics.ts";
+import { LATENCY_NAMES, type MeasureReference, readMeasure } from "../metrics/metrics.ts";
 import { valueIn } from "../paired/differences.ts";
 import type { PointShape } from "../planning/points.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";

@@ -6,8 +6,8 @@
  */
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { type Tolerance, verdict } from "../../statistics/verdict.ts";
-import { type ComparableModel, type CompareSpec, ignoredBy, predict } from "../estimation/comparison.ts";
-import { LATENCY_NAMES, readMeasure, referenceText } from "../estimation/metrics.ts";
+import { type ComparableModel, type CompareSpec, ignoredBy, predict } from "../comparison/comparison.ts";
+import { LATENCY_NAMES, readMeasure, referenceText } from "../metrics/metrics.ts";
 import type { PointShape } from "../planning/points.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
 import { type Checked, type Claim, checkPoint } from "./agreement.ts";

@@ -1,6 +1,6 @@
 /** Names the latency component that accounts for a model's error, from traced runs. */
 import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
-import { LATENCY_NAMES } from "../estimation/metrics.ts";
+import { LATENCY_NAMES } from "../metrics/metrics.ts";
 import type { PointShape } from "../planning/points.ts";
 import type { Checked, Claim } from "./agreement.ts";
 import { quantityText } from "./axis.ts";

@@ -5,7 +5,7 @@ import { refuseUnknown } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
 import { warningMessages } from "../diagnosis/warning-text.ts";
 import { type FigureWords, WORD_KEYS } from "../plots/figure-text.ts";
-import { BaseResult } from "../results/common.ts";
+import { BaseResult } from "../presentation/common.ts";
 import { withTable } from "../tables/text-table.ts";
 
 export abstract class SearchResult extends BaseResult {

@@ -1,7 +1,7 @@
 /** Finds the two sides of a crossover in a study, and the model of each. */
 import { DomainError, refuseUnknown, show, UsageError, unknownName } from "../../core/errors.ts";
-import { type ComparableModel, type CompareSpec, predict } from "../estimation/comparison.ts";
-import { type MeasureReference, referenceText } from "../estimation/metrics.ts";
+import { type ComparableModel, type CompareSpec, predict } from "../comparison/comparison.ts";
+import { type MeasureReference, referenceText } from "../metrics/metrics.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { modeledCapacity } from "./capacity.ts";
 import { caseAt, fixedPoint, predictorOf, type Subject, specOf } from "./subject.ts";

@@ -1,6 +1,6 @@
 /** Textbook models of a queue, whose boundaries and crossovers are known in closed form. */
 import { defineModel } from "../../formula/model.ts";
-import type { ComparableModel } from "../estimation/comparison.ts";
+import type { ComparableModel } from "../comparison/comparison.ts";
 
 export const RUN = {
   seed: 1,

@@ -16,7 +16,7 @@ import { linspace, ms, us } from "../../../lib/core/units.ts";
 import { raft, station } from "../../../lib/protocols/builders.ts";
 import { protocolNamed } from "../../../lib/protocols/index.ts";
 import { simulateOneOfMany } from "../../../lib/runs/long-runs.ts";
-import type { RunOptions } from "../../../lib/study/options.ts";
+import type { RunOptions } from "../../../lib/study/planning/options.ts";
 import type { StudyRow } from "../../../lib/study/results/row.ts";
 import { study } from "../../../lib/study/study.ts";
 import { childArguments, report } from "../child.ts";

@@ -11,7 +11,7 @@ import { models } from "../../../models/index.ts";
 import { balancer } from "../../../protocols/builders.ts";
 import { closeWorkers } from "../../../runs/threads.ts";
 import { verdict } from "../../../statistics/verdict.ts";
-import { balancerTheory } from "../../estimation/balancer-theory.ts";
+import { balancerTheory } from "../../comparison/balancer-theory.ts";
 import { study } from "../../study.ts";
 import { balanced, type Length, measure } from "./balancing.fixture.ts";
 

@@ -8,7 +8,7 @@ import { fault } from "../../../core/spec/faults.ts";
 import { networks } from "../../../core/spec/networks.ts";
 import { models } from "../../../models/index.ts";
 import { failureDetector } from "../../../protocols/builders.ts";
-import type { RunOptions } from "../../options.ts";
+import type { RunOptions } from "../../planning/options.ts";
 import { study } from "../../study.ts";
 
 /**

@@ -12,7 +12,7 @@ import { network } from "../../../input/rtt/matrix.ts";
 import { models } from "../../../models/index.ts";
 import { station } from "../../../protocols/builders.ts";
 import { closeWorkers } from "../../../runs/threads.ts";
-import type { ComparableModel, CompareOptions } from "../../estimation/comparison.ts";
+import type { ComparableModel, CompareOptions } from "../../comparison/comparison.ts";
 import { study } from "../../study.ts";
 
 after(closeWorkers);

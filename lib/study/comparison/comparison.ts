@@ -1,0 +1,352 @@
+/**
+ * Compares analytical models with simulations. Predictions are made before the runs, and verdicts after them.
+ *
+ * This is the only module that connects the two. A model and the simulator share nothing but the description
+ * of the system, so each is an independent check of the other.
+ */
+import { DomainError, refuseUnknown, show, UsageError, unknownName } from "../../core/errors.ts";
+import { type Feature, unrepresented } from "../../core/spec/features.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import type { Dimension } from "../../core/units.ts";
+import type { Quantity } from "../../formula/model-types.ts";
+import { relativeError, type Tolerance, type Verdict, verdict } from "../../statistics/verdict.ts";
+import { hasMeans, type LoadState } from "../diagnosis/state.ts";
+import { type Estimates, pickEstimate } from "../estimation/estimates.ts";
+import { isIncomplete } from "../estimation/requests.ts";
+import {
+  GENERAL_NAMES,
+  LATENCY_NAMES,
+  type MeasureReference,
+  readMeasure,
+  referenceText,
+} from "../metrics/metrics.ts";
+import { built, type PointPlan } from "../planning/plan.ts";
+import { errorAtPoint } from "../planning/point-function.ts";
+import { type PointSelector, readSelector } from "../planning/point-selector.ts";
+import { type PointShape, pointKey } from "../planning/points.ts";
+import { ignoredSettings } from "./ignored-settings.ts";
+
+/** The interface that a study requires of a model. Every built-in model implements it. */
+export interface ComparableModel {
+  readonly id: string;
+  readonly title: string;
+  readonly outputs: Readonly<Record<string, Quantity>>;
+  readonly ignores?: readonly Feature[];
+  evaluate(
+    inputs: never,
+  ):
+    | { readonly stable: true; readonly outputs: Readonly<Record<string, number>> }
+    | { readonly stable: false; readonly reason: string };
+  fromSystem?(system: SystemSpec, workload: WorkloadSpec): object;
+}
+
+/** The model output that predicts a metric, with the tolerance for that comparison. */
+export interface Predicted {
+  readonly output: string;
+  readonly tolerance: Tolerance;
+}
+
+/** Options for comparing a model with the simulation. */
+export interface CompareOptions<P> {
+  /**
+   * Largest difference that counts as agreement, chosen before the runs. A value of 0.05 means 5% of the
+   * prediction.
+   */
+  readonly tolerance: Tolerance;
+  /**
+   * Maps each metric to the model output that predicts it: `{ clientLatency: "responseTime",
+   * "commitLatency.p99": "quantile" }`. An entry can have its own tolerance: `{ "commitLatency.p99": {
+   * output: "quantile", tolerance: 0.1 } }`. By default, each output is compared with the metric of the same
+   * name.
+   */
+  readonly map?: Readonly<Record<string, string | Predicted>>;
+  /**
+   * Returns the model's inputs at a point. This option is required if the model cannot derive its inputs from
+   * the system. If the model can, the returned inputs override the derived inputs.
+   */
+  readonly inputs?: (point: P, system: SystemSpec, workload: WorkloadSpec) => object;
+  /**
+   * Limits the model to some points, such as `{ protocol: "Hermes" }`, `{ nodes: [3, 5] }`, or `(p) => p.rate
+   * < 1000`. Other points get no prediction from it. Defaults to all points.
+   */
+  readonly where?: PointSelector<P>;
+}
+
+/** A validated `compareWith` call: the model and its comparison options. */
+export interface CompareSpec {
+  readonly model: ComparableModel;
+  readonly tolerance: Tolerance;
+  readonly map: readonly ({ readonly reference: MeasureReference } & Predicted)[];
+  readonly inputs: ((point: PointShape, system: SystemSpec, workload: WorkloadSpec) => object) | null;
+  /** The only protocols with which the model is compared. Absent if there is no such limit. */
+  readonly protocols?: readonly string[];
+  /** Whether the model is compared at a point. Absent if it is compared at all points. */
+  readonly where?: (point: PointShape) => boolean;
+}
+
+/** A model's prediction for one point. */
+export interface Prediction {
+  readonly model: string;
+  /** All model outputs, or null if the model is unstable or does not apply at this point. */
+  readonly outputs: Readonly<Record<string, number>> | null;
+  /** Why the model has no steady state, or null. */
+  readonly unstable: string | null;
+  /** Why the model does not apply, or null. */
+  readonly inapplicable: string | null;
+  /** Features that the system uses but the model ignores. */
+  readonly notRepresented: readonly Feature[];
+  /** Protocol settings that were changed and that the model does not read. Absent if there are none. */
+  readonly ignoredSettings?: readonly string[];
+}
+
+/** Lists the features and settings of a system that a prediction ignores. */
+export const ignoredBy = (prediction: Prediction | undefined): string[] => [
+  ...(prediction?.notRepresented ?? []),
+  ...(prediction?.ignoredSettings ?? []),
+];
+
+/** The result of comparing one metric with one model at one point. */
+export interface Comparison {
+  readonly model: string;
+  /** Name of the metric, such as `commitLatency` or `commitLatency.p99`. */
+  readonly measure: string;
+  /** Predicted value in SI units, or null if the model is unstable or does not apply. */
+  readonly prediction: number | null;
+  /** Why the model has no steady state, or null. */
+  readonly unstable: string | null;
+  /**
+   * Relative error, (simulated − prediction)/|prediction|. Null if either value is missing, or if the metric
+   * is a latency and too many requests were not served.
+   */
+  readonly error: number | null;
+  /** Null if the model does not apply. */
+  readonly verdict: Verdict | null;
+  /** Features that the system uses but the model ignores. */
+  readonly notRepresented: readonly Feature[];
+}
+
+/** Validates the arguments of a `compareWith` call. */
+export function readCompare<P>(
+  model: ComparableModel,
+  options: CompareOptions<P>,
+  unitOf: (parameter: string) => Dimension = () => "one",
+): CompareSpec {
+  if (typeof model?.evaluate !== "function" || typeof model.id !== "string")
+    throw new UsageError(`study: compareWith needs a model, got ${show(model)}`);
+  const where = `study: compareWith ${model.id}`;
+  if (options === undefined || options === null || typeof options !== "object" || !("tolerance" in options))
+    throw new UsageError(`${where}: tolerance is required, for example { tolerance: 0.05 }`);
+  refuseUnknown(where, "option", Object.getOwnPropertyNames(options), [
+    "tolerance",
+    "map",
+    "inputs",
+    "where",
+  ]);
+  checkTolerance(options.tolerance);
+  if (options.inputs === undefined && model.fromSystem === undefined)
+    throw new UsageError(
+      `${where}: the inputs option is required, because this model cannot derive its inputs from a system. Pass { inputs: (p) => ({ … }) }`,
+    );
+  return {
+    model,
+    tolerance: options.tolerance,
+    map: readMap(where, model, options.tolerance, options.map),
+    inputs: (options.inputs as CompareSpec["inputs"]) ?? null,
+    ...(options.where === undefined ? {} : { where: readSelector(`${where}: where`, options.where, unitOf) }),
+  };
+}
+
+/** Validates a tolerance by passing it to `verdict`, which throws if it is invalid. */
+function checkTolerance(tolerance: Tolerance): void {
+  verdict({ low: 1, high: 1 }, 1, tolerance);
+}
+
+function readMap(
+  where: string,
+  model: ComparableModel,
+  tolerance: Tolerance,
+  given: CompareOptions<never>["map"],
+): CompareSpec["map"] {
+  const outputs = Object.keys(model.outputs);
+  const named =
+    given === undefined
+      ? GENERAL_NAMES.filter((name) => outputs.includes(name)).map((name) => [name, name])
+      : Object.entries(given);
+  if (named.length === 0)
+    throw new UsageError(
+      `${where}: the map option must say which output predicts which metric (metrics: ${GENERAL_NAMES.join(", ")}; outputs: ${outputs.join(", ")})`,
+    );
+  return named.map(([measure, by]) => {
+    const predicted = typeof by === "object" && by !== null ? by : { output: by, tolerance };
+    refuseUnknown(where, `option of map.${measure}`, Object.keys(predicted), ["output", "tolerance"]);
+    if (!outputs.includes(predicted.output))
+      throw unknownName(where, "output", String(predicted.output), outputs);
+    checkTolerance(predicted.tolerance);
+    return { reference: readMeasure(where, measure), ...predicted };
+  });
+}
+
+const excludedText = ({ id }: ComparableModel, point: PointShape): string =>
+  `the where option of ${id} excludes ${pointKey(point)}`;
+
+/**
+ * Returns a model's inputs at a point. Inputs given by the user take precedence over those derived from the
+ * system.
+ * @throws DomainError if `where` excludes the point, or if the inputs must be derived from a workload whose
+ *   roles have different arrival processes
+ */
+export function inputsOf(
+  { inputs, model, where }: CompareSpec,
+  { point, system, workload }: Pick<PointPlan, "point" | "system" | "workload">,
+): object | undefined {
+  if (where?.(point) === false) throw new DomainError(excludedText(model, point));
+  const given = inputs?.(point, system, workload);
+  if (given !== undefined && given !== null) return given;
+  if (workload.arrivals.process === "mixed")
+    throw new DomainError(
+      `${model.id}: all roles must have the same arrival process, got mixed arrivals. Pass the model's inputs explicitly`,
+    );
+  return model.fromSystem?.(system, workload);
+}
+
+/**
+ * Evaluates a model at a point. If the model throws a DomainError, the prediction records it as the reason
+ * why the model does not apply.
+ * @throws UsageError if an input has an unknown name
+ */
+export function predict(
+  spec: CompareSpec,
+  plan: Pick<PointPlan, "point" | "system" | "workload">,
+): Prediction {
+  const { model } = spec;
+  const { point, system, workload } = plan;
+  const notRepresented = unrepresented(model, system, workload);
+  const empty = { model: model.id, outputs: null, unstable: null, inapplicable: null, notRepresented };
+  if (spec.where?.(point) === false)
+    return { ...empty, notRepresented: [], inapplicable: excludedText(model, point) };
+  if (spec.protocols?.includes(system.protocol) === false)
+    return {
+      ...empty,
+      notRepresented: [],
+      inapplicable: `${model.id} does not model ${system.protocol}`,
+    };
+  try {
+    const inputs = inputsOf(spec, plan);
+    const result = model.evaluate(inputs as never);
+    const unread = ignoredSettings(system, workload, (watched) =>
+      model.evaluate(inputsOf(spec, { ...plan, system: watched }) as never),
+    );
+    const known =
+      unread.length === 0 || hasOwnInputs(spec, plan) ? empty : { ...empty, ignoredSettings: unread };
+    const gap = spec.protocols === undefined ? undefined : majorGap(known, workload);
+    if (gap !== undefined) return { ...empty, inapplicable: `${model.id} does not model ${gap}` };
+    if (!result.stable) return { ...known, unstable: result.reason };
+    const { outputs } = result;
+    // Some ignored features matter only at high CPU utilization.
+    const busiest = outputs.busiestCpu ?? outputs.cpuUtilisation ?? 0;
+    return { ...known, outputs, notRepresented: unrepresented(model, system, workload, busiest) };
+  } catch (error) {
+    if (error instanceof DomainError) return { ...empty, inapplicable: error.message };
+    throw errorAtPoint(`inputs of ${model.id}`, point, error);
+  }
+}
+
+/** Evaluates every model at every point, yielding once per point. */
+export function* predictAll(
+  plans: readonly PointPlan[],
+  compared: readonly CompareSpec[],
+): Generator<void, (readonly Prediction[])[]> {
+  const none: readonly Prediction[] = [];
+  if (compared.length === 0) return plans.map(() => none);
+  const all: (readonly Prediction[])[] = [];
+  for (const plan of plans) {
+    yield;
+    const point = built(plan);
+    all.push(compared.map((spec) => predict(spec, point)));
+  }
+  return all;
+}
+
+/**
+ * Returns true if the user supplies the model's inputs. Those inputs may reflect a protocol setting even
+ * though the model never reads the setting itself.
+ */
+const hasOwnInputs = (
+  { inputs }: CompareSpec,
+  plan: Pick<PointPlan, "point" | "system" | "workload">,
+): boolean => (inputs?.(plan.point, plan.system, plan.workload) ?? null) !== null;
+
+/** Throws a DomainError if a model applies to none of the points. */
+export function refuseInapplicable(predictions: readonly Prediction[]): void {
+  const reasons = predictions.map((prediction) => prediction.inapplicable);
+  if (reasons.length > 0 && reasons.every((reason) => reason !== null))
+    throw new DomainError(
+      `study: ${predictions[0].model} must apply to at least one point, got 0 of ${reasons.length}: ${reasons[0]}`,
+    );
+}
+
+/** The simulation results at a point that a model is checked against. */
+export interface Simulated {
+  readonly state: LoadState;
+  readonly estimates: Estimates | null;
+  /** Fraction of requests that were not served. */
+  readonly unserved: number;
+}
+
+/**
+ * Returns the verdict on each metric that a model predicts at one point.
+ *
+ * A model predicts the latency of all requests, but the simulation measures only those that were served. If a
+ * significant fraction was not served, the verdict is "differs" and the error is null.
+ */
+export function compare(
+  spec: CompareSpec,
+  prediction: Prediction,
+  { state, estimates, unserved }: Simulated,
+): Comparison[] {
+  return spec.map.map(({ reference, output, tolerance }) => {
+    const { unstable, notRepresented } = prediction;
+    const base = { model: spec.model.id, measure: referenceText(reference), unstable, notRepresented };
+    if (prediction.inapplicable !== null) return { ...base, prediction: null, error: null, verdict: null };
+    if (prediction.outputs === null)
+      return { ...base, prediction: null, error: null, verdict: unstableVerdict(state) };
+    const predicted = prediction.outputs[output];
+    const simulated = pickEstimate(estimates, reference);
+    if (!hasMeans(state) || simulated === undefined)
+      return { ...base, prediction: predicted, error: null, verdict: steadyVerdict(state) };
+    if ((LATENCY_NAMES as string[]).includes(reference.measure) && isIncomplete(unserved, reference))
+      return { ...base, prediction: predicted, error: null, verdict: "differs" };
+    const error = relativeError(simulated.mean, predicted);
+    return {
+      ...base,
+      prediction: predicted,
+      error: Number.isFinite(error) ? error : null,
+      verdict: verdict(simulated, predicted, tolerance),
+    };
+  });
+}
+
+/**
+ * Returns the verdict when the model predicts instability. The verdict is agreement if the simulation is also
+ * unstable.
+ */
+function unstableVerdict(state: LoadState): Verdict {
+  if (state === "unstable") return "agrees";
+  return hasMeans(state) ? "differs" : "undecided";
+}
+
+/** Returns the verdict when the model predicts a steady state but the simulation has no estimate. */
+function steadyVerdict(state: LoadState): Verdict {
+  return state === "unstable" ? "differs" : "undecided";
+}
+
+/**
+ * Names a feature that a model ignores and that can change the latency several times over. If there is such a
+ * feature, a model that was selected by default is not compared with the simulation. A model that the user
+ * chose is always compared.
+ */
+function majorGap(prediction: Prediction, { reads }: PointPlan["workload"]): string | undefined {
+  const ignored = ignoredBy(prediction);
+  if (ignored.includes("disk")) return "disk writes";
+  return reads > 0 && ignored.some((name) => /^reads?\b/.test(name)) ? "these reads" : undefined;
+}

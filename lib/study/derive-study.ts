@@ -1,0 +1,235 @@
+/** Implements `Study.derive`: derives a model, validates it, and checks it at the user's own settings. */
+import { distributionFrom } from "../core/distributions.ts";
+import { refuseUnknown } from "../core/errors.ts";
+import { checkNumber } from "../core/settings/parameters.ts";
+import { unrepresented } from "../core/spec/features.ts";
+import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
+import { formatQuantity } from "../core/units.ts";
+import type { Warning } from "../core/warning.ts";
+import { definitionOf, modelOf } from "../derive/definition.ts";
+import { valuesAt } from "../derive/evaluation.ts";
+import { allEquations } from "../derive/fitting.ts";
+import { screen } from "../derive/screening.ts";
+import { structureOf } from "../derive/structure.ts";
+import { subjectOf } from "../derive/subject.ts";
+import { LATENCY_TOLERANCE, validate } from "../derive/validation.ts";
+import type { AnyModel } from "../formula/model-types.ts";
+import { nextTurn } from "../runs/yielding.ts";
+import type { Interval } from "../statistics/interval.ts";
+import { Derivation, type OperatingPoint } from "./derived/derivation.ts";
+import { deriveForecast } from "./derived/derive-forecast.ts";
+import { percent, type Validation, validationOf } from "./derived/summary.ts";
+import type { IdlePart } from "./planning/idle-machines.ts";
+import { checkListeners, type JobOptions, readWorkers } from "./planning/job-options.ts";
+import type { PointShape } from "./planning/points.ts";
+import { forecast, type Watch } from "./progress/forecast.ts";
+import { runCounter } from "./progress/progress.ts";
+import { factsSince, withOrigin } from "./results/origin.ts";
+import { Study } from "./study.ts";
+
+/** Options of `Study.derive`. */
+export interface DeriveOptions extends Omit<JobOptions, "on" | "journal"> {
+  /** The operating point. A parameter that is not given has its first swept value. */
+  readonly at?: PointShape;
+  /** Seed for the sampled points and their runs. Defaults to 1. */
+  readonly seed?: number;
+}
+
+const OPTIONS: readonly (keyof DeriveOptions)[] = [
+  "at",
+  "seed",
+  "workers",
+  "warn",
+  "onProgress",
+  "progress",
+  "signal",
+];
+/** Typical number of steps in a derivation. The exact number is not known in advance, so progress is an estimate. */
+const USUAL_STEPS = 400;
+
+/** Capacities above this many requests per second mean that nothing limits the system. */
+const UNLIMITED_RATE = 1e11;
+
+/** A setting without effect is no error here. It simply does not appear in the formulas. */
+const ANY_PART: readonly IdlePart[] = ["egress", "ingress", "disk", "payload"];
+
+/** Simulates the user's own system, with everything that the formula ignores. */
+async function simulated(
+  system: SystemSpec,
+  workload: WorkloadSpec,
+  seed: number,
+  options: DeriveOptions,
+  watch: Watch,
+): Promise<{ readonly latency: Interval | null; readonly warnings: readonly Warning[] }> {
+  const { workers = 1, signal, warn } = options;
+  const { rows, warnings } = await new Study(
+    { system, workload },
+    { factors: [], filters: [], compared: [], defaultMachines: ANY_PART },
+  ).runWith(
+    {
+      seed,
+      workers,
+      precision: 0.02,
+      maxRuns: 10,
+      progress: false,
+      ...(signal && { signal }),
+      ...(warn && { warn }),
+    },
+    watch,
+  );
+  signal?.throwIfAborted();
+  return {
+    latency: rows[0].state === "unstable" ? null : (rows[0].measures.commitLatency ?? null),
+    warnings,
+  };
+}
+
+export function ignoredFeatures(model: AnyModel, system: SystemSpec, workload: WorkloadSpec): string[] {
+  const { cpu, disk, faults = [] } = system;
+  const varies = (specs: readonly (SystemSpec["cpu"]["send"] | undefined)[]): boolean =>
+    specs.some((spec) => spec !== undefined && distributionFrom(spec).variance > 0);
+  return [
+    ...unrepresented(model, system, workload),
+    ...(varies([cpu.send, cpu.receive, cpu.request, cpu.reply, cpu.delay])
+      ? ["the spread of CPU times"]
+      : []),
+    ...(varies([disk?.fsync]) ? ["the spread of fsync times"] : []),
+    ...(faults.length > 0 ? ["faults"] : []),
+  ];
+}
+
+export function warningsOf(
+  at: OperatingPoint,
+  validation: Validation,
+  ignored: readonly string[],
+): Warning[] {
+  const { commitLatency, simulated: seen, error, utilization } = at;
+  const time = (seconds: number): string => formatQuantity(seconds, "time");
+  const messages = [
+    ...(validation.fits
+      ? []
+      : [
+          `the derived latency is within ${percent(validation.tolerance)} at only ${validation.within} of ${validation.total} unseen points`,
+        ]),
+    ...(validation.capacity.fits ? [] : ["the derived capacity was not confirmed by simulation"]),
+    ...(ignored.length === 0 ? [] : [`the formula ignores ${ignored.join(", ")}`]),
+    ...(seen !== null && error !== null && Math.abs(error) > LATENCY_TOLERANCE
+      ? [
+          `at your settings, the formula gives ${time(commitLatency as number)}, but the simulation gives ${time(seen.mean)}`,
+        ]
+      : []),
+    ...(utilization === null
+      ? ["closed-loop clients have no request rate, so the formula was not evaluated for them"]
+      : []),
+    ...(utilization !== null && utilization > 0.8 && utilization < 1
+      ? [`your utilization of ${percent(utilization)} is above the validated 80%`]
+      : []),
+  ];
+  const overload = {
+    kind: "overload",
+    message: `the request rate is ${percent(utilization ?? 0)} of the derived capacity`,
+  } as const;
+  return [
+    ...((utilization ?? 0) >= 1 ? [overload] : []),
+    ...messages.map((message) => ({ kind: "assumption", message }) as const),
+  ];
+}
+
+/** Validates the options, and returns the seed. */
+function checkedSeed(options: DeriveOptions): number {
+  refuseUnknown("derive", "option", Object.getOwnPropertyNames(options), OPTIONS);
+  checkListeners("derive", options);
+  readWorkers("derive", options.workers);
+  return checkNumber("derive", "seed", options.seed ?? 1, {
+    dimension: "one",
+    integer: true,
+    min: 0,
+    max: Number.MAX_SAFE_INTEGER,
+    meaning: "seed",
+  });
+}
+
+/** Sets up the progress line and the notice of a long derivation. Two forecasts share that one notice. */
+function progressOf(name: string, options: DeriveOptions) {
+  const counter = runCounter(name, 100, options);
+  let [steps, isTold] = [0, false];
+  const announce = (notice: string): void => {
+    if (!isTold) counter.announce(notice);
+    isTold = true;
+  };
+  const ahead = deriveForecast(name, announce);
+  const watch: Watch = (executor) => forecast(executor, { name, announce, isDerivation: true }).executor;
+  const pause = async (): Promise<void> => {
+    ahead.step();
+    counter.finished(1 + Math.floor(98 * Math.tanh(++steps / USUAL_STEPS)));
+    await nextTurn();
+    options.signal?.throwIfAborted();
+  };
+  return { counter, ahead, watch, pause };
+}
+
+/**
+ * Derives a model of a system.
+ *
+ * @throws DomainError if the system has no clients, or if its requests get no reply
+ */
+export async function deriveFrom(
+  system: SystemSpec,
+  workload: WorkloadSpec,
+  options: DeriveOptions,
+): Promise<Derivation> {
+  const started = new Date();
+  const seed = checkedSeed(options);
+  const { counter, ahead, watch, pause } = progressOf(`derive ${system.protocol}`, options);
+  try {
+    const subject = subjectOf(system, workload, { seed, pause });
+    const rate = "rate" in workload.arrivals ? workload.arrivals.rate : null;
+    // Simulate the user's system first, so that a mistake in it is reported at once.
+    const own = rate === null ? null : await simulated(system, workload, seed, options, watch);
+    const screened = screen(subject);
+    ahead.idle(screened.behavior);
+    const structure = await structureOf(screened);
+    ahead.loaded();
+    const equations = await allEquations(structure, rate ?? 0);
+    const validation = validationOf(await validate(structure, equations));
+    const definition = definitionOf(structure, equations, validation.text);
+    const model = modelOf(definition);
+    const { commitLatency, capacity, utilization } = valuesAt(
+      structure,
+      equations,
+      structure.screened.subject.at,
+      rate ?? 0,
+    );
+    const predicted = rate === null || utilization >= 1 ? null : commitLatency;
+    const at: OperatingPoint = {
+      commitLatency: predicted,
+      capacity: capacity > UNLIMITED_RATE ? null : capacity,
+      rate,
+      utilization: rate === null ? null : utilization,
+      simulated: own?.latency ?? null,
+      error: own?.latency && predicted ? own.latency.mean / predicted - 1 : null,
+    };
+    const warnings = [
+      ...warningsOf(at, validation, ignoredFeatures(model, system, workload)),
+      ...(own?.warnings ?? []),
+    ];
+    const result = new Derivation({
+      structure,
+      equations,
+      definition,
+      model,
+      validation,
+      at,
+      warnings,
+      seed,
+    });
+    counter.finished(100);
+    return withOrigin(result, {
+      name: "derivation",
+      facts: factsSince(started, { seed, workers: 1 }),
+      cases: [{ system, workload }],
+    });
+  } finally {
+    counter.end();
+  }
+}

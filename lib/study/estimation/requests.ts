@@ -1,0 +1,108 @@
+/**
+ * Counts the outcomes of measured requests. Latencies cover only successful requests, so results report the
+ * fraction of unsuccessful requests next to the latencies.
+ */
+import type { FaultSpec } from "../../core/spec/fault-types.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
+import { findProtocol } from "../../protocols/index.ts";
+import type { MeasureReference } from "../metrics/metrics.ts";
+import { quantileOfLabel } from "../metrics/metrics.ts";
+import type { Replication } from "./task.ts";
+
+/** The request outcomes of one run. */
+export type EndedRequests = Pick<Replication, "ok" | "failed" | "unknown" | "open">;
+
+/** The request outcomes of all runs of a point. `requests` is the sum of the other three fields. */
+export interface RequestCounts {
+  readonly requests: number;
+  /** Requests that succeeded. Latencies cover only these. */
+  readonly answers: number;
+  /** Requests that were rejected or aborted, and so had no effect. */
+  readonly refused: number;
+  /** Requests that timed out or were still pending when the run ended. */
+  readonly unanswered: number;
+}
+
+/** Fraction of unserved requests above which a latency no longer reflects the clients' experience. */
+const MAX_UNSERVED_FRACTION = 0.01;
+
+/** Returns the number of requests that were still pending when a run ended. */
+export const openIn = ({ open = 0 }: EndedRequests): number => open;
+
+/** Returns the number of requests that a run measured. */
+export const requestsIn = (r: EndedRequests): number => r.ok + r.failed + r.unknown + openIn(r);
+
+/** Sums the request outcomes of several runs. */
+export function countRequests(runs: readonly EndedRequests[]): RequestCounts {
+  const sum = (of: (r: EndedRequests) => number): number => runs.reduce((all, r) => all + of(r), 0);
+  return {
+    requests: sum(requestsIn),
+    answers: sum((r) => r.ok),
+    refused: sum((r) => r.failed),
+    unanswered: sum((r) => r.unknown + openIn(r)),
+  };
+}
+
+/** Returns the fraction of requests that were rejected or got no reply. */
+export const lostShare = ({ requests, answers }: RequestCounts): number =>
+  requests === 0 ? 0 : (requests - answers) / requests;
+
+/** Returns whether a fault, once started, lasts until the end of the run. */
+export const neverEnds = ({ when }: FaultSpec): boolean =>
+  when.times === "scheduled" && when.lasts === null && when.until === null;
+
+/** Returns whether a fault is active for the whole run. */
+export const isPermanent = (fault: FaultSpec): boolean =>
+  neverEnds(fault) && fault.when.times === "scheduled" && fault.when.at === 0;
+
+/** Faults that make nodes unreachable. */
+const DISCONNECTING_FAULTS: readonly string[] = ["crash", "partition", "cut", "isolation"];
+
+/**
+ * Returns the fraction of requests that the system failed to serve.
+ *
+ * Rejections count only if the protocol never rejects requests when healthy, or if some nodes are permanently
+ * unreachable. Otherwise, a rejection such as an abort or a busy lock is a normal reply.
+ */
+export function unservedShare(
+  { requests, refused, unanswered }: RequestCounts,
+  { protocol, faults = [] }: Pick<SystemSpec, "protocol" | "faults">,
+): number {
+  if (requests === 0) return 0;
+  const isOutage =
+    findProtocol(protocol)?.refuses !== true ||
+    faults.some((fault) => DISCONNECTING_FAULTS.includes(fault.fault) && neverEnds(fault));
+  return (unanswered + (isOutage ? refused : 0)) / requests;
+}
+
+const percent = (share: number): string => `${Number((100 * share).toPrecision(3))}%`;
+
+/** Lists the lost fractions, as in `90.4% got no reply and 2% were rejected`. Empty if nothing was lost. */
+export function sharesText({ requests, refused, unanswered }: RequestCounts): string {
+  return [
+    ...(unanswered > 0 ? [`${percent(unanswered / requests)} got no reply`] : []),
+    ...(refused > 0 ? [`${percent(refused / requests)} were rejected`] : []),
+  ].join(" and ");
+}
+
+/** Returns the warning about requests that were rejected or got no reply. */
+export const lossMessage = (counts: RequestCounts): string =>
+  `${sharesText(counts).replace("%", "% of the requests")}${LOSS_ENDING}`;
+
+const LOSS_ENDING = ", so latencies describe only the successful requests";
+
+/**
+ * Returns whether a message came from `lossMessage`. Reports that already state the lost fraction use this to
+ * skip the warning.
+ */
+export const isRequestLoss = (message: string): boolean => message.endsWith(LOSS_ENDING);
+
+/**
+ * Returns whether too many requests went unserved for a statistic to be meaningful. At most 1% of the
+ * requests may go unserved. High quantiles allow less: p99.9 is unknown if more than 0.1% of requests never
+ * finished.
+ */
+export function isIncomplete(unserved: number, { statistic }: Pick<MeasureReference, "statistic">): boolean {
+  const p = quantileOfLabel(statistic);
+  return unserved > (p === undefined ? MAX_UNSERVED_FRACTION : Math.min(MAX_UNSERVED_FRACTION, 1 - p));
+}

@@ -1,0 +1,398 @@
+/**
+ * Runs one point of a study with sequential stopping.
+ *
+ * Runs are executed in rounds. After each round, the stopping rule sees all results so far, ordered by run
+ * index. It never depends on wall-clock time or completion order, so the number of runs and the results are
+ * identical for any number of workers.
+ */
+import { hasClients } from "../../core/spec/no-clients.ts";
+import { mapLocations } from "../../protocols/handler-error.ts";
+import type { ProtocolCode } from "../../runs/code/protocol-code.ts";
+import { type Executor, runRetrying } from "../../runs/executor.ts";
+import { replicationSeed, type SeedPurpose } from "../../runs/seeds.ts";
+import { errorOf, type Outcome, type Work } from "../../runs/task.ts";
+import type { Interval } from "../../statistics/interval.ts";
+import { type PrecisionPlan, precisionPlan } from "../../statistics/sequential.ts";
+import { mser5 } from "../../statistics/warm-up.ts";
+import { floodOf } from "../diagnosis/demand.ts";
+import { type Diagnosis, diagnose } from "../diagnosis/diagnose.ts";
+import { hasMeans, type Runs } from "../diagnosis/state.ts";
+import { briefLength, canBeBrief, cautiousInterval } from "../estimation/brief-runs.ts";
+import { ControlVariates, PILOT_RUNS, supportsControlVariates } from "../estimation/control-variates.ts";
+import { intervalOf } from "../estimation/estimates.ts";
+import { operationsForTails } from "../estimation/rare-tails.ts";
+import type { Pilot, Replication, ReplicationTask } from "../estimation/task.ts";
+import type { MeasureReference } from "../metrics/metrics.ts";
+import type { IdleMachines } from "../planning/idle-machines.ts";
+import type { RunSettings } from "../planning/options.ts";
+import { built, type PointPlan, queuesOf, runTimeLimit } from "../planning/plan.ts";
+
+/** The study-wide state needed to run a point. */
+export interface RunContext {
+  readonly settings: RunSettings;
+  readonly measures: readonly MeasureReference[];
+  readonly executor: Executor;
+  /** Source code of user-defined protocols, by protocol name. */
+  readonly codes: ReadonlyMap<string, ProtocolCode>;
+  readonly work: Work<ReplicationTask, Replication | Pilot>;
+  readonly signal: AbortSignal | undefined;
+  /**
+   * Called after each task with the number of operations simulated and the number of runs completed in that
+   * task.
+   */
+  readonly finished: (plan: PointPlan, operations: number, replications: number) => void;
+  /**
+   * Called after each precision check with the largest relative half-width and the expected total number of
+   * runs.
+   */
+  readonly looked: (plan: PointPlan, relative: number, expected: number) => void;
+  /**
+   * Custom stopping rule, called after each round. Returns true if the runs so far are conclusive, regardless
+   * of their precision. It must depend only on its arguments, so that results are the same for any number of
+   * workers.
+   * @param isWhole whether the runs are expected to include enough of the rare events that affect the metrics
+   */
+  readonly isSettled?: (soFar: PointOutcome & { readonly canLengthen: boolean }, isWhole: boolean) => boolean;
+  /**
+   * The check that rejects machine settings that have no effect. Absent in searches, which try many systems.
+   */
+  readonly idle?: IdleMachines;
+}
+
+/** The runs and diagnosis of a finished point. */
+export interface PointOutcome {
+  readonly plan: PointPlan;
+  /** Number of warm-up operations discarded from each run. */
+  readonly warmUp: number;
+  readonly replications: readonly Replication[];
+  readonly diagnosis: Diagnosis;
+  readonly precisionReached: boolean;
+  /** Control variates for the mean latencies, or null if they are disabled or do not apply. */
+  readonly control: ControlVariates | null;
+}
+
+/**
+ * Target number of operations per task. Large enough to amortize messaging, and small enough for regular
+ * progress updates.
+ */
+const TASK_OPERATIONS = 25_000;
+/** Number of pilot runs used to estimate the warm-up. */
+const WARM_UP_PILOTS = 5;
+/**
+ * A relative precision that no point can reach. Requesting it leaves only the custom stopping rule and the
+ * maximum number of runs to end a point.
+ */
+const UNREACHABLE_PRECISION = 1e-9;
+
+/** Factor by which runs are lengthened if they prove too short and the user did not set their length. */
+export const LENGTHEN = 4;
+/**
+ * Number of times that runs may be lengthened. Runs of systems with many queues may be lengthened more often.
+ */
+export const LONGER_RUNS = 2;
+/**
+ * Runs may be lengthened until they have this many operations for each parallel queue. That is enough to
+ * distinguish a queue that is still warming up from an overloaded one.
+ */
+const MAX_OPERATIONS_PER_QUEUE = 1000;
+/**
+ * Minimum number of runs before the first precision check, once runs have been lengthened. A point needs long
+ * runs when rare congestion episodes dominate its mean. A few runs that all miss those episodes would agree
+ * by chance and give too narrow a confidence interval.
+ */
+const MIN_LENGTHENED_RUNS = 13;
+
+/**
+ * Runs a point until it reaches the target precision, is found to have no steady state, or hits the limit on
+ * runs. If the default run length proves too short, the point restarts with longer runs.
+ */
+export async function runPoint(planned: PointPlan, context: RunContext): Promise<PointOutcome> {
+  const plan = built(planned);
+  const { settings } = context;
+  if (floodOf(plan.system, plan.workload) !== null) {
+    const warmUp = plan.warmUp ?? 0;
+    const diagnosis = diagnose(runsOf(plan, context, [], warmUp, false));
+    return { plan, warmUp, diagnosis, replications: [], precisionReached: false, control: null };
+  }
+  const brief = await runBriefly(plan, context);
+  if (brief !== null) return brief;
+  let current = plan;
+  for (let longer = 0; ; longer++) {
+    const canLengthen = settings.operations === null && longer < maxLengthenings(plan);
+    const outcome = await runAtLength(current, context, LENGTHEN ** longer, canLengthen);
+    if (outcome !== null) return outcome;
+    const warmUp =
+      settings.warmUp === null && current.warmUp !== null ? current.warmUp * LENGTHEN : plan.warmUp;
+    current = { ...current, operations: current.operations * LENGTHEN, warmUp };
+  }
+}
+
+/** Collects the facts that the diagnosis of a point needs. */
+export function runsOf(
+  { system, workload, operations }: PointPlan,
+  { measures, settings: { precision, level } }: RunContext,
+  replications: readonly Replication[],
+  warmUp: number,
+  canLengthen: boolean,
+): Runs {
+  return { replications, system, workload, operations, warmUp, measures, precision, level, canLengthen };
+}
+
+/**
+ * Short runs finish a point only if their confidence interval is at most this fraction of the requested
+ * width. With a wider interval, the comparison with a slightly biased model would stay undecided, and the
+ * requested precision might be met only by chance.
+ */
+const BRIEF_PRECISION_FACTOR = 0.5;
+
+/**
+ * Tries to finish a point with a few short runs, if `minOperations` is set. Returns null if they are not
+ * conclusive. Short runs cannot establish overload, so only a "steady" diagnosis is accepted.
+ */
+async function runBriefly(plan: PointPlan, context: RunContext): Promise<PointOutcome | null> {
+  const { measures, settings } = context;
+  const { minReplications, precision, level, quantiles, minOperations } = settings;
+  const { warmUp } = plan;
+  if (minOperations === undefined || warmUp === null || !canBeBrief(plan, measures)) return null;
+  const brief = { ...plan, operations: briefLength(plan, minOperations, quantiles) };
+  if (brief.operations >= plan.operations) return null;
+  const replications: Replication[] = [];
+  const limit = await runRound(brief, context, { first: 0, count: minReplications, warmUp }, replications);
+  const diagnosis = diagnose(runsOf(brief, context, replications, warmUp, true), limit);
+  if (diagnosis.state !== "steady") return null;
+  if (replicationsForTails(brief, context, replications) > minReplications) return null;
+  const stop = precisionPlan({
+    precision: precision * BRIEF_PRECISION_FACTOR,
+    level,
+    minReplications,
+    maxReplications: minReplications,
+  });
+  const check = checkPrecision(
+    stop,
+    measures.map((measure) => cautiousInterval(replications, measure, level)),
+  );
+  context.looked(plan, check.relative, minReplications);
+  if (!check.reached) return null;
+  await refuseIdle(plan, context, replications);
+  return { plan: brief, warmUp, replications, diagnosis, precisionReached: true, control: null };
+}
+
+/** Returns the number of runs expected to include enough of the rare events that affect the metrics. */
+const replicationsForTails = (
+  plan: PointPlan,
+  { measures, settings: { precision, level } }: RunContext,
+  replications: readonly Replication[],
+): number => Math.ceil(operationsForTails(plan, replications, measures, precision, level) / plan.operations);
+
+/** Returns the number of times that a point's runs may be lengthened. */
+function maxLengthenings({ system, operations }: PointPlan): number {
+  const factor = (MAX_OPERATIONS_PER_QUEUE * queuesOf(system)) / operations;
+  return Math.max(LONGER_RUNS, Math.ceil(Math.log(factor) / Math.log(LENGTHEN)));
+}
+
+/** Runs a point at a fixed run length. Returns null if the runs are too short and may be lengthened. */
+async function runAtLength(
+  plan: PointPlan,
+  context: RunContext,
+  factor: number,
+  canLengthen: boolean,
+): Promise<PointOutcome | null> {
+  const { minReplications, maxReplications, precision, level } = context.settings;
+  const stop = precisionPlan({
+    precision: context.isSettled === undefined ? precision : UNREACHABLE_PRECISION,
+    level,
+    minReplications,
+    // When runs are longer, allow fewer of them, so that the maximum total number of operations stays the
+    // same.
+    maxReplications: Math.max(minReplications, Math.ceil(maxReplications / factor)),
+  });
+  const warmUp = plan.warmUp ?? (await findWarmUp(plan, context));
+  const replications: Replication[] = [];
+  let forTails = 0;
+  const control =
+    context.settings.controlVariate && supportsControlVariates(plan)
+      ? new ControlVariates(plan, warmUp, (replication) => seedOf(plan, context, replication, "replication"))
+      : null;
+  const done = (diagnosis: Diagnosis, precisionReached: boolean): PointOutcome => ({
+    plan,
+    warmUp,
+    replications,
+    diagnosis,
+    precisionReached,
+    control,
+  });
+  for (let next = minReplications; ; ) {
+    const round = { first: replications.length, count: next, warmUp };
+    const limit = await runRound(plan, context, round, replications);
+    const diagnosis = diagnose(runsOf(plan, context, replications, warmUp, canLengthen), limit);
+    if (!hasMeans(diagnosis.state) && diagnosis.state !== "unsettled") return done(diagnosis, false);
+    // Check for machine settings without effect only after ruling out overload. An overloaded node may never
+    // get to send a message, which would make its link settings look unused.
+    if (replications.length === minReplications) await refuseIdle(plan, context, replications);
+    control?.update(replications);
+    if (replications.length === minReplications) forTails = replicationsForTails(plan, context, replications);
+    const isWhole = replications.length >= forTails;
+    if (context.isSettled?.({ ...done(diagnosis, true), canLengthen }, isWhole)) return done(diagnosis, true);
+    if (diagnosis.state === "unsettled" && canLengthen) return null;
+    const first = Math.max(forTails, factor === 1 ? minReplications : MIN_LENGTHENED_RUNS);
+    const least = Math.min(first, stop.target.maxReplications);
+    if (replications.length < least) {
+      next = least - replications.length;
+      continue;
+    }
+    const check = checkPrecision(
+      stop,
+      context.measures.map(
+        (measure) =>
+          control?.stoppingInterval(replications, measure, level) ?? intervalOf(replications, measure, level),
+      ),
+    );
+    context.looked(plan, check.relative, replications.length + check.next);
+    if (check.done) return done(diagnosis, check.reached && isWhole);
+    // With control variates, check the precision again at `PILOT_RUNS` runs. From then on, the narrower
+    // confidence interval that control variates give is trusted, and that interval may already meet the
+    // target.
+    const isPilot = control?.isUsed && replications.length < PILOT_RUNS;
+    next = isPilot ? Math.min(check.next, PILOT_RUNS - replications.length) : check.next;
+  }
+}
+
+interface PrecisionCheck {
+  readonly done: boolean;
+  readonly reached: boolean;
+  readonly next: number;
+  readonly relative: number;
+}
+
+function checkPrecision(stop: PrecisionPlan, intervals: readonly (Interval | undefined)[]): PrecisionCheck {
+  const missing = intervals.includes(undefined);
+  // A constant metric is exact and needs no more runs. An example is disk utilization with no disk.
+  const open = intervals.filter((i): i is Interval => i !== undefined && i.halfWidth > 0);
+  const relative = Math.max(0, ...open.map((i) => (i.mean === 0 ? 1 : i.halfWidth / Math.abs(i.mean))));
+  if (open.length === 0) return { done: true, reached: !missing, next: 0, relative };
+  const decision = stop.decideAll(open);
+  const reached = decision.reason === "precision reached" && !missing;
+  return { done: decision.done, reached, next: decision.next, relative };
+}
+
+interface Round {
+  readonly first: number;
+  readonly count: number;
+  readonly warmUp: number;
+}
+
+/**
+ * Executes a round and appends its runs in order. Returns the error message if a run hit a limit, or null.
+ */
+export async function runRound(
+  plan: PointPlan,
+  context: RunContext,
+  round: Round,
+  replications: Replication[],
+): Promise<string | null> {
+  const { executor, work, signal } = context;
+  const each = plan.operations + round.warmUp;
+  const size = Math.max(1, Math.floor(TASK_OPERATIONS / each));
+  const tasks: ReplicationTask[] = [];
+  for (let first = round.first; first < round.first + round.count; first += size) {
+    const count = Math.min(size, round.first + round.count - first);
+    tasks.push(taskOf(plan, context, { first, count, warmUp: round.warmUp }, "replication"));
+  }
+  const results = await Promise.all(
+    tasks.map(async (task) => {
+      const result = await runRetrying(executor, work, task, signal);
+      context.finished(plan, each * task.seeds.length, task.seeds.length);
+      return result;
+    }),
+  );
+  for (const [i, outcome] of results.flat().entries()) {
+    if (outcome.is === "limit") return outcome.message;
+    if (outcome.is === "error") throw runError(outcome, plan, context, round.first + i, "replication");
+    replications.push(outcome.value as Replication);
+  }
+  return null;
+}
+
+function seedOf(plan: PointPlan, context: RunContext, replication: number, purpose: SeedPurpose): number {
+  const { seed, commonRandomNumbers } = context.settings;
+  return replicationSeed(seed, commonRandomNumbers ? "" : plan.key, replication, purpose);
+}
+
+function taskOf(plan: PointPlan, context: RunContext, round: Round, purpose: SeedPurpose): ReplicationTask {
+  const { settings } = context;
+  const code = context.codes.get(plan.protocol)?.text;
+  return {
+    ...(code === undefined ? {} : { code }),
+    kind: purpose === "pilot" ? "pilot" : "measure",
+    system: plan.system,
+    workload: plan.workload,
+    point: plan.key,
+    first: round.first,
+    seeds: Array.from({ length: round.count }, (_, i) => seedOf(plan, context, round.first + i, purpose)),
+    warmUp: round.warmUp,
+    ...(plan.warmUpUntil === undefined ? {} : { warmUpUntil: plan.warmUpUntil }),
+    operations: plan.operations,
+    attribution: settings.attribution,
+    histories: settings.histories,
+    ...(plan.moments.length === 0 || purpose === "pilot" ? {} : { moments: plan.moments }),
+    maxEvents: settings.maxEvents,
+    maxSeconds: hasClients(plan.workload) ? runTimeLimit(plan, round.warmUp) : plan.horizon,
+  };
+}
+
+/** Builds the error for a failed run, with the point and seed needed to reproduce it. */
+function runError(
+  outcome: Extract<Outcome<unknown>, { is: "error" }>,
+  plan: PointPlan,
+  context: RunContext,
+  replication: number,
+  purpose: SeedPurpose,
+): Error {
+  const seed = seedOf(plan, context, replication, purpose);
+  const code = context.codes.get(plan.protocol);
+  const message = code === undefined ? outcome.message : mapLocations(outcome.message, code.text, code.place);
+  const { name } = outcome;
+  return errorOf({ name, message }, ` (point ${plan.key}, ${purpose} ${replication}, seed ${seed})`);
+}
+
+/**
+ * Estimates a point's warm-up by applying MSER-5 to the average of pilot runs that start from an empty
+ * system. All runs of the point use this warm-up, because truncating each run by its own data would bias the
+ * estimate.
+ */
+async function findWarmUp(plan: PointPlan, context: RunContext): Promise<number> {
+  const round = { first: 0, count: WARM_UP_PILOTS, warmUp: 0 };
+  const { executor, work, signal } = context;
+  const outcomes = await runRetrying(executor, work, taskOf(plan, context, round, "pilot"), signal);
+  context.finished(plan, WARM_UP_PILOTS * plan.operations, 0);
+  const pilots = outcomes.map((outcome, i) => {
+    if (outcome.is === "error") throw runError(outcome, plan, context, i, "pilot");
+    return outcome.is === "done" ? (outcome.value as Pilot).latencies : [];
+  });
+  const length = Math.min(...pilots.map((latencies) => latencies.length));
+  // Too few samples for MSER-5. The measured runs will reveal that the point is not in steady state.
+  if (length < 50) return plan.operations;
+  const average = Float64Array.from(
+    { length },
+    (_, i) => pilots.reduce((sum, latencies) => sum + latencies[i], 0) / pilots.length,
+  );
+  const { count, tooShort } = mser5(average);
+  return tooShort ? plan.operations : count;
+}
+
+/** Number of operations in the probe run that shows which machines a point uses. */
+const PROBE_OPERATIONS = 100;
+
+/** Rejects machine settings that have no effect, if the study enables this check. */
+export async function refuseIdle(
+  plan: PointPlan,
+  context: RunContext,
+  replications: readonly Replication[],
+): Promise<void> {
+  await context.idle?.refuse(plan, replications, async (other) => {
+    const tried: Replication[] = [];
+    const brief = { ...other, operations: Math.min(PROBE_OPERATIONS, other.operations) };
+    await runRound(brief, context, { first: 0, count: 1, warmUp: 0 }, tried);
+    return tried[0] ?? null;
+  });
+}

@@ -1,0 +1,159 @@
+/** Combines several results, so that one chart shows them all. */
+import type { Chart } from "../charts/chart.ts";
+import { refuseUnknown, show, UsageError } from "../core/errors.ts";
+import { type Dimension, SI_UNIT } from "../core/units.ts";
+import type { PointShape } from "./planning/points.ts";
+import {
+  type BreakdownPlotOptions,
+  breakdownPlot,
+  type CdfPlotOptions,
+  cdfPlot,
+} from "./plots/replayed-plots.ts";
+import type { PlotSource } from "./plots/source.ts";
+import { specialSource } from "./plots/special-source.ts";
+import {
+  type LatencyThroughputOptions,
+  latencyThroughputPlot,
+  scalingPlot,
+  type TailPlotOptions,
+  tailPlot,
+} from "./plots/standard-plots.ts";
+import { studyMetric, studyNotes, studySource } from "./plots/study-source.ts";
+import type { SweepPlotOptions } from "./plots/sweep-options.ts";
+import { sweepPlot } from "./plots/sweep-plot.ts";
+import { type TimelinePlotOptions, timelinePlot } from "./plots/timeline-plot.ts";
+import type { Result } from "./presentation/common.ts";
+import { StudyResult } from "./study-result.ts";
+
+/** A result, and the parameter values that distinguish it from the other results of an overlay. */
+export interface OverlayEntry {
+  readonly result: Result;
+  readonly point?: PointShape;
+}
+
+/** Options of `overlay`. */
+export interface OverlayOptions {
+  /** The parameter that holds the names of named results. Defaults to `system`. */
+  readonly name?: string;
+  /** Dimensions of the parameters in the entries' points, such as `{ timeout: "time" }`. */
+  readonly units?: Readonly<Record<string, Dimension>>;
+}
+
+/** Several results with the charts of a single one. Create it with `overlay`. */
+export class Overlay {
+  readonly #source: PlotSource;
+
+  constructor(source: PlotSource) {
+    this.#source = source;
+  }
+
+  /** Charts metrics over a parameter. By default, each named result is one series. */
+  plot(options: SweepPlotOptions = {}): Chart {
+    return sweepPlot("overlay: plot", this.#source, options);
+  }
+
+  /** Charts latency against the achieved throughput. */
+  latencyThroughputPlot(options?: LatencyThroughputOptions): Chart {
+    return latencyThroughputPlot(this.#source, options);
+  }
+
+  /** Charts the latency distribution of each point, by replaying its first runs. */
+  cdfPlot(options?: CdfPlotOptions): Chart {
+    return cdfPlot(this.#source, options);
+  }
+
+  /** Charts the percentiles of each point with their confidence intervals. */
+  tailPlot(options?: TailPlotOptions): Chart {
+    return tailPlot(this.#source, options);
+  }
+
+  /** Charts a metric over the number of nodes. */
+  scalingPlot(options?: SweepPlotOptions): Chart {
+    return scalingPlot(this.#source, options);
+  }
+
+  /** Charts throughput and latency over the time around the first fault, by replaying the first runs. */
+  timelinePlot(options?: TimelinePlotOptions): Chart {
+    return timelinePlot(this.#source, options);
+  }
+
+  /** Charts the components of the client latency as stacked bars. */
+  breakdownPlot(options?: BreakdownPlotOptions): Chart {
+    return breakdownPlot(this.#source, options);
+  }
+}
+
+const WHERE = "overlay";
+
+/**
+ * Combines results of the same kind for one chart: studies, elections, availability, storage, or queues.
+ *
+ * @param results the results by legend label, or a list of results with the parameter values of each
+ * @throws UsageError if there is no result, or if the results differ in kind or in confidence level
+ * @example
+ * overlay([0.3, 0.6].map((load) => ({ point: { load }, result: simulateQueues({ arrivalRate: load, serviceTime: 1 }, { seed: 1, customers: 200 }) }))).plot().layout.yaxis.title.text; // => "response time [s]"
+ */
+export function overlay(
+  results: Readonly<Record<string, Result>> | readonly OverlayEntry[],
+  options: OverlayOptions = {},
+): Overlay {
+  refuseUnknown(WHERE, "option", Object.keys(options), ["name", "units"]);
+  const { name = "system", units = {} } = options;
+  for (const [parameter, unit] of Object.entries(units))
+    refuseUnknown(WHERE, `unit of ${parameter}`, [String(unit)], Object.keys(SI_UNIT));
+  const entries: readonly OverlayEntry[] = Array.isArray(results)
+    ? results
+    : Object.entries(results ?? {}).map(([label, result]) => ({ result, point: { [name]: label } }));
+  if (entries.length === 0) throw new UsageError(`${WHERE} needs at least 1 result, got none`);
+  const sources = entries.map(sourceOf);
+  const [first] = sources;
+  const isStudy = entries.map(({ result }) => result instanceof StudyResult);
+  if (
+    sources.some(
+      (one, i) => isStudy[i] !== isStudy[0] || (!isStudy[i] && one.mainMetric !== first.mainMetric),
+    )
+  )
+    throw new UsageError(`${WHERE}: all results must be of the same kind, got several kinds`);
+  const levels = [...new Set(sources.map(({ level }) => level))];
+  if (levels.length > 1)
+    throw new UsageError(
+      `${WHERE}: all results must have the same confidence level, got ${levels.join(" and ")}`,
+    );
+  const rows = sources.flatMap((source, i) =>
+    source.rows.map((row) => {
+      const { point = {} } = entries[i];
+      const twice = Object.keys(point).find((key) => key in row.point);
+      if (twice !== undefined)
+        throw new UsageError(`${WHERE}: ${twice} is already a parameter of a result; choose another name`);
+      return { ...row, point: { ...point, ...row.point } };
+    }),
+  );
+  const simulated = rows.flatMap(({ study }) => study?.row ?? []);
+  const ownerOf = (parameter: string): PlotSource =>
+    sources.find((source) => source.rows.some(({ point }) => parameter in point)) ?? first;
+  return new Overlay({
+    ...first,
+    title: sources.every(({ title }) => title === first.title) ? first.title : "",
+    rows,
+    measured: sources.flatMap(({ measured = [] }, i) =>
+      measured.map((row) => ({ ...row, point: { ...entries[i].point, ...row.point } })),
+    ),
+    ...(Array.isArray(results) ? {} : { series: name }),
+    metric: isStudy[0] ? (where, metric) => studyMetric(where, metric, simulated) : first.metric,
+    unitOf: (parameter) => units[parameter] ?? ownerOf(parameter).unitOf(parameter),
+    notes: isStudy[0] ? studyNotes : () => [...new Set(sources.flatMap((one) => one.notes(one.rows, [])))],
+  });
+}
+
+function sourceOf(entry: OverlayEntry): PlotSource {
+  const result: unknown = entry?.result;
+  if (result instanceof StudyResult) return studySource(result);
+  if (result instanceof Promise)
+    throw new UsageError(`${WHERE} needs finished results, got a promise; add await`);
+  const source = typeof result === "object" && result !== null ? specialSource(result as Result) : undefined;
+  if (source === undefined)
+    throw new UsageError(
+      `${WHERE}: each result must come from a study, elections, availability, storage, or queues, got ${show(result)}`,
+    );
+  return source;
+}

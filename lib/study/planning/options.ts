@@ -1,0 +1,379 @@
+/** Validates the options of `Study.run` and fills in their defaults. */
+import {
+  DomainError,
+  refuseMisplaced,
+  refuseUnknown,
+  show,
+  UsageError,
+  unknownName,
+} from "../../core/errors.ts";
+import { checkNumber, type NumberParameter } from "../../core/settings/parameters.ts";
+import { parseQuantity, type TimeInput } from "../../core/units.ts";
+import { checkSeed } from "../../runs/seeds.ts";
+import type { MeasureReference } from "../metrics/metrics.ts";
+import { hasQuantiles, quantileLabel, readMeasure, referenceText } from "../metrics/metrics.ts";
+import type { ProgressReport } from "../progress/progress.ts";
+import { checkListeners, readWorkers } from "./job-options.ts";
+import { MAX_POINTS } from "./points.ts";
+
+/**
+ * The warm-up rule: discard a fixed number of operations, or let MSER-5 choose the number from pilot runs of
+ * each point.
+ */
+export type WarmUp = { readonly rule: "fixed"; readonly operations: number } | { readonly rule: "mser-5" };
+
+/** Options of `Study.run`. Only `seed` is required. */
+export interface RunOptions {
+  /** Random seed, an integer from 0 to 2^53 − 1. The same seed gives byte-identical results. */
+  readonly seed: number;
+  /**
+   * Target half-width of the confidence intervals of `measure`, relative to the estimate. Defaults to 0.05.
+   * The verdict `agrees` requires the whole interval to lie within the tolerance, so use half the tolerance
+   * to avoid most `undecided` verdicts.
+   */
+  readonly precision?: number;
+  /** Confidence level of the intervals. Defaults to 0.95. */
+  readonly level?: number;
+  /**
+   * Number of independent runs of each point before its precision is first checked. The default and minimum
+   * is 5.
+   */
+  readonly minRuns?: number;
+  /**
+   * Maximum number of runs per point, even if the precision is not reached. Defaults to 200. If a point's
+   * runs prove too short and are made k times longer, this maximum is divided by k.
+   */
+  readonly maxRuns?: number;
+  /** Alias of `minRuns`. */
+  readonly minReplications?: number;
+  /** Alias of `maxRuns`. */
+  readonly maxReplications?: number;
+  /**
+   * Number of operations to measure per run. Defaults to 5000. The default is raised if needed to cover each
+   * of these:
+   *
+   * - five times the sum of the longest round trip and the service time
+   * - 20 operations per closed-loop client
+   * - 20 bursts of arrivals
+   * - one cache expiry cycle
+   * - recurring faults
+   * - an autoscaler's reaction time
+   *
+   * If the default proves too short, a point is rerun with 4 or 16 times as many operations. With fewer than
+   * 10 operations, each run counts as a one-time event and has no warm-up.
+   */
+  readonly operations?: number;
+  /**
+   * Number of operations in the short runs that are tried before full-length runs. A point is done if the
+   * short runs estimate the means within half of `precision`. Otherwise, the point restarts with full-length
+   * runs. Short runs save the most time when latency varies little. They make quantiles less precise, and
+   * they must be long enough for each quantile, such as 500 operations for p99. By default, no short runs are
+   * tried.
+   */
+  readonly minOperations?: number;
+  /**
+   * The initial part of each run, which is excluded from measurement. Defaults to 1000 operations, or more if
+   * needed to cover three times the longest round trip plus service time, four operations per closed-loop
+   * client, five bursts, filling the caches, or an autoscaler's reaction time. If a point's runs are
+   * lengthened, the default grows by the same factor.
+   */
+  readonly warmUp?: WarmUp;
+  /**
+   * Number of threads. With 1, the study runs on the calling thread. Defaults to all cores, or to 1 if the
+   * study would take less than about half a second.
+   */
+  readonly workers?: number | "all";
+  /**
+   * The backend: `threads` (default) for this machine, or a Redis URL such as `redis://:PASSWORD@HOST:PORT`
+   * (`rediss://` for TLS) to use every machine that runs `npx protolab worker` with that URL. Results are
+   * identical on every backend.
+   */
+  readonly on?: string;
+  /**
+   * Traces every operation and breaks its latency down into components, which slows the simulation. Defaults
+   * to false.
+   */
+  readonly attribution?: boolean;
+  /**
+   * Whether to record client histories and check them for consistency. Defaults to true. If false, every
+   * table and chart says so. Invariants and claims are checked either way.
+   */
+  readonly histories?: boolean;
+  /**
+   * Path of a file that records each run as it finishes. If the study is interrupted, run it again with the
+   * same journal to resume it and get identical results. Defaults to no journal.
+   */
+  readonly journal?: string;
+  /**
+   * Simulates only a subset of the points: `"3/8"` selects part 3 of 8. The parts are merged through their
+   * journals. Defaults to all points.
+   */
+  readonly part?: `${number}/${number}`;
+  /** Receives warnings about the journal and the workers. Defaults to printing them to standard error. */
+  readonly warn?: (line: string) => void;
+  /** Latency quantiles to estimate. Defaults to 0.5, 0.9, and 0.99. */
+  readonly quantiles?: readonly number[];
+  /** Called as runs finish. Replaces the progress line. */
+  readonly onProgress?: (report: ProgressReport) => void;
+  /** Set to false to hide the progress line. */
+  readonly progress?: boolean;
+  /** Cancels the study. The result then contains the finished points and has `complete: false`. */
+  readonly signal?: AbortSignal;
+  /** Maximum number of simulation events per run. Defaults to 10^8. */
+  readonly maxEvents?: number;
+  /**
+   * Simulated time limit of a run without a workload. A recovery condition that is not reached by then counts
+   * as "never". If the protocol has no recovery conditions, each run lasts exactly this long. Defaults to ten
+   * minutes after the last fault.
+   */
+  readonly horizon?: TimeInput;
+  /**
+   * The metric or metrics that `precision` applies to, such as `commitLatency` or `clientLatency.p99`. Tables
+   * and charts show them first. Recovery times are metrics too, such as `leaderElectedAfterCrash` or
+   * `everyoneServedAfterPartitionEnd`. Defaults to `commitLatency`, preceded by `clientLatency` if clients
+   * are remote from the node that serves them.
+   */
+  readonly measure?: string | readonly string[];
+  /**
+   * Uses the same random numbers at every point, which allows paired comparisons of designs. Defaults to
+   * false.
+   */
+  readonly commonRandomNumbers?: boolean;
+  /**
+   * Whether to use control variates, which remove the sampling noise of arrivals, service times, and disk
+   * writes from mean latencies. They apply to Poisson workloads without faults, and are used only at points
+   * where they reduce the number of operations needed. Tables note the adjustment, and rows also keep the
+   * unadjusted means. Defaults to false, so that seeded results match earlier versions.
+   */
+  readonly controlVariate?: boolean;
+  /** Maximum number of points in the grid, before filtering. Defaults to 10^6. */
+  readonly maxPoints?: number;
+}
+
+/** The validated options of a study, with defaults filled in. */
+export interface RunSettings {
+  readonly seed: number;
+  readonly precision: number;
+  readonly level: number;
+  readonly minReplications: number;
+  readonly maxReplications: number;
+  readonly operations: number | null;
+  /** Number of operations in the short runs that are tried first. If absent, all runs have full length. */
+  readonly minOperations?: number;
+  readonly warmUp: WarmUp | null;
+  /** Number of threads, or null to derive it from the size of the study. */
+  readonly workers: number | null;
+  readonly attribution: boolean;
+  readonly histories: boolean;
+  readonly quantiles: readonly number[];
+  readonly maxEvents: number;
+  /** Time limit in seconds. If absent, it is derived from each system's faults. */
+  readonly horizon?: number;
+  /** The metrics to which the precision target applies, or null to use the study's default metrics. */
+  readonly measures: readonly MeasureReference[] | null;
+  readonly commonRandomNumbers: boolean;
+  /** Absent if control variates are off. */
+  readonly controlVariate?: true;
+  readonly maxPoints: number;
+}
+
+const KEYS: readonly (keyof RunOptions)[] = [
+  "seed",
+  "precision",
+  "level",
+  "minRuns",
+  "maxRuns",
+  "minReplications",
+  "maxReplications",
+  "operations",
+  "minOperations",
+  "warmUp",
+  "workers",
+  "on",
+  "attribution",
+  "histories",
+  "journal",
+  "part",
+  "warn",
+  "quantiles",
+  "onProgress",
+  "progress",
+  "signal",
+  "maxEvents",
+  "horizon",
+  "measure",
+  "commonRandomNumbers",
+  "controlVariate",
+  "maxPoints",
+];
+const WHERE = "study";
+export const DEFAULT_QUANTILES = [0.5, 0.9, 0.99];
+/** Minimum number of samples beyond a quantile in each run, as `sectionedQuantile` requires. */
+const MIN_TAIL_SAMPLES = 5;
+/** Maximum number of operations per run. Pilot runs store every latency, at eight bytes each. */
+export const MAX_OPERATIONS = 1e8;
+
+function number(name: string, value: unknown, rule: Omit<NumberParameter, "dimension" | "meaning">): number {
+  return checkNumber(WHERE, name, value, { dimension: "one", meaning: name, ...rule });
+}
+
+function flag(name: string, value: unknown, fallback = false): boolean {
+  if (value === undefined) return fallback;
+  if (typeof value !== "boolean")
+    throw new DomainError(`${WHERE}: ${name} must be true or false, got ${show(value)}`);
+  return value;
+}
+
+/** Validates the options of `Study.run` and fills in their defaults. */
+export function readRunOptions(given: RunOptions): RunSettings {
+  if (given === null || typeof given !== "object")
+    throw new UsageError(`${WHERE}: run needs options with a seed, got ${show(given)}`);
+  refuseMisplaced(WHERE, "option", given, KEYS);
+  if (given.seed === undefined)
+    throw new UsageError(`${WHERE}: seed is missing (an integer from 0 to 2^53 - 1)`);
+  checkListeners(WHERE, given);
+  const { minReplications, maxReplications } = readRuns(given);
+  const operations =
+    given.operations === undefined
+      ? null
+      : number("operations", given.operations, { integer: true, min: 1, max: MAX_OPERATIONS });
+  const { minOperations } = given;
+  if (minOperations !== undefined)
+    number("minOperations", minOperations, { integer: true, min: 100, max: operations ?? MAX_OPERATIONS });
+  return {
+    seed: checkSeed(given.seed),
+    precision: number("precision", given.precision ?? 0.05, { above: 0, below: 1 }),
+    level: number("level", given.level ?? 0.95, { above: 0, below: 1 }),
+    minReplications,
+    maxReplications,
+    operations,
+    ...(minOperations === undefined ? {} : { minOperations }),
+    warmUp: given.warmUp === undefined ? defaultWarmUp(operations) : readWarmUp(given.warmUp),
+    workers: readWorkers(WHERE, given.workers),
+    attribution: flag("attribution", given.attribution),
+    histories: flag("histories", given.histories, true),
+    quantiles: readQuantiles(given.quantiles, operations),
+    maxEvents: number("maxEvents", given.maxEvents ?? 1e8, { integer: true, min: 1 }),
+    ...(given.horizon === undefined ? {} : { horizon: readHorizon(given.horizon) }),
+    measures: given.measure === undefined ? null : readMeasures(given),
+    commonRandomNumbers: flag("commonRandomNumbers", given.commonRandomNumbers),
+    ...(flag("controlVariate", given.controlVariate) ? { controlVariate: true } : {}),
+    maxPoints: number("maxPoints", given.maxPoints ?? MAX_POINTS, { integer: true, min: 1 }),
+  };
+}
+
+/**
+ * Validates the minimum and maximum number of runs per point. Errors use the option names that the caller
+ * used.
+ */
+function readRuns(given: RunOptions): Pick<RunSettings, "minReplications" | "maxReplications"> {
+  const minName = usedOptionName(given, "minRuns", "minReplications");
+  const maxName = usedOptionName(given, "maxRuns", "maxReplications");
+  const rule = { integer: true, min: 5 } as const;
+  const minReplications = number(minName, given[minName] ?? 5, rule);
+  const maxReplications = number(maxName, given[maxName] ?? Math.max(200, minReplications), rule);
+  if (minReplications > maxReplications)
+    throw new DomainError(`${WHERE}: ${minName} ${minReplications} must be <= ${maxName} ${maxReplications}`);
+  return { minReplications, maxReplications };
+}
+
+/** Returns whichever of an option's two names the caller used. Throws if both were used. */
+function usedOptionName<K extends keyof RunOptions>(given: RunOptions, usual: K, other: K): K {
+  if (given[other] === undefined) return usual;
+  if (given[usual] === undefined) return other;
+  throw new UsageError(`${WHERE}: ${usual} and ${other} are aliases, so only one may be given, got both`);
+}
+
+/**
+ * Minimum number of operations in a steady-state run. A shorter run is treated as a one-time event, such as a
+ * single job that hits a single fault.
+ */
+export const MIN_STEADY_OPERATIONS = 10;
+
+const defaultWarmUp = (operations: number | null): WarmUp | null =>
+  operations === null || operations >= MIN_STEADY_OPERATIONS ? null : { rule: "fixed", operations: 0 };
+
+function readHorizon(given: TimeInput): number {
+  const seconds = parseQuantity(`${WHERE}: horizon`, given, "time");
+  return checkNumber(WHERE, "horizon", seconds, { dimension: "time", above: 0, meaning: "horizon" });
+}
+
+function readWarmUp(given: WarmUp): WarmUp {
+  if (given === null || typeof given !== "object")
+    throw new DomainError(
+      `${WHERE}: warmUp must be { rule: "fixed", operations } or { rule: "mser-5" }, got ${show(given)}`,
+    );
+  const keys = Object.getOwnPropertyNames(given);
+  if (given.rule === "mser-5") {
+    refuseUnknown(WHERE, "key of warmUp", keys, ["rule"]);
+    return { rule: "mser-5" };
+  }
+  if (given.rule !== "fixed")
+    throw unknownName(WHERE, "warm-up rule", String((given as { rule: unknown }).rule), ["fixed", "mser-5"]);
+  refuseUnknown(WHERE, "key of warmUp", keys, ["rule", "operations"]);
+  return {
+    rule: "fixed",
+    operations: number("operations of warmUp", given.operations, {
+      integer: true,
+      min: 0,
+      max: MAX_OPERATIONS,
+    }),
+  };
+}
+
+/** Returns the fewest operations per run from which a quantile is estimated. */
+export const operationsFor = (p: number): number => Math.ceil(MIN_TAIL_SAMPLES / Math.min(p, 1 - p) - 1e-9);
+
+function readQuantiles(given: readonly number[] | undefined, operations: number | null): number[] {
+  const fits = (p: number): boolean =>
+    operations === null || operations * Math.min(p, 1 - p) >= MIN_TAIL_SAMPLES - 1e-9;
+  if (given === undefined) return DEFAULT_QUANTILES.filter(fits);
+  if (!Array.isArray(given))
+    throw new DomainError(`${WHERE}: quantiles must be a list such as [0.5, 0.99], got ${show(given)}`);
+  const list = given.map((p) => number("quantile", p, { above: 0, below: 1 }));
+  for (const p of list) {
+    if (fits(p)) continue;
+    throw new DomainError(
+      `${WHERE}: operations must be >= ${operationsFor(p)} for quantile ${p}, got ${show(operations)}`,
+    );
+  }
+  return [...new Set(list)].sort((a, b) => a - b);
+}
+
+function readMeasures(given: RunOptions): MeasureReference[] {
+  const texts = typeof given.measure === "string" ? [given.measure] : given.measure;
+  if (!Array.isArray(texts) || texts.length === 0)
+    throw new DomainError(`${WHERE}: measure must name at least 1 metric, got ${show(given.measure)}`);
+  return texts.map((text: unknown) => readMeasure(WHERE, text));
+}
+
+/**
+ * Returns the quantiles to estimate: the requested ones, plus any that a metric or a model comparison needs.
+ *
+ * @throws DomainError if runs are too short to estimate one of the additional quantiles
+ */
+export function quantilesWith(settings: RunSettings, references: readonly MeasureReference[]): number[] {
+  const labels = new Map(settings.quantiles.map((p) => [quantileLabel(p), p]));
+  const extra = references
+    .filter(({ measure, statistic }) => statistic !== "mean" && hasQuantiles(measure))
+    .filter(({ statistic }) => !labels.has(statistic))
+    .map((reference) => {
+      const p = Number((Number(reference.statistic.slice(1)) / 100).toPrecision(12));
+      if (settings.operations !== null && settings.operations * Math.min(p, 1 - p) < MIN_TAIL_SAMPLES - 1e-9)
+        throw new DomainError(
+          `${WHERE}: operations must be >= ${operationsFor(p)} for ${referenceText(reference)}, got ${settings.operations}`,
+        );
+      return p;
+    });
+  return [...new Set([...settings.quantiles, ...extra])].sort((a, b) => a - b);
+}
+
+/**
+ * Merges a scenario's default options with the caller's. If the caller sets a number of runs or a precision,
+ * the scenario's minimum and maximum number of runs are ignored.
+ */
+export function mergeRunOptions(defaults: Partial<RunOptions>, stated: RunOptions): RunOptions {
+  const { minReplications: _, maxReplications: __, ...others } = defaults;
+  const setsRuns = Object.keys(stated ?? {}).some((name) => /^(?:m(?:in|ax)R|precision$)/.test(name));
+  return { ...(setsRuns ? others : defaults), ...stated };
+}

@@ -1,0 +1,194 @@
+/**
+ * Reads a study's result back from `result.json` and the adjacent `columns.json` and `provenance.json`.
+ *
+ * Models are not evaluated again, because the rows contain their predictions. Tables and charts need only a
+ * stub with each model's name and mapped outputs.
+ */
+import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { DataError, show } from "../core/errors.ts";
+import { readFormat } from "../core/file-format.ts";
+import { jsonLines } from "../core/json-lines.ts";
+import { missingField, readShape } from "../core/json-shape.ts";
+import { type Dimension, SI_UNIT } from "../core/units.ts";
+import { kindOfFile } from "../input/file-text.ts";
+import type { Tolerance } from "../statistics/verdict.ts";
+import type { ComparableModel } from "./comparison/comparison.ts";
+import { readMeasure } from "./metrics/metrics.ts";
+import type { RunSettings } from "./planning/options.ts";
+import { readWarmUpText } from "./planning/plan.ts";
+import { checkedMeasurement, type Measurement } from "./results/measurements.ts";
+import type { StudyRow } from "./results/row.ts";
+import { type Study, study } from "./study.ts";
+import { StudyResult } from "./study-result.ts";
+
+/** The contents of `result.json`. */
+interface Stored {
+  readonly study: string;
+  readonly title: string;
+  readonly complete: boolean;
+  readonly points: number;
+  readonly settings: Omit<RunSettings, "measures" | "warmUp" | "workers"> & {
+    readonly measures: readonly string[];
+    readonly warmUp: string;
+  };
+  readonly units: Readonly<Record<string, string>>;
+  readonly compared: readonly {
+    readonly model: string;
+    readonly title: string;
+    readonly tolerance: Tolerance;
+    readonly map: Readonly<Record<string, string>>;
+    readonly tolerances: Readonly<Record<string, Tolerance>>;
+  }[];
+  readonly measurements?: readonly Measurement[];
+  readonly rows: readonly StudyRow[];
+}
+
+const INTERVALS = "{ MEASURE: { mean, low, high, halfWidth, level, n, quantiles: { LABEL } } }";
+/** The fields that every file of format 1 has. Readers must treat any other field as optional. */
+const FORMAT_1 = readShape(
+  "{ study, title, complete, points, settings: { seed, precision, level, operations, warmUp, measures: [] }, units: { NAME }, " +
+    "compared: [{ model, title, tolerance, map: { MEASURE }, tolerances: { MEASURE } }], " +
+    `rows: [{ point: { PARAMETER }, key, state, reason, measures: ${INTERVALS}, transient: ${INTERVALS}, replications, ` +
+    "operations, warmUp, precisionReached, ended: { ok, failed, unknown }, " +
+    "predictions: [{ model, outputs, unstable, inapplicable, notRepresented: [] }], " +
+    "comparisons: [{ model, measure, prediction, unstable, error, verdict, notRepresented: [] }], " +
+    "attribution, judged, seen: [], system: {…}, workload: {…} }] }",
+);
+
+/**
+ * Reads and parses a JSON file.
+ *
+ * @throws DataError with the path and line if the file is not valid JSON
+ */
+export function readJsonFile(path: string): unknown {
+  const bytes = readFileSync(path);
+  const kind = kindOfFile(bytes);
+  if (kind !== undefined) throw new DataError(`${path}:1: must be JSON, got ${kind}`);
+  const text = bytes.toString("utf8");
+  try {
+    return JSON.parse(text) as unknown;
+  } catch {
+    const mistake = jsonLines(text).mistake;
+    throw new DataError(
+      `${path}:${mistake?.line ?? 1}: must be JSON${mistake === undefined ? "" : ` (${mistake.message})`}`,
+    );
+  }
+}
+
+/**
+ * Reads a stored result.
+ *
+ * @throws DataError if the file is not a study result, lacks a field, or has a newer format
+ */
+export function readStoredResult(path: string): StudyResult {
+  const stored = readJsonFile(path) as Stored;
+  readFormat(path, "result", (stored as { readonly format?: unknown } | null)?.format);
+  const missing = stored === null ? "study" : missingField(stored, FORMAT_1);
+  if (missing !== undefined)
+    throw new DataError(
+      `${path}:1: must be a study result with the field ${missing || "study"}, got ${show(stored)}`,
+    );
+  const folder = dirname(path);
+  checkColumns(join(folder, "columns.json"));
+  const { workers, started, ended } = provenanceOf(folder);
+  const measures = stored.settings.measures.map((text) => readMeasure(path, text));
+  // Files from earlier versions lack the diagnosis fields.
+  const rows = stored.rows.map((row) => ({
+    ...row,
+    warnings: row.warnings ?? [],
+    bottleneck: row.bottleneck ?? null,
+    unfinished: row.unfinished ?? {},
+  }));
+  const facts = {
+    complete: stored.complete,
+    points: stored.points,
+    settings: { ...stored.settings, measures, warmUp: readWarmUpText(stored.settings.warmUp), workers },
+    measures,
+    workers,
+    started: new Date(started),
+    ended: new Date(ended),
+  };
+  const { measurements = [] } = stored;
+  if (!Array.isArray(measurements))
+    throw new DataError(`${path}:1: measurements must be a list, got ${show(measurements)}`);
+  const parameters = Object.keys((rows[0] ?? measurements[0])?.point ?? {});
+  const checked = measurements.map((one, i) =>
+    checkedMeasurement(`${path}: measurements[${i}]`, parameters, one),
+  );
+  return new StudyResult(studyOf(stored), rows, facts, checked);
+}
+
+function studyOf(stored: Stored): Study<StudyRow["point"]> {
+  const [first] = stored.rows;
+  let made = study<StudyRow["point"]>({
+    name: stored.study,
+    title: stored.title,
+    units: unitsOf(stored),
+    system: first?.system ?? ({} as StudyRow["system"]),
+    workload: first?.workload ?? ({} as StudyRow["workload"]),
+  });
+  for (const { model, title, tolerance, map, tolerances } of stored.compared) {
+    const outputs = Object.values(map).map((output) => [
+      output,
+      { tex: output, dimension: "one", meaning: output },
+    ]);
+    const stub: ComparableModel = {
+      id: model,
+      title,
+      outputs: Object.fromEntries(outputs),
+      evaluate: () => ({ stable: false, reason: "models are not evaluated for a stored result" }),
+    };
+    const predicted = Object.entries(map).map(([measure, output]) => [
+      measure,
+      { output, tolerance: tolerances[measure] },
+    ]);
+    made = made.compareWith(stub, { tolerance, map: Object.fromEntries(predicted), inputs: () => ({}) });
+  }
+  return made;
+}
+
+/** Returns the dimension of each swept parameter. */
+function unitsOf({ units, rows }: Stored): Record<string, Dimension> {
+  const dimensions = Object.entries(SI_UNIT) as [Dimension, string][];
+  return Object.fromEntries(
+    Object.keys(rows[0]?.point ?? {}).map((name) => [
+      name,
+      dimensions.find(([, si]) => si === units[name])?.[0] ?? "one",
+    ]),
+  );
+}
+
+/** Rejects a `columns.json` in a newer format, because exporting to the same folder would overwrite it. */
+function checkColumns(path: string): void {
+  const columns = readOptionalJson(path) as readonly Record<string, unknown>[] | undefined;
+  if (columns !== undefined && !Array.isArray(columns))
+    throw new DataError(`${path}:1: must be a list of columns, got ${show(columns)}`);
+  readFormat(path, "columns", columns?.[0]?.["format"]);
+}
+
+function provenanceOf(folder: string): {
+  readonly workers: number;
+  readonly started: string;
+  readonly ended: string;
+} {
+  const stored = readOptionalJson(join(folder, "provenance.json")) as
+    | Partial<Record<string, unknown>>
+    | undefined;
+  const time = (value: unknown): string => (typeof value === "string" ? value : new Date(0).toISOString());
+  return {
+    workers: Number(stored?.["workers"] ?? 1),
+    started: time(stored?.["started"]),
+    ended: time(stored?.["ended"]),
+  };
+}
+
+/** Reads a JSON file, or returns undefined if it does not exist. */
+function readOptionalJson(path: string): unknown {
+  try {
+    return readJsonFile(path);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,344 @@
+/** The result of a study: its rows, and methods that turn them into tables, charts, and files. */
+
+import type { Chart } from "../charts/chart.ts";
+import { inspect, RICH_DISPLAY } from "../charts/display-symbols.ts";
+import { UsageError } from "../core/errors.ts";
+import { FILE_FORMATS } from "../core/file-format.ts";
+import { SI_UNIT } from "../core/units.ts";
+import type { Warning } from "../core/warning.ts";
+import { configurationsOf } from "../protocols/given-settings.ts";
+import { freeResources } from "./diagnosis/free-resources.ts";
+import { type ExportedFiles, type ExportOptions, exportResult } from "./export/result-export.ts";
+import type { MeasureReference } from "./metrics/metrics.ts";
+import { measureInfo, protocolsOf, referenceText } from "./metrics/metrics.ts";
+import type { RunSettings } from "./planning/options.ts";
+import { warmUpText } from "./planning/plan.ts";
+import { type PointShape, pointKey } from "./planning/points.ts";
+import {
+  type AttributionPlotOptions,
+  attributionPlot,
+  type ComparisonPlotOptions,
+  comparisonPlot,
+  type ErrorMapOptions,
+  errorMap,
+} from "./plots/comparison-figures.ts";
+import {
+  type BreakdownPlotOptions,
+  breakdownPlot,
+  type CdfPlotOptions,
+  cdfPlot,
+} from "./plots/replayed-plots.ts";
+import { defaultAxis, mainFigure } from "./plots/result-figure-set.ts";
+import { type PlotOptions, plot } from "./plots/result-figures.ts";
+import {
+  type LatencyThroughputOptions,
+  latencyThroughputPlot,
+  scalingPlot,
+  type TailPlotOptions,
+  tailPlot,
+} from "./plots/standard-plots.ts";
+import { studySource } from "./plots/study-source.ts";
+import { isComposite, type SweepPlotOptions } from "./plots/sweep-options.ts";
+import { sweepPlot } from "./plots/sweep-plot.ts";
+import { type TimelinePlotOptions, timelinePlot } from "./plots/timeline-plot.ts";
+import type { Result } from "./presentation/common.ts";
+import { measuredScope } from "./results/measurement-columns.ts";
+import {
+  addMeasurements,
+  type Measurement,
+  type MeasurementOptions,
+  type MeasurementSource,
+} from "./results/measurements.ts";
+import { sourceOf, withSourceOf } from "./results/origin.ts";
+import type { RowAttribution, StudyRow } from "./results/row.ts";
+import { warningsOf } from "./results/row-warnings.ts";
+import type { Study } from "./study.ts";
+import { type KneeRequest, type KneeRow, kneesOf } from "./sweep/capacity.ts";
+import { kneeTable } from "./sweep/capacity-table.ts";
+import { PointResult } from "./sweep/replay.ts";
+import { attributionTable, comparisonTable, parameterNames } from "./tables/estimate-tables.ts";
+import { studyTable, type TableOptions } from "./tables/study-table.ts";
+import { comparedMeasurements } from "./tables/table-lines.ts";
+import { shownAs, type TextTable } from "./tables/text-table.ts";
+
+/** Metadata about how a study was run: its settings, completeness, and timing. */
+export interface RunFacts {
+  /** False if the study stopped before all points finished. */
+  readonly complete: boolean;
+  /** Number of planned points, including unfinished ones. */
+  readonly points: number;
+  readonly settings: RunSettings;
+  readonly measures: readonly MeasureReference[];
+  readonly workers: number;
+  readonly started: Date;
+  readonly ended: Date;
+}
+
+/** Returns the SI unit of every numeric parameter and every metric in a result. */
+function unitsOf({ study, rows }: StudyResult): Readonly<Record<string, string>> {
+  const numbers = parameterNames(rows).filter((name) =>
+    rows.every(({ point }) => typeof point[name] === "number"),
+  );
+  const measured = Object.keys(rows[0]?.measures ?? {});
+  return Object.fromEntries([
+    ...numbers.map((name) => [name, SI_UNIT[study.unitOf(name)]]),
+    ...measured.map((name) => [name, SI_UNIT[measureInfo(name, protocolsOf(rows)).dimension]]),
+  ]);
+}
+
+/** The result of a study: one row per point in sweep order, with methods for tables, charts, and export. */
+export class StudyResult<P extends PointShape = PointShape> implements Result<StudyRow<P>> {
+  readonly study: Study<P>;
+  readonly rows: readonly StudyRow<P>[];
+  readonly facts: RunFacts;
+  /** Measurements of a real system. Empty unless `withMeasurements` added them. */
+  readonly measurements: readonly Measurement[];
+
+  constructor(
+    study: Study<P>,
+    rows: readonly StudyRow<P>[],
+    facts: RunFacts,
+    measurements: readonly Measurement[] = [],
+  ) {
+    this.measurements = measurements;
+    this.study = study;
+    this.rows = rows;
+    this.facts = facts;
+  }
+
+  /** This result with its point type erased, as the table and chart builders expect. */
+  private get plain(): StudyResult {
+    return this as unknown as StudyResult;
+  }
+
+  get complete(): boolean {
+    return this.facts.complete;
+  }
+
+  /** The warnings of all rows, each with its point. Tables and charts show them too. */
+  get warnings(): readonly Warning[] {
+    return warningsOf(this.plain);
+  }
+
+  /** Sentences about costs that the systems leave out, such as CPU time. */
+  get assumptions(): readonly string[] {
+    return freeResources(this.rows);
+  }
+
+  /**
+   * Returns the shell command that reproduces the study.
+   *
+   * @throws UsageError unless the study was created from a `scenario`
+   */
+  toCommand(): string {
+    return sourceOf(this).command();
+  }
+
+  /**
+   * Returns a TypeScript program that reproduces the study.
+   *
+   * @throws UsageError unless the study was created from a `scenario`
+   */
+  toScript(): string {
+    return sourceOf(this).script();
+  }
+
+  /**
+   * The study's main metric, which tables and charts show by default. It is the first of the metrics to which
+   * the `precision` option applies.
+   */
+  get mainMeasure(): MeasureReference {
+    return this.facts.measures[0];
+  }
+
+  /** A description of the warm-up rule. */
+  get warmUpRule(): string {
+    return warmUpText(this.facts.settings.warmUp);
+  }
+
+  /**
+   * Returns the row that matches the given parameter values.
+   *
+   * @throws UsageError unless exactly one row matches
+   */
+  at(point: Partial<P>): StudyRow<P> {
+    const wanted = Object.entries(point);
+    const found = this.rows.filter((row) => wanted.every(([name, value]) => row.point[name] === value));
+    if (found.length === 1) return found[0];
+    throw new UsageError(
+      `study: point must match exactly one row, got ${found.length} for ${pointKey(point as PointShape)}`,
+    );
+  }
+
+  /**
+   * Returns a copy of this result with measurements of a real system, for its tables, charts, and files.
+   *
+   * Columns are matched to swept parameters and metrics by name, as in `rate,clientLatency (ms),p99_ms`.
+   * Repeated rows of a point give a confidence interval. So do the columns `low` and `high`, `±`, or `stddev`
+   * and `n`.
+   *
+   * @throws DataError with the file and line, for a column or cell that cannot be read without guessing
+   */
+  withMeasurements(source: MeasurementSource, options: MeasurementOptions = {}): StudyResult<P> {
+    const scope = measuredScope(this.study, this.rows, this.facts);
+    const measurements = addMeasurements(scope, this.measurements, source, options);
+    return withSourceOf(new StudyResult(this.study, this.rows, this.facts, measurements), this);
+  }
+
+  /** Selects one point for inspection, as in `result.point({ rate: 100 }).replay().diagram()`. */
+  point(point: Partial<P>): PointResult<P> {
+    return new PointResult(this, this.at(point));
+  }
+
+  /**
+   * Returns a table of estimates with confidence intervals, each model's prediction, error, and verdict, and
+   * any measurements.
+   *
+   * Its LaTeX, Markdown, and CSV forms have a compact layout for print. The options `columns`, `across`,
+   * `headings`, and `intervals` adjust that layout and also show it on the screen.
+   */
+  table(options: TableOptions<P> = {}): TextTable {
+    return studyTable(this.plain, options as TableOptions);
+  }
+
+  /**
+   * Returns a table with one row for each point, model, and compared metric. It also lists the features that
+   * each model ignores.
+   */
+  comparison(): TextTable {
+    return comparisonTable(this.plain);
+  }
+
+  /** Returns the latency breakdown of one point. Requires running the study with `attribution: true`. */
+  attribution(point: Partial<P>): RowAttribution {
+    const { attribution } = this.at(point);
+    if (attribution !== null) return attribution;
+    throw new UsageError("study: attribution needs a study run with attribution: true, got one without it");
+  }
+
+  /** Returns the latency breakdown of every steady point as a table. */
+  attributionTable(): TextTable {
+    return attributionTable(this.plain);
+  }
+
+  /** Charts a metric over a swept parameter, with the models as dashed lines. By default, it charts the main metric. */
+  plot(options?: PlotOptions | SweepPlotOptions): Chart {
+    if (isComposite(options)) return sweepPlot("study: plot", studySource(this.plain), options);
+    if (options === undefined) return mainFigure(this.plain);
+    const x = options?.x ?? defaultAxis(this.plain);
+    return plot(this.plain, (options && { ...options, x }) as PlotOptions);
+  }
+
+  /** Charts a model's relative error over two swept parameters as a heatmap. */
+  errorMap(options: ErrorMapOptions): Chart {
+    return errorMap(this.plain, options);
+  }
+
+  /** Charts predicted against simulated values, with verdicts. */
+  comparisonPlot(options: ComparisonPlotOptions = {}): Chart {
+    return comparisonPlot(this.plain, options);
+  }
+
+  /** Charts the latency breakdown as stacked bars, beside the model's prediction of the components. */
+  attributionPlot(options: AttributionPlotOptions = {}): Chart {
+    return attributionPlot(this.plain, options);
+  }
+
+  /** Charts latency against the achieved throughput. The study must sweep the load. */
+  latencyThroughputPlot(options?: LatencyThroughputOptions): Chart {
+    return latencyThroughputPlot(studySource(this.plain), options);
+  }
+
+  /** Charts the latency distribution of each point, by replaying its first runs. */
+  cdfPlot(options?: CdfPlotOptions): Chart {
+    return cdfPlot(studySource(this.plain), options);
+  }
+
+  /** Charts the percentiles of each point with their confidence intervals. */
+  tailPlot(options?: TailPlotOptions): Chart {
+    return tailPlot(studySource(this.plain), options);
+  }
+
+  /** Charts a metric over the number of nodes. Under a closed workload, the default is the throughput. */
+  scalingPlot(options?: SweepPlotOptions): Chart {
+    return scalingPlot(studySource(this.plain), options);
+  }
+
+  /** Charts throughput and latency over the time around the first fault, by replaying the first runs. */
+  timelinePlot(options?: TimelinePlotOptions): Chart {
+    return timelinePlot(studySource(this.plain), options);
+  }
+
+  /** Charts the components of the client latency as stacked bars. It replays runs that were not traced. */
+  breakdownPlot(options?: BreakdownPlotOptions): Chart {
+    return breakdownPlot(studySource(this.plain), options);
+  }
+
+  /**
+   * Finds the highest load, or the fewest servers, that meets a latency target. Returns the simulated and
+   * predicted limit for each combination of the other parameters.
+   */
+  capacity(request: KneeRequest<P>): KneeRow[] {
+    const knees = kneesOf(this.plain, request as KneeRequest, "capacity");
+    return shownAs(knees, () => kneeTable(this.plain, knees));
+  }
+
+  /** Alias of `capacity`. */
+  knee(request: KneeRequest<P>): KneeRow[] {
+    const knees = kneesOf(this.plain, request as KneeRequest);
+    return shownAs(knees, () => kneeTable(this.plain, knees));
+  }
+
+  /** Returns the result of `capacity` as a table. */
+  kneeTable(request: KneeRequest<P>): TextTable {
+    return kneeTable(this.plain, this.knee(request));
+  }
+
+  /** Writes the data, charts, an HTML report, and provenance into a folder. */
+  export(folder: string, options: ExportOptions = {}): Promise<ExportedFiles> {
+    return exportResult(this.plain, folder, options);
+  }
+
+  /**
+   * Returns the rows and settings as plain data. Timestamps are omitted, so the same seed gives identical
+   * output.
+   */
+  toJSON(): object {
+    const { settings, complete, points, measures } = this.facts;
+    const { workers: _, ...stated } = settings;
+    return {
+      format: FILE_FORMATS.result,
+      study: this.study.name,
+      title: this.study.title,
+      complete,
+      points,
+      settings: {
+        ...stated,
+        measures: measures.map(referenceText),
+        warmUp: this.warmUpRule,
+      },
+      units: unitsOf(this.plain),
+      compared: this.study.compared.map(({ model, tolerance, map }) => ({
+        model: model.id,
+        title: model.title,
+        tolerance,
+        map: Object.fromEntries(map.map(({ reference, output }) => [referenceText(reference), output])),
+        tolerances: Object.fromEntries(map.map((entry) => [referenceText(entry.reference), entry.tolerance])),
+      })),
+      warnings: this.warnings,
+      assumptions: this.assumptions,
+      ...configurationsOf(this.rows),
+      ...(this.measurements.length === 0 ? {} : { measurements: comparedMeasurements(this.plain) }),
+      rows: this.rows,
+    };
+  }
+
+  [inspect.custom](): string {
+    return this.table().toString();
+  }
+
+  [RICH_DISPLAY](): Readonly<Record<string, unknown>> {
+    const table = this.table();
+    return { "text/html": table.html(), "text/plain": table.toString() };
+  }
+}

@@ -1,0 +1,99 @@
+/** Chooses a study's main metrics when the user names none. */
+import { hasClients } from "../../core/spec/no-clients.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { protocolNamed } from "../../protocols/index.ts";
+import { endpointOfMeasure } from "../../simulation/deployment.ts";
+import { roleLatencies } from "../../simulation/role-names.ts";
+import { placeOf } from "../../simulation/timed/clients/clients.ts";
+import type { CompareSpec } from "../comparison/comparison.ts";
+import {
+  deploymentMeasures,
+  type MeasureReference,
+  momentsOf,
+  ownMeasuresOf,
+  referenceText,
+} from "../metrics/metrics.ts";
+
+const COMMIT = { measure: "commitLatency", statistic: "mean" } as const;
+const CLIENT = { measure: "clientLatency", statistic: "mean" } as const;
+
+/**
+ * Returns the default metric for a study without a workload: the time to the protocol's first recovery
+ * condition, or else its first protocol-specific metric.
+ */
+export function defaultMetricsWithoutWorkload(protocol: string): MeasureReference[] {
+  const [first] = [...momentsOf(protocol), ...ownMeasuresOf(protocol)];
+  return first === undefined ? [] : [{ measure: first, statistic: "mean" }];
+}
+
+/**
+ * Returns the default metric for a study with a workload, which is normally the commit latency. If the study
+ * is compared with models and no model predicts the commit latency, the default is the first metric that the
+ * models do predict.
+ */
+export function defaultMetricsWithWorkload(compared: readonly CompareSpec[]): MeasureReference[] {
+  const predicted = compared.flatMap((spec) => spec.map.map(({ reference }) => reference));
+  const isPredicted = predicted.some((reference) => referenceText(reference) === COMMIT.measure);
+  return predicted.length === 0 || isPredicted ? [COMMIT] : [predicted[0]];
+}
+
+/** Returns whether any client sends its requests to a node other than the one it is colocated with. */
+function hasRemoteClients(system: SystemSpec, { clients }: WorkloadSpec): boolean {
+  const { entry } = protocolNamed(system.protocol);
+  return clients.some(({ at, share }) => {
+    const { colocated, target } = placeOf(system, at, entry);
+    return share > 0 && colocated !== target;
+  });
+}
+
+/**
+ * Maximum number of a sweep's points to inspect for clients that are not colocated with their target node. A
+ * sample of points is enough, because the parameters that place clients or leaders take few distinct values.
+ */
+const MAX_POINTS_CHECKED = 100;
+/** Largest number of endpoints whose latencies are among the default metrics. */
+const MAX_ENDPOINTS_SHOWN = 6;
+
+/**
+ * Extends the default metrics with client-side latencies.
+ *
+ * If clients are remote, they wait longer than the commit takes, so the client latency goes first. If the
+ * workload has several roles, or the system has a few endpoints, the latency of each is appended. If no point has
+ * clients, the protocol's own metric replaces the latencies.
+ */
+export function withClientLatencies(
+  defaults: readonly MeasureReference[],
+  plans: readonly { readonly system: SystemSpec; readonly workload: WorkloadSpec }[],
+): readonly MeasureReference[] {
+  if (!defaults.includes(COMMIT)) return defaults;
+  if (plans.length > 0 && !plans.some(({ workload }) => hasClients(workload))) {
+    const own = defaultMetricsWithoutWorkload(plans[0].system.protocol);
+    if (own.length > 0) return own;
+  }
+  const roles = roleLatencies(plans[0]?.workload.roles);
+  const [first, last] = [plans[0], plans[plans.length - 1]].map((plan) => deploymentMeasures(plan?.system));
+  const endpoints = first.filter((name) => endpointOfMeasure(name) !== undefined && last.includes(name));
+  const parts = [roles, endpoints.length > MAX_ENDPOINTS_SHOWN ? [] : endpoints].filter(
+    ({ length }) => length > 1,
+  );
+  const perRole = parts.flat().map((measure) => ({ measure, statistic: "mean" }));
+  const measures = [...defaults, ...perRole];
+  const stride = Math.ceil(plans.length / MAX_POINTS_CHECKED);
+  const isRemote = plans.some((plan, i) => i % stride === 0 && planHasRemoteClients(plan));
+  return isRemote ? [CLIENT, ...measures] : measures;
+}
+
+/** Returns false for an unknown client location. The run reports that error later, along with the point. */
+function planHasRemoteClients({
+  system,
+  workload,
+}: {
+  readonly system: SystemSpec;
+  readonly workload: WorkloadSpec;
+}): boolean {
+  try {
+    return hasRemoteClients(system, workload);
+  } catch {
+    return false;
+  }
+}

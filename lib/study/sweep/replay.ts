@@ -1,0 +1,116 @@
+/** Replays one run of a study with the same seed, and records every message in a time window. */
+
+import type { SpaceTimeOptions } from "../../charts/space-time/input.ts";
+import { type SpaceTimeDiagram, spaceTime } from "../../charts/space-time/space-time.ts";
+import { DomainError, refuseUnknown, UsageError } from "../../core/errors.ts";
+import { checkNumber } from "../../core/settings/parameters.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
+import type { SpaceTime } from "../../core/trace.ts";
+import { parseQuantity, type TimeInput } from "../../core/units.ts";
+import { protocolNamed } from "../../protocols/index.ts";
+import { replicationSeed } from "../../runs/seeds.ts";
+import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
+import type { PointShape } from "../planning/points.ts";
+import { unsafeNotes } from "../results/fault-text.ts";
+import type { StudyRow } from "../results/row.ts";
+import type { StudyResult } from "../study-result.ts";
+
+/** Options of `PointResult.replay`, which select a run and a time window. */
+export interface ReplayOptions {
+  /** Index of the run to replay. Defaults to 0. */
+  readonly replication?: number;
+  /**
+   * Start of the window, in simulated time. Defaults to 0. By default, the window covers about 30 operations.
+   */
+  readonly from?: TimeInput;
+  readonly to?: TimeInput;
+}
+
+/** Number of operations that the default window covers. */
+const DEFAULT_WINDOW_OPERATIONS = 30;
+
+/** Length of the default window for a run without clients, in seconds. */
+const IDLE_WINDOW_SECONDS = 1;
+
+/** The result of a single point, whose runs can be replayed. */
+export class PointResult<P extends PointShape = PointShape> {
+  readonly row: StudyRow<P>;
+  private readonly result: StudyResult<P>;
+
+  constructor(result: StudyResult<P>, row: StudyRow<P>) {
+    this.result = result;
+    this.row = row;
+  }
+
+  /**
+   * Replays one of this point's runs with its original seed, and records the messages in a time window.
+   *
+   * @throws DomainError if the run does not exist, or if the window is empty or starts after the run ends
+   */
+  replay(options: ReplayOptions = {}): Replay {
+    const { row, result } = this;
+    refuseUnknown("replay", "option", Object.keys(options), ["replication", "from", "to"]);
+    const { replication = 0 } = options;
+    const rule = {
+      dimension: "one",
+      integer: true,
+      min: 0,
+      max: row.replications - 1,
+      meaning: "which",
+    } as const;
+    checkNumber("replay", "replication", replication, rule);
+    const from = parseQuantity("replay: from", options.from ?? 0, "time");
+    const to =
+      options.to === undefined
+        ? from + this.defaultWindow()
+        : parseQuantity("replay: to", options.to, "time");
+    if (!(from >= 0 && to > from))
+      throw new DomainError(`replay: "from" must be earlier than "to", got ${from} s and ${to} s`);
+    const { settings } = result.facts;
+    const seed = replicationSeed(settings.seed, settings.commonRandomNumbers ? "" : row.key, replication);
+    const hasWorkload = hasClients(row.workload);
+    const run = simulateRun(
+      protocolNamed(row.system.protocol),
+      row.system,
+      hasWorkload ? row.workload : null,
+      {
+        seed,
+        ...(hasWorkload ? { warmUp: row.warmUp, operations: row.operations } : {}),
+        maxSeconds: to,
+        record: { from, to },
+      },
+    );
+    const end = run.trace?.to ?? 0;
+    if (!(end > from))
+      throw new DomainError(`replay: "from" must be < ${end} s, when the run ends, got ${from} s`);
+    const { protocol } = row.system;
+    const title = Object.keys(row.point).length === 0 ? protocol : `${protocol}, ${row.key}`;
+    return new Replay(run, title, unsafeNotes([row]));
+  }
+
+  private defaultWindow(): number {
+    const { measures, transient, workload } = this.row;
+    if (!hasClients(workload)) return IDLE_WINDOW_SECONDS;
+    const rate = measures.throughput?.mean ?? 0;
+    const latency = (measures.clientLatency ?? transient?.clientLatency)?.mean ?? 0;
+    return Math.max(DEFAULT_WINDOW_OPERATIONS / Math.max(rate, 1e-3), 3 * latency);
+  }
+}
+
+/** A replayed run with a trace of its messages. */
+export class Replay {
+  readonly run: RunResult;
+  readonly trace: SpaceTime;
+
+  /** @param warning warnings to show on the diagram */
+  constructor(run: RunResult, title: string, warning: readonly string[] = []) {
+    if (run.trace === null) throw new UsageError("replay: run must have a recorded trace, got none");
+    this.run = run;
+    this.trace = { ...run.trace, title, ...(warning.length === 0 ? {} : { warning }) };
+  }
+
+  /** Draws the space-time diagram of the recorded window. */
+  diagram(options: SpaceTimeOptions = {}): SpaceTimeDiagram {
+    return spaceTime(this.trace, options);
+  }
+}

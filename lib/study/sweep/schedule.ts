@@ -1,0 +1,134 @@
+/**
+ * Runs a study's points on an executor, most expensive first. Stops all points if any point throws or the
+ * study is canceled.
+ */
+
+import { allowManyListeners } from "../../runs/builtin.ts";
+import type { ProtocolCode } from "../../runs/code/protocol-code.ts";
+import { inLanes } from "../../runs/concurrency.ts";
+import { type Executor, NotDoneError, WorkerError } from "../../runs/executor.ts";
+import type { Work } from "../../runs/task.ts";
+import type { CompareSpec, Prediction } from "../comparison/comparison.ts";
+import type { Pilot, Replication, ReplicationTask } from "../estimation/task.ts";
+import { type RunContext, runPoint } from "../execution/point-run.ts";
+import type { MeasureReference } from "../metrics/metrics.ts";
+import { IdleMachines, type IdlePart } from "../planning/idle-machines.ts";
+import type { RunOptions, RunSettings } from "../planning/options.ts";
+import { costOf, type PointPlan } from "../planning/plan.ts";
+import { forecast } from "../progress/forecast.ts";
+import { ProgressMeter, progressListener } from "../progress/progress.ts";
+import { stopSignal } from "../progress/stop-signal.ts";
+import { makeRow, type StudyRow } from "../results/row.ts";
+
+/** The inputs of `runPlans`. */
+export interface Schedule {
+  readonly name: string;
+  readonly settings: RunSettings;
+  readonly measures: readonly MeasureReference[];
+  readonly compared: readonly CompareSpec[];
+  /** Predictions, indexed by point and then by model. */
+  readonly predictions: readonly (readonly Prediction[])[];
+  /** Hardware settings that are defaults, and so are allowed to have no effect. */
+  readonly defaultMachines?: readonly IdlePart[];
+  readonly executor: Executor;
+  /** Source code of user-defined protocols, by name. */
+  readonly codes: ReadonlyMap<string, ProtocolCode>;
+  readonly work: Work<ReplicationTask, Replication | Pilot>;
+  /** True if the user has already been told that the study is long. */
+  readonly isAnnounced?: boolean;
+  readonly options: Pick<RunOptions, "signal" | "onProgress" | "progress">;
+}
+
+/** The rows of the finished points, in sweep order, and whether all points finished. */
+export interface Scheduled {
+  readonly rows: readonly StudyRow[];
+  readonly complete: boolean;
+  /** The first worker failure that caused a point to be dropped, if any. */
+  readonly lost: WorkerError | undefined;
+}
+
+/**
+ * After this many points are lost to worker failures, such as running out of memory, no new points are
+ * started.
+ */
+const MAX_LOST_POINTS = 3;
+
+/**
+ * Concurrent points per worker. Several are needed to keep workers busy while a point waits for its batch of
+ * runs.
+ */
+const POINTS_PER_WORKER = 3;
+
+/**
+ * Simulates the points and returns their rows. A worker failure drops only the affected point. Cancellation
+ * returns the finished rows.
+ *
+ * @throws the first error of any other kind
+ */
+export async function runPlans(plans: readonly PointPlan[], schedule: Schedule): Promise<Scheduled> {
+  const { name, settings } = schedule;
+  const signal = stopSignal(schedule.options.signal);
+  const stop = new AbortController();
+  allowManyListeners(stop.signal);
+  const abort = (): void => stop.abort(signal?.reason);
+  if (signal?.aborted) abort();
+  signal?.addEventListener("abort", abort, { once: true });
+  const rows = new Array<StudyRow | undefined>(plans.length);
+  const meter = new ProgressMeter(plans, settings.minReplications, schedule.measures[0]);
+  const listener = progressListener(name, schedule.options);
+  const announce = (notice: string): void => {
+    if (schedule.isAnnounced !== true) listener.update({ ...meter.report(), notice });
+  };
+  const ahead = forecast(schedule.executor, { name, announce, plans, settings });
+  const context: RunContext = {
+    settings,
+    measures: schedule.measures,
+    executor: ahead.executor,
+    codes: schedule.codes,
+    work: schedule.work,
+    signal: stop.signal,
+    idle: new IdleMachines(plans, schedule.defaultMachines),
+    finished: (_plan, operations, replications) => {
+      meter.finished(operations, replications);
+      listener.update(meter.report());
+    },
+    looked: (plan, precision, expected) => {
+      meter.checked(plan, precision, expected);
+      ahead.looked(plan.key, precision);
+    },
+  };
+  const queue = [...plans].sort((a, b) => costOf(b) - costOf(a) || a.index - b.index);
+  const lost: WorkerError[] = [];
+  const run = async (plan: PointPlan): Promise<void> => {
+    const outcome = await runPoint(plan, context).catch((error: unknown) => {
+      if (error instanceof WorkerError) lost.push(error);
+      else if (!(error instanceof NotDoneError)) throw error;
+    });
+    ahead.ended(plan.key);
+    if (outcome === undefined) return;
+    rows[plan.index] = makeRow(outcome, schedule.predictions[plan.index], schedule.compared, settings);
+    meter.ended(plan, outcome.replications.length);
+  };
+  let next = 0;
+  try {
+    await inLanes(
+      () => schedule.executor.workers * POINTS_PER_WORKER,
+      () =>
+        next === queue.length || lost.length >= MAX_LOST_POINTS
+          ? undefined
+          : run(queue[next++]).catch((error: unknown) => {
+              stop.abort(error);
+              throw error;
+            }),
+    );
+  } catch (error) {
+    if (!signal?.aborted) throw error;
+  } finally {
+    signal?.removeEventListener("abort", abort);
+  }
+  const finished = rows.filter((row): row is StudyRow => row !== undefined);
+  const complete = finished.length === plans.length;
+  if (complete) listener.update(meter.report());
+  listener.done(`${name}: ${finished.length} of ${plans.length} points${complete ? "" : ", stopped"}`);
+  return { rows: finished, complete, lost: lost[0] };
+}
