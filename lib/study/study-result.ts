@@ -3,15 +3,11 @@
 import type { Chart } from "../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../charts/display-symbols.ts";
 import { UsageError } from "../core/errors.ts";
-import { FILE_FORMATS } from "../core/file-format.ts";
-import { SI_UNIT } from "../core/units.ts";
 import type { Warning } from "../core/warning.ts";
-import { configurationsOf } from "../protocols/given-settings.ts";
 import { freeResources } from "./diagnosis/free-resources.ts";
 import { type ExportedFiles, type ExportOptions, exportResult } from "./export/result-export.ts";
+import { resultJson } from "./export/result-json.ts";
 import type { MeasureReference } from "./metrics/metrics.ts";
-import { measureInfo, protocolsOf, referenceText } from "./metrics/metrics.ts";
-import type { RunSettings } from "./planning/options.ts";
 import { warmUpText } from "./planning/plan.ts";
 import { type PointShape, pointKey } from "./planning/points.ts";
 import {
@@ -50,41 +46,16 @@ import {
   type MeasurementSource,
 } from "./results/measurements.ts";
 import { sourceOf, withSourceOf } from "./results/origin.ts";
+import type { RunFacts } from "./results/result-data.ts";
 import type { RowAttribution, StudyRow } from "./results/row.ts";
 import { warningsOf } from "./results/row-warnings.ts";
 import type { Study } from "./study.ts";
 import { type KneeRequest, type KneeRow, kneesOf } from "./sweep/capacity.ts";
 import { kneeTable } from "./sweep/capacity-table.ts";
 import { PointResult } from "./sweep/replay.ts";
-import { attributionTable, comparisonTable, parameterNames } from "./tables/estimate-tables.ts";
+import { attributionTable, comparisonTable } from "./tables/estimate-tables.ts";
 import { studyTable, type TableOptions } from "./tables/study-table.ts";
-import { comparedMeasurements } from "./tables/table-lines.ts";
 import { shownAs, type TextTable } from "./tables/text-table.ts";
-
-/** Metadata about how a study was run: its settings, completeness, and timing. */
-export interface RunFacts {
-  /** False if the study stopped before all points finished. */
-  readonly complete: boolean;
-  /** Number of planned points, including unfinished ones. */
-  readonly points: number;
-  readonly settings: RunSettings;
-  readonly measures: readonly MeasureReference[];
-  readonly workers: number;
-  readonly started: Date;
-  readonly ended: Date;
-}
-
-/** Returns the SI unit of every numeric parameter and every metric in a result. */
-function unitsOf({ study, rows }: StudyResult): Readonly<Record<string, string>> {
-  const numbers = parameterNames(rows).filter((name) =>
-    rows.every(({ point }) => typeof point[name] === "number"),
-  );
-  const measured = Object.keys(rows[0]?.measures ?? {});
-  return Object.fromEntries([
-    ...numbers.map((name) => [name, SI_UNIT[study.unitOf(name)]]),
-    ...measured.map((name) => [name, SI_UNIT[measureInfo(name, protocolsOf(rows)).dimension]]),
-  ]);
-}
 
 /** The result of a study: one row per point in sweep order, with methods for tables, charts, and export. */
 export class StudyResult<P extends PointShape = PointShape> implements Result<StudyRow<P>> {
@@ -106,18 +77,13 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
     this.facts = facts;
   }
 
-  /** This result with its point type erased, as the table and chart builders expect. */
-  private get plain(): StudyResult {
-    return this as unknown as StudyResult;
-  }
-
   get complete(): boolean {
     return this.facts.complete;
   }
 
   /** The warnings of all rows, each with its point. Tables and charts show them too. */
   get warnings(): readonly Warning[] {
-    return warningsOf(this.plain);
+    return warningsOf(this);
   }
 
   /** Sentences about costs that the systems leave out, such as CPU time. */
@@ -198,7 +164,7 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
    * `headings`, and `intervals` adjust that layout and also show it on the screen.
    */
   table(options: TableOptions<P> = {}): TextTable {
-    return studyTable(this.plain, options as TableOptions);
+    return studyTable(this, options as TableOptions);
   }
 
   /**
@@ -206,7 +172,7 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
    * each model ignores.
    */
   comparison(): TextTable {
-    return comparisonTable(this.plain);
+    return comparisonTable(this);
   }
 
   /** Returns the latency breakdown of one point. Requires running the study with `attribution: true`. */
@@ -218,60 +184,60 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
 
   /** Returns the latency breakdown of every steady point as a table. */
   attributionTable(): TextTable {
-    return attributionTable(this.plain);
+    return attributionTable(this);
   }
 
   /** Charts a metric over a swept parameter, with the models as dashed lines. By default, it charts the main metric. */
   plot(options?: PlotOptions | SweepPlotOptions): Chart {
-    if (isComposite(options)) return sweepPlot("study: plot", studySource(this.plain), options);
-    if (options === undefined) return mainFigure(this.plain);
-    const x = options?.x ?? defaultAxis(this.plain);
-    return plot(this.plain, (options && { ...options, x }) as PlotOptions);
+    if (isComposite(options)) return sweepPlot("study: plot", studySource(this), options);
+    if (options === undefined) return mainFigure(this);
+    const x = options?.x ?? defaultAxis(this);
+    return plot(this, (options && { ...options, x }) as PlotOptions);
   }
 
   /** Charts a model's relative error over two swept parameters as a heatmap. */
   errorMap(options: ErrorMapOptions): Chart {
-    return errorMap(this.plain, options);
+    return errorMap(this, options);
   }
 
   /** Charts predicted against simulated values, with verdicts. */
   comparisonPlot(options: ComparisonPlotOptions = {}): Chart {
-    return comparisonPlot(this.plain, options);
+    return comparisonPlot(this, options);
   }
 
   /** Charts the latency breakdown as stacked bars, beside the model's prediction of the components. */
   attributionPlot(options: AttributionPlotOptions = {}): Chart {
-    return attributionPlot(this.plain, options);
+    return attributionPlot(this, options);
   }
 
   /** Charts latency against the achieved throughput. The study must sweep the load. */
   latencyThroughputPlot(options?: LatencyThroughputOptions): Chart {
-    return latencyThroughputPlot(studySource(this.plain), options);
+    return latencyThroughputPlot(studySource(this), options);
   }
 
   /** Charts the latency distribution of each point, by replaying its first runs. */
   cdfPlot(options?: CdfPlotOptions): Chart {
-    return cdfPlot(studySource(this.plain), options);
+    return cdfPlot(studySource(this), options);
   }
 
   /** Charts the percentiles of each point with their confidence intervals. */
   tailPlot(options?: TailPlotOptions): Chart {
-    return tailPlot(studySource(this.plain), options);
+    return tailPlot(studySource(this), options);
   }
 
   /** Charts a metric over the number of nodes. Under a closed workload, the default is the throughput. */
   scalingPlot(options?: SweepPlotOptions): Chart {
-    return scalingPlot(studySource(this.plain), options);
+    return scalingPlot(studySource(this), options);
   }
 
   /** Charts throughput and latency over the time around the first fault, by replaying the first runs. */
   timelinePlot(options?: TimelinePlotOptions): Chart {
-    return timelinePlot(studySource(this.plain), options);
+    return timelinePlot(studySource(this), options);
   }
 
   /** Charts the components of the client latency as stacked bars. It replays runs that were not traced. */
   breakdownPlot(options?: BreakdownPlotOptions): Chart {
-    return breakdownPlot(studySource(this.plain), options);
+    return breakdownPlot(studySource(this), options);
   }
 
   /**
@@ -279,24 +245,24 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
    * predicted limit for each combination of the other parameters.
    */
   capacity(request: KneeRequest<P>): KneeRow[] {
-    const knees = kneesOf(this.plain, request as KneeRequest, "capacity");
-    return shownAs(knees, () => kneeTable(this.plain, knees));
+    const knees = kneesOf(this, request as KneeRequest, "capacity");
+    return shownAs(knees, () => kneeTable(this, knees));
   }
 
   /** Alias of `capacity`. */
   knee(request: KneeRequest<P>): KneeRow[] {
-    const knees = kneesOf(this.plain, request as KneeRequest);
-    return shownAs(knees, () => kneeTable(this.plain, knees));
+    const knees = kneesOf(this, request as KneeRequest);
+    return shownAs(knees, () => kneeTable(this, knees));
   }
 
   /** Returns the result of `capacity` as a table. */
   kneeTable(request: KneeRequest<P>): TextTable {
-    return kneeTable(this.plain, this.knee(request));
+    return kneeTable(this, this.knee(request));
   }
 
   /** Writes the data, charts, an HTML report, and provenance into a folder. */
   export(folder: string, options: ExportOptions = {}): Promise<ExportedFiles> {
-    return exportResult(this.plain, folder, options);
+    return exportResult(this, folder, options);
   }
 
   /**
@@ -304,33 +270,7 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
    * output.
    */
   toJSON(): object {
-    const { settings, complete, points, measures } = this.facts;
-    const { workers: _, ...stated } = settings;
-    return {
-      format: FILE_FORMATS.result,
-      study: this.study.name,
-      title: this.study.title,
-      complete,
-      points,
-      settings: {
-        ...stated,
-        measures: measures.map(referenceText),
-        warmUp: this.warmUpRule,
-      },
-      units: unitsOf(this.plain),
-      compared: this.study.compared.map(({ model, tolerance, map }) => ({
-        model: model.id,
-        title: model.title,
-        tolerance,
-        map: Object.fromEntries(map.map(({ reference, output }) => [referenceText(reference), output])),
-        tolerances: Object.fromEntries(map.map((entry) => [referenceText(entry.reference), entry.tolerance])),
-      })),
-      warnings: this.warnings,
-      assumptions: this.assumptions,
-      ...configurationsOf(this.rows),
-      ...(this.measurements.length === 0 ? {} : { measurements: comparedMeasurements(this.plain) }),
-      rows: this.rows,
-    };
+    return resultJson(this);
   }
 
   [inspect.custom](): string {

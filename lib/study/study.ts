@@ -67,13 +67,14 @@ import {
   type MeasurementSource,
 } from "./results/measurements.ts";
 import { withSource } from "./results/origin.ts";
+import type { RunFacts } from "./results/result-data.ts";
 import type { UncertainRange } from "./sensitivity/ranges.ts";
 import type { SensitivityAnswer } from "./sensitivity/result.ts";
 import type { SensitivityOptions } from "./sensitivity/sensitivity.ts";
 import type { Range } from "./sizing/candidates.ts";
 import type { SizingAnswer } from "./sizing/result.ts";
 import type { SizingOptions } from "./sizing/smallest.ts";
-import { type RunFacts, StudyResult } from "./study-result.ts";
+import { StudyResult } from "./study-result.ts";
 import {
   defaultMetricsWithoutWorkload,
   defaultMetricsWithWorkload,

@@ -9,8 +9,8 @@ import { dirname, posix } from "node:path";
 import { test } from "node:test";
 import { codeLines, codeOnly, type Source, sources } from "./sources.ts";
 
-/** The other modules that each module may import. All but the `PURE` ones may also import `files`. */
-const DOORS: Readonly<Record<string, readonly string[]>> = {
+/** The other modules that each module may import. All but the `BROWSER_SAFE` ones may import `files`. */
+const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   core: [],
   files: ["core"],
   formula: ["core"],
@@ -96,8 +96,26 @@ const DOORS: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
+/** The folders of `lib/study` by layer, lowest first. A file may import from its own layer and from lower ones. */
+const STUDY_LAYERS: Readonly<Record<string, readonly string[]>> = {
+  planning: ["planning", "metrics"],
+  estimation: ["estimation", "costs"],
+  diagnosis: ["diagnosis", "comparison"],
+  execution: ["execution", "progress"],
+  "result data": ["results"],
+  presentation: ["presentation", "tables", "plots", "export"],
+  analyses: ["sweep", "sizing", "sensitivity", "paired", "day", "validity", "derived", "experiments"],
+  Study: ["."],
+  backends: ["backends"],
+};
+
+const MAX_CYCLE_FILES = 20;
+const MAX_FOLDER_FILES = 35;
+/** Folders of like items, which may have any number of files. */
+const CATALOGS = ["lib/evidence/published", "lib/models/queueing", "scripts/commands"];
+
 /** Modules that also run in browsers, and so must not use Node APIs. */
-const PURE = [
+const BROWSER_SAFE = [
   "core",
   "derive",
   "formula",
@@ -108,7 +126,7 @@ const PURE = [
   "statistics",
   "checkers",
 ];
-const OUTSIDE = [
+const FORBIDDEN_APIS = [
   [/\bMath\.random\b/, "Math.random (use a named random stream)"],
   [/\bnew Date\b|\bDate\.now\b|\bperformance\b/, "the wall clock (time is virtual here)"],
   [/\bsetTimeout\b|\bsetInterval\b|\bsetImmediate\b/, "timers (use the event queue)"],
@@ -119,7 +137,39 @@ function importsOf(source: Source): string[] {
   return [...source.text.matchAll(/(?:from|import)\s*\(?\s*"([^"]+)"/g)].map((match) => match[1]);
 }
 
-const roomOf = (path: string): string => path.split("/")[1];
+const moduleOf = (path: string): string => path.split("/")[1];
+
+/** Maps each source file to the files that it imports, types included. Tests and fixtures are left out. */
+function importGraph(...folders: readonly string[]): Map<string, string[]> {
+  const files = sources(...folders).filter(({ path }) => !/\.(?:test|fixture)\.ts$/.test(path));
+  const targetsOf = (source: Source): string[] =>
+    importsOf(source)
+      .filter((specifier) => specifier.startsWith("."))
+      .map((specifier) => posix.join(dirname(source.path), specifier));
+  return new Map(files.map((source) => [source.path, targetsOf(source)]));
+}
+
+/** Returns the strongly connected components of a graph, by Tarjan's algorithm. */
+function componentsOf(graph: ReadonlyMap<string, readonly string[]>): string[][] {
+  const components: string[][] = [];
+  const stack: string[] = [];
+  const positions = new Map<string, number>();
+  // Returns the lowest stack position that a file reaches.
+  const visit = (path: string): number => {
+    const known = positions.get(path);
+    if (known !== undefined) return known;
+    const position = stack.push(path) - 1;
+    positions.set(path, position);
+    const lowest = Math.min(position, ...(graph.get(path) ?? []).map(visit));
+    if (lowest < position) return lowest;
+    const component = stack.splice(position);
+    for (const member of component) positions.set(member, Number.POSITIVE_INFINITY);
+    components.push(component);
+    return position;
+  };
+  for (const path of graph.keys()) visit(path);
+  return components;
+}
 
 test("imports between modules follow the dependency table", () => {
   for (const source of sources("lib")) {
@@ -135,11 +185,47 @@ test("imports between modules follow the dependency table", () => {
         target.endsWith(".ts") || target.endsWith(".cjs"),
         `${source.path}: write the extension in ${specifier}`,
       );
-      const [from, to] = [roomOf(source.path), roomOf(target)];
-      assert.ok(from in DOORS, `${source.path}: module ${from} is not in the dependency table`);
-      const allowed = from === to || (to === "files" && !PURE.includes(from)) || DOORS[from].includes(to);
+      const [from, to] = [moduleOf(source.path), moduleOf(target)];
+      assert.ok(from in ALLOWED_IMPORTS, `${source.path}: module ${from} is not in the dependency table`);
+      const allowed =
+        from === to || (to === "files" && !BROWSER_SAFE.includes(from)) || ALLOWED_IMPORTS[from].includes(to);
       assert.ok(allowed, `${source.path} imports ${specifier}: ${from} may not import ${to}`);
     }
+  }
+});
+
+test("imports within lib/study follow its layers, types included", () => {
+  const names = Object.keys(STUDY_LAYERS);
+  const layerOf = (path: string): number => {
+    const folder = dirname(path).split("/")[2] ?? ".";
+    const layer = names.findIndex((name) => STUDY_LAYERS[name].includes(folder));
+    assert.ok(layer >= 0, `${path}: folder ${folder} is not in the table of layers`);
+    return layer;
+  };
+  const violations = [...importGraph("lib/study")].flatMap(([path, targets]) => {
+    const own = layerOf(path);
+    return targets
+      .filter((target) => moduleOf(target) === "study" && layerOf(target) > own)
+      .map((target) => `${path} (${names[own]}) imports ${target} (${names[layerOf(target)]})`);
+  });
+  assert.deepEqual(violations, []);
+});
+
+test("overlapping cycles count as one, without the files that only lead into or out of them", () => {
+  const graph = new Map(Object.entries({ a: ["b"], b: ["e", "c", "d"], c: ["b"], d: ["c", "e"] }));
+  assert.deepEqual(componentsOf(graph), [["e"], ["b", "c", "d"], ["a"]]);
+});
+
+test(`an import cycle that is closed by types has at most ${MAX_CYCLE_FILES} files`, () => {
+  for (const files of componentsOf(importGraph("lib", "scripts")))
+    assert.ok(files.length <= MAX_CYCLE_FILES, `cycle of ${files.length} files: ${files.join(", ")}`);
+});
+
+test(`a folder has at most ${MAX_FOLDER_FILES} source files, unless it is a catalog`, () => {
+  const folders = [...importGraph("lib", "scripts").keys()].map((path) => dirname(path));
+  for (const folder of new Set(folders)) {
+    const count = folders.filter((other) => other === folder).length;
+    assert.ok(count <= MAX_FOLDER_FILES || CATALOGS.includes(folder), `${folder} has ${count} source files`);
   }
 });
 
@@ -162,12 +248,13 @@ test("there are no import cycles between files", () => {
 });
 
 test("browser-safe modules use no wall clock, process state, unseeded randomness, or Node APIs", () => {
-  for (const source of sources(...PURE.map((room) => `lib/${room}`))) {
+  for (const source of sources(...BROWSER_SAFE.map((name) => `lib/${name}`))) {
     if (source.path.endsWith(".test.ts")) continue;
     // The registry's one global lets two copies of the library know the same protocols.
     const isRegistry = source.path === "lib/protocols/registry.ts";
     const code = codeOnly(isRegistry ? source.text.replace("shared = globalThis", "shared") : source.text);
-    for (const [pattern, what] of OUTSIDE) assert.doesNotMatch(code, pattern, `${source.path} uses ${what}`);
+    for (const [pattern, what] of FORBIDDEN_APIS)
+      assert.doesNotMatch(code, pattern, `${source.path} uses ${what}`);
     for (const specifier of importsOf(source)) {
       assert.ok(!specifier.startsWith("node:"), `${source.path} imports ${specifier}`);
     }

@@ -28,7 +28,7 @@ const UNUSED = [
   "study/sweep/(?:capacity|replay)",
   "study/results/(?:measurements|measurement-.+)",
   "study/tables/(?:text-table|estimate-tables|print-.+|study-table|latex-.+|table-lines)",
-  "study/export/latex-numbers",
+  "study/export/(?:latex-numbers|result-json)",
   "charts/figures/dots",
   "protocols/load-protocol",
   "products/config/.+",

@@ -9,7 +9,7 @@ import { replicationSeed } from "../../runs/seeds.ts";
 import { closeWorkers, onThreads } from "../../runs/threads.ts";
 import { replications } from "../estimation/replication.ts";
 import type { ReplicationTask } from "../estimation/task.ts";
-import type { ProgressReport } from "../progress/progress.ts";
+import type { ProgressReport } from "../planning/job-options.ts";
 import { progressText } from "../progress/progress.ts";
 import { mm1Study, server } from "../study.fixture.ts";
 import { study } from "../study.ts";

@@ -8,7 +8,7 @@ import { parseQuantity, type TimeInput } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { checkSeed } from "../../runs/seeds.ts";
 import { demandsOf } from "../diagnosis/demand.ts";
-import { isPermanent } from "../estimation/requests.ts";
+import { isPermanent } from "../planning/fault-cycles.ts";
 import { checkListeners, JOB_KEYS, type JobOptions } from "../planning/job-options.ts";
 import { recoveryTime } from "../sizing/staging.ts";
 import { type DayPart, type DayPiece, partsOf, piecesOf } from "./parts.ts";

@@ -13,7 +13,7 @@ import type { NodeId, SystemSpec, WorkloadSpec } from "../../core/spec/system.ts
 import { protocolNamed } from "../../protocols/index.ts";
 import type { Demand, OfferedLoad } from "../../simulation/capacity.ts";
 import { placeOf } from "../../simulation/timed/clients/clients.ts";
-import { isPermanent, neverEnds } from "../estimation/requests.ts";
+import { isPermanent, neverEnds } from "../planning/fault-cycles.ts";
 import { percent } from "./state.ts";
 
 /** Allowance for rounding in products of rates and times. */

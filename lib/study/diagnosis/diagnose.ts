@@ -8,14 +8,9 @@ import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Warning, WarningKind } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { hardwareWarnings } from "../costs/run-cost.ts";
-import {
-  countRequests,
-  isIncomplete,
-  isPermanent,
-  lossMessage,
-  unservedShare,
-} from "../estimation/requests.ts";
+import { countRequests, isIncomplete, lossMessage, unservedShare } from "../estimation/requests.ts";
 import type { Replication } from "../estimation/task.ts";
+import { isPermanent } from "../planning/fault-cycles.ts";
 import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import { burstyThroughput } from "./closed-loop.ts";
 import { demandsOf, overloadText, provenOverload } from "./demand.ts";

@@ -4,9 +4,15 @@
  */
 import { meanOf } from "../../core/distributions.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { findProtocol } from "../../protocols/index.ts";
 import { usualOf } from "../../simulation/shared-settings.ts";
-import type { Case } from "../results/origin.ts";
+
+/** A simulated system and its workload. */
+export interface Case {
+  readonly system: SystemSpec;
+  readonly workload: WorkloadSpec | null;
+}
 
 const COSTED_RESOURCES = ["CPU time", "link bandwidth", "payloads"] as const;
 /** Maximum number of points to inspect. Larger sweeps are sampled at even intervals. */

@@ -7,8 +7,8 @@ import { changes } from "../../core/spec/features.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
-import { neverEnds } from "../estimation/requests.ts";
 import { momentsAmong } from "../metrics/metrics.ts";
+import { neverEnds } from "../planning/fault-cycles.ts";
 import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import type { Runs } from "./state.ts";
 

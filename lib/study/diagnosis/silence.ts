@@ -2,8 +2,8 @@
 import type { FaultSpec } from "../../core/spec/fault-types.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
-import { isPermanent } from "../estimation/requests.ts";
 import type { Replication } from "../estimation/task.ts";
+import { isPermanent } from "../planning/fault-cycles.ts";
 import type { Steadiness } from "./state.ts";
 
 /** Utilization at or above which a lack of replies is attributed to overload rather than unavailability. */

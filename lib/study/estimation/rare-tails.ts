@@ -22,9 +22,9 @@ import { hasClients } from "../../core/spec/no-clients.ts";
 import { serviceLaw, serviceOf } from "../../core/spec/service-distribution.ts";
 import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
 import { LATENCY_NAMES, type MeasureReference, quantileOfLabel } from "../metrics/metrics.ts";
+import { isPermanent } from "../planning/fault-cycles.ts";
 import { type PointPlan, queuesOf } from "../planning/plan.ts";
 import { intervalOf } from "./estimates.ts";
-import { isPermanent } from "./requests.ts";
 import type { Replication } from "./task.ts";
 
 /**

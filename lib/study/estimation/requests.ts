@@ -1,12 +1,8 @@
-/**
- * Counts the outcomes of measured requests. Latencies cover only successful requests, so results report the
- * fraction of unsuccessful requests next to the latencies.
- */
-import type { FaultSpec } from "../../core/spec/fault-types.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { findProtocol } from "../../protocols/index.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
 import { quantileOfLabel } from "../metrics/metrics.ts";
+import { neverEnds } from "../planning/fault-cycles.ts";
 import type { Replication } from "./task.ts";
 
 /** The request outcomes of one run. */
@@ -46,14 +42,6 @@ export function countRequests(runs: readonly EndedRequests[]): RequestCounts {
 /** Returns the fraction of requests that were rejected or got no reply. */
 export const lostShare = ({ requests, answers }: RequestCounts): number =>
   requests === 0 ? 0 : (requests - answers) / requests;
-
-/** Returns whether a fault, once started, lasts until the end of the run. */
-export const neverEnds = ({ when }: FaultSpec): boolean =>
-  when.times === "scheduled" && when.lasts === null && when.until === null;
-
-/** Returns whether a fault is active for the whole run. */
-export const isPermanent = (fault: FaultSpec): boolean =>
-  neverEnds(fault) && fault.when.times === "scheduled" && fault.when.at === 0;
 
 /** Faults that make nodes unreachable. */
 const DISCONNECTING_FAULTS: readonly string[] = ["crash", "partition", "cut", "isolation"];

@@ -21,8 +21,8 @@ import {
   SCALAR_NAMES,
   SHARE_NAMES,
 } from "../metrics/metrics.ts";
+import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import type { StudyResult } from "../study-result.ts";
 import { parameterNames } from "../tables/estimate-tables.ts";
 
 export type CellValue = number | string | boolean | null;
@@ -87,7 +87,7 @@ export function checkColumn(column: DataColumn): DataColumn {
 }
 
 /** Returns all columns of a result, validated. */
-export function columnsOf(result: StudyResult): DataColumn[] {
+export function columnsOf(result: ResultData): DataColumn[] {
   const { rows } = result;
   return [
     ...parameterColumns(result, rows),
@@ -99,7 +99,7 @@ export function columnsOf(result: StudyResult): DataColumn[] {
   ].map(checkColumn);
 }
 
-function parameterColumns(result: StudyResult, rows: readonly StudyRow[]): DataColumn[] {
+function parameterColumns(result: ResultData, rows: readonly StudyRow[]): DataColumn[] {
   return parameterNames(rows).map((name) => {
     const values = rows.map((row) => row.point[name]);
     const kinds = new Set(values.map((value) => typeof value));
@@ -206,7 +206,7 @@ function intervalColumns(
   ];
 }
 
-function measureColumns(result: StudyResult, rows: readonly StudyRow[]): DataColumn[] {
+function measureColumns(result: ResultData, rows: readonly StudyRow[]): DataColumn[] {
   const labels = result.facts.settings.quantiles.map(quantileLabel);
   const latencies = LATENCY_NAMES.flatMap((name) => {
     const { meaning } = LATENCIES[name];
@@ -269,7 +269,7 @@ function unadjustedColumns(rows: readonly StudyRow[]): DataColumn[] {
   });
 }
 
-function comparisonColumns(result: StudyResult, rows: readonly StudyRow[]): DataColumn[] {
+function comparisonColumns(result: ResultData, rows: readonly StudyRow[]): DataColumn[] {
   return result.study.compared.flatMap(({ model, map }) => {
     const measures = map.map(({ reference }) => reference);
     const own = measures.flatMap((reference): DataColumn[] => {

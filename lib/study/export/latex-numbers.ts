@@ -14,8 +14,8 @@ import {
   quantileLabel,
 } from "../metrics/metrics.ts";
 import type { PointShape } from "../planning/points.ts";
+import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import type { StudyResult } from "../study-result.ts";
 import { valueText } from "../tables/measured-columns.ts";
 import { type PrintValue, percentPoints } from "../tables/print-numbers.ts";
 import { type Line, linesOf } from "../tables/table-lines.ts";
@@ -114,7 +114,7 @@ function numbersOf(
  * Yields `numbers.tex` point by point, with a macro for every estimate, prediction, measurement, and error. A
  * large sweep has hundreds of megabytes of them.
  */
-export function* latexNumbers(result: StudyResult): Generator<string> {
+export function* latexNumbers(result: ResultData): Generator<string> {
   const protocols = protocolsOf(result.rows);
   yield `${MACRO}\n`;
   for (const line of linesOf(result)) {

@@ -8,7 +8,10 @@ import { plotlyLibrary } from "../../charts/export/plotly-file.ts";
 import type { Figure } from "../../charts/figure.ts";
 import { FONT_FAMILY } from "../../charts/text.ts";
 import { hasMeans } from "../diagnosis/state.ts";
-import type { StudyResult } from "../study-result.ts";
+import type { ResultData } from "../results/result-data.ts";
+import { attributionTable } from "../tables/estimate-tables.ts";
+import { studyTable } from "../tables/study-table.ts";
+import { resultJson } from "./result-json.ts";
 import { resultProvenance } from "./result-provenance.ts";
 
 const STYLE = `body{margin:24px auto;padding:0 20px;max-width:1200px;color:#1c1c1c;background:#fff;font:15px/1.5 ${FONT_FAMILY}}
@@ -35,7 +38,7 @@ function details(heading: string, value: unknown): string {
 }
 
 /** Returns the section that lists the ID and title of each compared model. */
-function modelList(result: StudyResult): string {
+function modelList(result: ResultData): string {
   const items = result.study.compared.map(
     ({ model }) => `<li><b>${escapeHtml(model.id)}</b>: ${escapeHtml(model.title)}</li>`,
   );
@@ -43,13 +46,13 @@ function modelList(result: StudyResult): string {
 }
 
 /** Returns the HTML of the report. */
-export function reportPage(result: StudyResult, figures: Readonly<Record<string, Figure>>): string {
+export function reportPage(result: ResultData, figures: Readonly<Record<string, Figure>>): string {
   const { rows, study, facts } = result;
   const drawn = Object.values(figures).map((figure, i) => figureHtml(figure, { id: `figure-${i + 1}` }));
   const table =
     rows.length === 0
       ? "<p>No points finished.</p>"
-      : `<div class="scroll">${result.table({ first: MAX_ROWS }).html()}</div>${rows.length > MAX_ROWS ? `<p class="note">Showing the first ${MAX_ROWS} of ${rows.length} points. See rows.csv for all of them.</p>` : ""}`;
+      : `<div class="scroll">${studyTable(result, { first: MAX_ROWS }).html()}</div>${rows.length > MAX_ROWS ? `<p class="note">Showing the first ${MAX_ROWS} of ${rows.length} points. See rows.csv for all of them.</p>` : ""}`;
   const traced = rows.some((row) => row.attribution !== null && hasMeans(row.state));
   const stopped = facts.complete
     ? ""
@@ -70,14 +73,14 @@ export function reportPage(result: StudyResult, figures: Readonly<Record<string,
     section("Results", table),
     drawn.length === 0 ? "" : section("Figures", drawn.join("\n")),
     traced
-      ? section("Latency breakdown", `<div class="scroll">${result.attributionTable().html()}</div>`)
+      ? section("Latency breakdown", `<div class="scroll">${attributionTable(result).html()}</div>`)
       : "",
     modelList(result),
     section(
       "Reproducibility",
       [
         details("Provenance", resultProvenance(facts, rows)),
-        details("Run settings", (result.toJSON() as { settings: object }).settings),
+        details("Run settings", resultJson(result).settings),
         rows.length === 0
           ? ""
           : details("System and workload of the first point", {

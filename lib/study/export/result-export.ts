@@ -12,12 +12,14 @@ import type { Figure } from "../../charts/figure.ts";
 import { type FigureWidth, pixelsOf } from "../../charts/page-width.ts";
 import { DomainError, refuseUnknown, show } from "../../core/errors.ts";
 import { defaultFigures } from "../plots/result-figure-set.ts";
-import type { StudyResult } from "../study-result.ts";
+import type { ResultData } from "../results/result-data.ts";
 import { MEASURED_FILE, measuredCsv } from "../tables/measured-columns.ts";
+import { studyTable } from "../tables/study-table.ts";
 import { columnsOf } from "./columns.ts";
 import { latexNumbers } from "./latex-numbers.ts";
 import { reportPage } from "./report-page.ts";
 import { messageOf, PROVENANCE, ResultFolder } from "./result-folder.ts";
+import { resultJson } from "./result-json.ts";
 import { resultProvenance } from "./result-provenance.ts";
 import { checkExport, printExportSummary, writeTables } from "./row-export.ts";
 import { jsonParts, jsonText } from "./table-files.ts";
@@ -72,7 +74,7 @@ export interface ExportedFiles {
  * @throws UsageError for an unknown format
  */
 export async function exportResult(
-  result: StudyResult,
+  result: ResultData,
   folder: string,
   options: ExportOptions,
 ): Promise<ExportedFiles> {
@@ -98,7 +100,7 @@ export async function exportResult(
 }
 
 async function writeAll(
-  result: StudyResult,
+  result: ResultData,
   into: ResultFolder,
   formats: readonly ResultFormat[],
   options: ExportOptions,
@@ -112,7 +114,7 @@ async function writeAll(
   await into.write(PROVENANCE, () => jsonText(resultProvenance(result.facts, result.rows)));
   if (wants("tex") && result.rows.length > 0) {
     // Any print option skips the table for the screen, which takes much memory in a large sweep.
-    await into.write("table.tex", () => `${result.table({ intervals: true }).latex()}\n`);
+    await into.write("table.tex", () => `${studyTable(result, { intervals: true }).latex()}\n`);
     await into.write("numbers.tex", () => latexNumbers(result));
     // Import lazily, because this module loads every model and would slow down the start of every study.
     const { bibtex, hasSources } = await import("./references.ts");
@@ -131,7 +133,7 @@ async function writeAll(
 }
 
 /** Returns the names of the simulated protocols and the compared models. */
-function namesIn({ rows }: StudyResult): string[] {
+function namesIn({ rows }: ResultData): string[] {
   const names = rows.flatMap(({ system, predictions }) => [
     system.protocol,
     ...predictions.map(({ model }) => model),
@@ -139,8 +141,8 @@ function namesIn({ rows }: StudyResult): string[] {
   return [...new Set(names)];
 }
 
-function resultParts(result: StudyResult): Generator<string> {
-  const { rows, ...head } = result.toJSON() as { readonly rows: StudyResult["rows"] };
+function resultParts(result: ResultData): Generator<string> {
+  const { rows, ...head } = resultJson(result);
   return jsonParts(head, "rows", rows);
 }
 

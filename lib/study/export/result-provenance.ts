@@ -1,8 +1,8 @@
 import { packagePath } from "../../files/package-paths.ts";
 import { measuredNotes, networkNotes } from "../../input/file-notes.ts";
 import { type ConfigAccount, configurationsOf } from "../../protocols/given-settings.ts";
+import type { RunFacts } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import type { RunFacts } from "../study-result.ts";
 import { runGit } from "./git-commit.ts";
 import { protolabVersion } from "./version.ts";
 

@@ -5,7 +5,14 @@
 import { meanOf } from "../../core/distributions.ts";
 import type { FaultSpec } from "../../core/spec/fault-types.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
-import { isPermanent } from "../estimation/requests.ts";
+
+/** Returns whether a fault, once started, lasts until the end of the run. */
+export const neverEnds = ({ when }: FaultSpec): boolean =>
+  when.times === "scheduled" && when.lasts === null && when.until === null;
+
+/** Returns whether a fault is active for the whole run. */
+export const isPermanent = (fault: FaultSpec): boolean =>
+  neverEnds(fault) && fault.when.times === "scheduled" && fault.when.at === 0;
 
 /** The timing of a recurring fault. Times are in seconds, and are means for a random fault. */
 export interface FaultCycle {

@@ -4,12 +4,18 @@
  */
 import { DomainError } from "../../core/errors.ts";
 import { formatQuantity } from "../../core/units.ts";
-import type { Replication } from "../estimation/task.ts";
 import type { PointPlan } from "./plan.ts";
 import { pointText } from "./point-function.ts";
 
+type Resource = "disk" | "egress" | "ingress";
+
+/** The resources that one run used. */
+interface Usage {
+  readonly used: Readonly<Record<Resource, boolean>>;
+}
+
 /** A setting that may turn out to have no effect. */
-export type IdlePart = keyof Replication["used"] | "payload";
+export type IdlePart = Resource | "payload";
 
 /**
  * The error for settings that have no effect. A caller that supplied them as defaults can remove all of
@@ -52,11 +58,11 @@ export class IdleMachines {
    */
   async refuse(
     plan: PointPlan,
-    replications: readonly Replication[],
-    probe: (other: PointPlan) => Promise<Replication | null>,
+    replications: readonly Usage[],
+    probe: (other: PointPlan) => Promise<Usage | null>,
   ): Promise<void> {
     const { network, disk } = plan.system;
-    const idle: (keyof Replication["used"])[] = [];
+    const idle: Resource[] = [];
     for (const part of ["disk", "egress", "ingress"] as const) {
       const isConfigured = part === "disk" ? disk !== null : network[part] !== null;
       if (!isConfigured || replications.some(({ used }) => used[part])) continue;
@@ -69,9 +75,9 @@ export class IdleMachines {
   }
 
   private async isUsed(
-    part: keyof Replication["used"],
+    part: Resource,
     plan: PointPlan,
-    probe: (other: PointPlan) => Promise<Replication | null>,
+    probe: (other: PointPlan) => Promise<Usage | null>,
   ): Promise<boolean> {
     const others = this.plans.filter(({ index }) => index !== plan.index);
     const stride = Math.max(1, Math.ceil(others.length / MAX_PROBED_POINTS));
@@ -81,7 +87,7 @@ export class IdleMachines {
   }
 }
 
-function unusedResourceMessage(part: keyof Replication["used"], { system, nodes, point }: PointPlan): string {
+function unusedResourceMessage(part: Resource, { system, nodes, point }: PointPlan): string {
   const { network, protocol } = system;
   const where = pointText(point);
   if (part === "disk")

@@ -88,3 +88,12 @@ export function readJournal(where: string, { journal }: Pick<JobOptions, "journa
     throw new DomainError(`${where}: journal must be a file path, got ${show(journal)}`);
   return journal;
 }
+
+/** The progress of a study, reported whenever a batch of runs finishes. */
+export interface ProgressReport extends JobProgress {
+  readonly points: { readonly done: number; readonly total: number };
+  /** Operations simulated per second of wall-clock time. */
+  readonly rate: number;
+  /** The most recently checked point, with the relative half-width of its widest confidence interval. */
+  readonly current: { readonly point: string; readonly measure: string; readonly precision: number } | null;
+}

@@ -12,7 +12,7 @@ import { parseQuantity, type TimeInput } from "../../core/units.ts";
 import { checkSeed } from "../../runs/seeds.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
 import { hasQuantiles, quantileLabel, readMeasure, referenceText } from "../metrics/metrics.ts";
-import type { ProgressReport } from "../progress/progress.ts";
+import type { ProgressReport } from "./job-options.ts";
 import { checkListeners, readWorkers } from "./job-options.ts";
 import { MAX_POINTS } from "./points.ts";
 

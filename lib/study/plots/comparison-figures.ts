@@ -17,8 +17,8 @@ import {
   referenceText,
   statisticTitle,
 } from "../metrics/metrics.ts";
+import type { ResultData } from "../results/result-data.ts";
 import type { RowAttribution, StudyRow } from "../results/row.ts";
-import type { StudyResult } from "../study-result.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
 import {
   chartText,
@@ -54,7 +54,7 @@ interface Chosen {
   readonly tolerance: number;
 }
 
-function chooseComparison(where: string, result: StudyResult, choice: ComparisonChoice): Chosen {
+function chooseComparison(where: string, result: ResultData, choice: ComparisonChoice): Chosen {
   const { compared } = result.study;
   if (compared.length === 0)
     throw new UsageError(`${where} needs a model to compare, got none; add one with compareWith`);
@@ -86,7 +86,7 @@ function noteOf({ state }: StudyRow, { unstable }: Comparison): string {
 }
 
 /** Draws a heatmap of a model's relative error over two swept parameters. */
-export function errorMap(result: StudyResult, options: ErrorMapOptions): Chart {
+export function errorMap(result: ResultData, options: ErrorMapOptions): Chart {
   const where = "study: errorMap";
   if (options === null || typeof options !== "object") throw new UsageError(`${where} needs { x, y }`);
   refuseUnknown(where, "option", Object.getOwnPropertyNames(options), [
@@ -137,7 +137,7 @@ export interface ComparisonPlotOptions extends FigureWords, ComparisonChoice {
  * Plots the predicted against the simulated value, or the relative error, for every steady point that has a
  * prediction.
  */
-export function comparisonPlot(result: StudyResult, options: ComparisonPlotOptions): Chart {
+export function comparisonPlot(result: ResultData, options: ComparisonPlotOptions): Chart {
   const where = "study: comparisonPlot";
   refuseUnknown(where, "option", Object.getOwnPropertyNames(options), [
     "view",
@@ -207,7 +207,7 @@ const COMPONENT_LABELS: Readonly<Record<Part, string>> = {
 const MAX_COMPONENTS = 8;
 
 /** Draws each point's latency as a stacked bar of components, beside the model's prediction of them. */
-export function attributionPlot(result: StudyResult, options: AttributionPlotOptions): Chart {
+export function attributionPlot(result: ResultData, options: AttributionPlotOptions): Chart {
   const where = "study: attributionPlot";
   refuseUnknown(where, "option", Object.getOwnPropertyNames(options), ["at", "model", ...WORD_KEYS]);
   const rows = rowsAt(where, result, options.at).filter(

@@ -13,9 +13,9 @@ import { hasMeans } from "../diagnosis/state.ts";
 import { type Labeled, mergeWarnings, warningMessages } from "../diagnosis/warning-text.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { unsafeNotes } from "../results/fault-text.ts";
+import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { pointText, valueText } from "../results/row-warnings.ts";
-import type { StudyResult } from "../study-result.ts";
 import { notesOf, parameterNames } from "../tables/estimate-tables.ts";
 
 export { pointText, valueText };
@@ -48,7 +48,7 @@ export function requireNumbers(where: string, rows: readonly StudyRow[], name: u
 }
 
 /** Returns the rows that match `at`. Throws if there are none. */
-export function rowsAt(where: string, result: StudyResult, at: FixedValues = {}): StudyRow[] {
+export function rowsAt(where: string, result: ResultData, at: FixedValues = {}): StudyRow[] {
   for (const name of Object.keys(at)) requireParameter(where, result.rows, name);
   const rows = result.rows.filter((row) =>
     Object.entries(at).every(([name, kept]) => [kept].flat().includes(row.point[name])),
@@ -98,7 +98,7 @@ const MAX_WARNINGS_PER_KIND = 2;
  * Returns the warnings for the points whose values the chart shows. The remaining points need no warning,
  * because the chart marks them as having no steady state.
  */
-function drawnWarnings(result: StudyResult): string[] {
+function drawnWarnings(result: ResultData): string[] {
   const rows = result.rows.filter(({ state }) => hasMeans(state));
   const varying = parameterNames(rows).filter((name) =>
     rows.some(({ point }) => point[name] !== rows[0].point[name]),
@@ -125,7 +125,7 @@ export const stallNotes = (rows: readonly { readonly warnings?: readonly Warning
 
 /** Builds a chart's title, subtitle, notes, and warnings, and applies the caller's overrides. */
 export function chartText(
-  result: StudyResult,
+  result: ResultData,
   given: FigureWords,
   fallback: string,
   fixed: string,
@@ -177,7 +177,7 @@ export function generatedText(given: FigureWords, { title, fixed, notes, warning
 }
 
 /** Rewrites the notes of a result's table for a caption. Only the shown models are named, by their titles. */
-function methodNotes(result: StudyResult, shown: readonly string[] | undefined, isCurve: boolean): string[] {
+function methodNotes(result: ResultData, shown: readonly string[] | undefined, isCurve: boolean): string[] {
   return notesOf(result).flatMap((note) => {
     const spec = result.study.compared.find(({ model }) => note.startsWith(`${model.id}: `));
     if (spec === undefined)
@@ -199,7 +199,7 @@ export const capitalized = (text: string): string =>
   text.replace(/^[a-z](?!\w*:)/, (first) => first.toUpperCase());
 
 /** Prefixes a chart's title with the study's title, if the study has one. */
-export const studyTitle = ({ study }: StudyResult, text: string): string =>
+export const studyTitle = ({ study }: ResultData, text: string): string =>
   study.title === "study" ? capitalized(text) : `${protocolTitle(study.title)}: ${text}`;
 
 /** Spells a parameter's name as words, such as `service time` for `serviceTime` and `RTT` for `rtt`. */
@@ -242,7 +242,7 @@ export const pointLabel = (units: Units, point: PointShape, names: readonly stri
     .join(", ");
 
 /** Returns the title of a compared model. */
-export const modelTitle = ({ study }: StudyResult, id: string): string =>
+export const modelTitle = ({ study }: ResultData, id: string): string =>
   study.compared.find(({ model }) => model.id === id)?.model.title ?? id;
 
 /** Returns a parameter's name for legend entries such as `n = 3`. */
@@ -250,7 +250,7 @@ export const parameterSymbol = (name: string): string => (name === "nodes" ? "n"
 
 /** Describes the parameters that have the same value in all rows shown. */
 export function fixedText(
-  result: StudyResult,
+  result: ResultData,
   rows: readonly StudyRow[],
   used: readonly (string | null)[],
 ): string {

@@ -3,8 +3,8 @@ import type { ModelPoint } from "../../charts/figures/series-input.ts";
 import type { Dimension } from "../../core/units.ts";
 import { type CompareSpec, type Prediction, predict } from "../comparison/comparison.ts";
 import type { PointShape } from "../planning/points.ts";
+import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import type { StudyResult } from "../study-result.ts";
 
 /** A model's prediction at one value of the x parameter. */
 export interface Sample {
@@ -56,7 +56,7 @@ export function sweptSamples(
  * built there, or if the study no longer reproduces the rows' predictions, as with a result read from a file.
  */
 export function evaluatorOf(
-  { study, rows }: StudyResult,
+  { study, rows }: ResultData,
   spec: CompareSpec,
 ): (point: PointShape) => Prediction | undefined {
   const evaluate = (point: PointShape): Prediction | undefined => {
@@ -76,7 +76,7 @@ export function evaluatorOf(
 
 /** Samples a compared model along a parameter. Returns only the swept points if another parameter varies too. */
 export function modelSamples(
-  result: StudyResult,
+  result: ResultData,
   rows: readonly StudyRow[],
   spec: CompareSpec,
   { name, ...axis }: Omit<CurveAxis, "dimension"> & { readonly name: string },

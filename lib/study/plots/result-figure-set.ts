@@ -6,12 +6,15 @@ import { canonicalJson } from "../../core/spec/system.ts";
 import { hasQuantiles, measureInfo, measureTitle, protocolsOf } from "../metrics/metrics.ts";
 import type { PointValue } from "../planning/points.ts";
 import { plotEstimates } from "../presentation/common.ts";
+import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import type { StudyResult } from "../study-result.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
+import { attributionPlot, comparisonPlot } from "./comparison-figures.ts";
 import { listed } from "./figure-notes.ts";
 import { type FixedValues, parameterTitle, rowsAt, studyTitle } from "./figure-text.ts";
 import { type PlotOptions, plot } from "./result-figures.ts";
+import { studySource } from "./study-source.ts";
+import { sweepPlot } from "./sweep-plot.ts";
 
 const MAX_FIGURES = 12;
 const MAX_PANELS = 4;
@@ -33,7 +36,7 @@ type Suggestion = readonly [name: string, draw: () => Chart];
  * @param onFailure called if a chart cannot be drawn. Without it, the error is thrown.
  */
 export function defaultFigures(
-  result: StudyResult,
+  result: ResultData,
   onFailure?: (name: string, error: unknown) => void,
 ): Record<string, Chart> {
   const figures: Record<string, Chart> = {};
@@ -52,7 +55,7 @@ export function defaultFigures(
 /**
  * Charts the main metric over the whole sweep. Without a sweep, it shows the mean and the percentiles.
  */
-export function mainFigure(result: StudyResult): Chart {
+export function mainFigure(result: ResultData): Chart {
   const shown = downsample(result);
   const parts = sweepParts(shown);
   if (parts.length > 0) return wholeSweep(shown, parts);
@@ -70,10 +73,10 @@ export function mainFigure(result: StudyResult): Chart {
 }
 
 /** Returns the parameter for the x axis of a chart that names none, or undefined if nothing varies. */
-export const defaultAxis = (result: StudyResult): string | undefined => sweepParts(result).at(0)?.x;
+export const defaultAxis = (result: ResultData): string | undefined => sweepParts(result).at(0)?.x;
 
 /** Draws all parts of a sweep as panels or as series. If they do not fit, it draws the first and says so. */
-function wholeSweep(result: StudyResult, parts: readonly PlotOptions[]): Chart {
+function wholeSweep(result: ResultData, parts: readonly PlotOptions[]): Chart {
   if (parts.length === 1) return plot(result, parts[0]);
   const { rows } = result;
   const { at = {}, ...options } = parts[0];
@@ -81,9 +84,10 @@ function wholeSweep(result: StudyResult, parts: readonly PlotOptions[]): Chart {
   const split = Object.keys(at).filter((name) => [at[name]].flat().length < valuesOf(rows, name).length);
   const isNumeric = rows.every(({ point }) => typeof point[x] === "number");
   if (isNumeric && split.length === 1 && split[0] !== series && parts.length <= MAX_PANELS)
-    return result.plot({ ...options, panels: split[0] });
+    return sweepPlot("study: plot", studySource(result), { ...options, panels: split[0] });
   const lines = new Set(rows.map(({ point }) => canonicalJson({ ...point, [x]: null })));
-  if (lines.size <= SERIES_COLOURS.length) return result.plot({ x, y: [y] });
+  if (lines.size <= SERIES_COLOURS.length)
+    return sweepPlot("study: plot", studySource(result), { x, y: [y] });
   const count = rowsAt("study: plot", result, at).length;
   return plot(result, parts[0], [
     `only ${count} of ${rows.length} points are shown; other values of ${listed(split.map(parameterTitle))} are left out`,
@@ -98,7 +102,7 @@ const valuesOf = (rows: readonly StudyRow[], name: string): PointValue[] => [
  * Downsamples a result that has too many points to plot. It takes the swept parameter with the most values
  * and keeps an evenly spaced subset of them.
  */
-function downsample(result: StudyResult): StudyResult {
+function downsample(result: ResultData): ResultData {
   const { rows } = result;
   if (rows.length <= MAX_POINTS) return result;
   const lists = parameterNames(rows).map((name) => [name, valuesOf(rows, name)] as const);
@@ -110,19 +114,19 @@ function downsample(result: StudyResult): StudyResult {
   // Inherit everything from the result except its rows.
   return Object.create(result, {
     rows: { value: rows.filter((row) => kept.has(row.point[finest])) },
-  }) as StudyResult;
+  }) as ResultData;
 }
 
-function alongParameters(result: StudyResult): Suggestion[] {
+function alongParameters(result: ResultData): Suggestion[] {
   const parts = sweepParts(result);
   const { measure } = result.mainMeasure;
   return parts
     .slice(0, MAX_FIGURES)
-    .map((part, i) => [parts.length === 1 ? measure : `${measure}-${i + 1}`, () => result.plot(part)]);
+    .map((part, i) => [parts.length === 1 ? measure : `${measure}-${i + 1}`, () => plot(result, part)]);
 }
 
 /** Splits a sweep into charts of the main metric, each with one parameter for x and one for the series. */
-function sweepParts(result: StudyResult): PlotOptions[] {
+function sweepParts(result: ResultData): PlotOptions[] {
   const { rows } = result;
   const reference = { ...result.mainMeasure, statistic: "mean" };
   const { measure } = reference;
@@ -168,7 +172,7 @@ function splitByPalette(values: readonly PointValue[]): PointValue[][] {
   );
 }
 
-function comparisons(result: StudyResult): Suggestion[] {
+function comparisons(result: ResultData): Suggestion[] {
   const { rows } = result;
   return result.study.compared.flatMap(({ model, map }): Suggestion[] => {
     const shown = map.find(({ reference }) =>
@@ -181,13 +185,13 @@ function comparisons(result: StudyResult): Suggestion[] {
     if (shown === undefined) return [];
     const { measure, statistic } = shown.reference;
     const text = statistic === "mean" ? measure : `${measure}.${statistic}`;
-    return [[`comparison-${model.id}`, () => result.comparisonPlot({ model: model.id, measure: text })]];
+    return [[`comparison-${model.id}`, () => comparisonPlot(result, { model: model.id, measure: text })]];
   });
 }
 
-function attributions(result: StudyResult): Suggestion[] {
+function attributions(result: ResultData): Suggestion[] {
   const traced = result.rows.filter((row) => row.attribution !== null);
   return traced.length > 0 && traced.length <= MAX_BARS
-    ? [["attribution", () => result.attributionPlot()]]
+    ? [["attribution", () => attributionPlot(result, {})]]
     : [];
 }

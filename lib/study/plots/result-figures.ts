@@ -16,8 +16,8 @@ import {
 } from "../metrics/metrics.ts";
 import { type PointValue, pointKey } from "../planning/points.ts";
 import type { Measurement } from "../results/measurements.ts";
+import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import type { StudyResult } from "../study-result.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
 import {
   axisUnit,
@@ -100,7 +100,7 @@ const PLOT_KEYS = [
  *
  * @param warnings further lines for the chart's banner
  */
-export function plot(result: StudyResult, options: PlotOptions, warnings: readonly string[] = []): Chart {
+export function plot(result: ResultData, options: PlotOptions, warnings: readonly string[] = []): Chart {
   const where = "study: plot";
   if (options === null || typeof options !== "object") throw new UsageError(`${where} needs { x, y }`);
   refuseUnknown(where, "option", Object.getOwnPropertyNames(options), [...PLOT_KEYS, ...WORD_KEYS]);
@@ -189,7 +189,7 @@ const titleOf = (
  */
 function categoriesOf(
   where: string,
-  result: StudyResult,
+  result: ResultData,
   rows: readonly Pick<StudyRow, "point">[],
   options: PlotOptions,
 ): readonly PointValue[] | null {
@@ -221,7 +221,7 @@ function seriesName(
  * warning about the points that have only other metrics.
  */
 function measurementsAt(
-  result: StudyResult,
+  result: ResultData,
   rows: readonly StudyRow[],
   { x, at = {} }: PlotOptions,
   series: string | null,

@@ -5,8 +5,8 @@ import { sharesText } from "../estimation/requests.ts";
 import { LATENCY_NAMES, type MeasureReference, referenceText } from "../metrics/metrics.ts";
 import { type PointShape, type PointValue, pointKey } from "../planning/points.ts";
 import type { Measurement } from "../results/measurements.ts";
+import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import type { StudyResult } from "../study-result.ts";
 import { simulatedAt, simulatedOrTransient } from "../tables/estimate-tables.ts";
 import { pointLabel, valueLabel } from "./figure-text.ts";
 import { curveOf, modelSamples, type Sample, sweptSamples } from "./model-curve.ts";
@@ -40,10 +40,7 @@ const positionOf = (point: PointShape, { x, names }: LineRequest): number =>
  * Returns the lines of a chart, and the model curves among them. A line holds the simulated values, the
  * measurements, and one model. Further models and experiments get lines of their own.
  */
-export function linesOf(
-  result: StudyResult,
-  request: LineRequest,
-): { lines: SeriesInput[]; curves: Curve[] } {
+export function linesOf(result: ResultData, request: LineRequest): { lines: SeriesInput[]; curves: Curve[] } {
   const { rows, measurements, series, references } = request;
   const seriesOf = ({ point }: { point: PointShape }): PointValue => (series === null ? "" : point[series]);
   const groups = [...new Set([...rows, ...measurements].map(seriesOf))].map((value) => {
@@ -98,7 +95,7 @@ export function linesOf(
 }
 
 /** Splits a model's marks in a dot plot, so that each is labeled with its category. */
-function byCategory({ study }: StudyResult, { x, names }: LineRequest, curve: Curve): Curve[] {
+function byCategory({ study }: ResultData, { x, names }: LineRequest, curve: Curve): Curve[] {
   return curve.model.map((point) => {
     const category = pointLabel(study, { [x]: names?.[point.x] ?? point.x }, [x]);
     return { ...curve, model: [point], label: [category, curve.label].filter(Boolean).join(", ") };
@@ -112,7 +109,7 @@ export function titleAmong(spec: CompareSpec, curves: readonly Curve[]): string 
   return alike.length > 1 ? `${title} (${alike.indexOf(spec) + 1})` : title;
 }
 
-function curvesOf(result: StudyResult, label: string, request: LineRequest): Curve[] {
+function curvesOf(result: ResultData, label: string, request: LineRequest): Curve[] {
   const { rows, x: name, log, names } = request;
   if (!request.models || rows.length === 0) return [];
   const reach = request.measurements.map(({ point }) => positionOf(point, request));

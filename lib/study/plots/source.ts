@@ -5,8 +5,8 @@ import { canonicalJson } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
+import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import type { StudyResult } from "../study-result.ts";
 import {
   bannerOf,
   capitalized,
@@ -46,7 +46,7 @@ export interface PlotRow {
   readonly metrics?: readonly string[];
   readonly warnings?: readonly Warning[];
   /** The origin of a row that comes from a study. */
-  readonly study?: { readonly result: StudyResult; readonly row: StudyRow };
+  readonly study?: { readonly result: ResultData; readonly row: StudyRow };
 }
 
 /** A metric as charts name it. */

@@ -15,8 +15,8 @@ import {
 import { type PointShape, pointKey } from "../planning/points.ts";
 import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
 import type { Measurement } from "../results/measurements.ts";
+import type { ResultData, StudyDescription } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import type { StudyResult } from "../study-result.ts";
 import { simulatedAt } from "../tables/estimate-tables.ts";
 import { countRange, unsteadyNotes } from "./figure-notes.ts";
 import { parameterTitle, protocolTitle } from "./figure-text.ts";
@@ -26,7 +26,7 @@ import type { ModelValue, PlotEstimate, PlotMetric, PlotRow, PlotSource } from "
 /** The name under which `predict`, and `estimate` of a measured row, return the request rate of an open workload. */
 export const OFFERED_RATE = "offered rate";
 
-export function studySource(result: StudyResult): PlotSource {
+export function studySource(result: ResultData): PlotSource {
   const evaluators = new Map<CompareSpec, ReturnType<typeof evaluatorOf>>();
   const evaluate: Evaluate = (spec, point) => {
     if (!evaluators.has(spec)) evaluators.set(spec, evaluatorOf(result, spec));
@@ -52,7 +52,7 @@ export function studySource(result: StudyResult): PlotSource {
 }
 
 /** Returns a row for each experiment and point that was measured. */
-function measuredRows({ measurements, study }: StudyResult): PlotRow[] {
+function measuredRows({ measurements, study }: ResultData): PlotRow[] {
   const groups = new Map<string, Measurement[]>();
   for (const one of measurements) {
     const key = `${one.label} ${pointKey(one.point)}`;
@@ -75,7 +75,7 @@ function measuredRows({ measurements, study }: StudyResult): PlotRow[] {
 const rateOf = ({ arrivals }: StudyRow["workload"]): number | undefined =>
   "rate" in arrivals && arrivals.process !== "mixed" ? arrivals.rate : undefined;
 
-function offeredAt(study: StudyResult["study"], point: PointShape): PlotEstimate | undefined {
+function offeredAt(study: StudyDescription, point: PointShape): PlotEstimate | undefined {
   try {
     const mean = rateOf(study.workloadAt(point));
     return mean === undefined ? undefined : { mean };
@@ -98,7 +98,7 @@ export function studyMetric(where: string, name: string, rows: readonly StudyRow
 }
 
 /** Returns a row's warnings. A row without a steady state is reported in the chart's note instead. */
-function rowWarnings({ complete, rows, facts }: StudyResult, row: StudyRow): Warning[] {
+function rowWarnings({ complete, rows, facts }: ResultData, row: StudyRow): Warning[] {
   const stopped =
     complete || row !== rows[0] ? [] : [`stopped after ${rows.length} of ${facts.points} points`];
   return [
@@ -121,7 +121,7 @@ type Evaluate = (spec: CompareSpec, point: PointShape) => Prediction | undefined
  * Lists the compared models that predict a metric. A model that was compared on one percentile also predicts the
  * others if it takes the probability as an input.
  */
-function predictorsOf({ study }: StudyResult, metric: string): Predictor[] {
+function predictorsOf({ study }: ResultData, metric: string): Predictor[] {
   const [measure, statistic = ""] = metric.split(/\.(.*)/);
   const entries = study.compared.flatMap((spec) => spec.map.map((entry) => ({ spec, ...entry })));
   const exact = entries.filter(({ reference }) => referenceText(reference) === metric);
@@ -140,11 +140,11 @@ const storedIn = (row: StudyRow, spec: CompareSpec): Prediction | undefined =>
   row.predictions.find(({ model }) => model === spec.model.id);
 
 /** Finds the first compared model that predicts a metric and applies to a row. */
-const predictorOf = (result: StudyResult, row: StudyRow, metric: string): Predictor | undefined =>
+const predictorOf = (result: ResultData, row: StudyRow, metric: string): Predictor | undefined =>
   predictorsOf(result, metric).find(({ spec }) => storedIn(row, spec)?.inapplicable === null);
 
 function predictAt(
-  result: StudyResult,
+  result: ResultData,
   row: StudyRow,
   metric: string,
   changes: PointShape,

@@ -1,18 +1,9 @@
 /** Tracks a study's progress, and reports it to a callback or a progress line. */
 
 import { type MeasureReference, statisticTitle } from "../metrics/metrics.ts";
-import type { JobOptions, JobProgress } from "../planning/job-options.ts";
+import type { JobOptions, ProgressReport } from "../planning/job-options.ts";
 import type { PointPlan } from "../planning/plan.ts";
 import { progressLine } from "./progress-line.ts";
-
-/** The progress of a study, reported whenever a batch of runs finishes. */
-export interface ProgressReport extends JobProgress {
-  readonly points: { readonly done: number; readonly total: number };
-  /** Operations simulated per second of wall-clock time. */
-  readonly rate: number;
-  /** The most recently checked point, with the relative half-width of its widest confidence interval. */
-  readonly current: { readonly point: string; readonly measure: string; readonly precision: number } | null;
-}
 
 function duration(seconds: number): string {
   if (seconds < 1) return "< 1 s";

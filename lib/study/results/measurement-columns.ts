@@ -17,7 +17,7 @@ import {
 } from "../metrics/metrics.ts";
 import type { PointPlan } from "../planning/plan.ts";
 import type { PointValue } from "../planning/points.ts";
-import type { RunFacts } from "../study-result.ts";
+import type { RunFacts } from "./result-data.ts";
 
 /** The parameters and metrics of a study that measurements can refer to. They are known before it runs. */
 export interface MeasuredScope {

@@ -3,15 +3,10 @@
  * its data.
  */
 import { UsageError } from "../../core/errors.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { processors } from "../../runs/builtin.ts";
+import type { Case } from "../diagnosis/free-resources.ts";
 import type { JobFacts } from "../execution/job.ts";
 import type { JobOptions } from "../planning/job-options.ts";
-
-export interface Case {
-  readonly system: SystemSpec;
-  readonly workload: WorkloadSpec | null;
-}
 
 export interface Origin {
   /** The kind of simulation, such as "elections". */

@@ -3,17 +3,17 @@ import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import { mergeWarnings } from "../diagnosis/warning-text.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
-import type { StudyResult } from "../study-result.ts";
+import type { ResultData } from "./result-data.ts";
 import type { StudyRow } from "./row.ts";
 
 /** Formats a parameter's value for legends and labels. */
-export function valueText(result: StudyResult, name: string, value: PointValue): string {
+export function valueText(result: ResultData, name: string, value: PointValue): string {
   if (typeof value !== "number") return String(value);
   const dimension = result.study.unitOf(name);
   return dimension === "one" ? `${value}` : formatQuantity(value, dimension);
 }
 
-export function pointText(result: StudyResult, point: PointShape, leave: readonly string[] = []): string {
+export function pointText(result: ResultData, point: PointShape, leave: readonly string[] = []): string {
   return Object.entries(point)
     .filter(([name]) => !leave.includes(name))
     .map(([name, value]) => `${name} ${valueText(result, name, value)}`)
@@ -21,7 +21,7 @@ export function pointText(result: StudyResult, point: PointShape, leave: readonl
 }
 
 /** Returns the merged warnings of the given rows, which default to all rows. */
-export function warningsOf(result: StudyResult, rows: readonly StudyRow[] = result.rows): Warning[] {
+export function warningsOf(result: ResultData, rows: readonly StudyRow[] = result.rows): Warning[] {
   const labeled = rows.map(({ point, warnings = [] }) => ({
     label: warnings.length === 0 ? "" : pointText(result, point),
     warnings,

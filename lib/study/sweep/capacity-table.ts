@@ -2,15 +2,15 @@
 import { formatQuantity } from "../../core/units.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { warningSentences } from "../diagnosis/warning-text.ts";
+import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { warningsOf } from "../results/row-warnings.ts";
-import type { StudyResult } from "../study-result.ts";
 import { type Column, EMPTY, parameterColumns, transposed } from "../tables/estimate-tables.ts";
 import { TextTable } from "../tables/text-table.ts";
 import type { KneeRow } from "./capacity.ts";
 
 /** Builds a table of capacity limits, with one row for each combination of the other parameters. */
-export function kneeTable(result: StudyResult, knees: readonly KneeRow[]): TextTable {
+export function kneeTable(result: ResultData, knees: readonly KneeRow[]): TextTable {
   const [first] = knees;
   const dimension = result.study.unitOf(first.parameter);
   const quantity = (value: number | null): string =>
@@ -46,4 +46,4 @@ export function kneeTable(result: StudyResult, knees: readonly KneeRow[]): TextT
   );
 }
 
-const steadyRows = ({ rows }: StudyResult): StudyRow[] => rows.filter(({ state }) => hasMeans(state));
+const steadyRows = ({ rows }: ResultData): StudyRow[] => rows.filter(({ state }) => hasMeans(state));

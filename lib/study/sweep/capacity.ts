@@ -24,8 +24,8 @@ import {
   shownReference,
 } from "../metrics/metrics.ts";
 import type { PointShape } from "../planning/points.ts";
+import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import type { StudyResult } from "../study-result.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
 import { kneeText } from "./capacity-text.ts";
 
@@ -106,7 +106,7 @@ interface Target {
  * @param method the public method's name, for error messages
  */
 export function kneesOf(
-  result: StudyResult,
+  result: ResultData,
   request: KneeRequest,
   method: "capacity" | "knee" = "knee",
 ): KneeRow[] {
@@ -140,7 +140,7 @@ export function kneesOf(
   });
 }
 
-function readTarget(where: string, result: StudyResult, request: KneeRequest): Target {
+function readTarget(where: string, result: ResultData, request: KneeRequest): Target {
   const main = result.mainMeasure.measure;
   const fallback = hasQuantiles(main) ? main : "commitLatency";
   const { measure: name } = readMeasure(where, request.measure ?? fallback);
@@ -227,7 +227,7 @@ function sidesOf(group: readonly StudyRow[], target: Target): OneSide[] {
   return [{ group, side: falls ? "from" : rises ? "up to" : null }];
 }
 
-function takesWholeNumbers(result: StudyResult, group: readonly StudyRow[], parameter: string): boolean {
+function takesWholeNumbers(result: ResultData, group: readonly StudyRow[], parameter: string): boolean {
   const { point } = group[0];
   if (!group.every((row) => Number.isInteger(row.point[parameter]))) return false;
   const between = { ...point, [parameter]: (point[parameter] as number) + 0.5 } as never;
@@ -307,7 +307,7 @@ function outputNamed({ model }: CompareSpec, { measure, statistic }: MeasureRefe
 }
 
 function modelledKnee(
-  result: StudyResult,
+  result: ResultData,
   spec: CompareSpec,
   group: readonly StudyRow[],
   search: Search,

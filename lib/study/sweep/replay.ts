@@ -12,8 +12,8 @@ import { replicationSeed } from "../../runs/seeds.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
 import type { PointShape } from "../planning/points.ts";
 import { unsafeNotes } from "../results/fault-text.ts";
+import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import type { StudyResult } from "../study-result.ts";
 
 /** Options of `PointResult.replay`, which select a run and a time window. */
 export interface ReplayOptions {
@@ -35,9 +35,9 @@ const IDLE_WINDOW_SECONDS = 1;
 /** The result of a single point, whose runs can be replayed. */
 export class PointResult<P extends PointShape = PointShape> {
   readonly row: StudyRow<P>;
-  private readonly result: StudyResult<P>;
+  private readonly result: ResultData;
 
-  constructor(result: StudyResult<P>, row: StudyRow<P>) {
+  constructor(result: ResultData, row: StudyRow<P>) {
     this.result = result;
     this.row = row;
   }

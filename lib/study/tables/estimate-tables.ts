@@ -31,9 +31,9 @@ import {
 import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
+import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { warningsOf } from "../results/row-warnings.ts";
-import type { StudyResult } from "../study-result.ts";
 import { measuredColumns, measurementNotes, percentileNotes } from "./measured-columns.ts";
 import { type Line, recordsOf } from "./table-lines.ts";
 import {
@@ -76,7 +76,7 @@ export function simulatedOrTransient(row: StudyRow, reference: MeasureReference)
 }
 
 export function parameterColumns(
-  result: StudyResult,
+  result: ResultData,
   rows: readonly { readonly point: PointShape }[],
 ): Column[] {
   return parameterNames(rows).map((name) => {
@@ -108,14 +108,14 @@ function parameterText(value: number, dimension: Dimension, unit: ColumnUnit): s
  * with a model, the default also includes the p99 latency and the throughput. Measured metrics come last.
  */
 export function shownMeasures(
-  result: StudyResult,
+  result: ResultData,
   requested: readonly string[] | undefined,
 ): MeasureReference[] {
   const names = requested ?? [...defaultMeasures(result), ...result.measurements.map(({ metric }) => metric)];
   return [...new Set(names)].map((text) => readMeasure("study: table", text));
 }
 
-function defaultMeasures(result: StudyResult): string[] {
+function defaultMeasures(result: ResultData): string[] {
   const main = result.facts.measures.map(referenceText);
   if (result.study.compared.length > 0) return main;
   const { measure } = result.mainMeasure;
@@ -127,7 +127,7 @@ function defaultMeasures(result: StudyResult): string[] {
 
 /** Builds the main table: each point's estimates, with each model's prediction, error, and verdict. */
 export function resultTable(
-  result: StudyResult,
+  result: ResultData,
   lines: readonly Line[],
   references: readonly MeasureReference[],
   forPrint: () => TextTable,
@@ -159,7 +159,7 @@ export function resultTable(
 }
 
 /** Chooses a metric's display unit from its simulated, predicted, and measured values. */
-function unitOfMeasure(result: StudyResult, lines: readonly Line[], reference: MeasureReference): ColumnUnit {
+function unitOfMeasure(result: ResultData, lines: readonly Line[], reference: MeasureReference): ColumnUnit {
   if (isCountedShare(reference.measure, protocolsOf(result.rows))) return PERCENT;
   const text = referenceText(reference);
   const values = lines.flatMap(({ row, measured }) => [
@@ -285,11 +285,11 @@ export function range(values: readonly number[]): string {
 }
 
 /** Returns the confidence level, such as `95%`. */
-export const levelText = ({ facts }: StudyResult): string =>
+export const levelText = ({ facts }: ResultData): string =>
   `${Number((100 * facts.settings.level).toPrecision(4))}%`;
 
 /** Returns the notes below a table. Unlike a chart's notes, they also explain how input files were parsed. */
-export const tableNotes = (result: StudyResult): string[] => [
+export const tableNotes = (result: ResultData): string[] => [
   ...notesOf(result),
   ...measurementNotes(result),
   ...warningSentences(warningsOf(result)),
@@ -302,7 +302,7 @@ export const tableNotes = (result: StudyResult): string[] => [
  * Returns the notes that a reader needs to interpret the results. If `shown` names a model, omits notes on
  * other models.
  */
-export function notesOf(result: StudyResult, shown?: string): string[] {
+export function notesOf(result: ResultData, shown?: string): string[] {
   const { rows, facts } = result;
   const { settings } = facts;
   const level = levelText(result);
@@ -354,7 +354,7 @@ function censoringNotes(rows: readonly StudyRow[]): string[] {
 }
 
 /** Builds a table with one row for each point, model, and compared metric. */
-export function comparisonTable(result: StudyResult): TextTable {
+export function comparisonTable(result: ResultData): TextTable {
   const { rows } = result;
   const lines = rows.flatMap((row) =>
     row.comparisons.map((comparison) => ({ row, comparison, point: row.point })),
@@ -407,7 +407,7 @@ export function comparisonTable(result: StudyResult): TextTable {
 }
 
 /** Builds a table with one column per latency component. Omits components that are zero at every point. */
-export function attributionTable(result: StudyResult): TextTable {
+export function attributionTable(result: ResultData): TextTable {
   const rows = result.rows.filter((row) => row.attribution !== null && hasMeans(row.state));
   if (rows.length === 0)
     throw new UsageError(

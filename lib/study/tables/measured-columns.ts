@@ -8,7 +8,7 @@ import {
   readMeasure,
 } from "../metrics/metrics.ts";
 import { DEFAULT_QUANTILES, operationsFor } from "../planning/options.ts";
-import type { StudyResult } from "../study-result.ts";
+import type { ResultData } from "../results/result-data.ts";
 import type { Column } from "./estimate-tables.ts";
 import type { PrintValue } from "./print-numbers.ts";
 import {
@@ -70,12 +70,12 @@ export function measuredColumns(lines: readonly Line[], metric: string, unit: Co
 }
 
 /** Whether a statistic is the mean or one of the quantiles that the study estimated. */
-export const isEstimated = ({ facts }: StudyResult, { statistic }: MeasureReference): boolean =>
+export const isEstimated = ({ facts }: ResultData, { statistic }: MeasureReference): boolean =>
   statistic === "mean" || facts.settings.quantiles.map(quantileLabel).includes(statistic);
 
 /** Explains why no point has an estimate of a percentile. Returns undefined if there is nothing to explain. */
 export function missingPercentile(
-  result: StudyResult,
+  result: ResultData,
   reference: MeasureReference,
 ): { readonly cause: string; readonly remedy: string } | undefined {
   const { measure, statistic } = reference;
@@ -97,7 +97,7 @@ export function missingPercentile(
 }
 
 /** Returns a note for each of the percentiles that no point has an estimate of. */
-export const percentileNotes = (result: StudyResult, references: readonly MeasureReference[]): string[] => [
+export const percentileNotes = (result: ResultData, references: readonly MeasureReference[]): string[] => [
   ...new Set(
     references.flatMap((reference) => {
       const why = missingPercentile(result, reference);
@@ -107,7 +107,7 @@ export const percentileNotes = (result: StudyResult, references: readonly Measur
 ];
 
 /** Explains each experiment's errors, and names the measured percentiles that the study did not estimate. */
-export function measurementNotes(result: StudyResult): string[] {
+export function measurementNotes(result: ResultData): string[] {
   const { measurements } = result;
   const notes = [...new Set(measurements.map(({ label }) => label))].map((label) => {
     const own = measurements.filter((one) => one.label === label);
@@ -132,7 +132,7 @@ export function measurementNotes(result: StudyResult): string[] {
 export const MEASURED_FILE = "rows-measured.csv";
 
 /** Returns one CSV row per measurement, in SI units, with the simulated and predicted values and their errors. */
-export function measuredCsv(result: StudyResult): string {
+export function measuredCsv(result: ResultData): string {
   const all = comparedMeasurements(result);
   const parameters = Object.keys(all[0].point);
   const fields = ["label", "metric", "mean", "low", "high", "count", "simulated", "error"] as const;

@@ -8,7 +8,7 @@ import {
   protocolsOf,
   referenceText,
 } from "../metrics/metrics.ts";
-import type { StudyResult } from "../study-result.ts";
+import type { ResultData } from "../results/result-data.ts";
 import { missingEstimateText, simulatedAt } from "./estimate-tables.ts";
 import { isEstimated, missingPercentile } from "./measured-columns.ts";
 import {
@@ -51,7 +51,7 @@ export interface MetricBlock {
 
 /** The inputs that all metrics of a table share. */
 export interface PrintContext {
-  readonly result: StudyResult;
+  readonly result: ResultData;
   readonly lines: readonly Line[];
   readonly references: readonly MeasureReference[];
   readonly headings: Readonly<Record<string, string>>;

@@ -13,7 +13,7 @@ import {
   SHARE_NAMES,
 } from "../metrics/metrics.ts";
 import { type PointValue, pointKey } from "../planning/points.ts";
-import type { StudyResult } from "../study-result.ts";
+import type { ResultData } from "../results/result-data.ts";
 import { parameterNames, tableNotes } from "./estimate-tables.ts";
 import { missingPercentile } from "./measured-columns.ts";
 import {
@@ -52,7 +52,7 @@ export interface PrintOptions {
 const MAX_MODEL_TITLE = 20;
 
 function modelNamesOf(
-  result: StudyResult,
+  result: ResultData,
   lines: readonly Line[],
   headings: PrintContext["headings"],
 ): Map<string, string> {
@@ -75,7 +75,7 @@ interface Choice {
   readonly parts: readonly Part[];
 }
 
-function readChoice(result: StudyResult, columns: readonly string[] = []): Choice {
+function readChoice(result: ResultData, columns: readonly string[] = []): Choice {
   if (!Array.isArray(columns))
     throw new UsageError(`study: table: columns must be a list of names, got ${show(columns)}`);
   const swept = parameterNames(result.rows);
@@ -165,7 +165,7 @@ function laidOut(
 }
 
 function checkHeadings(
-  result: StudyResult,
+  result: ResultData,
   lines: readonly Line[],
   metrics: readonly string[],
   headings: PrintContext["headings"],
@@ -186,7 +186,7 @@ function checkHeadings(
     throw new UsageError(`study: table: headings must be strings, got ${show(headings)}`);
 }
 
-function noValueError(result: StudyResult, reference: MeasureReference): UsageError {
+function noValueError(result: ResultData, reference: MeasureReference): UsageError {
   const why = missingPercentile(result, reference);
   const detail = why ? ` because ${why.cause}; ${why.remedy}` : ` for ${protocolsOf(result.rows).join(", ")}`;
   return new UsageError(`study: table: ${referenceText(reference)} has no value${detail}`);
@@ -199,7 +199,7 @@ function noValueError(result: StudyResult, reference: MeasureReference): UsageEr
  * @throws UsageError for an unknown name, or a named metric that has no value at any point
  */
 export function printTable(
-  result: StudyResult,
+  result: ResultData,
   lines: readonly Line[],
   defaults: readonly MeasureReference[],
   options: PrintOptions,

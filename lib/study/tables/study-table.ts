@@ -2,7 +2,7 @@
 import { refuseUnknown, UsageError } from "../../core/errors.ts";
 import { type PointSelector, readSelector } from "../planning/point-selector.ts";
 import type { PointShape } from "../planning/points.ts";
-import type { StudyResult } from "../study-result.ts";
+import type { ResultData } from "../results/result-data.ts";
 import { resultTable, shownMeasures } from "./estimate-tables.ts";
 import { type PrintOptions, printTable } from "./print-table.ts";
 import { linesOf } from "./table-lines.ts";
@@ -21,7 +21,7 @@ export interface TableOptions<P = PointShape> extends PrintOptions {
 const PRINT_OPTIONS = ["columns", "across", "headings", "intervals"] as const;
 
 /** Builds the main table of a study's result. */
-export function studyTable(result: StudyResult, options: TableOptions): TextTable {
+export function studyTable(result: ResultData, options: TableOptions): TextTable {
   refuseUnknown("study: table", "option", Object.getOwnPropertyNames(options), [
     "measures",
     "first",

@@ -5,8 +5,8 @@ import type { RunRange } from "../estimation/run-ranges.ts";
 import { readMeasure } from "../metrics/metrics.ts";
 import { type PointShape, pointKey } from "../planning/points.ts";
 import type { Measurement } from "../results/measurements.ts";
+import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import type { StudyResult } from "../study-result.ts";
 
 /** A measurement with the simulated and predicted values at its point. Errors are relative to the measurement. */
 export interface ComparedMeasurement extends Measurement {
@@ -47,7 +47,7 @@ function compared(measurement: Measurement, row: StudyRow | undefined): Compared
 }
 
 /** Returns a line for each row, in sweep order. A point that was only measured goes between its neighbors. */
-export function linesOf({ rows, measurements }: StudyResult): Line[] {
+export function linesOf({ rows, measurements }: ResultData): Line[] {
   const lines = rows.map((row) => ({
     point: row.point,
     row: row as StudyRow | undefined,
@@ -81,7 +81,7 @@ export function linesOf({ rows, measurements }: StudyResult): Line[] {
 }
 
 /** Returns every measurement with the values that it is compared with, in the order of the table. */
-export const comparedMeasurements = (result: StudyResult): ComparedMeasurement[] =>
+export const comparedMeasurements = (result: ResultData): ComparedMeasurement[] =>
   linesOf(result).flatMap(({ measured }) => measured);
 
 /** Returns a line's measurement of a metric in one experiment. */

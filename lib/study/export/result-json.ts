@@ -1,0 +1,51 @@
+/** Converts a study's result to the contents of `result.json`. */
+import { FILE_FORMATS } from "../../core/file-format.ts";
+import { SI_UNIT } from "../../core/units.ts";
+import { configurationsOf } from "../../protocols/given-settings.ts";
+import { measureInfo, protocolsOf, referenceText } from "../metrics/metrics.ts";
+import { warmUpText } from "../planning/plan.ts";
+import type { ResultData } from "../results/result-data.ts";
+import { parameterNames } from "../tables/estimate-tables.ts";
+import { comparedMeasurements } from "../tables/table-lines.ts";
+
+/** Returns the SI unit of every numeric parameter and every metric in a result. */
+function unitsOf({ study, rows }: ResultData): Readonly<Record<string, string>> {
+  const numbers = parameterNames(rows).filter((name) =>
+    rows.every(({ point }) => typeof point[name] === "number"),
+  );
+  const measured = Object.keys(rows[0]?.measures ?? {});
+  return Object.fromEntries([
+    ...numbers.map((name) => [name, SI_UNIT[study.unitOf(name)]]),
+    ...measured.map((name) => [name, SI_UNIT[measureInfo(name, protocolsOf(rows)).dimension]]),
+  ]);
+}
+
+export function resultJson(result: ResultData) {
+  const { settings, complete, points, measures } = result.facts;
+  const { workers: _, ...stated } = settings;
+  return {
+    format: FILE_FORMATS.result,
+    study: result.study.name,
+    title: result.study.title,
+    complete,
+    points,
+    settings: {
+      ...stated,
+      measures: measures.map(referenceText),
+      warmUp: warmUpText(settings.warmUp),
+    },
+    units: unitsOf(result),
+    compared: result.study.compared.map(({ model, tolerance, map }) => ({
+      model: model.id,
+      title: model.title,
+      tolerance,
+      map: Object.fromEntries(map.map(({ reference, output }) => [referenceText(reference), output])),
+      tolerances: Object.fromEntries(map.map((entry) => [referenceText(entry.reference), entry.tolerance])),
+    })),
+    warnings: result.warnings,
+    assumptions: result.assumptions,
+    ...configurationsOf(result.rows),
+    ...(result.measurements.length === 0 ? {} : { measurements: comparedMeasurements(result) }),
+    rows: result.rows,
+  };
+}

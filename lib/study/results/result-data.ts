@@ -1,0 +1,45 @@
+/** The data of a finished sweep, from which tables, charts, and files are built. */
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import type { Dimension } from "../../core/units.ts";
+import type { Warning } from "../../core/warning.ts";
+import type { CompareSpec } from "../comparison/comparison.ts";
+import type { MeasureReference } from "../metrics/metrics.ts";
+import type { RunSettings } from "../planning/options.ts";
+import type { PointShape } from "../planning/points.ts";
+import type { Measurement } from "./measurements.ts";
+import type { StudyRow } from "./row.ts";
+
+/** Metadata about how a study was run: its settings, completeness, and timing. */
+export interface RunFacts {
+  /** False if the study stopped before all points finished. */
+  readonly complete: boolean;
+  /** Number of planned points, including unfinished ones. */
+  readonly points: number;
+  readonly settings: RunSettings;
+  readonly measures: readonly MeasureReference[];
+  readonly workers: number;
+  readonly started: Date;
+  readonly ended: Date;
+}
+
+/** The subject of a sweep. Charts build systems between the swept points to evaluate the models there. */
+export interface StudyDescription {
+  readonly name: string;
+  readonly title: string;
+  readonly compared: readonly CompareSpec[];
+  unitOf(parameter: string): Dimension;
+  systemAt(point: PointShape): SystemSpec;
+  workloadAt(point: PointShape): WorkloadSpec;
+}
+
+/** The fields of a `StudyResult`, without its methods. */
+export interface ResultData {
+  readonly study: StudyDescription;
+  readonly rows: readonly StudyRow[];
+  readonly facts: RunFacts;
+  readonly measurements: readonly Measurement[];
+  readonly mainMeasure: MeasureReference;
+  readonly complete: boolean;
+  readonly warnings: readonly Warning[];
+  readonly assumptions: readonly string[];
+}
