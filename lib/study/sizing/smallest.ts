@@ -181,7 +181,7 @@ async function solve(question: SizingProblem, run: RunTrial): Promise<SizingAnsw
 }
 
 /** Finds the replicas of several services, and explains the result in terms of the first. */
-async function solveFleet(
+export async function solveFleet(
   question: SizingProblem,
   run: RunTrial,
   all: readonly Candidates[],
@@ -218,7 +218,7 @@ function checkOptions(where: string, ranges: unknown, options: SizingOptions): v
 }
 
 /** Wraps a study so that a deployment that must survive the loss of a zone has replicas in all of them. */
-function acrossZones(source: SizingSource, { survive = [] }: SizingOptions): SizingSource {
+export function acrossZones(source: SizingSource, { survive = [] }: SizingOptions): SizingSource {
   if (![survive].flat().some(isZoneFailure)) return source;
   return {
     compared: source.compared,
@@ -233,7 +233,7 @@ function acrossZones(source: SizingSource, { survive = [] }: SizingOptions): Siz
 }
 
 /** Wraps a study to apply the `price` option, and to use the peak load if `during` is "peak". */
-async function withPriceAndPeak(
+export async function withPriceAndPeak(
   source: SizingSource,
   { price, during }: SizingOptions,
 ): Promise<SizingSource> {
@@ -262,7 +262,7 @@ const MAX_COMBINATIONS = 1000;
  * Picks the parameter to search (the first numeric one with several values), and lists all combinations of
  * the others.
  */
-function splitParameters(
+export function splitParameters(
   where: string,
   all: readonly Candidates[],
 ): { readonly count: Candidates; readonly others: readonly PointShape[] } {
@@ -277,7 +277,7 @@ function splitParameters(
   return { count, others };
 }
 
-function problemOf(
+export function problemOf(
   where: string,
   from: SizingSource,
   { name, values, isOrdered }: Candidates,

@@ -286,7 +286,7 @@ export function hasConverged(
   );
 }
 
-function summaryOf(
+export function summaryOf(
   { diagnosis, replications }: PointOutcome,
   judgements: readonly TargetVerdict[],
   isWhole: boolean,
