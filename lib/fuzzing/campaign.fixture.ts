@@ -1,7 +1,6 @@
 /** Fuzzing assertions shared by the tests of all protocols. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { afterEach, type TestContext } from "node:test";
 import { packagePath } from "../files/package-paths.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import type { Mutant } from "../simulation/mutant.ts";
@@ -15,21 +14,20 @@ const { runPart } = partCode();
 /** Minimum fraction of fault schedules in which each `sometimes` condition must occur. */
 const LEAST = 0.01;
 
-const tried: Pick<CampaignOptions, "walks" | "schedules">[] = [];
-// Report how much each test ran. `scripts/test-runner/record.ts` collects these diagnostics.
-afterEach((context) => {
-  for (const { walks, schedules } of tried.splice(0))
-    (context as TestContext).diagnostic(
-      `tried ${walks} walks and ${schedules} schedules, by seeds from 0 on`,
-    );
-});
+/** Whether fuzzing uses only its first seeds, as in CI. Those are too few to measure how often a rare event occurs. */
+export const FEW_SEEDS = process.env["PROTOLAB_SEEDS"] === "few";
+
+type Counts = Pick<CampaignOptions, "walks" | "schedules">;
+
+/** Returns the given numbers of walks and schedules, or a fiftieth of them with `FEW_SEEDS`. */
+export const scaled = ({ walks, schedules }: Counts): Counts =>
+  FEW_SEEDS ? { walks: Math.ceil(walks / 50), schedules: Math.ceil(schedules / 50) } : { walks, schedules };
 
 /**
  * Fuzzes a protocol. Uses the faster bundle, unless the protocol adds `sometimes` conditions to the built-in
  * one.
  */
 export function campaignOf(protocol: AnyProtocol, options: CampaignOptions): CampaignResult {
-  tried.push(options);
   const known = protocolNamed(protocol.name).sometimes;
   if (Object.keys(protocol.sometimes).some((event) => !(event in known))) return campaign(protocol, options);
   const { nodes = 3, settings = {}, walks, schedules, semantics } = options;
@@ -40,7 +38,7 @@ export function campaignOf(protocol: AnyProtocol, options: CampaignOptions): Cam
 
 /** Asserts that there are no violations or stuck schedules, and that every `sometimes` condition occurs. */
 export function assertSafe(protocol: AnyProtocol, options: CampaignOptions): void {
-  const { walks, schedules } = campaignOf(protocol, options);
+  const { walks, schedules } = campaignOf(protocol, { ...options, ...scaled(options) });
   if (walks.first !== null) {
     const { violation, actions } = reportWalk(protocol, walks.first, options);
     assert.fail(
@@ -58,6 +56,7 @@ export function assertSafe(protocol: AnyProtocol, options: CampaignOptions): voi
     null,
     `${protocol.name}: no progress after schedule ${schedules.firstStuck} (${schedules.stuck} stuck in total)`,
   );
+  if (FEW_SEEDS) return;
   for (const name of Object.keys(protocol.sometimes)) {
     const share = schedules.sometimes[name] / schedules.tried;
     assert.ok(share >= LEAST, `${protocol.name}: ${name} occurred in only ${100 * share}% of the schedules`);
@@ -96,10 +95,12 @@ const SHARES = [0.01, 0.03, 0.1, 0.3, 1];
  * Asserts that a mutant behaves as its class says: a safety mutant is caught, an equivalent one is not, and a
  * liveness mutant only stalls. Scripted mutants are tested by scenarios instead.
  */
-export function assertCaught(mutant: Mutant, options: Pick<CampaignOptions, "walks" | "schedules">): void {
+export function assertCaught(mutant: Mutant, options: Counts): void {
   if (mutant.kind === "scripted" || (mutant.kind === "safety" && caughtAsBefore(mutant))) return;
   const few = { walks: Math.min(options.walks, 20_000), schedules: Math.min(options.schedules, 200) };
-  const { caught, stuck } = triedUntilCaught(mutant, mutant.kind === "safety" ? options : few);
+  // Only searches that must find nothing can use fewer seeds.
+  const counts = { safety: options, equivalent: scaled(few), liveness: { ...few, walks: scaled(few).walks } };
+  const { caught, stuck } = triedUntilCaught(mutant, counts[mutant.kind]);
   if (mutant.kind === "safety") assert.ok(caught !== null, `${mutant.id} ${mutant.name} must be caught`);
   if (mutant.kind === "equivalent")
     assert.equal(caught, null, `${mutant.id} ${mutant.name} is not equivalent: ${caught}`);
@@ -115,8 +116,8 @@ export function assertCaught(mutant: Mutant, options: Pick<CampaignOptions, "wal
  * schedules.
  */
 function triedUntilCaught(
-  { id, nodes = 3, settings = {}, protocol }: Mutant,
-  all: Pick<CampaignOptions, "walks" | "schedules">,
+  { id, kind, nodes = 3, settings = {}, protocol }: Mutant,
+  all: Counts,
 ): { caught: string | null; stuck: number } {
   let stuck = 0;
   let done = { walks: 0, schedules: 0 };
@@ -139,6 +140,7 @@ function triedUntilCaught(
     const schedules = part("schedules") as CampaignResult["schedules"];
     if (schedules.first !== null) return { caught: `schedule ${schedules.first}`, stuck };
     stuck += schedules.stuck;
+    if (FEW_SEEDS && kind === "liveness" && stuck > 0) break;
     done = upTo;
   }
   return { caught: null, stuck };

@@ -280,7 +280,7 @@ test("file names are kebab-case, and files have at most 420 lines of code", () =
     const name = source.path.split("/").at(-1) ?? "";
     assert.match(
       name,
-      /^[a-z0-9]+(?:-[a-z0-9]+)*(?:\.(?:campaign\.test|mutants\.test|test|fixture|mutants|d))?\.ts$/,
+      /^[a-z0-9]+(?:-[a-z0-9]+)*(?:\.(?:campaign\.test|slow\.test|mutants\.test|test|fixture|mutants|d))?\.ts$/,
       `${source.path}: not kebab-case`,
     );
     // Tests and generated files are exempt from the length limit.

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Cell, joined, type MultilineText, readNotebook } from "../../lib/notebook/notebook-file.ts";
 import { findingsOf, keyChartOf, summaryPartOf } from "../../lib/notebook/summary-outputs.ts";
-import { notebookFiles } from "../test-runner/parts.ts";
+import { notebookFiles } from "../test-runner/test-files.ts";
 
 /** Text that a reader should never see, with the reason. */
 const RAW: readonly (readonly [RegExp, string])[] = [

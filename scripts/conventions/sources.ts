@@ -1,5 +1,6 @@
 /** Reads the project's source files, for the tests that enforce its coding conventions. */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
+import { filesIn } from "../test-runner/test-files.ts";
 
 export interface Source {
   /** Path from the project root, with forward slashes. */
@@ -9,14 +10,7 @@ export interface Source {
 
 /** Returns every TypeScript file under the given folders, sorted by path. */
 export function sources(...folders: readonly string[]): Source[] {
-  return folders
-    .filter((folder) => existsSync(folder)) // A requested folder may not exist yet.
-    .flatMap((folder) =>
-      readdirSync(folder, { recursive: true }).map((file) => `${folder}/${file}`.replaceAll("\\", "/")),
-    )
-    .filter((path) => path.endsWith(".ts") && !path.includes("node_modules"))
-    .sort((a, b) => (a < b ? -1 : 1))
-    .map((path) => ({ path, text: readFileSync(path, "utf8") }));
+  return filesIn(folders, ".ts").map((path) => ({ path, text: readFileSync(path, "utf8") }));
 }
 
 /** Strips comments and the contents of string literals, so that searches match only code. */

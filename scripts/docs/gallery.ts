@@ -6,7 +6,7 @@ import { summarize } from "../../lib/lab/server/notebook-list.ts";
 import { readNotebook } from "../../lib/notebook/notebook-file.ts";
 import { escapeHtml } from "../../lib/notebook/report/sanitize-html.ts";
 import { keyChartOf } from "../../lib/notebook/summary-outputs.ts";
-import { notebookFiles } from "../test-runner/parts.ts";
+import { notebookFiles } from "../test-runner/test-files.ts";
 
 const root = codePath();
 const FOLDER = "pictures/gallery";

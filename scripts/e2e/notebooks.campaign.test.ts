@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { type CodeCell, joined, readNotebook } from "../../lib/notebook/notebook-file.ts";
 import { runNotebook } from "../../lib/notebook/notebook-run.ts";
 import { findingsOf } from "../../lib/notebook/summary-outputs.ts";
-import { notebookFiles } from "../test-runner/parts.ts";
+import { notebookFiles } from "../test-runner/test-files.ts";
 
 const RERUN = "the output changed: rerun the notebook with --in-place and review the difference";
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
 import { joined, readNotebook } from "../../lib/notebook/notebook-file.ts";
-import { notebookFiles } from "../test-runner/parts.ts";
+import { notebookFiles } from "../test-runner/test-files.ts";
 import { skip, withLab } from "./lab.fixture.ts";
 
 /** The timeout for one notebook. The slowest take several minutes. */

@@ -35,12 +35,9 @@ export async function compileTests(lists: readonly (readonly string[])[]): Promi
   const folder = mkdtempSync(resolve(CACHE, "tests-"));
   process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
   const importLine = (file: string): string => `import ${JSON.stringify(resolve(file))};\n`;
-  // Make study files that tests write use this process's copy of the library. See `study/backends/study-file.ts`.
-  const offer = `globalThis[Symbol.for("protolab.library")] = () => import(${JSON.stringify(LIBRARY_INDEX)});\n`;
-  writeFileSync(join(folder, "library.ts"), offer);
   const entryPoints = lists.map((files, i) => {
     const source = join(folder, `source-${i}.ts`);
-    writeFileSync(source, importLine(join(folder, "library.ts")) + files.map(importLine).join(""));
+    writeFileSync(source, ["scripts/test-runner/preamble.ts", ...files].map(importLine).join(""));
     return { in: source, out: `tests-${i}` };
   });
   const { text } = await preparedFormulas(resolve("."));

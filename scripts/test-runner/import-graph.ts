@@ -4,11 +4,11 @@
  * Any quoted path counts as a dependency, so the graph covers workers, commands, and data files as well as
  * imports. Type-only imports are ignored, because they cannot affect a test.
  */
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, posix } from "node:path";
+import { filesIn } from "./test-files.ts";
 
 const SOURCE = /\.(ts|mjs|cjs|js)$/;
-const FOLDERS = ["lib", "scripts"];
 /** The module that `import … from "protolab"` resolves to. */
 const LIBRARY_INDEX = "lib/index.ts";
 
@@ -17,16 +17,12 @@ export type ImportGraph = ReadonlyMap<string, readonly string[]>;
 
 /** Builds the graph of all source files under `lib` and `scripts`. */
 export function importGraph(): ImportGraph {
-  const sources = FOLDERS.flatMap((folder) =>
-    readdirSync(folder, { recursive: true, encoding: "utf8" }).map(
-      (file) => `${folder}/${file.replaceAll("\\", "/")}`,
-    ),
-  ).filter((file) => SOURCE.test(file) && !file.includes("node_modules"));
+  const sources = filesIn(["lib", "scripts"]).filter((file) => SOURCE.test(file));
   return new Map(sources.map((file) => [file, neededBy(file, readFileSync(file, "utf8"))]));
 }
 
 /** Removes comments that occupy whole lines. */
-export const withoutComments = (text: string): string =>
+const withoutComments = (text: string): string =>
   text.replace(/^\s*\/\*[\s\S]*?\*\/\s*$/gm, "").replace(/^\s*\/\/.*\n/gm, "");
 
 /**
@@ -38,7 +34,7 @@ export function neededBy(file: string, text: string): string[] {
   const relative = [...code.matchAll(/["'`](\.\.?\/[^"'`\s$]*|\.)["'`]/g)].map(([, path]) =>
     posix.normalize(`${dirname(file)}/${path}`),
   );
-  const folders = relative.map((path) => (isFolder(path) && !path.endsWith("/") ? `${path}/` : path));
+  const folders = relative.map(asNeed);
   // Ignore the project root. A file that only locates the root does not depend on everything in it.
   const named = folders.filter((path) => path !== "./" && !path.startsWith("../"));
   const fromRoot = [...code.matchAll(/["'`]([\w-]+(?:\/[\w.-]+)*\.\w+)["'`]/g)]
@@ -48,11 +44,13 @@ export function neededBy(file: string, text: string): string[] {
   const templates = [...code.matchAll(/`([\w-]+\/(?:[\w.-]+\/)*)[\w.-]*\$\{/g)]
     .map(([, folder]) => folder)
     .filter(isFolder);
+  const located = [...code.matchAll(/\b(?:code|package)Path\("([^"]+)"/g)].map(([, path]) => asNeed(path));
   const library = /(from |import\(?)\s*["']protolab["']/.test(code) ? [LIBRARY_INDEX] : [];
-  return [...new Set([...named, ...fromRoot, ...templates, ...library])];
+  return [...new Set([...named, ...fromRoot, ...templates, ...located, ...library])];
 }
 
 const isFolder = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+const asNeed = (path: string): string => (isFolder(path) && !path.endsWith("/") ? `${path}/` : path);
 
 /**
  * Maps each file that depends on a changed file to its distance in the graph. The changed files have distance

@@ -2,37 +2,14 @@
  * Runs batches of test files in parallel with Node's test runner. Prints one line per batch, and failures in
  * full.
  */
-import { relative } from "node:path";
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
 import { Readable } from "node:stream";
 import { run } from "node:test";
 import { spec } from "node:test/reporters";
 import { inLanes } from "../../lib/runs/concurrency.ts";
 import { compileTests } from "./compiled-tests.ts";
-
-/** The tests that one process runs. */
-export interface Batch {
-  readonly files: readonly string[];
-  /** If set, only tests whose names match one of these patterns are run. */
-  readonly names?: readonly string[];
-  /** Label to print instead of the file names. */
-  readonly title?: string;
-}
-
-/** An event from Node's test runner, limited to the fields used here. */
-interface RunnerEvent {
-  readonly type: string;
-  readonly data: {
-    readonly name?: string;
-    readonly nesting: number;
-    readonly file?: string;
-    readonly message?: string;
-    readonly skip?: string | boolean;
-    readonly details?: { readonly duration_ms?: number; readonly type?: string };
-  };
-}
-
-/** The skip reason that Node reports for a test that the name patterns exclude. */
-const FILTERED_OUT = "test name does not match pattern";
+import { type Batch, type BatchResult, type RunnerEvent, resultOf, titleOf } from "./results.ts";
 
 /**
  * Tests run a lot of code briefly and keep every core busy. Optimizing later and collecting garbage less often,
@@ -43,26 +20,13 @@ const V8_FLAGS = [
   ...(process.versions.v8.startsWith("11.") ? ["--interrupt-budget=600000"] : []),
 ];
 
-/** The outcome of one batch. */
-export interface BatchResult {
-  readonly batch: Batch;
-  /** Number of tests that passed, not counting suites. */
-  readonly passed: number;
-  readonly failed: readonly string[];
-  readonly skipped: readonly string[];
-  readonly seconds: number;
-  /** Messages that the tests logged with `t.diagnostic`. */
-  readonly notes: readonly string[];
-}
-
 export interface RunOptions {
   /** Number of concurrent processes. */
   readonly atOnce: number;
-  /** Timeout in minutes, after which a process is killed and counts as failed. */
-  readonly minutes: number;
+  /** Seconds after which a process is killed if none of its tests has started or ended. */
+  readonly timeout: number;
   /** Stops the running batches when aborted. Their results are discarded. */
   readonly signal: AbortSignal;
-  readonly done?: (result: BatchResult) => void;
 }
 
 /**
@@ -78,12 +42,11 @@ export async function runBatches(batches: readonly Batch[], options: RunOptions)
   process.env["PROTOLAB_REUSE"] = "off";
   const runOne = async (batch: Batch, entry: string): Promise<void> => {
     const begun = performance.now();
-    const events = await eventsOf(entry, batch, options);
+    const { events, abnormalEnd } = await runProcess(entry, batch, options);
     if (options.signal.aborted) return;
-    const result = resultOf(batch, events, (performance.now() - begun) / 1000);
-    process.stdout.write(`${await formatResult(result, events)}\n`);
+    const result = resultOf(batch, events, abnormalEnd);
+    process.stdout.write(`${await formatResult(result, events, (performance.now() - begun) / 1000)}\n`);
     results.push(result);
-    options.done?.(result);
   };
   let next = 0;
   await inLanes(options.atOnce, () =>
@@ -92,45 +55,57 @@ export async function runBatches(batches: readonly Batch[], options: RunOptions)
   return results;
 }
 
-async function eventsOf(
+/** Runs one compiled batch. Returns the events of its tests, and the reason if it timed out or crashed. */
+async function runProcess(
   entry: string,
   { names = [] }: Batch,
-  { signal, minutes }: RunOptions,
-): Promise<RunnerEvent[]> {
+  { signal, timeout }: RunOptions,
+): Promise<{ readonly events: readonly RunnerEvent[]; readonly abnormalEnd: string | undefined }> {
   const events: RunnerEvent[] = [];
+  let abnormalEnd: string | undefined;
+  const stop = new AbortController();
+  const watchdog = setTimeout(() => {
+    abnormalEnd = `timed out after ${timeout} s`;
+    kill(entry);
+    stop.abort();
+  }, timeout * 1000);
   const only = names.length === 0 ? {} : { testNamePatterns: names };
-  for await (const event of run({ files: [entry], signal, timeout: minutes * 60_000, ...only }))
-    events.push(event as RunnerEvent);
-  return events;
+  for await (const event of run({
+    files: [entry],
+    signal: AbortSignal.any([signal, stop.signal]),
+    ...only,
+  })) {
+    const { type, data } = event as RunnerEvent;
+    if (/^test:(dequeue|complete)$/.test(type)) watchdog.refresh();
+    // Node reports the process as one more test, which is named after the temporary file.
+    if (resolve(data.name ?? "") !== entry) events.push({ type, data });
+    else if (type === "test:fail") abnormalEnd ??= "the process failed";
+  }
+  clearTimeout(watchdog);
+  return { events, abnormalEnd };
 }
 
-function resultOf(batch: Batch, events: readonly RunnerEvent[], seconds: number): BatchResult {
-  const ended = events.filter(
-    ({ type, data }) =>
-      /^test:(pass|fail)$/.test(type) && data.details?.type !== "suite" && data.skip !== FILTERED_OUT,
-  );
-  const skipped = ended.filter(({ data }) => data.skip !== undefined);
-  const failed = ended.filter(({ type }) => type === "test:fail");
-  return {
-    batch,
-    passed: ended.length - failed.length - skipped.length,
-    failed: failed.map(({ data }) => `${relative(".", data.file ?? "")}: ${data.name}`),
-    skipped: skipped.map(({ data }) => `${data.name}: ${data.skip}`),
-    seconds,
-    notes: events.flatMap(({ type, data }) =>
-      type === "test:diagnostic" && data.file !== undefined ? [data.message ?? ""] : [],
-    ),
-  };
+/** Kills a batch's process. Node's runner only sends SIGTERM, which a blocked process with a handler ignores. */
+function kill(entry: string): void {
+  try {
+    process.kill(Number(readFileSync(`${entry}.pid`, "utf8")) || Number.NaN, "SIGKILL");
+  } catch {
+    // The process has already ended, or has not yet loaded any test.
+  }
 }
 
 /** Formats a result as one summary line, followed by Node's full report of any failures. */
-async function formatResult(result: BatchResult, events: readonly RunnerEvent[]): Promise<string> {
-  const { batch, passed, failed, skipped, seconds } = result;
+async function formatResult(
+  { batch, passed, failed, skipped }: BatchResult,
+  events: readonly RunnerEvent[],
+  seconds: number,
+): Promise<string> {
   const count = `${passed} passed${failed.length > 0 ? `, ${failed.length} failed` : ""}${skipped.length > 0 ? `, ${skipped.length} skipped` : ""}`;
-  const line = `${failed.length > 0 ? "✖" : "✔"} ${count} in ${seconds.toFixed(1)} s  ${batch.title ?? batch.files.join(" ")}`;
+  const line = `${failed.length > 0 ? "✖" : "✔"} ${count} in ${seconds.toFixed(1)} s  ${titleOf(batch)}`;
   if (failed.length === 0) return line;
+  // Node reports an error outside any test as a diagnostic.
   const printed = events
-    .filter(({ type }) => /^test:std(out|err)$/.test(type))
+    .filter(({ type, data }) => /^test:std(out|err)$/.test(type) || data.message?.startsWith("Error: "))
     .map(({ data }) => data.message);
   const report: string[] = [];
   const failures = events.filter(({ type }) => type === "test:fail");

@@ -7,7 +7,7 @@ import { assertCaught, assertSafe } from "../../../fuzzing/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { epaxosMutants } from "./epaxos.mutants.ts";
 
-test("epaxos: 200,000 walks and 2,000 fault schedules find no violation, and service always resumes", () => {
+test("epaxos: random walks and fault schedules find no violation, and service always resumes", () => {
   assertSafe(protocolNamed("epaxos"), { walks: 160_000, schedules: 1600 });
   // Recovery needs TryPreAccept only with five or more replicas.
   assertSafe(protocolNamed("epaxos"), { walks: 40_000, schedules: 400, nodes: 5 });

@@ -8,7 +8,7 @@ import { fastPaxosMutants } from "./fast-paxos.mutants.ts";
 
 const protocol = protocolNamed("fast-paxos");
 
-test("fast-paxos: 200,000 walks and 2,000 fault schedules find no violation, and service always resumes", () => {
+test("fast-paxos: random walks and fault schedules find no violation, and service always resumes", () => {
   assertSafe(protocol, { walks: 150_000, schedules: 1500 });
   assertSafe(protocol, { walks: 30_000, schedules: 300, nodes: 5 });
   assertSafe(protocol, { walks: 20_000, schedules: 200, nodes: 4, settings: { quorum: 4, fastQuorum: 3 } });

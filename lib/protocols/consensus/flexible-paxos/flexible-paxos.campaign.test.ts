@@ -10,7 +10,7 @@ const protocol = protocolNamed("flexible-paxos");
 /** Drops the `sometimes` conditions, because smaller quorums rarely leave gaps. */
 const quiet = { ...protocol, sometimes: {} };
 
-test("flexible-paxos: 200,000 walks and 2,000 fault schedules find no violation, and service always resumes", () => {
+test("flexible-paxos: random walks and fault schedules find no violation, and service always resumes", () => {
   assertSafe(protocol, { walks: 100_000, schedules: 1000 });
   assertSafe(quiet, { walks: 60_000, schedules: 600, nodes: 4, settings: { quorum: 2 } });
   assertSafe(quiet, { walks: 20_000, schedules: 200, nodes: 5, settings: { quorum: 2, alpha: 2, keep: 2 } });

@@ -8,7 +8,7 @@ import { menciusMutants } from "./mencius.mutants.ts";
 /** Revokes only a few slots at a time, so that short runs reach the end of a revoked range. */
 const FEW = { revokeAhead: 4 } as const;
 
-test("mencius: 200,000 walks and 2,000 fault schedules find no violation, and service always resumes", () => {
+test("mencius: random walks and fault schedules find no violation, and service always resumes", () => {
   assertSafe(protocolNamed("mencius"), { walks: 180_000, schedules: 1500, settings: FEW });
   assertSafe(protocolNamed("mencius"), { walks: 20_000, schedules: 200, settings: FEW, nodes: 5 });
   assertSafe(protocolNamed("mencius"), { walks: 1000, schedules: 300 });

@@ -5,7 +5,7 @@ import { assertCaught, assertSafe } from "../../../fuzzing/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { paxosMutants } from "./paxos.mutants.ts";
 
-test("paxos: 200,000 walks and 2,000 fault schedules find no violation, and service always resumes", () => {
+test("paxos: random walks and fault schedules find no violation, and service always resumes", () => {
   assertSafe(protocolNamed("paxos"), { walks: 170_000, schedules: 1600 });
   assertSafe(protocolNamed("paxos"), { walks: 30_000, schedules: 400, nodes: 5 });
 });

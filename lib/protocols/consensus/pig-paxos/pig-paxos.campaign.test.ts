@@ -10,7 +10,7 @@ import { pigPaxosMutants } from "./pig-paxos.mutants.ts";
 
 const protocol = protocolNamed("pig-paxos");
 
-test("pig-paxos: 200,000 walks and 2,000 fault schedules find no violation, and service always resumes", () => {
+test("pig-paxos: random walks and fault schedules find no violation, and service always resumes", () => {
   assertSafe(protocol, { walks: 120_000, schedules: 1200 });
   assertSafe(protocol, { walks: 60_000, schedules: 600, nodes: 5 });
   const ofOne = { ...protocol, sometimes: {} };

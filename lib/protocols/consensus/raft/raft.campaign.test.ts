@@ -1,7 +1,7 @@
 /** Fuzzes Raft under faults. Every combination of features must be safe, and every mutant must be caught. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { assertCaught, campaignOf } from "../../../fuzzing/campaign.fixture.ts";
+import { assertCaught, campaignOf, FEW_SEEDS, scaled } from "../../../fuzzing/campaign.fixture.ts";
 import { type CampaignResult, reportWalk } from "../../../fuzzing/campaign.ts";
 import { protocolNamed } from "../../index.ts";
 import { type RaftVariant, raftVariants } from "./raft.fixture.ts";
@@ -17,7 +17,7 @@ function tried(
 ): CampaignResult {
   const settings = { ...variant.settings, ...(counts.nodes === 5 ? fewMembers : {}) };
   const schedules = variant.steps ? 0 : counts.schedules;
-  const options = { ...counts, schedules, settings };
+  const options = { ...counts, ...scaled({ ...counts, schedules }), settings };
   const result = campaignOf(raft, options);
   const { walks } = result;
   if (walks.first !== null) {
@@ -32,7 +32,7 @@ function tried(
   return result;
 }
 
-test("raft: 200,000 walks and 2,000 fault schedules across all variants find no violation, and service always resumes", () => {
+test("raft: random walks and fault schedules across all variants find no violation, and service always resumes", () => {
   const share = new Map<string, number>();
   for (const variant of raftVariants) {
     const counts = variant.name === "defaults" ? [56_000, 600] : [16_000, 200];
@@ -42,6 +42,7 @@ test("raft: 200,000 walks and 2,000 fault schedules across all variants find no 
         share.set(name, Math.max(share.get(name) ?? 0, times / Math.max(1, tally.tried)));
     }
   }
+  if (FEW_SEEDS) return;
   for (const [name, most] of share)
     assert.ok(most >= 0.01, `${name} happened in only ${100 * most}% of the runs`);
   assert.equal(share.size, Object.keys(raft.sometimes).length);

@@ -5,7 +5,7 @@ import { assertCaught, assertSafe } from "../../../fuzzing/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { zabMutants } from "./zab.mutants.ts";
 
-test("zab: 200,000 walks and 2,000 fault schedules find no violation, and service always resumes", () => {
+test("zab: random walks and fault schedules find no violation, and service always resumes", () => {
   assertSafe(protocolNamed("zab"), { walks: 180_000, schedules: 1700 });
   assertSafe(protocolNamed("zab"), { walks: 20_000, schedules: 300, nodes: 5 });
 });

@@ -6,7 +6,7 @@ import { hotstuffMutants } from "./hotstuff.mutants.ts";
 
 const hotstuff = protocolNamed("hotstuff");
 
-test("hotstuff: 200,000 walks and 2,000 fault schedules find no violation, and service recovers", () => {
+test("hotstuff: random walks and fault schedules find no violation, and service recovers", () => {
   assertSafe(hotstuff, { walks: 100_000, schedules: 900, nodes: 4 });
   assertSafe(hotstuff, { walks: 80_000, schedules: 900, nodes: 4, settings: { chain: 2 } });
   assertSafe(hotstuff, { walks: 10_000, schedules: 100, nodes: 4, settings: { spread: "everyone" } });

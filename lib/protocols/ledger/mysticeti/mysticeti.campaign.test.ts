@@ -6,7 +6,7 @@ import { mysticetiMutants } from "./mysticeti.mutants.ts";
 
 const mysticeti = protocolNamed("mysticeti");
 
-test("mysticeti: 200,000 walks and 2,000 fault schedules find no violation, and service recovers", () => {
+test("mysticeti: random walks and fault schedules find no violation, and service recovers", () => {
   assertSafe(mysticeti, { walks: 120_000, schedules: 1200, nodes: 4 });
   // A small depth forces snapshots and re-proposed transactions.
   assertSafe(mysticeti, { walks: 70_000, schedules: 700, nodes: 4, settings: { leaders: 1, depth: 4 } });

@@ -6,7 +6,7 @@ import { narwhalMutants } from "./narwhal.mutants.ts";
 
 const narwhal = protocolNamed("narwhal");
 
-test("narwhal: 200,000 walks and 2,000 fault schedules find no violation, and service recovers", () => {
+test("narwhal: random walks and fault schedules find no violation, and service recovers", () => {
   assertSafe(narwhal, { walks: 100_000, schedules: 900, nodes: 4, settings: { headerSize: 0 } });
   assertSafe(narwhal, { walks: 80_000, schedules: 900, nodes: 4, settings: { headerSize: 0, rule: "tusk" } });
   assertSafe(narwhal, { walks: 10_000, schedules: 100, nodes: 4 });

@@ -6,7 +6,7 @@ import { pbftMutants } from "./pbft.mutants.ts";
 
 const pbft = protocolNamed("pbft");
 
-test("pbft: 200,000 walks and 2,000 fault schedules find no violation, and service recovers", () => {
+test("pbft: random walks and fault schedules find no violation, and service recovers", () => {
   const often = { checkpointEvery: 2, inFlight: 2 };
   assertSafe(pbft, { walks: 120_000, schedules: 1200, nodes: 4 });
   assertSafe(pbft, { walks: 70_000, schedules: 700, nodes: 4, settings: often });

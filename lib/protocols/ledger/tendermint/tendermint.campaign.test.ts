@@ -6,7 +6,7 @@ import { tendermintMutants } from "./tendermint.mutants.ts";
 
 const tendermint = protocolNamed("tendermint");
 
-test("tendermint: 200,000 walks and 2,000 fault schedules find no violation, and service recovers", () => {
+test("tendermint: random walks and fault schedules find no violation, and service recovers", () => {
   const hasty = { commitWait: 0, proposeTimeout: 0.1, voteTimeout: 0.05, timeoutStep: 0.05 };
   assertSafe(tendermint, { walks: 190_000, schedules: 900, nodes: 4 });
   assertSafe(tendermint, { walks: 0, schedules: 1000, nodes: 4, settings: hasty });

@@ -7,7 +7,7 @@ import { abdMutants } from "./abd.mutants.ts";
 
 const protocol = protocolNamed("abd");
 
-test("abd: stays linearizable and recovers in 200,000 random walks and 2,000 fault schedules", () => {
+test("abd: stays linearizable and recovers in random walks and fault schedules", () => {
   assertSafe(protocol, { walks: 140_000, schedules: 1400 });
   assertSafe(protocol, { walks: 30_000, schedules: 300, settings: { writeBack: "if needed" } });
   assertSafe(protocol, { walks: 30_000, schedules: 300, nodes: 5, settings: { writeBack: "if needed" } });

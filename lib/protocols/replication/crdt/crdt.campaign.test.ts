@@ -9,7 +9,7 @@ import { crdtMutants } from "./crdt.mutants.ts";
 
 const protocol = protocolNamed("crdt");
 
-test("crdt: keeps strong eventual consistency in 200,000 random walks and 2,000 fault schedules", () => {
+test("crdt: keeps strong eventual consistency in random walks and fault schedules", () => {
   assertSafe(protocol, { walks: 40_000, schedules: 400 });
   assertSafe(protocol, { walks: 40_000, schedules: 400, semantics: "counter", settings: { deltas: true } });
   assertSafe(protocol, { walks: 40_000, schedules: 400, semantics: "set", settings: { deltas: true } });

@@ -10,7 +10,7 @@ import { dynamoStoreMutants } from "./dynamo-store.mutants.ts";
 
 const protocol = protocolNamed("dynamo-store");
 
-test("dynamo-store: keeps acknowledged writes and siblings in 200,000 random walks and 2,000 fault schedules", () => {
+test("dynamo-store: keeps acknowledged writes and siblings in random walks and fault schedules", () => {
   const repaired = { readRepair: true, antiEntropy: 0.5 };
   assertSafe(protocol, { walks: 80_000, schedules: 800, nodes: 5 });
   assertSafe(protocol, { walks: 60_000, schedules: 600, nodes: 5, settings: repaired });
