@@ -54,5 +54,5 @@ test("in this project, a protocol's test depends on it directly, and the CLI tes
   const graph = importGraph();
   const near = distances(graph, ["lib/protocols/consensus/zab/zab.ts"]);
   assert.equal(near.get("lib/protocols/consensus/zab/zab.test.ts"), 1);
-  assert.ok((distances(graph, ["scripts/commands/check.ts"]).get("scripts/e2e/cli.test.ts") ?? 9) < 4);
+  assert.ok((distances(graph, ["scripts/commands/check.ts"]).get("scripts/e2e/cli.slow.test.ts") ?? 9) < 4);
 });
