@@ -20,12 +20,6 @@ export interface Needed {
 
 const byCodeUnit = (a: string, b: string): number => (a < b ? -1 : 1);
 
-interface Metafile {
-  readonly inputs: Readonly<
-    Record<string, { readonly imports: readonly { readonly path: string; readonly external?: boolean }[] }>
-  >;
-}
-
 /** Returns the source of a module, or the source of each code cell of a notebook. */
 function codeOf(file: string): readonly string[] {
   if (extname(file) !== ".ipynb") return [readFileSync(file, "utf8")];
@@ -40,7 +34,7 @@ export async function importsOf(
   file: string,
 ): Promise<{ files: string[]; packages: string[] }> {
   const folder = dirname(file);
-  const { metafile } = (await loadEsbuild().build({
+  const { metafile } = await loadEsbuild().build({
     stdin: { contents: code, resolveDir: folder, loader: "ts", sourcefile: file },
     absWorkingDir: folder,
     bundle: true,
@@ -51,7 +45,7 @@ export async function importsOf(
     write: false,
     logLevel: "silent",
     plugins: [{ name: "library", setup: leaveLibraryOut }],
-  })) as unknown as { readonly metafile: Metafile };
+  });
   const inputs = Object.entries(metafile.inputs);
   return {
     files: inputs.map(([path]) => resolve(folder, path)).filter((path) => path !== file && existsSync(path)),

@@ -3,8 +3,8 @@
  * not checked in.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { dirname } from "node:path";
+import { buildSync } from "esbuild";
 import { codePath } from "../../lib/files/package-paths.ts";
 import { generatedSources } from "./editor-help.ts";
 
@@ -29,8 +29,6 @@ function update(path: string, text: string): boolean {
 
 /** Generates the module that Node loads for `import "protolab"`. An ES module must list its exports by name. */
 function entryPoint(): string {
-  const require = createRequire(import.meta.url);
-  const { buildSync } = createRequire(require.resolve("tsx"))("esbuild") as typeof import("esbuild");
   const { metafile } = buildSync({
     entryPoints: [codePath("lib/index.ts")],
     bundle: true,

@@ -9,7 +9,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { loadEsbuild, type PluginBuild } from "../../lib/runs/code/esbuild.ts";
+import type { PluginBuild } from "esbuild";
+import { loadEsbuild } from "../../lib/runs/code/esbuild.ts";
 
 const { preparedFormulas } = createRequire(import.meta.url)("../../lib/runs/code/program.cjs") as {
   preparedFormulas(root: string): Promise<{ readonly text: string }>;

@@ -7,6 +7,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { builtinModules, createRequire } from "node:module";
 import { basename, dirname, join } from "node:path";
+import type { PluginBuild } from "esbuild";
 import { codePath, moduleExtension, modulePath } from "../../files/package-paths.ts";
 import type { AnyDefinition } from "../../formula/model-program.ts";
 import { preparedSource } from "../../formula/prepared-source.ts";
@@ -15,10 +16,10 @@ import { modelIndex } from "../../models/index.ts";
 import { importsOf } from "../../notebook/archive-files.ts";
 import { isRelative, isUserFile } from "../../notebook/compiler/imported-files.ts";
 import { projectRoot } from "../../notebook/project-root.ts";
-import { type Esbuild, loadEsbuild, type PluginBuild } from "../../runs/code/esbuild.ts";
+import { loadEsbuild } from "../../runs/code/esbuild.ts";
 import { declaredIn, withValue } from "../cell-parameters.ts";
 import type { WrittenCode } from "../messages.ts";
-import { type BundleOutput, withNotices } from "../site/license-notices.ts";
+import { withNotices } from "../site/license-notices.ts";
 import { hasStub } from "./node-in-page.ts";
 import { pageCells } from "./page-cells.ts";
 
@@ -214,7 +215,7 @@ async function buildBundle(
   { entry, code, files, folder }: Entry,
   models: ReadonlySet<string>,
 ): Promise<string> {
-  const { outputFiles, metafile } = (await loadEsbuild()
+  const { outputFiles, metafile } = await loadEsbuild()
     .build({
       stdin: { contents: entry, resolveDir: folder, sourcefile: "notebook.js", loader: "js" },
       bundle: true,
@@ -234,9 +235,7 @@ async function buildBundle(
     .catch((error: Error) => {
       const [, reason = error.message] = error.message.split("\n");
       throw new Error(reason.trim().replace(/^.*ERROR: /, ""));
-    })) as Awaited<ReturnType<Esbuild["build"]>> & {
-    readonly metafile: { readonly outputs: Readonly<Record<string, BundleOutput>> };
-  };
+    });
   return withNotices(outputFiles[0].text, Object.values(metafile.outputs)[0], codePath());
 }
 

@@ -7,9 +7,10 @@
  */
 import { readFileSync } from "node:fs";
 import { builtinModules } from "node:module";
-import { dirname, extname, join } from "node:path";
+import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { PluginBuild } from "../../runs/code/esbuild.ts";
+import type { OnLoadResult, PluginBuild } from "esbuild";
+import { moduleExtension } from "../../files/package-paths.ts";
 import { protocolOf } from "../../scenario/systems.ts";
 import type { ExploredSystem } from "../explore/knobs.ts";
 import { TOOLS } from "../messages.ts";
@@ -144,7 +145,7 @@ function ownParts({ system, file, models }: OwnSystem): [string, string][] {
  * Spells out the names behind each `export *` of a module. esbuild cannot look into the core, so it would
  * otherwise keep every export of the public API.
  */
-async function withNamedExports(file: string): Promise<object> {
+async function withNamedExports(file: string): Promise<OnLoadResult> {
   let contents = readFileSync(file, "utf8");
   // A name that the module exports explicitly takes precedence.
   const explicit = [...contents.matchAll(/^export (?:\{([^}]*)\}|(?:const|function|class) (\w+))/gm)];
@@ -155,7 +156,7 @@ async function withNamedExports(file: string): Promise<object> {
     for (const name of names) taken.add(name);
     contents = contents.replace(line, `export { ${names.join(", ")} } from "${path}";`);
   }
-  return { contents, loader: extname(file).slice(1) };
+  return { contents, loader: moduleExtension() };
 }
 
 /** Supplies the parts' sources, and leaves the modules of the core out of them. */
@@ -169,7 +170,7 @@ function linkToCore(
     namespace: "part",
   }));
   build.onLoad({ filter: /.*/, namespace: "part" }, ({ path }) => ({
-    contents: sources.get(path),
+    contents: sources.get(path) as string,
     resolveDir: ROOT,
   }));
   build.onLoad({ filter: /.*/, namespace: "node" }, ({ path }) => ({

@@ -1,6 +1,7 @@
 /** Collects the license notices of bundled packages. Their licenses require them in every copy of the code. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Metafile } from "esbuild";
 
 /** Matches the folder of the innermost package in a path. */
 const PACKAGE_FOLDER = /^.*node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/;
@@ -35,18 +36,17 @@ export function licenseNotices(files: Iterable<string>): string {
   return [...notices].sort((a, b) => (a < b ? -1 : 1)).join("\n\n");
 }
 
-/** The part of esbuild's metafile that lists the sources of one output. */
-export interface BundleOutput {
-  readonly inputs: Readonly<Record<string, { readonly bytesInOutput: number }>>;
-}
-
 /**
  * Appends the notices of a script's packages as a comment. A published page is a single file, so the notices
  * must be inside it.
  *
  * @param folder esbuild's working directory, to which the paths in `output` are relative
  */
-export function withNotices(script: string, output: BundleOutput, folder: string): string {
+export function withNotices(
+  script: string,
+  output: Pick<Metafile["outputs"][string], "inputs">,
+  folder: string,
+): string {
   const used = Object.entries(output.inputs).filter(([, { bytesInOutput }]) => bytesInOutput > 0);
   const notices = licenseNotices(used.map(([path]) => join(folder, path)));
   if (notices === "") return script;

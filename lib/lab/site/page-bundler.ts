@@ -1,14 +1,15 @@
 /** Bundles code for the workbench's pages and workers, replacing the modules that cannot work in a browser. */
 import { existsSync, readFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
+import type { BuildOptions, PluginBuild } from "esbuild";
 import { DataError } from "../../core/errors.ts";
 import { codePath, moduleExtension, modulePath } from "../../files/package-paths.ts";
 import type { AnyDefinition } from "../../formula/model-program.ts";
 import { preparedSource } from "../../formula/prepared-source.ts";
 import { modelIndex } from "../../models/index.ts";
-import { loadEsbuild, type PluginBuild } from "../../runs/code/esbuild.ts";
+import { loadEsbuild } from "../../runs/code/esbuild.ts";
 import { measuredRoundTrips } from "../explore/measured-regions.ts";
-import { type BundleOutput, withNotices } from "./license-notices.ts";
+import { withNotices } from "./license-notices.ts";
 
 export const ROOT = codePath();
 
@@ -120,10 +121,10 @@ export interface Bundled {
  * @throws DataError if bundling fails, for example because a development dependency is missing
  */
 export async function bundleForPage(
-  options: Readonly<Record<string, unknown>>,
+  options: Omit<BuildOptions, "write" | "metafile">,
   setUp: (build: PluginBuild) => void = () => {},
 ): Promise<{ readonly outputs: readonly Bundled[]; readonly inputs: readonly string[] }> {
-  const built = (await loadEsbuild()
+  const built = await loadEsbuild()
     .build({
       absWorkingDir: ROOT,
       outdir: join(ROOT, "out"),
@@ -148,9 +149,7 @@ export async function bundleForPage(
         ? " (run npm ci to install their dependencies)"
         : "";
       throw new DataError(`lab: cannot bundle the pages: ${reason.trim()}${advice}`);
-    })) as Awaited<ReturnType<ReturnType<typeof loadEsbuild>["build"]>> & {
-    readonly metafile: { readonly inputs: object; readonly outputs: Readonly<Record<string, BundleOutput>> };
-  };
+    });
   const outputs = built.outputFiles.map(({ path, text }) => ({
     name: basename(path),
     code: withNotices(text, built.metafile.outputs[shortPath(path)], ROOT),

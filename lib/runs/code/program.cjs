@@ -88,7 +88,7 @@ export { modelIndex } from "./lib/models/index.ts";`;
 
 /** @param formulas the code that replaces `prepared-formulas.ts` */
 async function bundle(root, entry, formulas) {
-  const esbuild = createRequire(require.resolve("tsx"))("esbuild");
+  const esbuild = require("esbuild");
   const { outputFiles, metafile } = await esbuild.build({
     stdin: { contents: entry, resolveDir: root, sourcefile: "program.js" },
     absWorkingDir: root,

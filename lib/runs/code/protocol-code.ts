@@ -8,6 +8,7 @@
 import { SourceMap } from "node:module";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { PluginBuild } from "esbuild";
 import type ts from "typescript";
 import { DataError, UsageError } from "../../core/errors.ts";
 import type { SourceLocation } from "../../protocols/defined-at.ts";
@@ -15,7 +16,7 @@ import { protocolIndex } from "../../protocols/index.ts";
 import { ANEW, loadProtocols } from "../../protocols/load-protocol.ts";
 import { type OwnProtocol, ownProtocol } from "../../protocols/registry.ts";
 import { loadCompiler } from "./compiler.ts";
-import { leaveLibraryOut, loadEsbuild, type PluginBuild } from "./esbuild.ts";
+import { leaveLibraryOut, loadEsbuild } from "./esbuild.ts";
 import { cellModules, sourceText } from "./notebook-cells.ts";
 import { changesOf, DEFAULT, declaredAt, keepsState, parse, pureModule, withValues } from "./pure-module.ts";
 

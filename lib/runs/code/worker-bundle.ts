@@ -21,16 +21,7 @@ import { createRequire } from "node:module";
 import { basename, join } from "node:path";
 import { DataError } from "../../core/errors.ts";
 import { cachePath, codePath } from "../../files/package-paths.ts";
-
-/** The part of esbuild's API that this file uses. esbuild is installed with tsx. */
-interface Esbuild {
-  readonly version: string;
-  buildSync(options: Readonly<Record<string, unknown>>): {
-    readonly outputFiles: readonly { readonly contents: Uint8Array }[];
-    readonly warnings: readonly { readonly text: string }[];
-    readonly metafile: { readonly inputs: Readonly<Record<string, unknown>> };
-  };
-}
+import { loadEsbuild } from "./esbuild.ts";
 
 /** Records the sources from which a cached bundle was built. */
 interface Manifest {
@@ -137,9 +128,7 @@ export function isUnchangedSince(source: string, time: number, folder = FOLDER):
  * @throws DataError if the code cannot be bundled, for example because it uses `import.meta`
  */
 export function bundle(source: string): { readonly contents: Uint8Array; readonly inputs: string[] } {
-  const tsx = createRequire(import.meta.url).resolve("tsx");
-  const esbuild = createRequire(tsx)("esbuild") as Esbuild;
-  const { outputFiles, warnings, metafile } = esbuild.buildSync({
+  const { outputFiles, warnings, metafile } = loadEsbuild().buildSync({
     entryPoints: [source],
     absWorkingDir: ROOT,
     bundle: true,
