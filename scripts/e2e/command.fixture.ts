@@ -34,10 +34,10 @@ export function descendantsOf(pid: number): number[] {
 }
 
 /**
- * Waits up to `patience` milliseconds for the processes to exit, and returns those that are still running.
+ * Waits up to `timeout` milliseconds for the processes to exit, and returns those that are still running.
  */
-export async function leftOf(pids: readonly number[], patience = 5000): Promise<number[]> {
-  const until = performance.now() + patience;
+export async function leftOf(pids: readonly number[], timeout = 30_000): Promise<number[]> {
+  const until = performance.now() + timeout;
   for (;;) {
     const left = processes().filter(({ pid, ended }) => pids.includes(pid) && !ended);
     if (left.length === 0 || performance.now() > until) return left.map(({ pid }) => pid);

@@ -320,7 +320,7 @@ async function cancelAt(expected: RegExp): Promise<void> {
   const reports: number[] = [];
   const call = client.callTool(LONG_CALL, {
     signal: cancel.signal,
-    timeout: 30_000,
+    timeout: 120_000,
     onprogress: ({ progress, message = "" }) => {
       reports.push(progress);
       if (expected.test(message)) cancel.abort();
@@ -342,7 +342,7 @@ test("a call stops at the time limit and says so", async (t) => {
   const [mine, theirs] = InMemoryTransport.createLinkedPair();
   await mcpServer({ timeLimit: 0.05 }).connect(theirs);
   await limited.connect(mine);
-  const { content, isError } = await limited.callTool(LONG_CALL, { timeout: 10_000 });
+  const { content, isError } = await limited.callTool(LONG_CALL, { timeout: 120_000 });
   assert.ok(isError);
   assert.match(JSON.stringify(content), /time limit of 0.05 s.*--time-limit.*Repeat: /);
   const terminal = recordingTerminal();

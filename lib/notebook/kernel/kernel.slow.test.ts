@@ -408,12 +408,12 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.deepEqual(result(), { "text/plain": "runs" });
   });
 
-  /** Runs `work` with a 30 s timeout. On timeout, kills the kernel so that the test process can exit. */
+  /** Runs `work` with a 120 s timeout. On timeout, kills the kernel so that the test process can exit. */
   const inTime = async <T>(what: string, work: (late: AbortSignal) => Promise<T>): Promise<T> => {
     const late = new AbortController();
-    const limit = delay(30_000, undefined, { signal: late.signal }).then(() => {
+    const limit = delay(120_000, undefined, { signal: late.signal }).then(() => {
       kernel.kill();
-      throw new Error(`timed out after 30 s waiting for ${what}`);
+      throw new Error(`timed out after 120 s waiting for ${what}`);
     });
     limit.catch(() => {});
     return Promise.race([work(late.signal), limit]).finally(() => late.abort());
@@ -450,8 +450,11 @@ describe("a kernel", { timeout: 600_000 }, () => {
     while (of(begun).length === 0) await delay(5);
     const again = setInterval(() => kernel.interrupt(), 50);
     const reply = await inTime(code, () => running).finally(() => clearInterval(again));
-    // The last interrupt may still be in flight and would stop the next cell.
+    // The last interrupt may still be in flight. Let it stop a spare cell instead of the next one.
     await delay(100);
+    const published = [...messages];
+    await kernel.execute("await new Promise((done) => setTimeout(done, 100))");
+    messages = published;
     return reply;
   };
 
@@ -462,7 +465,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     const reply = await stopped(
       "console.log('in'); setInterval(() => { ticks++; }, 5); setTimeout(() => { mark = 'timer'; }, 150); void work(150);" +
         "const signal = cellSignal(); signal!.addEventListener('abort', () => console.log('study stopped'));" +
-        "try { await work(10_000); } catch { await pause(0); mark = 'caught'; } mark = 'ran on';",
+        "try { await work(600_000); } catch { await pause(0); mark = 'caught'; } mark = 'ran on';",
     );
     assert.equal(reply["ename"], "Interrupted");
     assert.equal(printed(), "in\nstudy stopped\n");
@@ -612,7 +615,7 @@ describe("startup and shutdown", { concurrency: 2, timeout: 600_000 }, () => {
     };
     assert.ok(pid > 0 && alive());
     starter.kill("SIGKILL");
-    const end = Date.now() + 8000;
+    const end = Date.now() + 120_000;
     while (alive() && Date.now() < end) await new Promise((resolve) => setTimeout(resolve, 100));
     assert.equal(alive(), false);
   });

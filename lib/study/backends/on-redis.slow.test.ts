@@ -79,8 +79,10 @@ describe("a study on the Redis backend", { skip: NO_REDIS }, () => {
   test("does not use workers of a different version, and warns about them", async () => {
     const { client, end } = await connectRedis("test", redis.url, redisPackages("test"));
     await announce(client, "old", { codes: ["worker-old"], jobs: 8 });
-    const signal = AbortSignal.timeout(1000);
-    const { rows, lines } = await run(redis.url, { seed: 8, signal });
+    const stop = new AbortController();
+    const { rows, lines } = await run(redis.url, { seed: 8, signal: stop.signal }, () =>
+      setTimeout(() => stop.abort(), 1000),
+    );
     assert.equal(rows, "[]");
     assert.match(
       lines.join("\n"),

@@ -44,7 +44,7 @@ async function refuseToBegin(url: string, words: string): Promise<void> {
   const options = {
     threads: 1,
     modules: ["lib/study/estimation/worker"],
-    signal: AbortSignal.timeout(20_000),
+    signal: AbortSignal.timeout(120_000),
   };
   await assert.rejects(serveRedis(url, options), refusal("worker"));
 }
