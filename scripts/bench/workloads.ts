@@ -53,7 +53,7 @@ export interface Workload {
   readonly title: string;
   /**
    * Sentences that name every non-default setting and run option of the workload, in Markdown. `protolab
-   * bench` and `docs/speed.md` print them with the results.
+   * bench` and the manual print them with the results.
    */
   readonly settings: string;
   /** Unit of the result, such as `events/s`, `ms`, or `MB`. */

@@ -1,4 +1,6 @@
 /** Generates the manual's accuracy figures from `data/golden/reproduced.csv` and the tables' headers. */
+
+import { median } from "simple-statistics";
 import { CAVEAT_KINDS, type Evidence, evidenceOf } from "../../lib/evidence/published/evidence.ts";
 import { readReproducedTable } from "../../lib/evidence/published/reproduced-table.ts";
 import { type ClassifiedCase, classify, GROUPS, grouped, tally } from "../../lib/evidence/published/tally.ts";
@@ -6,6 +8,7 @@ import { publishedNames, publishedTable } from "../../lib/input/published-table.
 import { modelIndex } from "../../lib/models/index.ts";
 import { sources } from "../conventions/sources.ts";
 import { code, plain, table } from "./markdown.ts";
+import { REAL_SYSTEMS } from "./real-systems.ts";
 
 type Cases = readonly ClassifiedCase[];
 
@@ -19,6 +22,8 @@ const byTable = (all: Cases): Cases[] => grouped(all, (one) => one.table);
 const headerOf = (all: Cases): Evidence => evidenceOf(publishedTable(all[0].table));
 const isReal = (all: Cases): boolean => !["theory", "computed"].includes(headerOf(all).kind);
 const predictions = (): Cases => cases().filter(GROUPS["simulations against published measurements"]);
+const ownMeasurements = (): Cases =>
+  cases().filter(GROUPS["simulations against Protolab's own measurements"]);
 const percent = (fraction: number | null): string =>
   fraction === null ? "" : `${Number((100 * fraction).toPrecision(2))}%`;
 
@@ -37,7 +42,7 @@ export function accuracyFigures() {
   const notBlind = byTable(predictions()).filter((all) =>
     headerOf(all).caveats.some(({ kind }) => kind === "hindsight" || kind === "late tolerance"),
   );
-  const own = tally(cases().filter(GROUPS["simulations against Protolab's own measurements"]));
+  const own = tally(ownMeasurements());
   const blind = agree - tally(notBlind.flat()).agree;
   return { agree, counted, constant, tolerance: percent(tolerance), blind, excluded, own };
 }
@@ -67,6 +72,32 @@ export function reproducedTotals(): string {
     `The table leaves out ${fitted} values that were used to fit inputs, and ${repeated} that are already counted. The baseline misses ${hard.counted} ` +
       `of the published measurements in the first row, and simulations agree with ${hard.agree} of those.`,
   ].join("\n\n");
+}
+
+/** Tabulates the error of simulations for each real system. Every counted measurement must belong to one. */
+export function realSystems(): string {
+  const counted = [...predictions(), ...ownMeasurements()].filter(({ role }) => role === "counted");
+  const systemOf = (one: ClassifiedCase): string => {
+    const found = REAL_SYSTEMS.find(([, pattern]) => pattern.test(`${one.table} ${one.case}`));
+    if (found === undefined) throw new Error(`docs: real-systems.ts has no system for ${one.table}`);
+    return found[0];
+  };
+  const rows = REAL_SYSTEMS.map(([name, , limits]) => {
+    const all = counted.filter((one) => systemOf(one) === name);
+    const errors = all
+      .filter((one) => one.published !== 0)
+      .map((one) => Math.abs(one.ours / one.published - 1));
+    const label = all[0].evidence === "self-measured" ? `${name} †` : name;
+    return [
+      label,
+      percent(median(errors)),
+      percent(Math.max(...errors)),
+      score(all),
+      score(all, "constant"),
+      limits,
+    ];
+  });
+  return table(["system", ">median error", ">largest error", ">agree", ">baseline", "limits"], rows);
 }
 
 const caveatsOf = (all: Cases): string =>

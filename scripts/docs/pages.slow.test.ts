@@ -108,8 +108,8 @@ test("no generated table is empty", () => {
   for (const path of manualPages()) assert.doesNotMatch(readPage(path), /^\| +\|$/m, path);
 });
 
-test("the speed page has descriptive headings, and states a miss for each engine above its limit", () => {
-  const sections = readPage("docs/speed.md").split(/^## /m).slice(1);
+test("the page of benchmarks has descriptive headings, and states a miss for each engine above its limit", () => {
+  const sections = readPage("docs/reference/benchmarks.md").split(/^## /m).slice(1);
   assert.ok(sections.some((section) => section.includes("ratio to limit of")));
   for (const section of sections) {
     assert.match(section, /^\S+ \S+ \S+/);

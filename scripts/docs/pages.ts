@@ -9,6 +9,7 @@ import { codePath } from "../../lib/files/package-paths.ts";
 import {
   measuredTables,
   randomSystems,
+  realSystems,
   reproducedMisses,
   reproducedTables,
   reproducedTotals,
@@ -24,7 +25,7 @@ import { formulaTopics, modelList, modelSections, questionTable } from "./models
 import { dataTypes, limitTable } from "./options.ts";
 import { productSections } from "./products.ts";
 import { protocolList, protocolSettings, resultKeys, simulateSettings } from "./protocols.ts";
-import { speedTables } from "./speed.ts";
+import { engineTable, speedTables, waitTable } from "./speed.ts";
 
 const GENERATORS: Readonly<Record<string, () => string>> = {
   headlines,
@@ -48,6 +49,9 @@ const GENERATORS: Readonly<Record<string, () => string>> = {
   coverage: coverageTable,
   "counted coverage": countedCoverageTable,
   speeds: speedTables,
+  waits: waitTable,
+  engines: engineTable,
+  "real systems": realSystems,
   "public names": publicNames,
   "own protocol": () => `\`\`\`ts\n${readPage("scripts/new-project/my-store.ts")}\`\`\``,
   "result keys": resultKeys,
