@@ -1,0 +1,48 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { exponential, pareto } from "../../core/distributions.ts";
+import type { FaultSpec } from "../../core/spec/fault-types.ts";
+import { fault } from "../../core/spec/faults.ts";
+import { unrepresentedFaults } from "./recurring-faults.ts";
+import { endsAt, RECOVERY, run, runs, SCHEDULED, startsAt, withFaults } from "./runs.fixture.ts";
+import type { Runs } from "./state.ts";
+
+const warningsOf = (one: FaultSpec, more: Partial<Runs> = {}) =>
+  unrepresentedFaults(runs({}, { ...withFaults(one), ...more }));
+const periodic = (at: number, lasts: number, every: number) => fault.pause({ node: 1, at, lasts, every });
+const random = (period: number, lasts: number, node: 1 | "each" = 1) =>
+  fault.crash({ node, mttf: exponential(period - lasts), mttr: lasts });
+
+test("a scheduled fault must cover its long-run fraction of the time to within 15%", () => {
+  // The 100 s contain one pause, so the measured fraction is every / 100 times the expected one.
+  startsAt(115, (every) => warningsOf(periodic(50, 5, every)));
+  endsAt(85, (every) => warningsOf(periodic(50, 5, every)));
+});
+
+test("only the parts of a fault that fall in the measured time count", () => {
+  // The pauses cover 10 to 25 s and 85 to 105 s.
+  assert.match(
+    warningsOf(periodic(5, 20, 80))[0].message,
+    /covers 35% .* instead of 25%.* a multiple of 8000 operations/,
+  );
+  assert.match(warningsOf(periodic(106, 20, 80))[0].message, /covers 4% /);
+});
+
+test("a memoryless fault needs ten occurrences over all runs and nodes, and runs of five times its length", () => {
+  startsAt(20, (period) => warningsOf(random(period, 1)));
+  startsAt(60, (period) => warningsOf(random(period, 1, "each")));
+  startsAt(20, (lasts) => warningsOf(random(50, lasts, "each")));
+  assert.deepEqual(warningsOf(random(60, 20, "each")), []);
+  assert.match(warningsOf(random(200, 1))[0].message, /measure at least 40000 operations/);
+});
+
+test("any other random fault needs runs of one and a half periods", () => {
+  const withMean = (mean: number) => pareto({ minimum: 0.75 * mean, shape: 4 });
+  startsAt(100 / 1.5, (period) => warningsOf(fault.crash({ node: 1, mttf: withMean(period - 1), mttr: 1 })));
+});
+
+test("only runs that measure a steady state are checked", () => {
+  for (const more of [SCHEDULED, RECOVERY, { operations: 9 }, { replications: [run({ load: null })] }])
+    assert.deepEqual(warningsOf(random(200, 1), more), []);
+  assert.deepEqual(warningsOf(random(200, 1), { operations: 10 }).length, 1);
+});

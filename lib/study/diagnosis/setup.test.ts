@@ -1,0 +1,59 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { fault } from "../../core/spec/faults.ts";
+import { workload } from "../../core/spec/workloads.ts";
+import { saga } from "../../protocols/builders.ts";
+import { asProduct, lan, PLAIN, runs, SCHEDULED, use, withFaults } from "./runs.fixture.ts";
+import { settingWarnings, setupWarnings } from "./setup.ts";
+import type { Runs } from "./state.ts";
+
+const textOf = (point: Runs): string =>
+  setupWarnings(point)
+    .map(({ kind, message }) => `${kind}: ${message}`)
+    .join("\n");
+const pause = (at: number) => withFaults(fault.pause({ node: 1, at, lasts: 1 }));
+
+test("a fault has no effect if it begins after the longest run", () => {
+  const each = [{}, { seconds: 120 }];
+  assert.match(textOf(runs(each, pause(121))), /^no-effect: the pause fault at 121 s .* end after 120 s/);
+  assert.deepEqual(
+    [runs(each, pause(120)), runs([], pause(121)), runs([{}, { load: null }], pause(121))].map(textOf),
+    ["", "", ""],
+  );
+});
+
+test("a setting that matters only under saturation has no effect once the runs rule that out", () => {
+  const system = saga({ network: lan(4, 0.001), failureShare: 0, compensationTime: 0.123 });
+  assert.match(textOf(runs({}, { system })), /^no-effect: .*compensationTime/);
+  for (const point of [
+    runs([{}]),
+    runs([{}, { load: null }]),
+    runs({}, SCHEDULED),
+    runs({ resources: [use("CPU", 1), use("pool", 0.1)] }),
+  ])
+    assert.deepEqual(textOf({ ...point, system }), "");
+  assert.deepEqual(settingWarnings(system, workload.poisson(100)), []);
+});
+
+test("early, late, and misweighted faults are all reported", () => {
+  assert.match(textOf(runs({}, pause(1))), /^short-run: .* during the warm-up/);
+  assert.match(textOf(runs({}, withFaults(fault.crash({ node: 1, at: 100 })))), /^short-run: .* second half/);
+  assert.match(
+    textOf(runs({}, withFaults(fault.pause({ node: 1, at: 50, lasts: 1, every: 500 })))),
+    /^short-run: .* long run/,
+  );
+});
+
+test("one extended timeout in one run is reported", () => {
+  assert.match(textOf(runs([{}, { postponedTimeouts: 1 }])), /^assumption: timeouts were extended/);
+});
+
+test("a product's warnings get the requested metrics", () => {
+  const system = asProduct(PLAIN, {
+    warnings: (_system, _load, [message]) => [{ kind: "assumption", message }],
+  });
+  assert.deepEqual(
+    textOf(runs({}, { system, measures: [{ measure: "throughput", statistic: "mean" }] })),
+    "assumption: throughput",
+  );
+});
