@@ -117,9 +117,8 @@ export type {
 } from "../study/plots/comparison-figures.ts";
 export { type ModelSweep, type ModelSweepRow, sweepModel } from "../study/plots/model-sweep.ts";
 export type { BreakdownPlotOptions, CdfPlotOptions } from "../study/plots/replayed-plots.ts";
-export type { PlotOptions } from "../study/plots/result-figures.ts";
 export type { LatencyThroughputOptions, TailPlotOptions } from "../study/plots/standard-plots.ts";
-export type { SweepPlotOptions } from "../study/plots/sweep-options.ts";
+export type { PlotOptions, SweepPlotOptions } from "../study/plots/sweep-options.ts";
 export type { TimelinePlotOptions } from "../study/plots/timeline-plot.ts";
 export { claim } from "../study/presentation/claim.ts";
 export type { Result } from "../study/presentation/common.ts";

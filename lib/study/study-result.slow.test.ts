@@ -102,9 +102,9 @@ test("charts are drawn from the rows, and invalid requests are rejected", () => 
   assert.ok(queue.comparisonPlot().data.length > 0);
   assert.ok(queue.comparisonPlot({ view: "error", measure: "clientLatency.p99" }).data.length > 0);
   assert.ok(group.attributionPlot({ at: { nodes: 3 } }).data.length > 0);
-  assert.throws(() => group.plot({ x: "rate" }), {
+  assert.throws(() => group.plot({ x: "rate", series: "nodes" }), {
     name: "UsageError",
-    message: /^study: plot: the "at" option must select one value of nodes, payload, for example \{ at: /,
+    message: /^study: plot: .* differ in payload; .* for example, \{ at: \{ payload: \d+ \} \}$/,
   });
   assert.throws(() => group.plot({ x: "speed" }), {
     name: "UsageError",

@@ -24,8 +24,7 @@ import {
   type CdfPlotOptions,
   cdfPlot,
 } from "./plots/replayed-plots.ts";
-import { defaultAxis, mainFigure } from "./plots/result-figure-set.ts";
-import { type PlotOptions, plot } from "./plots/result-figures.ts";
+import { studyPlot } from "./plots/result-figure-set.ts";
 import {
   type LatencyThroughputOptions,
   latencyThroughputPlot,
@@ -34,8 +33,7 @@ import {
   tailPlot,
 } from "./plots/standard-plots.ts";
 import { studySource } from "./plots/study-source.ts";
-import { isComposite, type SweepPlotOptions } from "./plots/sweep-options.ts";
-import { sweepPlot } from "./plots/sweep-plot.ts";
+import type { PlotOptions, SweepPlotOptions } from "./plots/sweep-options.ts";
 import { type TimelinePlotOptions, timelinePlot } from "./plots/timeline-plot.ts";
 import type { Result } from "./presentation/common.ts";
 import { measuredScope } from "./results/measurement-columns.ts";
@@ -189,10 +187,7 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
 
   /** Charts a metric over a swept parameter, with the models as dashed lines. By default, it charts the main metric. */
   plot(options?: PlotOptions | SweepPlotOptions): Chart {
-    if (isComposite(options)) return sweepPlot("study: plot", studySource(this), options);
-    if (options === undefined) return mainFigure(this);
-    const x = options?.x ?? defaultAxis(this);
-    return plot(this, (options && { ...options, x }) as PlotOptions);
+    return studyPlot(this, options);
   }
 
   /** Charts a model's relative error over two swept parameters as a heatmap. */

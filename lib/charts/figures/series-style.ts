@@ -25,7 +25,7 @@ const MARKER_FILLS = ["", "-open", "-open-dot"];
 
 /** Dash patterns of the primary model and of additional models, in charts that compare several. */
 export const PRIMARY_DASH = "7px,4px";
-const EXTRA_DASHES = ["1.5px,3px", "10px,3px,1.5px,3px", "1.5px,6px"];
+export const EXTRA_DASHES = ["1.5px,3px", "10px,3px,1.5px,3px", "1.5px,6px"];
 
 /**
  * Assigns a style to each series and metric.

@@ -60,6 +60,12 @@ export function rowsAt(where: string, result: ResultData, at: FixedValues = {}):
   return rows;
 }
 
+/** Writes the option that fixes some parameters of a point, such as `{ at: { nodes: 3 } }`. */
+export function atExample(point: PointShape, names: readonly string[]): string {
+  const keyOf = (name: string): string => (/^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name));
+  return `{ at: { ${names.map((name) => `${keyOf(name)}: ${JSON.stringify(point[name])}`).join(", ")} } }`;
+}
+
 /**
  * Rejects rows that would overlap in a chart because they differ only in parameters that the chart does not
  * show.
@@ -74,21 +80,16 @@ export function requireDistinct(where: string, rows: readonly StudyRow[], used: 
     }
     const others = parameterNames(rows).filter((name) => !used.includes(name));
     throw new UsageError(
-      `${where}: the "at" option must select one value of ${others.join(", ")}, for example { at: ${show(canonicalJson(Object.fromEntries(others.map((name) => [name, row.point[name]]))))} }`,
+      `${where}: the "at" option must select one value of ${others.join(", ")}, for example ${atExample(row.point, others)}`,
     );
   }
 }
 
-/** Additional notes and warnings for a chart. */
+/** Additional notes for a chart. */
 export interface ExtraText {
   readonly notes?: readonly string[];
-  readonly warning?: readonly string[];
   /** Limits the notes to this model. By default, they cover all compared models. */
   readonly model?: string;
-  /** Limits the notes to the models that are drawn as curves. */
-  readonly models?: readonly string[];
-  /** Rewrites the notes about the simulation. */
-  readonly method?: (notes: string[]) => string[];
 }
 
 /** Maximum number of warnings of one kind to show above a chart. */
@@ -123,32 +124,32 @@ export const stallNotes = (rows: readonly { readonly warnings?: readonly Warning
     ? ["No stalls are simulated, so tail latencies are lower bounds"]
     : [];
 
+/** Returns a note if the result was downsampled for its default charts. */
+export const downsamplingNotes = ({ complete, rows, facts }: ResultData): string[] =>
+  complete && rows.length < facts.points ? [`${rows.length} of ${facts.points} points are shown`] : [];
+
 /** Builds a chart's title, subtitle, notes, and warnings, and applies the caller's overrides. */
 export function chartText(
   result: ResultData,
   given: FigureWords,
   fallback: string,
   fixed: string,
-  { notes = [], warning = [], model, models, method: rewrite = (own) => own }: ExtraText = {},
+  { notes = [], model }: ExtraText = {},
 ): FigureText {
   const warnings = [
     ...(result.complete ? [] : [`stopped after ${result.rows.length} of ${result.facts.points} points`]),
     ...unsafeNotes(result.rows),
     ...drawnWarnings(result),
-    ...warning,
   ];
-  const count = result.rows.length;
-  const isPart = result.complete && count < result.facts.points;
-  const drawn = isPart ? [`${count} of ${result.facts.points} points are shown`] : [];
-  const method = methodNotes(
-    result,
-    models ?? (model === undefined ? undefined : [model]),
-    models !== undefined,
-  );
   return generatedText(given, {
     title: fallback,
     fixed,
-    notes: [...drawn, ...notes, ...stallNotes(result.rows), ...rewrite(method)],
+    notes: [
+      ...downsamplingNotes(result),
+      ...notes,
+      ...stallNotes(result.rows),
+      ...methodNotes(result, model),
+    ],
     warnings,
   });
 }
@@ -177,20 +178,11 @@ export function generatedText(given: FigureWords, { title, fixed, notes, warning
 }
 
 /** Rewrites the notes of a result's table for a caption. Only the shown models are named, by their titles. */
-function methodNotes(result: ResultData, shown: readonly string[] | undefined, isCurve: boolean): string[] {
-  return notesOf(result).flatMap((note) => {
-    const spec = result.study.compared.find(({ model }) => note.startsWith(`${model.id}: `));
-    if (spec === undefined)
-      return capitalized(note.replace(/^± /, isCurve ? "Error bars show " : "Estimates have "));
-    const { id, title } = spec.model;
-    if (shown?.includes(id) === false) return [];
-    // A curve has no verdict, so its tolerance does not matter.
-    const rest = note.slice(id.length + 2);
-    const [, ignored] = rest.split("; the model ignores ");
-    if (!isCurve) return `“${title}”: ${rest}`;
-    return ignored === undefined
-      ? []
-      : `“${title}” ignores ${ignored.split(", ").map(parameterTitle).join(", ")}`;
+function methodNotes(result: ResultData, shown: string | undefined): string[] {
+  return notesOf(result, shown).map((note) => {
+    const model = result.study.compared.find(({ model }) => note.startsWith(`${model.id}: `))?.model;
+    if (model === undefined) return capitalized(note.replace(/^± /, "Estimates have "));
+    return `“${model.title}”${note.slice(model.id.length)}`;
   });
 }
 
@@ -249,11 +241,7 @@ export const modelTitle = ({ study }: ResultData, id: string): string =>
 export const parameterSymbol = (name: string): string => (name === "nodes" ? "n" : parameterTitle(name));
 
 /** Describes the parameters that have the same value in all rows shown. */
-export function fixedText(
-  result: ResultData,
-  rows: readonly StudyRow[],
-  used: readonly (string | null)[],
-): string {
+export function fixedText(result: ResultData, rows: readonly StudyRow[], used: readonly string[]): string {
   const point = rows[0].point;
   const fixed = Object.entries(point).filter(
     ([name, value]) => !used.includes(name) && rows.every((row) => row.point[name] === value),

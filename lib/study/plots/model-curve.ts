@@ -37,20 +37,6 @@ const kindOf = ({ prediction }: Sample): string =>
 const sorted = (samples: readonly Sample[]): Sample[] =>
   [...new Map(samples.map((sample) => [sample.x, sample])).values()].sort((a, b) => a.x - b.x);
 
-/** Returns the predictions that the rows hold. */
-export function sweptSamples(
-  rows: readonly StudyRow[],
-  { model }: CompareSpec,
-  position: (row: StudyRow) => number,
-): Sample[] {
-  return sorted(
-    rows.flatMap((row) => {
-      const prediction = row.predictions.find((one) => one.model === model.id);
-      return prediction === undefined ? [] : [{ x: position(row), prediction }];
-    }),
-  );
-}
-
 /**
  * Returns a function that evaluates a compared model at any point. It returns undefined if the system cannot be
  * built there, or if the study no longer reproduces the rows' predictions, as with a result read from a file.
@@ -72,26 +58,6 @@ export function evaluatorOf(
   const outcomeOf = (one?: Prediction): string => JSON.stringify([one?.outputs, one?.unstable]);
   const probe = rows.find(stored);
   return probe && outcomeOf(evaluate(probe.point)) === outcomeOf(stored(probe)) ? evaluate : () => undefined;
-}
-
-/** Samples a compared model along a parameter. Returns only the swept points if another parameter varies too. */
-export function modelSamples(
-  result: ResultData,
-  rows: readonly StudyRow[],
-  spec: CompareSpec,
-  { name, ...axis }: Omit<CurveAxis, "dimension"> & { readonly name: string },
-): Sample[] {
-  const swept = sweptSamples(rows, spec, (row) => row.point[name] as number);
-  const base = rows[0].point;
-  const isAlone = rows.every(({ point }) =>
-    Object.keys(base).every((k) => k === name || point[k] === base[k]),
-  );
-  if (!isAlone) return swept;
-  const evaluate = evaluatorOf(result, spec);
-  return denseSamples(swept, { ...axis, dimension: result.study.unitOf(name) }, (x) => {
-    const prediction = evaluate({ ...base, [name]: x });
-    return prediction === undefined ? [] : [{ x, prediction }];
-  });
 }
 
 /**

@@ -6,16 +6,14 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import { type RunResult, type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
 import { runTimeLimit } from "../planning/plan.ts";
-import type { PlotRow } from "./source.ts";
-
-type Origin = NonNullable<PlotRow["study"]>;
+import type { PlotRow, RowOrigin } from "./source.ts";
 
 const DEFAULT_RUNS = 5;
 /** Maximum number of points in a chart that gives each point its own color. */
 const MAX_POINTS = 8;
 
 /** Returns the indexes of the runs to replay, which are the first runs of the point. */
-export function runsToReplay(where: string, { row }: Origin, runs: number = DEFAULT_RUNS): number[] {
+export function runsToReplay(where: string, { row }: RowOrigin, runs: number = DEFAULT_RUNS): number[] {
   checkNumber(where, "runs", runs, { dimension: "one", integer: true, min: 2, meaning: "runs to replay" });
   if (!hasClients(row.workload)) throw new UsageError(`${where} needs a study with a workload, got none`);
   return Array.from({ length: Math.min(runs, row.replications) }, (_, i) => i);
@@ -30,7 +28,7 @@ export function refuseCrowded(where: string, rows: readonly PlotRow[], most = MA
 }
 
 export function replayRun(
-  { result, row }: Origin,
+  { result, row }: RowOrigin,
   index: number,
   options: Partial<SimulateOptions>,
 ): RunResult {

@@ -3,6 +3,7 @@
 import type { Chart } from "../../charts/chart.ts";
 import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
+import type { Warning } from "../../core/warning.ts";
 import { hasQuantiles, measureInfo, measureTitle, protocolsOf } from "../metrics/metrics.ts";
 import type { PointValue } from "../planning/points.ts";
 import { plotEstimates } from "../presentation/common.ts";
@@ -11,9 +12,16 @@ import type { StudyRow } from "../results/row.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
 import { attributionPlot, comparisonPlot } from "./comparison-figures.ts";
 import { listed } from "./figure-notes.ts";
-import { type FixedValues, parameterTitle, rowsAt, studyTitle } from "./figure-text.ts";
-import { type PlotOptions, plot } from "./result-figures.ts";
+import {
+  type FigureWords,
+  type FixedValues,
+  parameterTitle,
+  rowsAt,
+  studyTitle,
+  WORD_KEYS,
+} from "./figure-text.ts";
 import { studySource } from "./study-source.ts";
+import type { PlotOptions, SweepPlotOptions } from "./sweep-options.ts";
 import { sweepPlot } from "./sweep-plot.ts";
 
 const MAX_FIGURES = 12;
@@ -52,46 +60,59 @@ export function defaultFigures(
   return figures;
 }
 
-/**
- * Charts the main metric over the whole sweep. Without a sweep, it shows the mean and the percentiles.
- */
-export function mainFigure(result: ResultData): Chart {
+/** Implements `StudyResult.plot`. Options that set only text and size leave the default chart's content as it is. */
+export function studyPlot(result: ResultData, options: SweepPlotOptions = {}): Chart {
+  const isDefault =
+    typeof options === "object" &&
+    options !== null &&
+    Object.keys(options).every((key) => WORD_KEYS.includes(key));
+  return isDefault ? mainFigure(result, options) : plot(result, options);
+}
+
+const plot = (result: ResultData, options: SweepPlotOptions, warnings: readonly Warning[] = []): Chart =>
+  sweepPlot(
+    "study: plot",
+    { ...studySource(result, { everyModel: true }), hasLegendHeading: true, warnings },
+    options,
+  );
+
+/** Charts the main metric over the whole sweep. Without a sweep, it shows the mean and the percentiles. */
+function mainFigure(result: ResultData, words: FigureWords): Chart {
   const shown = downsample(result);
   const parts = sweepParts(shown);
-  if (parts.length > 0) return wholeSweep(shown, parts);
+  if (parts.length > 0) return wholeSweep(shown, parts, words);
   const { rows, warnings, mainMeasure } = result;
   const { measure } = mainMeasure;
   const estimate = rows.length === 1 ? rows[0].measures[measure] : null;
   const name = measureTitle(measure, protocolsOf(rows));
-  return plotEstimates({
-    title: studyTitle(result, name),
-    name: "statistic",
-    metric: { name, dimension: measureInfo(measure, protocolsOf(rows)).dimension },
-    entries: [["mean", estimate], ...Object.entries(estimate?.quantiles ?? {})],
-    warnings,
-  });
+  return plotEstimates(
+    {
+      title: studyTitle(result, name),
+      name: "statistic",
+      metric: { name, dimension: measureInfo(measure, protocolsOf(rows)).dimension },
+      entries: [["mean", estimate], ...Object.entries(estimate?.quantiles ?? {})],
+      warnings,
+    },
+    words,
+  );
 }
 
-/** Returns the parameter for the x axis of a chart that names none, or undefined if nothing varies. */
-export const defaultAxis = (result: ResultData): string | undefined => sweepParts(result).at(0)?.x;
-
 /** Draws all parts of a sweep as panels or as series. If they do not fit, it draws the first and says so. */
-function wholeSweep(result: ResultData, parts: readonly PlotOptions[]): Chart {
-  if (parts.length === 1) return plot(result, parts[0]);
+function wholeSweep(result: ResultData, parts: readonly PlotOptions[], words: FigureWords): Chart {
+  const first = { ...parts[0], ...words };
+  if (parts.length === 1) return plot(result, first);
   const { rows } = result;
-  const { at = {}, ...options } = parts[0];
+  const { at = {}, ...options } = first;
   const { x, y = "", series } = options;
   const split = Object.keys(at).filter((name) => [at[name]].flat().length < valuesOf(rows, name).length);
   const isNumeric = rows.every(({ point }) => typeof point[x] === "number");
   if (isNumeric && split.length === 1 && split[0] !== series && parts.length <= MAX_PANELS)
-    return sweepPlot("study: plot", studySource(result), { ...options, panels: split[0] });
+    return plot(result, { ...options, panels: split[0] });
   const lines = new Set(rows.map(({ point }) => canonicalJson({ ...point, [x]: null })));
-  if (lines.size <= SERIES_COLOURS.length)
-    return sweepPlot("study: plot", studySource(result), { x, y: [y] });
+  if (lines.size <= SERIES_COLOURS.length) return plot(result, { x, y, ...words });
   const count = rowsAt("study: plot", result, at).length;
-  return plot(result, parts[0], [
-    `only ${count} of ${rows.length} points are shown; other values of ${listed(split.map(parameterTitle))} are left out`,
-  ]);
+  const message = `only ${count} of ${rows.length} points are shown; other values of ${listed(split.map(parameterTitle))} are left out`;
+  return plot(result, first, [{ kind: "assumption", message }]);
 }
 
 const valuesOf = (rows: readonly StudyRow[], name: string): PointValue[] => [

@@ -4,6 +4,7 @@ import { show, UsageError, unknownName } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
+import type { CompareSpec } from "../comparison/comparison.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
@@ -24,29 +25,41 @@ export interface PlotEstimate {
   readonly high?: number;
   /** Number of runs behind a measurement of a real system. */
   readonly count?: number;
+  /** Extra tooltip text, such as `90% got no reply`. */
+  readonly note?: string;
 }
 
 /**
  * A model's value in SI units. It is `inapplicable` where the model does not apply, which interrupts its line. It
  * is undefined if it is unknown, and the line then skips the point.
  */
-export type ModelValue = number | "unstable" | "inapplicable" | undefined;
+export type ModelValue = number | "unstable" | `unstable: ${string}` | "inapplicable" | undefined;
 
 /** One point of a result. */
 export interface PlotRow {
   readonly point: PointShape;
-  estimate(metric: string): PlotEstimate | undefined;
+  /** @param transient whether to return an estimate even without a steady state */
+  estimate(metric: string, transient?: boolean): PlotEstimate | undefined;
   /** Evaluates the model at this point, after replacing the parameters in `changes`. */
   predict?(metric: string, changes: PointShape): ModelValue;
   /** Returns the title of the model that `predict` uses at this point. */
   modelTitle?(metric: string): string | undefined;
+  /** This row once per compared model. Without it, a chart draws only the first model that applies. */
+  readonly byModel?: readonly PlotRow[];
   /** The name of the experiment, if the row was measured on a real system. */
   readonly experiment?: string;
   /** The metrics that the experiment measured. */
   readonly metrics?: readonly string[];
   readonly warnings?: readonly Warning[];
   /** The origin of a row that comes from a study. */
-  readonly study?: { readonly result: ResultData; readonly row: StudyRow };
+  readonly study?: RowOrigin;
+}
+
+export interface RowOrigin {
+  readonly result: ResultData;
+  readonly row: StudyRow;
+  /** The only compared model to use. By default, any of them may predict a metric. */
+  readonly only?: CompareSpec;
 }
 
 /** A metric as charts name it. */
@@ -79,6 +92,8 @@ export interface PlotSource {
   readonly isMeasured?: boolean;
   /** The parameter that distinguishes the series unless the caller picks another. */
   readonly series?: string;
+  /** Whether the legend names the parameter of the series above values such as `Raft`. */
+  readonly hasLegendHeading?: boolean;
   /** @throws UsageError for an unknown metric */
   metric(where: string, name: string): PlotMetric;
   unitOf(parameter: string): Dimension;
@@ -163,14 +178,16 @@ export interface Shown {
   readonly quantity: string;
   readonly rows: readonly PlotRow[];
   readonly notes: readonly string[];
+  /** The parameters to name in the subtitle if they are fixed. Defaults to those that vary in the source. */
+  readonly parameters?: readonly string[];
   /** Warnings about the chart itself. */
   readonly warnings?: readonly string[];
 }
 
 /** Builds a chart's title, subtitle, note, and warnings, and applies the caller's overrides. */
 export function textOf(source: PlotSource, given: FigureWords, shown: Shown): FigureText {
-  const { quantity, rows, notes } = shown;
-  const fixed = varyingIn(source.rows).filter((name) => countValues(rows, name) === 1);
+  const { quantity, rows, notes, parameters = varyingIn(source.rows) } = shown;
+  const fixed = parameters.filter((name) => countValues(rows, name) === 1);
   const varying = varyingIn(rows);
   const labeled = rows.map(({ point, warnings = [] }) => ({
     label: pointLabel(source, point, varying),

@@ -25,7 +25,8 @@ export interface LatencyThroughputOptions extends Omit<SweepPlotOptions, "x"> {
 }
 
 /** Options of `tailPlot`. The point that `model` and `curves` receive also has a `probability`. */
-export interface TailPlotOptions extends Omit<SweepPlotOptions, "x" | "y" | "quantiles" | "along"> {
+export interface TailPlotOptions
+  extends Omit<SweepPlotOptions, "x" | "y" | "quantiles" | "along" | "transient"> {
   /** The metric, which must have percentiles. Defaults to the study's main latency. */
   readonly y?: string;
 }
@@ -129,6 +130,8 @@ export function tailPlot(source: PlotSource, options: TailPlotOptions = {}): Cha
       throw new UsageError(
         `${where}: ${name} does not apply, because the x axis shows the percentiles of the study`,
       );
+  if ("transient" in options)
+    throw new UsageError(`${where}: transient does not apply, because the chart shows only steady points`);
   const { key: y, title } = source.metric(where, options.y ?? mainLatency(source));
   if (!hasQuantiles(y)) throw new UsageError(`${where}: y must be a metric that has percentiles, got ${y}`);
   const selected = studyRows(where, source, options.at);

@@ -3,7 +3,9 @@ import type { Warning } from "../../core/warning.ts";
 import { type CompareSpec, ignoredBy, inputsOf, type Prediction } from "../comparison/comparison.ts";
 import { freeResources } from "../diagnosis/free-resources.ts";
 import { hasMeans } from "../diagnosis/state.ts";
+import { sharesText } from "../estimation/requests.ts";
 import {
+  LATENCY_NAMES,
   measureInfo,
   measureTitle,
   protocolsOf,
@@ -13,34 +15,39 @@ import {
   statisticTitle,
 } from "../metrics/metrics.ts";
 import { type PointShape, pointKey } from "../planning/points.ts";
-import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
+import { unsafeNotes } from "../results/fault-text.ts";
 import type { Measurement } from "../results/measurements.ts";
 import type { ResultData, StudyDescription } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import { simulatedAt } from "../tables/estimate-tables.ts";
-import { countRange, unsteadyNotes } from "./figure-notes.ts";
-import { parameterTitle, protocolTitle } from "./figure-text.ts";
+import { failureNotes, runNotes, simulatedAt, simulatedOrTransient } from "../tables/estimate-tables.ts";
+import { unsteadyNotes } from "./figure-notes.ts";
+import { downsamplingNotes, parameterTitle, protocolTitle } from "./figure-text.ts";
 import { evaluatorOf } from "./model-curve.ts";
-import type { ModelValue, PlotEstimate, PlotMetric, PlotRow, PlotSource } from "./source.ts";
+import type { ModelValue, PlotEstimate, PlotMetric, PlotRow, PlotSource, RowOrigin } from "./source.ts";
 
 /** The name under which `predict`, and `estimate` of a measured row, return the request rate of an open workload. */
 export const OFFERED_RATE = "offered rate";
 
-export function studySource(result: ResultData): PlotSource {
+/** @param options.everyModel whether to draw all models that predict a metric, instead of the first */
+export function studySource(result: ResultData, { everyModel = false } = {}): PlotSource {
   const evaluators = new Map<CompareSpec, ReturnType<typeof evaluatorOf>>();
   const evaluate: Evaluate = (spec, point) => {
     if (!evaluators.has(spec)) evaluators.set(spec, evaluatorOf(result, spec));
     return evaluators.get(spec)?.(point);
   };
+  const plotRow = (origin: RowOrigin): PlotRow => ({
+    point: origin.row.point,
+    estimate: (metric, transient) => estimateAt(origin.row, metric, transient),
+    predict: (metric, changes) => predictAt(origin, metric, changes, evaluate),
+    modelTitle: (metric) => predictorOf(origin, metric)?.spec.model.title,
+    study: origin,
+  });
   return {
     title: result.study.title === "study" ? "" : protocolTitle(result.study.title),
     rows: result.rows.map((row) => ({
-      point: row.point,
-      estimate: (metric) => simulatedAt(row, readMeasure("plot", metric)),
-      predict: (metric, changes) => predictAt(result, row, metric, changes, evaluate),
-      modelTitle: (metric) => predictorOf(result, row, metric)?.spec.model.title,
+      ...plotRow({ result, row }),
       warnings: rowWarnings(result, row),
-      study: { result, row },
+      ...(everyModel && { byModel: result.study.compared.map((only) => plotRow({ result, row, only })) }),
     })),
     measured: measuredRows(result),
     mainMetric: referenceText({ ...result.mainMeasure, statistic: "mean" }),
@@ -49,6 +56,13 @@ export function studySource(result: ResultData): PlotSource {
     unitOf: (parameter) => result.study.unitOf(parameter),
     notes: studyNotes,
   };
+}
+
+function estimateAt(row: StudyRow, metric: string, transient = false): PlotEstimate | undefined {
+  const reference = readMeasure("plot", metric);
+  const estimate = transient ? simulatedOrTransient(row, reference) : simulatedAt(row, reference);
+  const note = (LATENCY_NAMES as string[]).includes(reference.measure) ? sharesText(row) : "";
+  return estimate && note !== "" ? { ...estimate, note } : estimate;
 }
 
 /** Returns a row for each experiment and point that was measured. */
@@ -99,8 +113,7 @@ export function studyMetric(where: string, name: string, rows: readonly StudyRow
 
 /** Returns a row's warnings. A row without a steady state is reported in the chart's note instead. */
 function rowWarnings({ complete, rows, facts }: ResultData, row: StudyRow): Warning[] {
-  const stopped =
-    complete || row !== rows[0] ? [] : [`stopped after ${rows.length} of ${facts.points} points`];
+  const stopped = complete ? [] : [`stopped after ${rows.length} of ${facts.points} points`];
   return [
     ...stopped.map((message) => ({ kind: "short-run", message }) as const),
     ...unsafeNotes([row]).map((message) => ({ kind: "assumption", message }) as const),
@@ -121,10 +134,11 @@ type Evaluate = (spec: CompareSpec, point: PointShape) => Prediction | undefined
  * Lists the compared models that predict a metric. A model that was compared on one percentile also predicts the
  * others if it takes the probability as an input.
  */
-function predictorsOf({ study }: ResultData, metric: string): Predictor[] {
+function predictorsOf({ result: { study }, only }: RowOrigin, metric: string): Predictor[] {
   const [measure, statistic = ""] = metric.split(/\.(.*)/);
   const entries = study.compared.flatMap((spec) => spec.map.map((entry) => ({ spec, ...entry })));
   const exact = entries.filter(({ reference }) => referenceText(reference) === metric);
+  if (only !== undefined) return exact.filter(({ spec }) => spec === only);
   const probability = quantileOfLabel(statistic);
   if (probability === undefined) return exact;
   const general = entries.filter(
@@ -140,21 +154,16 @@ const storedIn = (row: StudyRow, spec: CompareSpec): Prediction | undefined =>
   row.predictions.find(({ model }) => model === spec.model.id);
 
 /** Finds the first compared model that predicts a metric and applies to a row. */
-const predictorOf = (result: ResultData, row: StudyRow, metric: string): Predictor | undefined =>
-  predictorsOf(result, metric).find(({ spec }) => storedIn(row, spec)?.inapplicable === null);
+const predictorOf = (origin: RowOrigin, metric: string): Predictor | undefined =>
+  predictorsOf(origin, metric).find(({ spec }) => storedIn(origin.row, spec)?.inapplicable === null);
 
-function predictAt(
-  result: ResultData,
-  row: StudyRow,
-  metric: string,
-  changes: PointShape,
-  evaluate: Evaluate,
-): ModelValue {
+function predictAt(origin: RowOrigin, metric: string, changes: PointShape, evaluate: Evaluate): ModelValue {
+  const { result, row } = origin;
   const { study } = result;
   const point = { ...row.point, ...changes };
   const isSwept = Object.keys(row.point).every((name) => row.point[name] === point[name]);
   if (metric === OFFERED_RATE) return isSwept ? rateOf(row.workload) : offeredAt(study, point)?.mean;
-  for (const { spec, output, probability } of predictorsOf(result, metric)) {
+  for (const { spec, output, probability } of predictorsOf(origin, metric)) {
     const prediction = isSwept ? storedIn(row, spec) : evaluate(spec, point);
     if (prediction?.inapplicable !== null) {
       // A model that applies to no row cannot be evaluated, and the next one takes its place.
@@ -162,7 +171,7 @@ function predictAt(
         return undefined;
       continue;
     }
-    if (prediction.outputs === null) return "unstable";
+    if (prediction.outputs === null) return `unstable: ${prediction.unstable?.replace(/^unstable: /, "")}`;
     if (probability === undefined) return prediction.outputs[output];
     try {
       const plan = isSwept
@@ -187,14 +196,17 @@ export function studyNotes(
   plotted: readonly string[] = [],
 ): string[] {
   const origins = unique(shown.flatMap(({ study }) => study ?? []));
-  const rows = origins.map(({ row }) => row);
-  const settings = origins.map(({ result }) => result.facts.settings);
-  const runs = countRange(rows.map((row) => row.replications));
-  const seeds = unique(settings.map(({ seed }) => seed)).join(", ");
-  const used = origins.flatMap(({ result, row }) =>
+  const rows = unique(origins.map(({ row }) => row));
+  const results = unique(origins.map(({ result }) => result));
+  const drawn = new Set(
+    shown.filter((row) => plotted.some((metric) => row.estimate(metric))).map(({ study }) => study?.row),
+  );
+  const used = origins.flatMap((origin) =>
     metrics.flatMap((metric) => {
-      const model = predictorOf(result, row, metric)?.spec.model;
-      return model ? [{ model, ignored: ignoredBy(row.predictions.find((p) => p.model === model.id)) }] : [];
+      const model = predictorOf(origin, metric)?.spec.model;
+      return model
+        ? [{ model, ignored: ignoredBy(origin.row.predictions.find((p) => p.model === model.id)) }]
+        : [];
     }),
   );
   const limits = unique(used.map(({ model }) => model.title)).flatMap((title) => {
@@ -202,10 +214,11 @@ export function studyNotes(
     return ignored.length === 0 ? [] : [`“${title}” ignores ${ignored.map(parameterTitle).join(", ")}`];
   });
   return [
-    `Error bars show ${Number((100 * settings[0].level).toPrecision(4))}% confidence intervals over ${runs} runs; seed ${seeds}`,
-    ...unsteadyNotes(rows, (row) => plotted.some((metric) => simulatedAt(row, readMeasure("plot", metric)))),
+    ...results.flatMap(downsamplingNotes),
+    ...runNotes(rows, results).map((note) => note.replace(/^± /, "Error bars show ")),
+    ...unsteadyNotes(rows, (row) => drawn.has(row)),
     ...limits,
-    ...faultNotes(rows),
+    ...failureNotes(rows),
     // A paper's readers do not know the defaults of Protolab's functions.
     ...freeResources(rows).map((note) => note.split(", unlike")[0]),
   ];

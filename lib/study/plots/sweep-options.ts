@@ -6,7 +6,7 @@ import { refuseUnknown, show, UsageError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
 import { measureIn } from "../metrics/metrics.ts";
 import { listed } from "./figure-notes.ts";
-import { type FigureWords, type FixedValues, WORD_KEYS } from "./figure-text.ts";
+import { atExample, type FigureWords, type FixedValues, WORD_KEYS } from "./figure-text.ts";
 import {
   checkParameter,
   countValues,
@@ -67,11 +67,25 @@ export interface SweepPlotOptions extends FigureWords {
   readonly transform?: (value: number, point: AnyPoint) => number;
   /** Dimension of the plotted values, if `transform` changes it. */
   readonly yDimension?: Dimension;
+  /**
+   * Also plots points that have no steady state, with a warning that their values depend on the run length.
+   */
+  readonly transient?: boolean;
+}
+
+/** Options of `StudyResult.plot` that name the x axis and at most one metric. */
+export interface PlotOptions
+  extends Omit<
+    SweepPlotOptions,
+    "panels" | "columns" | "model" | "curves" | "along" | "transform" | "yDimension"
+  > {
+  readonly x: string;
+  readonly y?: string;
 }
 
 const KEYS = [
   ...["x", "y", "quantiles", "series", "panels", "columns", "at", "xScale", "yScale", "knees", "target"],
-  ...["models", "model", "curves", "along", "transform", "yDimension"],
+  ...["models", "model", "curves", "along", "transform", "yDimension", "transient"],
 ];
 
 /** The rows, parameters, and metrics of a chart. */
@@ -104,11 +118,21 @@ export function chooseSweep(where: string, source: PlotSource, options: SweepPlo
   const named = (name: string | undefined): string[] =>
     name === undefined ? [] : [checkParameter(where, rows, name)];
   const [panels, given] = [named(options.panels), named(options.series)];
-  const [x = defaultX(where, rows, [...panels, ...given])] = named(options.x);
+  const used = [...panels, ...given];
+  const [x = defaultX(rows, used) ?? defaultX(source.rows, used)] = named(options.x);
+  if (x === undefined) throw new UsageError(`${where} needs a swept parameter for the x axis, got none`);
   const others = varyingIn(rows).filter((name) => name !== x && !panels.includes(name));
   const isDistinct = (series: readonly string[]): boolean =>
     groupRows(rows, [x, ...panels, ...series]).length === rows.length;
-  const first = [...new Set([...others.filter((name) => name === source.series), ...given])];
+  // Two systems may be swept over different ranges of x. Their points are distinct, but must not share a line.
+  const isGrouping = (name: string): boolean =>
+    used.length === 0 &&
+    others.length === 1 &&
+    rows[0].study !== undefined &&
+    countValues(rows, name) <= Math.min(rows.length - 1, SERIES_COLOURS.length);
+  const first = [
+    ...new Set([...others.filter((name) => name === source.series || isGrouping(name)), ...given]),
+  ];
   const more = given.length > 0 ? [] : others.map((name) => [...first, name]);
   const fitsPalette = given.length === 0 && groupRows(rows, others).length <= SERIES_COLOURS.length;
   const series = [first, ...more, ...(fitsPalette ? [[...new Set([...first, ...others])]] : [])].find(
@@ -119,20 +143,18 @@ export function chooseSweep(where: string, source: PlotSource, options: SweepPlo
     throw new UsageError(
       !isDistinct([...first, ...others])
         ? `${where}: several results have the same parameter values; give each result its own name`
-        : `${where}: the chart cannot tell apart points that differ in ${listed(open)}; select values with "at", or use "panels"`,
+        : `${where}: the chart cannot tell apart points that differ in ${listed(open)}; select values with "at", or use "panels"; for example, ${atExample(rows[0].point, open)}`,
     );
   }
   return { rows, x, series, panels, metrics: chooseMetrics(where, source, options) };
 }
 
-function defaultX(where: string, rows: readonly PlotRow[], used: readonly string[]): string {
+function defaultX(rows: readonly PlotRow[], used: readonly string[]): string | undefined {
   const free = varyingIn(rows)
     .filter((name) => !used.includes(name))
     .sort((a, b) => countValues(rows, b) - countValues(rows, a));
   const numeric = free.filter((name) => isNumeric(rows, name));
-  const x = numeric.includes("rate") ? "rate" : (numeric[0] ?? free[0]);
-  if (x === undefined) throw new UsageError(`${where} needs a swept parameter for the x axis, got none`);
-  return x;
+  return numeric.includes("rate") ? "rate" : (numeric[0] ?? free[0]);
 }
 
 function chooseMetrics(where: string, source: PlotSource, options: SweepPlotOptions): PlotMetric[] {
@@ -151,11 +173,4 @@ function chooseMetrics(where: string, source: PlotSource, options: SweepPlotOpti
       `${where}: the metrics on one axis must have the same dimension, got ${metrics[0].key} (${metrics[0].dimension}) and ${odd.key} (${odd.dimension})`,
     );
   return metrics;
-}
-
-/** Returns true if the options ask for more than one metric with its compared models in a single panel. */
-export function isComposite(options: SweepPlotOptions | undefined): options is SweepPlotOptions {
-  if (options === null || typeof options !== "object") return false;
-  const own = ["panels", "columns", "model", "curves", "along", "transform", "yDimension"];
-  return Array.isArray(options.y) || own.some((name) => name in options);
 }

@@ -12,10 +12,19 @@ import {
 } from "../../charts/figures/series-input.ts";
 import { smallMultiples } from "../../charts/figures/small-multiples.ts";
 import { DomainError, UsageError } from "../../core/errors.ts";
+import { hasMeans } from "../diagnosis/state.ts";
 import { type PointShape, type PointValue, pointKey } from "../planning/points.ts";
-import { axisUnit, barNotes, hiddenStarWarnings, markNotes, modelNotes } from "./figure-notes.ts";
-import { parameterTitle, pointLabel, scaleOf, valueLabel } from "./figure-text.ts";
+import {
+  axisUnit,
+  barNotes,
+  hiddenStarWarnings,
+  type ModelLine,
+  markNotes,
+  modelNotes,
+} from "./figure-notes.ts";
+import { parameterSymbol, parameterTitle, pointLabel, scaleOf, valueLabel } from "./figure-text.ts";
 import { curveOf, denseSamples, type Sample } from "./model-curve.ts";
+import { type Rival, rivalsOf, rowsFor } from "./rival-models.ts";
 import {
   groupRows,
   isNumeric,
@@ -23,6 +32,7 @@ import {
   type PlotMetric,
   type PlotRow,
   type PlotSource,
+  parametersOf,
   percentOf,
   selectMeasured,
   textOf,
@@ -44,8 +54,9 @@ interface Context extends SweepChoice {
   readonly options: SweepPlotOptions;
   readonly derived: DerivedAxis | undefined;
   readonly measured: readonly PlotRow[];
-  /** Warnings about the measurements that cannot be drawn. */
-  readonly hidden: readonly string[];
+  /** Warnings about the measurements that cannot be drawn, and about transient values. */
+  readonly warnings: readonly string[];
+  readonly rivals: ReadonlyMap<string, readonly Rival[]>;
   /** The values of a non-numeric x parameter. A point's position is the index of its value. */
   readonly categories: readonly PointValue[] | null;
   readonly xScale: "linear" | "log";
@@ -54,11 +65,15 @@ interface Context extends SweepChoice {
 /** A line of the chart, and the facts that its caption and its axes need. */
 interface Line {
   readonly input: SeriesInput;
+  /** The name of the series in the caption, such as `n = 3`. */
+  readonly label?: string;
   /** The title of the line's model, or of each category's model if they differ in a dot plot. */
   readonly titles?: readonly { readonly title: string; readonly category?: string }[];
   /** The model's values at the swept points. The values between them may diverge. */
   readonly swept: readonly number[];
 }
+
+const TRANSIENT = "the chart includes points without a steady state, whose values depend on the run length";
 
 /** Draws a line chart, one line chart per panel, or a dot plot if the x parameter is not numeric. */
 export function sweepPlot(
@@ -72,13 +87,8 @@ export function sweepPlot(
   const groups = groupRows([...rows, ...context.measured], context.panels);
   const titles = groups.map(([{ point }]) => pointLabel(source, point, context.panels));
   const lines = groups.map((group) => linesOf(context, group));
-  const heights = lines
-    .flat()
-    .flatMap(({ input: { simulated = [], measured = [] }, swept }) => [
-      ...[...simulated, ...measured].map(({ y }) => y),
-      ...swept,
-    ]);
-  if (heights.length === 0)
+  const heights = heightsOf(lines.flat());
+  if (heights.length === 0 && !lines.flat().some(({ input }) => input.model?.length))
     throw new UsageError(`${where}: ${metrics[0].key} must have a value for at least 1 point, got none`);
   const y = {
     name: axisTitle(metrics),
@@ -90,24 +100,26 @@ export function sweepPlot(
   const drawn = panels.flatMap(({ series }) => series);
   const swept = rows.map(({ point }) => point[x] as number);
   const along = axisUnit(xAxis.dimension ?? "one", xScale, drawn, swept);
-  const modelLines = lines.flatMap((own, i) =>
-    own.flatMap(({ input: { series, model = [] }, titles: models = [] }) =>
-      (hasPrediction({ model }) ? models : []).map(({ title, category }) => ({
-        title,
-        label: [category, series, titles[i]].filter(Boolean).join(", "),
-        model,
-      })),
-    ),
-  );
   const notes = [
     ...(source.isMeasured ? [] : markNotes(drawn)),
     ...(derived?.notes?.(context.measured) ?? []),
-    ...modelNotes(modelLines, along),
+    ...modelNotes(
+      lines.flatMap((own, i) => modelLines(own, titles[i])),
+      along,
+    ),
     ...methodNotes(context, drawn),
   ];
   const quantity = source.subject ?? `${options.yLabel ?? y.name} by ${options.xLabel ?? xAxis.name}`;
-  const text = textOf(source, options, { quantity, rows, notes, warnings: context.hidden });
-  const common = { ...text, level: percentOf(source) };
+  const parameters = (rows[0].study ? parametersOf(rows) : varyingIn(source.rows)).filter(
+    (name) => name !== x && !context.series.includes(name),
+  );
+  const text = textOf(source, options, { quantity, rows, notes, parameters, warnings: context.warnings });
+  const heading = legendParameter(context);
+  const common = {
+    ...text,
+    level: percentOf(source),
+    ...(heading && { seriesName: parameterSymbol(heading) }),
+  };
   if (categories !== null) {
     const { series } = panels[0];
     const names = categories.map((value) => valueLabel(source, x, value));
@@ -129,12 +141,37 @@ export function sweepPlot(
   });
 }
 
+/** Returns the values that decide the scale of the y axis. Compared models count only if nothing else does. */
+function heightsOf(lines: readonly Line[]): number[] {
+  const heights = lines.flatMap(({ input: { simulated = [], measured = [] }, titles = [], swept }) => [
+    ...[...simulated, ...measured].map(({ y }) => y),
+    ...(titles.length === 0 ? swept : []),
+  ]);
+  return heights.length > 0 ? heights : lines.flatMap(({ swept }) => swept);
+}
+
+/** Labels the models of one panel for the caption. */
+const modelLines = (lines: readonly Line[], panel: string): ModelLine[] =>
+  lines.flatMap(({ input: { model = [] }, label, titles = [] }) =>
+    (hasPrediction({ model }) ? titles : []).map(({ title, category }) => ({
+      title,
+      label: [category, label, panel].filter(Boolean).join(", "),
+      model,
+    })),
+  );
+
+/** Returns the parameter that heads the legend, if every series is one of its values. */
+const legendParameter = ({ source, series, options }: Context): string | undefined =>
+  source.hasLegendHeading && series.length === 1 && options.curves === undefined ? series[0] : undefined;
+
 /** Describes the runs and the measurements behind the lines that are drawn. */
-function methodNotes({ source, options, rows, metrics, measured }: Context, drawn: SeriesInput[]): string[] {
+function methodNotes(context: Context, drawn: SeriesInput[]): string[] {
+  const { source, options, rows, metrics, measured, rivals } = context;
   const keys = metrics.map(({ key }) => key);
   const modeled = options.models === false || options.model ? [] : keys;
   const stars = measured.flatMap((row) => keys.flatMap((key) => row.estimate(key) ?? []));
-  return barNotes(source.notes(rows, modeled, keys), drawn, stars);
+  const byRival = [...rivals.values()].flat().flatMap((rival) => rowsFor(rival, rows));
+  return barNotes(source.notes([...rows, ...byRival], modeled, keys), drawn, stars);
 }
 
 function contextOf(
@@ -144,7 +181,10 @@ function contextOf(
   derived: DerivedAxis | undefined,
 ): Context {
   const chosen = chooseSweep(where, source, options);
-  const { rows, x, series, panels, metrics } = chosen;
+  const { x, series, panels, metrics } = chosen;
+  const rows = chosen.rows.map(
+    (row): PlotRow => ({ ...row, estimate: (metric) => row.estimate(metric, options.transient) }),
+  );
   const selected = selectMeasured(source, rows, [x, ...series, ...panels], options.at);
   const hasY = (row: PlotRow): boolean => metrics.some(({ key }) => row.estimate(key));
   const hasX = (row: PlotRow): boolean => !derived || derived.simulated(row) !== undefined;
@@ -157,11 +197,16 @@ function contextOf(
       selected.length,
       needed,
     );
-  const hidden = [
+  const warnings = [
     ...warn((row) => !hasY(row), metrics.map(({ title }) => title).join(" or ")),
     ...warn((row) => hasY(row) && !hasX(row), derived?.axis.name ?? x),
+    ...(options.transient && rows.some(({ study }) => study && !hasMeans(study.row.state))
+      ? [TRANSIENT]
+      : []),
   ];
-  const choice = { ...chosen, measured, hidden };
+  // The caller's curves take the place of further models.
+  const rivals = options.models === false || options.model || options.curves ? new Map() : rivalsOf(chosen);
+  const choice = { ...chosen, rows, measured, warnings, rivals };
   const values = [...rows, ...measured].map(({ point }) => point[x]);
   if (values.includes(undefined as never))
     throw new UsageError(`${where}: every result must have the parameter ${x}, got one without it`);
@@ -207,6 +252,11 @@ function valueOrUnstable(evaluate: () => number | null | undefined): ModelValue 
   }
 }
 
+function unstableReason(value: ModelValue): string | null {
+  if (typeof value !== "string" || value === "inapplicable") return null;
+  return value === "unstable" ? "no steady state" : value;
+}
+
 const isSimulated = ({ experiment }: PlotRow): boolean => experiment === undefined;
 
 /** Builds the lines of one panel from its simulated and measured rows. */
@@ -224,7 +274,7 @@ function linesOf(context: Context, rows: readonly PlotRow[]): Line[] {
   return [...own, ...curves];
 }
 
-/** Builds the line of one series and metric. Each experiment after the first gets a separate line. */
+/** Builds the line of one series and metric. Each model and experiment after the first gets a separate line. */
 function metricLines(context: Context, group: readonly PlotRow[], metric: PlotMetric): Line[] {
   const { source, options, metrics } = context;
   const { model, transform = (value: number): number => value } = options;
@@ -239,12 +289,23 @@ function metricLines(context: Context, group: readonly PlotRow[], metric: PlotMe
   const [first, ...further] = [...new Set(group.flatMap(({ experiment }) => experiment ?? []))]
     .map((measuredName) => ({ measuredName, measured: pointsOf(measuredName) }))
     .filter(({ measured }) => measured.length > 0);
-  const series = pointLabel(source, group[0].point, context.series);
+  const [{ point }] = group;
+  const label = pointLabel(source, point, context.series);
+  const heading = legendParameter(context);
+  const series = heading === undefined ? label : valueLabel(source, heading, point[heading]);
   const measure = metricLabel(metric, metrics);
-  const { swept, ...curve } = modelOf(context, group, evaluate);
-  const titles = model === undefined ? modelTitles(context, group, metric) : [];
+  const withModel = (input: SeriesInput, rival?: Rival): Line => {
+    const { swept, ...curve } = modelOf(context, rival ? rowsFor(rival, group) : group, evaluate);
+    const titles = rival ? [rival] : modelTitles(context, group, metric);
+    return { input: { series, ...input, ...curve }, label, titles: model ? [] : titles, swept };
+  };
+  const [primary, ...others] = context.rivals.get(metric.key) ?? [];
   return [
-    { input: { series, measure, simulated: pointsOf(), ...first, ...curve }, titles, swept },
+    withModel(
+      { measure, simulated: pointsOf(), ...first, ...(primary && { modelName: primary.title }) },
+      primary,
+    ),
+    ...others.map((rival) => withModel({ measure: `${measure} ${rival.title}`.trim() }, rival)),
     ...further.map((one) => ({
       input: { series, measure: `${measure} ${one.measuredName}`.trim(), ...one },
       swept: [],
@@ -281,7 +342,16 @@ function estimatePoint(context: Context, row: PlotRow, metric: PlotMetric): Esti
   );
   const runs = isMeasured ? row.study?.row.runRanges?.[metric.key]?.map(convert) : undefined;
   const range = runs && { range: [Math.min(...runs), Math.max(...runs)] as const };
-  return [{ x, y, low: Math.min(...ends), high: Math.max(...ends), ...range }];
+  return [
+    {
+      x,
+      y,
+      low: Math.min(...ends),
+      high: Math.max(...ends),
+      ...range,
+      ...(estimate.note && { note: estimate.note }),
+    },
+  ];
 }
 
 /**
@@ -309,7 +379,7 @@ function modelOf(
     const y = evaluate(...pointAt(at));
     const prediction = {
       outputs: typeof y === "number" ? { y } : null,
-      unstable: y === "unstable" ? "no steady state" : null,
+      unstable: unstableReason(y),
     };
     return y === undefined ? [] : [{ x: at, prediction }];
   };

@@ -61,6 +61,59 @@ test("the default plot draws the whole sweep, or says what it leaves out", async
   );
 });
 
+test("a title changes nothing that is plotted", async () => {
+  for (const result of [grid, servers, await queue.sweep({ rate: [100] }).run(SHORT)]) {
+    const chart = result.plot({ title: "Queues" });
+    assert.deepEqual(chart.data, result.plot().data);
+    assert.match(staticSvg(chart), />Queues</);
+  }
+});
+
+test("a metric gives the same chart as a list that holds only that metric", () => {
+  const [alone, inList] = [grid.plot(LATENCY), grid.plot({ x: "rate", y: ["commitLatency"] })];
+  assert.equal(countPoints(alone), 8);
+  assert.deepEqual([alone.data, alone.caption], [inList.data, inList.caption]);
+  assert.match(alone.caption, /runs of 200 operations after a warm-up of \d+/);
+});
+
+test("panels can show the points without a steady state", () => {
+  const options = { ...LATENCY, panels: "server" };
+  const chart = servers.plot({ ...options, transient: true });
+  assert.deepEqual([servers.plot(options), chart].map(countPoints), [5, 6]);
+  assert.match(staticSvg(chart), /values depend on the run length/);
+  assert.doesNotMatch(chart.caption, /not shown/);
+});
+
+test("systems that are swept over different rates get separate lines", async () => {
+  const result = await queue
+    .zip({ store: ["etcd", "etcd", "tikv", "tikv"], rate: [10, 20, 30, 40] })
+    .run(SHORT);
+  for (const y of ["commitLatency", ["commitLatency"]])
+    assert.deepEqual(tracesNamed(result.plot({ x: "rate", y }), "tikv · simulated")[0].x, [30, 40]);
+});
+
+test("panels show rival models, unless there are too few line styles or the caller gives curves", async () => {
+  const withModels = (count: number) =>
+    Array.from({ length: count }, (_, i) => ({ ...mm1, id: `copy${i}`, title: `Model ${i}` }))
+      .reduce((all, model) => all.compareWith(model, AS_FAST), queue.sweep({ nodes: [3, 5], rate: [10, 20] }))
+      .run(SHORT);
+  const countModels = ({ caption }: Chart): number => caption.split("Lines show the model").length - 1;
+  const [two, nine] = [await withModels(2), await withModels(9)];
+  assert.equal(countModels(two.plot({ ...LATENCY, panels: "nodes" })), 2);
+  assert.equal(countModels(two.plot({ ...LATENCY, curves: { SLO: () => 0.003 } })), 1);
+  assert.equal(countModels(nine.plot(LATENCY)), 1);
+});
+
+test("an error about overlapping points suggests an option that works", () => {
+  for (const draw of [
+    (extra: object) => grid.errorMap({ x: "rate", y: "nodes", ...extra }),
+    (extra: object) => grid.plot({ x: "rate", series: "nodes", ...extra }),
+  ]) {
+    assert.throws(() => draw({}), /for example,? \{ at: \{ store: "(etcd|tikv)" \} \}$/);
+    assert.ok(draw({ at: { store: "etcd" } }).data.length > 0);
+  }
+});
+
 test("the standard plots give each combination of parameters a series", () => {
   const load = grid.latencyThroughputPlot({ y: "commitLatency" });
   assert.equal(tracesNamed(load, "tikv, n = 5 · simulated")[0].x.length, 2);

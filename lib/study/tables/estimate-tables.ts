@@ -298,26 +298,41 @@ export const tableNotes = (result: ResultData): string[] => [
   ...measuredNotes(result.rows),
 ];
 
-/**
- * Returns the notes that a reader needs to interpret the results. If `shown` names a model, omits notes on
- * other models.
- */
-export function notesOf(result: ResultData, shown?: string): string[] {
-  const { rows, facts } = result;
-  const { settings } = facts;
-  const level = levelText(result);
-  const rule = settings.warmUp?.rule === "mser-5" ? "MSER-5" : "fixed";
+/** Describes the runs behind some rows. The rows may come from several studies with the same confidence level. */
+export function runNotes(rows: readonly StudyRow[], results: readonly ResultData[]): string[] {
+  const settings = results.map(({ facts }) => facts.settings);
+  const rules = new Set(settings.map(({ warmUp }) => (warmUp?.rule === "mser-5" ? "MSER-5" : "fixed")));
+  const seeds = new Set(settings.map(({ seed }) => seed));
   const lengths = rows.every((row) => !hasClients(row.workload))
     ? "without clients, each lasting until the events being timed had occurred"
-    : `of ${range(rows.map((row) => row.operations))} operations after a warm-up of ${range(rows.map((row) => row.warmUp))} (${rule})`;
+    : `of ${range(rows.map((row) => row.operations))} operations after a warm-up of ${range(rows.map((row) => row.warmUp))} (${[...rules].join(" or ")})`;
   const notes = [
-    `± ${level} confidence intervals over ${range(rows.map((row) => row.replications))} runs ${lengths}; seed ${settings.seed}`,
+    `± ${levelText(results[0])} confidence intervals over ${range(rows.map((row) => row.replications))} runs ${lengths}; seed ${[...seeds].join(", ")}`,
   ];
   const controlled = rows.filter((row) => row.unadjusted !== undefined).length;
   if (controlled > 0)
     notes.push(
       `Control variates reduce the noise in the mean latencies of ${controlled} of ${rows.length} points; the rows also contain the unadjusted means`,
     );
+  return notes;
+}
+
+/** Returns the notes about lost requests, censored times, and injected faults. */
+export const failureNotes = (rows: readonly StudyRow[]): string[] => [
+  ...(rows.some((row) => row.unanswered + row.refused > 0)
+    ? ["Latencies cover only successful requests"]
+    : []),
+  ...censoringNotes(rows),
+  ...faultNotes(rows),
+];
+
+/**
+ * Returns the notes that a reader needs to interpret the results. If `shown` names a model, omits notes on
+ * other models.
+ */
+export function notesOf(result: ResultData, shown?: string): string[] {
+  const { rows, facts } = result;
+  const notes = runNotes(rows, [result]);
   for (const spec of result.study.compared) {
     const { model, tolerance, map } = spec;
     if (shown !== undefined && shown !== model.id) continue;
@@ -334,9 +349,7 @@ export function notesOf(result: ResultData, shown?: string): string[] {
     const ignored = missing.size === 0 ? "" : `; the model ignores ${[...missing].join(", ")}`;
     notes.push(`${model.id}: tolerance ${stated}${ignored}`);
   }
-  if (rows.some((row) => row.unanswered + row.refused > 0))
-    notes.push("Latencies cover only successful requests");
-  notes.push(...censoringNotes(rows), ...faultNotes(rows), ...unsafeNotes(rows));
+  notes.push(...failureNotes(rows), ...unsafeNotes(rows));
   if (!facts.complete) notes.push(`Stopped early: ${rows.length} of ${facts.points} points finished`);
   return notes;
 }
