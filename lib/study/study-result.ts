@@ -1,10 +1,8 @@
 /** The result of a study: its rows, and methods that turn them into tables, charts, and files. */
 
 import type { Chart } from "../charts/chart.ts";
-import { inspect, RICH_DISPLAY } from "../charts/display-symbols.ts";
 import { UsageError } from "../core/errors.ts";
 import type { Warning } from "../core/warning.ts";
-import { freeResources } from "./diagnosis/free-resources.ts";
 import { type ExportedFiles, type ExportOptions, exportResult } from "./export/result-export.ts";
 import { resultJson } from "./export/result-json.ts";
 import type { MeasureReference } from "./metrics/metrics.ts";
@@ -35,7 +33,7 @@ import {
 import { studySource } from "./plots/study-source.ts";
 import type { PlotOptions, SweepPlotOptions } from "./plots/sweep-options.ts";
 import { type TimelinePlotOptions, timelinePlot } from "./plots/timeline-plot.ts";
-import type { Result } from "./presentation/common.ts";
+import { BaseResult, type Result } from "./presentation/common.ts";
 import { measuredScope } from "./results/measurement-columns.ts";
 import {
   addMeasurements,
@@ -43,7 +41,7 @@ import {
   type MeasurementOptions,
   type MeasurementSource,
 } from "./results/measurements.ts";
-import { sourceOf, withSourceOf } from "./results/origin.ts";
+import { withOrigin, withSourceOf } from "./results/origin.ts";
 import type { RunFacts } from "./results/result-data.ts";
 import type { RowAttribution, StudyRow } from "./results/row.ts";
 import { warningsOf } from "./results/row-warnings.ts";
@@ -56,7 +54,10 @@ import { studyTable, type TableOptions } from "./tables/study-table.ts";
 import { shownAs, type TextTable } from "./tables/text-table.ts";
 
 /** The result of a study: one row per point in sweep order, with methods for tables, charts, and export. */
-export class StudyResult<P extends PointShape = PointShape> implements Result<StudyRow<P>> {
+export class StudyResult<P extends PointShape = PointShape>
+  extends BaseResult
+  implements Result<StudyRow<P>>
+{
   readonly study: Study<P>;
   readonly rows: readonly StudyRow<P>[];
   readonly facts: RunFacts;
@@ -69,10 +70,12 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
     facts: RunFacts,
     measurements: readonly Measurement[] = [],
   ) {
+    super();
     this.measurements = measurements;
     this.study = study;
     this.rows = rows;
     this.facts = facts;
+    withOrigin(this, { name: study.name, facts: { ...facts, seed: facts.settings.seed }, cases: rows });
   }
 
   get complete(): boolean {
@@ -82,29 +85,6 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
   /** The warnings of all rows, each with its point. Tables and charts show them too. */
   get warnings(): readonly Warning[] {
     return warningsOf(this);
-  }
-
-  /** Sentences about costs that the systems leave out, such as CPU time. */
-  get assumptions(): readonly string[] {
-    return freeResources(this.rows);
-  }
-
-  /**
-   * Returns the shell command that reproduces the study.
-   *
-   * @throws UsageError unless the study was created from a `scenario`
-   */
-  toCommand(): string {
-    return sourceOf(this).command();
-  }
-
-  /**
-   * Returns a TypeScript program that reproduces the study.
-   *
-   * @throws UsageError unless the study was created from a `scenario`
-   */
-  toScript(): string {
-    return sourceOf(this).script();
   }
 
   /**
@@ -256,7 +236,7 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
   }
 
   /** Writes the data, charts, an HTML report, and provenance into a folder. */
-  export(folder: string, options: ExportOptions = {}): Promise<ExportedFiles> {
+  override export(folder: string, options: ExportOptions = {}): Promise<ExportedFiles> {
     return exportResult(this, folder, options);
   }
 
@@ -264,16 +244,7 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
    * Returns the rows and settings as plain data. Timestamps are omitted, so the same seed gives identical
    * output.
    */
-  toJSON(): object {
+  override toJSON(): object {
     return resultJson(this);
-  }
-
-  [inspect.custom](): string {
-    return this.table().toString();
-  }
-
-  [RICH_DISPLAY](): Readonly<Record<string, unknown>> {
-    const table = this.table();
-    return { "text/html": table.html(), "text/plain": table.toString() };
   }
 }

@@ -165,6 +165,7 @@ export class Derivation extends BaseResult implements Result<CheckedPoint> {
     return [
       ...assumes.slice(0, -1),
       `The formulas hold for ${settings.join(", ")}, and the protocol's other settings as given.`,
+      ...super.assumptions,
     ];
   }
 

@@ -1,6 +1,6 @@
 /** Checks the `Result` contract for every kind of result. */
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -93,4 +93,27 @@ test("a result lists the resources that cost nothing, and scenario defaults leav
     .run(run);
   assert.match(mixed.assumptions[0], /^link bandwidth and payloads are free at some points/);
   assert.deepEqual((await queue.run(run)).assumptions, []);
+});
+
+test("notes on input files reach the assumptions and the JSON, and appear once in a sweep's table", async () => {
+  const [times, rtt] = [join(folder, "times.csv"), join(folder, "rtt.csv")];
+  writeFileSync(times, `latency_ms,status\n${"1,200\n2,200\n".repeat(100)}1,500\n`);
+  writeFileSync(rtt, ",a,b,c\na,0,10,20\nb,10,0,30\nc,20,30,0\n");
+  const sweep = await study(
+    scenario("raft", { ...SHORT, fsync: times, rttMatrix: rtt, place: "a=1,b=1,c=1", rate: 50 }),
+  ).run({
+    ...RUN,
+    maxRuns: 5,
+  });
+  const derived = await study(scenario("station", { serviceTime: times, rate: 50 })).derive(RUN);
+  for (const [result, note] of [
+    [sweep, "1 of 201 requests"],
+    [sweep, "Network file: "],
+    [derived, "1 of 201 requests"],
+  ] as const) {
+    const sentence = result.assumptions.find((one) => one.includes(note));
+    assert.ok(sentence, note);
+    assert.ok(JSON.parse(JSON.stringify(result)).assumptions.includes(sentence));
+    if (result === sweep) assert.equal(sweep.table().notes.filter((one) => one === sentence).length, 1);
+  }
 });

@@ -6,7 +6,7 @@ import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import { dotsFigure } from "../../charts/figures/dots.ts";
 import { DomainError, refuseUnknown } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
-import { measuredNotes } from "../../input/file-notes.ts";
+import { measuredNotes, networkNotes } from "../../input/file-notes.ts";
 import { freeResources } from "../diagnosis/free-resources.ts";
 import { warningMessages } from "../diagnosis/warning-text.ts";
 import type { ExportedFiles } from "../export/result-export.ts";
@@ -53,9 +53,15 @@ export abstract class BaseResult {
   abstract table(): TextTable;
   abstract plot(): Chart;
 
+  /** Sentences about costs that the systems leave out, such as CPU time, and about how files were read. */
   get assumptions(): readonly string[] {
     const { added = [], cases } = originOf(this);
-    return [...added, ...freeResources(cases), ...measuredNotes(cases)];
+    return [
+      ...added,
+      ...freeResources(cases),
+      ...networkNotes(cases).map((note) => `Network file: ${note}`),
+      ...measuredNotes(cases),
+    ];
   }
 
   export(folder: string, options: RowExportOptions = {}): Promise<ExportedFiles> {

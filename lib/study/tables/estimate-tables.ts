@@ -6,7 +6,6 @@ import { extent } from "../../charts/ticks.ts";
 import { UsageError } from "../../core/errors.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { type Dimension, formatQuantity } from "../../core/units.ts";
-import { measuredNotes, networkNotes } from "../../input/file-notes.ts";
 import { neverName, readMomentName, timeName } from "../../simulation/recovery-metric-names.ts";
 import { PARTS } from "../../simulation/timed/tracer.ts";
 import type { Interval } from "../../statistics/interval.ts";
@@ -294,8 +293,6 @@ export const tableNotes = (result: ResultData): string[] => [
   ...measurementNotes(result),
   ...warningSentences(warningsOf(result)),
   ...result.assumptions,
-  ...networkNotes(result.rows).map((note) => `Network file: ${note}`),
-  ...measuredNotes(result.rows),
 ];
 
 /** Describes the runs behind some rows. The rows may come from several studies with the same confidence level. */
