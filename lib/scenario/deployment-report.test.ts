@@ -6,9 +6,10 @@ import { readGraph } from "../core/services/read-graph.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { isolatedEndpoints } from "../protocols/services/service-blocking.ts";
 import { samplingError } from "../protocols/services/trace-sampling.ts";
+import type { SimulateOutcome } from "../study/experiments/single-system.ts";
 import { readSimulateInput } from "./input.ts";
 import { simulateText } from "./simulation/report.ts";
-import { type SimulateOutcome, simulateOnce } from "./simulation/simulate.ts";
+import { simulateOnce } from "./simulation/simulate.ts";
 
 const fixed = (ms: number): StepInput => ({ work: { ms: [ms] } });
 

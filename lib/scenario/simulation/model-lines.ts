@@ -7,11 +7,11 @@ import { formatQuantity } from "../../core/units.ts";
 import { serviceCapacity, whyUnmodeled } from "../../models/services/service-capacity.ts";
 import { type Comparison, ignoredBy } from "../../study/comparison/comparison.ts";
 import { percent } from "../../study/diagnosis/state.ts";
+import type { SimulateOutcome } from "../../study/experiments/single-system.ts";
 import { signedPercent } from "../../study/tables/text-table.ts";
 import { capacityCaveat } from "../capacity-caveat.ts";
 import { DEFAULT_TOLERANCE, MAX_NODES } from "../default-models.ts";
 import type { SimulateInput } from "../input.ts";
-import type { SimulateOutcome } from "./simulate.ts";
 
 /**
  * Formats the model's predictions and their errors as lines of text. Returns no lines if no model applies to

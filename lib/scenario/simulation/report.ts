@@ -13,12 +13,12 @@ import { mayLimit } from "../../study/diagnosis/resources.ts";
 import { percentSpan } from "../../study/diagnosis/span-text.ts";
 import { warningSentences } from "../../study/diagnosis/warning-text.ts";
 import { isRequestLoss } from "../../study/estimation/requests.ts";
+import type { ShownMeasure, SimulateOutcome } from "../../study/experiments/single-system.ts";
 import { GENERAL_NAMES, isCountedShare } from "../../study/metrics/metrics.ts";
 import { placementText } from "../../study/sizing/zones.ts";
 import { columnUnit, headed, intervalText, plusMinus } from "../../study/tables/text-table.ts";
 import type { SimulateInput } from "../input.ts";
 import { capacityLines, modelLines } from "./model-lines.ts";
-import type { ShownMeasure, SimulateOutcome } from "./simulate.ts";
 
 /** Describes the resources included in the cost. Returns null for a system without prices. */
 function billingOf(system: SystemSpec, measures: readonly ShownMeasure[]): string | null {
