@@ -3,6 +3,7 @@ import type { Chart } from "../charts/chart.ts";
 import { refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import type { PointShape } from "./planning/points.ts";
+import { specialSource } from "./plots/experiment-source.ts";
 import {
   type BreakdownPlotOptions,
   breakdownPlot,
@@ -10,7 +11,6 @@ import {
   cdfPlot,
 } from "./plots/replayed-plots.ts";
 import type { PlotSource } from "./plots/source.ts";
-import { specialSource } from "./plots/special-source.ts";
 import {
   type LatencyThroughputOptions,
   latencyThroughputPlot,

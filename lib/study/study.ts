@@ -79,7 +79,7 @@ import {
   defaultMetricsWithoutWorkload,
   defaultMetricsWithWorkload,
   withClientLatencies,
-} from "./sweep/default-measures.ts";
+} from "./sweep/default-metrics.ts";
 import { type Planned, planSweep } from "./sweep/plan-sweep.ts";
 import { runPlans } from "./sweep/schedule.ts";
 import type { CrossoverOptions } from "./validity/crossover.ts";

@@ -12,7 +12,7 @@ import type { SimulateInput } from "../../scenario/input.ts";
 import { readSystem } from "../../scenario/systems.ts";
 import type { ComparableModel } from "../../study/comparison/comparison.ts";
 import { measureTitle } from "../../study/metrics/metrics.ts";
-import { defaultMetricsWithoutWorkload } from "../../study/sweep/default-measures.ts";
+import { defaultMetricsWithoutWorkload } from "../../study/sweep/default-metrics.ts";
 import { productKnobs, protocolKnobs, sharedKnobs } from "./derived-knobs.ts";
 import { capitalized, choiceKnob, type ExploredModel, type ExploredSystem, type Knob } from "./knobs.ts";
 import { PRESETS, type Preset } from "./presets.ts";
