@@ -6,7 +6,7 @@ import { workload } from "../core/spec/workloads.ts";
 import { campaign } from "../fuzzing/campaign.ts";
 import type { Operation } from "../simulation/protocol.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
-import { measureTitle } from "../study/metrics/metrics.ts";
+import { metricTitle } from "../study/metrics/metrics.ts";
 import { study } from "../study/study.ts";
 import { ServiceStation } from "./balancing/service-station.ts";
 import { defineProtocol } from "./define-protocol.ts";
@@ -116,5 +116,5 @@ test("a user-defined protocol can embed a service station and set its own latenc
   const { rows } = await one.run({ seed: 1, operations: 1, progress: false });
   assert.equal(rows[0].state, "steady");
   assert.deepEqual([rows[0].measures.commitLatency?.mean, rows[0].operations, rows[0].warmUp], [2, 1, 0]);
-  assert.equal(measureTitle("commitLatency", ["jobs"]), "job time");
+  assert.equal(metricTitle("commitLatency", ["jobs"]), "job time");
 });

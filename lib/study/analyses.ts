@@ -139,12 +139,12 @@ export class StudyAnalyses {
   }
 
   /** Runs a search over at most `most` parameters. */
-  private async search<Options extends SearchOptions, Answer extends object>(
+  private async search<Options extends SearchOptions, Result extends object>(
     method: "whereItHolds" | "crossover",
     options: Options,
     most: 1 | 2,
-    find: (from: Searched, spans: readonly Span[], options: Options) => Promise<Answer>,
-  ): Promise<Answer> {
+    find: (from: Searched, spans: readonly Span[], options: Options) => Promise<Result>,
+  ): Promise<Result> {
     const { readSpans } = await import("./validity/axis.ts");
     const { study, presets } = this;
     const spans = readSpans(method, options?.over, most);
@@ -161,11 +161,11 @@ export class StudyAnalyses {
     return this.runWithPresets({ method, options, factors }, first, (all: Options) => find(from, spans, all));
   }
 
-  private async runWithPresets<Options, Answer extends object>(
+  private async runWithPresets<Options, Result extends object>(
     question: StudyQuestion,
     point: PointShape,
-    run: (options: Options) => Promise<Answer>,
-  ): Promise<Answer> {
+    run: (options: Options) => Promise<Result>,
+  ): Promise<Result> {
     const { presets, study } = this;
     if (presets === undefined) return run(question.options as Options);
     const unprintable = study.compared.length > 0 ? "compareWith" : undefined;

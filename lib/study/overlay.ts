@@ -3,7 +3,7 @@ import type { Chart } from "../charts/chart.ts";
 import { refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import type { PointShape } from "./planning/points.ts";
-import { specialSource } from "./plots/experiment-source.ts";
+import { experimentSource } from "./plots/experiment-source.ts";
 import {
   type BreakdownPlotOptions,
   breakdownPlot,
@@ -150,7 +150,8 @@ function sourceOf(entry: OverlayEntry): PlotSource {
   if (result instanceof StudyResult) return studySource(result);
   if (result instanceof Promise)
     throw new UsageError(`${WHERE} needs finished results, got a promise; add await`);
-  const source = typeof result === "object" && result !== null ? specialSource(result as Result) : undefined;
+  const source =
+    typeof result === "object" && result !== null ? experimentSource(result as Result) : undefined;
   if (source === undefined)
     throw new UsageError(
       `${WHERE}: each result must come from a study, elections, availability, storage, or queues, got ${show(result)}`,

@@ -14,7 +14,7 @@ import { type Dimension, SI_UNIT } from "../core/units.ts";
 import { kindOfFile } from "../input/file-text.ts";
 import type { Tolerance } from "../statistics/verdict.ts";
 import type { ComparableModel } from "./comparison/comparison.ts";
-import { readMeasure } from "./metrics/metrics.ts";
+import { readMetric } from "./metrics/metrics.ts";
 import type { RunSettings } from "./planning/options.ts";
 import { readWarmUpText } from "./planning/plan.ts";
 import { checkedMeasurement, type Measurement } from "./results/measurements.ts";
@@ -92,7 +92,7 @@ export function readStoredResult(path: string): StudyResult {
   const folder = dirname(path);
   checkColumns(join(folder, "columns.json"));
   const { workers, started, ended } = provenanceOf(folder);
-  const measures = stored.settings.measures.map((text) => readMeasure(path, text));
+  const measures = stored.settings.measures.map((text) => readMetric(path, text));
   // Files from earlier versions lack the diagnosis fields.
   const rows = stored.rows.map((row) => ({
     ...row,

@@ -46,8 +46,8 @@ import type { RunFacts } from "./results/result-data.ts";
 import type { RowAttribution, StudyRow } from "./results/row.ts";
 import { warningsOf } from "./results/row-warnings.ts";
 import type { Study } from "./study.ts";
-import { type KneeRequest, type KneeRow, kneesOf } from "./sweep/capacity.ts";
-import { kneeTable } from "./sweep/capacity-table.ts";
+import { capacitiesOf, type KneeRequest, type KneeRow } from "./sweep/capacity.ts";
+import { capacityTable } from "./sweep/capacity-table.ts";
 import { PointResult } from "./sweep/replay.ts";
 import { attributionTable, comparisonTable } from "./tables/estimate-tables.ts";
 import { studyTable, type TableOptions } from "./tables/study-table.ts";
@@ -220,19 +220,19 @@ export class StudyResult<P extends PointShape = PointShape>
    * predicted limit for each combination of the other parameters.
    */
   capacity(request: KneeRequest<P>): KneeRow[] {
-    const knees = kneesOf(this, request as KneeRequest, "capacity");
-    return shownAs(knees, () => kneeTable(this, knees));
+    const limits = capacitiesOf(this, request as KneeRequest, "capacity");
+    return shownAs(limits, () => capacityTable(this, limits));
   }
 
   /** Alias of `capacity`. */
   knee(request: KneeRequest<P>): KneeRow[] {
-    const knees = kneesOf(this, request as KneeRequest);
-    return shownAs(knees, () => kneeTable(this, knees));
+    const limits = capacitiesOf(this, request as KneeRequest);
+    return shownAs(limits, () => capacityTable(this, limits));
   }
 
   /** Returns the result of `capacity` as a table. */
   kneeTable(request: KneeRequest<P>): TextTable {
-    return kneeTable(this, this.knee(request));
+    return capacityTable(this, this.knee(request));
   }
 
   /** Writes the data, charts, an HTML report, and provenance into a folder. */

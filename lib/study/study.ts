@@ -345,7 +345,7 @@ export class Study<P extends PointShape = NumericPoint> {
     const part = partOf(options);
     const on = readOn("study", options);
     checkGridSize(this.parts.factors, settings);
-    const baseMetrics = settings.measures ?? this.defaultMeasures();
+    const baseMetrics = settings.measures ?? this.defaultMetrics();
     const references = [...baseMetrics, ...this.compared.flatMap((spec) => spec.map.map((m) => m.reference))];
     const quantiles = quantilesWith(settings, references);
     const known = { settings: { ...settings, quantiles }, started };
@@ -414,17 +414,17 @@ export class Study<P extends PointShape = NumericPoint> {
    * @throws UsageError for unknown metrics and options; DomainError for invalid values
    */
   size(ranges: Readonly<Record<string, Range | string>>, options: SizingOptions): Promise<SizingAnswer> {
-    return this.questions.size("size", ranges, options);
+    return this.analyses.size("size", ranges, options);
   }
 
   /** Alias of `size`. */
   smallest(range: Readonly<Record<string, Range>>, options: SizingOptions): Promise<SizingAnswer> {
-    return this.questions.size("study: smallest", range, options);
+    return this.analyses.size("study: smallest", range, options);
   }
 
   /** Alias of `size`. */
   cheapest(ranges: Readonly<Record<string, Range>>, options: SizingOptions): Promise<SizingAnswer> {
-    return this.questions.size("study: cheapest", ranges, options);
+    return this.analyses.size("study: cheapest", ranges, options);
   }
 
   /**
@@ -438,7 +438,7 @@ export class Study<P extends PointShape = NumericPoint> {
     ranges: Readonly<Record<string, UncertainRange>>,
     options: SensitivityOptions,
   ): Promise<SensitivityAnswer> {
-    return this.questions.sensitivity(ranges, options);
+    return this.analyses.sensitivity(ranges, options);
   }
 
   /**
@@ -448,7 +448,7 @@ export class Study<P extends PointShape = NumericPoint> {
    * @throws UsageError for fewer than two designs, or for designs with different workloads
    */
   difference(designs: Readonly<Record<string, P>>, options: DifferenceOptions): Promise<DesignComparison> {
-    return this.questions.difference(designs, options);
+    return this.analyses.difference(designs, options);
   }
 
   /**
@@ -457,7 +457,7 @@ export class Study<P extends PointShape = NumericPoint> {
    * @throws UsageError if the study has more than one point, and any error that `simulateDay` throws
    */
   day(options: Omit<DayOptions, "system" | "workload">): Promise<DayAnswer> {
-    return this.questions.day(options);
+    return this.analyses.day(options);
   }
 
   /**
@@ -466,7 +466,7 @@ export class Study<P extends PointShape = NumericPoint> {
    * @throws UsageError for unknown options, or if no single model is given; DomainError for invalid ranges
    */
   whereItHolds(options: ValidityOptions): Promise<ValidityResult> {
-    return this.questions.whereItHolds(options);
+    return this.analyses.whereItHolds(options);
   }
 
   /**
@@ -475,7 +475,7 @@ export class Study<P extends PointShape = NumericPoint> {
    * @throws UsageError unless the study sweeps two systems with the same workload and one model each
    */
   crossover(options: CrossoverOptions): Promise<CrossoverResult> {
-    return this.questions.crossover(options);
+    return this.analyses.crossover(options);
   }
 
   /**
@@ -485,10 +485,10 @@ export class Study<P extends PointShape = NumericPoint> {
    * @throws DomainError if the system has no clients, or if its requests get no reply
    */
   derive(options: DeriveOptions = {}): Promise<Derivation> {
-    return this.questions.derive(options);
+    return this.analyses.derive(options);
   }
 
-  private get questions(): StudyAnalyses {
+  private get analyses(): StudyAnalyses {
     return new StudyAnalyses(this as never, this.definition.presets, this.parts.factors);
   }
 
@@ -513,7 +513,7 @@ export class Study<P extends PointShape = NumericPoint> {
     }
   }
 
-  private defaultMeasures(): MeasureReference[] {
+  private defaultMetrics(): MeasureReference[] {
     if (this.definition.workload === undefined && this.compared.length === 0) {
       const [point] = this.points();
       const own = point === undefined ? [] : defaultMetricsWithoutWorkload(this.systemAt(point).protocol);

@@ -11,7 +11,7 @@ import { defaultModels } from "../../scenario/default-models.ts";
 import type { SimulateInput } from "../../scenario/input.ts";
 import { readSystem } from "../../scenario/systems.ts";
 import type { ComparableModel } from "../../study/comparison/comparison.ts";
-import { measureTitle } from "../../study/metrics/metrics.ts";
+import { metricTitle } from "../../study/metrics/metrics.ts";
 import { defaultMetricsWithoutWorkload } from "../../study/sweep/default-metrics.ts";
 import { productKnobs, protocolKnobs, sharedKnobs } from "./derived-knobs.ts";
 import { capitalized, choiceKnob, type ExploredModel, type ExploredSystem, type Knob } from "./knobs.ts";
@@ -90,7 +90,7 @@ export function describeSystem(id: string): ExploredSystem {
     ...own.map((knob, i): Knob => (i < MAX_UNFOLDED ? knob : { ...knob, folded: true })),
   ];
   const title = product?.title ?? protocol.title.replace(/:.*/, "");
-  const measure = measureTitle("commitLatency", [protocol.name]);
+  const measure = metricTitle("commitLatency", [protocol.name]);
   const { main: _, hasMore: __, ...stated } = preset ?? {};
   return {
     id,

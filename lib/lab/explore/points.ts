@@ -1,5 +1,5 @@
 /** Simulates the points of Explore's main chart, one at a time. */
-import { measureInfo } from "../../study/metrics/metrics.ts";
+import { metricInfo } from "../../study/metrics/metrics.ts";
 import type { RunOptions } from "../../study/planning/options.ts";
 import type { Answer, ExploredPoint } from "../messages.ts";
 import { TOLERANCE } from "./knobs.ts";
@@ -34,7 +34,7 @@ async function pointAt(
     variant,
     x,
     isPreview,
-    dimension: measureInfo(name, [explored.system.protocol]).dimension,
+    dimension: metricInfo(name, [explored.system.protocol]).dimension,
     simulated: hasValue ? { mean: value.mean, low: value.low, high: value.high } : null,
     model: prediction,
     error,

@@ -13,7 +13,7 @@ import { mayLimit } from "../../study/diagnosis/resources.ts";
 import { percentSpan } from "../../study/diagnosis/span-text.ts";
 import { warningSentences } from "../../study/diagnosis/warning-text.ts";
 import { isRequestLoss } from "../../study/estimation/requests.ts";
-import type { ShownMeasure, SimulateOutcome } from "../../study/experiments/single-system.ts";
+import type { ShownMetric, SimulateOutcome } from "../../study/experiments/single-system.ts";
 import { GENERAL_NAMES, isCountedShare } from "../../study/metrics/metrics.ts";
 import { placementText } from "../../study/sizing/zones.ts";
 import { columnUnit, headed, intervalText, plusMinus } from "../../study/tables/text-table.ts";
@@ -21,7 +21,7 @@ import type { SimulateInput } from "../input.ts";
 import { capacityLines, modelLines } from "./model-lines.ts";
 
 /** Describes the resources included in the cost. Returns null for a system without prices. */
-function billingOf(system: SystemSpec, measures: readonly ShownMeasure[]): string | null {
+function billingOf(system: SystemSpec, measures: readonly ShownMetric[]): string | null {
   return billingSentence(system, measures.find(({ name }) => name === "serversInUse")?.estimate.mean);
 }
 
@@ -67,7 +67,7 @@ export function simulateJson(input: SimulateInput, outcome: SimulateOutcome): ob
 }
 
 /** Returns the field `endpoints`, which maps each endpoint of a deployment to its latency. */
-function endpointsJson(measures: readonly ShownMeasure[]): object {
+function endpointsJson(measures: readonly ShownMetric[]): object {
   const endpoints = measures.flatMap((measure) => {
     const endpoint = endpointOfMeasure(measure.name);
     return endpoint === undefined ? [] : [[endpoint, measureJson(measure)]];
@@ -75,7 +75,7 @@ function endpointsJson(measures: readonly ShownMeasure[]): object {
   return endpoints.length === 0 ? {} : { endpoints: Object.fromEntries(endpoints) };
 }
 
-function measureJson({ unit, estimate, quantiles }: ShownMeasure): object {
+function measureJson({ unit, estimate, quantiles }: ShownMetric): object {
   return { unit, ...estimate, quantiles };
 }
 
@@ -205,7 +205,7 @@ function unadjustedLines({ unadjusted, measures }: SimulateOutcome): string[] {
  * Formats the table of metrics. Hides the latencies of an unstable system, which grow with the length of the
  * run.
  */
-function measureLines(measures: readonly ShownMeasure[], protocol: string, isUnstable: boolean): string[] {
+function measureLines(measures: readonly ShownMetric[], protocol: string, isUnstable: boolean): string[] {
   const labels = [...new Set(measures.flatMap((measure) => Object.keys(measure.quantiles)))];
   // Hide general metrics that are zero, such as the utilization of an idle disk. Keep the protocol's own
   // metrics, because a value such as zero stale reads is informative.

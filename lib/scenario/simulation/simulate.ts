@@ -12,17 +12,17 @@ import type { RequestCounts } from "../../study/estimation/requests.ts";
 import { runDecisions } from "../../study/experiments/decisions.ts";
 import {
   directly,
-  type ShownMeasure,
+  type ShownMetric,
   type SimulateOptions,
   type SimulateOutcome,
   UNSWEPT_KEY,
 } from "../../study/experiments/single-system.ts";
 import {
-  deploymentMeasures,
+  deploymentMetrics,
   LATENCIES,
-  measureInfo,
-  measureNames,
-  measureTitle,
+  metricInfo,
+  metricNames,
+  metricTitle,
   momentsAmong,
 } from "../../study/metrics/metrics.ts";
 import type { IdlePart } from "../../study/planning/idle-machines.ts";
@@ -142,12 +142,12 @@ function measuresOf(
   row: StudyRow,
   protocol: string,
   requested: readonly { readonly measure: string }[],
-): ShownMeasure[] {
-  const named = deploymentMeasures(row.system);
+): ShownMetric[] {
+  const named = deploymentMetrics(row.system);
   const names = [
     ...requested.map(({ measure }) => measure),
     ...named,
-    ...measureNames(),
+    ...metricNames(),
     ...Object.keys(row.measures),
   ];
   const endpoints = named.filter((name) => endpointOfMeasure(name) !== undefined);
@@ -156,8 +156,8 @@ function measuresOf(
   return [...new Set(names)].flatMap((name) => {
     const estimate = row.measures[name] ?? row.transient?.[name as keyof typeof LATENCIES] ?? null;
     if (estimate === null) return [];
-    const { dimension } = measureInfo(name, [protocol]);
-    const title = measureTitle(name, [protocol]);
+    const { dimension } = metricInfo(name, [protocol]);
+    const title = metricTitle(name, [protocol]);
     const { quantiles, ...interval } = estimate;
     const shown = { name, title, dimension, unit: SI_UNIT[dimension], estimate: interval, quantiles };
     return [isolated.includes(name) ? { ...shown, isIsolated: true as const } : shown];

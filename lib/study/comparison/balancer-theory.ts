@@ -164,8 +164,8 @@ export const balancerTheory: ComparableModel & {
     const formula = Object.hasOwn(POLICY_MODELS, policy) ? POLICY_MODELS[policy] : undefined;
     if (formula === undefined)
       reject(`policy must be one that has a model (${Object.keys(POLICY_MODELS).join(", ")})`, policy);
-    const answer = formula(load);
-    if (!answer.stable) return answer;
-    return { stable: true, outputs: { commitLatency: answer.outputs.responseTime + load.roundTrip } };
+    const evaluation = formula(load);
+    if (!evaluation.stable) return evaluation;
+    return { stable: true, outputs: { commitLatency: evaluation.outputs.responseTime + load.roundTrip } };
   },
 };

@@ -17,7 +17,7 @@ import {
   GENERAL_NAMES,
   LATENCY_NAMES,
   type MeasureReference,
-  readMeasure,
+  readMetric,
   referenceText,
 } from "../metrics/metrics.ts";
 import { built, type PointPlan } from "../planning/plan.ts";
@@ -182,7 +182,7 @@ function readMap(
     if (!outputs.includes(predicted.output))
       throw unknownName(where, "output", String(predicted.output), outputs);
     checkTolerance(predicted.tolerance);
-    return { reference: readMeasure(where, measure), ...predicted };
+    return { reference: readMetric(where, measure), ...predicted };
   });
 }
 

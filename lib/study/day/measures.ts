@@ -6,7 +6,7 @@ import type { OwnMeasure, TalliedMeasure } from "../../simulation/custom-metrics
 import { measuresUnder, serviceReplicas } from "../../simulation/deployment.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { type Bill, billOf, isAutoscaled } from "../costs/run-cost.ts";
-import { measureInfo, measureTitle } from "../metrics/metrics.ts";
+import { metricInfo, metricTitle } from "../metrics/metrics.ts";
 import { DAY_LEVEL, type DayEstimator, type Metric } from "./estimates.ts";
 import type { DayRun } from "./run.ts";
 import type { Totals } from "./totals.ts";
@@ -61,7 +61,7 @@ export const withoutBiasedBounds = (
 export function measuresOf(input: MeasureInput, bias: Bias): DayMeasures {
   const { estimator, system, pieceLength, within } = input;
   const found: DayMeasures = {};
-  const title = measureTitle("clientLatency", [system.protocol]);
+  const title = metricTitle("clientLatency", [system.protocol]);
   if (estimator.day.get("answered") > 0) {
     found["clientLatency"] = {
       title,
@@ -117,7 +117,7 @@ function ownMeasures(
   for (const [name, measure] of Object.entries(
     measuresUnder(protocolNamed(system.protocol), system.settings),
   )) {
-    const { dimension, title } = measureInfo(name, [system.protocol]);
+    const { dimension, title } = metricInfo(name, [system.protocol]);
     if (runs.every(({ clocks }) => name in clocks)) {
       found[name] = {
         title,

@@ -5,22 +5,22 @@ import { columnUnit, headed } from "../tables/text-table.ts";
 import { boundedText, type DayAnswer, type DayPartAnswer } from "./result.ts";
 import { clockText, countText } from "./warnings.ts";
 
-export function dayJson(protocol: string, answer: DayAnswer): object {
-  const shown = Object.entries(answer.measures).map(([name, { dimension, ...rest }]) => [
+export function dayJson(protocol: string, result: DayAnswer): object {
+  const shown = Object.entries(result.measures).map(([name, { dimension, ...rest }]) => [
     name,
     { unit: SI_UNIT[dimension], ...rest },
   ]);
-  return { protocol, ...answer.toJSON(), measures: Object.fromEntries(shown) };
+  return { protocol, ...result.toJSON(), measures: Object.fromEntries(shown) };
 }
 
-export function dayLines(protocol: string, answer: DayAnswer): string[] {
-  const { requests, length, simulated, pieceLength, runs, isFull, parts, seed } = answer;
+export function dayLines(protocol: string, result: DayAnswer): string[] {
+  const { requests, length, simulated, pieceLength, runs, isFull, parts, seed } = result;
   const pieces = parts.reduce((sum, part) => sum + part.simulated, 0);
   const all = parts.reduce((sum, part) => sum + part.pieces, 0);
   const covered = isFull
     ? "the whole day"
     : `${pieces} of ${all} pieces of ${significant(pieceLength / 60, 2)} min`;
-  const { cells, notes } = answer.table();
+  const { cells, notes } = result.table();
   return [
     `${protocol}: ${countText(requests)} requests in ${significant(length / 3600, 3)} h`,
     `${covered} simulated in ${runs} runs, with ${countText(simulated)} requests; seed ${seed}`,

@@ -168,18 +168,18 @@ function plotOf({ timeline, warnings, runs, isFull, seed }: DayData, options: Fi
 }
 
 /** Builds a `DayAnswer` by adding the summary and the display methods to the data. */
-export function buildDayAnswer(data: DayData): DayAnswer {
+export function buildDayResult(data: DayData): DayAnswer {
   const summary = summaryOf(data);
-  const shown = () => withTable(summaryOf({ ...data, warnings: [] }), tableOf(answer));
+  const shown = () => withTable(summaryOf({ ...data, warnings: [] }), tableOf(result));
   const members = {
     rows: data.timeline,
     warnings: data.warnings,
-    table: () => tableOf(answer),
+    table: () => tableOf(result),
     plot: (options: FigureWords = {}) => plotOf(data, options),
     toString: () => summary,
     [inspect.custom]: () => shown().text,
     [RICH_DISPLAY]: () => ({ "text/html": shown().html, "text/plain": shown().text }),
   };
-  const answer = asResult({ ...data, summary }, members) as DayAnswer;
-  return answer;
+  const result = asResult({ ...data, summary }, members) as DayAnswer;
+  return result;
 }

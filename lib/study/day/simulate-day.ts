@@ -31,7 +31,7 @@ import { type Bias, meanLatency, measuresOf, withoutBiasedBounds } from "./measu
 import { type DayPiece, requestsOf } from "./parts.ts";
 import { type DayPlan, DEFAULT_RUNS, MIN_BUDGET, planDay } from "./plan.ts";
 import type { Probed } from "./probe.ts";
-import { buildDayAnswer, type DayAnswer, type DayPartAnswer, type DayPoint } from "./result.ts";
+import { buildDayResult, type DayAnswer, type DayPartAnswer, type DayPoint } from "./result.ts";
 import type { DayRun, DayTask } from "./run.ts";
 import { type DayOptions, type DaySetup, setupOf } from "./setup.ts";
 import { sizeOfProbe, sizeOfRuns } from "./size.ts";
@@ -262,7 +262,7 @@ function resultOf(
       lostShare: requests === 0 ? 0 : 1 - answered / requests,
     }),
   );
-  return buildDayAnswer({
+  return buildDayResult({
     requests: day.whole,
     length: day.length,
     simulated,
@@ -270,7 +270,7 @@ function resultOf(
     runs: runs.length,
     isFull,
     measures,
-    parts: setup.parts.map((_, part) => partAnswer(setup, part, { runs, layout, bias })),
+    parts: setup.parts.map((_, part) => partResult(setup, part, { runs, layout, bias })),
     timeline,
     warnings: [
       ...capacityWarnings(pieces, day, bottleneck),
@@ -299,7 +299,7 @@ function summedByPiece(tallies: readonly PieceTally[]): PieceTally[] {
   return [...sums.values()].sort((a, b) => a.index - b.index);
 }
 
-function partAnswer(
+function partResult(
   { parts, day }: DaySetup,
   part: number,
   { runs, layout, bias }: { readonly runs: readonly DayRun[]; readonly layout: Layout; readonly bias: Bias },

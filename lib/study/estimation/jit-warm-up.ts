@@ -16,16 +16,19 @@ const OPERATIONS = 50;
  */
 const MAX_EVENTS = 20_000;
 
-const rehearsed = new Set<string>();
+const warmedUp = new Set<string>();
 
 /**
  * Warms up the JIT compiler for the task's protocol, once per thread.
  * @param run executes one run, whose result is discarded
  */
-export function rehearse(task: ReplicationTask, run: (task: ReplicationTask, seed: number) => unknown): void {
+export function warmUpJit(
+  task: ReplicationTask,
+  run: (task: ReplicationTask, seed: number) => unknown,
+): void {
   const { protocol } = task.system;
-  if (rehearsed.has(protocol)) return;
-  rehearsed.add(protocol);
+  if (warmedUp.has(protocol)) return;
+  warmedUp.add(protocol);
   const operations = Math.min(task.operations, OPERATIONS);
   const maxEvents = Math.min(task.maxEvents, MAX_EVENTS);
   withEagerFeedback(() => {

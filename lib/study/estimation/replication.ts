@@ -27,13 +27,13 @@ import { cleared, LatencyHistogram } from "../../statistics/histogram.ts";
 import { Moments } from "../../statistics/moments.ts";
 import { costsOf } from "../costs/run-cost.ts";
 import type { ScalarName } from "../metrics/metrics.ts";
-import { rehearse } from "./jit-warm-up.ts";
+import { warmUpJit } from "./jit-warm-up.ts";
 import { outcomeOfTask, protocolOf } from "./protocol-run.ts";
 import type { LatencySample, Pilot, Replication, ReplicationTask, TaskResult } from "./task.ts";
 
 /** Executes the runs of a task in order, stopping at the first one that hits a limit or fails. */
 export function runTask(task: ReplicationTask): TaskResult {
-  if (hasClients(task.workload)) rehearse(task, runSeed);
+  if (hasClients(task.workload)) warmUpJit(task, runSeed);
   return runSeeds(task, runSeed);
 }
 

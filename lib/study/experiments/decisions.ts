@@ -27,7 +27,7 @@ import { slowCause } from "../progress/run-shape.ts";
 import type { StudyRow } from "../results/row.ts";
 import {
   directly,
-  type ShownMeasure,
+  type ShownMetric,
   type SimulateOptions,
   type SimulateOutcome,
   UNSWEPT_KEY,
@@ -154,7 +154,7 @@ export async function runDecisions(
   const latencies = [
     latency("commitLatency", samples.commitLatency),
     latency("clientLatency", samples.clientLatency),
-  ].filter((measure): measure is ShownMeasure => measure !== null);
+  ].filter((measure): measure is ShownMetric => measure !== null);
   const requests = countRequests(ended);
   const { state, reason } = stateOf(requests, latencies.length > 0, system);
   return {
@@ -170,7 +170,7 @@ export async function runDecisions(
     warmUp,
     precisionReached: null,
     precision: 0,
-    measures: [...latencies, ...outcomeMeasures(messages, numbers)],
+    measures: [...latencies, ...outcomeMetrics(messages, numbers)],
     first,
     requests,
     audits: done * first.audits.length,
@@ -178,20 +178,20 @@ export async function runDecisions(
 }
 
 /** Returns metrics for the messages per decision and for each numeric outcome field that all runs report. */
-const outcomeMeasures = (
+const outcomeMetrics = (
   messages: readonly number[],
   numbers: ReadonlyMap<string, readonly number[]>,
-): ShownMeasure[] => [
-  dimensionlessMeasure("messagesPerDecision", "messages per decision", messages),
+): ShownMetric[] => [
+  dimensionlessMetric("messagesPerDecision", "messages per decision", messages),
   ...[...numbers]
     .filter(([, values]) => values.length === messages.length)
-    .map(([key, values]) => dimensionlessMeasure(key, key, values)),
+    .map(([key, values]) => dimensionlessMetric(key, key, values)),
 ];
 
 /**
  * Builds a dimensionless metric from one value per run. The interval is clipped at 0 for nonnegative values.
  */
-const dimensionlessMeasure = (name: string, title: string, values: readonly number[]): ShownMeasure => ({
+const dimensionlessMetric = (name: string, title: string, values: readonly number[]): ShownMetric => ({
   name,
   title,
   dimension: "one",
@@ -219,7 +219,7 @@ const SECTIONS = 10;
  * Estimates a latency. Operations within a run are correlated, so the mean's interval uses per-run means, and
  * the quantiles' intervals use groups of runs.
  */
-function latency(name: keyof typeof LATENCIES, runs: readonly (readonly number[])[]): ShownMeasure | null {
+function latency(name: keyof typeof LATENCIES, runs: readonly (readonly number[])[]): ShownMetric | null {
   const { title, dimension } = LATENCIES[name];
   const means = runs
     .filter((run) => run.length > 0)

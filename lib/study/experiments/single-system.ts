@@ -8,7 +8,7 @@ import { pointKey } from "../planning/points.ts";
 import type { StudyRow } from "../results/row.ts";
 
 /** A metric with its confidence interval, in SI units. */
-export interface ShownMeasure {
+export interface ShownMetric {
   readonly name: string;
   readonly title: string;
   readonly dimension: Dimension;
@@ -44,7 +44,7 @@ export interface SimulateOutcome
   readonly measure?: string;
   /** Target half-width of the confidence interval, relative to the mean. */
   readonly precision: number;
-  readonly measures: readonly ShownMeasure[];
+  readonly measures: readonly ShownMetric[];
   /** Mean latencies before the control variate adjustment. Present only if control variates were applied. */
   readonly unadjusted?: NonNullable<StudyRow["unadjusted"]>;
   /** The first run, which supplies the final state, message counts, and self-checks for the report. */

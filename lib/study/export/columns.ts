@@ -15,7 +15,7 @@ import {
   GENERAL_NAMES,
   LATENCIES,
   LATENCY_NAMES,
-  measureInfo,
+  metricInfo,
   protocolsOf,
   quantileLabel,
   SCALAR_NAMES,
@@ -236,7 +236,7 @@ function measureColumns(result: ResultData, rows: readonly StudyRow[]): DataColu
     (name) => !GENERAL_NAMES.includes(name),
   );
   const scalars = [...SHARE_NAMES, ...SCALAR_NAMES, ...own].flatMap((name) => {
-    const { dimension, meaning } = measureInfo(name, protocolsOf(rows));
+    const { dimension, meaning } = metricInfo(name, protocolsOf(rows));
     const unit = unitText(dimension);
     const known = labels.filter((label) => rows.some((row) => row.measures[name]?.quantiles[label]));
     return [
@@ -280,7 +280,7 @@ function comparisonColumns(result: ResultData, rows: readonly StudyRow[]): DataC
           const comparison = row.comparisons.find((c) => c.model === model.id && c.measure === text);
           return comparison === undefined ? null : cell(comparison);
         });
-      const unit = unitText(measureInfo(reference.measure, protocolsOf(rows)).dimension);
+      const unit = unitText(metricInfo(reference.measure, protocolsOf(rows)).dimension);
       const base = columnName(model.id, text);
       return [
         {

@@ -8,8 +8,8 @@ import type { Dimension } from "../../core/units.ts";
 import {
   isCountedShare,
   LATENCY_NAMES,
-  measureIn,
-  measureInfo,
+  metricIn,
+  metricInfo,
   protocolsOf,
   quantileLabel,
 } from "../metrics/metrics.ts";
@@ -81,10 +81,10 @@ function numbersOf(
 ): (readonly [name: string, text: string])[] {
   const numbers: (readonly [string, string])[] = [];
   const add = (name: string, value: PrintValue): void => {
-    const measure = measureIn(name);
+    const measure = metricIn(name);
     numbers.push([
       argument(name),
-      numberText(value, measureInfo(measure, protocols).dimension, isCountedShare(measure, protocols)),
+      numberText(value, metricInfo(measure, protocols).dimension, isCountedShare(measure, protocols)),
     ]);
   };
   const addError = (name: string, error: number | null): void => {

@@ -2,7 +2,7 @@
 import { FILE_FORMATS } from "../../core/file-format.ts";
 import { SI_UNIT } from "../../core/units.ts";
 import { configurationsOf } from "../../protocols/given-settings.ts";
-import { measureInfo, protocolsOf, referenceText } from "../metrics/metrics.ts";
+import { metricInfo, protocolsOf, referenceText } from "../metrics/metrics.ts";
 import { warmUpText } from "../planning/plan.ts";
 import type { ResultData } from "../results/result-data.ts";
 import { parameterNames } from "../tables/estimate-tables.ts";
@@ -16,7 +16,7 @@ function unitsOf({ study, rows }: ResultData): Readonly<Record<string, string>> 
   const measured = Object.keys(rows[0]?.measures ?? {});
   return Object.fromEntries([
     ...numbers.map((name) => [name, SI_UNIT[study.unitOf(name)]]),
-    ...measured.map((name) => [name, SI_UNIT[measureInfo(name, protocolsOf(rows)).dimension]]),
+    ...measured.map((name) => [name, SI_UNIT[metricInfo(name, protocolsOf(rows)).dimension]]),
   ]);
 }
 

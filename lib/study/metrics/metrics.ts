@@ -16,7 +16,7 @@ import { momentInfo, readMomentName, timeName } from "../../simulation/recovery-
 import { roleInfo, roleLatencies, roleOfMeasure } from "../../simulation/role-names.ts";
 
 /** Description of a metric. */
-export interface MeasureInfo {
+export interface MetricInfo {
   readonly dimension: Dimension;
   /** Label for chart axes. */
   readonly title: string;
@@ -37,7 +37,7 @@ export const LATENCIES = {
     meaning:
       "time from when a client sends a request until it receives the reply, for successful operations only",
   },
-} as const satisfies Readonly<Record<string, MeasureInfo>>;
+} as const satisfies Readonly<Record<string, MetricInfo>>;
 
 /** Metrics with a single value per run. */
 export const SCALARS = {
@@ -82,7 +82,7 @@ export const SCALARS = {
     title: "messages per operation",
     meaning: "messages sent between nodes in the whole run, per operation issued",
   },
-} as const satisfies Readonly<Record<string, MeasureInfo>>;
+} as const satisfies Readonly<Record<string, MetricInfo>>;
 
 /** Fractions of requests that did not succeed. Latencies exclude these requests. */
 export const SHARES = {
@@ -96,7 +96,7 @@ export const SHARES = {
     title: "requests rejected or aborted",
     meaning: "fraction of measured requests that were rejected or aborted, and so had no effect",
   },
-} as const satisfies Readonly<Record<string, MeasureInfo>>;
+} as const satisfies Readonly<Record<string, MetricInfo>>;
 
 /** Cost metrics, available if the system has prices. */
 export const COSTS = {
@@ -111,7 +111,7 @@ export const COSTS = {
     title: "cost per million requests [$]",
     meaning: "US dollars per million requests served, if the system has prices",
   },
-} as const satisfies Readonly<Record<string, MeasureInfo>>;
+} as const satisfies Readonly<Record<string, MetricInfo>>;
 
 export type LatencyName = keyof typeof LATENCIES;
 export type ScalarName = keyof typeof SCALARS;
@@ -125,12 +125,12 @@ export const SHARE_NAMES = Object.keys(SHARES) as ShareName[];
  * Protocol-specific metrics of all built-in protocols. If several protocols define the same metric name, the
  * last definition wins.
  */
-const PROTOCOL_METRICS: Readonly<Record<string, MeasureInfo>> = Object.assign(
+const PROTOCOL_METRICS: Readonly<Record<string, MetricInfo>> = Object.assign(
   {},
   ...[...protocolIndex.values()].map((protocol) => protocol.measures ?? {}),
 );
 /** All built-in metrics, with latencies first and protocol-specific metrics last. */
-export const MEASURES: Readonly<Record<MeasureName, MeasureInfo> & Record<string, MeasureInfo>> = {
+export const MEASURES: Readonly<Record<MeasureName, MetricInfo> & Record<string, MetricInfo>> = {
   ...LATENCIES,
   ...SCALARS,
   ...SHARES,
@@ -141,14 +141,14 @@ export const MEASURES: Readonly<Record<MeasureName, MeasureInfo> & Record<string
  * Returns the description of a metric, including role latencies and recovery times. Definitions by the given
  * protocols take precedence, because another protocol may use the same name for something else.
  */
-export const measureInfo = (name: string, protocols: readonly string[] = []): MeasureInfo =>
+export const metricInfo = (name: string, protocols: readonly string[] = []): MetricInfo =>
   protocols.flatMap((protocol) => ownMeasure(protocol, name))[0] ??
   MEASURES[name] ??
   definedMeasures()[name] ??
   roleInfo(name) ??
   deploymentInfo(name) ??
-  (momentInfo(name) as MeasureInfo);
-const ownMeasure = (protocol: string, name: string): MeasureInfo[] => {
+  (momentInfo(name) as MetricInfo);
+const ownMeasure = (protocol: string, name: string): MetricInfo[] => {
   const { measures = {} } = findProtocol(protocol) ?? {};
   return Object.hasOwn(measures, name) ? [measures[name]] : [];
 };
@@ -172,15 +172,15 @@ export const isCountedShare = (name: string, protocols: readonly string[]): bool
   (SHARE_NAMES as string[]).includes(name) ||
   // The name may be unknown here, because a design decision can define metrics of its own.
   (
-    (measureInfo(name, protocols) as Partial<OwnMeasure> | undefined)?.of as
+    (metricInfo(name, protocols) as Partial<OwnMeasure> | undefined)?.of as
       | Partial<TalliedMeasure>
       | undefined
   )?.isShare === true;
 /** Lists the names of all metrics, with those of user-defined protocols last. */
-export const measureNames = (): string[] => [
+export const metricNames = (): string[] => [
   ...new Set([...Object.keys(MEASURES), ...Object.keys(definedMeasures())]),
 ];
-const definedMeasures = (): Readonly<Record<string, MeasureInfo>> =>
+const definedMeasures = (): Readonly<Record<string, MetricInfo>> =>
   Object.assign({}, ...ownProtocols().map(({ protocol }) => protocol.measures ?? {}));
 /** Names of the metrics that all protocols have. */
 export const GENERAL_NAMES: readonly string[] = [...LATENCY_NAMES, ...SCALAR_NAMES, ...SHARE_NAMES];
@@ -206,7 +206,7 @@ function firstNode(protocols: readonly string[]): string {
  * a queue and "commit latency" for a log. If the protocols give different titles to a protocol-specific
  * metric, the titles are joined with "or".
  */
-export function measureTitle(measure: string, protocols: readonly string[]): string {
+export function metricTitle(measure: string, protocols: readonly string[]): string {
   if (measure === "commitLatency") {
     const titles = new Set(protocols.map((name) => findProtocol(name)?.latencyTitle));
     const [title] = titles;
@@ -217,7 +217,7 @@ export function measureTitle(measure: string, protocols: readonly string[]): str
     protocols.flatMap((protocol) => ownMeasure(protocol, measure)).map(({ title }) => title),
   );
   if (own.size > 1) return [...own].join(" or ");
-  const { title } = measureInfo(measure, protocols);
+  const { title } = metricInfo(measure, protocols);
   return protocols.length > 0 ? title.replace(/of the leader$/, `of ${firstNode(protocols)}`) : title;
 }
 
@@ -229,7 +229,7 @@ export function statisticTitle(
   { measure, statistic }: MeasureReference,
   protocols: readonly string[],
 ): string {
-  const title = measureTitle(measure, protocols);
+  const title = metricTitle(measure, protocols);
   if (statistic === "mean") return title;
   return statistic === "p50" ? `median of ${title}` : `${ordinal(statistic.slice(1))} percentile of ${title}`;
 }
@@ -251,11 +251,11 @@ export function shownReference(reference: MeasureReference, protocols: readonly 
 }
 
 /** Lists the metrics that are specific to a protocol. */
-export const ownMeasuresOf = (protocol: string): string[] =>
+export const ownMetricsOf = (protocol: string): string[] =>
   Object.keys(findProtocol(protocol)?.measures ?? {});
 
 /** Lists the metrics of a deployment's endpoints and services. */
-export const deploymentMeasures = (system: SystemSpec | undefined): string[] =>
+export const deploymentMetrics = (system: SystemSpec | undefined): string[] =>
   system === undefined
     ? []
     : Object.keys(findProtocol(system.protocol)?.deployment?.measures(system.settings) ?? {});
@@ -304,9 +304,7 @@ export function refuseForeign(
     ({ measure }) => deploymentInfo(measure) !== undefined || measure === "serversInUse",
   );
   const named =
-    isNamed && protocols.includes("services")
-      ? plans.flatMap(({ system }) => deploymentMeasures(system))
-      : [];
+    isNamed && protocols.includes("services") ? plans.flatMap(({ system }) => deploymentMetrics(system)) : [];
   const known = [...GENERAL_NAMES, ...Object.keys(COSTS), ...new Set([...available, ...named])];
   const endpoints = [...new Set(named.flatMap((name) => endpointOfMeasure(name) ?? []))];
   refuseUnknown(
@@ -349,7 +347,7 @@ export function quantileOfLabel(label: string): number | undefined {
 }
 
 /** Returns the metric's name in a reference such as `commitLatency.p99`. An endpoint's name may contain dots. */
-export function measureIn(reference: string): string {
+export function metricIn(reference: string): string {
   const dot = reference.indexOf(".", reference.lastIndexOf(")") + 1);
   return dot < 0 ? reference : reference.slice(0, dot);
 }
@@ -360,15 +358,15 @@ export function measureIn(reference: string): string {
  * @throws UsageError if the metric is unknown
  * @throws DomainError if the argument is not a string or the metric has no such statistic
  */
-export function readMeasure(where: string, text: unknown): MeasureReference {
+export function readMetric(where: string, text: unknown): MeasureReference {
   if (typeof text !== "string")
     throw new DomainError(
       `${where}: measure must be a string such as "commitLatency.p99", got ${show(text)}`,
     );
   const [, endpoint, ofEndpoint] = /^(?!\w+\()(.*\S)\s+(mean|p[\d.]+)$/.exec(text) ?? [];
-  if (endpoint !== undefined) return readMeasure(where, `${endpointLatency(endpoint)}.${ofEndpoint}`);
-  const written = measureIn(text);
-  const names = measureNames();
+  if (endpoint !== undefined) return readMetric(where, `${endpointLatency(endpoint)}.${ofEndpoint}`);
+  const written = metricIn(text);
+  const names = metricNames();
   const key = names.includes(written) ? written : storedKey(PROTOCOL_METRICS, written);
   const measure = written === RESPONSE_TIME.name ? "commitLatency" : key;
   const statistic = written === text ? "mean" : text.slice(written.length + 1);

@@ -11,7 +11,7 @@ import { network } from "../../input/rtt/matrix.ts";
 import { models } from "../../models/index.ts";
 import { raft, station } from "../../protocols/builders.ts";
 import { study } from "../study.ts";
-import { measureTitle } from "./metrics.ts";
+import { metricTitle } from "./metrics.ts";
 
 const queue = station({
   network: network.lan({ nodes: 1, rtt: 0 }),
@@ -59,7 +59,7 @@ test("a replicated log's latency is called commit latency", async () => {
 });
 
 test("the utilization title mentions a leader only if the protocol has one", () => {
-  const titles = ["raft", "balancer", "station"].map((name) => measureTitle("cpuUtilisation", [name]));
+  const titles = ["raft", "balancer", "station"].map((name) => metricTitle("cpuUtilisation", [name]));
   assert.deepEqual(titles, [
     "CPU utilization of the leader",
     "CPU utilization of the load balancer",

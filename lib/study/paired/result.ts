@@ -7,13 +7,7 @@ import { spanText } from "../diagnosis/span-text.ts";
 import { percent } from "../diagnosis/state.ts";
 import { mergeWarnings, warningSentences } from "../diagnosis/warning-text.ts";
 import { isRequestLoss } from "../estimation/requests.ts";
-import {
-  measureInfo,
-  measureTitle,
-  readMeasure,
-  shownReference,
-  statisticTitle,
-} from "../metrics/metrics.ts";
+import { metricInfo, metricTitle, readMetric, shownReference, statisticTitle } from "../metrics/metrics.ts";
 import type { FigureWords } from "../plots/figure-text.ts";
 import { BaseResult, plotEstimates, type Result } from "../presentation/common.ts";
 import { notesOf } from "../presentation/metric-table.ts";
@@ -66,9 +60,9 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
    */
   plot(words?: FigureWords): Chart {
     const [{ measure }] = this.differences;
-    const reference = readMeasure("compareDesigns", measure);
+    const reference = readMetric("compareDesigns", measure);
     const name = statisticTitle(reference, this.protocols);
-    const metric = { name, dimension: measureInfo(reference.measure, this.protocols).dimension };
+    const metric = { name, dimension: metricInfo(reference.measure, this.protocols).dimension };
     const entries = this.designs.map(({ design, measures }) => [design, measures[measure]] as const);
     return plotEstimates(
       { title: `Designs by ${name}`, name: "design", metric, entries, warnings: this.warnings },
@@ -113,9 +107,9 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
       const other = unsteady.design === design ? than : design;
       return `${unsteady.design} cannot be compared with ${other}, because it has no steady state (${unsteady.reason}).`;
     }
-    const reference = readMeasure("compareDesigns", measure);
-    const { dimension } = measureInfo(reference.measure, this.protocols);
-    const title = measureTitle(reference.measure, this.protocols);
+    const reference = readMetric("compareDesigns", measure);
+    const { dimension } = metricInfo(reference.measure, this.protocols);
+    const title = metricTitle(reference.measure, this.protocols);
     const statistic = reference.statistic === "mean" ? `mean ${title}` : `${reference.statistic} of ${title}`;
     const qualifier = `(${statistic}, ${digits(100 * this.level)}% confidence)`;
     const { low, high } = difference;
@@ -136,9 +130,9 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
     const rows = names.flatMap((measure) => this.designs.map((design) => ({ ...design, measure })));
     const isLossy = this.designs.some(({ lost }) => lost > 0);
     const cells = rows.map(({ design, measure, measures, state, lost }) => {
-      const reference = readMeasure("compareDesigns", measure);
+      const reference = readMetric("compareDesigns", measure);
       const own = measures[measure];
-      const { dimension } = measureInfo(reference.measure, this.protocols);
+      const { dimension } = metricInfo(reference.measure, this.protocols);
       const text = ({ mean, halfWidth }: Interval): string => {
         const unit = columnUnit(dimension, [mean, halfWidth].map(Math.abs));
         return `${plusMinus(mean, halfWidth, unit)}${unit.unit === "" ? "" : ` ${unit.unit}`}`;

@@ -11,7 +11,7 @@ import { checkNumber, type NumberParameter } from "../../core/settings/parameter
 import { parseQuantity, type TimeInput } from "../../core/units.ts";
 import { checkSeed } from "../../runs/seeds.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
-import { hasQuantiles, quantileLabel, readMeasure, referenceText } from "../metrics/metrics.ts";
+import { hasQuantiles, quantileLabel, readMetric, referenceText } from "../metrics/metrics.ts";
 import type { ProgressReport } from "./job-options.ts";
 import { checkListeners, readWorkers } from "./job-options.ts";
 import { MAX_POINTS } from "./points.ts";
@@ -344,7 +344,7 @@ function readMeasures(given: RunOptions): MeasureReference[] {
   const texts = typeof given.measure === "string" ? [given.measure] : given.measure;
   if (!Array.isArray(texts) || texts.length === 0)
     throw new DomainError(`${WHERE}: measure must name at least 1 metric, got ${show(given.measure)}`);
-  return texts.map((text: unknown) => readMeasure(WHERE, text));
+  return texts.map((text: unknown) => readMetric(WHERE, text));
 }
 
 /**

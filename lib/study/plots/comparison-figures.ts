@@ -11,9 +11,9 @@ import type { Comparison } from "../comparison/comparison.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import {
   type MeasureReference,
-  measureInfo,
+  metricInfo,
   protocolsOf,
-  readMeasure,
+  readMetric,
   referenceText,
   statisticTitle,
 } from "../metrics/metrics.ts";
@@ -64,12 +64,12 @@ function chooseComparison(where: string, result: ResultData, choice: ComparisonC
   const measures = spec.map.map((m) => referenceText(m.reference));
   const main = referenceText(result.mainMeasure);
   const requested =
-    choice.measure === undefined ? undefined : referenceText(readMeasure(where, choice.measure));
+    choice.measure === undefined ? undefined : referenceText(readMetric(where, choice.measure));
   const wanted = requested ?? (measures.includes(main) ? main : measures[0]);
   if (!measures.includes(wanted)) throw unknownName(where, "compared metric", wanted, measures);
   const { tolerance } = spec.map[measures.indexOf(wanted)];
   const relative = typeof tolerance === "number" ? tolerance : (tolerance.relative ?? 0);
-  return { model: spec.model.id, reference: readMeasure(where, wanted), tolerance: relative };
+  return { model: spec.model.id, reference: readMetric(where, wanted), tolerance: relative };
 }
 
 /** Options of `StudyResult.errorMap`, which charts a model's error over two swept parameters. */
@@ -159,7 +159,7 @@ export function comparisonPlot(result: ResultData, options: ComparisonPlotOption
   });
   if (points.length === 0)
     throw new UsageError(`${where} needs a steady point with a prediction of ${wanted}, got none`);
-  const info = measureInfo(reference.measure, protocolsOf(result.rows));
+  const info = metricInfo(reference.measure, protocolsOf(result.rows));
   const values = points.flatMap((p) => [p.simulated, p.predicted]);
   return comparisonFigure({
     ...chartText(

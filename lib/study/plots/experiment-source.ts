@@ -33,7 +33,7 @@ const METRICS: Readonly<Record<string, readonly [title: string, dimension: Dimen
 type Member = TimeSample | Interval | (() => Interval) | null;
 
 /** Returns the source of a result, or undefined if the result has none of the known metrics. */
-export function specialSource(result: Result): PlotSource | undefined {
+export function experimentSource(result: Result): PlotSource | undefined {
   const names = Object.keys(METRICS).filter((name) => name in result);
   if (names.length === 0) return undefined;
   const memberOf = (name: string): Member => Reflect.get(result, name);

@@ -37,8 +37,8 @@ function outputOf(model: ComparableModel, inputs: object, output: string): Model
     ([name, value]) => typeof value === "number" && name in declared && !("kind" in declared[name]),
   );
   if (table === undefined || column === undefined) {
-    const answer = model.evaluate(inputs as never);
-    return answer.stable ? answer.outputs[output] : "unstable";
+    const evaluation = model.evaluate(inputs as never);
+    return evaluation.stable ? evaluation.outputs[output] : "unstable";
   }
   const found = table({ ...inputs, [column[0]]: [column[1]] }, { outputs: [output], unstable: "skip" });
   return found.length === 0 ? "unstable" : found.columns[output][0];
@@ -63,8 +63,8 @@ export function sweepModel(
   const inputsAt = (point: PointShape): object =>
     typeof inputs === "function" ? inputs(point) : { ...inputs, ...point };
   const outputsAt = (point: PointShape): ModelSweepRow["outputs"] => {
-    const answer = model.evaluate(inputsAt(point) as never);
-    return answer.stable ? answer.outputs : null;
+    const evaluation = model.evaluate(inputsAt(point) as never);
+    return evaluation.stable ? evaluation.outputs : null;
   };
   const between = (point: PointShape, output: string): ModelValue => {
     try {

@@ -4,7 +4,7 @@ import type { Chart } from "../../charts/chart.ts";
 import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
-import { hasQuantiles, measureInfo, measureTitle, protocolsOf } from "../metrics/metrics.ts";
+import { hasQuantiles, metricInfo, metricTitle, protocolsOf } from "../metrics/metrics.ts";
 import type { PointValue } from "../planning/points.ts";
 import { plotEstimates } from "../presentation/common.ts";
 import type { ResultData } from "../results/result-data.ts";
@@ -84,12 +84,12 @@ function mainFigure(result: ResultData, words: FigureWords): Chart {
   const { rows, warnings, mainMeasure } = result;
   const { measure } = mainMeasure;
   const estimate = rows.length === 1 ? rows[0].measures[measure] : null;
-  const name = measureTitle(measure, protocolsOf(rows));
+  const name = metricTitle(measure, protocolsOf(rows));
   return plotEstimates(
     {
       title: studyTitle(result, name),
       name: "statistic",
-      metric: { name, dimension: measureInfo(measure, protocolsOf(rows)).dimension },
+      metric: { name, dimension: metricInfo(measure, protocolsOf(rows)).dimension },
       entries: [["mean", estimate], ...Object.entries(estimate?.quantiles ?? {})],
       warnings,
     },

@@ -6,11 +6,11 @@ import { hasMeans } from "../diagnosis/state.ts";
 import { sharesText } from "../estimation/requests.ts";
 import {
   LATENCY_NAMES,
-  measureInfo,
-  measureTitle,
+  metricInfo,
+  metricTitle,
   protocolsOf,
   quantileOfLabel,
-  readMeasure,
+  readMetric,
   referenceText,
   statisticTitle,
 } from "../metrics/metrics.ts";
@@ -59,7 +59,7 @@ export function studySource(result: ResultData, { everyModel = false } = {}): Pl
 }
 
 function estimateAt(row: StudyRow, metric: string, transient = false): PlotEstimate | undefined {
-  const reference = readMeasure("plot", metric);
+  const reference = readMetric("plot", metric);
   const estimate = transient ? simulatedOrTransient(row, reference) : simulatedAt(row, reference);
   const note = (LATENCY_NAMES as string[]).includes(reference.measure) ? sharesText(row) : "";
   return estimate && note !== "" ? { ...estimate, note } : estimate;
@@ -100,14 +100,14 @@ function offeredAt(study: StudyDescription, point: PointShape): PlotEstimate | u
 }
 
 export function studyMetric(where: string, name: string, rows: readonly StudyRow[]): PlotMetric {
-  const reference = readMeasure(where, name);
+  const reference = readMetric(where, name);
   const protocols = protocolsOf(rows);
   return {
     key: referenceText(reference),
     title: statisticTitle(reference, protocols),
-    quantity: measureTitle(reference.measure, protocols),
+    quantity: metricTitle(reference.measure, protocols),
     statistic: reference.statistic,
-    dimension: measureInfo(reference.measure, protocols).dimension,
+    dimension: metricInfo(reference.measure, protocols).dimension,
   };
 }
 
@@ -177,8 +177,8 @@ function predictAt(origin: RowOrigin, metric: string, changes: PointShape, evalu
       const plan = isSwept
         ? row
         : { point, system: study.systemAt(point), workload: study.workloadAt(point) };
-      const answer = spec.model.evaluate({ ...inputsOf(spec, plan), probability } as never);
-      return answer.stable ? answer.outputs[output] : "unstable";
+      const evaluation = spec.model.evaluate({ ...inputsOf(spec, plan), probability } as never);
+      return evaluation.stable ? evaluation.outputs[output] : "unstable";
     } catch {
       // A result that was read from a file has no model to evaluate.
       return undefined;

@@ -4,7 +4,7 @@ import type { KneeInput, TargetInput } from "../../charts/figures/series-input.t
 import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { refuseUnknown, show, UsageError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
-import { measureIn } from "../metrics/metrics.ts";
+import { metricIn } from "../metrics/metrics.ts";
 import { listed } from "./figure-notes.ts";
 import { atExample, type FigureWords, type FixedValues, WORD_KEYS } from "./figure-text.ts";
 import {
@@ -161,7 +161,7 @@ function chooseMetrics(where: string, source: PlotSource, options: SweepPlotOpti
   const { y = source.mainMetric, quantiles } = options;
   const metrics = [y].flat().flatMap((name) => {
     const metric = source.metric(where, name);
-    const measure = measureIn(metric.key);
+    const measure = metricIn(metric.key);
     return (
       quantiles?.map((one) => source.metric(where, one === "mean" ? measure : `${measure}.${one}`)) ?? metric
     );

@@ -366,10 +366,10 @@ function modelOf(
 ): ReturnType<typeof curveOf> & Pick<Line, "swept"> {
   const { x, categories, derived, options, source } = context;
   const { along } = options;
-  const placeOf = ({ point }: PlotRow): number => categories?.indexOf(point[x]) ?? (point[x] as number);
+  const positionOf = ({ point }: PlotRow): number => categories?.indexOf(point[x]) ?? (point[x] as number);
   const rows = group.filter(isSimulated);
   if (rows.length === 0) return { model: [], modelGaps: [], swept: [] };
-  const byValue = new Map(rows.map((row) => [placeOf(row), row]));
+  const byValue = new Map(rows.map((row) => [positionOf(row), row]));
   const base = rows.find((row) => context.metrics.some(({ key }) => row.modelTitle?.(key))) ?? rows[0];
   const pointAt = (at: number): [PlotRow, PointShape] => {
     const row = byValue.get(at);
@@ -387,7 +387,7 @@ function modelOf(
     .sort((a, b) => a - b)
     .flatMap(sampleAt);
   const isFree = categories === null && (dependsOnXOnly || varyingIn(rows).every((name) => name === x));
-  const reach = group.filter((row) => !isSimulated(row)).map(placeOf);
+  const reach = group.filter((row) => !isSimulated(row)).map(positionOf);
   const axis = { dimension: source.unitOf(x), log: context.xScale === "log", reach };
   const curve = curveOf(isFree && along === undefined ? denseSamples(given, axis, sampleAt) : given, "y");
   const swept = given.flatMap(({ prediction }) => prediction.outputs?.y ?? []);

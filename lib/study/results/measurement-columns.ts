@@ -8,8 +8,8 @@ import {
   hasQuantiles,
   LATENCY_NAMES,
   type MeasureReference,
-  measureTitle,
-  ownMeasuresOf,
+  metricTitle,
+  ownMetricsOf,
   protocolsOf,
   quantileOfLabel,
   referenceText,
@@ -39,7 +39,7 @@ export function measuredScope(
 ): MeasuredScope {
   if (points.length === 0) throw new UsageError("withMeasurements needs at least 1 finished point, got 0");
   const protocols = protocolsOf(points);
-  const own = [...protocols.flatMap(ownMeasuresOf), ...roleLatencies(points[0].workload.roles)];
+  const own = [...protocols.flatMap(ownMetricsOf), ...roleLatencies(points[0].workload.roles)];
   return {
     swept: new Map(
       Object.keys(points[0].point).map((name) => [
@@ -172,7 +172,7 @@ function metricsNamed(scope: MeasuredScope, text: string): string[] {
   const spellings = (measure: string): string[] => [
     measure,
     shownReference({ measure, statistic: "mean" }, protocols),
-    measureTitle(measure, protocols),
+    metricTitle(measure, protocols),
   ];
   let found = known.filter((measure) => spellings(measure).some((spelling) => key(spelling) === key(name)));
   if (found.length === 0 && text !== "" && /^(?:latency|lat)?$/.test(key(name))) {

@@ -4,7 +4,7 @@ import { type Dimension, formatQuantity, parseQuantity, SI_UNIT } from "../../co
 import { Numerals } from "../../input/tables/numerals.ts";
 import { type HeadedTable, readHeadedTable } from "../../input/tables/text-table.ts";
 import { replicationInterval, studentInterval } from "../../statistics/interval.ts";
-import { measureInfo, readMeasure, referenceText } from "../metrics/metrics.ts";
+import { metricInfo, readMetric, referenceText } from "../metrics/metrics.ts";
 import { type PointShape, type PointValue, pointKey } from "../planning/points.ts";
 import {
   type MeasuredScope,
@@ -188,8 +188,8 @@ function valueIn(
   row: Row,
   { metric, value, spreads }: MetricColumns,
 ): Value {
-  const { measure } = readMeasure(row.where, metric);
-  const { dimension } = measureInfo(measure, scope.protocols);
+  const { measure } = readMetric(row.where, metric);
+  const { dimension } = metricInfo(measure, scope.protocols);
   const cell = cellOf(row, value);
   const [first, second, ...more] = typeof cell === "string" ? cell.split(PLUS_MINUS) : [cell];
   const unitOf = (part: PointValue | undefined): string | undefined => QUANTITY.exec(String(part))?.[2];
@@ -316,7 +316,7 @@ export function checkedMeasurement(
     throw new DataError(
       `${where} must have a point with { ${parameters.join(", ")} }, a metric, and low <= mean <= high, got ${show(given)}`,
     );
-  return { point, metric: referenceText(readMeasure(where, given.metric)), mean, low, high, count, label };
+  return { point, metric: referenceText(readMetric(where, given.metric)), mean, low, high, count, label };
 }
 
 /**

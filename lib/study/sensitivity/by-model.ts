@@ -69,8 +69,10 @@ function findModel(
     valueAt: (point) => {
       const [system, workload] = [from.systemAt(point), from.workloadAt(point)];
       try {
-        const answer = model.evaluate(inputsOf(spec, { point, system, workload }) as never);
-        return answer.stable ? answer.outputs[outputs[0]] : answer.reason.replace(/^unstable: /, "");
+        const evaluation = model.evaluate(inputsOf(spec, { point, system, workload }) as never);
+        return evaluation.stable
+          ? evaluation.outputs[outputs[0]]
+          : evaluation.reason.replace(/^unstable: /, "");
       } catch (error) {
         if (error instanceof DomainError) return error.message;
         throw errorAtPoint(`inputs of ${model.id}`, point, error);

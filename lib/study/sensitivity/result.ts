@@ -10,7 +10,7 @@ import type { Interval } from "../../statistics/interval.ts";
 import type { VarianceShare } from "../../statistics/variance-shares.ts";
 import { spanText } from "../diagnosis/span-text.ts";
 import { warningMessages, warningSentences } from "../diagnosis/warning-text.ts";
-import { measureInfo, measureTitle, readMeasure, shownReference } from "../metrics/metrics.ts";
+import { metricInfo, metricTitle, readMetric, shownReference } from "../metrics/metrics.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { type FigureWords, WORD_KEYS } from "../plots/figure-text.ts";
 import { BaseResult, type Result } from "../presentation/common.ts";
@@ -152,20 +152,20 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
 
   /** Formats the change in a metric over a parameter's range, such as `clientLatency.p99 by 42 to 48 ms`. */
   private swingText({ measure, swing }: ParameterEffect): string {
-    const { dimension } = measureInfo(readMeasure(WHERE, measure).measure, [this.facts.protocol]);
+    const { dimension } = metricInfo(readMetric(WHERE, measure).measure, [this.facts.protocol]);
     const by = swing === null ? "without bound" : `by ${spanText(swing.low, swing.high, dimension)}`;
     return `${this.shown(measure)} ${by}`;
   }
 
   private shown(measure: string): string {
-    return shownReference(readMeasure(WHERE, measure), [this.facts.protocol]);
+    return shownReference(readMetric(WHERE, measure), [this.facts.protocol]);
   }
 
   /** Returns a table with one row per parameter and metric. */
   table(): TextTable {
     const cells = this.effects.map((effect) => {
       const { parameter, from, to, measure, swing } = effect;
-      const { dimension } = measureInfo(readMeasure(WHERE, measure).measure, [this.facts.protocol]);
+      const { dimension } = metricInfo(readMetric(WHERE, measure).measure, [this.facts.protocol]);
       const known = [from.value, to.value, swing].flatMap((interval) =>
         interval === null ? [] : [interval.mean],
       );
@@ -216,7 +216,7 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
       const ends = this.facts.parameters
         .map(({ name }) => `${name} ${this.valueText(name, at[name])}`)
         .join(", ");
-      const { dimension } = measureInfo(readMeasure(WHERE, measure).measure, [this.facts.protocol]);
+      const { dimension } = metricInfo(readMetric(WHERE, measure).measure, [this.facts.protocol]);
       return `${value === null ? `no steady state (${reason ?? "nothing was measured"})` : spanText(value.low, value.high, dimension)} at ${ends}`;
     };
     const all = `With all parameters at their extremes, ${this.shown(measure)} ranges from ${text(lowest)} to ${text(highest)}.`;
@@ -271,9 +271,9 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
     const measure = y ?? measures[0];
     const found = this.facts.centres.find(([name]) => name === measure);
     if (found === undefined) throw unknownName(where, "metric", measure, measures);
-    const reference = readMeasure(where, measure);
-    const { dimension } = measureInfo(reference.measure, [this.facts.protocol]);
-    const title = measureTitle(reference.measure, [this.facts.protocol]);
+    const reference = readMetric(where, measure);
+    const { dimension } = metricInfo(reference.measure, [this.facts.protocol]);
+    const title = metricTitle(reference.measure, [this.facts.protocol]);
     const name = reference.statistic === "mean" ? title : `${reference.statistic} of ${title}`;
     const centre = found[1]?.mean ?? 0;
     return tornadoFigure({

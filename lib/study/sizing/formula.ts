@@ -198,9 +198,9 @@ export async function sizeWithModel(
   const { model } = reader.spec;
   let refusal: string | null = null;
   const index = await lowestGood(points.length, points.length - 1, async (i) => {
-    const answer = meets(reader, requirements, from, points[i]);
-    if (typeof answer === "string") refusal = answer;
-    return answer === true;
+    const verdict = meets(reader, requirements, from, points[i]);
+    if (typeof verdict === "string") refusal = verdict;
+    return verdict === true;
   });
   const at = points[index ?? points.length - 1];
   const plan = { point: at, system: from.systemAt(at), workload: from.workloadAt(at) };

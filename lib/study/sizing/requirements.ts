@@ -3,8 +3,8 @@ import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { type Dimension, formatQuantity, parseQuantity } from "../../core/units.ts";
 import {
   type MeasureReference,
-  measureInfo,
-  readMeasure,
+  metricInfo,
+  readMetric,
   referenceText,
   shownReference,
 } from "../metrics/metrics.ts";
@@ -70,7 +70,7 @@ function fromEntry(
   return requirement(
     where,
     [name, limit],
-    !MORE_IS_BETTER.includes(readMeasure(where, name).measure),
+    !MORE_IS_BETTER.includes(readMetric(where, name).measure),
     protocol,
   );
 }
@@ -81,8 +81,8 @@ function requirement(
   isUpper: boolean,
   protocol: string,
 ): Requirement {
-  const reference = readMeasure(where, name);
-  const { dimension } = measureInfo(reference.measure, [protocol]);
+  const reference = readMetric(where, name);
+  const { dimension } = metricInfo(reference.measure, [protocol]);
   const limit = parseQuantity(`${where}: ${name}`, given, dimension);
   if (!(limit >= 0) || (isUpper && limit === 0 && dimension === "time"))
     throw new DomainError(`${where}: ${name} must be > 0, got ${show(given)}`);

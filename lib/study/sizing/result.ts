@@ -111,7 +111,7 @@ export class SizingAnswer extends BaseResult implements Result<TriedCandidate> {
     this.answer = index === null ? null : points[index];
     this.cost = facts.cost;
     this.tried = trials.map(triedOf);
-    this.formula = formula === null || !formula.isExact ? null : plainAnswer(formula);
+    this.formula = formula === null || !formula.isExact ? null : plainResult(formula);
     this.scenarios = needs.map(({ trial, index: own }) => ({
       scenario: trial.scenario.text,
       crashed: trial.scenario.down,
@@ -193,7 +193,7 @@ export class SizingAnswer extends BaseResult implements Result<TriedCandidate> {
   }
 }
 
-const plainAnswer = ({ model, title, value, note, ignores }: FormulaAnswer): FormulaAnswer => ({
+const plainResult = ({ model, title, value, note, ignores }: FormulaAnswer): FormulaAnswer => ({
   model,
   title,
   value,

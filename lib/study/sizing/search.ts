@@ -19,9 +19,9 @@ export async function lowestGood(
 ): Promise<number | null> {
   const known = new Map<number, boolean>();
   const passes = async (candidate: number): Promise<boolean> => {
-    const answer = known.get(candidate) ?? (await isGood(candidate));
-    known.set(candidate, answer);
-    return answer;
+    const verdict = known.get(candidate) ?? (await isGood(candidate));
+    known.set(candidate, verdict);
+    return verdict;
   };
   const start = Math.min(Math.max(0, guess), count - 1);
   const good = (await gallop(start, count - 1, passes)) ?? (await gallop(start, 0, passes));

@@ -2,7 +2,7 @@
 import { formatQuantity } from "../../core/units.ts";
 import { percentSpan, spanText } from "../diagnosis/span-text.ts";
 import { percent } from "../diagnosis/state.ts";
-import { measureTitle } from "../metrics/metrics.ts";
+import { metricTitle } from "../metrics/metrics.ts";
 import type { PointValue } from "../planning/points.ts";
 import type { SearchFindings } from "./facts.ts";
 import type { FormulaAnswer } from "./formula.ts";
@@ -69,7 +69,7 @@ function evidenceText(judgement: TargetVerdict, protocol: string, isLossy: boole
   if (isLoss(judgement) && estimate !== undefined)
     return `${percentSpan(estimate.low, estimate.high)} of the requests lost, against a default limit of ${percent(limit)}`;
   const { measure, statistic } = reference;
-  const name = measureTitle(measure, [protocol]);
+  const name = metricTitle(measure, [protocol]);
   const isMain = /Latency$/.test(measure);
   const title = isMain ? statistic : statistic === "mean" ? name : `${name} ${statistic}`;
   const span = estimate && `${title} ${spanText(estimate.low, estimate.high, dimension)}`;

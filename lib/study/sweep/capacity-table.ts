@@ -10,13 +10,13 @@ import { TextTable } from "../tables/text-table.ts";
 import type { KneeRow } from "./capacity.ts";
 
 /** Builds a table of capacity limits, with one row for each combination of the other parameters. */
-export function kneeTable(result: ResultData, knees: readonly KneeRow[]): TextTable {
-  const [first] = knees;
+export function capacityTable(result: ResultData, limits: readonly KneeRow[]): TextTable {
+  const [first] = limits;
   const dimension = result.study.unitOf(first.parameter);
   const quantity = (value: number | null): string =>
     value === null ? EMPTY : formatQuantity(value, dimension);
-  const models = [...new Set(knees.flatMap((knee) => knee.modelled.map((m) => m.model)))];
-  const sides = new Set(knees.map(({ side }) => side));
+  const models = [...new Set(limits.flatMap((limit) => limit.modelled.map((m) => m.model)))];
+  const sides = new Set(limits.map(({ side }) => side));
   const [meets, misses] =
     sides.size > 1
       ? ["met at", "missed at"]
@@ -24,24 +24,27 @@ export function kneeTable(result: ResultData, knees: readonly KneeRow[]): TextTa
         ? ["met from", "missed up to"]
         : ["met up to", "missed from"];
   const columns: Column[] = [
-    ...parameterColumns(result, knees),
-    { heading: "target", align: "left", cells: knees.map((knee) => knee.target) },
-    { heading: `${first.parameter}: ${meets}`, cells: knees.map((knee) => quantity(knee.simulated.meets)) },
-    { heading: "estimate", cells: knees.map((knee) => quantity(knee.simulated.value)) },
-    { heading: misses, cells: knees.map((knee) => quantity(knee.simulated.misses)) },
+    ...parameterColumns(result, limits),
+    { heading: "target", align: "left", cells: limits.map((limit) => limit.target) },
+    {
+      heading: `${first.parameter}: ${meets}`,
+      cells: limits.map((limit) => quantity(limit.simulated.meets)),
+    },
+    { heading: "estimate", cells: limits.map((limit) => quantity(limit.simulated.value)) },
+    { heading: misses, cells: limits.map((limit) => quantity(limit.simulated.misses)) },
     ...models.map((model) => ({
       heading: model,
-      cells: knees.map((knee) => {
-        const found = knee.modelled.find((m) => m.model === model);
+      cells: limits.map((limit) => {
+        const found = limit.modelled.find((m) => m.model === model);
         return quantity(found?.value ?? null) || (found?.note ?? EMPTY);
       }),
     })),
-    { heading: "note", align: "left", cells: knees.map((knee) => knee.simulated.note ?? EMPTY) },
+    { heading: "note", align: "left", cells: limits.map((limit) => limit.simulated.note ?? EMPTY) },
   ];
   return new TextTable(
     columns,
     transposed(columns),
-    knees,
+    limits,
     warningSentences(warningsOf(result, steadyRows(result))),
   );
 }

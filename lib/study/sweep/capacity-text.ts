@@ -7,15 +7,15 @@ import { columnUnit, digits, headed } from "../tables/text-table.ts";
 import type { KneeRow, ModelledKnee } from "./capacity.ts";
 
 /** A capacity result without its summary line. */
-export type FoundKnee = Omit<KneeRow, "text">;
+export type FoundCapacity = Omit<KneeRow, "text">;
 
 /**
  * Formats the simulated and predicted capacity as one line.
  *
  * @param isWhole whether the parameter takes only integers, as a number of servers does
  */
-export function kneeText(knee: FoundKnee, dimension: Dimension, isWhole: boolean): string {
-  const { simulated, modelled, parameter } = knee;
+export function capacityText(limit: FoundCapacity, dimension: Dimension, isWhole: boolean): string {
+  const { simulated, modelled, parameter } = limit;
   const values = [simulated.meets, simulated.misses, simulated.value, ...modelled.map(({ value }) => value)];
   const unit = columnUnit(
     dimension,
@@ -26,11 +26,11 @@ export function kneeText(knee: FoundKnee, dimension: Dimension, isWhole: boolean
     const name = modelled.length === 1 ? "model" : model;
     return value === null || note !== null ? `${name}: ${note ?? "unknown"}` : `${name} ${number(value)}`;
   });
-  return `${headed(parameter, unit)}: ${[simulatedText(knee, isWhole, number), ...found].join("; ")}`;
+  return `${headed(parameter, unit)}: ${[simulatedText(limit, isWhole, number), ...found].join("; ")}`;
 }
 
 function simulatedText(
-  { side, simulated }: FoundKnee,
+  { side, simulated }: FoundCapacity,
   isWhole: boolean,
   number: (value: number) => string,
 ): string {

@@ -6,7 +6,7 @@ import { workload } from "../../core/spec/workloads.ts";
 import { models } from "../../models/index.ts";
 import { station } from "../../protocols/builders.ts";
 import { study } from "../study.ts";
-import { kneeText } from "./capacity-text.ts";
+import { capacityText } from "./capacity-text.ts";
 
 const network = networks.lan({ nodes: 1, rtt: 0 });
 const RATE = 900;
@@ -97,7 +97,7 @@ test("the summary shows whichever of the estimate and the bounds are known", () 
   ): string => {
     const simulated = { meets, misses, value, note: null };
     const found = { point: {}, parameter: "x", target: "", side, simulated, modelled: [] };
-    return kneeText(found, "one", isWhole);
+    return capacityText(found, "one", isWhole);
   };
   assert.equal(text("up to", [214, 336, 268.7]), "x: about 269, certainly between 214 and 336");
   assert.equal(text("up to", [900, 1200, null]), "x: between 900 and 1200");

@@ -19,7 +19,7 @@ import {
   protocolsOf,
   quantileLabel,
   quantileOfLabel,
-  readMeasure,
+  readMetric,
   referenceText,
   shownReference,
 } from "../metrics/metrics.ts";
@@ -27,7 +27,7 @@ import type { PointShape } from "../planning/points.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
-import { kneeText } from "./capacity-text.ts";
+import { capacityText } from "./capacity-text.ts";
 
 /**
  * The latency target for `StudyResult.capacity`, such as `{ p99: ms(200) }` or `{ mean: "5 ms", along: "rate"
@@ -105,7 +105,7 @@ interface Target {
  *
  * @param method the public method's name, for error messages
  */
-export function kneesOf(
+export function capacitiesOf(
   result: ResultData,
   request: KneeRequest,
   method: "capacity" | "knee" = "knee",
@@ -133,17 +133,17 @@ export function kneesOf(
       parameter,
       target: target.text,
       side: search.side,
-      simulated: simulatedKnee(group, search),
-      modelled: result.study.compared.map((spec) => modelledKnee(result, spec, group, search)),
+      simulated: simulatedCapacity(group, search),
+      modelled: result.study.compared.map((spec) => modeledCapacity(result, spec, group, search)),
     };
-    return { ...found, text: kneeText(found, result.study.unitOf(parameter), isWhole) };
+    return { ...found, text: capacityText(found, result.study.unitOf(parameter), isWhole) };
   });
 }
 
 function readTarget(where: string, result: ResultData, request: KneeRequest): Target {
   const main = result.mainMeasure.measure;
   const fallback = hasQuantiles(main) ? main : "commitLatency";
-  const { measure: name } = readMeasure(where, request.measure ?? fallback);
+  const { measure: name } = readMetric(where, request.measure ?? fallback);
   if (!hasQuantiles(name)) throw unknownName(where, "latency", name, LATENCY_NAMES);
   const targets = Object.keys(request).filter((key) => key !== "along" && key !== "measure");
   const stray = targets.filter((key) => key !== "mean" && quantileOfLabel(key) === undefined);
@@ -240,7 +240,7 @@ function takesWholeNumbers(result: ResultData, group: readonly StudyRow[], param
   }
 }
 
-function simulatedKnee(rows: readonly StudyRow[], search: Search): KneeRow["simulated"] {
+function simulatedCapacity(rows: readonly StudyRow[], search: Search): KneeRow["simulated"] {
   const { parameter, target, side, isWhole } = search;
   // Order the points so that the side that meets the target comes first.
   const group = side === "from" ? [...rows].reverse() : rows;
@@ -306,7 +306,7 @@ function outputNamed({ model }: CompareSpec, { measure, statistic }: MeasureRefe
   return Object.hasOwn(model.outputs, name) ? name : undefined;
 }
 
-function modelledKnee(
+function modeledCapacity(
   result: ResultData,
   spec: CompareSpec,
   group: readonly StudyRow[],

@@ -7,10 +7,10 @@ import { roleLatencies } from "../../simulation/role-names.ts";
 import { placeOf } from "../../simulation/timed/clients/clients.ts";
 import type { CompareSpec } from "../comparison/comparison.ts";
 import {
-  deploymentMeasures,
+  deploymentMetrics,
   type MeasureReference,
   momentsOf,
-  ownMeasuresOf,
+  ownMetricsOf,
   referenceText,
 } from "../metrics/metrics.ts";
 
@@ -22,7 +22,7 @@ const CLIENT = { measure: "clientLatency", statistic: "mean" } as const;
  * condition, or else its first protocol-specific metric.
  */
 export function defaultMetricsWithoutWorkload(protocol: string): MeasureReference[] {
-  const [first] = [...momentsOf(protocol), ...ownMeasuresOf(protocol)];
+  const [first] = [...momentsOf(protocol), ...ownMetricsOf(protocol)];
   return first === undefined ? [] : [{ measure: first, statistic: "mean" }];
 }
 
@@ -71,7 +71,7 @@ export function withClientLatencies(
     if (own.length > 0) return own;
   }
   const roles = roleLatencies(plans[0]?.workload.roles);
-  const [first, last] = [plans[0], plans[plans.length - 1]].map((plan) => deploymentMeasures(plan?.system));
+  const [first, last] = [plans[0], plans[plans.length - 1]].map((plan) => deploymentMetrics(plan?.system));
   const endpoints = first.filter((name) => endpointOfMeasure(name) !== undefined && last.includes(name));
   const parts = [roles, endpoints.length > MAX_ENDPOINTS_SHOWN ? [] : endpoints].filter(
     ({ length }) => length > 1,

@@ -19,10 +19,10 @@ import {
   isCountedShare,
   LATENCY_NAMES,
   type MeasureReference,
-  measureInfo,
-  measureTitle,
+  metricInfo,
+  metricTitle,
   protocolsOf,
-  readMeasure,
+  readMetric,
   referenceText,
   SHARE_NAMES,
   shownReference,
@@ -110,11 +110,11 @@ export function shownMeasures(
   result: ResultData,
   requested: readonly string[] | undefined,
 ): MeasureReference[] {
-  const names = requested ?? [...defaultMeasures(result), ...result.measurements.map(({ metric }) => metric)];
-  return [...new Set(names)].map((text) => readMeasure("study: table", text));
+  const names = requested ?? [...defaultMetrics(result), ...result.measurements.map(({ metric }) => metric)];
+  return [...new Set(names)].map((text) => readMetric("study: table", text));
 }
 
-function defaultMeasures(result: ResultData): string[] {
+function defaultMetrics(result: ResultData): string[] {
   const main = result.facts.measures.map(referenceText);
   if (result.study.compared.length > 0) return main;
   const { measure } = result.mainMeasure;
@@ -166,7 +166,7 @@ function unitOfMeasure(result: ResultData, lines: readonly Line[], reference: Me
     ...(row?.comparisons ?? []).map(({ measure, prediction }) => (measure === text && prediction) || 0),
     ...measured.map(({ metric, mean }) => (metric === text ? mean : 0)),
   ]);
-  return columnUnit(measureInfo(reference.measure, protocolsOf(result.rows)).dimension, values);
+  return columnUnit(metricInfo(reference.measure, protocolsOf(result.rows)).dimension, values);
 }
 
 export function transposed(columns: readonly Column[]): string[][] {
@@ -174,7 +174,7 @@ export function transposed(columns: readonly Column[]): string[][] {
 }
 
 function titleOf({ measure, statistic }: MeasureReference, rows: readonly StudyRow[]): string {
-  const title = measureTitle(measure, protocolsOf(rows));
+  const title = metricTitle(measure, protocolsOf(rows));
   return statistic === "mean" ? title : `${title} ${statistic}`;
 }
 
@@ -359,7 +359,7 @@ function censoringNotes(rows: readonly StudyRow[]): string[] {
   );
   return censored.map(
     (name) =>
-      `${measureInfo(timeName(name)).title}: some runs ended before this event (right-censored), so the fraction of such runs is shown instead of a mean`,
+      `${metricInfo(timeName(name)).title}: some runs ended before this event (right-censored), so the fraction of such runs is shown instead of a mean`,
   );
 }
 
@@ -371,10 +371,10 @@ export function comparisonTable(result: ResultData): TextTable {
   );
   if (lines.length === 0)
     throw new UsageError("study: comparison needs a model to compare, got none; add one with compareWith");
-  const references = lines.map(({ comparison }) => readMeasure("study", comparison.measure));
+  const references = lines.map(({ comparison }) => readMetric("study", comparison.measure));
   const protocols = protocolsOf(rows);
   const quantity = (value: number | null | undefined, i: number): string =>
-    value == null ? EMPTY : formatQuantity(value, measureInfo(references[i].measure, protocols).dimension);
+    value == null ? EMPTY : formatQuantity(value, metricInfo(references[i].measure, protocols).dimension);
   const simulated = lines.map(({ row }, i) => simulatedAt(row, references[i]));
   const columns: Column[] = [
     ...parameterColumns(result, lines),

@@ -5,7 +5,7 @@ import {
   type MeasureReference,
   quantileLabel,
   quantileOfLabel,
-  readMeasure,
+  readMetric,
 } from "../metrics/metrics.ts";
 import { DEFAULT_QUANTILES, operationsFor } from "../planning/options.ts";
 import type { ResultData } from "../results/result-data.ts";
@@ -118,7 +118,7 @@ export function measurementNotes(result: ResultData): string[] {
         : `; ${single} of ${own.length} values have no interval, because they come from one row`;
     return `${label}: errors are (value - ${label})/${label}${lacking}`;
   });
-  const references = measurements.map(({ metric }) => readMeasure("measurement", metric));
+  const references = measurements.map(({ metric }) => readMetric("measurement", metric));
   const ranged = runRangeText(
     linesOf(result).flatMap(({ row, measured }) =>
       row && measured.some((one) => one.runRange) ? [row] : [],

@@ -3,8 +3,8 @@ import type { Comparison } from "../comparison/comparison.ts";
 import {
   isCountedShare,
   type MeasureReference,
-  measureInfo,
-  measureTitle,
+  metricInfo,
+  metricTitle,
   protocolsOf,
   referenceText,
 } from "../metrics/metrics.ts";
@@ -131,8 +131,8 @@ function errorColumns(
   });
 }
 
-function metricTitle({ measure, statistic }: MeasureReference, protocols: readonly string[]): string {
-  const title = measureTitle(measure, protocols);
+function metricHeading({ measure, statistic }: MeasureReference, protocols: readonly string[]): string {
+  const title = metricTitle(measure, protocols);
   return statistic === "mean" ? capitalized(title) : `${statistic === "p50" ? "Median" : statistic} ${title}`;
 }
 
@@ -161,7 +161,7 @@ function unitOf({ result, lines, references }: PrintContext, measure: string): C
       ]),
     );
   const predicted = lines.flatMap((line) => applying(line, measure).map(({ prediction }) => prediction ?? 0));
-  return columnUnit(measureInfo(measure, protocols).dimension, [...values, ...predicted]);
+  return columnUnit(metricInfo(measure, protocols).dimension, [...values, ...predicted]);
 }
 
 const verdictColumn = ({ name, at }: ModelColumn): PrintColumn => ({
@@ -230,7 +230,7 @@ export function metricBlock(context: PrintContext, reference: MeasureReference):
     ...errorColumns(models, labels, metric),
     ...models.map(verdictColumn),
   ];
-  const name = headings[metric] ?? metricTitle(reference, protocols);
+  const name = headings[metric] ?? metricHeading(reference, protocols);
   const missing = missingPercentile(result, reference);
   const notes = [
     ...unseenNotes(name, all, unit),

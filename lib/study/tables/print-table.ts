@@ -8,7 +8,7 @@ import {
   LATENCY_NAMES,
   type MeasureReference,
   protocolsOf,
-  readMeasure,
+  readMetric,
   referenceText,
   SHARE_NAMES,
 } from "../metrics/metrics.ts";
@@ -84,7 +84,7 @@ function readChoice(result: ResultData, columns: readonly string[] = []): Choice
   const known = [...new Set(result.rows.flatMap((row) => Object.keys(row.measures)))];
   const metrics = others.map((name) => {
     try {
-      return readMeasure("study: table", name);
+      return readMetric("study: table", name);
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       throw unknownName("study: table", "column", name, [...swept, ...PARTS, ...known]);

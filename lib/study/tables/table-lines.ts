@@ -2,7 +2,7 @@
 import { relativeError } from "../../statistics/verdict.ts";
 import { pickEstimate } from "../estimation/estimates.ts";
 import type { RunRange } from "../estimation/run-ranges.ts";
-import { readMeasure } from "../metrics/metrics.ts";
+import { readMetric } from "../metrics/metrics.ts";
 import { type PointShape, pointKey } from "../planning/points.ts";
 import type { Measurement } from "../results/measurements.ts";
 import type { ResultData } from "../results/result-data.ts";
@@ -34,7 +34,7 @@ export interface Line {
 function compared(measurement: Measurement, row: StudyRow | undefined): ComparedMeasurement {
   const errorOf = (value: number | null): number | null =>
     value === null || measurement.mean === 0 ? null : relativeError(value, measurement.mean);
-  const reference = readMeasure("measurement", measurement.metric);
+  const reference = readMetric("measurement", measurement.metric);
   const estimates = row?.measures[reference.measure] == null ? null : row.measures;
   const simulated = pickEstimate(estimates as never, reference)?.mean ?? null;
   const predictions = (row?.comparisons ?? []).flatMap(({ model, measure, prediction }) =>

@@ -6,7 +6,7 @@
 import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
-import { LATENCY_NAMES, type MeasureReference, readMeasure } from "../metrics/metrics.ts";
+import { LATENCY_NAMES, type MeasureReference, readMetric } from "../metrics/metrics.ts";
 import { valueIn } from "../paired/differences.ts";
 import type { PointShape } from "../planning/points.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
@@ -64,7 +64,7 @@ const DEFAULT_PRECISION = 0.002;
 interface Prepared {
   readonly fineness: Fineness;
   readonly margin: number;
-  readonly reference: ReturnType<typeof readMetric>;
+  readonly reference: ReturnType<typeof readComparedMetric>;
   readonly sides: ReturnType<typeof readSides>;
   readonly models: ReturnType<typeof modelOf>[];
   /** The points of the first grid, for both sides. */
@@ -78,7 +78,7 @@ export function prepare(from: Subject, given: Span, options: CrossoverOptions): 
   checkOptions(WHERE, options, ["between", "models", "margin"]);
   const fineness = readFineness(WHERE, options, { grid: 5, refine: 32 });
   const margin = checkFraction(WHERE, "margin", options.margin ?? 0.1);
-  const reference = readMetric(options.measure ?? "clientLatency", given.name);
+  const reference = readComparedMetric(options.measure ?? "clientLatency", given.name);
   const sides = readSides(from, given.name, options.between);
   const { models: stated = {} } = options;
   checkModels(sides, stated);
@@ -112,7 +112,7 @@ export async function findCrossover(
   const { fineness, margin, reference, sides, models, points } = prepare(from, given, options);
   const pointsAt = (value: number): PointShape[] => pointsOf(sides, given.name, value);
   const bases = sides.map(({ point }) => point);
-  const settings = settingsOf(options, reference ?? readMeasure(WHERE, "clientLatency"), MIN_RUNS);
+  const settings = settingsOf(options, reference ?? readMetric(WHERE, "clientLatency"), MIN_RUNS);
   return withSimulator({ where: WHERE, from, points, settings, options }, async (on) => {
     const span = given.values.length === 0 ? await upToCapacity(on, from, given, bases) : given;
     const [axis, fine] = [fineness, MODEL_FINENESS].map((one) => axisAt(WHERE, from, bases, span, one));
@@ -182,7 +182,7 @@ export function isOpen(a: Duel, b: Duel): boolean {
 }
 
 /** Returns the latency to compare, or null for capacity. */
-function readMetric(measure: string, searched: string): MeasureReference | null {
+function readComparedMetric(measure: string, searched: string): MeasureReference | null {
   if (measure === CAPACITY) {
     if (searched !== "rate") return null;
     throw new UsageError(`${WHERE}: capacity does not depend on rate; search another parameter`);
@@ -191,7 +191,7 @@ function readMetric(measure: string, searched: string): MeasureReference | null 
     throw new UsageError(
       `${WHERE}: measure must be capacity or a latency, such as clientLatency or clientLatency.p99, got ${show(measure)}`,
     );
-  return readMeasure(WHERE, measure);
+  return readMetric(WHERE, measure);
 }
 
 function checkWorkloads(
@@ -241,7 +241,7 @@ export async function checkMeaning(
       const plan = on.plan(point);
       const { replications } = await on.sample({ ...plan, operations: Math.min(plan.operations, 200) }, 2);
       const mean = (name: string): number =>
-        replications.length === 0 ? 0 : valueIn(replications[0], readMeasure(WHERE, name));
+        replications.length === 0 ? 0 : valueIn(replications[0], readMetric(WHERE, name));
       return { client: mean("clientLatency"), gap: mean("clientLatency") - mean("commitLatency") };
     }),
   );

@@ -9,7 +9,7 @@ import type { Tolerance } from "../../statistics/verdict.ts";
 import type { Bottleneck } from "../diagnosis/diagnose.ts";
 import { percent } from "../diagnosis/state.ts";
 import { mergeWarnings } from "../diagnosis/warning-text.ts";
-import { measureInfo, referenceText, statisticTitle } from "../metrics/metrics.ts";
+import { metricInfo, referenceText, statisticTitle } from "../metrics/metrics.ts";
 import type { PointShape } from "../planning/points.ts";
 import type { FigureWords } from "../plots/figure-text.ts";
 import type { Result } from "../presentation/common.ts";
@@ -81,7 +81,7 @@ export class ValidityResult extends SearchResult implements Result<ValidityRow> 
     this.found = found;
     this.metric = {
       name: statisticTitle(claim.reference, [protocol]),
-      dimension: measureInfo(claim.reference.measure, [protocol]).dimension,
+      dimension: metricInfo(claim.reference.measure, [protocol]).dimension,
     };
     const order = (a: ValidityRow, b: ValidityRow): number =>
       axes.reduce((sign, { name }) => Number(a.point[name]) - Number(b.point[name]) || sign, 0);

@@ -7,7 +7,7 @@
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { type Tolerance, verdict } from "../../statistics/verdict.ts";
 import { type ComparableModel, type CompareSpec, ignoredBy, predict } from "../comparison/comparison.ts";
-import { LATENCY_NAMES, readMeasure, referenceText } from "../metrics/metrics.ts";
+import { LATENCY_NAMES, readMetric, referenceText } from "../metrics/metrics.ts";
 import type { PointShape } from "../planning/points.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
 import { type Checked, type Claim, checkPoint } from "./agreement.ts";
@@ -187,7 +187,7 @@ export function claimOf(from: Subject, points: readonly PointShape[], options: V
   const usual = spec.map[0]
     ? referenceText(spec.map[0].reference)
     : LATENCY_NAMES.find((name) => name in outputs);
-  const reference = readMeasure(WHERE, options.measure ?? usual ?? LATENCY_NAMES[0]);
+  const reference = readMetric(WHERE, options.measure ?? usual ?? LATENCY_NAMES[0]);
   const measure = referenceText(reference);
   const predictor = predictorOf(spec, reference);
   if (predictor === undefined)
