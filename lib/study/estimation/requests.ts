@@ -1,3 +1,7 @@
+/**
+ * Counts the outcomes of measured requests. Latencies cover only successful requests, so results report the
+ * fraction of unsuccessful requests next to the latencies.
+ */
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { findProtocol } from "../../protocols/index.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
