@@ -105,7 +105,7 @@ test("notes on input files reach the assumptions and the JSON, and appear once i
     ...RUN,
     maxRuns: 5,
   });
-  const derived = await study(scenario("station", { serviceTime: times, rate: 50 })).derive(RUN);
+  const derived = await study(scenario("station", { cpuSend: times, rate: 50 })).derive(RUN);
   for (const [result, note] of [
     [sweep, "1 of 201 requests"],
     [sweep, "Network file: "],
