@@ -49,7 +49,14 @@ const STARVED = { cut: true, scalars: { throughput: 10 } };
 const WAITS: Partial<Runs> = { system: observing(), measures: [{ measure: "wait", statistic: "mean" }] };
 const LOSES_WORK = { system: observing({ isLoss: true }) };
 const GROWING_WAIT = { quarters: { wait: [1, 2, 3, 4] } };
-const bounded = (demand: number) => ({ system: demanding(demand, { isBounded: true }) });
+const bounded = (utilization: number) => ({
+  system: stub({
+    demands: () => [
+      { resource: "pool", utilization, isBounded: true },
+      { resource: "link", utilization: 0.1 },
+    ],
+  }),
+});
 
 test("healthy runs are steady, and name their busiest resource", () => {
   assert.deepEqual(diagnose(runs(busy("CPU", 0.25))), {

@@ -57,3 +57,10 @@ test("a sweep of over 100 points is sampled", () => {
   assert.ok(noteOf(point(), point(PLAIN), ...copies(98, point())));
   assert.deepEqual(noteOf(point(), point(PLAIN), ...copies(99, point())), undefined);
 });
+
+test("a machine without a bandwidth leaves the links free", () => {
+  assert.deepEqual(
+    noteOf(point({ network: lan(2), machines: [{ nodes: [0] }] })),
+    "link bandwidth is free here",
+  );
+});

@@ -59,3 +59,21 @@ test("a study's warnings precede each row's own", () => {
   const [shared, own] = ["shared", "own"].map((message): Warning => ({ kind: "assumption", message }));
   assert.deepEqual(withWarnings([{ warnings: [own] }], [shared]), [{ warnings: [shared, own] }]);
 });
+
+test("parameters without usual units, and parts that only one point has, are skipped", () => {
+  const plans = [3, 7].map((x) => ({
+    point: { x },
+    system: {
+      ...PLAIN,
+      settings: { delay: x / 1000 },
+      disk: x === 3 ? { fsync: PLAIN.cpu.send, bandwidth: 1 } : null,
+      ...(x === 3 && { prices: { machineHour: 1 } }),
+    },
+    workload: NO_CLIENTS,
+  }));
+  assert.deepEqual(
+    scaledParameterWarnings(plans, () => "one"),
+    [],
+  );
+  assert.deepEqual(scaledParameterWarnings(plans, () => "time").length, 1);
+});
