@@ -7,7 +7,7 @@ import { formatQuantity } from "../../core/units.ts";
 import type { PointPlan } from "./plan.ts";
 import { pointText } from "./point-function.ts";
 
-type Resource = "disk" | "egress" | "ingress";
+type Resource = Exclude<IdlePart, "payload">;
 
 /** The resources that one run used. */
 interface Usage {
@@ -15,7 +15,7 @@ interface Usage {
 }
 
 /** A setting that may turn out to have no effect. */
-export type IdlePart = Resource | "payload";
+export type IdlePart = "disk" | "egress" | "ingress" | "payload";
 
 /**
  * The error for settings that have no effect. A caller that supplied them as defaults can remove all of
