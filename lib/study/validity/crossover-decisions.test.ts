@@ -1,0 +1,83 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { checkMeaning, isOpen, prepare, upToCapacity } from "./crossover.ts";
+import type { Duel } from "./duel.ts";
+import {
+  CLIENT,
+  COMMIT,
+  duelOf,
+  interval,
+  LIMITED,
+  OPTIONS,
+  runWith,
+  STATION,
+  sampling,
+} from "./search.fixture.ts";
+import { specOf } from "./subject.ts";
+import { MM1 } from "./validity.fixture.ts";
+
+const spec = specOf("test", MM1);
+const AUTO = { name: "rate", unit: undefined, values: [], isList: false };
+
+function assertOpen(a: Duel, b: Duel, expected: boolean): void {
+  assert.deepEqual([isOpen(a, b), isOpen(b, a)], [expected, expected]);
+}
+
+test("bisection continues between opposite winners, and next to a tie if the lead is over four of its widths", () => {
+  const tie = duelOf(null, { difference: interval(0.25, 1) });
+  assertOpen(duelOf(0), duelOf(1), true);
+  assertOpen(duelOf(1), duelOf(1), false);
+  assertOpen(tie, duelOf(1, { difference: interval(-8.1, 3) }), true);
+  assertOpen(tie, duelOf(0, { difference: interval(8, 0.5) }), false);
+  assertOpen(tie, duelOf(0), true);
+  assertOpen(duelOf(null), duelOf(0), false);
+});
+
+test("an automatic range goes from 1% of the lower capacity to 95% of the higher", async () => {
+  const { values } = await upToCapacity(
+    LIMITED,
+    STATION,
+    AUTO,
+    [2000, 500].map((limit) => ({ limit, cost: 1 / limit })),
+  );
+  assert.deepEqual(values, [5, 1900]);
+});
+
+test("a search compares client latency by default, and needs equal workloads", () => {
+  const from = { ...STATION, compared: [spec], points: [{ serviceTime: 0.001 }, { serviceTime: 0.002 }] };
+  const { fineness, margin, reference, points } = prepare(from, AUTO, OPTIONS);
+  assert.deepEqual([fineness, margin, reference, points.length], [{ grid: 5, refine: 32 }, 0.1, CLIENT, 10]);
+  const span = { ...AUTO, name: "serviceTime", values: [0.001, 0.002] };
+  assert.equal(
+    prepare({ ...from, points: [{ side: 1 }, { side: 2 }] }, span, { ...OPTIONS, measure: "capacity" })
+      .reference,
+    null,
+  );
+  assert.throws(
+    () => prepare({ ...from, points: [{ rate: 1 }, { rate: 2 }] }, span, OPTIONS),
+    /differ in arrivals/,
+  );
+});
+
+/** Clients wait 100 s for A and 200 s for B, of which `gaps` are not part of the commit latency. */
+const meaning = (gaps: number[], reference = COMMIT, usesCommit = [false, false]) =>
+  checkMeaning(
+    sampling(({ client, gap }) => [runWith(Number(client) - Number(gap), {}, Number(client))]),
+    ["A", "B"].map((name) => ({ name, key: name, point: {} })),
+    usesCommit.map((usesCommitLatency) => ({ spec, usesCommitLatency, valueAt: () => null })),
+    gaps.map((gap, i) => ({ gap, client: 100 * (i + 1) })),
+    reference,
+  );
+
+test("comparing commit latencies warns if they omit different parts of the client latency", async () => {
+  assert.deepEqual(await meaning([5, 6]), []);
+  assert.match((await meaning([0, 1.1]))[0].message, /wait no longer with A, and 1.1 s longer with B/);
+  assert.equal((await meaning([6.1, 5])).length, 1);
+  assert.deepEqual(await meaning([0, 50], CLIENT), []);
+});
+
+test("a model's commit latency substitutes for client latency only if they are within 1%", async () => {
+  assert.deepEqual(await meaning([1, 50], CLIENT, [true, false]), []);
+  await assert.rejects(meaning([1.1, 0], CLIENT, [true, false]), /clients of A wait 1.1 s longer/);
+  await assert.rejects(meaning([9, 2.1], CLIENT, [false, true]), /clients of B wait 2.1 s longer/);
+});
