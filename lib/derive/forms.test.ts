@@ -1,0 +1,44 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { near } from "../models/queueing/checks.fixture.ts";
+import { formAt, formOf, isExact, mapValues, summarized } from "./forms.ts";
+import { copies, FINDER, form, roughly, subjectFor } from "./structures.fixture.ts";
+
+const subject = subjectFor();
+const identify = (at: (nodes: number) => Record<string, number>) =>
+  formOf(
+    subject,
+    FINDER,
+    FINDER.shapes.map(({ nodes }) => mapValues(at(nodes), (value) => ({ value, error: 0 }))),
+  );
+
+test("a form omits zero counts, allows fractions of a header, and distrusts negative counts", () => {
+  assert.deepEqual(
+    identify((n) => ({ delay: n, fsync: 0, "b:payload": 2, "b:header": 1.25 })),
+    form({ delay: "nodes", "b:payload": 2, "b:header": 1.25 }),
+  );
+  assert.deepEqual(
+    identify((n) => ({ "b:payload": 5, "b:header": n })),
+    form({ "b:payload": 5, "b:header": "nodes" }),
+  );
+  assert.deepEqual(
+    identify(() => ({ delay: -1, fsync: 1.25 })),
+    form({ delay: roughly(-1), fsync: roughly(1.25) }),
+  );
+  assert.deepEqual(
+    [2, roughly(2)].map((fsync) => isExact(form({ delay: 1, fsync }))),
+    [true, false],
+  );
+});
+
+test("a form's value is the sum of its counts times their costs", () => {
+  near(formAt(subject, FINDER, form({ delay: 2, ...copies("nodes") }), subject.at), 0.002 + 5 * 1040e-8);
+});
+
+test("equal paths are summarized by the median, and varying ones by the mean and its standard error", () => {
+  const values = [1, 1, Number.NaN, 1, 9];
+  assert.deepEqual(summarized(values, false), { value: 1, error: 0 });
+  assert.deepEqual(summarized(values, true), { value: 3, error: 2 });
+  assert.deepEqual(summarized([7], true), { value: 7, error: 0 });
+  assert.deepEqual(summarized([Number.NaN], true), { value: 0, error: 0 });
+});

@@ -1,0 +1,109 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { near } from "../models/queueing/checks.fixture.ts";
+import { LOCAL, rivals, scripted } from "./behaviors.fixture.ts";
+import { formAt } from "./forms.ts";
+import { clientPath, criticalPaths, errorsOf, improved, priceOf, slowPath } from "./paths.ts";
+import { probe } from "./probe.ts";
+import { screen } from "./screening.ts";
+import {
+  clientsAt,
+  count,
+  FINDER,
+  finderFor,
+  form,
+  MACHINES,
+  roughly,
+  screenedFor,
+  structureFor,
+  subjectFor,
+} from "./structures.fixture.ts";
+import { voting } from "./topologies.fixture.ts";
+
+const { at } = subjectFor();
+const target = (weight = 1, error = 0) => ({
+  point: at,
+  small: at,
+  run: 0,
+  weight,
+  latency: { value: 8, error },
+});
+const path = (ratios: number[], price = 0.01) => ({ form: {}, ratios, price });
+
+test("a path's price grows with its terms, and steeply with approximations and special cases", () => {
+  near(priceOf(form({ delay: count({ nodes: 1, 1: 2 }), fsync: 1 })), 3 * 5e-5);
+  near(priceOf(form({ delay: roughly(2) })), 21 * 5e-5);
+  near(priceOf(form({ delay: count({ "min(nodes - 1, 2)": 1, 1: 1 }) })), 22 * 5e-5);
+});
+
+test("the error is that of the longest path, less the sampling error", () => {
+  assert.deepEqual(
+    errorsOf([path([0.5, 1.5, 1.125]), path([0.75, 1, 1])], [target(), target(1, 1), target(1, 2)]),
+    [0.25, 0.375, 0],
+  );
+});
+
+test("a path is kept only if it lowers the weighted error by more than its price", () => {
+  const [first, cheap, costly, both] = [path([1, 0.6]), path([0, 1], 0.09), path([0, 1], 0.11), path([1, 1])];
+  const targets = [target(3), target(1)];
+  assert.deepEqual(improved([], [first, cheap], targets), [first, cheap]);
+  assert.deepEqual(improved([], [first, costly], targets), [first]);
+  assert.deepEqual(improved([first, cheap], [both], targets), [both]);
+  const six = [0, 1, 2, 3, 4, 5];
+  assert.equal(
+    improved(
+      [],
+      six.map((i) => path(six.map((j) => Number(i === j)))),
+      six.map(() => target()),
+    ).length,
+    5,
+  );
+});
+
+test("the paths of a quorum match the latency whichever cost dominates, with the critical one first", async () => {
+  const screened = screen(subjectFor(voting({ ...MACHINES, votes: 3 })));
+  const { subject } = screened;
+  const finder = finderFor(5, 7, 9, 11, 13, 15);
+  const shapes = { screened, finder, sampled: finder.shapes, unseen: [] };
+  const paths = await criticalPaths(shapes, 0, 1e6);
+  for (const changes of [{}, { cpuSend: 0.01 }, { cpuReceive: 0.01 }, { bandwidth: 1e-5 }]) {
+    const point = { ...subject.at, shape: { nodes: 9 }, costs: { ...subject.at.costs, ...changes } };
+    near(
+      Math.max(...paths.map((one) => formAt(subject, finder, one, point))),
+      probe(subject, point, { gaps: [1], latency: 1 }).latencies[0],
+      0.004,
+    );
+  }
+  near(formAt(subject, finder, paths[0], subject.at), screened.latency);
+  assert.equal((await criticalPaths(shapes, 0, 0)).length, 1);
+});
+
+test("varying paths are averaged", async () => {
+  const screened = screenedFor(subjectFor(scripted((i) => ({ trips: i % 4 === 0 ? 3 : 1 }))), {
+    behavior: "mixed",
+  });
+  const [{ delay }] = await criticalPaths(
+    structureFor({ screened, sampled: FINDER.shapes.slice(0, 1) }),
+    0,
+    0,
+  );
+  assert.deepEqual(delay, count({ 1: 3 }));
+});
+
+test("only a remote client adds a round trip", async () => {
+  assert.deepEqual(await clientPath(structureFor(), 0), {});
+  assert.deepEqual(
+    (await clientPath(structureFor({}, subjectFor(LOCAL, clientsAt("lan"))), 0)).delay,
+    count({ 1: 2 }),
+  );
+});
+
+test("a slow path needs a conflict that costs message delays, and four sizes from 5 to 13", async () => {
+  const slow = (penalty: number, finder = finderFor(5, 6, 7, 13)) =>
+    slowPath(structureFor({ finder }, subjectFor(rivals({ ...MACHINES, penalty }), clientsAt(1))));
+  assert.deepEqual((await slow(1))?.delay, count({ 1: 4 }));
+  assert.deepEqual(
+    [await slow(0), await slow(1, finderFor(4, 5, 6, 7, 14)), await slowPath(structureFor())],
+    [null, null, null],
+  );
+});

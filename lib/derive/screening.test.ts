@@ -1,0 +1,122 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { DomainError, LimitError } from "../core/errors.ts";
+import { near } from "../models/queueing/checks.fixture.ts";
+import { LOCAL, scripted } from "./behaviors.fixture.ts";
+import { ifAllowed, screen } from "./screening.ts";
+import { clientsAt, constant, MACHINES, RING, subjectFor } from "./structures.fixture.ts";
+import { epochs } from "./topologies.fixture.ts";
+
+const screened = (...given: Parameters<typeof scripted>) => screen(subjectFor(scripted(...given)));
+
+test("a rejected setting gives null, but a bug is passed on", () => {
+  for (const error of [new Error("no"), new DomainError("no"), new LimitError("no")])
+    assert.equal(
+      ifAllowed(() => assert.fail(error)),
+      null,
+    );
+  assert.throws(() => ifAllowed(() => assert.fail(new TypeError("a bug"))), TypeError);
+});
+
+test("a ring's requests are all alike, and its header and messages are measured", () => {
+  const { subject, behavior, latency, messages, dependsOnKeys, hasRareWork, spacing } = screen({
+    ...subjectFor(RING, { keys: 9 }),
+    header: 64,
+  });
+  assert.deepEqual(
+    [behavior, messages, subject.header, dependsOnKeys, hasRareWork],
+    ["same", 5, 40, false, false],
+  );
+  assert.deepEqual(
+    subject.costs.map(({ name }) => name),
+    ["delay", "bandwidth", "cpuSend", "cpuReceive"],
+  );
+  near(latency, 5 * 1.0104e-3 + 6 * 30e-6);
+  near(spacing, 2 + 2 * Math.sqrt(5));
+});
+
+test("costs of zero get typical values below the delay", () => {
+  const { typical, subject } = screen(
+    subjectFor({
+      ...LOCAL,
+      network: { ...LOCAL.network, oneWay: [[constant(0)]], egress: null },
+      cpu: { ...LOCAL.cpu, send: constant(0), receive: constant(0) },
+    }),
+  );
+  const { delay, fsync, cpuSend, cpuReceive, bandwidth, cpuPerByte } = typical.costs;
+  assert.deepEqual([delay, cpuPerByte, subject.header], [250e-6, 0, 40]);
+  for (const time of [fsync, cpuSend, cpuReceive, 1040 * bandwidth])
+    assert.ok(time > delay / 100 && time < delay);
+});
+
+test("timers, varying paths, and rare work are told apart", () => {
+  assert.equal(screen(subjectFor(epochs(MACHINES))).behavior, "timed");
+  const every = (period: number, rare: object) => {
+    const { behavior, hasRareWork } = screened((i) => ({ trips: 1, ...(i % period === 0 && rare) }));
+    return [behavior, hasRareWork];
+  };
+  assert.deepEqual(every(6, { trips: 0 }), ["mixed", false]);
+  assert.deepEqual(every(7, { trips: 0 }), ["mixed", true]);
+  assert.deepEqual(every(50, { notices: 1 }), ["same", true]);
+});
+
+test("requests of equal latency are mixed if clients or keys spread their load", () => {
+  assert.equal(screen(subjectFor(LOCAL, clientsAt("leader", "lan"))).behavior, "mixed");
+  const keyed = scripted((_, { key }) => ({ trips: 1, notices: key < 2 ? 0 : 1 }));
+  for (const [keys, expected] of [
+    [1, "same"],
+    [2, "mixed"],
+  ] as const) {
+    const { behavior, dependsOnKeys } = screen(subjectFor(keyed, { keys }));
+    assert.deepEqual([behavior, dependsOnKeys], [expected, true]);
+  }
+});
+
+test("a time setting becomes a cost if it changes the latency or the load", () => {
+  const costs = (compute: (i: number, effort: number) => number) =>
+    screened((i, _, { effort }) => ({ compute: compute(i, effort) }), { effort: 1e-4 })
+      .subject.costs.slice(4)
+      .map(({ name }) => name);
+  assert.deepEqual(
+    costs(() => 0),
+    [],
+  );
+  assert.deepEqual(
+    costs((_, effort) => effort / 90),
+    ["effort"],
+  );
+  assert.deepEqual(
+    costs((_, effort) => effort / 110),
+    ["handlerTime"],
+  );
+  assert.deepEqual(
+    costs((i, effort) => (i % 8 === 0 ? effort : 0)),
+    ["effort"],
+  );
+  assert.deepEqual(
+    costs((i, effort) => (i % 12 === 0 ? effort : 0)),
+    ["handlerTime"],
+  );
+});
+
+test("fixed handler time is kept apart from the time of a setting", () => {
+  const { subject, behavior } = screened((i, _, { effort }) => ({ compute: i % 3 === 0 ? 3e-4 : effort }), {
+    effort: 1e-4,
+  });
+  assert.deepEqual(
+    [subject.handler, behavior],
+    [{ name: "handlerTime", value: 3e-4, only: new Set([3e-4]) }, "mixed"],
+  );
+});
+
+test("an integer from 2 to 64 becomes a variable if it changes the latency or the messages", () => {
+  const variables = (stated: number, field: string) =>
+    screened((_i, _operation, { width }) => ({ trips: 1, [field]: width < stated ? 0 : 1 }), {
+      width: stated,
+    }).variables.length;
+  assert.deepEqual(
+    [1, 2, 64, 65].map((width) => variables(width, "notices")),
+    [0, 1, 1, 0],
+  );
+  assert.deepEqual([variables(3, "trips"), variables(3, "nothing")], [1, 0]);
+});

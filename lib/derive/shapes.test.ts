@@ -1,0 +1,70 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { LOCAL } from "./behaviors.fixture.ts";
+import { shapesFor } from "./shapes.ts";
+import { clientsAt, MACHINES, RING, screenedFor, subjectFor } from "./structures.fixture.ts";
+import type { Shape, Subject } from "./subject.ts";
+import { voting } from "./topologies.fixture.ts";
+
+const sizes = (shapes: readonly Shape[]): string => shapes.map(({ nodes }) => nodes).join(" ");
+
+test("the user's size is probed first, and validation uses other sizes, including a larger one", () => {
+  const { finder, sampled, unseen } = shapesFor(
+    screenedFor(subjectFor({ ...RING, network: { ...RING.network, placement: new Array(21).fill(0) } }), {
+      behavior: "timed",
+    }),
+    [],
+  );
+  assert.deepEqual([finder.shapes, sampled.slice(7), unseen].map(sizes), [
+    "21 3 4 5 7 10 13",
+    "20 24",
+    "11 14 15 19 25 28 31 32",
+  ]);
+});
+
+test("a size is skipped if the protocol rejects it, never replies, or lacks a client's node", () => {
+  const probed = (subject: Subject) => sizes(shapesFor(screenedFor(subject), []).finder.shapes);
+  assert.equal(probed(subjectFor(voting({ ...MACHINES, votes: 3 }))), "5 7 9 13 17");
+  assert.equal(probed(subjectFor(LOCAL, clientsAt(3))), "5 4 6 7 8 9 10 12 13 16 17");
+});
+
+test("a variable takes values from 2 on that the cluster allows", () => {
+  const { sampled, unseen, screened } = shapesFor(
+    screenedFor(subjectFor(voting({ ...MACHINES, votes: 3 }))),
+    ["votes"],
+  );
+  const all = [...sampled, ...unseen];
+  assert.deepEqual(
+    [screened.typical.shape, sampled[1]],
+    [
+      { nodes: 5, votes: 3 },
+      { nodes: 3, votes: 2 },
+    ],
+  );
+  assert.ok(
+    all.every(({ nodes, votes }) => votes >= 2 && votes < nodes && votes <= 10) &&
+      all.some(({ votes }) => votes > 4),
+  );
+});
+
+test("a setting that follows the cluster size stays a symbol unless one term describes it", () => {
+  const isSymbol = (width: (nodes: number) => number) => {
+    const given = subjectFor({ ...LOCAL, settings: { ...LOCAL.settings, width: width(5) } });
+    const subject: Subject = {
+      ...given,
+      protocol: {
+        ...given.protocol,
+        derive: (settings, { nodes }) => ({ ...settings, width: width(nodes) }),
+      },
+    };
+    return "width" in shapesFor(screenedFor(subject), []).unseen[0];
+  };
+  assert.deepEqual(
+    [
+      isSymbol((n) => Math.floor(n / 2) + 1),
+      isSymbol((n) => n + Math.floor(n / 2)),
+      isSymbol((n) => 9 + (n % 7)),
+    ],
+    [false, true, true],
+  );
+});

@@ -1,0 +1,23 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { near } from "../models/queueing/checks.fixture.ts";
+import { copies, count, finderFor, form, MACHINES, screenedFor, subjectFor } from "./structures.fixture.ts";
+import { timedPath } from "./timed-path.ts";
+import { epochs } from "./topologies.fixture.ts";
+
+test("large changes of the costs give a ring's counts, and leave no unexplained delay", async () => {
+  assert.deepEqual(await timedPath(screenedFor(), finderFor(5), 0), {
+    form: form({ delay: 5, ...copies(5), cpuSend: 6, cpuReceive: 6 }),
+    fixedDelay: 0,
+  });
+});
+
+test("a timer adds half its period as a fixed delay", async () => {
+  const found = await timedPath(
+    screenedFor(subjectFor(epochs(MACHINES)), { latency: 0.002 }),
+    finderFor(5, 3),
+    0,
+  );
+  near(found.fixedDelay, 0.002, 0.05);
+  assert.deepEqual([found.form.delay, found.form.cpuSend], [undefined, count({ 1: 1 })]);
+});

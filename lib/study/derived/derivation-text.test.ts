@@ -1,0 +1,104 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import {
+  BATCHED,
+  copies,
+  form,
+  kind,
+  MIXED,
+  READ,
+  role,
+  roughly,
+  structureFor,
+  WRITE,
+} from "../../derive/structures.fixture.ts";
+import { AT, derivationOf, points } from "./derivation.fixture.ts";
+import { validationOf } from "./summary.ts";
+
+const summary = (changes: Parameters<typeof structureFor>[0]): string =>
+  String(derivationOf(structureFor(changes)));
+
+test("a plain summary has no caveats", () => {
+  const text = summary({});
+  assert.match(text, /\nLatency = 2δ \+ W\n\nPer request: n messages between nodes/);
+  assert.match(text, /Capacity = min.*\n.*the leader's CPU limits it to 400\/s/);
+  assert.match(text, /Symbols: n number of nodes;.*; T_write latency of a write in an idle system\.$/);
+  assert.doesNotMatch(text, /≈|full batches|Slow path|n ≥|Per read/);
+  assert.deepEqual(derivationOf().assumptions.slice(2), [
+    "The formulas hold for cores=1, clients=leader, and the protocol's other settings as given.",
+  ]);
+});
+
+test("reads are part of the mean only if the workload has them", () => {
+  assert.match(summary({ read: READ }), /Write latency = 2δ \+ W\n\nIdle read latency = t_recv\n/);
+  assert.match(summary({ read: WRITE }), /Read latency: the same formula/);
+  assert.match(summary(MIXED), /Read latency = t_recv \+ W.*Per read/s);
+  const read = { ...READ, paths: [form({ delay: roughly(1) })] };
+  assert.deepEqual(
+    [{ ...MIXED, read }, structureFor({ read })]
+      .map((one) => derivationOf(one).latency)
+      .map(({ text, exact }) => [text, exact]),
+    [
+      ["(1 − r)(2δ) + r·(δ) + W", false],
+      ["2δ + W", true],
+    ],
+  );
+});
+
+test("batches, a slow path, and other paths are stated where they exist", () => {
+  assert.match(
+    summary({ write: BATCHED }),
+    /Per request:.*\n.*sends.*\n\nPer request in full batches:.*\n {2}The leader uses t_recv/,
+  );
+  assert.doesNotMatch(summary({ write: { ...WRITE, alone: null } }), /full batches/);
+  assert.match(summary({ slow: form({ delay: roughly(4) }) }), /Slow path ≈ 4δ\n/);
+  assert.match(
+    summary({ write: { ...WRITE, paths: [...WRITE.paths, form({ fsync: 1 })] } }),
+    /critical at your settings\. .* = max\(2δ, t_fsync\) \+ W/,
+  );
+});
+
+test("each role lists only the work that it does", () => {
+  const roles = [
+    role("entry node", { ingress: copies(roughly(2)) }, 1),
+    role("follower", {}, 2),
+    { ...role("relay", { worker: { cpuSend: 1 } }, 3), isUniform: false },
+    role("witness", {}),
+  ];
+  const { text, latex } = derivationOf(structureFor({ write: kind({ roles, messages: roughly(1) }) })).load;
+  assert.equal(
+    text,
+    "≈ 1 message between nodes. The entry node receives ≈ 2(s + h) bytes and syncs once. Each follower syncs twice. The busiest relay works for t_send and syncs 3 times.",
+  );
+  assert.match(latex, /messages} &\\approx 1.*follower, fsyncs} &= 2/s);
+});
+
+test("the operating point states which side has no steady state", () => {
+  const at = (changes: Partial<typeof AT>) =>
+    String(derivationOf(structureFor(), { at: { ...AT, ...changes } }));
+  assert.match(
+    at({ commitLatency: null }),
+    /At 100\/s \(25% utilization\), the formula has no steady state. The simulation gives 2.02 s ± 10 ms/,
+  );
+  assert.match(
+    at({ simulated: null, capacity: null }),
+    /nothing limits it.*At 100\/s, .* of 2 s. The simulation has no steady state/s,
+  );
+  assert.doesNotMatch(at({ rate: null }), /The simulation/);
+});
+
+test("the table signs each error, and the chart leaves out failed points", () => {
+  const validation = validationOf({
+    latency: [0.1, 0, -0.1, null].flatMap((error) => points(1, error)),
+    capacity: [],
+  });
+  const result = derivationOf(structureFor(), { validation });
+  const { cells } = result.table();
+  assert.deepEqual(
+    cells.map((row) => row[7]),
+    ["+10.0%", "0.0%", "-10.0%", ""],
+  );
+  assert.deepEqual([cells[3][2], cells[3][6]], ["none", "failed"]);
+  assert.match(JSON.stringify(result.plot().layout), /1 of 4/);
+  assert.throws(() => result.diagram({ of: "read" }), /no separate formula for reads/);
+});

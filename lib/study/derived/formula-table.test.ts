@@ -1,0 +1,46 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { BATCHED, copies, kind, load, role, roughly, structureFor } from "../../derive/structures.fixture.ts";
+import { derivationOf, PASSED } from "./derivation.fixture.ts";
+import { formulaTable } from "./formula-table.ts";
+
+const plain = derivationOf();
+
+test("a row has the formulas of a write, with approximate ones marked", () => {
+  const table = formulaTable({
+    mine: derivationOf(
+      structureFor({
+        write: kind(load(role("leader", { egress: copies(1) })), { delay: roughly(3), fsync: 2 }),
+      }),
+    ),
+  });
+  assert.deepEqual(table.cells, [["mine", "≈ 3", "n", "s + h", "2", "b/(s + h)"]]);
+  assert.match(table.latex(), /\$\\approx 3\$.*\$n\$.*payload size/s);
+  assert.doesNotMatch(table.latex({ note: false }), /payload size/);
+  for (const given of [[], [plain, {}]])
+    assert.throws(() => formulaTable(given as never), /expected results of derive/);
+});
+
+test("the note has a caveat only for the rows that need one", () => {
+  const caveat = (...given: Parameters<typeof derivationOf>) =>
+    /not counted\.(.*?) n: /
+      .exec(String(formulaTable({ plain, other: derivationOf(...given) })).replace(/\s+/g, " "))?.[1]
+      .trim();
+  assert.equal(caveat(), "");
+  assert.equal(
+    caveat(structureFor({ write: BATCHED })),
+    "Capacities assume full batches; the other columns do not.",
+  );
+  assert.equal(
+    caveat(structureFor({ write: kind(load(role("leader", { cpu: { cpuSend: "min(nodes - 1, 3)" } }))) })),
+    "The row of other holds for n ≥ 4.",
+  );
+  assert.equal(
+    caveat(structureFor(), { validation: { ...PASSED, fits: false } }),
+    "The latency formula of other failed its validation.",
+  );
+  assert.equal(
+    caveat(structureFor(), { validation: { ...PASSED, capacity: { ...PASSED.capacity, fits: false } } }),
+    "Simulation did not confirm the capacity of other.",
+  );
+});
