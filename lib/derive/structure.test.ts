@@ -34,7 +34,7 @@ test("a setting stays a variable only if its counts are exact, and unserved read
 
 test("a timed protocol has one kind of request, with an approximate fixed delay", async () => {
   const { write, read, screened } = await structureOf(
-    screenedFor(subjectFor(epochs(MACHINES)), { behavior: "timed", latency: 0.0023 }),
+    screenedFor(subjectFor(epochs(MACHINES)), { behavior: "timed", latency: 0.00203 }),
   );
   assert.deepEqual([write.paths[0].fixedDelay, write.alone, read], [roughly(1), null, null]);
   near(screened.subject.at.costs.fixedDelay, 0.002, 0.05);

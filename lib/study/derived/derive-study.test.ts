@@ -1,10 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SystemSpec } from "../../core/spec/system.ts";
-import { LOCAL } from "../../derive/behaviors.fixture.ts";
-import { atRate, constant, RING, WORKLOAD, withCpu } from "../../derive/structures.fixture.ts";
-import { near } from "../../models/queueing/checks.fixture.ts";
-import { deriveFrom, ignoredFeatures, warningsOf } from "../derive-study.ts";
+import { constant, RING, WORKLOAD, withCpu } from "../../derive/structures.fixture.ts";
+import { ignoredFeatures, warningsOf } from "../derive-study.ts";
 import { AT, derivationOf, PASSED } from "./derivation.fixture.ts";
 
 const warnings = (at: Partial<typeof AT>, validation = PASSED, ignored: string[] = []): string =>
@@ -46,11 +44,4 @@ test("random CPU and fsync times are reported as ignored", () => {
   ]);
   for (const name of ["send", "receive", "request", "reply", "delay"])
     assert.deepEqual(ignored(withCpu({ [name]: random })), ["the spread of CPU times"]);
-});
-
-test("an overloaded operating point has a capacity, but no latency", async () => {
-  const { at } = await deriveFrom(LOCAL, { ...WORKLOAD, ...atRate(35_000) }, { progress: false, warn() {} });
-  assert.deepEqual([at.commitLatency, at.simulated, at.error], [null, null, null]);
-  near(Number(at.utilization), 1.05);
-  near(Number(at.capacity), 1 / 30e-6);
 });

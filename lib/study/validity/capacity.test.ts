@@ -111,3 +111,8 @@ test("closed-loop clients have no rate to vary", () => {
   requireRate("test", STATION, {});
   assert.throws(() => requireRate("test", closed, {}), /needs an open-loop workload/);
 });
+
+test("the first probe is at a tenth of the capacity that the known demand allows", async () => {
+  const on = sampling(({ rate }) => assert.fail(`probed ${rate}/s`));
+  await assert.rejects(simulatedCapacity("test", on, STATION, { serviceTime: 0.005 }), /probed 20\/s/);
+});

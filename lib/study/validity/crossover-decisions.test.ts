@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkMeaning, isOpen, prepare, upToCapacity } from "./crossover.ts";
+import { checkMeaning, findCrossover, isOpen, prepare, upToCapacity } from "./crossover.ts";
 import type { Duel } from "./duel.ts";
 import {
   CLIENT,
@@ -13,8 +13,8 @@ import {
   STATION,
   sampling,
 } from "./search.fixture.ts";
-import { specOf } from "./subject.ts";
-import { MM1 } from "./validity.fixture.ts";
+import { type Subject, specOf } from "./subject.ts";
+import { formula, MM1 } from "./validity.fixture.ts";
 
 const spec = specOf("test", MM1);
 const AUTO = { name: "rate", unit: undefined, values: [], isList: false };
@@ -80,4 +80,37 @@ test("a model's commit latency substitutes for client latency only if they are w
   assert.deepEqual(await meaning([1, 50], CLIENT, [true, false]), []);
   await assert.rejects(meaning([1.1, 0], CLIENT, [true, false]), /clients of A wait 1.1 s longer/);
   await assert.rejects(meaning([9, 2.1], CLIENT, [false, true]), /clients of B wait 2.1 s longer/);
+});
+
+test("the simulation bisects a crossing only if the models misplace it", async () => {
+  // Without randomness, no request queues. A takes 4 ms, and B takes x ms.
+  const from: Subject = {
+    ...STATION,
+    points: [{ side: "A" }, { side: "B" }],
+    systemAt: ({ side, x }) => STATION.systemAt({ serviceTime: (side === "A" ? 4 : Number(x)) / 1000 }),
+  };
+  const search = (latency: string) =>
+    findCrossover(
+      from,
+      { ...AUTO, name: "x", values: [1.5, 7.5] },
+      {
+        ...OPTIONS,
+        operations: 100,
+        maxRuns: 5,
+        grid: 2,
+        refine: 32,
+        models: { A: formula("first", latency), B: formula("second", "S") },
+      },
+    );
+  const right = await search("S");
+  assert.deepEqual(
+    right.rows.map(({ value, winner }) => `${value} ${winner}`),
+    ["1.5 B", "3.6 B", "4.4 A", "7.5 A"],
+  );
+  assert.equal(right.crossings[0].status, "confirmed");
+  for (const latency of ["S / 2", "1.5 * S"]) {
+    const [{ status, simulated }] = (await search(latency)).crossings;
+    assert.equal(status, "contradicted");
+    assert.ok(simulated && simulated.low < 4 && simulated.high > 4 && simulated.high - simulated.low < 0.3);
+  }
 });

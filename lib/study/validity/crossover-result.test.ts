@@ -127,3 +127,14 @@ test("the chart marks the simulated crossing only where it disagrees with the mo
   assert.deepEqual(marks({ status: "unpredicted", predicted: null }), [387]);
   assert.throws(() => resultOf({ curve: [] }).plot(), /both systems are overloaded/);
 });
+
+test("the table converts values to the units of its columns", () => {
+  const duel = {
+    ...duelOf(0, { simulated: [interval(0.004), null] }),
+    value: 2048,
+    predicted: [0.003, null],
+    expected: null,
+  };
+  const result = resultOf({ reference: CLIENT, axis: { ...RATE, dimension: "size" }, duels: [duel] });
+  assert.deepEqual(result.table().cells[0].slice(0, 2), ["2", "3"]);
+});

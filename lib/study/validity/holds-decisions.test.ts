@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Checked } from "./agreement.ts";
-import { claimOf, isOpen, searchGrid, traceBoundaries, type ValidityOptions } from "./holds.ts";
+import { claimOf, findValidity, isOpen, searchGrid, traceBoundaries, type ValidityOptions } from "./holds.ts";
 import type { Line } from "./regions.ts";
 import {
   CLIENT,
@@ -126,4 +126,20 @@ test("exactly one model must apply somewhere in the range", () => {
   assert.throws(() => claim({ compared: [nowhere] }), /must apply somewhere/);
   assert.throws(() => claim({ compared: [other, SPEC] }), /must name one of/);
   assert.throws(() => claim({}), /no default model/);
+});
+
+test("an automatic range covers 1% to 95% of the simulated capacity", async () => {
+  // Without randomness, no request queues, so the relative error of M/M/1 is minus the utilization.
+  const span = { name: "rate", unit: undefined, values: [], isList: false };
+  const { rows, boundaries, assumptions } = await findValidity(STATION, [span], {
+    ...OPTIONS,
+    operations: 100,
+    model: MM1,
+    tolerance: 0.3,
+  });
+  assert.deepEqual([rows[0].load, rows.at(-1)?.load], [0.01, 0.95]);
+  for (const { load, point } of rows) assert.ok(Math.abs(Number(point.rate) / Number(load) - 1000) < 20);
+  const [inside, outside] = [boundaries[0].inside.rate, boundaries[0].outside?.rate].map(Number);
+  assert.ok(inside <= 300 && outside >= 300 && outside - inside < 11, `${inside} to ${outside}`);
+  assert.match(assumptions.join(), /grid of 9 points/);
 });

@@ -152,3 +152,14 @@ test("the map labels cells that have no verdict", () => {
   assert.match(map("overloaded"), /overloaded/);
   assert.doesNotMatch(map("outside"), /does not apply|overloaded|steady|percentage of capacity/);
 });
+
+test("the table converts values to the units of its columns", () => {
+  const axis = { ...RATE, dimension: "size" } as const;
+  const line = { ...lineThrough(checked(2048, "outside", null, { predicted: 0.003 })), axis };
+  assert.deepEqual(
+    resultOf([line], { axes: [axis] })
+      .table()
+      .cells[0].slice(0, 3),
+    ["2", "", "3"],
+  );
+});
