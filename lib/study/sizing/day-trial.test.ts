@@ -46,7 +46,8 @@ test("sampling needs targets that a day reports, no deadline, and no fault durin
   for (const other of ["clientLatency.p95 <= 1 s", "commitLatency <= 1 s"])
     assert.match(String(long(3e6, { requirements: targets(MEAN, other) })?.note), /^Every run/);
   assert.deepEqual(
-    long(3e6, { failures: [() => [], () => [crashOf(0), { ...crashOf(0), within: 5 }]] })?.isSampled,
+    long(3e6, { failures: [() => [crashOf(0)], () => [crashOf(0), { ...crashOf(0), within: 5 }]] })
+      ?.isSampled,
     false,
   );
   for (const requests of [2.1e6, 4e8])
