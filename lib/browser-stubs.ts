@@ -30,7 +30,10 @@ const needsNode = (what: string) => (): never => {
 const needsDisk = (what: string) => async (): Promise<never> => needsNode(what)();
 
 /** Runs the work on the calling thread, which should be a web worker so that the page stays responsive. */
-export const openPlace: typeof places.openPlace = async ({ work, on = THREADS, journal }, given = null) => {
+export const openBackend: typeof places.openBackend = async (
+  { work, on = THREADS, journal },
+  given = null,
+) => {
   if (on !== THREADS) throw new UsageError(`${work.where}: the "on" option must be ${THREADS} in a browser`);
   if (journal !== null)
     throw new UsageError(`${work.where}: journal needs a file system, so it is not available in a browser`);

@@ -10,7 +10,7 @@ import { protocolIndex, protocolNamed } from "../protocols/index.ts";
 import { argumentOf } from "../scenario/source.ts";
 import { settingText } from "../scenario/value-text.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
-import { momentsOfProtocol } from "../simulation/recovery-metric-names.ts";
+import { recoveryConditionsOf } from "../simulation/recovery-metric-names.ts";
 import type { Listing } from "./listing.ts";
 
 /**
@@ -51,7 +51,7 @@ function protocolJson(protocol: AnyProtocol): object {
     messages: Object.keys(protocol.messages),
     always: Object.keys(protocol.always),
     sometimes: Object.keys(protocol.sometimes),
-    moments: momentsOfProtocol(protocol),
+    moments: recoveryConditionsOf(protocol),
     measures: Object.entries(protocol.measures ?? {}).map(([key, { dimension, title: shown, meaning }]) => ({
       name: key,
       unit: SI_UNIT[dimension],
@@ -92,7 +92,7 @@ function protocolText(protocol: AnyProtocol, width: number): string[] {
     ["clients use", protocol.entry === "leader" ? "the leader" : "the nearest node"],
     ["messages", Object.keys(protocol.messages).join(", ")],
     ["always", Object.keys(protocol.always).join(", ") || "nothing to check"],
-    ["after a fault", `measures the time until ${momentsOfProtocol(protocol).join(", ")}`],
+    ["after a fault", `measures the time until ${recoveryConditionsOf(protocol).join(", ")}`],
     ["models", modelsOf(protocol).join(", ") || "none"],
   ];
   return [

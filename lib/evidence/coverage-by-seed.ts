@@ -3,7 +3,7 @@
  * confidence intervals contain the true value.
  */
 
-import { inLanes } from "../runs/concurrency.ts";
+import { runConcurrently } from "../runs/concurrency.ts";
 import type { Executor } from "../runs/executor.ts";
 import { proportionInterval } from "../statistics/interval.ts";
 import type { DataColumn } from "../study/export/columns.ts";
@@ -36,7 +36,7 @@ export async function studiesBySeed<Case, Given>(
       given[k] = await run(one, k + 1);
       progress((i + ++done / seeds) / cases.length, `${name(one)}, study ${done} of ${seeds}`);
     };
-    await inLanes(
+    await runConcurrently(
       () => 2 * executor.workers,
       () => (next < seeds && !signal.aborted ? runSeed(next++) : undefined),
     );

@@ -2,7 +2,7 @@
 import { protocolNamed } from "../protocols/index.ts";
 import { loadProtocols } from "../protocols/load-protocol.ts";
 import { mutantNamed } from "../protocols/mutants.ts";
-import { inPieces, type Piece } from "../runs/call-task.ts";
+import { asCallWorker, type CallTask } from "../runs/call-task.ts";
 import type { Work } from "../runs/task.ts";
 import { type CampaignOptions, type CampaignResult, campaign } from "./campaign.ts";
 
@@ -41,10 +41,10 @@ export function runPart(part: Part): CampaignResult {
 }
 
 /** `runPart`, wrapped as a worker task. */
-export const runPartPiece = inPieces(runPart);
+export const runPartPiece = asCallWorker(runPart);
 
 /** Describes the task that workers run for each fuzzing batch. Pass this description to an executor. */
-export const campaignParts: Work<Piece<Part>, CampaignResult> = {
+export const campaignParts: Work<CallTask<Part>, CampaignResult> = {
   module: "lib/fuzzing/campaign-part",
   name: "runPartPiece",
   where: "check",

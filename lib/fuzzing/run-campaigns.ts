@@ -3,11 +3,11 @@
  * in seed order, so the counts do not depend on the number of workers.
  */
 import { setEngineFlags } from "../runs/builtin.ts";
-import { type Piece, pieceOf } from "../runs/call-task.ts";
+import { type CallTask, callTask } from "../runs/call-task.ts";
 import { protocolCodes } from "../runs/code/protocol-code.ts";
 import { inThisThread } from "../runs/executor.ts";
 import { raiseUsualBudget } from "../runs/long-runs.ts";
-import { runPieces } from "../runs/run-calls.ts";
+import { runCalls } from "../runs/run-calls.ts";
 import { type CampaignResult, mergeResults } from "./campaign.ts";
 import { campaignParts, type Part } from "./campaign-part.ts";
 
@@ -73,7 +73,7 @@ export async function runCampaigns(
   const parts = queue.map(({ part }) => part);
   const executor = portable ? null : inThisThread;
   try {
-    await runPieces(campaignParts, parts, { workers, on, executor, journal, signal, finished });
+    await runCalls(campaignParts, parts, { workers, on, executor, journal, signal, finished });
   } finally {
     // Raise V8's inlining budget again, for any study that runs next in this process.
     raiseUsualBudget();
@@ -84,16 +84,16 @@ export async function runCampaigns(
 
 const isComplete = (parts: readonly (CampaignResult | undefined)[]): boolean => !parts.includes(undefined);
 
-function partsOf(task: CampaignTask): Piece<Part>[] {
+function partsOf(task: CampaignTask): CallTask<Part>[] {
   const { from = 0, walks, schedules } = task;
   const point = task.mutant === null ? task.protocol : `${task.protocol} ${task.mutant}`;
   const none = { walks: 0, schedules: 0 };
   return [
     ...slices(from, walks, WALKS).map(([first, count]) =>
-      pieceOf("walks", point, first, { ...task, ...none, from: first, walks: count }),
+      callTask("walks", point, first, { ...task, ...none, from: first, walks: count }),
     ),
     ...slices(from, schedules, SCHEDULES).map(([first, count]) =>
-      pieceOf("schedules", point, first, { ...task, ...none, from: first, schedules: count }),
+      callTask("schedules", point, first, { ...task, ...none, from: first, schedules: count }),
     ),
   ];
 }

@@ -14,7 +14,7 @@ import { type Requirement, SHARED_NAMES, type Shortfall } from "../simulation/co
 import { COMMON_MEASURES } from "../simulation/custom-metrics.ts";
 import type { Mutant } from "../simulation/mutant.ts";
 import type { HandlerContext, MessageShape, NodeId, Operation, Protocol } from "../simulation/protocol.ts";
-import { readMomentName } from "../simulation/recovery-metric-names.ts";
+import { readRecoveryMetric } from "../simulation/recovery-metric-names.ts";
 import { roleOfMeasure } from "../simulation/role-names.ts";
 import { SHARED_SETTINGS } from "../simulation/shared-settings.ts";
 import { completeProtocol } from "./complete-protocol.ts";
@@ -325,7 +325,7 @@ function checkDeclarations({ name, parameters = {}, ...definition }: AnyDefiniti
   for (const [key, measure] of Object.entries(measures)) {
     if (
       COMMON_MEASURES.includes(key) ||
-      readMomentName(key) !== undefined ||
+      readRecoveryMetric(key) !== undefined ||
       roleOfMeasure(key) !== undefined
     )
       throw new DomainError(`${name}: measures.${key} must be renamed, because ${key} is a built-in metric`);

@@ -8,7 +8,7 @@ import { networks } from "../core/spec/networks.ts";
 import { workload } from "../core/spec/workloads.ts";
 import { ms, parseQuantity } from "../core/units.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
-import { usualOf } from "../simulation/shared-settings.ts";
+import { sharedSettingsOf } from "../simulation/shared-settings.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { protocolIndex } from "./index.ts";
 import { buildSystem } from "./system.ts";
@@ -44,7 +44,7 @@ function held(roots: readonly unknown[], but: ReadonlySet<object>): number {
  * writes.
  */
 const usualRate = (protocol: AnyProtocol): number =>
-  parseQuantity("rate", usualOf(protocol).rate ?? "1000 1/s", "rate");
+  parseQuantity("rate", sharedSettingsOf(protocol).rate ?? "1000 1/s", "rate");
 
 /**
  * Settings that make requests finish quickly. With Bitcoin's, every payment would be in flight for an hour.
@@ -89,7 +89,7 @@ const SITUATIONS = [
 const KEEPS_WRITES = "block-store";
 /** Only open-loop protocols are checked. A closed loop of sequential jobs has no queue that could leak. */
 const protocols = [...protocolIndex.values()].filter(
-  (protocol) => usualOf(protocol).arrivals !== "closed" && protocol.name !== KEEPS_WRITES,
+  (protocol) => sharedSettingsOf(protocol).arrivals !== "closed" && protocol.name !== KEEPS_WRITES,
 );
 for (const protocol of protocols)
   for (const { clients, crashed } of protocol.durable === undefined ? SITUATIONS.slice(0, 1) : SITUATIONS)

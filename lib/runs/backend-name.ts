@@ -12,7 +12,7 @@ const KNOWN = [THREADS, "redis://HOST:PORT", "rediss://HOST:PORT"];
  * @param more additional backends that the caller handles itself, to list in the error
  * @throws UsageError if the name is neither `threads` nor a Redis URL
  */
-export function readPlace(where: string, given: unknown, more: readonly string[] = []): string {
+export function readBackend(where: string, given: unknown, more: readonly string[] = []): string {
   if (given === THREADS || (typeof given === "string" && isRedis(given))) return given;
   const names = [...KNOWN, ...more];
   throw new UsageError(

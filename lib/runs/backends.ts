@@ -5,7 +5,7 @@
  */
 
 import { modulePath } from "../files/package-paths.ts";
-import { readPlace, THREADS } from "./backend-name.ts";
+import { readBackend, THREADS } from "./backend-name.ts";
 import { processors } from "./builtin.ts";
 import { bundleName, isUnchangedSince } from "./code/worker-bundle.ts";
 import { atFirstInThisThread, type Executor, inThisThread } from "./executor.ts";
@@ -35,7 +35,7 @@ export interface BackendOptions {
 }
 
 /** An open backend. `close` releases its lock and connections. */
-export interface Place {
+export interface Backend {
   readonly executor: Executor;
   close(): Promise<void>;
 }
@@ -78,7 +78,7 @@ function withReuse(executor: Executor, work: BackendOptions["work"]): Executor {
  * @param given an executor to use instead of the one that `need` selects
  * @throws DataError if the journal is unusable or Redis is unreachable
  */
-export async function openPlace(need: BackendOptions, given: Executor | null = null): Promise<Place> {
+export async function openBackend(need: BackendOptions, given: Executor | null = null): Promise<Backend> {
   const { on = THREADS, work, journal, warn } = need;
   const unlock = journal === null ? () => {} : lockJournal(journal);
   let remote: RemoteExecutor | undefined;
@@ -87,7 +87,7 @@ export async function openPlace(need: BackendOptions, given: Executor | null = n
     await remote?.close();
   };
   try {
-    if (given === null && readPlace(work.where, on) !== THREADS) remote = await onRedis(on, work, warn);
+    if (given === null && readBackend(work.where, on) !== THREADS) remote = await onRedis(on, work, warn);
     const own = given === inThisThread ? interruptiblyInThisThread() : given;
     // A given executor may run a protocol whose code is not part of the task, so its results are not reused.
     const executor = own ?? withReuse(remote ?? executorFor(need), work);

@@ -4,18 +4,18 @@
 const POLL_INTERVAL_MS = 1000;
 
 /**
- * Starts jobs in order, keeping up to `lanes` of them running.
+ * Starts jobs in order, keeping up to `limit` of them running.
  *
- * @param lanes the concurrency limit. A function is polled repeatedly.
+ * @param limit the concurrency limit. A function is polled repeatedly.
  * @param next starts the next job, or returns undefined if there are no more
  * @throws the first error, once all running jobs have ended. No job starts after an error.
  */
-export async function inLanes(
-  lanes: number | (() => number),
+export async function runConcurrently(
+  limit: number | (() => number),
   next: () => Promise<unknown> | undefined,
 ): Promise<void> {
   const errors: unknown[] = [];
-  const width = typeof lanes === "number" ? () => lanes : lanes;
+  const width = typeof limit === "number" ? () => limit : limit;
   let [running, hasMore] = [0, true];
   await new Promise<void>((end) => {
     const fill = (): void => {
@@ -35,7 +35,7 @@ export async function inLanes(
       clearInterval(timer);
       end();
     };
-    const timer = typeof lanes === "number" ? undefined : setInterval(fill, POLL_INTERVAL_MS);
+    const timer = typeof limit === "number" ? undefined : setInterval(fill, POLL_INTERVAL_MS);
     fill();
   });
   if (errors.length > 0) throw errors[0];

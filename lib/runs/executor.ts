@@ -3,9 +3,9 @@
  * running tasks.
  */
 import { allowManyListeners } from "./builtin.ts";
-import { inLanes } from "./concurrency.ts";
+import { runConcurrently } from "./concurrency.ts";
 import type { Outcomes, Task, Work } from "./task.ts";
-import { nextTurn } from "./yielding.ts";
+import { yieldToEventLoop } from "./yielding.ts";
 
 /** A backend that runs tasks, possibly in parallel. */
 export interface Executor {
@@ -47,7 +47,7 @@ export class NotDoneError extends Error {
 export const inThisThread: Executor = {
   workers: 1,
   async run(work, task, signal) {
-    await nextTurn();
+    await yieldToEventLoop();
     signal?.throwIfAborted();
     return work.run(task);
   },
@@ -85,7 +85,7 @@ export function atFirstInThisThread(
   return {
     workers: 1,
     async run(work, task, signal) {
-      await nextTurn();
+      await yieldToEventLoop();
       signal?.throwIfAborted();
       if (left > 0) {
         const { maxEvents = INLINE_MAX_EVENTS } = task;
@@ -97,7 +97,7 @@ export function atFirstInThisThread(
         const isLimited = outcomes?.at(-1)?.is === "limit";
         if (outcomes !== undefined && (!isLimited || maxEvents <= INLINE_MAX_EVENTS)) return outcomes;
         left = 0;
-        await nextTurn();
+        await yieldToEventLoop();
         signal?.throwIfAborted();
       }
       return later().run(work, task, signal);
@@ -177,7 +177,7 @@ export async function runAll<Given extends Task, Value>(
     finished(index, outcomes);
   };
   try {
-    await inLanes(
+    await runConcurrently(
       () => executor.workers + 1,
       () => (next < tasks.length && signal?.aborted !== true ? run(next++) : undefined),
     );

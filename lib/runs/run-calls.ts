@@ -3,13 +3,13 @@
  * policies over a grid of settings, and for reproducing published tables.
  */
 
-import { openPlace } from "./backends.ts";
-import type { Piece } from "./call-task.ts";
+import { openBackend } from "./backends.ts";
+import type { CallTask } from "./call-task.ts";
 import { type Executor, runAll } from "./executor.ts";
 import { type Outcomes, valueIn, type Work } from "./task.ts";
 
-/** Options for `runPieces`. */
-export interface PiecesOptions<Value> {
+/** Options for `runCalls`. */
+export interface CallsOptions<Value> {
   /** Number of threads. Defaults to the number of cores. */
   readonly workers?: number | undefined;
   /** An executor to use instead of worker threads. */
@@ -29,12 +29,12 @@ export interface PiecesOptions<Value> {
  * @returns the result of each piece, or undefined for pieces that the signal stopped
  * @throws the first error of any piece
  */
-export async function runPieces<Given, Value>(
-  work: Work<Piece<Given>, Value>,
-  pieces: readonly Piece<Given>[],
-  { workers, on, executor = null, journal = null, signal, finished = () => {} }: PiecesOptions<Value> = {},
+export async function runCalls<Given, Value>(
+  work: Work<CallTask<Given>, Value>,
+  pieces: readonly CallTask<Given>[],
+  { workers, on, executor = null, journal = null, signal, finished = () => {} }: CallsOptions<Value> = {},
 ): Promise<(Value | undefined)[]> {
-  const place = await openPlace({ work, on, workers: workers ?? null, isShort: false, journal }, executor);
+  const place = await openBackend({ work, on, workers: workers ?? null, isShort: false, journal }, executor);
   const resultOf = ([outcome]: Outcomes<Value>): Value => valueIn(outcome);
   try {
     const results = await runAll(place.executor, work, pieces, {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import { inLanes } from "./concurrency.ts";
+import { runConcurrently } from "./concurrency.ts";
 import type { Executor } from "./executor.ts";
 import { runInParts } from "./run-in-parts.ts";
 import type { Outcomes, Task, Work } from "./task.ts";
@@ -86,7 +86,7 @@ test(
 );
 
 test(
-  "inLanes limits concurrency, starts no job after an error, and waits for running jobs",
+  "runConcurrently limits concurrency, starts no job after an error, and waits for running jobs",
   inVirtualTime(async () => {
     let [next, running, most] = [0, 0, 0];
     const ended: number[] = [];
@@ -98,7 +98,7 @@ test(
       ended.push(i);
     };
     await assert.rejects(
-      inLanes(3, () => (next < 50 ? one(next++) : undefined)),
+      runConcurrently(3, () => (next < 50 ? one(next++) : undefined)),
       { message: "4" },
     );
     assert.deepEqual([running, most], [0, 3]);

@@ -3,7 +3,7 @@
  * results.
  */
 import { allowManyListeners } from "./builtin.ts";
-import { inLanes } from "./concurrency.ts";
+import { runConcurrently } from "./concurrency.ts";
 import { type Executor, runRetrying } from "./executor.ts";
 import type { Outcomes, Task, Work } from "./task.ts";
 
@@ -75,7 +75,7 @@ async function runBatches<Given extends Task, Value>(
     ended += outcomes.length;
     finished?.(ended);
   };
-  await inLanes(
+  await runConcurrently(
     () => executor.workers + 1,
     () => {
       if (begun === seeds.length || isOver || signal?.aborted === true) return undefined;

@@ -5,13 +5,13 @@
 import type { RunWatch } from "../simulation/engine-options.ts";
 
 /** The address to which the pulses of a task are sent. */
-export interface PulseAddress {
+export interface ProgressAddress {
   readonly channel: string;
   readonly id: number;
 }
 
 /** The state of a run in progress. */
-export interface Pulse {
+export interface ProgressReport {
   readonly id: number;
   /** Index of the run within its task. */
   readonly run: number;
@@ -26,14 +26,14 @@ export interface Pulse {
   readonly idle: number;
 }
 
-const PULSE_INTERVAL_MS = 200;
+const REPORT_INTERVAL_MS = 200;
 
 // The sending side, on the thread that simulates.
-let current: (PulseAddress & { readonly run: number; readonly begun: number }) | undefined;
+let current: (ProgressAddress & { readonly run: number; readonly begun: number }) | undefined;
 let [samples, idleSamples, sentAt] = [0, 0, 0];
 
 /** Sends the pulses of this thread's next run to an address, or to nobody if it is undefined. */
-export function sendPulsesTo(address: PulseAddress | undefined, run = 0): void {
+export function sendProgressTo(address: ProgressAddress | undefined, run = 0): void {
   current = address && { run, begun: performance.now(), ...address };
   [samples, idleSamples] = [0, 0];
 }
@@ -44,7 +44,7 @@ export const watchRun: RunWatch = (events, now, issued, inFlight) => {
   samples++;
   idleSamples += Number(inFlight === 0);
   const time = performance.now();
-  if (time - sentAt < PULSE_INTERVAL_MS) return;
+  if (time - sentAt < REPORT_INTERVAL_MS) return;
   sentAt = time;
   const { channel, id, run, begun } = current;
   send(channel, {
@@ -58,7 +58,7 @@ export const watchRun: RunWatch = (events, now, issued, inFlight) => {
   });
 };
 
-function send(name: string, pulse: Pulse): void {
+function send(name: string, pulse: ProgressReport): void {
   // A message to this thread would arrive only after the run.
   if (name === inbox?.name) listeners.get(pulse.id)?.(pulse);
   else {
@@ -69,19 +69,19 @@ function send(name: string, pulse: Pulse): void {
 }
 
 // The receiving side, on the thread that submits tasks.
-const listeners = new Map<number, (pulse: Pulse) => void>();
+const listeners = new Map<number, (pulse: ProgressReport) => void>();
 let inbox: InstanceType<typeof BroadcastChannel> | undefined;
 let lastId = 0;
 
 /** Calls `run` with a new address, and passes the pulses for that address to `listener` until `run` ends. */
-export async function withPulses<Result>(
-  listener: (pulse: Pulse) => void,
-  run: (address: PulseAddress) => Promise<Result>,
+export async function withRunProgress<Result>(
+  listener: (pulse: ProgressReport) => void,
+  run: (address: ProgressAddress) => Promise<Result>,
 ): Promise<Result> {
   if (inbox === undefined) {
     inbox = new BroadcastChannel(`protolab ${Math.random()}`);
     inbox.onmessage = (message: unknown) => {
-      const pulse = (message as { readonly data: Pulse }).data;
+      const pulse = (message as { readonly data: ProgressReport }).data;
       listeners.get(pulse.id)?.(pulse);
     };
     (inbox as { unref?(): void }).unref?.();

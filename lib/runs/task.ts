@@ -6,7 +6,7 @@
  * retried, stored in a journal, or moved to another worker.
  */
 import { DataError, DomainError, LimitError, UsageError } from "../core/errors.ts";
-import { type PulseAddress, sendPulsesTo } from "./run-progress.ts";
+import { type ProgressAddress, sendProgressTo } from "./run-progress.ts";
 
 /** A batch of runs with the same configuration. */
 export interface Task {
@@ -21,7 +21,7 @@ export interface Task {
   /** Maximum number of events per run. Absent if this kind of run has no such limit. */
   readonly maxEvents?: number;
   /** Where the runs report their progress. It does not affect the outcomes. */
-  readonly pulses?: PulseAddress | undefined;
+  readonly pulses?: ProgressAddress | undefined;
 }
 
 /** The outcome of one run: a result, an exceeded limit, or a deterministic error. */
@@ -79,9 +79,9 @@ export function runSeeds<Given extends Task, Value>(
 ): Outcomes<Value> {
   const outcomes: Outcome<Value>[] = [];
   for (const [i, seed] of task.seeds.entries()) {
-    sendPulsesTo(task.pulses, i);
+    sendProgressTo(task.pulses, i);
     const outcome = run(task, seed, task.first + i);
-    sendPulsesTo(undefined);
+    sendProgressTo(undefined);
     outcomes.push(outcome);
     if (outcome.is !== "done") break;
   }

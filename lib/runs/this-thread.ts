@@ -6,7 +6,7 @@
 import { type Executor, INLINE_TIMEOUT_MS, inThisThread } from "./executor.ts";
 import { registeredKillable } from "./killable.ts";
 import { withinTime } from "./within-time.ts";
-import { nextTurn } from "./yielding.ts";
+import { yieldToEventLoop } from "./yielding.ts";
 
 /**
  * Returns an executor for the current thread. It handles signals between tasks, so that finished results are
@@ -21,7 +21,7 @@ export function interruptiblyInThisThread(): Executor {
     workers: 1,
     run(work, task, signal) {
       const outcomes = previous.then(async () => {
-        await nextTurn();
+        await yieldToEventLoop();
         signal?.throwIfAborted();
         const quick = isSlow ? undefined : withinTime(INLINE_TIMEOUT_MS, () => work.run(task));
         if (quick !== undefined) return quick;

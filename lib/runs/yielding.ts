@@ -7,7 +7,7 @@
 const TIME_SLICE_MS = 50;
 
 /** Yields to the event loop. */
-export function nextTurn(): Promise<void> {
+export function yieldToEventLoop(): Promise<void> {
   return new Promise((resolve) => {
     if (typeof setImmediate === "function") setImmediate(resolve);
     else setTimeout(resolve);
@@ -19,7 +19,7 @@ export function nextTurn(): Promise<void> {
  *
  * @throws the signal's reason if it aborts
  */
-export async function inTurns<Result>(
+export async function runYielding<Result>(
   work: Generator<unknown, Result>,
   signal?: AbortSignal,
 ): Promise<Result> {
@@ -27,7 +27,7 @@ export async function inTurns<Result>(
   for (let step = work.next(); ; step = work.next()) {
     if (step.done === true) return step.value;
     if (performance.now() - begun < TIME_SLICE_MS) continue;
-    await nextTurn();
+    await yieldToEventLoop();
     signal?.throwIfAborted();
     begun = performance.now();
   }

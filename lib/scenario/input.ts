@@ -11,7 +11,7 @@ import { fileNotes, noteFile } from "../input/file-notes.ts";
 import type { FileRecords } from "../input/record-file.ts";
 import { buildSystem } from "../protocols/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
-import { usualOf } from "../simulation/shared-settings.ts";
+import { sharedSettingsOf } from "../simulation/shared-settings.ts";
 import { MAX_OPERATIONS, type RunOptions, type WarmUp } from "../study/planning/options.ts";
 import {
   faultDefaults,
@@ -99,7 +99,10 @@ export function readSimulateInput(
     settings["replay"],
   );
   const own = withDescription(where, protocol, read, paths, settings.cores);
-  const defaults = { ...usualOf(protocol, { ...settings, ...own }), ...faultDefaults(protocol, faults) };
+  const defaults = {
+    ...sharedSettingsOf(protocol, { ...settings, ...own }),
+    ...faultDefaults(protocol, faults),
+  };
   const reader = new SettingReader(where, defaults, settings);
   const stated = readNetwork(reader, (usual) => nodesFor(protocol, own, usual));
   const network = withReplicas(protocol, own, stated);

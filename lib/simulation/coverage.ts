@@ -1,7 +1,7 @@
 /** Tracks which of a protocol's `sometimes` conditions have occurred in a run. */
 import type { AnyProtocol } from "./protocol.ts";
 
-export class Sightings {
+export class Coverage {
   /** Names of the conditions that have occurred. */
   readonly seen = new Set<string>();
   private readonly names: readonly string[];

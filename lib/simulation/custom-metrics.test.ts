@@ -6,7 +6,7 @@ import { networks } from "../core/spec/networks.ts";
 import { workload } from "../core/spec/workloads.ts";
 import { raft, station } from "../protocols/builders.ts";
 import { protocolIndex, protocolNamed } from "../protocols/index.ts";
-import { largestShare, OwnCounts, perOther, total } from "./custom-metrics.ts";
+import { CustomCounts, largestShare, perOther, total } from "./custom-metrics.ts";
 import type { AnyProtocol } from "./protocol.ts";
 import { simulateRun } from "./timed/run.ts";
 
@@ -36,7 +36,7 @@ test("counters exclude the warm-up and are preserved across crashes", () => {
     { done: 10, tried: 10 },
     { done: 0, tried: 10 },
   ];
-  const own = new OwnCounts(counting, nodes);
+  const own = new CustomCounts(counting, nodes);
   own.begin(2);
   nodes[0].done += 3;
   nodes[0].tried += 4;
@@ -49,7 +49,7 @@ test("counters exclude the warm-up and are preserved across crashes", () => {
 });
 
 test("a fraction with no data is NaN, not 0", () => {
-  const own = new OwnCounts(counting, [{ done: 0, tried: 0 }]);
+  const own = new CustomCounts(counting, [{ done: 0, tried: 0 }]);
   const { share, most, done } = own.measures(1);
   assert.ok(Number.isNaN(share) && Number.isNaN(most));
   assert.equal(done, 0);

@@ -257,18 +257,18 @@ export function talliesOf(
 export type EndOfNode = Omit<CountedAt<unknown>, "settings">;
 
 /** Creates the tracker for a protocol's counters. Returns null if the protocol defines no metrics. */
-export const ownCountsOf = (
+export const customCountsOf = (
   protocol: AnyProtocol,
   states: readonly object[],
   endOf: (node: number) => EndOfNode,
   settings: ValuesOf<ParameterTable>,
-): OwnCounts | null =>
+): CustomCounts | null =>
   protocol.measures === undefined
     ? null
-    : new OwnCounts(protocol, states, (node) => ({ ...endOf(node), settings }));
+    : new CustomCounts(protocol, states, (node) => ({ ...endOf(node), settings }));
 
 /** Tracks the nodes' counters through the warm-up and through crashes. */
-export class OwnCounts {
+export class CustomCounts {
   private readonly protocol: AnyProtocol;
   private readonly states: readonly object[];
   /**
@@ -280,7 +280,7 @@ export class OwnCounts {
   private began = 0;
   private readonly at: (node: number) => CountedAt<ValuesOf<ParameterTable>> | undefined;
 
-  constructor(protocol: AnyProtocol, states: readonly object[], at: OwnCounts["at"] = () => undefined) {
+  constructor(protocol: AnyProtocol, states: readonly object[], at: CustomCounts["at"] = () => undefined) {
     this.protocol = protocol;
     this.states = states;
     this.at = at;
@@ -327,7 +327,7 @@ export class OwnCounts {
     };
   }
 
-  private soFar(node: number, at: ReturnType<OwnCounts["at"]>): Counts {
+  private soFar(node: number, at: ReturnType<CustomCounts["at"]>): Counts {
     return combined(this.protocol.counts?.(this.states[node], at) ?? {}, 1, this.kept[node]);
   }
 }

@@ -12,7 +12,7 @@ import type { Dimension } from "../core/units.ts";
 import type { AnyProtocol } from "./protocol.ts";
 
 /** The parts of a recovery metric's name. */
-export interface MomentName {
+export interface RecoveryMetricName {
   /** The recovery condition: `leaderElected`, `everyoneServed`, or one that the protocol defines. */
   readonly until: string;
   readonly fault: FaultSpec["fault"];
@@ -42,12 +42,12 @@ const FAULTS: Readonly<Record<string, FaultSpec["fault"]>> = {
 const NAME = new RegExp(`^([a-z][A-Za-z0-9]*?)(Never)?After(${Object.keys(FAULTS).join("|")})(End)?$`);
 
 /** Built-in recovery conditions for protocols with a leader. */
-export const LEADER_MOMENTS = ["leaderElected", "leaderServes"] as const;
+export const LEADER_CONDITIONS = ["leaderElected", "leaderServes"] as const;
 /** Built-in recovery conditions for runs with clients. */
-export const CLIENT_MOMENTS = ["someoneServed", "everyoneServed", "recovered"] as const;
+export const CLIENT_CONDITIONS = ["someoneServed", "everyoneServed", "recovered"] as const;
 
 /** Parses a metric name such as `replicasAgreeAfterPartitionEnd`. Returns undefined for other metrics. */
-export function readMomentName(name: string): MomentName | undefined {
+export function readRecoveryMetric(name: string): RecoveryMetricName | undefined {
   const [, until, never, fault, ends] = NAME.exec(name) ?? [];
   if (until === undefined) return undefined;
   // `leaderStands` is the original name of `leaderElected`.
@@ -68,10 +68,10 @@ export const neverName = (name: string): string => name.replace(/After(?=[A-Z][A
 const words = (name: string): string => name.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 
 /** Returns the dimension, title, and meaning of a recovery metric, or undefined for other metrics. */
-export function momentInfo(
+export function recoveryMetricInfo(
   name: string,
 ): { readonly dimension: Dimension; readonly title: string; readonly meaning: string } | undefined {
-  const moment = readMomentName(name);
+  const moment = readRecoveryMetric(name);
   if (moment === undefined) return undefined;
   const from = moment.ends ? `end of ${moment.fault}` : moment.fault;
   const until = moment.until === "leaderElected" ? "a leader is elected" : words(moment.until);
@@ -89,9 +89,9 @@ export function momentInfo(
 }
 
 /** Lists the recovery conditions available for a protocol. Its `sometimes` conditions can also be used. */
-export const momentsOfProtocol = (protocol: AnyProtocol): string[] => [
-  ...(protocol.leads === undefined ? [] : LEADER_MOMENTS),
-  ...CLIENT_MOMENTS,
+export const recoveryConditionsOf = (protocol: AnyProtocol): string[] => [
+  ...(protocol.leads === undefined ? [] : LEADER_CONDITIONS),
+  ...CLIENT_CONDITIONS,
   ...Object.keys(protocol.moments ?? {}),
 ];
 
@@ -100,19 +100,19 @@ export const momentsOfProtocol = (protocol: AnyProtocol): string[] => [
  *
  * @throws UsageError if the condition is unknown or needs clients, or if the system lacks the fault
  */
-export function checkMoment(
+export function checkRecoveryMetric(
   where: string,
   name: string,
   protocol: AnyProtocol,
   { faults = [] }: Pick<SystemSpec, "faults">,
   hasClients: boolean,
 ): void {
-  const moment = readMomentName(name);
+  const moment = readRecoveryMetric(name);
   if (moment === undefined) throw new UsageError(`${where}: ${name} must be the name of a recovery metric`);
   const { until, fault, ends } = moment;
-  if (!hasClients && (CLIENT_MOMENTS as readonly string[]).includes(until))
+  if (!hasClients && (CLIENT_CONDITIONS as readonly string[]).includes(until))
     throw new UsageError(`${where}: ${name} needs a workload, but the run has no clients`);
-  const known = momentsOfProtocol(protocol);
+  const known = recoveryConditionsOf(protocol);
   if (!known.includes(until) && !Object.hasOwn(protocol.sometimes, until))
     throw unknownName(where, `recovery condition of ${protocol.name}`, until, known);
   const of = faults.filter((spec) => spec.fault === fault);

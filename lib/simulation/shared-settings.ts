@@ -33,7 +33,7 @@ export type SharedSetting = (typeof SHARED_SETTINGS)[number];
 export type UsualSettings = Readonly<Partial<Record<SharedSetting, string | number>>>;
 
 /** Resolves a protocol's defaults for the shared settings, given its own settings. */
-export const usualOf = (
+export const sharedSettingsOf = (
   { defaults = {} }: { readonly defaults?: UsualSettings | ((given: RawSettings) => UsualSettings) },
   given: RawSettings = {},
 ): UsualSettings => (typeof defaults === "function" ? defaults(given) : defaults);

@@ -10,7 +10,7 @@ import { aroundHandlers } from "./around-handlers.ts";
 import type { Moment } from "./custom-metrics.ts";
 import type { AnyProtocol } from "./protocol.ts";
 
-/** The part of the engine that `MomentWatch` uses. */
+/** The part of the engine that `TimeUntilWatch` uses. */
 interface EngineView {
   readonly self: number;
   /** The virtual time that the current handler has reached. */
@@ -30,7 +30,7 @@ interface PendingCondition {
 }
 
 /** Records when each `timeUntil` condition is first met in a run. */
-export class MomentWatch {
+export class TimeUntilWatch {
   /** Seconds from the start of the run until each condition was first met, or NaN if it has not been. */
   readonly times: Record<string, number> = {};
   private awaited: readonly PendingCondition[];

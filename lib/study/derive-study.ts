@@ -14,7 +14,7 @@ import { structureOf } from "../derive/structure.ts";
 import { subjectOf } from "../derive/subject.ts";
 import { LATENCY_TOLERANCE, validate } from "../derive/validation.ts";
 import type { AnyModel } from "../formula/model-types.ts";
-import { nextTurn } from "../runs/yielding.ts";
+import { yieldToEventLoop } from "../runs/yielding.ts";
 import type { Interval } from "../statistics/interval.ts";
 import { Derivation, type OperatingPoint } from "./derived/derivation.ts";
 import { deriveForecast } from "./derived/derive-forecast.ts";
@@ -162,7 +162,7 @@ function progressOf(name: string, options: DeriveOptions) {
   const pause = async (): Promise<void> => {
     ahead.step();
     counter.finished(1 + Math.floor(98 * Math.tanh(++steps / USUAL_STEPS)));
-    await nextTurn();
+    await yieldToEventLoop();
     options.signal?.throwIfAborted();
   };
   return { counter, ahead, watch, pause };

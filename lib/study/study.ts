@@ -9,11 +9,11 @@ import { refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { NO_CLIENTS } from "../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
-import { openPlace } from "../runs/backends.ts";
+import { openBackend } from "../runs/backends.ts";
 import { protocolCodes } from "../runs/code/protocol-code.ts";
 import { type Executor, inThisThread } from "../runs/executor.ts";
 import type { Outcomes, Task } from "../runs/task.ts";
-import { atOnce, inTurns } from "../runs/yielding.ts";
+import { atOnce, runYielding } from "../runs/yielding.ts";
 import { StudyAnalyses } from "./analyses.ts";
 import {
   type ComparableModel,
@@ -373,7 +373,7 @@ export class Study<P extends PointShape = NumericPoint> {
     const isShort = operations < ROUGH_SPEED / 2;
     const need = { work: replications, on, workers: settings.workers, isShort, journal, warn };
     const chosen = portable ? null : inThisThread;
-    const backend = await openPlace(need, typeof given === "function" ? chosen : (given ?? chosen));
+    const backend = await openBackend(need, typeof given === "function" ? chosen : (given ?? chosen));
     const executor = typeof given === "function" ? given(backend.executor) : backend.executor;
     try {
       for (const i of this.compared.keys()) refuseInapplicable(planned.predictions.map((list) => list[i]));
@@ -504,7 +504,7 @@ export class Study<P extends PointShape = NumericPoint> {
       workload: (point) => this.workloadAt(point as P),
     };
     try {
-      const points = await inTurns(expandPoints(this.parts.factors, this.parts.filters), signal);
+      const points = await runYielding(expandPoints(this.parts.factors, this.parts.filters), signal);
       const { name, compared } = this;
       return await planSweep({ name, points, builder, compared, settings, moments }, options);
     } catch (error) {

@@ -15,7 +15,7 @@ import {
   measureCoverage,
 } from "../../lib/evidence/interval-coverage.ts";
 import { publishFile } from "../../lib/notebook/notebook-file.ts";
-import { openPlace } from "../../lib/runs/backends.ts";
+import { openBackend } from "../../lib/runs/backends.ts";
 import { processors } from "../../lib/runs/builtin.ts";
 import { replications } from "../../lib/study/estimation/replication.ts";
 import { fileLines } from "./file-list.ts";
@@ -45,7 +45,7 @@ export async function coverage(terminal: Terminal, flags: CoverageFlags): Promis
   const on = readOn("coverage", flags.on);
   checkOutputFile(flags.out);
   const workers = readWorkers("coverage", flags.workers) ?? processors();
-  const backend = await openPlace({ work: replications, on, workers, isShort: false, journal: null });
+  const backend = await openBackend({ work: replications, on, workers, isShort: false, journal: null });
   const progress = progressOf(terminal, flags.quiet ?? false);
   const options = {
     seeds,

@@ -1,10 +1,10 @@
 /** Parses the flags that select the backend and the number of threads. */
 import { readParameter } from "../../lib/core/settings/parameters.ts";
-import { readPlace } from "../../lib/runs/backend-name.ts";
+import { readBackend } from "../../lib/runs/backend-name.ts";
 
 /** Returns the backend that `--on` names, or undefined for the default. */
 export const readOn = (where: string, text?: string, more: readonly string[] = []): string | undefined =>
-  text === undefined ? undefined : readPlace(where, text, more);
+  text === undefined ? undefined : readBackend(where, text, more);
 
 /** Returns the number of threads, or undefined for the default. */
 export function readWorkers(where: string, text: string | undefined): number | undefined {

@@ -5,7 +5,7 @@
  */
 
 import { setMaxListeners } from "node:events";
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { setImmediate as yieldToEventLoop } from "node:timers/promises";
 
 /** The output streams and abort signal of a command. */
 export interface Terminal {
@@ -74,8 +74,8 @@ export function processTerminal(): Terminal {
     endingAtOnce: async (work) => {
       // Removing the handlers would drop a signal that has arrived but has not been handled yet. Signals are
       // handled between two turns of the event loop.
-      await nextTurn();
-      await nextTurn();
+      await yieldToEventLoop();
+      await yieldToEventLoop();
       // With no handler installed, a signal takes its default action and kills the process.
       if (depth++ === 0) for (const name of names) process.off(name, onSignal);
       try {

@@ -11,7 +11,7 @@ import { modelIndex } from "../../lib/models/index.ts";
 import { protocolIndex, protocolNamed } from "../../lib/protocols/index.ts";
 import { KINDS, TIMES } from "../../lib/scenario/fault-text.ts";
 import { defaultOf, SHARED_KEYS } from "../../lib/scenario/names.ts";
-import { usualOf } from "../../lib/simulation/shared-settings.ts";
+import { sharedSettingsOf } from "../../lib/simulation/shared-settings.ts";
 import { buildProgram, runCli } from "../cli.ts";
 import { JSON_SHAPES } from "../commands/json-shapes.ts";
 import { recordingTerminal } from "../commands/recording-terminal.ts";
@@ -86,7 +86,7 @@ function settingLines(): string[] {
         (choice) => `protocol ${name} setting ${key} ${choice}`,
       ),
     ]),
-    ...Object.entries(usualOf(protocolNamed(name))).map(
+    ...Object.entries(sharedSettingsOf(protocolNamed(name))).map(
       ([key, usual]) => `protocol ${name} setting ${key}: optional${withDefault(usual)}`,
     ),
     ...Object.keys(measures).map((key) => `protocol ${name} measure ${key}`),

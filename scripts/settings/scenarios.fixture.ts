@@ -6,7 +6,7 @@ import { SI_UNIT } from "../../lib/core/units.ts";
 import { productIndex } from "../../lib/products/index.ts";
 import { protocolNamed } from "../../lib/protocols/index.ts";
 import type { AnyProtocol } from "../../lib/simulation/protocol.ts";
-import { usualOf } from "../../lib/simulation/shared-settings.ts";
+import { sharedSettingsOf } from "../../lib/simulation/shared-settings.ts";
 import { HINTS, SCALES } from "./hints.fixture.ts";
 import { inputOf, type Scenario, withSettings } from "./trial.fixture.ts";
 
@@ -27,7 +27,7 @@ function scaleOf(name: string): { nodes: number; seconds: number; set: Scenario[
 /** Returns the default scenario of `protolab simulate`, scaled down if it has more than seven nodes. */
 export function plain(name: string): Scenario {
   const { nodes, seconds, set } = scaleOf(name);
-  const isLarge = Number(usualOf(protocolOf(name)).nodes) > 7;
+  const isLarge = Number(sharedSettingsOf(protocolOf(name)).nodes) > 7;
   return { name, set: isLarge ? { nodes: String(nodes), ...set } : set, faults: [], seconds };
 }
 
@@ -37,7 +37,7 @@ export function plain(name: string): Scenario {
  */
 function mixed(name: string, speed = 1): Scenario {
   const { nodes, seconds, set } = scaleOf(name);
-  const usual = usualOf(protocolOf(name));
+  const usual = sharedSettingsOf(protocolOf(name));
   const rate: Scenario["set"] = usual.arrivals === "closed" ? {} : { rate: `${(80 * speed) / seconds} 1/s` };
   const load = { ...rate, readShare: "0.5", keys: "8", clients: "every node", timeout: `${seconds / 2} s` };
   const machines = { nodes: String(nodes), fsync: "1 ms", jitter: "0.5", bandwidth: "100 Mbit/s" };

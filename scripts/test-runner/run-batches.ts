@@ -7,7 +7,7 @@ import { resolve } from "node:path";
 import { Readable } from "node:stream";
 import { run } from "node:test";
 import { spec } from "node:test/reporters";
-import { inLanes } from "../../lib/runs/concurrency.ts";
+import { runConcurrently } from "../../lib/runs/concurrency.ts";
 import { compileTests } from "./compiled-tests.ts";
 import { type Batch, type BatchResult, type RunnerEvent, resultOf, titleOf } from "./results.ts";
 
@@ -49,7 +49,7 @@ export async function runBatches(batches: readonly Batch[], options: RunOptions)
     results.push(result);
   };
   let next = 0;
-  await inLanes(options.atOnce, () =>
+  await runConcurrently(options.atOnce, () =>
     next < batches.length && !options.signal.aborted ? runOne(batches[next], entries[next++]) : undefined,
   );
   return results;

@@ -8,7 +8,7 @@ import { lawOfSetting } from "../settings/parameters.ts";
 /**
  * Returns a constant if the SCV or the mean is 0, an exponential if the SCV is 1, and a lognormal otherwise.
  */
-export function serviceLaw(mean: number, scv: number): Distribution {
+export function serviceDistribution(mean: number, scv: number): Distribution {
   if (scv === 0 || mean === 0) return deterministic(mean);
   return scv === 1 ? exponential(mean) : lognormal({ mean, scv });
 }
@@ -17,7 +17,8 @@ export function serviceLaw(mean: number, scv: number): Distribution {
 export const serviceOf = (settings: object): Distribution => {
   const { serviceTime, serviceScv = 0 } = settings as Readonly<Record<string, unknown>>;
   return (
-    lawOfSetting(settings as never, "serviceTime") ?? serviceLaw(Number(serviceTime), Number(serviceScv))
+    lawOfSetting(settings as never, "serviceTime") ??
+    serviceDistribution(Number(serviceTime), Number(serviceScv))
   );
 };
 

@@ -8,7 +8,7 @@ import type { BalancerSettings } from "../../protocols/balancing/balancer-settin
 import { queueRun } from "../../protocols/balancing/queue-run.ts";
 import { balancer } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
-import { inPieces, type Piece } from "../../runs/call-task.ts";
+import { asCallWorker, type CallTask } from "../../runs/call-task.ts";
 import type { Work } from "../../runs/task.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 
@@ -48,10 +48,10 @@ export function replicate(task: Replication): Replicated {
 }
 
 /** Wraps `replicate` so that a worker can execute it as one piece of a job. */
-export const replicatePiece = inPieces(replicate);
+export const replicatePiece = asCallWorker(replicate);
 
 /** The job definition that workers use to run the grid. */
-export const policyRuns: Work<Piece<Replication>, Replicated> = {
+export const policyRuns: Work<CallTask<Replication>, Replicated> = {
   module: "lib/evidence/policies/replicate",
   name: "replicatePiece",
   where: "policies",

@@ -3,8 +3,8 @@
  * theory. The runs execute on workers.
  */
 
-import { pieceOf } from "../../runs/call-task.ts";
-import { runPieces } from "../../runs/run-calls.ts";
+import { callTask } from "../../runs/call-task.ts";
+import { runCalls } from "../../runs/run-calls.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { type Verdict, verdict } from "../../statistics/verdict.ts";
 import { controlledInterval } from "../published/supermarket-simulation.ts";
@@ -169,9 +169,9 @@ async function runPlans(
   const total = queue.reduce((sum, { task }) => sum + task.operations + task.warmUp, 0);
   let done = 0;
   const pieces = queue.map(({ task }) =>
-    pieceOf("replication", `${task.policy}, ${task.servers} servers at ${task.rho}`, task.seed, task),
+    callTask("replication", `${task.policy}, ${task.servers} servers at ${task.rho}`, task.seed, task),
   );
-  await runPieces(policyRuns, pieces, {
+  await runCalls(policyRuns, pieces, {
     workers,
     on,
     signal,

@@ -9,7 +9,7 @@ import { networks } from "../../core/spec/networks.ts";
 import { majority } from "../../core/spec/system.ts";
 import { raft } from "../../protocols/consensus/raft/raft.ts";
 import { systemBuilder } from "../../protocols/system.ts";
-import { inPieces, type Piece } from "../../runs/call-task.ts";
+import { asCallWorker, type CallTask } from "../../runs/call-task.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import type { Work } from "../../runs/task.ts";
 import { erased } from "../../simulation/protocol.ts";
@@ -64,10 +64,10 @@ export function splitVotes({ servers, available, latency, seed, first, count }: 
 }
 
 /** `splitVotes`, wrapped for a worker. */
-export const splitVotesPiece = inPieces(splitVotes);
+export const splitVotesPiece = asCallWorker(splitVotes);
 
 /** The job definition that workers use to count split votes. */
-export const splitVoteCounts: Work<Piece<ElectionTask>, number> = {
+export const splitVoteCounts: Work<CallTask<ElectionTask>, number> = {
   module: "lib/evidence/published/elections",
   name: "splitVotesPiece",
   where: "reproduce",

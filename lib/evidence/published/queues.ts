@@ -12,7 +12,7 @@ import { workload } from "../../core/spec/workloads.ts";
 import { network } from "../../input/rtt/matrix.ts";
 import { station } from "../../protocols/balancing/station.ts";
 import { systemBuilder } from "../../protocols/system.ts";
-import { openPlace } from "../../runs/backends.ts";
+import { openBackend } from "../../runs/backends.ts";
 import { runAll } from "../../runs/executor.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import type { Outcomes } from "../../runs/task.ts";
@@ -52,7 +52,7 @@ export async function simulateQueues(
   );
   let done = 0;
   const finished = (): void => progress(++done / tasks.length);
-  const backend = await openPlace({ work: replications, on, workers, isShort: false, journal: null });
+  const backend = await openBackend({ work: replications, on, workers, isShort: false, journal: null });
   const outcomes = await runAll(backend.executor, replications, tasks, { signal, finished }).finally(() =>
     backend.close(),
   );

@@ -1,7 +1,7 @@
 /** The probability of a split vote in Raft with constant latency, by model and by simulation. */
 import { models } from "../../models/index.ts";
-import { pieceOf } from "../../runs/call-task.ts";
-import { runPieces } from "../../runs/run-calls.ts";
+import { callTask } from "../../runs/call-task.ts";
+import { runCalls } from "../../runs/run-calls.ts";
 import { proportionInterval } from "../../statistics/interval.ts";
 import { asPrinted, Cases, type ReproduceContext, type Reproduction } from "./case.ts";
 import { splitVoteCounts } from "./elections.ts";
@@ -78,13 +78,13 @@ async function elections(
       const first = i * BATCH;
       const size = Math.min(BATCH, count - first);
       const task = { servers, available, latency, seed: context.seed, first, count: size };
-      return pieceOf("elections", `${servers} ${available} ${latency}`, first, task);
+      return callTask("elections", `${servers} ${available} ${latency}`, first, task);
     }),
   );
   let done = 0;
   const { workers, on, signal } = context;
   const finished = (): void => context.progress(++done / pieces.length);
-  const split = await runPieces(splitVoteCounts, pieces, { workers, on, signal, finished });
+  const split = await runCalls(splitVoteCounts, pieces, { workers, on, signal, finished });
   signal.throwIfAborted();
   return rows.map((_, row) =>
     split.slice(row * batches, (row + 1) * batches).reduce((sum: number, some) => sum + (some ?? 0), 0),

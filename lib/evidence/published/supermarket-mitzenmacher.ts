@@ -3,8 +3,8 @@
  * servers.
  */
 import { models } from "../../models/index.ts";
-import { pieceOf } from "../../runs/call-task.ts";
-import { runPieces } from "../../runs/run-calls.ts";
+import { callTask } from "../../runs/call-task.ts";
+import { runCalls } from "../../runs/run-calls.ts";
 import { Cases, type ReproduceContext, type Reproduction } from "./case.ts";
 import { type ChoicesRun, choicesRuns, controlledInterval } from "./supermarket-simulation.ts";
 
@@ -64,7 +64,7 @@ export const supermarketMitzenmacher: Reproduction = {
 async function simulated(rows: readonly Row[], context: ReproduceContext): Promise<ChoicesRun[][]> {
   const pieces = rows.flatMap((row) =>
     Array.from({ length: REPLICATIONS }, (_, replication) =>
-      pieceOf("replication", `${row.choices} ${row.lambda}`, replication, {
+      callTask("replication", `${row.choices} ${row.lambda}`, replication, {
         servers: SERVERS,
         ...row,
         distinct: true,
@@ -77,7 +77,7 @@ async function simulated(rows: readonly Row[], context: ReproduceContext): Promi
   let done = 0;
   const { workers, on, signal } = context;
   const finished = (): void => context.progress(++done / pieces.length);
-  const runs = await runPieces(choicesRuns, pieces, { workers, on, signal, finished });
+  const runs = await runCalls(choicesRuns, pieces, { workers, on, signal, finished });
   signal.throwIfAborted();
   return rows.map((_, i) => runs.slice(i * REPLICATIONS, (i + 1) * REPLICATIONS) as ChoicesRun[]);
 }

@@ -10,7 +10,7 @@
 
 import { studentQuantile } from "../../core/math/special.ts";
 import { type RandomStream, randomStreams } from "../../core/random/random.ts";
-import { inPieces, type Piece } from "../../runs/call-task.ts";
+import { asCallWorker, type CallTask } from "../../runs/call-task.ts";
 import type { Work } from "../../runs/task.ts";
 import type { Interval } from "../../statistics/interval.ts";
 
@@ -100,10 +100,10 @@ export function simulateChoices(task: ChoicesTask): ChoicesRun {
 }
 
 /** `simulateChoices`, wrapped for a worker. */
-export const simulateChoicesPiece = inPieces(simulateChoices);
+export const simulateChoicesPiece = asCallWorker(simulateChoices);
 
 /** The job definition that workers use to simulate the supermarket model. */
-export const choicesRuns: Work<Piece<ChoicesTask>, ChoicesRun> = {
+export const choicesRuns: Work<CallTask<ChoicesTask>, ChoicesRun> = {
   module: "lib/evidence/published/supermarket-simulation",
   name: "simulateChoicesPiece",
   where: "reproduce",

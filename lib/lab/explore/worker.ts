@@ -5,7 +5,7 @@
  * This is the worker's core. Systems and rarely used tools are separate parts, which `worker-script.ts` appends
  * when they are needed.
  */
-import { nextTurn } from "../../runs/yielding.ts";
+import { yieldToEventLoop } from "../../runs/yielding.ts";
 import type { Answer, ExploredPoint, Question } from "../messages.ts";
 import { exploreFigure, type StateWithCurves } from "./figure.ts";
 import { motion } from "./motion.ts";
@@ -39,7 +39,7 @@ async function drawCurve(id: number, state: ExploreState, width: number, sketch:
     const steps = curveOf(explored);
     let step = steps.next();
     for (; step.done !== true; step = steps.next()) {
-      await nextTurn();
+      await yieldToEventLoop();
       if (latest !== id) return;
     }
     curves.push(step.value);

@@ -15,7 +15,7 @@ import { publishFile, readNotebook, writeNotebook } from "../../notebook/noteboo
 import { provenance } from "../../notebook/report/provenance.ts";
 import { notebookReport } from "../../notebook/report/report.ts";
 import { escapeHtml } from "../../notebook/report/sanitize-html.ts";
-import { inTurns } from "../../runs/yielding.ts";
+import { runYielding } from "../../runs/yielding.ts";
 import { appBody } from "../app/app-page.ts";
 import { manualFiles } from "../manual/manual.ts";
 import type { ExploredStudy, OpenedNotebook, WrittenCell } from "../messages.ts";
@@ -235,7 +235,7 @@ class Routes {
     const { pathname } = url;
     switch (`${request.method} ${pathname}`) {
       case "GET /api/notebooks":
-        return json({ notebooks: await inTurns(listNotebooks(this.#folder)) });
+        return json({ notebooks: await runYielding(listNotebooks(this.#folder)) });
       case "GET /api/notebook":
         return json(this.#open(path));
       case "PUT /api/notebook":

@@ -19,8 +19,8 @@ import {
   durable,
   heldUp,
   joinOf,
-  type Moment,
   queuedAt,
+  type RandomTime,
   sent,
   startOfPath,
 } from "./random-time.ts";
@@ -144,7 +144,7 @@ interface Progress {
 }
 
 interface Vote {
-  readonly moment: Moment;
+  readonly moment: RandomTime;
   readonly turn: number;
   readonly weight: number;
   readonly visits: readonly number[];
@@ -162,7 +162,7 @@ export interface Answer {
   /** The node that sends the reply. */
   readonly node: number;
   /** When the node sends the reply. */
-  readonly moment: Moment;
+  readonly moment: RandomTime;
   /** Additional time until the reply has left the NIC. It applies only to remote clients. */
   readonly egress: number;
 }
@@ -236,7 +236,7 @@ export class FlowPath {
   private receive(
     actions: readonly Action[],
     node: number,
-    arrival: Moment,
+    arrival: RandomTime,
     bytes: number,
     payloads: number,
     visits: readonly number[],
@@ -267,7 +267,7 @@ export class FlowPath {
     actions: readonly Action[],
     node: number,
     first: number,
-    begun: Moment,
+    begun: RandomTime,
     seen: readonly number[],
     branch: Branch | null,
     written: boolean,

@@ -25,7 +25,7 @@ import type { Delays } from "./flow-inputs.ts";
 import { type FlowClass, type FlowCosts, type FlowLoad, flowLoad } from "./flow-load.ts";
 import { type Branch, cpuQueue, FlowPath, portQueue, type Stations, type Turn } from "./flow-path.ts";
 import { type Delay, LinkLaw, type Passed } from "./link-distribution.ts";
-import { lawOfDelays, type Moment } from "./random-time.ts";
+import { distributionOfDelays, type RandomTime } from "./random-time.ts";
 
 /**
  * Number of fixed-point iterations. Iteration is needed because the waits and the arrival times of CPU jobs
@@ -129,9 +129,9 @@ export class FlowWaits {
    * Returns the distribution of the time at which an operation reaches the point `moment` in its flow,
    * including link, disk, and queueing delays.
    */
-  lawOf(moment: Moment): Atoms {
+  lawOf(moment: RandomTime): Atoms {
     const { waits, load, costs } = this;
-    let law = lawOfDelays(moment);
+    let law = distributionOfDelays(moment);
     for (const [node, { cpu, egress }] of load.nodes.entries()) {
       // An operation's waits at one CPU fall in the same busy period, so treat them as perfectly correlated.
       // Waits behind bursts vary little and count as constant.

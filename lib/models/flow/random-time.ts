@@ -29,7 +29,7 @@ interface Step {
   readonly links: Atoms;
 }
 
-export interface Moment {
+export interface RandomTime {
   /** The most recent random delay, or null if there has been none. */
   readonly step: Step | null;
   /**
@@ -51,7 +51,7 @@ export interface Moment {
 }
 
 /** Returns the start of a path, after `service` seconds of work. `queues` is the total number of queues. */
-export function startOfPath(service: number, queues: number): Moment {
+export function startOfPath(service: number, queues: number): RandomTime {
   return {
     step: null,
     service,
@@ -64,7 +64,7 @@ export function startOfPath(service: number, queues: number): Moment {
 }
 
 /** Advances `moment` by the given service and waiting times. */
-export function afterWork(moment: Moment, service: number, waiting: number): Moment {
+export function afterWork(moment: RandomTime, service: number, waiting: number): RandomTime {
   return {
     ...moment,
     service: moment.service + service,
@@ -74,7 +74,7 @@ export function afterWork(moment: Moment, service: number, waiting: number): Mom
 }
 
 /** Advances `moment` by a wait in the given queue. */
-export function queuedAt(moment: Moment, queue: number, wait: number): Moment {
+export function queuedAt(moment: RandomTime, queue: number, wait: number): RandomTime {
   if (wait === 0) return moment;
   const queued = moment.queued.map((before, i) => (i === queue ? before + wait : before));
   return { ...afterWork(moment, 0, wait), queued };
@@ -82,18 +82,18 @@ export function queuedAt(moment: Moment, queue: number, wait: number): Moment {
 
 const NONE = constantDelay(0, "propagation");
 
-function stepped(moment: Moment, delay: Atoms, links: Atoms, alone: number): Moment {
+function stepped(moment: RandomTime, delay: Atoms, links: Atoms, alone: number): RandomTime {
   const step = { before: moment.step, delay, links };
   return { ...moment, step, mean: moment.mean + meanDelay(delay), alone };
 }
 
 /** Advances `moment` by the random delay of a link. */
-export const sent = (moment: Moment, link: Atoms, alone: number, free: number): Moment => ({
+export const sent = (moment: RandomTime, link: Atoms, alone: number, free: number): RandomTime => ({
   ...stepped(moment, link, link, alone),
   free: Math.min(moment.free, free),
 });
 /** Advances `moment` by the random delay of a disk write. */
-export const durable = (moment: Moment, disk: Atoms, alone: number): Moment =>
+export const durable = (moment: RandomTime, disk: Atoms, alone: number): RandomTime =>
   stepped(moment, disk, NONE, Math.min(moment.alone, alone));
 
 /** Cache of convolutions, because the same pairs of distributions are added many times. */
@@ -112,14 +112,14 @@ function sumOf(a: Atoms, b: Atoms): Atoms {
 /** Selects one of a step's two distributions: with or without disk writes. */
 type StepDistribution = "delay" | "links";
 
-function delaySince(fork: Step | null, { step }: Moment, law: StepDistribution): Atoms {
+function delaySince(fork: Step | null, { step }: RandomTime, law: StepDistribution): Atoms {
   const laws: Atoms[] = [];
   for (let at = step; at !== fork && at !== null; at = at.before) laws.push(at[law]);
   return laws.reduceRight(sumOf, NONE);
 }
 
 /** Returns the last random delay that all of `moments` share, or null if they share none. */
-function forkOf(moments: readonly Moment[]): Step | null {
+function forkOf(moments: readonly RandomTime[]): Step | null {
   const paths = moments.map(({ step }) => {
     const path: Step[] = [];
     for (let at = step; at !== null; at = at.before) path.unshift(at);
@@ -147,7 +147,7 @@ const meanPartOf = ({ weights, parts }: Atoms, part: DelayPart): number =>
  * Returns the mean time that the path to a moment spends in one delay component, such as propagation or disk
  * writes.
  */
-export const meanPart = ({ step }: Moment, part: DelayPart): number =>
+export const meanPart = ({ step }: RandomTime, part: DelayPart): number =>
   sumUp(step, (delay) => meanPartOf(delay, part));
 
 /** Paths that join at a quorum. After the point where they fork, their delays are treated as independent. */
@@ -155,7 +155,7 @@ export interface Join {
   readonly fork: Step | null;
   /** Mean of the shared random delays before the fork. */
   readonly behind: number;
-  readonly moments: readonly Moment[];
+  readonly moments: readonly RandomTime[];
   readonly voters: readonly Voter[];
   /**
    * The same voters with only their link delays, excluding disk delays. If there are no disk delays, this is
@@ -168,7 +168,7 @@ type ShortenDelay = (delay: Atoms, links: Atoms) => Atoms;
 
 /** The arrival time and weight of a vote. */
 interface VoteArrival {
-  readonly moment: Moment;
+  readonly moment: RandomTime;
   readonly weight: number;
 }
 
@@ -197,8 +197,8 @@ export function joinOf(coming: readonly VoteArrival[], sooner: ShortenDelay = (d
  * Returns the time at which a quorum completes, given the distribution of the arrival time of the vote that
  * completes it.
  */
-export function decidedAt({ fork, behind, moments }: Join, last: KthVote, lastByLinks: KthVote): Moment {
-  const mean = (of: (moment: Moment) => number): number =>
+export function decidedAt({ fork, behind, moments }: Join, last: KthVote, lastByLinks: KthVote): RandomTime {
+  const mean = (of: (moment: RandomTime) => number): number =>
     moments.reduce((sum, moment, v) => sum + last.byVoter[v] * of(moment), 0);
   const service = mean((moment) => moment.service);
   const waiting = mean((moment) => moment.waiting);
@@ -238,9 +238,9 @@ function randomPartOf({ times, weights, parts, offset }: KthVote): Atoms {
 }
 
 /** Returns a time that equals one of the given times, each with equal probability. */
-export function anyOf(moments: readonly Moment[]): Moment {
+export function anyOf(moments: readonly RandomTime[]): RandomTime {
   const fork = forkOf(moments);
-  const mean = (of: (moment: Moment) => number): number =>
+  const mean = (of: (moment: RandomTime) => number): number =>
     moments.reduce((sum, moment) => sum + of(moment), 0) / moments.length;
   const service = mean((moment) => moment.service);
   const waiting = mean((moment) => moment.waiting);
@@ -267,7 +267,7 @@ export function anyOf(moments: readonly Moment[]): Moment {
 }
 
 /** Applies `order` to the last random delay of `moment`, to account for waiting on earlier operations. */
-export function heldUp(moment: Moment, order: (delay: Atoms, links: Atoms) => Atoms): Moment {
+export function heldUp(moment: RandomTime, order: (delay: Atoms, links: Atoms) => Atoms): RandomTime {
   const { step } = moment;
   if (step === null) return moment;
   const { values, weights } = order(step.delay, step.links);
@@ -291,4 +291,4 @@ export function heldUp(moment: Moment, order: (delay: Atoms, links: Atoms) => At
 }
 
 /** Returns the distribution of a moment's total link and disk delay, excluding CPU and NIC queues. */
-export const lawOfDelays = (moment: Moment): Atoms => delaySince(null, moment, "delay");
+export const distributionOfDelays = (moment: RandomTime): Atoms => delaySince(null, moment, "delay");

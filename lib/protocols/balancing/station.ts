@@ -23,7 +23,7 @@
 import type { Distribution } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
 import { lawOfSetting, type ValuesOf } from "../../core/settings/parameters.ts";
-import { serviceLaw, serviceOf, stayOf } from "../../core/spec/service-distribution.ts";
+import { serviceDistribution, serviceOf, stayOf } from "../../core/spec/service-distribution.ts";
 import type { Demand } from "../../simulation/capacity.ts";
 import { perOther } from "../../simulation/custom-metrics.ts";
 import type { Context, NodeId, Operation, Protocol, ServedLoad } from "../../simulation/protocol.ts";
@@ -193,7 +193,10 @@ export const station: Protocol<typeof parameters, StationNode, StationMessage> =
     station: new ServiceStation(settings.discipline, settings.servers, "served"),
     laws: {
       write: serviceOf(settings),
-      read: settings.readTime > 0 ? serviceLaw(settings.readTime, settings.serviceScv) : serviceOf(settings),
+      read:
+        settings.readTime > 0
+          ? serviceDistribution(settings.readTime, settings.serviceScv)
+          : serviceOf(settings),
     },
     counts: { asked: 0, refused: 0, served: 0, reads: 0, readSeconds: 0, writes: 0, writeSeconds: 0 },
   }),

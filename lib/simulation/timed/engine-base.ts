@@ -7,8 +7,8 @@ import { RandomStream, type RandomStreams } from "../../core/random/random.ts";
 import type { ParameterTable, ValuesOf } from "../../core/settings/parameters.ts";
 import type { NodeId, SystemSpec } from "../../core/spec/system.ts";
 import { Claims } from "../claims.ts";
-import { Sightings } from "../coverage.ts";
-import { type EndOfNode, type OwnCounts, ownCountsOf } from "../custom-metrics.ts";
+import { Coverage } from "../coverage.ts";
+import { type CustomCounts, customCountsOf, type EndOfNode } from "../custom-metrics.ts";
 import { measuring } from "../deployment.ts";
 import type { Busy, EngineOptions } from "../engine-options.ts";
 import { type Observations, observationsOf } from "../observations.ts";
@@ -87,7 +87,7 @@ export abstract class EngineBase {
   /** When each node's worker becomes idle. */
   readonly workFree: Float64Array;
   readonly coresPerNode: number;
-  readonly sightings: Sightings;
+  readonly coverage: Coverage;
   readonly claims = new Claims();
   events = 0;
   sent = 0;
@@ -103,7 +103,7 @@ export abstract class EngineBase {
   protected clock = 0;
   protected now = 0;
   /** Tracks the protocol's counters. Null if it defines no metrics. */
-  readonly own: OwnCounts | null;
+  readonly own: CustomCounts | null;
   readonly observations: Observations | null;
   /** Measures the accuracy of the protocol's clocks. Null if it maintains none. */
   readonly clockChecker: ClockChecker | null;
@@ -193,11 +193,16 @@ export abstract class EngineBase {
     options: EngineOptions,
   ) {
     this.protocol = protocol;
-    this.own = ownCountsOf(measuring(protocol, system), this.states, (at) => this.endOf(at), system.settings);
+    this.own = customCountsOf(
+      measuring(protocol, system),
+      this.states,
+      (at) => this.endOf(at),
+      system.settings,
+    );
     this.observations = observationsOf(measuring(protocol, system), clients, options.observation);
     this.clockChecker = protocol.clocks === undefined ? null : new ClockChecker();
     this.invariants = Object.entries(protocol.always);
-    this.sightings = new Sightings(protocol);
+    this.coverage = new Coverage(protocol);
     this.clients = clients;
     this.options = options;
     this.tracer = options.tracer;
@@ -468,7 +473,7 @@ export abstract class EngineBase {
     for (const [name, holds] of this.invariants) {
       if (!holds(up)) this.violated(name);
     }
-    this.sightings.look(up);
+    this.coverage.look(up);
   }
 
   /** Fails the run because of an invariant violation. */

@@ -16,9 +16,9 @@ import type { EngineOptions, LongRun, RunWatch } from "../engine-options.ts";
 import type { Observation } from "../observations.ts";
 import { type AnyProtocol, forbidsWriteRetry } from "../protocol.ts";
 import { Recorder, type Window } from "../recorder.ts";
-import { checkMoment } from "../recovery-metric-names.ts";
+import { checkRecoveryMetric } from "../recovery-metric-names.ts";
 import { checkCalls } from "../supported-calls.ts";
-import { MomentWatch } from "../time-until.ts";
+import { TimeUntilWatch } from "../time-until.ts";
 import { type Audit, auditsOf } from "./audits.ts";
 import { Clients, type Completion } from "./clients/clients.ts";
 import { TimedEngine } from "./engine.ts";
@@ -26,7 +26,7 @@ import { CHECK_INTERVAL } from "./engine-base.ts";
 import { type Deviants, deviantsOf } from "./faults/byzantine-nodes.ts";
 import { CHECK_INTERVAL_WITH_FAULTS, FaultEngine } from "./faults/fault-engine.ts";
 import type { FaultMark, FaultSpan, LeaderSpan } from "./faults/fault-log.ts";
-import { FaultMoments } from "./faults/recovery-times.ts";
+import { RecoveryTimes } from "./faults/recovery-times.ts";
 import { HistoryRecorder, type HistoryRow, type HistorySink } from "./history.ts";
 import type { LoadProfile } from "./load-watch.ts";
 import { watchLoad } from "./readings.ts";
@@ -232,8 +232,8 @@ export function simulateRun(
   const baseProtocol = deviants?.wrapProtocol() ?? protocol;
   const isLarge = nodes > (faulty ? CHECK_INTERVAL_WITH_FAULTS : CHECK_INTERVAL);
   const invariants = isLarge && deviants === null ? new ChangedInvariants(protocol) : null;
-  const moments = new MomentWatch(invariants?.watched() ?? baseProtocol, nodes);
-  const afterFaults = new FaultMoments(protocol, checkedMoments(where, protocol, system, workload, options));
+  const moments = new TimeUntilWatch(invariants?.watched() ?? baseProtocol, nodes);
+  const afterFaults = new RecoveryTimes(protocol, checkedMoments(where, protocol, system, workload, options));
   const watched = afterFaults.watched(moments.watched());
   const recorder = options.record === undefined ? null : new Recorder(watched, options.record);
   const traced = recorder?.listening() ?? watched;
@@ -296,7 +296,7 @@ function checkedMoments(
   workload: WorkloadSpec | null,
   { moments = [] }: SimulateOptions,
 ): readonly string[] {
-  for (const name of moments) checkMoment(where, name, protocol, system, workload !== null);
+  for (const name of moments) checkRecoveryMetric(where, name, protocol, system, workload !== null);
   return moments;
 }
 
@@ -398,7 +398,7 @@ function resultOf(
     carried: Array.from(engine.network.carried ?? []),
     diskWrites: engine.disks.reduce((sum, disk) => sum + (disk?.writes ?? 0), 0),
     audits,
-    seen: [...engine.sightings.seen],
+    seen: [...engine.coverage.seen],
     outcome: protocol.outcome?.(engine.states, engine) ?? {},
     own: { ...measured?.own, ...engine.observations?.means },
     unfinished: engine.observations?.unfinished ?? {},

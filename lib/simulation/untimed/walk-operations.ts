@@ -1,7 +1,7 @@
 /** Tracks the client operations of a walk. Times are action counts. */
 import type { Call, Plain } from "../../semantics/semantics.ts";
 import type { Operation } from "../protocol.ts";
-import { CallAnswers } from "../timed/clients/call-replies.ts";
+import { CallReplies } from "../timed/clients/call-replies.ts";
 import { SessionVersions } from "../timed/clients/session-versions.ts";
 
 /** A client operation in an untimed walk, with its outcome. Times are action counts. */
@@ -21,7 +21,7 @@ export class WalkOperations {
   /** All operations, indexed by ID. */
   readonly all: WalkOperation[] = [];
   private readonly marks = new SessionVersions();
-  private readonly answers = new CallAnswers();
+  private readonly answers = new CallReplies();
 
   clear(): void {
     this.all.length = 0;

@@ -13,7 +13,7 @@ import type { ParameterTable, ValuesOf } from "../../core/settings/parameters.ts
 import type { NodeId } from "../../core/spec/system.ts";
 import type { Call, Plain } from "../../semantics/semantics.ts";
 import { Claims } from "../claims.ts";
-import { Sightings } from "../coverage.ts";
+import { Coverage } from "../coverage.ts";
 import { DurableStates } from "../durable-states.ts";
 import {
   type AnyProtocol,
@@ -107,7 +107,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   private readonly durable: DurableStates;
   private readonly dispatcher: Dispatcher;
   private readonly invariants: WalkInvariants;
-  private readonly sightings: Sightings;
+  private readonly coverage: Coverage;
   private readonly timerHandlers: readonly ((node: object, context: WalkWorld) => void)[];
 
   constructor(protocol: AnyProtocol, nodes: number, settings: Settings) {
@@ -121,8 +121,8 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     this.durable = new DurableStates(protocol, settings, nodes);
     this.dispatcher = new Dispatcher(protocol);
     this.invariants = new WalkInvariants(protocol, nodes);
-    this.sightings = new Sightings(protocol);
-    this.seen = this.sightings.seen;
+    this.coverage = new Coverage(protocol);
+    this.seen = this.coverage.seen;
     this.timerHandlers = Object.values(timers);
   }
 
@@ -136,7 +136,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     this.timers.clear();
     this.clients.clear();
     this.claims.clear();
-    this.sightings.clear();
+    this.coverage.clear();
     this.step = 0;
     this.rates = this.clockRates ?? drawRates(this, seed);
     this.violation = null;
@@ -269,7 +269,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
 
   /** Records which `sometimes` conditions currently hold. */
   look(): void {
-    this.sightings.look(this.honestUp);
+    this.coverage.look(this.honestUp);
   }
 
   // ---- Context methods

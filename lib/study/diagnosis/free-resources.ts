@@ -6,7 +6,7 @@ import { meanOf } from "../../core/distributions.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { findProtocol } from "../../protocols/index.ts";
-import { usualOf } from "../../simulation/shared-settings.ts";
+import { sharedSettingsOf } from "../../simulation/shared-settings.ts";
 
 /** A simulated system and its workload. */
 export interface Case {
@@ -35,7 +35,7 @@ export function freeResources(cases: readonly Case[]): string[] {
 
 function freeIn({ system, workload }: Case): readonly boolean[] {
   const { protocol, settings, cpu, network, machines = [] } = system;
-  const usual = usualOf(findProtocol(protocol) ?? {}, settings);
+  const usual = sharedSettingsOf(findProtocol(protocol) ?? {}, settings);
   const isZero = (text: string | number | undefined): boolean => Number.parseFloat(String(text)) === 0;
   const costs = [cpu, ...machines.flatMap((one) => one.cpu ?? [])];
   const hasCpu = costs.some(

@@ -13,7 +13,7 @@ import { type WorkloadOptions, workload } from "../../core/spec/workloads.ts";
 import { ms, us } from "../../core/units.ts";
 import { protocolIndex, protocolNamed } from "../../protocols/index.ts";
 import { buildSystem } from "../../protocols/system.ts";
-import { usualOf } from "../../simulation/shared-settings.ts";
+import { sharedSettingsOf } from "../../simulation/shared-settings.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
 import type { StudyRow } from "../results/row.ts";
 import { study } from "../study.ts";
@@ -93,7 +93,7 @@ const NEEDS: Readonly<Record<string, Needs>> = {
 
 /** Names of the shipped protocols that serve a steady stream of requests. */
 export const SERVING: readonly string[] = [...protocolIndex.values()]
-  .filter((protocol) => usualOf(protocol).clients !== "none" && protocol.answers !== "decision")
+  .filter((protocol) => sharedSettingsOf(protocol).clients !== "none" && protocol.answers !== "decision")
   .map(({ name }) => name);
 
 /** A system and its clients, without an arrival rate. Sizes are in bytes, bandwidths in bit/s, and times in seconds. */

@@ -1,6 +1,6 @@
 /** Computes estimates with confidence intervals from independent runs. */
 import { unknownName } from "../../core/errors.ts";
-import { neverName, readMomentName, timeName } from "../../simulation/recovery-metric-names.ts";
+import { neverName, readRecoveryMetric, timeName } from "../../simulation/recovery-metric-names.ts";
 import { BucketCounts } from "../../statistics/bucket-counts.ts";
 import { countedInterval, shareOfRuns } from "../../statistics/counted.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
@@ -155,7 +155,7 @@ export function estimateOwn(
   return Object.fromEntries(
     names.flatMap((name) => {
       const values = replications.map((r) => r.own[name]);
-      if (readMomentName(name) !== undefined) return estimateRecoveryTime(name, values, quantiles, level);
+      if (readRecoveryMetric(name) !== undefined) return estimateRecoveryTime(name, values, quantiles, level);
       const interval = ownInterval(replications, name, level);
       if (interval === undefined) return [];
       const isObserved = replications[0].observed?.[name] !== undefined;
@@ -267,7 +267,8 @@ function recoveryInterval(
   if (sorted.length < 2) return undefined;
   const isCensored = sorted[sorted.length - 1] === Number.POSITIVE_INFINITY;
   const n = values.length; // Runs without the fault still count toward the limit on runs.
-  if (isCensored || readMomentName(measure)?.never) return { ...censoredFractionInterval(sorted, level), n };
+  if (isCensored || readRecoveryMetric(measure)?.never)
+    return { ...censoredFractionInterval(sorted, level), n };
   const mean = replicationInterval(sorted, level);
   const p = quantileOfLabel(statistic);
   if (p === undefined) return { ...mean, n };
@@ -282,7 +283,7 @@ export function intervalOf(
   { measure, statistic }: MeasureReference,
   level: number,
 ): Interval | undefined {
-  if (readMomentName(measure) !== undefined) {
+  if (readRecoveryMetric(measure) !== undefined) {
     const values = replications.map((r) => r.own[timeName(measure)] ?? Number.NaN);
     return recoveryInterval(values, { measure, statistic }, level);
   }

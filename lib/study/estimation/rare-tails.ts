@@ -19,7 +19,7 @@ import {
 import { normalQuantile } from "../../core/math/special.ts";
 import type { FaultSpec } from "../../core/spec/fault-types.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
-import { serviceLaw, serviceOf } from "../../core/spec/service-distribution.ts";
+import { serviceDistribution, serviceOf } from "../../core/spec/service-distribution.ts";
 import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
 import { LATENCY_NAMES, type MeasureReference, quantileOfLabel } from "../metrics/metrics.ts";
 import { isPermanent } from "../planning/fault-cycles.ts";
@@ -162,7 +162,8 @@ function* delaysOf(
   const most = arrivals.process === "closed" ? arrivals.clients : Number.POSITIVE_INFINITY;
   const exact = { chance: 1, arriving: rate, most, isExact: true };
   if (serviceTime !== undefined) yield { ...exact, law: serviceOf(settings).spec };
-  if (Number(readTime) > 0) yield { ...exact, law: serviceLaw(Number(readTime), Number(serviceScv)).spec };
+  if (Number(readTime) > 0)
+    yield { ...exact, law: serviceDistribution(Number(readTime), Number(serviceScv)).spec };
   const withoutQueueing = { ...exact, arriving: 0 };
   for (const one of [cpu, ...machines.flatMap((machine) => machine.cpu ?? [])]) {
     for (const law of [one.receive, one.send, one.request, one.reply]) if (law) yield { ...exact, law };

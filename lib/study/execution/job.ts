@@ -2,7 +2,7 @@
 import { UsageError } from "../../core/errors.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { mapLocations } from "../../protocols/handler-error.ts";
-import { openPlace } from "../../runs/backends.ts";
+import { openBackend } from "../../runs/backends.ts";
 import { protocolCodes } from "../../runs/code/protocol-code.ts";
 import { inThisThread } from "../../runs/executor.ts";
 import { runInParts } from "../../runs/run-in-parts.ts";
@@ -65,7 +65,7 @@ export async function runJob<G extends JobTask, Value>(
     warn(`${where}: ${variant} runs on a single thread because it was passed as an object, not by name`);
   const mustRunLocally = variant !== null || !portable;
   const need = { work, on, workers, isShort: false, journal, warn };
-  const backend = await openPlace(need, mustRunLocally ? inThisThread : null);
+  const backend = await openBackend(need, mustRunLocally ? inThisThread : null);
   const code = codes.get(names[0]);
   const given = code === undefined ? task : { ...task, code: code.text };
   const counter = runCounter(where, task.seeds.length, options);

@@ -2,7 +2,7 @@
  * Measures a protocol that decides only once, such as single-decree Paxos. Each run has only a few operations,
  * so this runner pools many runs for a quantile and avoids a study's overhead per run.
  */
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { setImmediate as yieldToEventLoop } from "node:timers/promises";
 import { SI_UNIT } from "../../core/units.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
@@ -145,7 +145,7 @@ export async function runDecisions(
     ended.push({ ok, failed, unknown, open: issued - ok - failed - unknown });
     for (const [key, value] of Object.entries(run.outcome))
       if (typeof value === "number") numbers.set(key, [...(numbers.get(key) ?? []), value]);
-    if (isLong || i % YIELD_INTERVAL === YIELD_INTERVAL - 1) await nextTurn();
+    if (isLong || i % YIELD_INTERVAL === YIELD_INTERVAL - 1) await yieldToEventLoop();
     decided(i + 1);
     progress((i + 1) / replications, `${protocol.name}: decision ${i + 1} of ${replications}`);
   }

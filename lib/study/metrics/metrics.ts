@@ -12,7 +12,7 @@ import { ownProtocols } from "../../protocols/registry.ts";
 import type { OwnMeasure, TalliedMeasure } from "../../simulation/custom-metrics.ts";
 import { deploymentInfo, endpointLatency, endpointOfMeasure } from "../../simulation/deployment.ts";
 import { observedNames } from "../../simulation/observations.ts";
-import { momentInfo, readMomentName, timeName } from "../../simulation/recovery-metric-names.ts";
+import { readRecoveryMetric, recoveryMetricInfo, timeName } from "../../simulation/recovery-metric-names.ts";
 import { roleInfo, roleLatencies, roleOfMeasure } from "../../simulation/role-names.ts";
 
 /** Description of a metric. */
@@ -147,7 +147,7 @@ export const metricInfo = (name: string, protocols: readonly string[] = []): Met
   definedMeasures()[name] ??
   roleInfo(name) ??
   deploymentInfo(name) ??
-  (momentInfo(name) as MetricInfo);
+  (recoveryMetricInfo(name) as MetricInfo);
 const ownMeasure = (protocol: string, name: string): MetricInfo[] => {
   const { measures = {} } = findProtocol(protocol) ?? {};
   return Object.hasOwn(measures, name) ? [measures[name]] : [];
@@ -269,7 +269,9 @@ export const momentsOf = (protocol: string): string[] =>
 /** Lists the recovery-time metrics that the given references depend on, without duplicates. */
 export const momentsAmong = (references: readonly MeasureReference[]): string[] => [
   ...new Set(
-    references.flatMap(({ measure }) => (readMomentName(measure) === undefined ? [] : [timeName(measure)])),
+    references.flatMap(({ measure }) =>
+      readRecoveryMetric(measure) === undefined ? [] : [timeName(measure)],
+    ),
   ),
 ];
 
@@ -314,7 +316,7 @@ export function refuseForeign(
     endpoints,
   );
   for (const { measure } of references)
-    if (!known.includes(measure) && readMomentName(measure) === undefined)
+    if (!known.includes(measure) && readRecoveryMetric(measure) === undefined)
       throw unknownName(where, `metric of ${protocols.join(", ")}`, measure, known);
 }
 
@@ -370,7 +372,7 @@ export function readMetric(where: string, text: unknown): MeasureReference {
   const key = names.includes(written) ? written : storedKey(PROTOCOL_METRICS, written);
   const measure = written === RESPONSE_TIME.name ? "commitLatency" : key;
   const statistic = written === text ? "mean" : text.slice(written.length + 1);
-  const moment = readMomentName(measure);
+  const moment = readRecoveryMetric(measure);
   const isNamed = (roleOfMeasure(measure) ?? deploymentInfo(measure)) !== undefined;
   if (!names.includes(measure) && moment === undefined && !isNamed) {
     // Listing all protocol-specific metrics would fill a page, so list only the closest match.

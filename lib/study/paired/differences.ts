@@ -1,5 +1,5 @@
 /** Estimates the difference in a metric between two points simulated with common random numbers. */
-import { readMomentName, timeName } from "../../simulation/recovery-metric-names.ts";
+import { readRecoveryMetric, timeName } from "../../simulation/recovery-metric-names.ts";
 import { BucketCounts } from "../../statistics/bucket-counts.ts";
 import { LatencyHistogram } from "../../statistics/histogram.ts";
 import { type PairedInterval, pairedDifference, replicationInterval } from "../../statistics/interval.ts";
@@ -38,7 +38,7 @@ export function valueIn(replication: Replication, { measure, statistic }: Measur
   if ((SCALAR_NAMES as string[]).includes(measure)) return replication.scalars[measure as ScalarName];
   const value = replication.own[measure] ?? replication.own[timeName(measure)] ?? Number.NaN;
   // A run that never recovered has an infinite recovery time, and counts as 1 toward the "never" fraction.
-  const isNever = readMomentName(measure)?.never === true && !Number.isNaN(value);
+  const isNever = readRecoveryMetric(measure)?.never === true && !Number.isNaN(value);
   return isNever ? Number(value === Number.POSITIVE_INFINITY) : value;
 }
 

@@ -3,9 +3,9 @@
 import { DomainError, refuseMisplaced, show, UsageError } from "../../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
-import { openPlace, type Place } from "../../runs/backends.ts";
+import { type Backend, openBackend } from "../../runs/backends.ts";
 import { protocolCodes } from "../../runs/code/protocol-code.ts";
-import { inLanes } from "../../runs/concurrency.ts";
+import { runConcurrently } from "../../runs/concurrency.ts";
 import { inThisThread } from "../../runs/executor.ts";
 import { atOnce } from "../../runs/yielding.ts";
 import { simultaneousLevel } from "../../statistics/interval.ts";
@@ -113,7 +113,7 @@ export class Session {
   private readonly from: PairedSystems;
   private readonly difference: Difference;
   private readonly options: DifferenceOptions;
-  private readonly place: Place;
+  private readonly place: Backend;
   private readonly codes: RunContext["codes"];
 
   private constructor(
@@ -121,7 +121,7 @@ export class Session {
     from: PairedSystems,
     difference: Difference,
     options: DifferenceOptions,
-    { place, codes }: { readonly place: Place; readonly codes: RunContext["codes"] },
+    { place, codes }: { readonly place: Backend; readonly codes: RunContext["codes"] },
   ) {
     this.where = where;
     this.from = from;
@@ -152,7 +152,7 @@ export class Session {
     const [journal, on] = [readJournal(where, options), readOn(where, options)];
     const { codes, portable } = await protocolCodes("study", protocols, { journal, warn });
     const need = { work, on, workers: settings.workers, isShort: true, journal, warn };
-    const place = await openPlace(need, portable ? null : inThisThread);
+    const place = await openBackend(need, portable ? null : inThisThread);
     return new Session(where, from, difference, options, { place, codes });
   }
 
@@ -187,7 +187,7 @@ export class Session {
         const limit = await runRound(plans[at], own, round, found[at]);
         if (limit !== null) throw new DomainError(`${this.where}: ${limit} (point ${plans[at].key})`);
       };
-      await inLanes(
+      await runConcurrently(
         () => 2 * this.place.executor.workers,
         () => (next < plans.length ? run(next++) : undefined),
       );

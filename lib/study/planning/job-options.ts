@@ -3,7 +3,7 @@
  */
 import { DomainError, show } from "../../core/errors.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
-import { readPlace, THREADS } from "../../runs/backend-name.ts";
+import { readBackend, THREADS } from "../../runs/backend-name.ts";
 import { processors } from "../../runs/builtin.ts";
 
 /** A progress report, delivered as runs finish. */
@@ -79,7 +79,7 @@ export function readWorkers(where: string, given: JobOptions["workers"]): number
 
 /** Validates `on` and returns the backend. Defaults to local threads. */
 export const readOn = (where: string, { on = THREADS }: Pick<JobOptions, "on">): string =>
-  readPlace(where, on);
+  readBackend(where, on);
 
 /** Validates `journal` and returns its path, or null if it is not set. */
 export function readJournal(where: string, { journal }: Pick<JobOptions, "journal">): string | null {

@@ -12,7 +12,7 @@ import { formatQuantity } from "../../core/units.ts";
 import { idleSettings } from "../../protocols/idle-settings.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { requireCalls } from "../../protocols/require-calls.ts";
-import { checkMoment } from "../../simulation/recovery-metric-names.ts";
+import { checkRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { momentsOf } from "../metrics/metrics.ts";
 import { coveringFaults, isPermanent } from "./fault-cycles.ts";
 import { IdleError } from "./idle-machines.ts";
@@ -163,7 +163,7 @@ function rejectOverlongRun(
 /** Returns the error that explains why a recovery time cannot be measured for a system, or null if it can. */
 function recoveryMetricError(moment: string, system: SystemSpec, workload: WorkloadSpec): Error | null {
   try {
-    checkMoment("study", moment, protocolNamed(system.protocol), system, hasClients(workload));
+    checkRecoveryMetric("study", moment, protocolNamed(system.protocol), system, hasClients(workload));
     return null;
   } catch (error) {
     return error as Error;

@@ -10,7 +10,7 @@ import { hasClients } from "../../core/spec/no-clients.ts";
 import { processors } from "../../runs/builtin.ts";
 import type { Executor } from "../../runs/executor.ts";
 import { reuseFolder } from "../../runs/reuse.ts";
-import { type Pulse, withPulses } from "../../runs/run-progress.ts";
+import { type ProgressReport, withRunProgress } from "../../runs/run-progress.ts";
 import type { Task } from "../../runs/task.ts";
 import type { RunSettings } from "../planning/options.ts";
 import type { PointPlan } from "../planning/plan.ts";
@@ -116,7 +116,7 @@ class Forecaster implements Forecast {
   private work = 0;
   private speeds: number[] = [];
   private sample: readonly PointPlan[] | undefined;
-  private latest: Pulse | null = null;
+  private latest: ProgressReport | null = null;
   /** The work that was submitted before any task ended. An easy trial of a search needs no more than this. */
   private firstRound = 0;
   private hasEnded = false;
@@ -136,7 +136,7 @@ class Forecaster implements Forecast {
       if (this.isTold) return inner.run(work, task, signal);
       const one = this.submit(task, inner);
       try {
-        const outcomes = await withPulses(
+        const outcomes = await withRunProgress(
           (pulse) => this.advance(one, pulse.run * one.length + reachedIn(one.task, pulse), pulse),
           (pulses) => inner.run(work, { ...task, pulses }, signal),
         );
@@ -190,7 +190,7 @@ class Forecaster implements Forecast {
   }
 
   /** Counts a task's progress, and updates the estimate at the end of each interval. */
-  private advance(one: Pending, reached: number, pulse: Pulse | null): void {
+  private advance(one: Pending, reached: number, pulse: ProgressReport | null): void {
     // A task that moves to another thread starts again.
     this.work += reached < one.reached ? reached : reached - one.reached;
     one.reached = reached;
@@ -223,7 +223,7 @@ class Forecaster implements Forecast {
     return (Math.min(1, trials) + (laterDays?.() ?? 0)) * current + Math.max(0, trials - 1) * easy;
   }
 
-  private estimate(current: Pending, pulse: Pulse | null, speed: number, elapsed: number): void {
+  private estimate(current: Pending, pulse: ProgressReport | null, speed: number, elapsed: number): void {
     const { task, length, executor } = current;
     const { name, plans = [], settings, later, isDerivation } = this.outlook;
     const costOf = (shape: RunShape): number => relativeCost(shape, task, this.latest?.idle ?? 0);

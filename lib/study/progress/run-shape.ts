@@ -2,7 +2,7 @@
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
-import type { Pulse } from "../../runs/run-progress.ts";
+import type { ProgressReport } from "../../runs/run-progress.ts";
 import { momentsOf } from "../metrics/metrics.ts";
 import { defaultLengths } from "../planning/plan.ts";
 
@@ -57,7 +57,7 @@ export const lengthOf = (shape: RunShape): number =>
   requestsOf(shape) ?? Math.max(1, (durationOf(shape) ?? 0) * STEPS_PER_SECOND);
 
 /** Returns the part of `lengthOf` that a run has completed. */
-export function reachedIn(shape: RunShape, { issued, now }: Pulse): number {
+export function reachedIn(shape: RunShape, { issued, now }: ProgressReport): number {
   if (shape.day !== undefined) return issued;
   const requests = requestsOf(shape);
   return requests === null
@@ -72,7 +72,7 @@ function rateOf({ workload }: RunShape): number | null {
 }
 
 /** Returns true if most events of a run are unrelated to requests, as heartbeats at a low rate are. */
-const isMostlyIdle = (pulse: Pulse | null): boolean => pulse !== null && pulse.idle > 0.8;
+const isMostlyIdle = (pulse: ProgressReport | null): boolean => pulse !== null && pulse.idle > 0.8;
 
 /**
  * Returns a low estimate of a request's cost in one run, relative to a run whose speed was measured. At worst,
@@ -90,7 +90,7 @@ export function relativeCost(shape: RunShape, measured: RunShape, idle: number):
  * Returns the cost of the rest of a day relative to its estimate from one pulse. The run may have outgrown its
  * expected size, or may be in a quiet period whose timers make each request look expensive.
  */
-export function dayCorrection({ day }: RunShape, pulse: Pulse | null): number {
+export function dayCorrection({ day }: RunShape, pulse: ProgressReport | null): number {
   if (day === undefined || pulse === null) return 1;
   const gaps = Math.min(1, pulse.issued / pulse.now / day.rate || 0);
   const growth = day.probe > 0 ? 1 : Math.max(1, pulse.issued / day.requests);
@@ -100,7 +100,7 @@ export function dayCorrection({ day }: RunShape, pulse: Pulse | null): number {
 /** The measured facts about a slow job. */
 export interface SlowJob {
   readonly shape: RunShape;
-  readonly pulse: Pulse | null;
+  readonly pulse: ProgressReport | null;
   /** Wall-clock seconds per run. */
   readonly seconds: number;
   readonly points: number;

@@ -12,7 +12,7 @@ import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/sp
 import type { Dimension } from "../../core/units.ts";
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
 import { protocolNamed } from "../../protocols/index.ts";
-import { openPlace } from "../../runs/backends.ts";
+import { openBackend } from "../../runs/backends.ts";
 import { protocolCodes } from "../../runs/code/protocol-code.ts";
 import { inThisThread } from "../../runs/executor.ts";
 import { checkSeed } from "../../runs/seeds.ts";
@@ -134,7 +134,7 @@ export async function findSmallest(
   const { codes, portable } = await protocolCodes("study", [protocol], { journal, warn });
   const workers = readWorkers(where, options.workers);
   const need = { work: replications, on, workers, isShort: isShortSearch(problems[0]), journal, warn };
-  const place = await openPlace(need, portable ? null : inThisThread);
+  const place = await openBackend(need, portable ? null : inThisThread);
   const counter = runCounter("size", problems.length * points.length, options);
   let [trials, simulated] = [0, 0];
   // A search simulates the result in each scenario, once more with headroom, and usually two other candidates.

@@ -1,7 +1,7 @@
 /** Validates and plans the points of a sweep, and evaluates its models, before anything is simulated. */
 
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
-import { atOnce, inTurns } from "../../runs/yielding.ts";
+import { atOnce, runYielding } from "../../runs/yielding.ts";
 import { type CompareSpec, type Prediction, predictAll } from "../comparison/comparison.ts";
 import type { RunOptions, RunSettings } from "../planning/options.ts";
 import { type PointBuilder, type PointPlan, planPoints, rejectUnusedParameters } from "../planning/plan.ts";
@@ -48,9 +48,9 @@ export async function planSweep(
     planAt: (index) => atOnce(plan([points[index]]))[0],
   });
   // Validate the points first. The checks for unused parameters would hide an invalid point's error.
-  const plans = await inTurns(watched(plan(points)), signal);
+  const plans = await runYielding(watched(plan(points)), signal);
   rejectUnusedParameters(points, builder);
   rejectIdleSettings(plans);
-  const predictions = await inTurns(watched(predictAll(plans, compared)), signal);
+  const predictions = await runYielding(watched(predictAll(plans, compared)), signal);
   return { plans, predictions, isAnnounced };
 }

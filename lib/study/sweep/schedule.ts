@@ -5,7 +5,7 @@
 
 import { allowManyListeners } from "../../runs/builtin.ts";
 import type { ProtocolCode } from "../../runs/code/protocol-code.ts";
-import { inLanes } from "../../runs/concurrency.ts";
+import { runConcurrently } from "../../runs/concurrency.ts";
 import { type Executor, NotDoneError, WorkerError } from "../../runs/executor.ts";
 import type { Work } from "../../runs/task.ts";
 import type { CompareSpec, Prediction } from "../comparison/comparison.ts";
@@ -111,7 +111,7 @@ export async function runPlans(plans: readonly PointPlan[], schedule: Schedule):
   };
   let next = 0;
   try {
-    await inLanes(
+    await runConcurrently(
       () => schedule.executor.workers * POINTS_PER_WORKER,
       () =>
         next === queue.length || lost.length >= MAX_LOST_POINTS

@@ -6,7 +6,7 @@ import { extent } from "../../charts/ticks.ts";
 import { UsageError } from "../../core/errors.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { type Dimension, formatQuantity } from "../../core/units.ts";
-import { neverName, readMomentName, timeName } from "../../simulation/recovery-metric-names.ts";
+import { neverName, readRecoveryMetric, timeName } from "../../simulation/recovery-metric-names.ts";
 import { PARTS } from "../../simulation/timed/tracer.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import type { Tolerance } from "../../statistics/verdict.ts";
@@ -184,7 +184,7 @@ function titleOf({ measure, statistic }: MeasureReference, rows: readonly StudyR
  * measure the metric, the cell is empty.
  */
 export function missingEstimateText({ state, measures }: StudyRow, { measure }: MeasureReference): string {
-  const never = readMomentName(measure) === undefined ? null : measures[neverName(measure)];
+  const never = readRecoveryMetric(measure) === undefined ? null : measures[neverName(measure)];
   if (never == null || never.mean === 0) return hasMeans(state) ? EMPTY : state;
   const [mean, low, high] = [never.mean, never.low, never.high].map((share) => digits(100 * share, 2));
   return `never in ${mean}% of runs (${low} to ${high}%)`;
@@ -355,7 +355,7 @@ export function notesOf(result: ResultData, shown?: string): string[] {
 function censoringNotes(rows: readonly StudyRow[]): string[] {
   const names = new Set(rows.flatMap(({ measures }) => Object.keys(measures)));
   const censored = [...names].filter(
-    (name) => readMomentName(name)?.never && rows.some(({ measures }) => (measures[name]?.mean ?? 0) > 0),
+    (name) => readRecoveryMetric(name)?.never && rows.some(({ measures }) => (measures[name]?.mean ?? 0) > 0),
   );
   return censored.map(
     (name) =>

@@ -2,7 +2,7 @@
 import { refuseMisplaced, show, UsageError } from "../../core/errors.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
-import { openPlace } from "../../runs/backends.ts";
+import { openBackend } from "../../runs/backends.ts";
 import { allowManyListeners } from "../../runs/builtin.ts";
 import { protocolCodes } from "../../runs/code/protocol-code.ts";
 import { inThisThread } from "../../runs/executor.ts";
@@ -140,7 +140,7 @@ export async function withSimulator<T>(setup: Setup, search: (on: Simulator) => 
   const { codes, portable } = await protocolCodes("study", protocolsOf(plans), { journal, warn });
   const isShort = minTotalOperations(plans, settings) < ROUGH_SPEED / 2;
   const need = { work, on, workers: settings.workers, isShort, journal, warn };
-  const place = await openPlace(need, portable ? null : inThisThread);
+  const place = await openBackend(need, portable ? null : inThisThread);
   const stop = new AbortController();
   allowManyListeners(stop.signal);
   const abort = (): void => stop.abort(given?.reason);

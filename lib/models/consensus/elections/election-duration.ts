@@ -226,7 +226,7 @@ function winners(election: Election, splits: readonly [number, number], step: nu
  *
  * @param splits split-vote probabilities of the first term and of each later term
  */
-export function electionLaw(election: Election, splits: readonly [number, number]): ElectionLaw {
+export function electionDuration(election: Election, splits: readonly [number, number]): ElectionLaw {
   const { first, heartbeatInterval, vote } = election;
   const step = stepOf(election, splits);
   const won = winners(election, splits, step);

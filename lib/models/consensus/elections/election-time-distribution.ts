@@ -4,7 +4,7 @@
  */
 import { type Distribution, shifted } from "../../../core/distributions.ts";
 import { integratePieces } from "../quorums/gauss-legendre.ts";
-import { type ElectionLaw, electionLaw } from "./election-duration.ts";
+import { type ElectionLaw, electionDuration } from "./election-duration.ts";
 import { type Term, TermLaw, timersFromHeartbeat, timersTogether } from "./election-split.ts";
 
 /** When election timers start: as each server receives the last heartbeat, or all at the same time. */
@@ -53,7 +53,7 @@ export function electionTimeLaw(inputs: ElectionInputs): ElectionLaw {
   const { nodes, available, latency, askWrite = 0 } = inputs;
   const first = termOf(inputs.timers ?? "heartbeat", nodes, available, timeouts, latency, askWrite);
   const later = termOf("together", nodes, available, timeouts, latency, askWrite);
-  return electionLaw(
+  return electionDuration(
     {
       first,
       later,

@@ -10,7 +10,7 @@
  */
 import type { Distribution } from "../../../core/distributions.ts";
 import { defineModel, type NumberInput } from "../../../formula/model.ts";
-import { type ElectionLaw, electionLaw, voteCollectionTimes } from "./election-duration.ts";
+import { type ElectionLaw, electionDuration, voteCollectionTimes } from "./election-duration.ts";
 import { type Term, TermLaw } from "./election-split.ts";
 import { firstTimeout, termOf, votesOf } from "./election-time-distribution.ts";
 import { delayInput, ELECTION_REQUIREMENTS, RIVALS, SERVERS } from "./split-vote-variable.ts";
@@ -195,7 +195,8 @@ export const electionTime = defineModel({
         vote: Distribution,
         p1: number,
         p: number,
-      ) => electionLaw({ first, later, eligible, timeoutMin, heartbeatInterval, restart, vote }, [p1, p]),
+      ) =>
+        electionDuration({ first, later, eligible, timeoutMin, heartbeatInterval, restart, vote }, [p1, p]),
     },
     quantile: {
       tex: "Q",

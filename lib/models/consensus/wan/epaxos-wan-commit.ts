@@ -14,7 +14,7 @@ import { type KeyGroup, keyGroups, keyGroupsOf } from "../key-groups.ts";
 import { type Atoms, meanDelay } from "../quorums/atoms.ts";
 import { EPaxosPairs, FAST_VOTES } from "./epaxos-pair.ts";
 import { type ConflictClass, lawAmong, type ReplicaLaw } from "./epaxos-wan-distribution.ts";
-import { lawOverAll, sharesOf, TO_CLIENTS } from "./wan-regions.ts";
+import { distributionOverRegions, sharesOf, TO_CLIENTS } from "./wan-regions.ts";
 
 const WHERE = "epaxosWanCommit";
 
@@ -65,7 +65,7 @@ function latenciesOf(
     share === 0 ? null : lawAmong(pairs, replica, rates, meetings),
   );
   return {
-    law: lawOverAll(shares, (replica) => (own[replica] as ReplicaLaw).law),
+    law: distributionOverRegions(shares, (replica) => (own[replica] as ReplicaLaw).law),
     fast: own.reduce((sum, one, replica) => sum + shares[replica] * (one?.fast ?? 0), 0),
     alone: shares.reduce((sum, share, replica) => sum + share * pairs.alone(replica), 0),
   };

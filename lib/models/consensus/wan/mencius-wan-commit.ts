@@ -17,7 +17,7 @@ import {
 import { COMMIT_FUNCTIONS } from "../commit-functions.ts";
 import { type Atoms, meanDelay } from "../quorums/atoms.ts";
 import { MenciusWan } from "./mencius-wan-distribution.ts";
-import { lawOverAll, sharesOf, TO_CLIENTS } from "./wan-regions.ts";
+import { distributionOverRegions, sharesOf, TO_CLIENTS } from "./wan-regions.ts";
 
 /**
  * Lower bound on the default `skipDelay`, in seconds. The default is the longest round-trip time or this
@@ -40,7 +40,7 @@ function lawOf(
     quorum || majority(delays.length),
     skipDelay || Math.max(MIN_SKIP_DELAY, 2 * longest),
   );
-  return lawOverAll(shares, (server) => wan.lawOf(server));
+  return distributionOverRegions(shares, (server) => wan.lawOf(server));
 }
 
 const farthest = (delays: Delays, places: readonly ClientPlace[]): number =>

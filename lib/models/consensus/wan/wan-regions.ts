@@ -22,7 +22,7 @@ export function sharesOf(where: string, nodes: number, places: readonly ClientPl
 }
 
 /** Mixes the per-node latency distributions, weighted by each node's fraction of requests. */
-export function lawOverAll(shares: readonly number[], lawOf: (node: number) => Atoms): Atoms {
+export function distributionOverRegions(shares: readonly number[], lawOf: (node: number) => Atoms): Atoms {
   let [law, counted]: [Atoms | null, number] = [null, 0];
   for (const [node, share] of shares.entries()) {
     if (share === 0) continue;

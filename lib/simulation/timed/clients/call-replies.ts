@@ -8,7 +8,7 @@
 import type { Plain } from "../../../semantics/semantics.ts";
 import type { Operation } from "../../protocol.ts";
 
-export class CallAnswers {
+export class CallReplies {
   private readonly results = new Map<number, Plain[]>();
 
   /** Stores a result and returns the index for its reply to carry. */

@@ -17,7 +17,7 @@ import { type HistoryRecorder, type HistoryRow, OK } from "../history.ts";
 import { type ArrivalParts, SAMPLED_AT } from "../load-watch.ts";
 import { SamplePath } from "../sample-path.ts";
 import type { Attribution } from "../tracer.ts";
-import { CallAnswers } from "./call-replies.ts";
+import { CallReplies } from "./call-replies.ts";
 import { type OperationSource, PlainSource } from "./operation-source.ts";
 import { RoleSource } from "./role-source.ts";
 import { SessionVersions } from "./session-versions.ts";
@@ -54,7 +54,7 @@ export class Clients {
   readonly places: readonly Place[];
   readonly path = new SamplePath();
   readonly marks = new SessionVersions();
-  readonly answers = new CallAnswers();
+  readonly answers = new CallReplies();
   /**
    * Arrival times of attempts, by operation handle. `reaches` holds the time at which the latest attempt
    * reaches a node, or Infinity before the first attempt. `reachedBefore` holds that time for an earlier

@@ -7,7 +7,7 @@ import type { WorkloadSpec } from "../../../core/spec/system.ts";
 import { workload } from "../../../core/spec/workloads.ts";
 import { epaxos, raft, shardedStore } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
-import { momentInfo, neverName, readMomentName, timeName } from "../../recovery-metric-names.ts";
+import { neverName, readRecoveryMetric, recoveryMetricInfo, timeName } from "../../recovery-metric-names.ts";
 import { simulateRun } from "../run.ts";
 
 const network = networks.lan({ nodes: 5, rtt: 0.001 });
@@ -27,7 +27,7 @@ const timesOf = (
 
 test("a recovery metric's name encodes its condition, its fault, and whether it is a time or a fraction", () => {
   const name = "replicasAgreeAfterPartitionEnd";
-  assert.deepEqual(readMomentName(name), {
+  assert.deepEqual(readRecoveryMetric(name), {
     until: "replicasAgree",
     fault: "partition",
     ends: true,
@@ -35,13 +35,13 @@ test("a recovery metric's name encodes its condition, its fault, and whether it 
   });
   assert.equal(neverName(name), "replicasAgreeNeverAfterPartitionEnd");
   assert.equal(timeName(neverName(name)), name);
-  assert.equal(readMomentName(neverName(name))?.never, true);
+  assert.equal(readRecoveryMetric(neverName(name))?.never, true);
   assert.equal(
-    momentInfo("leaderStandsAfterSlowNode")?.title,
+    recoveryMetricInfo("leaderStandsAfterSlowNode")?.title,
     "time from slow node until a leader is elected",
   );
   for (const other of ["commitLatency", "untilAllKnow", "AfterCrash", "leaderStandsAfterCrashes"])
-    assert.equal(readMomentName(other), undefined, other);
+    assert.equal(readRecoveryMetric(other), undefined, other);
 });
 
 test("leaderStands is met when a leader claims its term, and leaderServes at its first commit", () => {

@@ -9,7 +9,7 @@
 import type { NodeId } from "../../../core/spec/system.ts";
 import { aroundHandlers } from "../../around-handlers.ts";
 import type { AnyProtocol } from "../../protocol.ts";
-import { type MomentName, readMomentName } from "../../recovery-metric-names.ts";
+import { type RecoveryMetricName, readRecoveryMetric } from "../../recovery-metric-names.ts";
 import type { Clients } from "../clients/clients.ts";
 import { OK } from "../history.ts";
 import { FaultEngine } from "./fault-engine.ts";
@@ -26,7 +26,7 @@ interface PendingCondition {
 }
 
 /** Measures the recovery metrics of one run. */
-export class FaultMoments {
+export class RecoveryTimes {
   /**
    * Seconds from the fault to each condition. Infinity if it was not met, and NaN if the fault never
    * occurred.
@@ -34,7 +34,7 @@ export class FaultMoments {
   readonly times: Record<string, number> = {};
   private readonly protocol: AnyProtocol;
   /** Metrics whose fault has not occurred yet. */
-  private notStarted: readonly (MomentName & { readonly name: string })[];
+  private notStarted: readonly (RecoveryMetricName & { readonly name: string })[];
   private awaited: readonly PendingCondition[] = [];
   /**
    * Time of the earliest state change that the recovery conditions have not been evaluated for. Only changes
@@ -48,7 +48,7 @@ export class FaultMoments {
 
   constructor(protocol: AnyProtocol, names: readonly string[]) {
     this.protocol = protocol;
-    this.notStarted = names.map((name) => ({ name, ...(readMomentName(name) as MomentName) }));
+    this.notStarted = names.map((name) => ({ name, ...(readRecoveryMetric(name) as RecoveryMetricName) }));
     for (const name of names) this.times[name] = Number.NaN;
   }
 
@@ -96,7 +96,7 @@ export class FaultMoments {
   end(): void {
     this.catchUp();
     for (const { name, begun } of this.awaited)
-      if (readMomentName(name)?.until === "recovered")
+      if (readRecoveryMetric(name)?.until === "recovered")
         this.times[name] = Math.max(
           0,
           (this.recovery as Recovery).at((this.engine as FaultEngine).end) - begun,
@@ -104,11 +104,11 @@ export class FaultMoments {
   }
 
   /** Handles the start or end of a fault. Its effects are checked just before the next handler runs. */
-  private onFault(fault: MomentName["fault"], ends: boolean): void {
+  private onFault(fault: RecoveryMetricName["fault"], ends: boolean): void {
     this.catchUp();
     const begun = (this.engine as FaultEngine).eventTime;
     this.recovery?.onFault(this.protocol.name, begun);
-    const isDue = (one: MomentName): boolean => one.fault === fault && one.ends === ends;
+    const isDue = (one: RecoveryMetricName): boolean => one.fault === fault && one.ends === ends;
     const due = this.notStarted.filter(isDue);
     this.notStarted = this.notStarted.filter((one) => !isDue(one));
     for (const { name } of due) this.times[name] = Number.POSITIVE_INFINITY;
