@@ -94,3 +94,10 @@ test("a difference is exact only if both counts are, and an order must hold at e
     [true, false],
   );
 });
+
+test("among equal counts, a whole factor is preferred to a half", () => {
+  assert.deepEqual(
+    find((n) => n / 2, 0, finderFor(4, 6, 8, 10)),
+    count({ "floor(nodes / 2)": 1 }),
+  );
+});

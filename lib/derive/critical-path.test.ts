@@ -100,3 +100,10 @@ test("a step that waits for a timer has no term", () => {
     ],
   );
 });
+
+test("a message to another node is no cause of the reply", () => {
+  assert.deepEqual(
+    chainTo(2, 0, [message(9, 0, 0, 1), message(0, 1, 1, 2), message(0, 9, 3, 4)], () => true),
+    [0, 2],
+  );
+});

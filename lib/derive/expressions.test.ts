@@ -90,3 +90,8 @@ test("the written maximum of random paths equals the longest of them", () => {
     );
   }
 });
+
+test("paths that share a cost are grouped, however many others there are", () => {
+  const paths: Counts[] = [{ a: 1, b: 1 }, { a: 1, c: 1 }, { d: 1 }, { e: 1 }];
+  assert.equal(writer.maximum(paths.map(form)), "max(a + max(b, c), d, e)");
+});

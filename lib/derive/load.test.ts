@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { rivals, rounds, scripted } from "./behaviors.fixture.ts";
-import { batches, busiestAmong, loadOf, rolesAt } from "./load.ts";
+import { batches, busiestAmong, fastMachines, loadOf, rolesAt } from "./load.ts";
 import {
   clientsAt,
   copies,
@@ -91,4 +91,53 @@ test("a protocol batches if a burst saves 10% of the bottleneck's work", async (
     [true, false, false],
   );
   assert.deepEqual((await loadOf(screened(4, 1e-6), finderFor(3), 0, true)).messages, count({ 1: 0.5 }));
+});
+
+test("bursts run on machines of negligible cost, and only timed protocols keep their delay and timers", () => {
+  const given = subjectFor();
+  const subject = {
+    ...given,
+    costs: [...given.costs, { name: "period", setting: "period", perByte: false }],
+  };
+  const point = { ...given.at, costs: { ...given.at.costs, period: 3 } };
+  const [same, timed] = (["same", "timed"] as const).map(
+    (behavior) => fastMachines(screenedFor(subject, { behavior }), point).costs,
+  );
+  assert.deepEqual([timed.delay, timed.period, same.delay], [0.001, 3, 2 ** -17]);
+  for (const time of [same.period, timed.cpuSend, 1040 * same.bandwidth]) assert.ok(time < 1e-5 * same.delay);
+});
+
+test("one disturbance does not change the load of requests that are all alike", async () => {
+  const subject = subjectFor(scripted((i) => ({ notices: i === 7 ? 60 : 1 })));
+  assert.deepEqual((await loadOf(screenedFor(subject), finderFor(3), 0, false)).messages, count({ 1: 1 }));
+});
+
+test("bursts are three times as large if clients or keys spread the requests", async () => {
+  const largest = async (workload: Parameters<typeof subjectFor>[1], dependsOnKeys: boolean) => {
+    let most = 0;
+    const subject = subjectFor(
+      scripted((i) => {
+        most = Math.max(most, i);
+        return {};
+      }),
+      workload,
+    );
+    await loadOf(
+      screenedFor({ ...subject, costs: subject.costs.slice(0, 1) }, { dependsOnKeys }),
+      finderFor(3),
+      0,
+      true,
+    );
+    // Four requests warm the protocol up.
+    return most - 4;
+  };
+  assert.deepEqual(
+    [
+      await largest({ keys: 2 }, false),
+      await largest({}, true),
+      await largest({ keys: 2 }, true),
+      await largest(clientsAt("leader", "lan"), false),
+    ],
+    [320, 320, 960, 960],
+  );
 });

@@ -63,7 +63,7 @@ function oneAtATime({ subject, behavior, hasRareWork }: Screened, given: Point, 
 }
 
 /** Makes every cost negligible beside the delay, so that changing one does not change what is batched. */
-function fastMachines({ subject, behavior }: Screened, point: Point): Point {
+export function fastMachines({ subject, behavior }: Screened, point: Point): Point {
   const isKept = ({ name, setting }: Cost): boolean =>
     behavior === "timed" && (name === "delay" || setting !== undefined);
   const values = variableCosts(subject).flatMap((cost, i) =>

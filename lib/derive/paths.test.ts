@@ -3,7 +3,16 @@ import { test } from "node:test";
 import { near } from "../models/queueing/checks.fixture.ts";
 import { LOCAL, rivals, scripted } from "./behaviors.fixture.ts";
 import { formAt } from "./forms.ts";
-import { clientPath, criticalPaths, errorsOf, improved, priceOf, slowPath } from "./paths.ts";
+import {
+  clientPath,
+  criticalPaths,
+  delayFirst,
+  errorsOf,
+  improved,
+  priceOf,
+  slowPath,
+  targetsFor,
+} from "./paths.ts";
 import { probe } from "./probe.ts";
 import { screen } from "./screening.ts";
 import {
@@ -103,7 +112,31 @@ test("a slow path needs a conflict that costs message delays, and four sizes fro
     slowPath(structureFor({ finder }, subjectFor(rivals({ ...MACHINES, penalty }), clientsAt(1))));
   assert.deepEqual((await slow(1))?.delay, count({ 1: 4 }));
   assert.deepEqual(
-    [await slow(0), await slow(1, finderFor(4, 5, 6, 7, 14)), await slowPath(structureFor())],
-    [null, null, null],
+    [
+      await slow(0),
+      await slow(100),
+      await slow(1, finderFor(4, 5, 6, 7, 14)),
+      await slowPath(structureFor()),
+    ],
+    [null, null, null, null],
   );
+});
+
+test("the targets favor the operating point, and let each cost dominate in turn", () => {
+  const targets = targetsFor(structureFor({ sampled: [{ nodes: 5 }, { nodes: 9 }] }), () => [1, 1, 7], 1);
+  assert.equal(targets.map(({ weight }) => weight).join(""), `6${"22".repeat(5)}${"211111111".repeat(2)}`);
+  assert.deepEqual(
+    [targets[0].latency.value, targets[0].point.reads, targets[4].point.shape.nodes],
+    [1, 1, 9],
+  );
+  near(targets[4].point.costs.fsync, 0.004);
+  near(targets[6].point.costs.bandwidth, 0.016 / 1040);
+});
+
+test("to count message delays, the delay is made the largest cost, and the others keep their order", () => {
+  const { costs } = delayFirst(
+    screenedFor(subjectFor(), { typical: { ...at, costs: { ...at.costs, fsync: 1, cpuReceive: 2 } } }),
+    0,
+  );
+  assert.ok(costs.delay > costs.cpuReceive && costs.cpuReceive > costs.fsync && costs.fsync > costs.cpuSend);
 });

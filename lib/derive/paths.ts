@@ -93,7 +93,7 @@ interface Target {
   readonly weight: number;
 }
 
-function targetsFor({ screened, sampled }: Shapes, observe: Observer, reads: number): Target[] {
+export function targetsFor({ screened, sampled }: Shapes, observe: Observer, reads: number): Target[] {
   const { subject, behavior } = screened;
   const random = randomStreams(subject.seed).stream("paths");
   const target = (given: Point, run: number, weight: number): Target => {
@@ -244,7 +244,7 @@ export async function clientPath({ screened, finder }: Shapes, reads: number): P
 }
 
 /** Returns costs at which the path with the most message delays is critical. */
-function delayFirst({ subject, typical }: Screened, reads: number): Point {
+export function delayFirst({ subject, typical }: Screened, reads: number): Point {
   const order = byWeight(subject, typical).sort(
     (a, b) => Number(b.name === "delay") - Number(a.name === "delay"),
   );

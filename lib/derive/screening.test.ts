@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { DomainError, LimitError } from "../core/errors.ts";
 import { near } from "../models/queueing/checks.fixture.ts";
 import { LOCAL, scripted } from "./behaviors.fixture.ts";
-import { ifAllowed, screen } from "./screening.ts";
+import { headerOf, ifAllowed, pace, screen } from "./screening.ts";
 import { clientsAt, constant, MACHINES, RING, subjectFor } from "./structures.fixture.ts";
 import { epochs } from "./topologies.fixture.ts";
 
@@ -119,4 +119,43 @@ test("an integer from 2 to 64 becomes a variable if it changes the latency or th
     [0, 1, 1, 0],
   );
   assert.deepEqual([variables(3, "trips"), variables(3, "nothing")], [1, 0]);
+});
+
+test("a protocol pauses if some requests take over 100 delays, and five times as long as lone ones", () => {
+  const paced = (usual: number, slow: number) => {
+    const subject = subjectFor(scripted((i) => ({ compute: i === 4 ? slow : usual })));
+    const { latency, spacing } = pace(subject, subject.at);
+    return [Math.round(1000 * latency), spacing < 1];
+  };
+  assert.deepEqual(
+    [paced(0, 0), paced(0, 0.098), paced(0, 0.102), paced(0.039, 0.2), paced(0.041, 0.2)],
+    [
+      [1, false],
+      [98, false],
+      [51, true],
+      [100, true],
+      [200, false],
+    ],
+  );
+});
+
+test("the header is the smallest positive fixed size of a message between nodes, unless a setting states it", () => {
+  const given = subjectFor(scripted(() => ({ trips: 2 })));
+  const bytes = (message: object) =>
+    "left" in message ? [900, 0, 2 ** 14 + 700, 800][Number(message.left)] : 0;
+  const subject = { ...given, protocol: { ...given.protocol, bytes } };
+  assert.equal(headerOf(subject, subject.at), 700);
+  assert.equal(
+    headerOf({ ...subject, system: { ...subject.system, settings: { headerBytes: 40 } } }, subject.at),
+    40,
+  );
+});
+
+test("a small difference between requests makes them mixed", () => {
+  assert.equal(screened((i) => ({ trips: 1, compute: i % 3 === 0 ? 1e-7 : 0 })).behavior, "mixed");
+});
+
+test("a setting that the protocol derives is no variable", () => {
+  const subject = subjectFor(scripted((_i, _operation, { width }) => ({ trips: width }), { width: 3 }));
+  assert.deepEqual(screen({ ...subject, given: { ...subject.given, width: 0 } }).variables, []);
 });

@@ -70,7 +70,7 @@ interface Sample {
 }
 
 /** Returns a latency that exceeds most, and the spacing of requests (see `Screened`). */
-function pace(subject: Subject, point: Point): { readonly latency: number; readonly spacing: number } {
+export function pace(subject: Subject, point: Point): { readonly latency: number; readonly spacing: number } {
   const { delay } = point.costs;
   const latenciesAt = (count: number, gap: number): number[] =>
     succeeded(subject, probe(subject, point, { gaps: evenGaps(count, gap), latency: 10 * gap }).latencies);
@@ -143,7 +143,7 @@ function withHandlerCost(subject: Subject, point: Point, latency: number): [Subj
 }
 
 /** Returns the `headerBytes` setting or, without one, the smallest fixed part of any message that a request causes. */
-function headerOf(subject: Subject, point: Point): number {
+export function headerOf(subject: Subject, point: Point): number {
   if (Number(subject.system.settings["headerBytes"]) > 0) return subject.header;
   const payload = 2 ** 14;
   const { delay } = point.costs;

@@ -43,7 +43,7 @@ test("a variable takes values from 2 on that the cluster allows", () => {
   );
   assert.ok(
     all.every(({ nodes, votes }) => votes >= 2 && votes < nodes && votes <= 10) &&
-      all.some(({ votes }) => votes > 4),
+      all.some(({ votes }) => votes > 6),
   );
 });
 
@@ -67,4 +67,13 @@ test("a setting that follows the cluster size stays a symbol unless one term des
     ],
     [false, true, true],
   );
+});
+
+test("a value that the protocol overrides is not probed", () => {
+  const given = subjectFor({ ...LOCAL, settings: { ...LOCAL.settings, width: 3 } });
+  const subject: Subject = {
+    ...given,
+    protocol: { ...given.protocol, derive: (settings) => ({ ...settings, width: 3 }) },
+  };
+  assert.ok(shapesFor(screenedFor(subject), ["width"]).sampled.every(({ width }) => width === 3));
 });

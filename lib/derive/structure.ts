@@ -66,7 +66,7 @@ async function timedStructure(shapes: Shapes): Promise<Structure> {
   };
 }
 
-const isExactKind = ({ paths, saturated }: RequestKind): boolean =>
+export const isExactKind = ({ paths, saturated }: RequestKind): boolean =>
   isExact(paths[0]) && saturated.roles.every(({ busy }) => RESOURCES.every((name) => isExact(busy[name])));
 
 /** Whether plain reads are a kind of request that the protocol serves. */

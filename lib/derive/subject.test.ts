@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { clientsAt, constant, RING, subjectFor, withCpu } from "./structures.fixture.ts";
-import { type Subject, systemAt, workloadAt } from "./subject.ts";
+import { clientsAt, constant, RING, subjectFor, WORKLOAD, withCpu } from "./structures.fixture.ts";
+import { type Subject, subjectOf, systemAt, workloadAt } from "./subject.ts";
 
 test("the system at the operating point has the user's machines", () => {
   const rich = {
@@ -57,4 +57,13 @@ test("clients at every node follow the cluster size, and remote ones move to the
   assert.deepEqual(clients(0, 1, 2, 3, 4), clientsAt(0, 1, 2).clients);
   assert.deepEqual(clients(1, "leader", "east"), clientsAt(1, "leader", "lan").clients);
   assert.throws(() => subjectFor(RING, { roles: [] }), /must not have roles/);
+});
+
+test("the header is the protocol's setting, or else 64 bytes", () => {
+  assert.deepEqual(
+    [0, 90].map(
+      (headerBytes) => subjectOf({ ...RING, settings: { headerBytes } }, WORKLOAD, subjectFor()).header,
+    ),
+    [64, 90],
+  );
 });

@@ -86,3 +86,23 @@ test("with batching, the capacity excludes the cost per batch", () => {
   near(Number(capacity(messages)), 1 / 30e-6, 0.05);
   assert.equal(capacity(messages - 1), null);
 });
+
+test("a timed protocol has eight batches in time, and needs more users for each node", () => {
+  const subject = subjectFor(LOCAL);
+  const screened = screenedFor(subject, { behavior: "timed" });
+  assert.equal(meanLatency(screened, subject.at, 100, EXPECTED, 0)?.n, 8);
+  const capacity = (budget: number) =>
+    capacityOf(structureFor({ screened }), subject.at, { ...EXPECTED, capacity: 0 }, budget);
+  const messages = 24 * 5 * 6 * (5 + 5 / 4);
+  assert.deepEqual([capacity(messages) === null, capacity(messages - 1)], [false, null]);
+});
+
+test("no run is added once the events exceed the budget", () => {
+  assert.equal(
+    latencyOf(
+      scripted((i) => ({ trips: i < 150 ? 1 : 2000 })),
+      1e-6,
+    )?.n,
+    8,
+  );
+});

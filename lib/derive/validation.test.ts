@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { near } from "../models/queueing/checks.fixture.ts";
 import { LOCAL, scripted } from "./behaviors.fixture.ts";
-import { finderFor, screenedFor, structureFor, subjectFor } from "./structures.fixture.ts";
-import { validate } from "./validation.ts";
+import { finderFor, MIXED, screenedFor, structureFor, subjectFor } from "./structures.fixture.ts";
+import { idleErrorAt, validate } from "./validation.ts";
 
 /** The true latency is the CPU time, off by each shape's `skew`. The rates are so low that no request queues. */
 const EQUATIONS = {
@@ -53,4 +53,20 @@ test("a point that cannot be simulated fails, and probed sizes fill in for missi
     assert.deepEqual([error, idleError, within], [null, null, false]);
   assert.deepEqual([...new Set(latency.map(({ inputs }) => inputs.nodes))], [11, 12, 13, 14, 15, 16, 3, 6]);
   assert.deepEqual(capacity, []);
+});
+
+test("the idle error is that of the typical write, or of the mean write if paths vary", () => {
+  const subject = subjectFor(
+    scripted((i, { kind }) => ({ trips: kind === "read" ? 9 : i % 4 === 0 ? 3 : 1 })),
+    { reads: 0.9 },
+  );
+  const error = (behavior: "same" | "mixed" | "timed") =>
+    idleErrorAt(
+      { ...MIXED, screened: screenedFor(subject, { behavior }) },
+      { idleLatency: "delay" },
+      { ...subject.at, costs: { ...subject.at.costs, delay: 100 } },
+    );
+  near(Number(error("same")), 1, 1e-3);
+  near(Number(error("mixed")), 2, 1e-3);
+  assert.equal(error("timed"), null);
 });

@@ -54,7 +54,7 @@ const CAPACITY_BUDGET = 6e5;
 /** Added to the numbers of runs, so that the validation shares no random numbers with the fit. */
 const FIRST_RUN = 1000;
 
-function idleErrorAt(structure: Structure, equations: Equations, point: Point): number | null {
+export function idleErrorAt(structure: Structure, equations: Equations, point: Point): number | null {
   const { screened } = structure;
   const { subject, behavior } = screened;
   if (behavior === "timed") return null;

@@ -126,6 +126,7 @@ test("batch timers and conflicts contribute only where they can occur", () => {
     ],
   };
   assertTerms(["slowPathLatency"], [], structureFor({}, subject));
+  assertTerms([], [], structureFor({}, subjectFor(RING, clientsAt(1, 2))));
   assertTerms(
     ["unbatchedDemand"],
     [

@@ -102,3 +102,9 @@ test("the table signs each error, and the chart leaves out failed points", () =>
   assert.match(JSON.stringify(result.plot().layout), /1 of 4/);
   assert.throws(() => result.diagram({ of: "read" }), /no separate formula for reads/);
 });
+
+test("the diagram follows the chosen kind of request", () => {
+  const result = derivationOf(MIXED);
+  assert.match(result.diagram().svg(), /one write.*2: δ/s);
+  assert.doesNotMatch(result.diagram({ of: "read" }).svg(), /one write|δ/);
+});

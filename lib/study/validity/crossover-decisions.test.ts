@@ -47,6 +47,7 @@ test("a search compares client latency by default, and needs equal workloads", (
   const from = { ...STATION, compared: [spec], points: [{ serviceTime: 0.001 }, { serviceTime: 0.002 }] };
   const { fineness, margin, reference, points } = prepare(from, AUTO, OPTIONS);
   assert.deepEqual([fineness, margin, reference, points.length], [{ grid: 5, refine: 32 }, 0.1, CLIENT, 10]);
+  assert.throws(() => prepare(from, AUTO, { ...OPTIONS, measure: "throughput" }), /capacity or a latency/);
   const span = { ...AUTO, name: "serviceTime", values: [0.001, 0.002] };
   assert.equal(
     prepare({ ...from, points: [{ side: 1 }, { side: 2 }] }, span, { ...OPTIONS, measure: "capacity" })

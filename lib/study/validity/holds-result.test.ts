@@ -163,3 +163,15 @@ test("the table converts values to the units of its columns", () => {
     ["2", "", "3"],
   );
 });
+
+test("a cell without an error names the side that is unstable", () => {
+  const map = (predicted: number | null) => {
+    const line = lineThrough(
+      checked(100, "inside", 0, { point: { rate: 100, polls: 0 } }),
+      checked(500, "outside", null, { point: { rate: 500, polls: 0 }, predicted, state: "unstable" }),
+    );
+    return JSON.stringify(resultOf([line], { axes: [RATE, { ...RATE, name: "polls" }] }).plot());
+  };
+  assert.match(map(null), /model unstable/);
+  assert.doesNotMatch(map(10), /model unstable/);
+});

@@ -56,6 +56,7 @@ test("the quorum wait counts as propagation unless the model predicts it separat
 test("a constant error is matched with the component of the closest size, within a factor of 2.5", async () => {
   assert.equal(await blame({ cpu: 6, disk: 15, batchWait: 20 }), "disk by size: 15, not 0");
   assert.equal(await blame({ cpu: 8, disk: 15 }), "cpu by size: 8, not 0");
+  assert.equal(await blame({ cpu: 15, disk: 6 }), "cpu by size: 15, not 0");
   for (const cpu of [4, 25]) assert.equal(await blame({ cpu }), `cpu by size: ${cpu}, not 0`);
   assert.equal(await blame({ cpu: 3.9, disk: 25.1 }), null);
   assert.equal(await blame({ cpu: 5 }, { missing: -5 }), null);

@@ -1,7 +1,9 @@
 /** Hand-made points, runs, and simulators for testing the decisions of a search. */
+
+import { constant, MACHINES, WORKLOAD } from "../../derive/structures.fixture.ts";
+import { station } from "../../protocols/builders.ts";
 import type { Executor } from "../../runs/executor.ts";
 import { atOnce } from "../../runs/yielding.ts";
-import { queue } from "../../scenario/queue.fixture.ts";
 import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import type { ComparableModel } from "../comparison/comparison.ts";
@@ -35,7 +37,11 @@ export const interval = (mean: number, halfWidth = 0): Interval => ({
   n: 5,
 });
 
-const [SYSTEM, WORKLOAD] = [queue().systemAt({}), queue().workloadAt({})];
+const SYSTEM = station({
+  network: { ...MACHINES.network, placement: [0], egress: null },
+  serviceTime: 0.001,
+  serviceScv: 0,
+});
 
 /** A server with the parameters `serviceTime` (1 ms) and `rate` (100/s). Even arrivals rule out control variates. */
 export const STATION: Subject = {
@@ -45,6 +51,7 @@ export const STATION: Subject = {
   }),
   workloadAt: ({ rate = 100 }) => ({
     ...WORKLOAD,
+    payload: constant(0),
     arrivals: { process: "deterministic", rate: Number(rate) },
   }),
   points: [{}],
