@@ -314,13 +314,14 @@ export function runNotes(rows: readonly StudyRow[], results: readonly ResultData
   return notes;
 }
 
-/** Returns the notes about lost requests, censored times, and injected faults. */
+/** Returns the notes about lost requests, censored times, injected faults, and unsafe settings. */
 export const failureNotes = (rows: readonly StudyRow[]): string[] => [
   ...(rows.some((row) => row.unanswered + row.refused > 0)
     ? ["Latencies cover only successful requests"]
     : []),
   ...censoringNotes(rows),
   ...faultNotes(rows),
+  ...unsafeNotes(rows),
 ];
 
 /**
@@ -346,7 +347,7 @@ export function notesOf(result: ResultData, shown?: string): string[] {
     const ignored = missing.size === 0 ? "" : `; the model ignores ${[...missing].join(", ")}`;
     notes.push(`${model.id}: tolerance ${stated}${ignored}`);
   }
-  notes.push(...failureNotes(rows), ...unsafeNotes(rows));
+  notes.push(...failureNotes(rows));
   if (!facts.complete) notes.push(`Stopped early: ${rows.length} of ${facts.points} points finished`);
   return notes;
 }
