@@ -1,4 +1,4 @@
-/** The long-running version of `corners.test.ts`, with many more corner cases per model. */
+/** The long-running version of `corners.slow.test.ts`, with many more corner cases per model. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RandomStream } from "../core/random/random.ts";

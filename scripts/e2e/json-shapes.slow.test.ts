@@ -1,5 +1,5 @@
 /**
- * Checks the JSON output of the commands that `cli.test.ts` and `interruption.campaign.test.ts` do not cover.
+ * Checks the JSON output of the commands that `cli.slow.test.ts` and `interruption.campaign.test.ts` do not cover.
  */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** Varies every setting of every protocol and product. `every-setting.test.ts` runs a quick subset. */
+/** Varies every setting of every protocol and product. `every-setting.slow.test.ts` runs a quick subset. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {

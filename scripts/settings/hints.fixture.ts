@@ -305,7 +305,7 @@ export const HINTS: Table<Table<string>> = {
 /** Settings that never change a timed run, with the reason. */
 export const PERMISSIONS: Table<string> = { unsafe: "it only allows other settings and faults" };
 
-/** Settings whose effect can be shown only through the library API. `idle-settings.test.ts` covers them. */
+/** Settings whose effect can be shown only through the library API. `idle-settings.slow.test.ts` covers them. */
 export const LIBRARY_ONLY: Table<string> = { "sharded-store": "scanTime" };
 
 const ELECTION = "electionTimeoutMin electionTimeoutMax";

@@ -4,7 +4,7 @@ import type { ExploreState } from "./table.ts";
 export interface Story {
   readonly id: string;
   readonly question: string;
-  /** A short explanation. `stories.test.ts` checks its numbers against the story's output. */
+  /** A short explanation. `stories.slow.test.ts` checks its numbers against the story's output. */
   readonly idea: string;
   /** An experiment for the reader to try. */
   readonly attempt: string;

@@ -179,12 +179,13 @@ export const make = () => {
   assert.equal(facts.workers, 1);
   assert.match(
     lines.join("\n"),
-    /^study: inside cannot be sent to workers and will run on this thread only: protocol-code\.test\.ts:\d+ /,
+    /^study: inside cannot be sent to workers and will run on this thread only: protocol-code\.slow\.test\.ts:\d+ /,
   );
   // Without the code, a journal could not detect that the protocol had changed.
   await assert.rejects(study(load).run({ ...options, journal: join(folder, "inside.journal") }), {
     name: "DataError",
-    message: /^study: cannot use a journal, because inside cannot be bundled: protocol-code\.test\.ts:\d+ /,
+    message:
+      /^study: cannot use a journal, because inside cannot be bundled: protocol-code\.slow\.test\.ts:\d+ /,
   });
 });
 
