@@ -88,10 +88,14 @@ export function fieldsOf(type: string): string {
   const { checker, names } = library();
   const symbol = names.get(type);
   if (symbol === undefined) throw new Error(`docs: the library has no type ${type}`);
+  // The order of the fields of a `Pick` or `Omit` depends on the types that the checker has seen before.
+  const position = ({ flags, declarations }: ts.Symbol): number =>
+    flags & ts.SymbolFlags.Transient ? (declarations?.[0].pos ?? 0) : -1;
   const rows = checker
     .getPropertiesOfType(checker.getDeclaredTypeOfSymbol(symbol))
     // Older names of options still work, but the manual shows only one name.
     .filter((field) => !/^Alias of `\w+`\.$/.test(commentOf(field)))
+    .sort((a, b) => position(a) - position(b))
     .map((field) => [code(field.name), plain(commentOf(field))]);
   return table(["option", "meaning"], rows);
 }
