@@ -60,12 +60,14 @@ export function defaultFigures(
   return figures;
 }
 
-/** Implements `StudyResult.plot`. Options that set only text and size leave the default chart's content as it is. */
+/** Options that style a sweep's chart without selecting its data. */
+const STYLE_KEYS = ["xScale", "yScale", "knees", "target", "columns"];
+
+/** Implements `StudyResult.plot`. Options for text, size, and style leave the default chart's data as it is. */
 export function studyPlot(result: ResultData, options: SweepPlotOptions = {}): Chart {
-  const isDefault =
-    typeof options === "object" &&
-    options !== null &&
-    Object.keys(options).every((key) => WORD_KEYS.includes(key));
+  const keepsData = (key: string): boolean =>
+    WORD_KEYS.includes(key) || (STYLE_KEYS.includes(key) && sweepParts(downsample(result)).length > 0);
+  const isDefault = typeof options === "object" && options !== null && Object.keys(options).every(keepsData);
   return isDefault ? mainFigure(result, options) : plot(result, options);
 }
 

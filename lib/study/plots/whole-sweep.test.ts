@@ -69,6 +69,12 @@ test("a title changes nothing that is plotted", async () => {
   }
 });
 
+test("scales and markers keep the points of the default chart", () => {
+  for (const options of [{ xScale: "log" }, { yScale: "log" }, { knees: [] }] as const)
+    assert.equal(countPoints(grid.plot(options)), countPoints(grid.plot()));
+  assert.notEqual(staticSvg(grid.plot({ yScale: "log" })), staticSvg(grid.plot({ yScale: "linear" })));
+});
+
 test("a metric gives the same chart as a list that holds only that metric", () => {
   const [alone, inList] = [grid.plot(LATENCY), grid.plot({ x: "rate", y: ["commitLatency"] })];
   assert.equal(countPoints(alone), 8);
