@@ -1,5 +1,8 @@
 /** Tests how `simulate` reports precision, rare events, and control variates. */
 import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { after, test } from "node:test";
 import { thorough } from "../../lib/cases.fixture.ts";
 import { closeWorkers } from "../../lib/runs/threads.ts";
@@ -123,3 +126,18 @@ thorough(
     assert.match(none.err, /rate must be >= 0\.0\d+ 1\/s, got 0\.000001 1\/s: the nodes handle/);
   },
 );
+
+test("the JSON states what was assumed about an input file", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "protolab-simulate-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, "ping.csv");
+  writeFileSync(file, "rtt_ms\n1.1\n0.9\ntimeout\n1.4\n1.0\n3.2\n");
+  const terminal = recordingTerminal();
+  await runCli(
+    ["simulate", "raft", `rtt=${file}`, "runs=5", "operations=100", "warmUp=10", "seed=1", "--json"],
+    terminal,
+  );
+  assert.ok(
+    JSON.parse(terminal.written.out).assumptions.includes(`${file}: 1 row without a number left out`),
+  );
+});

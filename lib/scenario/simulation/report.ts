@@ -3,7 +3,7 @@
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { columns, significant } from "../../core/text-table.ts";
 import { type Dimension, SI_UNIT } from "../../core/units.ts";
-import { fileNotes } from "../../input/file-notes.ts";
+import { fileNotes, measuredNotes, networkNotes } from "../../input/file-notes.ts";
 import { configurationsOf } from "../../protocols/given-settings.ts";
 import { endpointOfMeasure, isServiceUtilization, NEAR_SATURATION } from "../../simulation/deployment.ts";
 import type { Interval } from "../../statistics/interval.ts";
@@ -39,7 +39,7 @@ export function simulateJson(input: SimulateInput, outcome: SimulateOutcome): ob
     state,
     reason,
     warnings: outcome.warnings,
-    assumptions: freeResources([input]),
+    assumptions: [...freeResources([input]), ...networkNotes([input]), ...measuredNotes([input])],
     ...configurationsOf([input]),
     bottleneck: outcome.bottleneck,
     unfinished: outcome.unfinished,
