@@ -92,12 +92,26 @@ export function realSystems(): string {
       label,
       percent(median(errors)),
       percent(Math.max(...errors)),
+      percent(tally(all).tolerance),
       score(all),
+      `${tally(all).undecided || ""}`,
       score(all, "constant"),
       limits,
     ];
   });
-  return table(["system", ">median error", ">largest error", ">agree", ">baseline", "limits"], rows);
+  return table(
+    [
+      "system",
+      ">median error",
+      ">largest error",
+      ">tolerance",
+      ">agree",
+      ">undecided",
+      ">baseline",
+      "limits",
+    ],
+    rows,
+  );
 }
 
 const caveatsOf = (all: Cases): string =>
