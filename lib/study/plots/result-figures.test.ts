@@ -190,7 +190,8 @@ test("in a dot plot, the models of different systems share one key, and the capt
 });
 
 test("without x, a chart uses the same axis as the default chart", () => {
-  assert.deepEqual(result.plot({ yScale: "log" }), result.plot({ yScale: "log", x: "rate" }));
+  assert.deepEqual(result.plot({ y: "commitLatency" }), chart);
+  assert.deepEqual(result.plot({ yScale: "log" }).layout.xaxis, result.plot().layout.xaxis);
 });
 
 test("with one series and two models, the legend names the simulated points and each model", async () => {
