@@ -36,7 +36,10 @@ import { importWarnings, lastingWarnings, mismatchWarnings, modelWarnings } from
 export interface TraceImportOptions extends Pick<JobOptions, "workers" | "signal"> {
   /** Each service's replicas and limits, or the path of a JSON file of them. By default, nothing is limited. */
   readonly facts?: string | DeploymentFacts;
-  /** The real request rate while the traces were recorded. Defaults to the rate of the traces. */
+  /**
+   * The real request rate while the traces were recorded. Defaults to the rate of the traces, divided by the
+   * sampling ratio that they state.
+   */
   readonly rate?: RateInput;
   /** Seed of the simulation that checks the model. Defaults to 1. */
   readonly seed?: number;
@@ -59,7 +62,7 @@ const MAX_PLOTTED = 20;
 
 type Findings = Pick<
   TraceImport,
-  "formats" | "traces" | "spans" | "rate" | "calls" | "rows" | "model" | "warnings" | "facts"
+  "formats" | "traces" | "spans" | "sampled" | "rate" | "calls" | "rows" | "model" | "warnings" | "facts"
 >;
 
 /** A deployment that was imported from traces, with its simulated and traced latencies. */
@@ -67,6 +70,8 @@ export class TraceImport extends BaseResult implements Result<ImportedEndpoint> 
   readonly formats: readonly string[];
   readonly traces: number;
   readonly spans: number;
+  /** The fraction of the requests that was traced, according to the spans. It is 1 if they do not state it. */
+  readonly sampled: number;
   /** Requests per second. */
   readonly rate: number;
   readonly calls: readonly TracedCall[];
@@ -84,6 +89,7 @@ export class TraceImport extends BaseResult implements Result<ImportedEndpoint> 
     this.formats = found.formats;
     this.traces = found.traces;
     this.spans = found.spans;
+    this.sampled = found.sampled;
     this.rate = found.rate;
     this.calls = found.calls;
     this.rows = found.rows;
@@ -156,7 +162,8 @@ export class TraceImport extends BaseResult implements Result<ImportedEndpoint> 
 
   /** Summarizes the traces, the call graph, and the capacity. */
   override toString(): string {
-    const { traces, spans, formats, rate, calls, model } = this;
+    const { traces, spans, sampled, formats, rate, calls, model } = this;
+    const sampling = sampled < 1 ? `, of which ${significant(100 * sampled, 3)}% were sampled` : "";
     const graph = [...new Set(calls.map(({ from }) => from))].map((caller) => [
       `  ${caller} →`,
       calls
@@ -168,7 +175,7 @@ export class TraceImport extends BaseResult implements Result<ImportedEndpoint> 
       percent(utilization),
     ]);
     return [
-      `${traces} ${traces === 1 ? "trace" : "traces"} with ${spans} spans (${formats.join(", ")}), at ${significant(rate, 3)} requests/s`,
+      `${traces} ${traces === 1 ? "trace" : "traces"} with ${spans} spans (${formats.join(", ")}), at ${significant(rate, 3)} requests/s${sampling}`,
       ...(graph.length === 0 ? [] : ["", "call graph, with the calls per client request", ...columns(graph)]),
       ...(model?.bottleneck == null
         ? []
@@ -209,10 +216,8 @@ function rowsOf({ endpoints }: TracedDeployment, row: StudyRow | undefined): Imp
   });
 }
 
-const mixOf = ({ endpoints, counts }: TracedDeployment): Record<string, number> =>
-  Object.fromEntries(
-    endpoints.map(({ name, latencies }) => [name, Number((latencies.length / counts.traces).toPrecision(4))]),
-  );
+const mixOf = ({ endpoints }: TracedDeployment): Record<string, number> =>
+  Object.fromEntries(endpoints.map(({ name, fraction }) => [name, Number(fraction.toPrecision(4))]));
 
 /** Returns the number of requests in each run of the check. */
 const checkLength = ({ counts }: TracedDeployment): number =>
@@ -283,6 +288,7 @@ export async function importTraces(
   const result = new TraceImport(described([...lasting, ...mismatch]), {
     ...counts,
     formats: traced.formats,
+    sampled: traced.sampled,
     rate,
     calls: traced.calls,
     rows,

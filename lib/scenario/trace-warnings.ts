@@ -140,12 +140,17 @@ export function lastingWarnings(
 /** Returns the warnings that concern only the import. */
 export function importWarnings({ counts, rate, unused }: TracedDeployment, isRateStated: boolean): string[] {
   const calls = counts.visits - counts.traces;
+  const unknown = counts.unknownRatio < counts.traces ? `${counts.unknownRatio} of them` : "they";
   const assumed =
     rate === null
       ? "the traces span no time, so the rate is assumed to be 1/s; give the real rate"
-      : `the rate is the traced ${significant(rate, 3)}/s, but sampling is invisible in traces; give the real rate if they were sampled`;
+      : `the traces give a rate of ${significant(rate, 3)}/s, but ${unknown} state no sampling ratio; give the real rate if they were sampled`;
   return [
-    ...only(!isRateStated, `${assumed} (--rate)`),
+    ...only(!isRateStated && (rate === null || counts.unknownRatio > 0), `${assumed} (--rate)`),
+    ...only(
+      counts.polls > 0,
+      `left out ${counted(counts.polls, "trace")} with nothing but a poll for messages`,
+    ),
     ...only(
       counts.skewed > NOTABLE_SKEW * calls,
       `clock skew: ${counts.skewed} of ${counted(calls, "server span")} lie partly outside their caller's span; the model relies on their durations`,

@@ -32,7 +32,7 @@ test("imported traces answer what-if questions, with the same numbers in the lib
   assert.match(report, /web → +api 1\n/);
   assert.match(report, /capacity 50\/s, limited by the worker pool of api/);
   assert.match(report, /too few traces.*GET \/cart has 3/);
-  assert.match(report, /the traced 10\/s, but sampling is invisible/);
+  assert.match(report, /a rate of 10\/s, but they state no sampling ratio/);
   const simulate = (...words: string[]): Promise<string> =>
     printed("simulate", model, ...words, ...Object.entries(SHORT).map((pair) => pair.join("=")));
   const { endpoints, warnings } = JSON.parse(

@@ -29,6 +29,8 @@ export interface RawSpan {
   /** Whether the span has an error status. */
   readonly failed: boolean;
   readonly links: readonly SpanLink[];
+  /** The W3C `tracestate`, if the format has a field for it. */
+  readonly state: string;
 }
 
 /** Parsed JSON, in which any field may be missing. */
@@ -67,7 +69,8 @@ function kindOf(value: unknown): SpanKind {
 function tagsOf(attributes: unknown): Tags {
   const tags: Record<string, unknown> = {};
   for (const { key, value } of list(attributes))
-    tags[text(key)] = typeof value === "object" ? (value?.stringValue ?? value?.intValue) : value;
+    tags[text(key)] =
+      typeof value === "object" ? (value?.stringValue ?? value?.intValue ?? value?.doubleValue) : value;
   return tags;
 }
 
@@ -98,6 +101,7 @@ function otlpSpans(batch: Json, sink: (span: RawSpan) => void): void {
         remote: undefined,
         failed: /^2$|ERROR$/i.test(text(span.status?.code)),
         links: linksOf(span.links),
+        state: text(span.traceState ?? span.trace_state),
       });
     }
 }
@@ -126,6 +130,7 @@ function jaegerSpans(trace: Json, sink: (span: RawSpan) => void): void {
       remote: undefined,
       failed: hasErrorTag(tags),
       links: linksOf(span.references),
+      state: "",
     });
   }
 }
@@ -147,6 +152,7 @@ function zipkinSpan(span: Json): RawSpan {
     remote: text(span.remoteEndpoint?.serviceName) || undefined,
     failed: hasErrorTag(tags),
     links: [],
+    state: "",
   };
 }
 

@@ -7,8 +7,10 @@ import { endpointOf, walkCalls } from "./describe.ts";
 import type { DeploymentFacts, Facts, ServiceFacts } from "./facts.ts";
 import { readSpans } from "./formats.ts";
 import { readRecords, traceFiles } from "./json-stream.ts";
+import { qualifyNames } from "./namespaces.ts";
 import { endOfVisit, Planner, type TracedTimeout } from "./planner.ts";
 import { inferRoutes } from "./routes.ts";
+import { evenlySampled, requestsBehind } from "./sampling.ts";
 import { type Span, SpanReducer } from "./spans.ts";
 import type { Plan } from "./timeline.ts";
 import { type TracedRate, tracedRate } from "./traced-rate.ts";
@@ -23,6 +25,8 @@ const MAX_NESTING = 28;
 
 export interface TracedEndpoint {
   readonly name: string;
+  /** The endpoint's fraction of all requests, including those that sampling dropped. */
+  readonly fraction: number;
   /** The latency of each traced request in seconds, in ascending order. */
   readonly latencies: readonly number[];
 }
@@ -37,12 +41,14 @@ export interface TracedCall {
 
 export interface TracedDeployment extends TracedRate {
   readonly formats: readonly string[];
+  /** The fraction of the requests that was traced, according to the spans. `rate` includes the other requests. */
+  readonly sampled: number;
   readonly services: Readonly<Record<string, ServiceInput>>;
   /** The facts, completed with guesses and with null for each limit that is not stated. */
   readonly template: DeploymentFacts;
   readonly endpoints: readonly TracedEndpoint[];
   readonly calls: readonly TracedCall[];
-  readonly counts: Pick<Forest, "spans" | "untimed" | "orphans" | "skewed" | "inferred"> & {
+  readonly counts: Pick<Forest, "spans" | "untimed" | "orphans" | "skewed" | "inferred" | "polls"> & {
     readonly traces: number;
     readonly visits: number;
     readonly missing: number;
@@ -50,6 +56,8 @@ export interface TracedDeployment extends TracedRate {
     /** Numbers of traces whose root span failed, and whose root span consumes a message. */
     readonly failed: number;
     readonly consumers: number;
+    /** Number of traces that do not state their sampling ratio. */
+    readonly unknownRatio: number;
   };
   readonly timeouts: readonly TracedTimeout[];
   /** The stated limits that parallel calls keep reaching, such as `api.pool`. */
@@ -103,7 +111,10 @@ async function readForest(
     throw new DataError(
       `${paths.join(", ")}: found no spans in OTLP JSON, Jaeger JSON, Zipkin JSON, or Tempo's format`,
     );
+  qualifyNames([...traces.values()].flat());
   const forest = forestOf(traces);
+  if (forest.roots.length === 0 && forest.polls > 0)
+    throw new DataError(`${paths.join(", ")}: traces must contain requests, got only polls for messages`);
   if (forest.roots.length === 0)
     throw new DataError(
       `${paths.join(", ")}: no trace has a root span with a start time; export whole traces`,
@@ -135,7 +146,8 @@ function byEndpoint(roots: readonly Span[]): [name: string, roots: Span[]][] {
 }
 
 /** Returns the number of requests that each endpoint keeps at most, so that `budget` requests are kept in all. */
-function quotaOf(descending: readonly number[], budget: number): number {
+function quotaOf(sizes: readonly number[], budget: number): number {
+  const descending = [...sizes].sort((a, b) => b - a);
   let left = budget;
   for (let i = descending.length; i > 0; i--) {
     if (descending[i - 1] * i > left) return Math.max(MIN_KEPT_REQUESTS, Math.floor(left / i));
@@ -184,40 +196,44 @@ export async function readTraces(
     [...facts].flatMap(([name, { untraced }]) => (untraced ? [[name, untraced] as const] : [])),
   );
   const [forest, formats] = await readForest(source, reducer);
-  const { roots, spans, untimed, orphans, skewed, inferred, visits } = forest;
+  const { roots, spans, untimed, orphans, skewed, inferred, polls, visits } = forest;
   const merged = nameDatabases(forest.calls, facts, (host) => reducer.named(host));
   const planner = new Planner(where, forest, facts);
-  const groups = byEndpoint(roots);
+  const [all, requests] = [byEndpoint(roots), requestsBehind(roots)];
+  const groups = all.map(([name, own]) => [name, evenlySampled(own)] as const);
   const { kept, planned, tooDeep } = planAll(groups, planner, (MAX_KEPT_SPANS * roots.length) / spans);
   const [entries, edges] = [new Map<string, Record<string, EndpointInput>>(), new Map<string, TracedCall>()];
   const endpoints = groups.flatMap(([name, own], i): TracedEndpoint[] => {
     if (kept[i].length === 0) return [];
     const [{ service }] = own;
+    const fraction = requestsBehind(all[i][1]) / requests;
     entries.set(
       service,
       Object.assign(entries.get(service) ?? {}, { [name]: endpointOf(kept[i], service, facts) }),
     );
     const count = (from: string, to: string): void => {
-      const perRequest =
-        (edges.get(`${from}\n${to}`)?.perRequest ?? 0) + own.length / roots.length / kept[i].length;
+      const perRequest = (edges.get(`${from}\n${to}`)?.perRequest ?? 0) + fraction / kept[i].length;
       edges.set(`${from}\n${to}`, { from, to, perRequest });
     };
     for (const steps of kept[i]) walkCalls(steps, service, count);
-    return [
-      { name, latencies: own.map((root) => (endOfVisit(root) - root.start) / 1e6).sort((a, b) => a - b) },
-    ];
+    const latencies = own.map((root) => (endOfVisit(root) - root.start) / 1e6).sort((a, b) => a - b);
+    return [{ name, fraction, latencies }];
   });
   if (endpoints.length === 0)
     throw new DataError(
       `${source.paths.join(", ")}: calls must be nested <= ${MAX_NESTING} deep, got more in every trace`,
     );
   const calls = [...edges.values()];
+  const { rate, paused } = tracedRate(roots.map(({ start }) => start));
+  const sampled = roots.length / requests;
   return {
     formats,
     ...servicesOf(where, { entries, calls, planner, visits, paths: reducer.paths }, facts),
     endpoints,
     calls,
-    ...tracedRate(roots.map(({ start }) => start)),
+    rate: rate === null ? null : rate / sampled,
+    paused,
+    sampled,
     counts: {
       traces: roots.length,
       spans,
@@ -228,6 +244,8 @@ export async function readTraces(
       missing: planner.missing,
       tooDeep,
       inferred,
+      polls,
+      unknownRatio: roots.filter(({ ratio }) => ratio === null).length,
       failed: roots.filter(({ failed }) => failed).length,
       consumers: roots.filter(({ kind }) => kind === "consumer").length,
     },
@@ -254,15 +272,12 @@ function servicesOf(
 ): Pick<TracedDeployment, "services" | "template" | "unused" | "unidentified"> {
   const names = [...new Set([...entries.keys(), ...calls.map(({ to }) => to)])];
   const unused = [...facts.keys()].filter((name) => !names.includes(name));
-  for (const name of unused)
-    if (
-      nearest(
-        name,
-        names.filter((one) => !facts.has(one)),
-      ) !== undefined &&
-      !facts.get(name)?.untraced
-    )
-      throw unknownName(where, "service", name, names);
+  const unstated = names.filter((one) => !facts.has(one));
+  for (const name of unused) {
+    const isClose =
+      nearest(name, unstated) !== undefined || unstated.some((one) => one.startsWith(`${name}.`));
+    if (isClose && !facts.get(name)?.untraced) throw unknownName(where, "service", name, names);
+  }
   const visitsOf = groupBy(visits, ({ service }) => service);
   const [services, template]: [Record<string, ServiceInput>, Record<string, ServiceFacts>] = [{}, {}];
   const unidentified: string[] = [];

@@ -1,6 +1,7 @@
 /** Reduces a span to what the model needs. Query text, URLs, and all other attributes are dropped here. */
 import type { RawSpan, SpanKind, SpanLink, Tags } from "./formats.ts";
-import { pathOf, withoutIds } from "./routes.ts";
+import { firstWord, pathOf, withoutIds, withoutQuery } from "./routes.ts";
+import { samplingRatio } from "./sampling.ts";
 
 /** What a call to a database does with a connection. Calls to a cache usually share one connection. */
 export type DatabaseUse = "connect" | "begin" | "query" | "end" | "cache";
@@ -9,7 +10,11 @@ export type DatabaseUse = "connect" | "begin" | "query" | "end" | "cache";
 export interface Span {
   readonly id: string;
   parent: string;
-  readonly service: string;
+  service: string;
+  /** The namespaces of the service, of its Kubernetes pod, and of a call's target. Empty if they are not stated. */
+  readonly namespace: string;
+  readonly podNamespace: string;
+  readonly peerNamespace: string;
   /** Identifies the replica, as far as the span does. */
   readonly instance: string;
   readonly kind: SpanKind;
@@ -29,15 +34,29 @@ export interface Span {
   ownWait: number;
   /** Whether the span has an error status or an HTTP status of 500 or more. */
   readonly failed: boolean;
-  /** For a consumer span, the spans that may have produced its messages. */
+  /** The probability with which sampling kept the span, or null if it is not stated. */
+  readonly ratio: number | null;
+  /** Whether the span waits for messages from a queue. */
+  readonly isPoll: boolean;
+  /** For a consumer span or a poll, the spans that may have produced its messages. */
   readonly links: readonly SpanLink[] | null;
 }
 
 const INSTANCE = ["service.instance.id", "k8s.pod.name", "container.id", "client-uuid"];
+const PEER = ["service.peer.name", "peer.service"];
 const CACHES = /redis|memcache|valkey/;
 const SQL_PEERS = /mysql|postgres|mariadb|oracle|mssql|sqlserver|mongo/;
 export const LOCAL_HOST = /^(?:localhost|[\d.]+|.*:.*|)$/;
 const METHOD = /^(?:HTTP )?(GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS)\b ?(.*)$/is;
+/** Matches a path with a parameter, as in `/users/{id}` or `/users/:id`. */
+const TEMPLATE = /^(?=\/)[^?]*(?:\/:\w|\{[\w*])[^?]*$/;
+/** Matches the path of a gRPC method, `/package.Service/Method`. */
+const GRPC_PATH = /^\/(?:\w+\.)+[A-Z]\w*\/[A-Z]\w*$/;
+/** Matches the operations with which clients of message brokers, SQS, and Redis wait for messages. */
+const POLL =
+  /^(?:receive|poll|ReceiveMessage|b[lr]pop|brpoplpush|blmove|b[lz]mpop|bzpopm(?:in|ax)|xreadgroup)\b/i;
+/** Keys of a description that are not services. */
+const RESERVED = ["clients", "format"];
 
 /** Returns the first of several attributes. Old and new names of the same attribute coexist. */
 function tag(tags: Tags, ...names: readonly string[]): string {
@@ -51,11 +70,35 @@ function tag(tags: Tags, ...names: readonly string[]): string {
 const urlOf = ({ tags }: RawSpan): string =>
   tag(tags, "url.full", "http.url", "url.path", "http.target", "http.path");
 
-function databaseOf({ tags, remote = "", kind }: RawSpan): string {
+const statementOf = ({ tags }: RawSpan): string =>
+  tag(tags, "db.query.text", "db.statement", "sql.query", "cassandra.query");
+const systemOf = ({ tags }: RawSpan): string => tag(tags, "db.system.name", "db.system", "db.type");
+const peerOf = ({ remote, tags }: RawSpan): string => remote ?? tag(tags, ...PEER);
+
+/** Returns an RPC's `service/method`. Newer conventions put both into `rpc.method`. */
+function rpcOf({ tags }: RawSpan): string {
+  const [service, method] = [tag(tags, "rpc.service"), tag(tags, "rpc.method").replace(/^\/|^_OTHER$/, "")];
+  return service === "" || method === "" || method.includes("/") ? method : `${service}/${method}`;
+}
+
+function isPoll(raw: RawSpan, system: string): boolean {
+  if (raw.kind === "server" || raw.kind === "producer") return false;
+  if (system !== "") return CACHES.test(system) && POLL.test(statementOf(raw) || raw.name);
+  const operation = tag(
+    raw.tags,
+    "messaging.operation.type",
+    "messaging.operation",
+    "messaging.operation.name",
+  );
+  return operation === "" ? raw.tags["rpc.method"] === "ReceiveMessage" : POLL.test(operation);
+}
+
+function databaseOf(raw: RawSpan): string {
+  const { remote = "", kind } = raw;
   if (kind !== "client" && kind !== "internal") return "";
-  const system = tag(tags, "db.system.name", "db.system", "db.type").toLowerCase();
+  const system = systemOf(raw).toLowerCase();
   if (system !== "") return system.replace("postgresql", "postgres");
-  if (tag(tags, "sql.query", "cassandra.query", "db.statement") !== "") return remote || "database";
+  if (statementOf(raw) !== "") return remote || "database";
   return CACHES.test(remote) || SQL_PEERS.test(remote) ? remote : "";
 }
 
@@ -63,9 +106,10 @@ const hostOf = ({ tags }: RawSpan): string => tag(tags, "server.address", "net.p
 const portOf = ({ tags }: RawSpan): string => tag(tags, "server.port", "net.peer.port");
 const addressOf = (host: string, port: string): string => (host === "" ? "" : `${host}:${port}`);
 
-function databaseUse({ name, tags }: RawSpan, system: string): DatabaseUse {
+function databaseUse(raw: RawSpan, system: string): DatabaseUse {
+  const { name, tags } = raw;
   if (CACHES.test(system)) return "cache";
-  const statement = tag(tags, "db.query.text", "db.statement", "sql.query");
+  const statement = statementOf(raw);
   if (statement === "" && /connect(?:ion)?$|\bacquire\b/i.test(name)) return "connect";
   const verb = (
     statement ||
@@ -77,14 +121,21 @@ function databaseUse({ name, tags }: RawSpan, system: string): DatabaseUse {
 }
 
 function requestOf(raw: RawSpan): readonly [name: string, isRoute: boolean] {
-  const [, verb = "", rest = ""] = METHOD.exec(raw.name) ?? [];
+  const rpc = rpcOf(raw);
+  if (rpc !== "") return [raw.name === `/${rpc}` ? raw.name : rpc, true];
+  const name = withoutQuery(raw.name);
+  const [, verb = "", rest = ""] = METHOD.exec(name) ?? [];
   const method = (tag(raw.tags, "http.request.method", "http.method") || verb).toUpperCase();
   const route = tag(raw.tags, "http.route", "url.template");
   if (route !== "") return [`${method} ${route}`.trim(), true];
-  if (/^\/.*[{:]/.test(rest) && !rest.includes("?")) return [`${method} ${withoutIds(rest)}`, true];
-  const url = (raw.name.startsWith("/") ? raw.name : urlOf(raw)) || (rest.startsWith("/") ? rest : "");
+  if (TEMPLATE.test(rest)) return [`${method} ${withoutIds(rest)}`, true];
+  const url = (name.startsWith("/") ? name : urlOf(raw)) || (rest.startsWith("/") ? rest : "");
+  if (GRPC_PATH.test(pathOf(url)) && method !== "GET") return [`${method} ${pathOf(url)}`.trim(), true];
   if (url !== "") return [`${method} ${withoutIds(pathOf(url))}`.trim(), false];
-  return [withoutIds(raw.name.replace(/\?.*/s, "").trim()).slice(0, 100) || "request", false];
+  // An unknown client may name its spans after whole commands, in any query language.
+  const isCommand = (raw.kind === "client" && !isPoll(raw, "")) || systemOf(raw) + statementOf(raw) !== "";
+  const kept = isCommand ? verb || firstWord(name) : name.replace(/\?.*/s, "").trim();
+  return [withoutIds(kept).slice(0, 100) || "request", false];
 }
 
 /** Converts spans, and shares their repeated strings. */
@@ -107,12 +158,20 @@ export class SpanReducer {
     const [request, isRoute] =
       system !== "" ? [system, true] : mayBeRoot ? requestOf(raw) : ["request", true];
     const [peer, address] =
-      system !== "" ? [system, addressOf(hostOf(raw), portOf(raw))] : isCall ? this.targetOf(raw) : ["", ""];
+      system !== ""
+        ? [system, addressOf(hostOf(raw) || tag(raw.tags, ...PEER), portOf(raw))]
+        : isCall
+          ? this.targetOf(raw)
+          : ["", ""];
     const process = `${tag(raw.resource, "host.name", "hostname", "ip")} ${tag(raw.resource, "process.pid")}`;
+    const polls = isPoll(raw, system);
     return {
       id: raw.id,
       parent: raw.parent,
       service: this.named(raw.service),
+      namespace: this.shared(tag(raw.resource, "service.namespace")),
+      podNamespace: this.shared(tag(raw.resource, "k8s.namespace.name")),
+      peerNamespace: isCall && system === "" ? this.shared(tag(raw.tags, "service.peer.namespace")) : "",
       instance: this.shared(tag(raw.resource, ...INSTANCE) || process),
       kind,
       start: raw.start,
@@ -126,7 +185,9 @@ export class SpanReducer {
       waited: 0,
       ownWait: 0,
       failed: raw.failed || Number(tag(raw.tags, "http.response.status_code", "http.status_code")) >= 500,
-      links: kind === "consumer" ? raw.links : null,
+      ratio: samplingRatio(raw),
+      isPoll: polls,
+      links: kind === "consumer" || polls ? raw.links : null,
     };
   }
 
@@ -142,7 +203,7 @@ export class SpanReducer {
     const [, urlHost = "", urlPort = ""] = /^\w+:\/\/(?:[^/@]*@)?([^/:?#]*):?(\d*)/.exec(url) ?? [];
     const host = hostOf(raw) || urlHost;
     const address = addressOf(host, portOf(raw) || urlPort);
-    const named = raw.remote ?? tag(raw.tags, "peer.service", "rpc.service");
+    const named = peerOf(raw) || tag(raw.tags, "rpc.service") || rpcOf(raw).replace(/\/?[^/]*$/, "");
     if (named !== "" || !LOCAL_HOST.test(host)) return [named || host, address];
     const [, prefix, word] = /^((?:\/api|\/v\d+)*\/([\w-]+))/.exec(withoutIds(path)) ?? [];
     if (word !== undefined) this.paths.set(word, prefix);
@@ -152,7 +213,7 @@ export class SpanReducer {
   /** Returns a service's name, avoiding the names that a description reserves. */
   named(name: string): string {
     return this.shared(
-      name === "clients" || name in Object.prototype ? `${name}-service` : name || "unknown",
+      RESERVED.includes(name) || name in Object.prototype ? `${name}-service` : name || "unknown",
     );
   }
 

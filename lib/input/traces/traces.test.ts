@@ -84,7 +84,7 @@ test("all formats give the same description, which keeps no private attributes",
   assert.equal(stepsIn(expected), "2 [prices(10) | stock+1(19)] 3 hold{postgres(5)} 10 payments(15) 5");
   assert.deepEqual(
     [expected.endpoints, expected.rate],
-    [[{ name: "GET /orders/:id", latencies: [0.06, 0.06] }], 1],
+    [[{ name: "GET /orders/:id", fraction: 1, latencies: [0.06, 0.06] }], 1],
   );
   assert.doesNotMatch(JSON.stringify(expected), /alice|hunter2|4711|SELECT|10\.0\.0|aaaa|bbbb/);
   const zipkin = zipkinSpans(traces);

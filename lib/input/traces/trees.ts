@@ -44,6 +44,8 @@ export interface Forest {
   skewed: number;
   /** Number of server spans whose parent is missing, and whose caller was inferred. */
   inferred: number;
+  /** Number of traces that were left out because they only wait for messages. */
+  polls: number;
 }
 
 function adopt(parent: Span, child: Span): void {
@@ -101,6 +103,26 @@ function settle(span: Span, parent: Span | null, depth: number, forest: Forest):
 }
 
 /**
+ * Removes the wait for messages from the top span of a trace. A poll becomes a consumer span that starts when
+ * its messages are processed. Returns null if nothing is processed.
+ */
+function withoutPolling(top: Span): Span | null {
+  const children = top.children ?? [];
+  if (!top.isPoll) {
+    const isIdle = (child: Span): boolean => child.isPoll && withoutPolling(child) === null;
+    return top.kind === "internal" && children.length > 0 && children.every(isIdle) ? null : top;
+  }
+  if (top.kind === "consumer") return children.length > 0 || top.links?.length || top.parent ? top : null;
+  const work = children.filter(
+    ({ kind, start }) => kind === "consumer" || start >= endOf(top) - blurOf(start),
+  );
+  if (work.length === 0) return null;
+  const start = work.reduce((first, child) => Math.min(first, child.start), Number.POSITIVE_INFINITY);
+  const links = [top, ...work].flatMap((span) => span.links ?? []);
+  return { ...top, kind: "consumer", database: null, start, duration: 0, children: work, links };
+}
+
+/**
  * Makes a consumer span that starts its own trace a child of the span that it links to. A batch belongs to
  * its first message that was traced. Returns whether such a span was found.
  */
@@ -148,10 +170,16 @@ export function forestOf(traces: ReadonlyMap<string, readonly Span[]>): Forest {
     orphans: 0,
     skewed: 0,
     inferred: 0,
+    polls: 0,
   };
   const tops = [...traces]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([trace, spans]) => [trace, link(spans)] as const)
+    .map(([trace, spans]) => {
+      const busy = spans.flatMap((top) => withoutPolling(top) ?? []);
+      if (busy.length === 0 && spans.length > 0) forest.polls++;
+      return [trace, busy] as const;
+    })
     .map(([trace, spans]) => spans.filter((top) => !joinProducer(top, trace, traces)));
   let routes: Set<string> | undefined;
   // If callers outside the traced system send trace headers, real roots have a parent that is missing. Such a
