@@ -21,6 +21,8 @@ export const FILE_FORMATS = {
   parts: 1,
   /** `metadata.protolab.format` of an executed notebook. */
   notebook: 1,
+  /** The description of a deployment that was imported from traces. */
+  deployment: 1,
 } as const;
 
 /**

@@ -4,6 +4,7 @@ import type { Chart } from "../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../charts/display-symbols.ts";
 import { dotsFigure } from "../charts/figures/dots.ts";
 import { DomainError, refuseMisplaced, show, UsageError } from "../core/errors.ts";
+import { FILE_FORMATS } from "../core/file-format.ts";
 import type { ServicesInput } from "../core/services/description.ts";
 import { readGraph } from "../core/services/read-graph.ts";
 import { columns, significant } from "../core/text-table.ts";
@@ -112,7 +113,7 @@ export class TraceImport extends BaseResult implements Result<ImportedEndpoint> 
   async save(path: string): Promise<string> {
     if (typeof path !== "string" || !path.endsWith(".json"))
       throw new UsageError(`${WHERE}: the description's path must end in .json, got ${show(path)}`);
-    await writeAtomic(path, descriptionText(this.#description));
+    await writeAtomic(path, descriptionText({ format: FILE_FORMATS.deployment, ...this.#description }));
     return path;
   }
 

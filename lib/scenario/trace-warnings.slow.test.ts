@@ -1,6 +1,6 @@
 /** Checks that an import warns about what it cannot model, and stores the warnings in the description. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -31,6 +31,8 @@ test("a mismatch is stored in the description, and nested limits keep their capa
       1,
     );
   assert.match(String(found), /capacity 50\/s/);
+  const saved = JSON.parse(readFileSync(await found.save(join(folder, "saved.json")), "utf8"));
+  assert.deepEqual(saved, { format: 1, ...found.description });
   const simulatedMean = found.rows[0].simulatedMean;
   assert.deepEqual(
     mismatchWarnings([{ endpoint: "a", tracedMean: 1.05 * Number(simulatedMean?.mean), simulatedMean }]),

@@ -1,5 +1,6 @@
 /** Parses and validates the description of a deployment. */
 import { DomainError, refuseStray, show, UsageError, unknownName } from "../errors.ts";
+import { readFormat } from "../file-format.ts";
 import { LIMITS, scanJson } from "../limits.ts";
 import type { ClientsInput, ServiceInput, ServicesInput } from "./description.ts";
 import { FACTOR, FieldReader, isRecord, SHARE } from "./fields.ts";
@@ -39,15 +40,24 @@ export function readGraph(where: string, given: ServicesInput | string): Service
 export const readServices = (where: string, given: ServicesInput | string): readonly Service[] =>
   readGraph(where, given).services;
 
-/** Parses a description's JSON without validating it. */
+/** Checks and removes a description's format version. An ordinary service may also be named "format". */
+export function withoutFormat<Description extends object>(where: string, given: Description): Description {
+  if (!isRecord(given) || !("format" in given) || isRecord(given.format)) return given;
+  const { format, ...description } = given;
+  readFormat(where, "deployment", format);
+  return description as Description;
+}
+
+/** Parses a description's JSON, and validates only its format version. */
 export function descriptionIn(where: string, text: string): ServicesInput {
   if (scanJson(`${where}: services`, [text], LIMITS.fleetNodes) > LIMITS.fleetNodes)
     throw new DomainError(
       `${where}: a graph must have <= ${LIMITS.fleetNodes} services, and a service as many steps, got more`,
     );
   try {
-    return JSON.parse(text);
+    return withoutFormat(where, JSON.parse(text));
   } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
     throw new DomainError(`${where}: services must be JSON, got ${(error as Error).message}`);
   }
 }

@@ -6,7 +6,7 @@ import { UsageError } from "../../core/errors.ts";
 import type { ServicesInput } from "../../core/services/description.ts";
 import { nodesOf } from "../../core/services/graph.ts";
 import { withCores } from "../../core/services/paths.ts";
-import { readGraph } from "../../core/services/read-graph.ts";
+import { readGraph, withoutFormat } from "../../core/services/read-graph.ts";
 import { networks } from "../../core/spec/networks.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import type { TimeInput } from "../../core/units.ts";
@@ -61,7 +61,7 @@ const isSystem = (given: ServicesGiven[string]): given is SystemSpec =>
 export function services(description: ServicesGiven, options: ServicesOptions = {}): SystemSpec {
   const machines: Record<string, object> = {};
   const input: Record<string, ServicesInput[string]> = {};
-  for (const [name, given] of Object.entries(description)) {
+  for (const [name, given] of Object.entries(withoutFormat("services", description))) {
     if (!isSystem(given)) {
       input[name] = given;
       continue;
