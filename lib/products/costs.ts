@@ -66,6 +66,7 @@ export function logCosts({ leader, follower, large }: LogMeasurements): Assignme
     cpuReceive: message,
     cpuSend: message,
     cpuPerByte: inSecondsPerByte(perByte * MS),
+    cpuDelay: "0 s",
     requestDelay: spread(delay, delay + tail),
     ...CONNECTIONS,
   };
