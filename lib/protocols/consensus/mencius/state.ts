@@ -169,6 +169,8 @@ export interface MenciusNode {
   reserved: number;
   /** The value that `next` had when this server last started a disk write to reserve more slots. */
   savingNext: number;
+  /** The last record that this server wrote since it started. */
+  saved: MenciusRecord | null;
   /**
    * The first slot that this server has not executed. `executedAt` holds the same position for every server,
    * as each last reported it.
@@ -301,15 +303,22 @@ export function apply({ machine }: { readonly machine: StateMachine }, operation
   if (operation?.kind === "write") machine.writeOnce(operation);
 }
 
-/** Persists the given slots and the server's progress. */
+const PROGRESS = ["next", "skippedFrom", "executed", "held", "highestBallot"] as const;
+
+/** Persists the given slots and the server's progress. If nothing has changed, only waits for earlier writes. */
 export function save(node: MenciusNode, slots: readonly number[], ctx: Ctx): void {
-  const { next, skippedFrom, executed, held, highestBallot } = node;
+  const { next, skippedFrom, executed, held, highestBallot, saved } = node;
+  if (slots.length === 0 && saved !== null && PROGRESS.every((field) => saved[field] === node[field])) {
+    ctx.barrier();
+    return;
+  }
   const changed: Stored[] = [];
   for (const slot of slots) {
     const { promised, ballot, operation } = slotAt(node, slot);
     changed.push({ slot, promised, ballot, operation });
   }
-  ctx.persist({ changed, next, skippedFrom, executed, held, highestBallot } satisfies MenciusRecord);
+  node.saved = { changed, next, skippedFrom, executed, held, highestBallot };
+  ctx.persist(node.saved);
 }
 
 /**
@@ -362,6 +371,7 @@ export function newNode(id: NodeId, group: number, disk: MenciusDurable, ahead: 
     skippedFrom: disk.skippedFrom < 0 || next > written ? next : disk.skippedFrom,
     reserved: 0,
     savingNext: next,
+    saved: null,
     executed: first,
     executedAt: new Array<number>(group).fill(0),
     held: first,

@@ -67,6 +67,9 @@ type Handlers = Protocol<
 const nextEpoch = (above: number, { self, nodes }: Ctx): number =>
   (Math.floor(above / nodes) + 1) * nodes + self;
 
+/** Whether the primary waits until backups have a write on disk. */
+const acksDurably = ({ acks, backupSync }: Settings): boolean => acks > 0 && backupSync;
+
 const setPrimary = (node: PrimaryBackupNode, primary: NodeId, ctx: Ctx): void => {
   // Heartbeat statistics from the previous primary do not apply to the new one.
   if (primary !== node.primary) node.watch = newWatch(ctx.settings);
@@ -169,7 +172,10 @@ const messages: Handlers["messages"] = {
       ctx.persist({ kind: "write", index, write, held: 0 });
       applyUpTo(node, node.end);
     }
-    if (acks > 0 && backupSync) ctx.send(from, ack);
+    if (!acksDurably(ctx.settings)) return;
+    // A repeated write may still be on its way to the disk.
+    if (!isNew) ctx.barrier();
+    ctx.send(from, ack);
   },
   beat(node, { epoch, since, end, sent, held }, from, ctx) {
     if (!follow(node, epoch, from, ctx)) return;
@@ -180,6 +186,8 @@ const messages: Handlers["messages"] = {
     }
     const isOwn = node.epoch === epoch;
     if (isOwn) trimLog(node, held);
+    // The primary counts the reported `end` as an acknowledgment.
+    if (acksDurably(ctx.settings)) ctx.barrier();
     ctx.send(from, {
       kind: "have",
       epoch,
