@@ -367,13 +367,12 @@ function resultOf(
   const end = engine.end;
   const measured = engine.own?.result(end, engine.clockChecker?.counts());
   const utilisation = engine.utilisation();
-  const window = clients === null ? 0 : clients.lastEnd - clients.measuredFrom;
   const [ok, failed, unknown] = clients?.ended ?? [0, 0, 0];
   return {
     seconds: end,
     events: engine.events,
     operations: { issued: clients?.issued ?? 0, ok, failed, unknown, inProgress: clients?.inFlight ?? 0 },
-    throughput: window > 0 && clients !== null ? clients.endedInWindow / window : 0,
+    throughput: clients?.throughput ?? 0,
     messages: {
       sent: engine.sent,
       delivered: engine.delivered,

@@ -12,7 +12,6 @@ import { countRequests, isIncomplete, lossMessage, unservedShare } from "../esti
 import type { Replication } from "../estimation/task.ts";
 import { isPermanent } from "../planning/fault-cycles.ts";
 import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
-import { burstyThroughput } from "./closed-loop.ts";
 import { demandsOf, overloadText, provenOverload } from "./demand.ts";
 import { deploymentWarnings, isolatedMetrics } from "./deployment.ts";
 import { staysFaulty } from "./lasting-faults.ts";
@@ -341,10 +340,7 @@ function runWarnings(
     if (!isStationary(runs)) warn("overload", metrics.growingMetric(runs));
   }
   if (hasMeans(state) && isStationary(runs) && runs.operations >= MIN_STEADY_OPERATIONS)
-    warn(
-      "short-run",
-      shortWarmUp(runs) ?? tooShort(runs, measuredResources(runs))?.reason ?? burstyThroughput(runs),
-    );
+    warn("short-run", shortWarmUp(runs) ?? tooShort(runs, measuredResources(runs))?.reason ?? null);
   const { requests, answers } = countRequests(runs.replications);
   if (state !== "no answers" && requests - answers > NOTABLE_LOSS * requests) warn("losses", lossText(runs));
   return [

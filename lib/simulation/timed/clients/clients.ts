@@ -8,7 +8,7 @@
 import { distributionFrom } from "../../../core/distributions.ts";
 import { DomainError, unknownName } from "../../../core/errors.ts";
 import type { RandomStreams } from "../../../core/random/random.ts";
-import type { NodeId, RoleSpec, SystemSpec, WorkloadSpec } from "../../../core/spec/system.ts";
+import type { ArrivalSpec, NodeId, RoleSpec, SystemSpec, WorkloadSpec } from "../../../core/spec/system.ts";
 import type { Plain } from "../../../semantics/semantics.ts";
 import type { RoleObserver } from "../../observations.ts";
 import type { Operation } from "../../protocol.ts";
@@ -21,6 +21,7 @@ import { CallReplies } from "./call-replies.ts";
 import { type OperationSource, PlainSource } from "./operation-source.ts";
 import { RoleSource } from "./role-source.ts";
 import { SessionVersions } from "./session-versions.ts";
+import { throughputOf } from "./throughput.ts";
 
 /**
  * Receives each measured operation as it ends. Latencies are in seconds. `commitLatency` is NaN unless the
@@ -72,7 +73,13 @@ export class Clients {
   /** The shortest timeout of any client, in seconds, or Infinity if no client has one. */
   readonly timeout: number;
   /** Number of operations that succeeded at or after `measuredFrom`. */
-  endedInWindow = 0;
+  private endedInWindow = 0;
+  /** Numbers of operations that were in flight, and that had ended without success, at `measuredFrom`. */
+  private backlogBefore = 0;
+  private lostBefore = 0;
+  /** Sum of the latencies of the measured operations that did not succeed. */
+  private lostSeconds = 0;
+  private readonly arrivals: ArrivalSpec;
   /**
    * End times of the operations that ended during the warm-up. A handler's local time can be ahead of the
    * event queue's time, so some of these times may turn out to be after `measuredFrom`.
@@ -127,6 +134,7 @@ export class Clients {
       readonly completion: Completion | null;
     },
   ) {
+    this.arrivals = workload.arrivals;
     this.warmUp = options.warmUp;
     this.nextMilestone = options.warmUp;
     this.warmUpUntil = options.warmUpUntil ?? 0;
@@ -271,10 +279,32 @@ export class Clients {
       const part = ((index * PARTS) / this.measured) | 0;
       this.partSeconds[part] += latency;
       this.partCounts[part]++;
-    }
+    } else this.lostSeconds += latency;
     if (this.completion !== null)
       this.completion(commitLatency, latency, isRead, outcome, this.attribution, invoked);
     if (this.ofRole !== null && outcome === OK) this.ofRole(operation.role ?? "", latency);
+  }
+
+  /** Successful operations per second, from the first measured operation onward. */
+  get throughput(): number {
+    const total = (parts: Float64Array): number => parts.reduce((sum, part) => sum + part, 0);
+    const successRate = total(this.partCounts) / this.measured;
+    const meanLatency = (total(this.partSeconds) + this.lostSeconds) / this.measured;
+    return throughputOf(this.arrivals, {
+      seconds: this.lastEnd - this.measuredFrom,
+      succeeded: this.endedInWindow,
+      lost: this.lost - this.lostBefore,
+      sent: this.issued - this.warmUp,
+      sendingSeconds: this.lastInvoked - this.measuredFrom,
+      backlog: [this.backlogBefore, this.inFlight],
+      warmUp: this.warmUp,
+      measured: this.measuredLeft > 0 ? null : { successRate, meanLatency },
+    });
+  }
+
+  /** Number of operations that ended without success. */
+  private get lost(): number {
+    return this.issued - this.inFlight - this.ended[OK];
   }
 
   /** Mean latency and failure rate for each eighth of the measured requests, in send order. */
@@ -316,6 +346,8 @@ export class Clients {
 
   private beginMeasuring(time: number): void {
     this.measuredFrom = time;
+    this.backlogBefore = this.inFlight;
+    this.lostBefore = this.lost;
     for (const end of this.earlyEnds) if (end >= time) this.endedInWindow++;
     this.earlyEnds = [];
   }

@@ -1,0 +1,51 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { ArrivalSpec } from "../../../core/spec/system.ts";
+import { workload } from "../../../core/spec/workloads.ts";
+import { type MeasuredWindow, throughputOf } from "./throughput.ts";
+
+/** Five seconds at 1,000 requests per second. The first burst of replies also clears an earlier backlog. */
+const BURSTS: MeasuredWindow = {
+  seconds: 5,
+  succeeded: 5800,
+  lost: 0,
+  sent: 5001,
+  sendingSeconds: 5,
+  backlog: [900, 100],
+  warmUp: 1000,
+  measured: { successRate: 1, meanLatency: 0.5 },
+};
+const poisson = workload.poisson(1000).arrivals;
+const closed = (think: string | number = 0): ArrivalSpec => workload.closed(500, { think }).arrivals;
+const of = (arrivals: ArrivalSpec, changes: Partial<MeasuredWindow> = {}): number =>
+  throughputOf(arrivals, { ...BURSTS, ...changes });
+
+test("an open system that keeps up serves the offered rate, less its failures", () => {
+  assert.equal(of(poisson), 1000);
+  assert.equal(of(poisson, { succeeded: 4350, lost: 1450 }), 750);
+  assert.equal(of(poisson, { succeeded: 4960, backlog: [100, 140] }), 1000);
+  assert.equal(of(poisson, { succeeded: 0, lost: 5000 }), 0);
+});
+
+test("a growing backlog, or arrivals that can pause, make the counted replies decide", () => {
+  assert.equal(of(poisson, { succeeded: 4950, backlog: [100, 150] }), 990);
+  const onOff = { process: "on-off", rate: 1000, onMean: 1, offMean: 1 } as const;
+  assert.equal(of(onOff, { seconds: 10, succeeded: 5000, backlog: [0, 0] }), 500);
+  assert.equal(of(onOff), 1000);
+  assert.equal(of(poisson, { sendingSeconds: 0 }), 1160);
+  assert.equal(of({ process: "mixed", rate: 100, clients: 5 }), 1160);
+});
+
+test("a closed loop follows Little's law, whether its window has a burst too many or too few", () => {
+  for (const succeeded of [4600, 5400]) assert.equal(of(closed(), { succeeded }), 1000);
+  assert.equal(of(closed("1.5 s"), { succeeded: 1500 }), 250);
+  assert.equal(of(closed(), { succeeded: 2600, measured: { successRate: 0.5, meanLatency: 0.5 } }), 500);
+});
+
+test("a closed loop counts replies if it is not steady, or if long random think times prevent bursts", () => {
+  assert.equal(of(closed(), { succeeded: 4400 }), 880);
+  assert.equal(of(closed(), { succeeded: 5400, measured: null }), 1080);
+  assert.equal(of(closed(), { succeeded: 4600, warmUp: 499 }), 920);
+  assert.equal(of(closed(), { succeeded: 5400, warmUp: 499 }), 1000);
+  assert.equal(of(closed("exponential(mean=1.5 s)"), { succeeded: 1500 }), 300);
+});

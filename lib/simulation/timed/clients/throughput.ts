@@ -1,0 +1,62 @@
+/**
+ * Estimates a run's throughput.
+ *
+ * Counting the replies in the measured window is biased if replies come in bursts, because the window ends on a
+ * burst and so includes a part of one burst too many. Every run makes the same error, so no confidence interval
+ * shows it. Where possible, the estimate therefore uses flow balance or Little's law, which ignore bursts.
+ */
+import { distributionFrom } from "../../../core/distributions.ts";
+import type { ArrivalSpec } from "../../../core/spec/system.ts";
+
+/** The counts of a run, from its first measured request onward. Times are in seconds. */
+export interface MeasuredWindow {
+  /** Time until the last request ended. */
+  readonly seconds: number;
+  /** Requests that ended in the window, with success and without it. */
+  readonly succeeded: number;
+  readonly lost: number;
+  /** Requests that were sent in the window, and the time from the first of them to the last. */
+  readonly sent: number;
+  readonly sendingSeconds: number;
+  /** Requests in flight at the start of the window and at its end. */
+  readonly backlog: readonly [start: number, end: number];
+  /** Number of requests before the window. */
+  readonly warmUp: number;
+  /** The measured requests' successes, and their mean latency including failures. Null if some have not ended. */
+  readonly measured: { readonly successRate: number; readonly meanLatency: number } | null;
+}
+
+type ClosedArrivals = Extract<ArrivalSpec, { readonly process: "closed" }>;
+
+/** A backlog has grown if it rose by more than this many standard deviations of a Poisson count. */
+const GROWTH_DEVIATIONS = 3;
+
+/** Returns the successful requests per second. */
+export function throughputOf(arrivals: ArrivalSpec, window: MeasuredWindow): number {
+  if (!(window.seconds > 0) || window.succeeded === 0) return 0;
+  const counted = window.succeeded / window.seconds;
+  if (arrivals.process === "closed") return closedLoop(arrivals, window, counted);
+  if (arrivals.process === "mixed" && arrivals.clients > 0) return counted;
+  const { succeeded, lost, sent, sendingSeconds, backlog } = window;
+  if (!(sendingSeconds > 0)) return counted;
+  const admitted = ((sent - 1) / sendingSeconds) * (succeeded / (succeeded + lost));
+  // Other arrivals may pause or end, so an overloaded system can finish the run without a backlog.
+  const isConstant = arrivals.process === "poisson" || arrivals.process === "deterministic";
+  const [start, end] = backlog;
+  const keepsUp = isConstant && end - start <= GROWTH_DEVIATIONS * Math.sqrt(start + end);
+  return keepsUp ? admitted : Math.min(admitted, counted);
+}
+
+/** Applies Little's law, if the clients can move in lockstep and the law's steady state holds. */
+function closedLoop(arrivals: ClosedArrivals, window: MeasuredWindow, counted: number): number {
+  const { clients } = arrivals;
+  const { measured, seconds, warmUp } = window;
+  const think = distributionFrom(arrivals.think);
+  // Long random think times break up bursts.
+  if (measured === null || Math.sqrt(think.variance) > measured.meanLatency) return counted;
+  const little = (clients * measured.successRate) / (measured.meanLatency + think.mean);
+  // The window's edges miscount at most one request per client. A larger gap has another cause, such as stuck clients.
+  if (Math.abs(little - counted) * seconds > clients + 1) return counted;
+  // The first request of each client finds the queues still filling, so its latency is too low.
+  return warmUp < clients ? Math.min(little, counted) : little;
+}
