@@ -7,9 +7,10 @@ const { dirname } = require("node:path");
 const v8 = require("node:v8");
 const vm = require("node:vm");
 const { isMainThread } = require("node:worker_threads");
+const { crc32 } = require("node:zlib");
 
 /**
- * Runs a script and returns its value. If the cache is missing or stale, it is written when the process exits,
+ * Runs a script and returns its value. If the cache is missing, stale, or damaged, it is written when the process exits,
  * so that it includes the functions that were called.
  *
  * @param {string} name the cache's path without its ending. It must change whenever the text does, because V8
@@ -17,15 +18,26 @@ const { isMainThread } = require("node:worker_threads");
  */
 function runCached(text, filename, name) {
   const cache = `${name}-${v8.cachedDataVersionTag()}-${process.arch}.cache`;
-  const cachedData = fs.existsSync(cache) ? fs.readFileSync(cache) : undefined;
+  const cachedData = readCache(cache);
   const script = new vm.Script(text, { filename, ...(cachedData === undefined ? {} : { cachedData }) });
   if (isMainThread && (cachedData === undefined || script.cachedDataRejected))
     beforeFlagsChange(() => {
       fs.mkdirSync(dirname(cache), { recursive: true });
       fs.accessSync(dirname(cache), fs.constants.W_OK);
-      writeWhole(cache, script.createCachedData());
+      const data = script.createCachedData();
+      writeWhole(cache, Buffer.concat([data, checksumOf(data)]));
     });
   return script.runInThisContext();
+}
+
+const checksumOf = (data) => Buffer.from(Uint32Array.of(crc32(data)).buffer);
+
+/** Returns a cache's data, or undefined if it is missing or damaged. V8 does not check it, and would crash. */
+function readCache(path) {
+  if (!fs.existsSync(path)) return undefined;
+  const bytes = fs.readFileSync(path);
+  const data = bytes.subarray(0, -Uint32Array.BYTES_PER_ELEMENT);
+  return checksumOf(data).equals(bytes.subarray(data.length)) ? data : undefined;
 }
 
 /**
@@ -52,8 +64,7 @@ function beforeFlagsChange(keep) {
 
 /**
  * Writes a file atomically by renaming a temporary file, because other processes may read or write it
- * concurrently. It is flushed before the rename, because a power failure could otherwise leave zeros in the
- * code cache, which crash V8.
+ * concurrently. It is flushed before the rename, because a power failure could otherwise leave zeros in it.
  */
 function writeWhole(path, content) {
   const half = `${path}.${process.pid}`;

@@ -191,7 +191,10 @@ function run(file, command) {
     ["ts", "js"].some((ending) => fs.existsSync(join(ROOT, "scripts", "commands", `${command}.${ending}`)));
   const use = isCommand || NOT_COMMANDS.includes(command) ? command : "help";
   const cache = join(FOLDER, `${basename(file, ".cjs")}-${use}`);
-  return callWrapper(runCached(fs.readFileSync(file, "latin1"), file, cache), file);
+  const text = fs.readFileSync(file, "latin1");
+  // With an intact code cache, V8 would find the damage only when it compiles that part.
+  if (text.includes("\0")) throw new Error(`${file} is damaged`);
+  return callWrapper(runCached(text, file, cache), file);
 }
 
 /** Runs a bundle's text without a code cache, and returns its exports. */

@@ -96,6 +96,21 @@ test("a truncated cache file is replaced by the next start", () => {
   assert.equal(kept().length, 3);
 });
 
+test("a cache file with zeroed bytes is replaced by the next start", () => {
+  const damage = (ending: string): [path: string, damaged: Buffer] => {
+    const path = join(folder, ".protolab", "program", kept().find((file) => file.endsWith(ending)) ?? "");
+    const bytes = readFileSync(path);
+    writeFileSync(path, bytes.fill(0, bytes.length >> 2, bytes.length >> 1));
+    return [path, bytes];
+  };
+  const [cache, damaged] = damage(".cache");
+  assert.equal(use(), "20 lib/index.ts");
+  assert.ok(!readFileSync(cache).equals(damaged));
+  damage(".cjs");
+  assert.equal(use(), "none");
+  assert.equal(use(), "20 lib/index.ts");
+});
+
 test("concurrent builds succeed, and an unwritable cache falls back to the sources", async () => {
   rmSync(join(folder, ".protolab"), { recursive: true });
   const printed = await Promise.all(
