@@ -86,7 +86,12 @@ test("a run that exceeded a limit is reused, but fuzzing and code that reads its
   assert.equal(await twice({ seeds: [0] }), 1);
   assert.equal(await twice({ code: "function process(request) { return request.lastUpdate; }" }), 1);
   assert.equal(await twice({ kind: "walks" }), 2);
-  for (const code of ["process.env.DELAY", "const { env } = process;", "globalThis.delay", "Date.now()"])
+  assert.equal(await twice({ code: 'const spec = { process: "a", meaning: "each process sends" };' }), 1);
+  for (const code of [
+    ...["process.env.DELAY", "const { env } = process;", "globalThis.delay", "Date.now()"],
+    ...["process?.env?.DELAY", "(process ?? {}).env", "read(process)", 'require("node:process")'],
+    ...["performance?.now()", 'Math["random"]()', "import.meta.env.DELAY"],
+  ])
     assert.equal(await twice({ code }), 2, code);
 });
 

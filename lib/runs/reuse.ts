@@ -27,9 +27,12 @@ import { keyOf } from "./task-key.ts";
 const MAX_BYTES = 500e6;
 /** The kinds of task that studies repeat exactly. Each has one implementation, whichever function runs it. */
 const STUDY_KINDS: readonly string[] = ["measure", "pilot"];
-/** Matches code that can read a value which its text does not show, such as an environment variable. */
+/**
+ * Matches code that can read a value which its text does not show, such as an environment variable. Any use of
+ * the four ambiguous names counts, except as a function, as a key, or as a word in a sentence.
+ */
 const OUTSIDE_VALUES =
-  /=\s*process\b|\b(?:(?:process|global|performance|crypto)[.[]|globalThis\b|Date\b|Math\.random)/;
+  /\b(?:(?:process|global|performance|crypto)\b(?![(:]| [a-z])|globalThis\b|Date\b|Math\W+random|import\.meta)/;
 
 /**
  * Returns the folder of reusable results, or null if reuse is off. Reuse is on in notebooks and off elsewhere,
