@@ -141,3 +141,18 @@ test("invalid settings are rejected", () => {
     message: "block-store: nodes must be >= 2 (one name node, one data node, and 0 client nodes), got 1",
   });
 });
+
+test("reads of lost blocks fail, and a loss during the warm-up is counted", () => {
+  const network = networks.lan({ nodes: 5, rtt: 0.0005, bandwidth: 1e9 });
+  const faults = [fault.crash({ node: 1, at: 0 })];
+  const system = build({ network, faults, copies: 1, clientNodes: 1, deadAfter: 10 });
+  const load = workload.poisson(5, { reads: 1, keys: 3000, clients: "node 4", timeout: 10 });
+  const { operations, own } = simulateRun(erased(blockStore), system, load, {
+    seed: 1,
+    warmUp: 200,
+    operations: 800,
+  });
+  // One of three data nodes is gone. Both bounds are four standard deviations of a binomial count.
+  assert.ok(Math.abs(operations.ok - 667) < 60, `${operations.ok}`);
+  assert.ok(Math.abs(own.lostBlocks - 1000) < 105, `${own.lostBlocks}`);
+});

@@ -298,6 +298,9 @@ export const blockStore: Protocol<
       : `data node`,
   counts: (node): Counts =>
     node.role === "name node" ? { atOneCopy: node.atOneCopy, lost: node.lost, restored: node.restored } : {},
+  // Blocks that were lost during the warm-up are still missing afterward.
+  finalCounts: (counts, node) =>
+    node.role === "name node" ? { ...counts, lost: Math.max(counts["lost"], node.lost) } : counts,
   measures: {
     repairTime: observed({
       title: "re-replication time",
@@ -312,7 +315,8 @@ export const blockStore: Protocol<
     lostBlocks: {
       dimension: "one",
       title: "blocks with no replica",
-      meaning: "number of blocks that a node failure left with no replica, even if the node later recovered",
+      meaning:
+        "number of blocks that a node failure left with no replica, even if the node later recovered; includes the warm-up",
       of: total("lost"),
       isLoss: true,
     },

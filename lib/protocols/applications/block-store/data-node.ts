@@ -239,12 +239,14 @@ export class DataNode {
     this.begin({ purpose: "write", id, attempt, client: context.self, chain, bytes }, context);
   }
 
-  /** Fetches a block from the node that the name node returned. A `holder` of 0 means that no node has it. */
+  /** Fetches a block from the node that the name node returned. The read fails if `holder` is 0, for no node. */
   read(id: number, holder: NodeId, context: BlockContext): void {
     const request = this.requests.get(id);
     if (request === undefined) return;
-    if (holder === 0) this.answer(id, context);
-    else context.send(holder, { kind: "fetch", id, bytes: request.operation.bytes });
+    if (holder === 0) {
+      this.requests.delete(id);
+      context.refuse(request.operation, null);
+    } else context.send(holder, { kind: "fetch", id, bytes: request.operation.bytes });
   }
 
   /** Records a pipeline node's acknowledgment. Once all have arrived, commits the block at the name node. */
