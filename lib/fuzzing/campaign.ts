@@ -239,13 +239,11 @@ export function runsFor95(rate: number): number {
 // ---- Checking histories
 
 /** Checks a register history for linearizability. A history with no successful read passes trivially. */
-function checkRegisterHistory(history: readonly CheckedOperation[]): string | null {
+function checkRegisterHistory(history: readonly CheckedOperation[], judged?: VerdictListener): string | null {
   if (!history.some((row) => row.kind === "read" && row.outcome === "ok")) return null;
-  const result = linearizable(history);
-  if (result.verdict === "linearizable") return null;
-  return result.witness === undefined
-    ? "undecided: the linearizability check hit its step limit"
-    : describeWitness(result.witness);
+  const { verdict, witness } = linearizable(history);
+  judged?.(verdict !== "unknown");
+  return witness === undefined ? null : describeWitness(witness);
 }
 
 function checkSessionHistory(history: readonly CheckedOperation[]): string | null {
@@ -286,12 +284,14 @@ export function rowsJudge(
   const answers = replySemanticsOf(protocol, settings);
   if (semantics === "transaction") {
     const level = isolationOf(protocol, settings);
-    return (history: readonly CheckedOperation[]) => isolationViolation(history, level);
+    return (history: readonly CheckedOperation[]) => isolationViolation(history, level, judged);
   }
   if (semantics !== undefined && answers === "register")
     return (history: readonly CheckedOperation[]) => checkCallHistory(history, judged);
   if (answers === "timestamps") return timeOrderViolation;
-  return answers === "register" ? checkRegisterHistory : answers === "sessions" ? checkSessionHistory : null;
+  if (answers === "register")
+    return (history: readonly CheckedOperation[]) => checkRegisterHistory(history, judged);
+  return answers === "sessions" ? checkSessionHistory : null;
 }
 
 /** Returns the checker for a walk's operations, or null if the protocol's replies have no checker. */

@@ -60,9 +60,14 @@ export function transactionsOf(history: readonly CalledOperation[]): CheckedTran
 export function isolationViolation(
   history: readonly CheckedOperation[],
   level: IsolationLevel,
+  onVerdict?: (isDecided: boolean) => void,
 ): string | null {
   if (history.length === 0) return null;
-  const { witness } = isolation(transactionsOf(history as readonly CalledOperation[]), { level });
+  const { verdict, witness, transactions } = isolation(
+    transactionsOf(history as readonly CalledOperation[]),
+    { level },
+  );
+  onVerdict?.(verdict !== "unknown" || transactions === 0);
   return witness === undefined ? null : describeIsolation(witness);
 }
 
