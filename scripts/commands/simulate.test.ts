@@ -141,3 +141,9 @@ test("the JSON states what was assumed about an input file", async (t) => {
     JSON.parse(terminal.written.out).assumptions.includes(`${file}: 1 row without a number left out`),
   );
 });
+
+test("a bandwidth that limits only the messages of the warm-up has an effect", async () => {
+  const said = recordingTerminal();
+  const settings = ["bandwidth=1Mbit/s", "runs=5", "operations=100", "warmUp=20", "seed=1"];
+  assert.equal(await runCli(["simulate", "clock-sync", ...settings, "--quiet"], said), 0, said.written.err);
+});

@@ -25,13 +25,12 @@ import {
   metricTitle,
   momentsAmong,
 } from "../../study/metrics/metrics.ts";
-import type { IdlePart } from "../../study/planning/idle-machines.ts";
 import { type RunOptions, readRunOptions } from "../../study/planning/options.ts";
 import { horizonOf, runTimeLimit } from "../../study/planning/plan.ts";
 import type { StudyRow } from "../../study/results/row.ts";
 import { Study } from "../../study/study.ts";
 import { comparisonOf, defaultModels } from "../default-models.ts";
-import { defaultParts, withoutIdleDefaults } from "../idle-defaults.ts";
+import { withoutIdleDefaults } from "../idle-defaults.ts";
 import { runOptionsOf, type SimulateInput } from "../input.ts";
 
 /**
@@ -48,16 +47,6 @@ export async function simulateOnce(
   return withoutIdleDefaults(requested, (input) =>
     (input.decidesOnce ? runDecisions : runSteady)(input, options),
   );
-}
-
-/**
- * Returns the default bandwidth limits of a system with several nodes. They are kept even if the links are idle
- * while requests are measured, because earlier messages may matter, such as those that synchronize clocks.
- */
-function defaultLinks({ system, used }: SimulateInput): IdlePart[] {
-  if (system.network.placement.length === 1) return [];
-  const stated = used.filter((setting) => !setting.default).map(({ key }) => key);
-  return defaultParts(stated).filter((part) => part === "egress" || part === "ingress");
 }
 
 async function runSteady(
@@ -81,10 +70,7 @@ async function runSteady(
   if (flood !== null)
     throw new UsageError(`simulate ${protocol.name}: rate is too high to simulate: ${overloadText(flood)}`);
   const [model] = withClients ? defaultModels([{ point: {}, system, workload }]) : [];
-  const baseStudy = new Study(
-    { system, ...(withClients ? { workload } : {}), name: protocol.name },
-    { factors: [], filters: [], compared: [], defaultMachines: defaultLinks(input) },
-  );
+  const baseStudy = new Study({ system, ...(withClients ? { workload } : {}), name: protocol.name });
   const result = await (model === undefined
     ? baseStudy
     : baseStudy.compareWith(model.model, comparisonOf(model))

@@ -153,6 +153,8 @@ export interface RunResult {
   /** Bytes sent between each pair of sites, as a row-major matrix. Empty unless traffic has a price. */
   readonly carried: readonly number[];
   readonly diskWrites: number;
+  /** Whether any node's link limited a message at any time, including the warm-up. */
+  readonly usedLinks: { readonly egress: boolean; readonly ingress: boolean };
   readonly audits: readonly Audit[];
   /** The protocol's `sometimes` conditions that occurred. */
   readonly seen: readonly string[];
@@ -367,6 +369,7 @@ function resultOf(
   const end = engine.end;
   const measured = engine.own?.result(end, engine.clockChecker?.counts());
   const utilisation = engine.utilisation();
+  const anyBusy = (seconds: Float64Array): boolean => engine.states.some((_, node) => seconds[node] > 0);
   const [ok, failed, unknown] = clients?.ended ?? [0, 0, 0];
   return {
     seconds: end,
@@ -396,6 +399,7 @@ function resultOf(
     warmUp: clients?.warmUp ?? 0,
     carried: Array.from(engine.network.carried ?? []),
     diskWrites: engine.disks.reduce((sum, disk) => sum + (disk?.writes ?? 0), 0),
+    usedLinks: { egress: anyBusy(engine.network.egressBusy), ingress: anyBusy(engine.network.ingressBusy) },
     audits,
     seen: [...engine.coverage.seen],
     outcome: protocol.outcome?.(engine.states, engine) ?? {},

@@ -281,7 +281,6 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
   });
   const [ok, failed, unknown] = recorder.counts;
   const { traced } = recorder;
-  const used = (shares: readonly number[]): boolean => shares.some((share) => share > 0);
   return {
     latencies: recorder.latencies,
     // Without clients, throughput is undefined rather than zero.
@@ -303,11 +302,7 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
     untraced: run.untraced,
     partsError: recorder.partsError,
     seen: run.seen,
-    used: {
-      disk: run.diskWrites > 0,
-      egress: used(run.utilisation.egress),
-      ingress: used(run.utilisation.ingress),
-    },
+    used: { disk: run.diskWrites > 0, ...run.usedLinks },
     events: run.events,
   };
 }
