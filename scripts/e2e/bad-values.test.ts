@@ -189,7 +189,7 @@ test("the error for conflicting values names both of them", async () => {
     [
       simulate("paxos", "rtt=16 ms", "retryDelay=8 ms", "backOff=4 ms"),
       1,
-      "paxos: run must end within 300000 events, but had reached only 259.8 s with 3 operations in flight",
+      'paxos: run must end within 300000 events, but had reached only 259.8 s with 3 operations in flight; dueling proposers keep preempting each other, so try a longer retryDelay or backOff="12 ms"',
     ],
     [
       () => network.lan({ nodes: 3 } as never),

@@ -2,8 +2,10 @@
  * Measures a protocol that decides only once, such as single-decree Paxos. Each run has only a few operations,
  * so this runner pools many runs for a quantile and avoids a study's overhead per run.
  */
+
 import { setImmediate as yieldToEventLoop } from "node:timers/promises";
-import { SI_UNIT } from "../../core/units.ts";
+import { EventLimitError } from "../../core/errors.ts";
+import { formatQuantity, SI_UNIT } from "../../core/units.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { OK } from "../../simulation/timed/history.ts";
@@ -90,6 +92,21 @@ function decideOnce(
   return { run, commit, client, ends };
 }
 
+/** Simulates one decision. If it never comes, the error names the likely cause. */
+function decideOrExplain(input: DecisionInput, i: number, warmUp: number, operations: number): Decision {
+  try {
+    return decideOnce(input, i, warmUp, operations);
+  } catch (error) {
+    const { backOff } = input.system.settings;
+    if (!(error instanceof EventLimitError) || typeof backOff !== "number") throw error;
+    const longer = formatQuantity(backOff * input.system.network.placement.length, "time");
+    throw new EventLimitError(
+      `${error.message}; dueling proposers keep preempting each other, so try a longer retryDelay or backOff="${longer}"`,
+      error.reached,
+    );
+  }
+}
+
 /** Seconds after which the speed of decisions is no longer dominated by compilation. */
 const SETTLED_SECONDS = 2;
 
@@ -129,7 +146,7 @@ export async function runDecisions(
   const ended: EndedRequests[] = [];
   const numbers = new Map<string, number[]>();
   let first: RunResult | undefined;
-  const decide = (i: number): Decision => decideOnce(input, i, warmUp, operations);
+  const decide = (i: number): Decision => decideOrExplain(input, i, warmUp, operations);
   const decided = decisionTimer(input, replications, note);
   let isLong = true;
   for (let i = 0; i < replications && !signal.aborted; i++) {
