@@ -155,3 +155,12 @@ test("canonical JSON does not depend on key order", () => {
   assert.equal(canonicalJson({ b: [1, { d: 1, c: null }], a: "x" }), '{"a":"x","b":[1,{"c":null,"d":1}]}');
   assert.deepEqual([1, 2, 3, 4, 5].map(majority), [1, 2, 2, 3, 3]);
 });
+
+test("clients can be given as fractions by location", () => {
+  assert.deepEqual(workload.poisson(10, { clients: { "node 0": 0.25, "node 1": 0.75 } }).clients, [
+    { at: "node 0", share: 0.25 },
+    { at: "node 1", share: 0.75 },
+  ]);
+  assert.throws(() => workload.poisson(10, { clients: { a: 2, b: 1 } }), /share of a must be/);
+  assert.throws(() => workload.poisson(10, { clients: 3 as never }), /clients must be a location, .* got 3/);
+});

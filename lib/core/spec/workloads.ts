@@ -32,8 +32,11 @@ export interface WorkloadOptions {
   readonly keys?: number;
   /** Key access distribution, from a `popularity` builder. Defaults to uniform. */
   readonly popularity?: PopularitySpec;
-  /** Client location, or several locations with their fractions of the load. Defaults to `leader`. */
-  readonly clients?: string | readonly (string | ClientSpec)[];
+  /**
+   * Client location, or several locations with their fractions of the load, such as
+   * `{ oslo: 0.8, lima: 0.2 }`. Defaults to `leader`.
+   */
+  readonly clients?: string | readonly (string | ClientSpec)[] | Readonly<Record<string, number>>;
   /** Client timeout, after which the outcome is unknown. No timeout by default. */
   readonly timeout?: TimeInput;
   /**
@@ -58,8 +61,18 @@ const KEYS = [
   ...(["semantics", "transactionSize"] as const),
 ] as const;
 
+function listOfClients(given: WorkloadOptions["clients"] = "leader"): readonly (string | ClientSpec)[] {
+  if (typeof given === "string") return [given];
+  if (Array.isArray(given)) return given;
+  if (given === null || typeof given !== "object")
+    throw new DomainError(
+      `workload: clients must be a location, a list of them, or fractions by location, got ${show(given)}`,
+    );
+  return Object.entries(given).map(([at, share]) => ({ at, share }));
+}
+
 function clientLocations(given: WorkloadOptions["clients"]): ClientSpec[] {
-  const list = given === undefined ? ["leader"] : typeof given === "string" ? [given] : given;
+  const list = listOfClients(given);
   if (list.length === 0) throw new DomainError("workload: clients must name at least 1 location, got []");
   const places = list.map((place, i) => {
     if (typeof place === "string") return { at: place, share: 1 / list.length };
