@@ -17,19 +17,19 @@ export const LIMITS = {
   jsonDepth: 100,
   /** Nodes in any system. */
   nodes: 1e6,
-  /** Nodes in a service graph, a partitioned store, a cluster of workers, or a peer-to-peer network. */
+  /** Nodes that each keep little state about their peers, as in Raft, a service graph, or a partitioned store. */
   fleetNodes: 1e5,
   /**
-   * Nodes in a group whose members all exchange messages, as in consensus, chain replication, and atomic
-   * commit. One round among them takes 4 million messages.
+   * Nodes that each keep state about every peer, as in most consensus protocols. One number per pair takes
+   * over 3 GB.
    */
-  groupNodes: 2000,
+  groupNodes: 20_000,
   /** Replication groups or partitions in one system. */
   groups: 1e5,
   /** Nodes times groups, partitions, or task slots. Every node has timers for every group. */
   nodesTimesGroups: 2e6,
   /** Peers that a node contacts in one round of gossip. */
-  gossipFanOut: 1000,
+  gossipFanOut: 1e5,
   /** Services in one chain of calls. */
   callDepth: 200,
   /** Calls that one request causes in a service graph, without retries. */

@@ -4,24 +4,14 @@ import { LIMITS } from "../core/limits.ts";
 
 /** Protocols whose messages or state grow with the square of the number of nodes. */
 const GROUPS = [
-  ...[
-    "raft",
-    "multi-paxos",
-    "flexible-paxos",
-    "fast-paxos",
-    "paxos",
-    "epaxos",
-    "zab",
-    "mencius",
-    "pig-paxos",
-  ],
-  ...["hotstuff", "pbft", "tendermint", "narwhal", "mysticeti", "multi-raft", "abd", "primary-backup"],
-  ...["sentinel", "chain", "craq", "two-phase-commit", "atomic-commit", "calvin", "spanner"],
-  ...["failure-detector", "commit-wait", "causal-messages"],
+  ...["multi-paxos", "flexible-paxos", "fast-paxos", "epaxos", "zab", "mencius", "pig-paxos", "pbft"],
+  ...["tendermint", "narwhal", "mysticeti", "multi-raft", "sentinel", "chain", "craq", "two-phase-commit"],
+  ...["calvin", "spanner", "failure-detector", "commit-wait", "causal-messages"],
 ];
 
-/** Protocols in which a node talks to few others, but which keep much state for each node. */
+/** Protocols whose work grows linearly with the number of nodes, but which keep much state for each node. */
 const FLEETS = [
+  ...["raft", "paxos", "hotstuff", "abd", "primary-backup", "atomic-commit"],
   ...["services", "llm-serving", "block-store", "log", "job-scheduler", "sharded-store", "quorum-store"],
   ...["dynamo-store", "crdt", "transaction-store", "percolator", "saga", "mutex", "lock-service", "redlock"],
   ...["clock-sync", "swim", "proof-of-work", "proof-of-stake"],

@@ -108,13 +108,13 @@ test("the notes on a schedule reach the user and the result", async () => {
 });
 
 test("the number of nodes is limited by the kind of protocol", () => {
-  assert.throws(() => read("raft", "nodes=100000"), { message: "raft: nodes must be <= 2000, got 100000" });
+  assert.throws(() => read("zab", "nodes=100000"), { message: "zab: nodes must be <= 20000, got 100000" });
   assert.throws(
-    () => read("services", 'services={"db":{"store":"raft","servers":5000}}'),
-    /nodes must be <= 2000/,
+    () => read("services", 'services={"db":{"store":"multi-paxos","servers":50000}}'),
+    /nodes must be <= 20000/,
   );
   assert.throws(() => read("multi-raft", "groups=1000000"), /groups, partitions, or slots must be <= 100000/);
-  assert.throws(() => read("gossip", "fanout=1000000"), /fanout must be an integer >= 1 and <= 1000,/);
+  assert.throws(() => read("gossip", "fanout=1000000"), /fanout must be an integer >= 1 and <= 100000,/);
   const largest = [...protocolIndex.keys()].filter((name) => nodeLimitOf(name) === LIMITS.nodes);
   assert.deepEqual(largest, ["station", "balancer", "monitoring", "gossip", "rumour-mongering"]);
 });

@@ -116,6 +116,7 @@ export function readSimulateInput(
       machines: others,
       faults: readFaults(faults.map((fault) => withNodeNumbers(protocol, own, network, fault))),
       ...(leaderIn === undefined ? {} : { leaderIn }),
+      ...ownDefaults(protocol, defaults),
       ...own,
     },
     true,
@@ -140,6 +141,14 @@ export function readSimulateInput(
   ];
   return { protocol, system, workload, ...run, decidesOnce, used, notes };
 }
+
+/** Selects the defaults that belong to the protocol's own settings, as text. */
+const ownDefaults = ({ parameters }: AnyProtocol, defaults: object): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(without(defaults as Record<string, string>, SHARED_KEYS))
+      .filter(([key]) => key in parameters)
+      .map(([key, value]) => [key, String(value)]),
+  );
 
 /** Says where each role runs, if the nodes have several roles and are at several sites. */
 function roleSites({ role }: AnyProtocol, { network, settings }: SystemSpec): string[] {

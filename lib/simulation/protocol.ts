@@ -274,7 +274,8 @@ export interface Protocol<
   readonly rules?: Rules;
   /**
    * Default machine, workload, and run settings for `npx protolab simulate`, written as on the command line:
-   * `{ nodes: 1000, clients: "none" }`. Use a function if they depend on the protocol's own settings.
+   * `{ nodes: 1000, clients: "none" }`. Use a function if they depend on other settings. It may also
+   * return defaults for the protocol's own settings.
    */
   readonly defaults?: UsualSettings | ((given: Readonly<Record<string, unknown>>) => UsualSettings);
   /** Validates constraints between settings, such as heartbeat < election timeout. Throws `DomainError`. */

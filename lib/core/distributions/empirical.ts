@@ -1,10 +1,10 @@
 /** The empirical distribution of a sample. It returns only observed values and does not interpolate. */
-import { DomainError, refuseUnknown, show } from "../errors.ts";
+import { DomainError, refuseUnknown, show, UsageError } from "../errors.ts";
 import type { RandomStream } from "../random/random.ts";
 import { checkNumber } from "../settings/numbers.ts";
 import { type Dimension, formatQuantity, parseQuantity, type TimeInput } from "../units.ts";
 import { Base, type Distribution } from "./distribution.ts";
-import type { Family } from "./family.ts";
+import type { Family, Reader } from "./family.ts";
 
 /** Spec of an empirical distribution. Values are in ascending order, and weights default to equal. */
 export interface EmpiricalSpec {
@@ -140,10 +140,25 @@ function read(where: string, data: Readonly<Record<string, unknown>>): Distribut
   return new Empirical(atoms, weights === undefined);
 }
 
+const LIST = /^\s*empirical\s*\(\s*\[?([^[\]]*)\]?\s*\)\s*$/;
+/** A value in the syntax of the unit functions, such as `ms(2)`. */
+const UNIT_CALL = /^\s*(\w+)\(([^()]*)\)\s*$/;
+const EXAMPLE = "empirical(1 ms, 2 ms, 2.5 ms)";
+
+function fromText(where: string, text: string, readValue: Reader): Distribution {
+  const inside = LIST.exec(text)?.[1];
+  if (inside === undefined) throw new UsageError(`${where} must be written as ${EXAMPLE}, got ${show(text)}`);
+  const values = inside
+    .split(",")
+    .map((value, i) => readValue(`${where}: values[${i}]`, value.replace(UNIT_CALL, "$2 $1").trim()).mean);
+  return read(where, { values });
+}
+
 export const empiricalFamily: Family = {
   name: "empirical",
-  example: "empirical([ms(1), ms(2), ms(2.5)])",
+  example: EXAMPLE,
   forms: [],
+  fromText,
   fromData: read,
 };
 

@@ -173,7 +173,7 @@ test("a crashed node learns the rumor after it recovers", () => {
 test("invalid settings are rejected", () => {
   const network = networks.lan({ nodes: 3, rtt: RTT });
   assert.throws(() => gossip({ network, fanout: 0 }), {
-    message: "gossip: fanout must be an integer >= 1 and <= 1000, got 0",
+    message: "gossip: fanout must be an integer >= 1 and <= 100000, got 0",
   });
   assert.throws(() => gossip({ network, round: 0 }), { message: "gossip: round must be > 0 s, got 0" });
   assert.throws(() => gossip({ network, mode: "shout" as "push" }), /gossip: unknown mode "shout"/);

@@ -1,7 +1,9 @@
 /** The sharded store's settings, with their defaults and validation. */
+
 import { DomainError } from "../../../core/errors.ts";
 import { lawOfSetting, type ValuesOf } from "../../../core/settings/parameters.ts";
 import type { ServedLoad, SystemFacts } from "../../../simulation/protocol.ts";
+import type { UsualSettings } from "../../../simulation/shared-settings.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import { checkRoleCounts } from "../../parts/role-counts.ts";
 import { countSetting, serviceScvSetting, timeSetting } from "../../setting-shapes.ts";
@@ -21,7 +23,14 @@ export const shardedStoreParameters = {
     1,
   ),
   startServers: countSetting("number of servers that own keys at the start; 0 means all servers", 0),
-  keySpace: { ...countSetting("number of keys in the store", 8, 1), tex: "N" },
+  keySpace: {
+    ...countSetting(
+      "number of keys in the store; in a scenario, the default grows with the keys and servers",
+      8,
+      1,
+    ),
+    tex: "N",
+  },
   slots: countSetting("number of hash slots for a hashed placement; a slot always migrates as a unit", 64, 1),
   valueBytes: {
     dimension: "size",
@@ -85,6 +94,26 @@ export const shardedStoreParameters = {
 
 export type ShardedStoreTable = typeof shardedStoreParameters;
 export type ShardedStoreSettings = ValuesOf<ShardedStoreTable>;
+
+/**
+ * Returns the defaults of a scenario, from its unparsed settings. The store holds all keys of the workload, and
+ * every server gets a range or a slot.
+ */
+export function shardedStoreDefaults(given: Readonly<Record<string, unknown>>): UsualSettings {
+  const { keySpace, slots, routers } = shardedStoreParameters;
+  const count = (value: unknown): number => (Number.isInteger(Number(value)) ? Number(value) : 0);
+  const servers =
+    count(given["servers"]) || count(given["nodes"]) - count(given["routers"] ?? routers.default);
+  const isRange = (given["placement"] ?? "range") === "range";
+  // Use several keys, because a single key would load only one server.
+  const keys = Math.max(keySpace.default, isRange && given["keySpace"] === undefined ? servers : 0);
+  const stored = Math.max(keys, count(given["keys"]));
+  return {
+    keys,
+    ...(stored > keySpace.default ? { keySpace: stored } : {}),
+    ...(!isRange && servers > slots.default ? { slots: servers } : {}),
+  };
+}
 
 /** Fills in the defaults for `servers` and `startServers`. */
 export function deriveShardedStore(

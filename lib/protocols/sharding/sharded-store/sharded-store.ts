@@ -35,6 +35,7 @@ import {
   deriveShardedStore,
   type ShardedStoreSettings,
   type ShardedStoreTable,
+  shardedStoreDefaults,
   shardedStoreParameters,
 } from "./settings.ts";
 
@@ -238,8 +239,7 @@ export const shardedStore: Store = {
     "crashed nodes recover with their disks; messages may be lost, duplicated, or reordered; safety does not depend on clocks",
   leavesOut: "replication, aborting a migration, transactions (a scan is not a snapshot)",
   parameters: shardedStoreParameters,
-  // Use several keys, because a single key would load only one server.
-  defaults: { keys: 8 },
+  defaults: shardedStoreDefaults,
   derive: deriveShardedStore,
   leastUtilisation: busiestShard,
   check: checkShardedStore,
