@@ -12,14 +12,7 @@ import type { StudyRow } from "../results/row.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
 import { attributionPlot, comparisonPlot } from "./comparison-figures.ts";
 import { listed } from "./figure-notes.ts";
-import {
-  type FigureWords,
-  type FixedValues,
-  parameterTitle,
-  rowsAt,
-  studyTitle,
-  WORD_KEYS,
-} from "./figure-text.ts";
+import { type FixedValues, parameterTitle, rowsAt, studyTitle, WORD_KEYS } from "./figure-text.ts";
 import { studySource } from "./study-source.ts";
 import type { PlotOptions, SweepPlotOptions } from "./sweep-options.ts";
 import { sweepPlot } from "./sweep-plot.ts";
@@ -60,15 +53,24 @@ export function defaultFigures(
   return figures;
 }
 
-/** Options that style a sweep's chart without selecting its data. */
-const STYLE_KEYS = ["xScale", "yScale", "knees", "target", "columns"];
+/** Options that assign the swept parameters to axes, series, and panels. */
+const LAYOUT_KEYS = ["x", "series", "panels", "at"] as const;
+/** Options that select or convert the plotted values. With one of them, a chart adds no p99 by itself. */
+const VALUE_KEYS = ["y", "quantiles", "model", "curves", "transform", "yDimension"] as const;
 
-/** Implements `StudyResult.plot`. Options for text, size, and style leave the default chart's data as it is. */
+/** Implements `StudyResult.plot`. Anything that the options leave open is as in the default chart. */
 export function studyPlot(result: ResultData, options: SweepPlotOptions = {}): Chart {
-  const keepsData = (key: string): boolean =>
-    WORD_KEYS.includes(key) || (STYLE_KEYS.includes(key) && sweepParts(downsample(result)).length > 0);
-  const isDefault = typeof options === "object" && options !== null && Object.keys(options).every(keepsData);
-  return isDefault ? mainFigure(result, options) : plot(result, options);
+  const sets = (keys: readonly (keyof SweepPlotOptions)[]): boolean =>
+    keys.some((key) => options[key] !== undefined);
+  if (typeof options !== "object" || options === null || sets(LAYOUT_KEYS)) return plot(result, options);
+  const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
+  const shown = downsample(result);
+  const parts = sweepParts(shown);
+  if (parts.length === 0) return unsweptFigure(result, given);
+  if (!sets(VALUE_KEYS)) return wholeSweep(shown, parts, given);
+  if (parts.length === 1 || fitsPalette(shown.rows, parts[0].x)) return plot(result, given);
+  const withoutP99 = parts.map(({ quantiles: _, ...part }) => part);
+  return wholeSweep(shown, withoutP99, given);
 }
 
 const plot = (result: ResultData, options: SweepPlotOptions, warnings: readonly Warning[] = []): Chart =>
@@ -78,20 +80,25 @@ const plot = (result: ResultData, options: SweepPlotOptions, warnings: readonly 
     options,
   );
 
-/** Charts the main metric over the whole sweep. Without a sweep, it shows the mean and the percentiles. */
-function mainFigure(result: ResultData, words: FigureWords): Chart {
-  const shown = downsample(result);
-  const parts = sweepParts(shown);
-  if (parts.length > 0) return wholeSweep(shown, parts, words);
+/** Charts the mean and the percentiles of a metric, for a result without a sweep. */
+function unsweptFigure(result: ResultData, options: SweepPlotOptions): Chart {
   const { rows, warnings, mainMeasure } = result;
-  const { measure } = mainMeasure;
+  const { y = mainMeasure.measure, yScale, models: _, ...words } = options;
+  const isOneMetric = typeof y === "string" && (options.y === undefined || y in (rows[0]?.measures ?? {}));
+  const needsSweep = !isOneMetric || Object.keys(words).some((key) => !WORD_KEYS.includes(key));
+  if (needsSweep || (rows.length > 1 && options.y !== undefined)) return plot(result, options);
+  const measure = y as typeof mainMeasure.measure;
   const estimate = rows.length === 1 ? rows[0].measures[measure] : null;
   const name = metricTitle(measure, protocolsOf(rows));
   return plotEstimates(
     {
       title: studyTitle(result, name),
       name: "statistic",
-      metric: { name, dimension: metricInfo(measure, protocolsOf(rows)).dimension },
+      metric: {
+        name,
+        dimension: metricInfo(measure, protocolsOf(rows)).dimension,
+        ...(yScale && { scale: yScale }),
+      },
       entries: [["mean", estimate], ...Object.entries(estimate?.quantiles ?? {})],
       warnings,
     },
@@ -100,8 +107,8 @@ function mainFigure(result: ResultData, words: FigureWords): Chart {
 }
 
 /** Draws all parts of a sweep as panels or as series. If they do not fit, it draws the first and says so. */
-function wholeSweep(result: ResultData, parts: readonly PlotOptions[], words: FigureWords): Chart {
-  const first = { ...parts[0], ...words };
+function wholeSweep(result: ResultData, parts: readonly PlotOptions[], given: SweepPlotOptions): Chart {
+  const first = { ...parts[0], ...given, x: parts[0].x };
   if (parts.length === 1) return plot(result, first);
   const { rows } = result;
   const { at = {}, ...options } = first;
@@ -110,12 +117,15 @@ function wholeSweep(result: ResultData, parts: readonly PlotOptions[], words: Fi
   const isNumeric = rows.every(({ point }) => typeof point[x] === "number");
   if (isNumeric && split.length === 1 && split[0] !== series && parts.length <= MAX_PANELS)
     return plot(result, { ...options, panels: split[0] });
-  const lines = new Set(rows.map(({ point }) => canonicalJson({ ...point, [x]: null })));
-  if (lines.size <= SERIES_COLOURS.length) return plot(result, { x, y, ...words });
+  if (fitsPalette(rows, x)) return plot(result, { x, y, ...given });
   const count = rowsAt("study: plot", result, at).length;
   const message = `only ${count} of ${rows.length} points are shown; other values of ${listed(split.map(parameterTitle))} are left out`;
   return plot(result, first, [{ kind: "assumption", message }]);
 }
+
+/** Whether every line along `x` can have its own color. */
+const fitsPalette = (rows: readonly StudyRow[], x: string): boolean =>
+  new Set(rows.map(({ point }) => canonicalJson({ ...point, [x]: null }))).size <= SERIES_COLOURS.length;
 
 const valuesOf = (rows: readonly StudyRow[], name: string): PointValue[] => [
   ...new Set(rows.map((row) => row.point[name])),

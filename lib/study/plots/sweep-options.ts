@@ -143,7 +143,7 @@ export function chooseSweep(where: string, source: PlotSource, options: SweepPlo
     throw new UsageError(
       !isDistinct([...first, ...others])
         ? `${where}: several results have the same parameter values; give each result its own name`
-        : `${where}: the chart cannot tell apart points that differ in ${listed(open)}; select values with "at", or use "panels"; for example, ${atExample(rows[0].point, open)}`,
+        : `${where}: the chart cannot tell apart points that differ in ${listed(open)}; select values with "at"${isNumeric(rows, x) ? ', or use "panels"' : ""}; for example, ${atExample(rows[0].point, open)}`,
     );
   }
   return { rows, x, series, panels, metrics: chooseMetrics(where, source, options) };

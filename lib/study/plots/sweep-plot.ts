@@ -89,7 +89,9 @@ export function sweepPlot(
   const lines = groups.map((group) => linesOf(context, group));
   const heights = heightsOf(lines.flat());
   if (heights.length === 0 && !lines.flat().some(({ input }) => input.model?.length))
-    throw new UsageError(`${where}: ${metrics[0].key} must have a value for at least 1 point, got none`);
+    throw new UsageError(
+      `${where}: ${metrics[0].key} must have a value for at least 1 point, got none${/^p\d/.test(metrics[0].statistic) ? "; a percentile needs a steady state and enough operations per run" : ""}`,
+    );
   const y = {
     name: axisTitle(metrics),
     dimension: options.yDimension ?? metrics[0].dimension,

@@ -75,6 +75,24 @@ test("scales and markers keep the points of the default chart", () => {
   assert.notEqual(staticSvg(grid.plot({ yScale: "log" })), staticSvg(grid.plot({ yScale: "linear" })));
 });
 
+test("options draw whenever the default chart does, and keep its layout", async () => {
+  const crowded = await queue.sweep({ a: [1, 2, 3, 4], nodes: [3, 5, 7], rate: [100, 200] }).run(SHORT);
+  for (const result of [crowded, grid]) {
+    for (const options of [{ models: true }, { transient: false }, { x: undefined as never }])
+      assert.deepEqual(result.plot(options).data, result.plot().data);
+    for (const options of [{ models: false }, { along: "swept" }, { y: "clientLatency" }] as const)
+      assert.equal(countPoints(result.plot(options)), countPoints(result.plot()));
+  }
+  const single = await queue.sweep({ rate: [100] }).run(SHORT);
+  assert.equal(single.plot({ yScale: "log" }).layout.xaxis?.type, "log");
+  assert.match(staticSvg(single.plot({ y: "throughput" })), />throughput \[/);
+  assert.throws(() => single.plot({ titel: "A" } as never), /did you mean "?title/);
+});
+
+test("a dot plot that cannot tell points apart does not suggest panels", () => {
+  assert.throws(() => grid.plot({ x: "store", series: "nodes" }), /select values with "at"; for example/);
+});
+
 test("a metric gives the same chart as a list that holds only that metric", () => {
   const [alone, inList] = [grid.plot(LATENCY), grid.plot({ x: "rate", y: ["commitLatency"] })];
   assert.equal(countPoints(alone), 8);
