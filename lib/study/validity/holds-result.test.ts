@@ -139,7 +139,8 @@ test("the chart shows the error in percent, and the wider of the two tolerances"
         chart,
         String(chart.data.find(({ name }) => name?.startsWith(start) && name.includes("·"))?.name),
       )[0].y;
-    assertClose(["error", "+", "−"].flatMap(drawn), [5, -25, band, band, -band, -band]);
+    const lines = ["error · simulated", "error · model", "+", "−"];
+    assertClose(lines.flatMap(drawn), [5, -25, 0, 0, band, band, -band, -band]);
     assert.match(JSON.stringify(chart), /holds up to/);
   }
   assert.throws(() => along("!").plot(), /no point has both/);

@@ -240,7 +240,7 @@ export class ValidityResult extends SearchResult implements Result<ValidityRow> 
       y: { name: "error [%]" },
       level: Number(digits(100 * this.level)),
       series: [
-        { series: "error", simulated },
+        { series: "error", simulated, model: band(0) },
         { series: `+${this.within}`, model: band(1) },
         { series: `−${this.within}`, model: band(-1) },
       ],
