@@ -18,6 +18,13 @@ export function noteFile(numbers: object, path: string, guessed: readonly string
   );
 }
 
+/** Attaches the notes of a stored result to its rows again. */
+export function restoreNotes(rows: Rows, stored: readonly string[]): void {
+  const inSpecs = networkNotes(rows);
+  const others = stored.filter((note) => !inSpecs.includes(note));
+  for (const { system } of rows) notes.set(system, others);
+}
+
 /** Returns the notes attached to an object, each prefixed with its file's path. */
 export const fileNotes = (numbers: object): readonly string[] => notes.get(numbers) ?? [];
 

@@ -1,4 +1,5 @@
 /** Builds the network, CPUs, and disks of a simulation from settings. */
+import { toDistribution } from "../core/distributions.ts";
 import { refuseUnknown, show, UsageError, unknownName } from "../core/errors.ts";
 import { LIMITS } from "../core/limits.ts";
 import { namesIn } from "../core/settings/names-in.ts";
@@ -10,6 +11,7 @@ import { stallsOf } from "../core/spec/stall-input.ts";
 import type { CpuSpec, DiskSpec, NetworkSpec } from "../core/spec/system.ts";
 import { connectionSettings } from "../core/spec/tcp.ts";
 import { parseQuantity } from "../core/units.ts";
+import { noteFile } from "../input/file-notes.ts";
 import { CLUSTER_WIDE_CPU, type MachinesGiven } from "../protocols/node-machines.ts";
 import { measuredStalls, rttNetwork } from "./files.ts";
 import { isFile, type SettingReader } from "./setting-reader.ts";
@@ -138,7 +140,9 @@ function readStalls(reader: SettingReader): Pick<CpuOptions, "stalls"> {
   if (!isFile(text)) return { stalls: stallsOf(`${reader.where}: stalls`, text) };
   const { notes, ...stalls } = measuredStalls(text);
   reader.notes.push(...notes.map((note) => `stalls: ${note}`));
-  return { stalls };
+  const lasts = toDistribution(`${reader.where}: stalls`, stalls.lasts);
+  noteFile(lasts.spec, text, notes);
+  return { stalls: { ...stalls, lasts } };
 }
 
 /** Reads the optional CPU costs and delays. Omits those that are not set. */

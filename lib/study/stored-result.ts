@@ -11,6 +11,7 @@ import { readFormat } from "../core/file-format.ts";
 import { jsonLines } from "../core/json-lines.ts";
 import { missingField, readShape } from "../core/json-shape.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
+import { restoreNotes } from "../input/file-notes.ts";
 import { kindOfFile } from "../input/file-text.ts";
 import type { Tolerance } from "../statistics/verdict.ts";
 import type { ComparableModel } from "./comparison/comparison.ts";
@@ -91,7 +92,7 @@ export function readStoredResult(path: string): StudyResult {
     );
   const folder = dirname(path);
   checkColumns(join(folder, "columns.json"));
-  const { workers, started, ended } = provenanceOf(folder);
+  const { workers, started, ended, notes } = provenanceOf(folder);
   const measures = stored.settings.measures.map((text) => readMetric(path, text));
   // Files from earlier versions lack the diagnosis fields.
   const rows = stored.rows.map((row) => ({
@@ -100,6 +101,7 @@ export function readStoredResult(path: string): StudyResult {
     bottleneck: row.bottleneck ?? null,
     unfinished: row.unfinished ?? {},
   }));
+  restoreNotes(rows, notes);
   const facts = {
     complete: stored.complete,
     points: stored.points,
@@ -171,6 +173,7 @@ function provenanceOf(folder: string): {
   readonly workers: number;
   readonly started: string;
   readonly ended: string;
+  readonly notes: readonly string[];
 } {
   const stored = readOptionalJson(join(folder, "provenance.json")) as
     | Partial<Record<string, unknown>>
@@ -180,6 +183,7 @@ function provenanceOf(folder: string): {
     workers: Number(stored?.["workers"] ?? 1),
     started: time(stored?.["started"]),
     ended: time(stored?.["ended"]),
+    notes: [stored?.["notes"] ?? []].flat().map(String),
   };
 }
 
