@@ -37,40 +37,47 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "’": "'",
   "\u00a0": "~",
   "⁻": "$^{-}$",
-  "⁰": "$^{0}$",
-  "¹": "$^{1}$",
-  "²": "$^{2}$",
-  "³": "$^{3}$",
-  "⁴": "$^{4}$",
-  "⁵": "$^{5}$",
-  "⁶": "$^{6}$",
-  "⁷": "$^{7}$",
-  "⁸": "$^{8}$",
-  "⁹": "$^{9}$",
-  µ: "$\\mu$",
-  α: "$\\alpha$",
-  β: "$\\beta$",
-  γ: "$\\gamma$",
-  δ: "$\\delta$",
-  ε: "$\\varepsilon$",
-  θ: "$\\theta$",
-  λ: "$\\lambda$",
-  μ: "$\\mu$",
-  π: "$\\pi$",
-  ρ: "$\\rho$",
-  σ: "$\\sigma$",
-  τ: "$\\tau$",
-  φ: "$\\varphi$",
-  ω: "$\\omega$",
-  Δ: "$\\Delta$",
-  Σ: "$\\Sigma$",
-  Ω: "$\\Omega$",
+  "←": "$\\leftarrow$",
+  "↔": "$\\leftrightarrow$",
+  "∆": "$\\Delta$",
+  "∑": "$\\Sigma$",
 };
+
+/** The Greek alphabet in the order of Unicode, which has the final sigma before the usual one. */
+const GREEK =
+  "alpha beta gamma delta epsilon zeta eta theta iota kappa lambda mu nu xi omicron pi rho varsigma sigma tau upsilon phi chi psi omega".split(
+    " ",
+  );
+
+/** Greek letters that LaTeX has no command for, or whose usual shape has another command. */
+const GREEK_FORMS: Readonly<Record<string, string>> = {
+  ...Object.fromEntries([..."ΑΒΕΖΗΙΚΜΝΟΡΤΧο"].map((letter, i) => [letter, "ABEZHIKMNOPTXo"[i]])),
+  ε: "$\\varepsilon$",
+  φ: "$\\varphi$",
+};
+
+/** Returns the name of a Greek letter, such as `eta` or `Delta`, or undefined for any other character. */
+export function greekName(sign: string): string | undefined {
+  // Normalizing turns variants, such as the micro sign, into plain letters.
+  const letter = sign.normalize("NFKC");
+  const name = GREEK[letter.toLowerCase().charCodeAt(0) - "α".charCodeAt(0)];
+  return letter === letter.toLowerCase() ? name : name?.replace(/^./, (first) => first.toUpperCase());
+}
+
+function escaped(sign: string): string {
+  const known = ESCAPES[sign] ?? GREEK_FORMS[sign];
+  if (known !== undefined || sign <= "~") return known ?? sign;
+  if (/[⁰¹²³⁴-⁹]/.test(sign)) return `$^{${sign.normalize("NFKC")}}$`;
+  if (/[₀-₉]/.test(sign)) return `$_{${sign.normalize("NFKC")}}$`;
+  const name = greekName(sign);
+  return name === undefined ? sign : `$\\${name}$`;
+}
 
 /** Escapes a string for LaTeX, and typesets the hyphen of a negative number as a minus sign. */
 export function latexText(text: string): string {
   return text
-    .replace(/[\s\S]/gu, (sign) => (Object.hasOwn(ESCAPES, sign) ? ESCAPES[sign] : sign))
+    .normalize("NFC")
+    .replace(/[\s\S]/gu, escaped)
     .replace(/\s+/g, " ")
     .replace(/(?<![\w)}.])-(?=\d)/g, "$-$");
 }

@@ -3,7 +3,7 @@
  * that estimate with its confidence interval.
  */
 
-import { latexText } from "../../core/latex-text.ts";
+import { greekName, latexText } from "../../core/latex-text.ts";
 import type { Dimension } from "../../core/units.ts";
 import {
   isCountedShare,
@@ -29,17 +29,42 @@ const MACRO = `\\providecommand{\\result}[2]{%
   \\ifcsname result:#1:#2\\endcsname\\mbox{\\csname result:#1:#2\\endcsname}%
   \\else\\textbf{??}\\GenericWarning{}{no result #2 at #1}\\fi}`;
 
-/** Drops the characters that cannot appear in a macro's argument. */
-const argument = (text: string): string => text.replace(/[\\%#{}~]/g, "");
+/** The characters that cannot appear in a macro's argument, with the words that replace them. */
+const RESERVED: Readonly<Record<string, string>> = {
+  "%": "percent",
+  "#": "hash",
+  "~": "tilde",
+  "\\": "backslash",
+  "{": "(",
+  "}": ")",
+};
+
+const spelledOut = (text: string): string =>
+  text
+    .replace(/\s+/g, " ")
+    .replace(/[%#~\\{}]|[^ -~]/gu, (sign) => RESERVED[sign] ?? greekName(sign) ?? sign);
+
+const shortened = (text: string): string => text.replace(/\s+/g, " ").replace(/[%#~\\{}]/g, "");
 
 /**
- * Formats a point as a macro argument in SI units, such as `rate=5000, nodes=3`. If a value has rounding
- * noise, as `us(10)` does, the second argument has the value as the user would write it.
+ * Returns a function that lists the macro arguments for one of `texts`. The first spells out reserved characters
+ * and Greek letters. The second drops the reserved characters, unless another text would get the same argument.
  */
-function pointArguments(point: PointShape): string[] {
+function argumentsAmong(texts: readonly string[]): (text: string) => string[] {
+  const uses = new Map<string, number>();
+  const formsOf = (text: string): string[] => [...new Set([spelledOut(text), shortened(text)])];
+  for (const form of [...new Set(texts)].flatMap(formsOf)) uses.set(form, (uses.get(form) ?? 0) + 1);
+  return (text) => formsOf(text).filter((form, i) => i === 0 || uses.get(form) === 1);
+}
+
+/**
+ * Formats a point in SI units, such as `rate=5000, nodes=3`. If a value has rounding noise, as `us(10)` does,
+ * the second text has the value as the user would write it.
+ */
+function pointTexts(point: PointShape): string[] {
   const text = (shown: (value: number) => number): string =>
     Object.entries(point)
-      .map(([name, value]) => `${name}=${argument(String(typeof value === "number" ? shown(value) : value))}`)
+      .map(([name, value]) => `${name}=${typeof value === "number" ? shown(value) : value}`)
       .join(", ");
   return [...new Set([text((value) => value), text((value) => Number(value.toPrecision(15)))])];
 }
@@ -83,7 +108,7 @@ function numbersOf(
   const add = (name: string, value: PrintValue): void => {
     const measure = metricIn(name);
     numbers.push([
-      argument(name),
+      name,
       numberText(value, metricInfo(measure, protocols).dimension, isCountedShare(measure, protocols)),
     ]);
   };
@@ -117,16 +142,16 @@ function numbersOf(
 export function* latexNumbers(result: ResultData): Generator<string> {
   const protocols = protocolsOf(result.rows);
   yield `${MACRO}\n`;
-  for (const line of linesOf(result)) {
+  const lines = linesOf(result);
+  const pointArguments = argumentsAmong(lines.flatMap(({ point }) => pointTexts(point)));
+  for (const line of lines) {
     const missing = line.row ? missingLatencies(line.row, result.facts.settings.quantiles) : [];
     const numbers = [...numbersOf(line, protocols), ...missing];
-    for (const point of pointArguments(line.point)) {
-      yield numbers
-        .map(
-          ([name, text]) =>
-            `\\expandafter\\def\\csname result:${point}:${argument(name)}\\endcsname{${text}}\n`,
-        )
+    const nameArguments = argumentsAmong(numbers.map(([name]) => name));
+    const named = numbers.flatMap(([name, text]) => nameArguments(name).map((key) => [key, text]));
+    for (const point of pointTexts(line.point).flatMap(pointArguments))
+      yield named
+        .map(([name, text]) => `\\expandafter\\def\\csname result:${point}:${name}\\endcsname{${text}}\n`)
         .join("");
-    }
   }
 }
