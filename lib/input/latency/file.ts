@@ -6,7 +6,6 @@ import { noteFile } from "../file-notes.ts";
 import { readFileText, withChoice } from "../file-text.ts";
 import { unitNamed } from "../tables/column-names.ts";
 import { sheetIn } from "../tables/json-sheet.ts";
-import type { Sheet } from "../tables/sheet.ts";
 import { openText } from "../text-source.ts";
 import { toolOutput } from "./formats.ts";
 import { chosenMeasurement, type ToolOutput } from "./output.ts";
@@ -56,20 +55,14 @@ function read(path: string, options: LatencyOptions): ParsedLatency {
   const output = toolOutput(file, source.start, unit);
   if (output === undefined) {
     const sheet = sheetIn(source);
-    const quantiles = quantileTable(sheet, unit);
-    return quantiles === undefined || isColumn(sheet, quantiles, chosen.column)
+    const quantiles = quantileTable(sheet, unit, chosen.column, source.isWhole);
+    return quantiles === undefined
       ? latencyTable(sheet, chosen.column, unit)
       : fromOutput(file, quantiles, chosen.column);
   }
   const whole = source.isWhole ? output : toolOutput(file, readFileText(file), unit);
   return fromOutput(file, whole ?? output, chosen.column);
 }
-
-/** Returns true if `name` refers to a column of a quantile table and not to one of its rows. */
-const isColumn = ({ rows }: Sheet, { measurements }: ToolOutput, name: string | undefined): boolean =>
-  name !== undefined &&
-  !measurements.some((row) => row.name === name) &&
-  rows.slice(0, 20).some(({ cells }) => cells.includes(name));
 
 function fromOutput(path: string, output: ToolOutput, wanted: string | undefined): ParsedLatency {
   const {

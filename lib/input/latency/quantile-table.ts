@@ -1,7 +1,9 @@
 /** Reads tables of quantiles, with either one row per quantile or one column per quantile. */
-import { timeColumns, unitIn, unitStated, wordsOf } from "../tables/column-names.ts";
+import { DataError, show } from "../../core/errors.ts";
+import { bareName, timeColumns, unitIn, wordsOf } from "../tables/column-names.ts";
 import { isGap, Numerals, numberAndUnit } from "../tables/numerals.ts";
-import type { Sheet, SheetRow } from "../tables/sheet.ts";
+import { cellsText, type Sheet, type SheetRow } from "../tables/sheet.ts";
+import { unitStated } from "../tables/stated-units.ts";
 import { type Measurement, numbered, type Recorded, type ToolOutput } from "./output.ts";
 import { type Entry, nameOfStatistic, statisticsOf, summaryOf } from "./statistics-by-name.ts";
 
@@ -18,11 +20,30 @@ interface StatisticCell {
   readonly column: number;
   /** The column's name, which may include the unit. */
   readonly title: string;
+  /** The unit that a comment states for this cell, as units per second. */
+  readonly unit: number | undefined;
 }
 
-/** Parses a table of quantiles. Returns undefined for any other table. */
-export function quantileTable(sheet: Sheet, unit: number | undefined): ToolOutput | undefined {
-  const found = inColumns(sheet) ?? inRows(sheet);
+/**
+ * Parses a table of quantiles. Returns undefined for any other table.
+ *
+ * @param wanted the name of a measurement or a column
+ * @param isWhole whether `sheet.rows` has all rows. A longer list of quantiles is left to the reader of CDFs.
+ */
+export function quantileTable(
+  sheet: Sheet,
+  unit: number | undefined,
+  wanted: string | undefined,
+  isWhole: boolean,
+): ToolOutput | undefined {
+  const byColumn = inColumns(sheet);
+  // A column of such a table, as in `FILE#p99`, is a list of samples.
+  const isColumn =
+    wanted !== undefined &&
+    !byColumn?.some(({ name }) => name === wanted) &&
+    sheet.rows.slice(0, SAMPLE).some(({ cells }) => cells.includes(wanted));
+  if (byColumn === undefined ? !isWhole : isColumn) return undefined;
+  const found = byColumn ?? inRows(sheet, wanted);
   if (found === undefined) return undefined;
   const names = numbered(found.map(({ name }) => name));
   const usual = names[found.findIndex(({ isOverall }) => isOverall)];
@@ -30,7 +51,7 @@ export function quantileTable(sheet: Sheet, unit: number | undefined): ToolOutpu
     tool: "a table of quantiles",
     kind: "row",
     measurements: found.map(
-      ({ stated }, i): Measurement => ({ name: names[i], read: () => read(sheet, stated, unit) }),
+      (one, i): Measurement => ({ name: names[i], read: () => read(sheet, one, unit) }),
     ),
     ...(usual === undefined ? {} : { usual }),
   };
@@ -40,6 +61,7 @@ interface Found {
   readonly name: string;
   readonly isOverall: boolean;
   readonly stated: readonly StatisticCell[];
+  readonly notes?: readonly string[];
 }
 
 /** Reads a table such as `op,mean,p50,p99`. Each row is one measurement, named by its text cells. */
@@ -55,6 +77,7 @@ function inColumns(sheet: Sheet): Found[] | undefined {
   const names = sheet.rows[top].cells;
   const statistics = statisticsOf(names, false);
   const columns = names.flatMap((_, i) => (statistics[i] === undefined ? [] : [i]));
+  const units = names.map((_, column) => unitStated(sheet.comments, names, column));
   const rows = [...sheet.rows.slice(top + 1), ...sheet.totals].filter(({ cells }) => cells.length > 1);
   const textsOf = ({ cells }: SheetRow): string =>
     cells.filter((cell, i) => !columns.includes(i) && /\p{L}/u.test(cell)).join(" ");
@@ -68,56 +91,120 @@ function inColumns(sheet: Sheet): Found[] | undefined {
           row,
           column,
           title: names[column],
+          unit: units[column],
         })),
       }));
 }
 
-/** Reads a table with one row per quantile, such as `p99,3.4`, or `99,3.4` under a `percentile` header. */
-function inRows(sheet: Sheet): Found[] | undefined {
-  const rows = sheet.rows.filter(({ cells }) => cells.length > 1);
-  const isPercentile = (name: string): boolean => /^(?:percentile|quantile|percentage)\D*$/i.test(name);
-  const top = rows.slice(0, SAMPLE).findIndex(({ cells }) => cells.some(isPercentile));
-  const column = Math.max(0, (rows[top]?.cells ?? []).findIndex(isPercentile));
-  // Without a `percentile` column, the first row may be either data or a header.
-  for (const start of top < 0 ? [0, 1] : [top + 1]) {
-    const below = rows.slice(start);
-    const isBare = top >= 0 ? true : start > 0 ? false : undefined;
-    const statistics = statisticsOf(
-      below.map(({ cells }) => cells[column]),
-      isBare,
-    );
-    if (statistics.includes(undefined) || statistics.filter((one) => typeof one === "number").length < 2)
-      continue;
-    const header = start === 0 ? [] : rows[start - 1].cells;
-    const others = header.map((name, i) => (i === column ? "" : name));
-    const [time] = header.length > 2 ? timeColumns(others) : [1 - column];
-    if (time === undefined) return undefined;
-    const stated = below.map((row, i) => ({
-      name: nameOfStatistic(statistics[i] ?? "count"),
-      row,
-      column: time,
-      title: `${header[time] ?? ""} ${row.cells[column]}`,
-    }));
-    return [{ name: "", isOverall: false, stated }];
-  }
-  return undefined;
+/** The rows of a table with one row per quantile, and the column of their labels. */
+interface Labeled {
+  readonly header: readonly string[];
+  readonly rows: readonly SheetRow[];
+  readonly column: number;
+  readonly isBare: boolean | undefined;
 }
 
-function read(sheet: Sheet, stated: readonly StatisticCell[], given: number | undefined): Recorded {
+const statisticsIn = ({ rows, column, isBare }: Labeled): ReturnType<typeof statisticsOf> =>
+  statisticsOf(
+    rows.map(({ cells }) => cells[column] ?? ""),
+    isBare,
+  );
+
+/** Returns true if most labels name statistics, and at least two of them name quantiles. */
+function hasQuantiles(labeled: Labeled): boolean {
+  const known = statisticsIn(labeled).filter((one) => one !== undefined);
+  return known.length > labeled.rows.length / 2 && known.filter((one) => typeof one === "number").length > 1;
+}
+
+/** Finds the column of labels, such as `p99`, or `99` under a `percentile` header. */
+function labeledRows({ path, rows: all }: Sheet): Labeled | undefined {
+  const rows = all.filter(({ cells }) => cells.length > 1);
+  const isPercentile = (name: string): boolean => /^(?:percentile|quantile|percentage)\D*$/i.test(name);
+  const top = rows.slice(0, SAMPLE).findIndex(({ cells }) => cells.some(isPercentile));
+  if (top >= 0) {
+    const header = rows[top].cells;
+    const labeled = {
+      header,
+      rows: rows.slice(top + 1),
+      column: header.findIndex(isPercentile),
+      isBare: true,
+    };
+    if (hasQuantiles(labeled)) return labeled;
+    const odd = labeled.rows[statisticsIn(labeled).indexOf(undefined)];
+    if (odd === undefined || !/^(?:percentile|quantile)s?$/i.test(header[labeled.column])) return undefined;
+    throw new DataError(
+      `${path}:${odd.line}: column ${show(header[labeled.column])} must hold percentiles such as 99 or p99, got ${show(odd.cells[labeled.column] ?? "")}`,
+    );
+  }
+  // Without a `percentile` column, the first row may be either data or a header.
+  const header = rows[0]?.cells ?? [];
+  const bare = { header: [], rows, column: 0, isBare: undefined };
+  if (hasQuantiles(bare) && !statisticsIn(bare).includes(undefined)) return bare;
+  // Beyond the first column, a percentage is more often a utilization than a label.
+  const isLabel = (column: number): boolean => /\p{L}/u.test(rows[1]?.cells[column] ?? "");
+  return header
+    .map((_, column) => ({ header, rows: rows.slice(1), column, isBare: false }))
+    .find((labeled) => (labeled.column === 0 || isLabel(labeled.column)) && hasQuantiles(labeled));
+}
+
+/** Returns the column of latencies: the wanted one, the one with a latency's name, or the only one with numbers. */
+function timeColumn(path: string, { header, rows, column }: Labeled, wanted: string | undefined): number {
+  if (header.length <= 2) return 1 - column;
+  const others = header.map((name, i) => (i === column ? "" : name));
+  const numbers = [...others.keys()].filter((i) => i !== column && /^[\d.]/.test(rows[0].cells[i] ?? ""));
+  const chosen = numbers.find((i) => [header[i], bareName(header[i])].some((name) => name === wanted));
+  const likely = timeColumns(others);
+  const candidates = chosen !== undefined ? [chosen] : likely.length > 0 ? likely : numbers;
+  if (candidates.length === 1) return candidates[0];
+  throw new DataError(
+    `${path}: one column must be chosen for the latency (FILE#COLUMN), got ${cellsText(candidates.map((i) => header[i]))}`,
+  );
+}
+
+/** Reads a table with one row per quantile. If quantiles repeat, the other columns name the measurements. */
+function inRows(sheet: Sheet, wanted: string | undefined): Found[] | undefined {
+  const labeled = labeledRows(sheet);
+  if (labeled === undefined) return undefined;
+  const { header, rows, column } = labeled;
+  const time = timeColumn(sheet.path, labeled, wanted);
+  const statistics = statisticsIn(labeled);
+  const countIn = (i: number): number => new Set(rows.map(({ cells }) => cells[i])).size;
+  const isKey = (i: number): boolean => i !== column && i !== time && countIn(i) <= rows.length / 2;
+  const keys = countIn(column) < 0.75 * rows.length ? [...header.keys()].filter(isKey) : [];
+  const unit = unitStated(sheet.comments, header, time);
+  const unknown = rows.filter((_, i) => statistics[i] === undefined).map(({ cells }) => cells[column]);
+  const notes = unknown.length === 0 ? [] : [`rows left out: ${cellsText([...new Set(unknown)])}`];
+  const isChosen = [header[time], bareName(header[time] ?? ""), `${time + 1}`].some(
+    (name) => name === wanted,
+  );
+  const groups = new Map<string, StatisticCell[]>();
+  for (const [i, row] of rows.entries()) {
+    const statistic = statistics[i];
+    if (statistic === undefined) continue;
+    const name = keys.map((key) => row.cells[key]).join(" ") || (isChosen ? (wanted ?? "") : "");
+    const title = `${header[time] ?? ""} ${row.cells[column]}`;
+    const stated = groups.get(name) ?? [];
+    stated.push({ name: nameOfStatistic(statistic), row, column: time, title, unit });
+    groups.set(name, stated);
+  }
+  return [...groups].map(([name, stated]) => ({ name, isOverall: OVERALL.test(name), stated, notes }));
+}
+
+function read(sheet: Sheet, { stated, notes: left = [] }: Found, given: number | undefined): Recorded {
   const numerals = new Numerals(sheet);
   const measured = stated.filter(({ row, column }) => !isGap(row.cells[column] ?? ""));
   for (const { row, column, title } of measured)
     numerals.see(numberAndUnit(row.cells[column])[0], row.line, title);
   let isGuessed = false;
-  const entries = measured.map(({ name, row, column, title }): Entry => {
+  const entries = measured.map(({ name, row, column, title, unit: inComment }): Entry => {
     const [number, own] = numberAndUnit(row.cells[column]);
     const value = numerals.read(number) ?? Number.NaN;
     if (name === "count") return [name, value];
-    const unit = given ?? unitIn([own]) ?? unitIn(wordsOf(title)) ?? unitStated(sheet.comments);
+    const unit = given ?? unitIn([own]) ?? unitIn(wordsOf(title)) ?? inComment;
     isGuessed ||= unit === undefined;
     return [name, value / (unit ?? 1000)];
   });
   const summary = summaryOf(entries);
-  const notes = isGuessed ? ["times in ms"] : [];
+  const notes = [...left, ...(isGuessed ? ["times in ms"] : [])];
   return summary === undefined ? { notes } : { summary, notes };
 }

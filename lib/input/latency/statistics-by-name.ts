@@ -46,6 +46,10 @@ const EXTREMES: Readonly<Record<number, Statistic>> = { 0: "least", 1: "most" };
 /** Matches quantile names with a prefix, such as `p99`, `TP99`, `q0.99`, and `perc_99`. */
 const QUANTILE = /^(?:p|q|tp|pc|pct|perc|percentile|quantile)[ _(]*(\d+(?:[._]\d+)?)\)?%?$/;
 
+/** Matches a number with an optional suffix, such as `99th`, `99% tile`, `99th %ile`, and `99 pct`. */
+const SUFFIXED =
+  /^(\d+(?:\.\d+)?)([ _]?(?:st|nd|rd|th)?[ _]?%?[ _]?(?:t?ile|percentile|percent|perc|pctl?|quantile|p)?)$/;
+
 /**
  * Returns the statistic that a name denotes. A quantile is returned as its probability, such as 0.99.
  *
@@ -60,8 +64,8 @@ export function statisticOf(name: string, bare = false): Statistic | number | un
     .replace(/\. |-/g, " ")
     .trim();
   if (Object.hasOwn(WORDS, plain)) return WORDS[plain];
-  const after = /^(\d+(?:\.\d+)?) ?(st|nd|rd|th|%)?(?:ile)?\s*(percentile|quantile)?$/.exec(plain);
-  const isNamed = bare || after?.[2] !== undefined || after?.[3] !== undefined;
+  const after = SUFFIXED.exec(plain);
+  const isNamed = bare || Boolean(after?.[2]);
   const digits = QUANTILE.exec(plain)?.[1] ?? (isNamed ? after?.[1] : undefined);
   if (digits === undefined) return undefined;
   // p999 means 99.9%.

@@ -1,4 +1,4 @@
-/** Reads latencies from a table that has either one row per sample or one row per value with a count. */
+/** Reads latencies from a table that has one row per sample, or one row per value with a count or a probability. */
 import { type Distribution, empirical } from "../../core/distributions.ts";
 import { DataError, show } from "../../core/errors.ts";
 import { type Failures, failedRowTest } from "../benchmarks/failed-requests.ts";
@@ -17,6 +17,8 @@ import {
 import { isGap, numberIn } from "../tables/numerals.ts";
 import { type ChosenRows, rowsNamed, singleSeries } from "../tables/row-groups.ts";
 import type { Sheet, SheetRow } from "../tables/sheet.ts";
+import { isRanked, type ProbabilityColumns, probabilityColumns, readCdf, summaryOfCdf } from "./cdf-table.ts";
+import { fromSummary } from "./summary.ts";
 
 /** Latencies read from a file. */
 export interface MeasuredLatency {
@@ -59,25 +61,30 @@ export function latencyTable(
   const { table, notes }: ChosenRows =
     chosen ?? (isColumn ? { table: whole, notes: [] } : singleSeries(whole));
   const tool = toolTable(table.names);
-  const column = isColumn ? columnNamed(table, wanted) : latencyColumn(table, tool?.latency[0]);
+  const named = isColumn ? columnNamed(table, wanted) : undefined;
+  const isPlain = tool !== undefined || isHistogram(table, named);
+  const cdf = isPlain ? undefined : probabilityColumns(table, named);
+  const column = cdf?.latency ?? named ?? latencyColumn(table, tool?.latency[0]);
   const name = nameOf(table, column);
   const known = tool?.latency[0] === name ? tool.latency[1] : undefined;
   if (given === undefined && SCALED_UNIT.test(name))
     throw new DataError(
       `${sheet.path}:${table.line}: unit of column ${show(name)} must be s, ms, us or ns; convert the numbers`,
     );
-  const stated = given ?? unitIn(wordsOf(name)) ?? table.unit ?? known;
+  const stated = given ?? unitIn(wordsOf(name)) ?? table.unitOf(column) ?? known;
   const numbers = new NumberColumn(table, column);
-  const counts = countColumn(table, column);
+  const counts = cdf === undefined ? countColumn(table, column) : undefined;
   const unit = numbers.inSeconds ? 1 : (stated ?? MS);
   const sample = counts === undefined ? new Sample() : new Histogram(table, counts);
   const hasFailed = counts === undefined ? failedRowTest(table) : undefined;
   let failed = 0;
-  numbers.forEach((value, row) => {
-    sample.add(value / unit, row);
-    if (hasFailed?.(row.cells)) failed++;
-  });
-  const { distribution, count } = sample;
+  const described = cdf === undefined ? undefined : fromProbabilities(table, cdf, numbers, unit);
+  if (described === undefined)
+    numbers.forEach((value, row) => {
+      sample.add(value / unit, row);
+      if (hasFailed?.(row.cells)) failed++;
+    });
+  const { distribution, count, notes: ownNotes } = described ?? sample;
   const isGuessed = !numbers.inSeconds && stated === undefined;
   if (isGuessed && distribution.quantile(0.5) > MAX_PLAUSIBLE_MEDIAN)
     throw new DataError(
@@ -86,15 +93,49 @@ export function latencyTable(
   return {
     distribution,
     count,
-    failures: { failed, total: count },
+    failures: count === null ? undefined : { failed, total: count },
     notes: [
       ...(table.width === 1 ? [] : [`column ${show(name)}`]),
       ...notes,
       ...numbers.notes,
       ...(isGuessed ? ["times in ms"] : []),
-      ...sample.notes,
+      ...ownNotes,
     ],
   };
+}
+
+/** A CDF with more rows than this is fine enough to need no interpolation. */
+const MAX_INTERPOLATED_ROWS = 2000;
+
+/** Builds the distribution that a column of probabilities describes. Returns undefined if each row is a sample. */
+function fromProbabilities(
+  table: NumberTable,
+  columns: ProbabilityColumns,
+  numbers: NumberColumn,
+  unit: number,
+): MeasuredLatency | undefined {
+  const cdf = readCdf(table, columns, numbers);
+  if (isRanked(cdf)) return undefined;
+  const { probabilities } = cdf;
+  const times = cdf.times.map((time) => time / unit);
+  const note = `probabilities from column ${show(nameOf(table, columns.probability))}`;
+  if (columns.isCumulative && times.length <= MAX_INTERPOLATED_ROWS) {
+    const distribution = fromSummary(summaryOfCdf({ times, probabilities }));
+    if (distribution !== undefined) return { distribution, count: null, notes: [`interpolated ${note}`] };
+  }
+  const weights = new Map<number, number>();
+  for (const [i, time] of times.entries()) {
+    const weight = (i === times.length - 1 ? 1 : probabilities[i]) - (probabilities[i - 1] ?? 0);
+    if (weight > 0) weights.set(rounded(time), (weights.get(rounded(time)) ?? 0) + weight);
+  }
+  const distribution = empirical({ values: [...weights.keys()], weights: [...weights.values()] });
+  return { distribution, count: null, notes: [note] };
+}
+
+/** Returns true if a table has counts beside its latencies. They are more exact than a CDF of the same rows. */
+function isHistogram(table: NumberTable, named: number | undefined): boolean {
+  const [column, other] = named === undefined ? timeColumns(table.names) : [named];
+  return column !== undefined && other === undefined && countColumn(table, column) !== undefined;
 }
 
 /**
@@ -135,6 +176,7 @@ function countColumn(table: NumberTable, values: number): number | undefined {
  */
 const MAX_EXACT_VALUES = 10_000;
 const DIGITS = 4;
+const rounded = (value: number): number => Number(value.toPrecision(DIGITS));
 
 /**
  * Accumulates latency samples. If there are many, they are rounded and stored as values with counts, to keep
@@ -155,8 +197,8 @@ class Sample {
   }
 
   private addRounded(value: number): void {
-    const rounded = Number(value.toPrecision(DIGITS));
-    this.counts.set(rounded, (this.counts.get(rounded) ?? 0) + 1);
+    const key = rounded(value);
+    this.counts.set(key, (this.counts.get(key) ?? 0) + 1);
   }
 
   get distribution(): Distribution {

@@ -143,7 +143,8 @@ function traceIn(table: NumberTable, named: number | undefined, givenUnit: numbe
   const column = named ?? known ?? (table.width === 1 ? 0 : likely.length === 1 ? likely[0] : -1);
   if (column < 0) throw chooseColumn(table, "the latency", likely);
   const { values, rows, inSeconds, notes } = numbersIn(table, column);
-  const stated = givenUnit ?? unitIn(wordsOf(nameOf(table, column))) ?? table.unit ?? tool?.latency[1];
+  const stated =
+    givenUnit ?? unitIn(wordsOf(nameOf(table, column))) ?? table.unitOf(column) ?? tool?.latency[1];
   const latencies = values.map((value) => value / (inSeconds ? 1 : (stated ?? 1e3)));
   const read = [...notes, ...(inSeconds || stated !== undefined ? [] : ["latencies in ms"])];
   const withWord = (words: readonly string[]): number =>

@@ -263,7 +263,7 @@ function numbersOf(table: NumberTable, column: number, given: number | undefined
   });
   const notes = [...numbers.notes, ...(isGaps ? ["values read as inter-arrival times"] : [])];
   if (numbers.inSeconds) return { times: values, notes };
-  const stated = given ?? unitIn(wordsOf(nameOf(table, column))) ?? table.unit;
+  const stated = given ?? unitIn(wordsOf(nameOf(table, column))) ?? table.unitOf(column, "instant");
   if (stated === undefined && !isGaps) {
     if (isMooncake(table.names))
       return {

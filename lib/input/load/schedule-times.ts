@@ -117,7 +117,8 @@ export function timesOf(
     const numerals = new Numerals(table.sheet);
     for (const [i, text] of texts.entries()) numerals.see(numberAndUnit(text)[0], rows[i].line, name);
     const stated = (parts.length === 1 ? unit : undefined) ?? unitOfName(name);
-    const titled = table.unit === undefined ? undefined : 1 / table.unit;
+    const perSecond = table.unitOf(column, "instant");
+    const titled = perSecond === undefined ? undefined : 1 / perSecond;
     return readNumbers({ texts, error }, numerals, stated ?? titled, /dat[eu]/i.test(name));
   });
   return {

@@ -1,6 +1,7 @@
 /** Types and helpers shared by the parsers of round-trip time tables. */
-import { unitStated, wordsOf } from "../tables/column-names.ts";
+import { wordsOf } from "../tables/column-names.ts";
 import { type Sheet, type SheetRow, tooWide } from "../tables/sheet.ts";
+import { unitStated } from "../tables/stated-units.ts";
 
 /** A cell that holds a measurement from one site to another. */
 export interface Entry {
@@ -63,4 +64,10 @@ export const waysIn = (texts: readonly string[]): Pick<Layout, "ways"> =>
 /** Throws a `DataError` if a row has more cells than the header. */
 export function checkWidth(path: string, row: SheetRow, width: number): void {
   if (row.cells.length > width) throw tooWide(path, row, width);
+}
+
+/** Returns true if at least half of the values in one column also occur in another, as the ends of links do. */
+export function sharesSites(rows: readonly SheetRow[], from: number, to: number): boolean {
+  const [starts, ends] = [from, to].map((column) => new Set(rows.map(({ cells }) => cells[column] ?? "")));
+  return [...starts].filter((site) => site !== "" && ends.has(site)).length >= starts.size / 2;
 }

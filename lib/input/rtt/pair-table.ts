@@ -14,6 +14,7 @@ import {
   type Layout,
   NAME_SEARCH_COLUMNS,
   type RowChoice,
+  sharesSites,
   unitAbove,
   waysIn,
 } from "./layout.ts";
@@ -21,16 +22,25 @@ import {
 /**
  * Finds the first header that has source, destination, and time columns, and reads the rows below it. Returns
  * undefined if there is no such header.
+ *
+ * @param endsOf finds the source and destination columns. By default, they are found by name.
  */
-export function pairTable(where: string, sheet: Sheet, choice: RowChoice): Layout | undefined {
+export function pairTable(
+  where: string,
+  sheet: Sheet,
+  choice: RowChoice,
+  endsOf: (names: readonly string[], below: readonly SheetRow[]) => readonly Pair[] = endColumns,
+): Layout | undefined {
   const { path, rows } = sheet;
   for (const [i, header] of rows.slice(0, HEADER_SEARCH_ROWS).entries()) {
-    const pairs = isMatrixHeader(header, rows.slice(i + 1)) ? [] : endColumns(header.cells);
+    const below = rows.slice(i + 1);
+    const pairs = isMatrixHeader(header, below) ? [] : endsOf(header.cells, below);
     if (pairs.length === 0 || (choice.region !== undefined && regionColumn(header) < 0)) continue;
-    const ends = pairs.length === 1 ? pairs[0] : pairWith(pairs, rows.slice(i + 1), choice.place);
+    const ends = pairs.length === 1 ? pairs[0] : pairWith(pairs, below, choice.place);
     const others = header.cells.map((name, column) => (ends.includes(column) ? "" : name));
     const times = timeColumns(others);
-    if (times.length === 0) continue;
+    // A cell such as `183 ms` is a measurement, not a name.
+    if (times.length === 0 || /^[\d.,]+ ?\p{L}+$/u.test(header.cells[times[0]])) continue;
     if (times.length > 1) {
       const names = times.map((column) => show(header.cells[column])).join(" or ");
       throw new DataError(
@@ -40,6 +50,16 @@ export function pairTable(where: string, sheet: Sheet, choice: RowChoice): Layou
     return longLayout(where, sheet, i, [...ends, times[0]], choice);
   }
   return undefined;
+}
+
+/** Finds the source and destination by content: the only two columns of text that hold the same sites. */
+export function endsByContent(names: readonly string[], below: readonly SheetRow[]): Pair[] {
+  const hasSite = (column: number): boolean => /^\p{L}|^\d+(?:\.\d+){3}/u.test(below[0]?.cells[column] ?? "");
+  const texts = [...names.keys()].filter(hasSite);
+  const pairs = texts.flatMap((from) =>
+    texts.filter((to) => to > from && sharesSites(below, from, to)).map((to): Pair => [from, to]),
+  );
+  return pairs.length === 1 ? pairs : [];
 }
 
 /** Compares two rows. Used to skip the repeated headers of concatenated files. */

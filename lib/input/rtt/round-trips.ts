@@ -8,8 +8,14 @@ import { readSheet } from "../tables/json-sheet.ts";
 import { isGap, Numerals, numberAndUnit } from "../tables/numerals.ts";
 import { cellsText, type Sheet } from "../tables/sheet.ts";
 import { type Entry, HEADER_SEARCH_ROWS, type Layout, type RowChoice } from "./layout.ts";
-import { pairTable, splitPairColumn } from "./pair-table.ts";
-import { matrixWithoutHeader, pairsWithoutHeader, siteMatrix, squareMatrix } from "./site-matrix.ts";
+import { endsByContent, pairTable, splitPairColumn } from "./pair-table.ts";
+import {
+  matrixWithoutHeader,
+  matrixWithoutNames,
+  pairsWithoutHeader,
+  siteMatrix,
+  squareMatrix,
+} from "./site-matrix.ts";
 
 /** Round-trip times in seconds, from one measurement window of a file. */
 export interface RoundTrips {
@@ -38,10 +44,20 @@ interface ParsedFile {
 /** Parsed files by path and content. A sweep builds a network from the same files at every point. */
 const parsedFiles = new Memo<ParsedFile>(4);
 
+/** Matches a line such as `oslo lima 183 ms`. */
+const TRIPLE = /^ *([\w.:-]+) +([\w.:-]+) +([\d.]+(?: ?[nuµm]?s)?) *$/gm;
+
+/** Rewrites two layouts of programs as tables: an array's rows in braces, and triples with units. */
+function asTable(text: string): string {
+  const rows = text.replace(/^[ \t]*\{([\d.,\- \t]+)\},?[ \t]*(?:\/\/.*)?$/gm, "$1");
+  const [first = ""] = /^ *[^#\s].*/m.exec(rows) ?? [];
+  return /s *$/.test(first) && first.search(TRIPLE) === 0 ? rows.replace(TRIPLE, "$1\t$2\t$3") : rows;
+}
+
 function parsedFile(path: string): ParsedFile {
   const text = readFileText(path);
   return parsedFiles.get(`${path}\0${text}`, () => ({
-    sheet: splitPairColumn(readSheet(path, text)),
+    sheet: splitPairColumn(readSheet(path, asTable(text))),
     layouts: new Memo(64),
   }));
 }
@@ -50,7 +66,12 @@ function layoutOf(where: string, sheet: Sheet, choice: RowChoice): Layout {
   const layout =
     pairTable(where, sheet, choice) ??
     (choice.region === undefined
-      ? (siteMatrix(sheet) ?? pairsWithoutHeader(sheet) ?? squareMatrix(sheet) ?? matrixWithoutHeader(sheet))
+      ? (siteMatrix(sheet) ??
+        matrixWithoutNames(sheet) ??
+        pairsWithoutHeader(sheet) ??
+        squareMatrix(sheet) ??
+        matrixWithoutHeader(sheet) ??
+        pairTable(where, sheet, choice, endsByContent))
       : undefined);
   if (layout === undefined) throw noRoundTrips(sheet, choice);
   return layout;

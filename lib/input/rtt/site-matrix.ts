@@ -1,21 +1,23 @@
 /** Reads round-trip times from a site-by-site matrix, or from rows with no header. */
 import { DataError, show } from "../../core/errors.ts";
 import { siteKey } from "../file-text.ts";
-import { timeColumns, unitIn, unitStated, wordsOf } from "../tables/column-names.ts";
+import { timeColumns, unitIn, wordsOf } from "../tables/column-names.ts";
 import { isGap } from "../tables/numerals.ts";
 import type { Sheet, SheetRow } from "../tables/sheet.ts";
+import { unitStated } from "../tables/stated-units.ts";
 import {
   checkWidth,
   HEADER_SEARCH_ROWS,
   type Layout,
   NAME_SEARCH_COLUMNS,
+  sharesSites,
   textsAbove,
   unitAbove,
   waysIn,
 } from "./layout.ts";
 
 const isNumberOrGap = (text: string): boolean => isGap(text) || /^[<~]?[+\-−]?[.,]?\d/.test(text);
-const isNumber = (text: string): boolean => /^[\d.,+-]+$/.test(text);
+const isNumber = (text: string): boolean => /^[\d.,+-]+(?: ?[nuµm]?s)?$/.test(text);
 
 /**
  * Returns true if a candidate header row is really a row of data. Site names may all be numbers, but a mix of
@@ -192,7 +194,8 @@ function squareFrom({ rows }: Sheet, top: number, start: number): Layout["entrie
 }
 
 /** Reads a matrix with row names but no header, such as `Oslo,0,183,270`. Columns are in row order. */
-export function matrixWithoutHeader({ rows }: Sheet): Layout | undefined {
+export function matrixWithoutHeader(sheet: Sheet): Layout | undefined {
+  const { rows } = sheet;
   const names = rows.map(({ cells }) => cells[0]);
   if (
     names.length < 2 ||
@@ -203,8 +206,8 @@ export function matrixWithoutHeader({ rows }: Sheet): Layout | undefined {
   const entries = rows.flatMap(({ cells, line }, i) =>
     names.map((to, at) => ({ from: names[i], to, text: cells[at + 1] ?? "", line, column: to })),
   );
-  const notes = ["no header: a matrix of sites, with columns in the same order as the rows"];
-  return isSquare(entries) ? { entries, unit: undefined, ways: 1, notes } : undefined;
+  const note = "no header: a matrix of sites, with columns in the same order as the rows";
+  return isSquare(entries) ? withoutHeader(sheet, 0, entries, note) : undefined;
 }
 
 const isSquare = (entries: Layout["entries"]): boolean =>
@@ -220,18 +223,34 @@ function hasDiagonal(entries: Layout["entries"]): boolean {
   return entries.every(({ from, text }) => !(read(text) < (own.get(from) ?? 0)));
 }
 
-/** Reads rows such as `Oslo,Lima,183` that have no header. */
-export function pairsWithoutHeader({ rows }: Sheet): Layout | undefined {
-  const plain = rows.every(
-    ({ cells }) =>
-      cells.length === 3 && !isNumber(cells[0]) && !isNumber(cells[1]) && isNumberOrGap(cells[2]),
+/** Reads a square matrix of numbers alone. Its sites are numbered from 1. */
+export function matrixWithoutNames(sheet: Sheet): Layout | undefined {
+  const top = sheet.rows.findIndex(({ cells }) => cells.length > 1);
+  const rows = sheet.rows.slice(top).filter(({ cells }) => cells.length > 1);
+  if (top < 0 || rows.some(({ cells }) => cells.length !== rows.length)) return undefined;
+  const entries = rows.flatMap(({ cells, line }, i) =>
+    cells.map((text, at) => ({ from: `${i + 1}`, to: `${at + 1}`, text, line, column: `${at + 1}` })),
   );
-  if (!plain) return undefined;
+  if (!isSquare(entries)) return undefined;
+  return withoutHeader(sheet, top, entries, `no names: a matrix of the sites 1 to ${rows.length}`);
+}
+
+/** Reads rows such as `Oslo,Lima,183` that have no header. Sites may also be addresses or integers. */
+export function pairsWithoutHeader(sheet: Sheet): Layout | undefined {
+  const { rows } = sheet;
+  const isName = (text: string): boolean => !isNumber(text) || /^\d+(?:\.\d+){3}$/.test(text);
+  const areSites = (test: (text: string) => boolean): boolean =>
+    rows.every(({ cells }) => test(cells[0]) && test(cells[1]));
+  if (!rows.every(({ cells }) => cells.length === 3 && isNumberOrGap(cells[2]))) return undefined;
+  if (!areSites(isName) && !(areSites((text) => /^\d+$/.test(text)) && sharesSites(rows, 0, 1)))
+    return undefined;
   const entries = rows.map(({ cells: [from, to, text], line }) => ({ from, to, text, line, column: "3" }));
-  return {
-    entries,
-    unit: undefined,
-    ways: 1,
-    notes: ["no header: columns read as from, to, and round-trip time"],
-  };
+  return withoutHeader(sheet, 0, entries, "no header: columns read as from, to, and round-trip time");
+}
+
+/** Completes a layout whose unit and direction can come only from the titles and comments above it. */
+function withoutHeader(sheet: Sheet, top: number, entries: Layout["entries"], note: string): Layout {
+  const { ways } = waysIn(textsAbove(sheet, top));
+  const notes = [note, ...(ways === 2 ? ["one-way delays doubled"] : [])];
+  return { entries, unit: unitAbove(sheet, top), ways, notes };
 }

@@ -51,6 +51,10 @@ const PER_SECOND: Readonly<Record<string, number>> = {
   nanosekunden: 1e9,
 };
 
+/** Matches names that join their words without a separator, such as `avgrtt` and `latencyms`. */
+const JOINED_WORDS =
+  /(?<![a-z])(avg|mean|median|min|max)?(rtt|latency|lat|ping|delay)(avg|mean|median|min|max)?(ms|us|ns)?(?![a-z])/g;
+
 /**
  * Splits a name into lowercase words, so that `Latency (MS)`, `latencyMs`, and `latency_ms` are equivalent.
  */
@@ -59,6 +63,7 @@ export function wordsOf(name: string): string[] {
     .replace(/['’]s\b/g, "")
     .replace(/(\p{Ll})(\p{Lu})/gu, "$1 $2")
     .toLowerCase()
+    .replace(JOINED_WORDS, (_, ...parts: unknown[]) => parts.slice(0, 4).filter(Boolean).join(" "))
     .split(/[^\p{L}\p{N}]+/u)
     .filter((word) => word !== "");
 }
@@ -81,17 +86,6 @@ export const bareName = (name: string): string =>
     /(?:[\s_.-]+[([]?|[([]|(?<=\d))\s*(?:ns|us|µs|μs|ms|msec|s|sec|secs|seconds|milliseconds|microseconds)\s*[)\]]?$/iu,
     "",
   );
-
-/**
- * Returns the unit in a title or comment such as `RTT in ms` or `Latency (us)`. Only a word after "in" or in
- * brackets counts.
- */
-export function unitStated(texts: readonly string[]): number | undefined {
-  const stated = /(?:\bin |(?:^|\s)[([] ?(?=\p{L}+ ?[)\]]))(\p{L}+)/giu;
-  const words = texts.flatMap((text) => [...text.matchAll(stated)].map((match) => match[1]));
-  // Uppercase "US" is the country, not microseconds.
-  return unitIn(words.filter((word) => word !== "US").map((word) => word.toLowerCase()));
-}
 
 /** Converts a unit name from the caller to units per second. Throws a `UsageError` if it is unknown. */
 export function unitNamed(where: string, name: string): number {

@@ -1,9 +1,10 @@
 /** Locates the header and the numeric columns of a table, and reads their values. */
 import { DataError, show, unknownName } from "../../core/errors.ts";
 import { statisticOf } from "../latency/statistics-by-name.ts";
-import { bareName, timeColumns, unitIn, unitStated, wordsOf } from "./column-names.ts";
+import { bareName, timeColumns, unitIn, wordsOf } from "./column-names.ts";
 import { isGap, Numerals, numberAndUnit } from "./numerals.ts";
 import { cellsText, type Sheet, type SheetRow, tooWide } from "./sheet.ts";
+import { type TimeKind, unitStated } from "./stated-units.ts";
 
 /** A table of numbers, with an optional header. */
 export interface NumberTable {
@@ -17,8 +18,8 @@ export interface NumberTable {
   readonly body: readonly SheetRow[];
   /** Iterates over all data rows. A large file is read again on each call. */
   readonly every: () => Iterable<SheetRow>;
-  /** The time unit stated in a title or comment, as the number of units in a second (1000 for ms). */
-  readonly unit: number | undefined;
+  /** Returns the time unit that a title or comment states for a column, as units per second (1000 for ms). */
+  readonly unitOf: (column: number, kind?: TimeKind) => number | undefined;
 }
 
 const isNumeral = (text: string): boolean =>
@@ -132,7 +133,8 @@ export function numberTable(
     body,
     line: rows[Math.max(0, first - 1)].line,
     // The upper row of a two-row header may hold the unit, as with `latency_us` above `mean`.
-    unit: unitStated(preamble) ?? unitIn(preamble.filter(isTimeName).flatMap(wordsOf)),
+    unitOf: (column, kind) =>
+      unitStated(preamble, names, column, kind) ?? unitIn(preamble.filter(isTimeName).flatMap(wordsOf)),
     width: names.length > 0 ? Math.max(names.length, ...widths) : (modeOf(widths) ?? 1),
     *every() {
       let i = 0;

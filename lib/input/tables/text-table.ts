@@ -1,8 +1,8 @@
 /** Reads a table as a header and rows of text, for callers that interpret the columns themselves. */
 import { DataError } from "../../core/errors.ts";
-import { unitStated } from "./column-names.ts";
 import { readSheet } from "./json-sheet.ts";
 import { type Sheet, type SheetRow, tooWide } from "./sheet.ts";
+import { unitStated } from "./stated-units.ts";
 
 /** A table whose cells have not been interpreted. */
 export interface HeadedTable extends Pick<Sheet, "path" | "separator"> {

@@ -1,0 +1,97 @@
+/** Finds the units that a table's titles and comments state, and the columns that they describe. */
+import { unitIn, wordsOf } from "./column-names.ts";
+
+/** A unit and the words before it, as in `mean latency in us`. */
+interface Statement {
+  readonly subject: readonly string[];
+  readonly unit: string;
+}
+
+/** Matches a word after "in" or "unit:", or alone in brackets. */
+const STATED = /(?:\bin |\bunits? ?[:=] ?|(?:^|\s)[([] ?(?=[\p{L}/]+ ?[)\]]))(\p{L}+(?:\/\p{L}+)?)/giu;
+
+/** Words that do not tell columns apart. */
+const FILLER = /^(?:all|the|and|is|are|value|column)$/;
+
+/** Matches the times that describe an experiment and not its requests. */
+const EXPERIMENT =
+  /\b(?:warm ?up|cool ?down|ramp|timeout|runtime|uptime|sleep|(?:run|test|experiment|benchmark) (?:duration|time|length))\b/;
+
+/** For each kind of column, the words that describe it. A statement about one kind does not apply to the other. */
+const KINDS = {
+  latency: /\b(?:latency|latencie|lat|rtt|delay|response|ping|trip)\b/,
+  instant: /\b(?:timestamp|interval|period|window|arrival|interarrival|gap|think)\b/,
+} as const;
+export type TimeKind = keyof typeof KINDS;
+
+/** Splits text into words, without plural endings. */
+const stemsOf = (text: string): string[] => wordsOf(text).map((word) => word.replace(/(?<=\p{L}{3})s$/u, ""));
+
+function statementsIn(text: string, isUnit: (word: string) => boolean): Statement[] {
+  const statements: Statement[] = [];
+  let start = 0;
+  for (const { 0: whole, 1: unit, index } of text.matchAll(STATED)) {
+    // Uppercase "US" is the country, not microseconds.
+    if (unit === "US" || !isUnit(unit)) continue;
+    const subject = stemsOf(text.slice(start, index).replace(/.*(?:;|\. |\d ?\p{L}*,(?<!p[\d.]+,))/u, ""));
+    start = index + whole.length;
+    const isSetting = /^ ?[)\]]? ?[:=] ?\d/.test(text.slice(start));
+    if (!isSetting || KINDS.latency.test(subject.join(" "))) statements.push({ subject, unit });
+  }
+  return statements;
+}
+
+/**
+ * Returns the unit that the texts state for a column, as it is written. A statement that names the column takes
+ * precedence over a general one. Returns undefined if the statements conflict.
+ *
+ * @param names the column's header and other names for it
+ * @param others names of the other columns, whose statements do not apply
+ */
+export function unitWritten(
+  texts: readonly string[],
+  isUnit: (word: string) => boolean,
+  names: readonly string[],
+  others: readonly string[],
+  kind: TimeKind = "latency",
+): string | undefined {
+  const own = names.map(stemsOf).filter((words) => words.length > 0);
+  const foreign = new Set(others.flatMap(stemsOf));
+  const specific = ({ subject }: Statement): string[] =>
+    subject.filter((word) => !KINDS[kind].test(word) && !FILLER.test(word));
+  const namesColumn = (one: Statement): boolean =>
+    own.some((words) => words.every((word) => one.subject.includes(word)));
+  const namesGroup = (one: Statement): boolean =>
+    specific(one).length > 0 && own.some((words) => specific(one).every((word) => words.includes(word)));
+  const isGeneral = (one: Statement): boolean =>
+    specific(one).length === 0 || specific(one).some((word) => !foreign.has(word));
+  const namesKind = (one: Statement): boolean => isGeneral(one) && KINDS[kind].test(one.subject.join(" "));
+  const namesNothingElse = (one: Statement): boolean =>
+    isGeneral(one) &&
+    ![EXPERIMENT, ...Object.values(KINDS)].some((words) => words.test(one.subject.join(" ")));
+  const statements = texts.flatMap((text) => statementsIn(text, isUnit));
+  const best = [namesColumn, namesGroup, namesKind, namesNothingElse]
+    .map((applies) => statements.filter(applies).map(({ unit }) => unit))
+    .find((units) => units.length > 0);
+  const distinct = new Set(best?.map((unit) => perSecond(unit) ?? unit));
+  return distinct.size === 1 ? best?.[0] : undefined;
+}
+
+/** Converts a time unit, such as `ms` or `us/op`, to units per second. */
+export const perSecond = (unit: string): number | undefined => unitIn([unit.split("/")[0].toLowerCase()]);
+
+/**
+ * Returns the time unit in a title or comment such as `RTT in ms` or `Latency (us)`, as units per second.
+ *
+ * @param header the table's column names, if the unit is for the one at `column`
+ */
+export function unitStated(
+  texts: readonly string[],
+  header: readonly string[] = [],
+  column = 0,
+  kind?: TimeKind,
+): number | undefined {
+  const isTime = (word: string): boolean => perSecond(word) !== undefined;
+  const others = header.filter((_, i) => i !== column);
+  return perSecond(unitWritten(texts, isTime, header.slice(column, column + 1), others, kind) ?? "");
+}
