@@ -25,6 +25,12 @@ export function restoreNotes(rows: Rows, stored: readonly string[]): void {
   for (const { system } of rows) notes.set(system, others);
 }
 
+/** Attaches notes that already name their files, and returns the object. */
+export function withFileNotes<T extends object>(numbers: T, named: readonly string[]): T {
+  notes.set(numbers, named);
+  return numbers;
+}
+
 /** Returns the notes attached to an object, each prefixed with its file's path. */
 export const fileNotes = (numbers: object): readonly string[] => notes.get(numbers) ?? [];
 

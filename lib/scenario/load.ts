@@ -120,6 +120,10 @@ function readClients(reader: SettingReader, system: SystemSpec): string[] {
   const nodes = placement.map((_, node) => `node ${node}`);
   const text = reader.text("clients") ?? "leader";
   if (text === "every node") return nodes;
+  if (/^\d+$/.test(text) && !sites.includes(text))
+    throw new UsageError(
+      `${reader.where}: clients must name locations, got ${text}; for a number of closed-loop clients, use arrivals=closed:${text}`,
+    );
   const locations = namesIn(text, [...sites, ...nodes, "leader"]);
   for (const location of locations) {
     if (location !== "leader" && !nodes.includes(location) && !sites.includes(location))

@@ -11,7 +11,7 @@ import { readFormat } from "../core/file-format.ts";
 import { jsonLines } from "../core/json-lines.ts";
 import { missingField, readShape } from "../core/json-shape.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
-import { restoreNotes } from "../input/file-notes.ts";
+import { restoreNotes, withFileNotes } from "../input/file-notes.ts";
 import { kindOfFile } from "../input/file-text.ts";
 import type { Tolerance } from "../statistics/verdict.ts";
 import type { ComparableModel } from "./comparison/comparison.ts";
@@ -42,6 +42,7 @@ interface Stored {
     readonly tolerances: Readonly<Record<string, Tolerance>>;
   }[];
   readonly measurements?: readonly Measurement[];
+  readonly measurementNotes?: readonly string[];
   readonly rows: readonly StudyRow[];
 }
 
@@ -118,7 +119,8 @@ export function readStoredResult(path: string): StudyResult {
   const checked = measurements.map((one, i) =>
     checkedMeasurement(`${path}: measurements[${i}]`, parameters, one),
   );
-  return new StudyResult(studyOf(stored), rows, facts, checked);
+  const notes = [stored.measurementNotes ?? []].flat().map(String);
+  return new StudyResult(studyOf(stored), rows, facts, withFileNotes(checked, notes));
 }
 
 function studyOf(stored: Stored): Study<StudyRow["point"]> {

@@ -3,6 +3,7 @@
 import type { Chart } from "../charts/chart.ts";
 import { UsageError } from "../core/errors.ts";
 import type { Warning } from "../core/warning.ts";
+import { fileNotes } from "../input/file-notes.ts";
 import { type ExportedFiles, type ExportOptions, exportResult } from "./export/result-export.ts";
 import { resultJson } from "./export/result-json.ts";
 import type { MeasureReference } from "./metrics/metrics.ts";
@@ -75,7 +76,13 @@ export class StudyResult<P extends PointShape = PointShape>
     this.study = study;
     this.rows = rows;
     this.facts = facts;
-    withOrigin(this, { name: study.name, facts: { ...facts, seed: facts.settings.seed }, cases: rows });
+    const added = fileNotes(measurements);
+    withOrigin(this, {
+      name: study.name,
+      facts: { ...facts, seed: facts.settings.seed },
+      cases: rows,
+      added,
+    });
   }
 
   get complete(): boolean {
@@ -119,7 +126,7 @@ export class StudyResult<P extends PointShape = PointShape>
    *
    * Columns are matched to swept parameters and metrics by name, as in `rate,clientLatency (ms),p99_ms`.
    * Repeated rows of a point give a confidence interval. So do the columns `low` and `high`, `±`, or `stddev`
-   * and `n`.
+   * and `n`. Other columns and empty cells are left out, and listed in `assumptions`.
    *
    * @throws DataError with the file and line, for a column or cell that cannot be read without guessing
    */

@@ -62,7 +62,7 @@ const ROW =
   "system: {…}, workload: {…} }";
 
 const MEASUREMENTS =
-  "measurements?: [{ point: { PARAMETER }, metric, mean, low, high, count, label, simulated, error, predictions: [{ model, prediction, error }] }]";
+  "measurements?: [{ point: { PARAMETER }, metric, mean, low, high, count, label, simulated, error, predictions: [{ model, prediction, error }] }], measurementNotes?: []";
 
 const STUDY =
   "{ format, study, title, complete, points, settings: { seed, precision, level, minReplications, maxReplications, operations, minOperations?, warmUp, " +

@@ -20,8 +20,19 @@ with --on and the same Redis address.
 Anyone who can write to the Redis server can run code on its workers. Set a password, allow connections only
 from your own machines, and use rediss:// (TLS) on shared networks.`;
 
+const MEASUREMENT_FLAGS = {
+  "--measurements <file>": "a CSV file with measurements of a real system, to show beside the results",
+  "--select <headers>": "with --measurements: the columns of metrics to read, such as tput,p99_ms",
+  "--skip <headers>": "with --measurements: columns to leave out; rows that differ only there are averaged",
+  "--rename <header=name>":
+    'with --measurements: the parameter or metric in a column, such as "lat=clientLatency (us)"',
+  "--where <header=values>":
+    "with --measurements: read only the rows with one of these values, such as db=etcd",
+  "--at <key=value>": "with --measurements: the value of a swept setting that has no column",
+};
+
 function addSweep(add: Add, choose: Choose): void {
-  add(
+  const command = add(
     "sweep <target> [settings...]",
     "simulate systems, such as raft,etcd,./mine.ts, over a range of settings, or run a study file",
     'sweep raft --over nodes=3,5,7 --over "rate=log(100/s,20000/s,6)" --seed 7 --out report/raft',
@@ -45,13 +56,11 @@ function addSweep(add: Add, choose: Choose): void {
       "--precision <fraction>",
       "target half-width of each confidence interval, relative to its mean (default: 0.05)",
     )
-    .option(...CONTROL_VARIATE_OPTION)
-    .option(
-      "--measurements <file>",
-      "a CSV file with measurements of a real system, to show beside the results; repeatable",
-      collect,
-      [],
-    )
+    .option(...CONTROL_VARIATE_OPTION);
+  for (const [flag, help] of Object.entries(MEASUREMENT_FLAGS))
+    command.option(flag, `${help}; repeatable`, collect, []);
+  command
+    .option("--unit <unit>", "with --measurements: the unit of times that state none, such as ms")
     .option("--out <folder>", "write tables, charts, and provenance to this folder")
     .option(
       "--journal <file>",

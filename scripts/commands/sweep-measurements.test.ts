@@ -42,6 +42,28 @@ test("--measurements adds a file, and labels several files with their names", as
   );
 });
 
+test("flags choose rows and columns, and the result lists what was left out", async () => {
+  writeFileSync(
+    "wide.csv",
+    "db,host,qps in,t,p99,tput\netcd,a,100,4,9,99\netcd,b,100,6,9,99\nzk,a,100,50,90,99\n",
+  );
+  const flags = ["--where", "db=etcd", "--skip", "host", "--select", "tput", "--unit", "ms"];
+  const names = ["--rename", "qps in=rate", "--rename", "t=latency"];
+  const { out } = await sweep(...RAFT, "--measurements", "wide.csv", ...flags, ...names, "--json");
+  const { measurements, measurementNotes } = JSON.parse(out);
+  assert.deepEqual(
+    measurements.map(({ mean }: { mean: number }) => mean),
+    [0.005, 99],
+  );
+  assert.deepEqual(measurementNotes, [
+    'wide.csv: columns left out: "host", "p99"',
+    "wide.csv: 1 of 3 rows left out by db=etcd",
+    'wide.csv: averaged rows that differ in "host"',
+  ]);
+  assert.match((await sweep(...RAFT, "--where", "db=etcd")).err, /--where needs --measurements/);
+  assert.match((await sweep("raft", "--over", "clients=1,2")).err, /use arrivals=closed:1/);
+});
+
 test("a mistake in the file stops the sweep before its first run", async () => {
   const { code, out, err } = await sweep(...RAFT, "--measurements", "bare.csv", "--journal", "runs.journal");
   assert.notEqual(code, 0);

@@ -2,7 +2,6 @@
 
 import { randomInt } from "node:crypto";
 import { existsSync } from "node:fs";
-import { parse } from "node:path";
 import { UsageError } from "../../lib/core/errors.ts";
 import { readParameter } from "../../lib/core/settings/parameters.ts";
 import { readSettings } from "../../lib/core/settings/setting-texts.ts";
@@ -25,17 +24,17 @@ import { progressOf } from "./progress.ts";
 import { readOn, readWorkers } from "./run-flags.ts";
 import { runStudy, type StudyRun } from "./run-study.ts";
 import { fileForParts, type NamedSweepFlags, readSweep, scriptIn } from "./sweep-by-name.ts";
+import { type MeasurementFlags, measurementOptions, withMeasuredFiles } from "./sweep-measurements.ts";
 import { SLURM, slurmRun, sweepOnSlurm } from "./sweep-on-slurm.ts";
 import type { Terminal } from "./terminal.ts";
 
-export interface SweepFlags extends NamedSweepFlags {
+export interface SweepFlags extends NamedSweepFlags, MeasurementFlags {
   readonly printScript?: boolean;
   readonly seed?: string;
   readonly precision?: string;
   readonly controlVariate?: true;
   readonly on?: string;
   readonly workers?: string;
-  readonly measurements?: readonly string[];
   readonly out?: string;
   readonly journal?: string;
   readonly part?: string;
@@ -77,6 +76,8 @@ function readFlags(flags: SweepFlags): RunArguments {
 /** Runs a sweep, prints its table, and writes its files. After Ctrl-C, the finished points are kept. */
 export async function sweep(terminal: Terminal, target: string, flags: SweepFlags): Promise<number> {
   const { measurements = [] } = flags;
+  // Check these flags now, because parts and scripts never read them.
+  measurementOptions(flags);
   if (measurements.length > 0 && (flags.on === SLURM || flags.part !== undefined || flags.printScript))
     throw new UsageError(
       `sweep: --measurements cannot be combined with --part, --on slurm, or --print-script; add .withMeasurements(${JSON.stringify(measurements[0])}) to the study in a file`,
@@ -169,7 +170,7 @@ async function sweepStudy(
   }
   const { endingAtOnce = (work) => work() } = terminal;
   const { study: loaded, run } = await endingAtOnce(load);
-  const study = withMeasuredFiles(loaded, flags.measurements ?? []);
+  const study = withMeasuredFiles(loaded, flags);
   const seed = stated.seed ?? run.seed;
   const apart = (["part", "journal"] as const).find((name) => flags[name] !== undefined);
   if (apart !== undefined && seed === undefined) throw needsSeed(apart);
@@ -178,16 +179,6 @@ async function sweepStudy(
   const options = { ...run, seed: used, ...stated.options, ...(journal === undefined ? {} : { journal }) };
   await runStudy(terminal, progress, { file, study, options, out, json, hint: NO_FILES_HINT });
   return 0;
-}
-
-/** Adds files of measurements to a study. If there are several, each is labeled with its name. */
-function withMeasuredFiles(study: StudyFile["study"], files: readonly string[]): StudyFile["study"] {
-  const names = files.map((file) => parse(file).name);
-  const labels = new Set(names).size === names.length ? names : files;
-  return files.reduce(
-    (all, file, i) => all.withMeasurements(file, files.length > 1 ? { label: labels[i] } : {}),
-    study,
-  );
 }
 
 /** Prepares one part of a study, and returns it with the path of its journal in the shared output folder. */

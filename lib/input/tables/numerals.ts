@@ -89,6 +89,11 @@ export class Numerals {
     else if (!this.seen.has(form.mark)) this.seen.set(form.mark, { text, line, column });
   }
 
+  /** True if the cells so far have separators, but none of them shows which one is the decimal mark. */
+  get isUnsure(): boolean {
+    return this.unsure !== undefined && this.seen.size === 0;
+  }
+
   /** The table's decimal mark. Throws a `DataError` if the cells are inconsistent or ambiguous. */
   private get mark(): Mark {
     const { path, separator } = this.sheet;

@@ -1,6 +1,7 @@
 /** Converts a study's result to the contents of `result.json`. */
 import { FILE_FORMATS } from "../../core/file-format.ts";
 import { SI_UNIT } from "../../core/units.ts";
+import { fileNotes } from "../../input/file-notes.ts";
 import { configurationsOf } from "../../protocols/given-settings.ts";
 import { metricInfo, protocolsOf, referenceText } from "../metrics/metrics.ts";
 import { warmUpText } from "../planning/plan.ts";
@@ -23,6 +24,7 @@ function unitsOf({ study, rows }: ResultData): Readonly<Record<string, string>> 
 export function resultJson(result: ResultData) {
   const { settings, complete, points, measures } = result.facts;
   const { workers: _, ...stated } = settings;
+  const measurementNotes = fileNotes(result.measurements);
   return {
     format: FILE_FORMATS.result,
     study: result.study.name,
@@ -46,6 +48,7 @@ export function resultJson(result: ResultData) {
     assumptions: result.assumptions,
     ...configurationsOf(result.rows),
     ...(result.measurements.length === 0 ? {} : { measurements: comparedMeasurements(result) }),
+    ...(measurementNotes.length === 0 ? {} : { measurementNotes }),
     rows: result.rows,
   };
 }

@@ -1,22 +1,28 @@
 /** Matches the columns of a table of measurements to a study's parameters and metrics, by name. */
 import { DataError, nearest, show, UsageError } from "../../core/errors.ts";
-import { type Dimension, parseQuantity, SI_UNIT } from "../../core/units.ts";
+import type { Dimension } from "../../core/units.ts";
+import { cellsText } from "../../input/tables/sheet.ts";
 import { roleLatencies } from "../../simulation/role-names.ts";
 import {
   COSTS,
   GENERAL_NAMES,
-  hasQuantiles,
-  LATENCY_NAMES,
   type MeasureReference,
-  metricTitle,
+  metricIn,
   ownMetricsOf,
   protocolsOf,
-  quantileOfLabel,
   referenceText,
-  shownReference,
 } from "../metrics/metrics.ts";
 import type { PointPlan } from "../planning/plan.ts";
 import type { PointValue } from "../planning/points.ts";
+import {
+  isRepetition,
+  type Meaning,
+  meaningOf,
+  nameAndUnit,
+  type Spread,
+  synonymOf,
+} from "./measurement-names.ts";
+import { type MeasurementOptions, remedy, skipping } from "./measurement-options.ts";
 import type { RunFacts } from "./result-data.ts";
 
 /** The parameters and metrics of a study that measurements can refer to. They are known before it runs. */
@@ -62,20 +68,6 @@ export function measuredScope(
   };
 }
 
-/** The columns that describe a measurement's uncertainty, with the words that name them. */
-const SPREADS = {
-  low: /\b(?:ci(?: ?95)? )?(?:low|lower|lo)(?: bound)?(?: ci)?\b/,
-  high: /\b(?:ci(?: ?95)? )?(?:high|upper|hi)(?: bound)?(?: ci)?\b/,
-  stderr: /\b(?:std ?err(?:or)?|standard error|sem?)\b/,
-  stddev: /\b(?:std ?dev|stdev|standard deviation|std|sd)\b/,
-  halfWidth: /±|\b(?:(?:95 )?ci(?: ?95)?|half ?width|margin)\b|(?<=\S )err(?:or)?$/,
-  count: /\b(?:n|count|runs|samples|trials|repetitions)$/,
-} as const;
-export type Spread = keyof typeof SPREADS;
-
-/** Names of a column that only numbers the repetitions of a point. */
-const REPETITION = /^(?:run|trial|rep|repeat|repetition|iteration|seed)(?: (?:id|no|number))?$/;
-
 /** A column's position, its header as written, and the unit in that header. */
 export interface Source {
   readonly index: number;
@@ -96,232 +88,201 @@ export interface MeasurementColumns {
   readonly metrics: readonly MetricColumns[];
   /** The columns that only number the runs or the rows. */
   readonly numbering: readonly Source[];
+  /** All other columns. */
+  readonly leftOut: readonly Source[];
+  /** Notes on the columns that stand for a parameter of another name. */
+  readonly notes: readonly string[];
 }
 
-const UNIT_SPELLINGS: readonly (readonly [RegExp, string])[] = [
-  [/^(?:s|secs?|seconds?)$/i, "s"],
-  [/^(?:ms|msecs?|millis|milliseconds?)$/i, "ms"],
-  [/^(?:[uµμ]s|usecs?|micros|microseconds?)$/i, "us"],
-  [/^(?:ns|nsecs?|nanos|nanoseconds?)$/i, "ns"],
-  [/^(?:(?:ops?|reqs?|requests|txns?)?(?:\/|[ _]?per[ _]?)(?:s|sec|second)|ops|[rqt]ps)$/i, "1/s"],
-  [/^k(?:ops?|reqs?)(?:\/s(?:ec)?)?$/i, "kop/s"],
-  [/^M(?:ops?|reqs?)(?:\/s(?:ec)?)?$/, "Mop/s"],
-  [/^bytes?$/i, "B"],
-  [/^(?:percent|pct)$/i, "%"],
-];
+/** A column with its name after renaming, which is null if it is skipped. */
+interface Column extends Source {
+  readonly name: string | null;
+  readonly meaning: Meaning | undefined;
+}
 
-/** Returns Protolab's spelling of a unit, such as `ms` for `msec`. */
-export const unitSpelled = (text: string): string =>
-  UNIT_SPELLINGS.find(([pattern]) => pattern.test(text))?.[1] ?? text;
-
-function isUnit(text: string): boolean {
-  return (Object.keys(SI_UNIT) as Dimension[]).some((dimension) => {
-    try {
-      return parseQuantity("", `1 ${unitSpelled(text)}`, dimension) > 0;
-    } catch {
-      return false;
-    }
+function columnsOf(scope: MeasuredScope, headers: readonly string[], options: MeasurementOptions): Column[] {
+  const { columns: renamed = {}, select, at = {} } = options;
+  const columns = headers.map((header, index): Column => {
+    const isRenamed = Object.hasOwn(renamed, header);
+    const name = isRenamed ? renamed[header] : header;
+    const meaning = name === null ? undefined : meaningOf(scope, name);
+    const isRead = isRenamed || meaning?.parameter !== undefined || (select?.includes(header) ?? true);
+    const unit = meaning?.unit ?? (isRenamed ? nameAndUnit(header)[1] : undefined);
+    return { index, header, name, unit, meaning: isRead ? meaning : undefined };
   });
-}
-
-/** Splits a header such as `latency (ms)`, `p99_ms`, or `latencyMs` into a name and a unit. */
-function nameAndUnit(header: string): readonly [name: string, unit?: string] {
-  const bracketed = [...header.matchAll(/[([]\s*(?:in )?([^()[\]]+?)\s*[)\]]/g)].find(([, unit]) =>
-    isUnit(unit),
-  );
-  if (bracketed !== undefined) return [header.replace(bracketed[0], " "), unitSpelled(bracketed[1])];
-  for (const { 0: gap, index = 0 } of header.matchAll(/[\s_-]+(?:in[\s_]+)?|(?<=[a-z\d])(?=[A-Z])/g)) {
-    const unit = header.slice(index + gap.length);
-    // `min` names a minimum more often than minutes.
-    if (index > 0 && /^(?!min$)[^\d]/.test(unit) && isUnit(unit))
-      return [header.slice(0, index), unitSpelled(unit)];
+  for (const parameter of scope.swept.keys()) {
+    if (Object.hasOwn(at, parameter) || columns.some(({ meaning }) => meaning?.parameter === parameter))
+      continue;
+    const free = columns.map(({ name, meaning }) => (meaning === undefined ? (name ?? "") : ""));
+    const index = synonymOf(scope, parameter, free);
+    if (index < 0) continue;
+    const unit = nameAndUnit(free[index])[1] ?? columns[index].unit;
+    columns[index] = { ...columns[index], unit, meaning: { parameter, metrics: [], unit } };
   }
-  return [header];
+  return columns;
 }
 
-/** Normalizes a name to lowercase words, so that `commitLatency.p99` equals `Commit latency p99`. */
-const words = (name: string): string =>
-  name
-    .replace(/\+\/?-|±/g, " ± ")
-    .replace(/(\p{Ll})(\p{Lu})/gu, "$1 $2")
-    .toLowerCase()
-    .replace(/utilisation/g, "utilization")
-    .replace(/(?<=p\d\d)_(?=\d)/g, ".")
-    .replace(/(?<!\d)\.|\.(?!\d)|[^\p{L}\p{N}.±]/gu, " ")
-    .replace(/\s+/g, " ")
-    .trim();
-
-const key = (name: string): string => words(name).replaceAll(" ", "");
-
-/** Splits normalized words into a metric's name and the statistic that they mention, if any. */
-function nameAndStatistic(text: string): readonly [name: string, statistic?: string] {
-  const found =
-    /\b(?:(mean|avg|average)|(median)|p ?([\d.]+)|([\d.]+)(?:th|st|nd|rd)(?: percentile)?)(?: of)?\b/.exec(
-      text,
-    );
-  if (found === null) return [text];
-  // `p999` is the usual short form of p99.9.
-  const percent = (found[3] ?? found[4] ?? "50").replace(/^99(?=9+$)/, "99.");
-  return [text.replace(found[0], " "), found[1] === undefined ? `p${Number(percent)}` : "mean"];
-}
-
-/** Returns the metrics that a name can mean. `latency`, or a percentile alone, means the study's latency. */
-function metricsNamed(scope: MeasuredScope, text: string): string[] {
-  const [name, statistic = "mean"] = nameAndStatistic(text);
-  const { protocols, metrics: known } = scope;
-  const spellings = (measure: string): string[] => [
-    measure,
-    shownReference({ measure, statistic: "mean" }, protocols),
-    metricTitle(measure, protocols),
-  ];
-  let found = known.filter((measure) => spellings(measure).some((spelling) => key(spelling) === key(name)));
-  if (found.length === 0 && text !== "" && /^(?:latency|lat)?$/.test(key(name))) {
-    const studied = LATENCY_NAMES.filter((one) => scope.main.some(({ measure }) => measure === one));
-    found = studied.length > 0 ? studied : LATENCY_NAMES;
-  }
-  return found
-    .filter(
-      (measure) =>
-        statistic === "mean" || (hasQuantiles(measure) && quantileOfLabel(statistic) !== undefined),
-    )
-    .map((measure) => referenceText({ measure, statistic }));
-}
-
-type Meaning =
-  | { readonly parameter: string }
-  | { readonly metric: string; readonly spread?: undefined }
-  | { readonly metric?: string; readonly spread: Spread };
-
-/** Returns a column's meaning and unit, or null for a column that numbers the repetitions. */
-function meaningOf(
+/** Returns the metric of a column. If it may be either latency, it is the one that the other columns name. */
+function metricOf(
   where: string,
-  scope: MeasuredScope,
-  header: string,
-): readonly [meaning: Meaning, unit: string | undefined] | null {
-  const parameters = [...scope.swept.keys()];
-  const one = (metrics: readonly string[]): string => {
-    if (metrics.length === 1) return metrics[0];
-    throw new DataError(
-      `${where} may mean ${metrics.join(" or ")}; rename it, or map it with the columns option`,
-    );
-  };
-  if (parameters.includes(header)) return [{ parameter: header }, undefined];
-  for (const [name, unit] of [nameAndUnit(header), [header]]) {
-    const parameter = parameters.find((p) => p === name) ?? parameters.find((p) => key(p) === key(name));
-    if (parameter !== undefined) return [{ parameter }, unit];
-    const metrics = metricsNamed(scope, words(name));
-    if (metrics.length > 0) return [{ metric: one(metrics) }, unit];
-  }
-  const [name, unit] = nameAndUnit(header);
-  const text = words(name);
-  if (REPETITION.test(text)) return null;
-  // Without a unit, `error` could also count failed requests.
-  if (unit !== undefined && unit !== "%" && /^err(?:or)?$/.test(text)) return [{ spread: "halfWidth" }, unit];
-  for (const [spread, pattern] of Object.entries(SPREADS) as [Spread, RegExp][]) {
-    if (!pattern.test(text)) continue;
-    const rest = text.replace(pattern, " ").trim();
-    if (rest === "") return [{ spread }, unit];
-    // The unit can also precede the spread, as in `latency_ms_stddev`.
-    const [inner, innerUnit] = nameAndUnit(rest);
-    const metrics = metricsNamed(scope, inner);
-    if (metrics.length > 0) return [{ spread, metric: one(metrics) }, unit ?? innerUnit];
-  }
-  const known = [...new Set([...parameters, ...scope.main.map(referenceText), "throughput"])];
-  const near = nearest(name.trim(), [...known, ...scope.metrics]);
+  { header, meaning }: Column,
+  columns: readonly Column[],
+): string | undefined {
+  const { metrics = [] } = meaning ?? {};
+  if (metrics.length < 2) return metrics[0];
+  const named = columns.flatMap((one) =>
+    one.meaning?.metrics.length === 1 ? metricIn(one.meaning.metrics[0]) : [],
+  );
+  const fitting = metrics.filter((metric) => named.includes(metricIn(metric)));
+  if (fitting.length === 1) return fitting[0];
   throw new DataError(
-    `${where} must name a swept parameter or a metric (such as ${known.join(", ")}${near === undefined ? "" : `; did you mean ${near}?`}); rename it, or map or skip it with the columns option`,
+    `${where}: column ${show(header)} may mean ${metrics.join(" or ")}; choose one, as with ${remedy("rename", [header, metrics[metrics.length - 1]])}`,
+  );
+}
+
+/** Throws a `DataError` if two columns have the same meaning. */
+function rejectRepeated(
+  where: string,
+  meanings: readonly (readonly [subject: string, source: Source])[],
+): void {
+  const firstOf = (subject: string): Source | undefined => meanings.find(([other]) => other === subject)?.[1];
+  const repeated = meanings.filter(([subject, source]) => firstOf(subject) !== source);
+  if (repeated.length === 0) return;
+  const [[subject, { header }]] = repeated;
+  const earlier = firstOf(subject)?.header;
+  const advice =
+    earlier === header
+      ? "give them different headers in the file"
+      : `keep the first with ${skipping(...repeated.map(([, source]) => source.header))}`;
+  throw new DataError(
+    `${where}: column ${show(header)} and column ${show(earlier)} both mean ${subject}; ${advice}`,
   );
 }
 
 /**
- * Interprets a header row. A column of uncertainties that names no metric belongs to the only metric on its left that lacks one,
- * and a count that names no metric belongs to all metrics.
+ * Gives each column of uncertainties to its metric. One that names no metric belongs to the only metric on its
+ * left that lacks one, and a count that names no metric belongs to all metrics. Columns that cannot give an
+ * interval, such as a standard deviation without a count, are left out.
+ */
+function attachSpreads(where: string, columns: readonly Column[], metrics: readonly MetricColumns[]): void {
+  const has = (spread: Spread): boolean => columns.some(({ meaning }) => meaning?.spread === spread);
+  const partners = { stddev: "count", stderr: "count", low: "high", high: "low" } as const;
+  const attached: (readonly [string, Source])[] = [];
+  for (const column of columns) {
+    const { spread } = column.meaning ?? {};
+    if (spread === undefined || (spread !== "count" && spread !== "halfWidth" && !has(partners[spread])))
+      continue;
+    const metric = metricOf(where, column, columns);
+    if (metric === undefined && spread === "count") continue;
+    const owners = metrics.filter((one) =>
+      metric === undefined
+        ? isBefore(one.value, column, columns) && !one.spreads[spread]
+        : one.metric === metric,
+    );
+    if (owners.length > 1)
+      throw new DataError(
+        `${where}: column ${show(column.header)} may belong to ${owners.map((one) => one.metric).join(" or ")}; name its metric, as with ${remedy("rename", [column.header, `${owners[0].metric} ${column.name}`])}`,
+      );
+    for (const owner of owners) {
+      owner.spreads[spread] = column;
+      attached.push([`the ${spread} of ${owner.metric}`, column]);
+    }
+  }
+  const counts = columns.filter(({ meaning }) => meaning?.spread === "count" && meaning.metrics.length === 0);
+  rejectRepeated(where, [...attached, ...counts.map((count) => ["the number of runs", count] as const)]);
+  for (const { metric, spreads } of metrics) {
+    if (counts.length > 0) spreads.count ??= counts[0];
+    for (const spread of Object.keys(partners) as (keyof typeof partners)[])
+      if (spreads[partners[spread]] === undefined) delete spreads[spread];
+    const [first, ...more] = [spreads.low, spreads.halfWidth, spreads.stddev, spreads.stderr].flatMap(
+      (source) => source?.header ?? [],
+    );
+    if (more.length > 0)
+      throw new DataError(
+        `${where}: columns ${show(first)} and ${show(more[0])} both give the interval of ${metric}; keep the first with ${skipping(...more)}`,
+      );
+  }
+}
+
+/** Returns true if a metric precedes a column, with no unknown quantity between them that it could describe. */
+const isBefore = (metric: Source, { index }: Source, columns: readonly Column[]): boolean =>
+  metric.index < index &&
+  columns
+    .slice(metric.index, index)
+    .every(({ name, meaning }) => meaning !== undefined || name === null || /min|max/i.test(name));
+
+/** Returns the error for a renamed or selected column that names nothing, or for a table without a metric. */
+function unknownColumn(
+  where: string,
+  scope: MeasuredScope,
+  columns: readonly Column[],
+  problem: string,
+): DataError {
+  const known = [...new Set([...scope.main.map(referenceText), "throughput"])];
+  const guesses = columns.map(({ name }) => nearest(nameAndUnit(name ?? "")[0].trim(), scope.metrics));
+  const index = guesses.findIndex((guess) => guess !== undefined);
+  const guess = index < 0 ? "" : ` (did you mean ${guesses[index]}?)`;
+  const { header } = columns.at(index) ?? columns[0];
+  return new DataError(
+    `${where}: ${problem}, such as ${known.join(" or ")}, got ${cellsText(columns.map(({ name, header }) => name ?? header))}${guess}; name the metric, as with ${remedy("rename", [header, guesses[index] ?? known[0]])}`,
+  );
+}
+
+/**
+ * Interprets a header row. Columns that name nothing in the study are left out.
  *
  * @param where the file and line of the header
- * @param renamed replacement headers. Null skips a column.
- * @throws DataError for an unknown, ambiguous, or repeated column
+ * @throws DataError for an ambiguous or repeated column, or if no column names a metric
  */
 export function readMeasurementColumns(
   where: string,
   scope: MeasuredScope,
   headers: readonly string[],
-  renamed: Readonly<Record<string, string | null>>,
+  options: MeasurementOptions,
 ): MeasurementColumns {
-  const sources = new Map<string, Source>();
-  const parameters = new Map<string, Source>();
-  const metrics: MetricColumns[] = [];
-  const numbering: Source[] = [];
-  const spreads: (readonly [metric: string | undefined, spread: Spread, source: Source])[] = [];
-  for (const [index, header] of headers.entries()) {
-    const name = Object.hasOwn(renamed, header) ? renamed[header] : header;
-    const column = `${where}: column ${show(header)}${name === header ? "" : `, read as ${show(name)},`}`;
-    // pandas and R write row numbers into a first column without a name.
-    const found = name === null || (index === 0 && name === "") ? null : meaningOf(column, scope, name);
-    if (found === null && name !== null) numbering.push({ index, header, unit: undefined });
-    if (found === null) continue;
-    const [meaning, unit] = found;
-    const source = { index, header, unit: unit ?? (name === header ? undefined : nameAndUnit(header)[1]) };
-    let subject: string;
-    if ("parameter" in meaning) {
-      subject = meaning.parameter;
-      parameters.set(subject, source);
-    } else if (meaning.spread === undefined) {
-      subject = meaning.metric;
-      metrics.push({ metric: subject, value: source, spreads: {} });
-    } else {
-      const { spread } = meaning;
-      const metric = meaning.metric ?? (spread === "count" ? undefined : (metrics.at(-1)?.metric ?? ""));
-      const open = metrics.filter(
-        (one) => !spreads.some(([owner, kind]) => owner === one.metric && kind === spread),
-      );
-      if (meaning.metric === undefined && spread !== "count" && open.length > 1)
-        throw new DataError(
-          `${column} may belong to ${open.map((one) => one.metric).join(" or ")}; name its metric, as in ${show(`${open[0].metric} ${name}`)}`,
-        );
-      subject = `the ${meaning.spread} of ${metric || "the measurement"}`;
-      spreads.push([metric, meaning.spread, source]);
-    }
-    const earlier = sources.get(subject);
-    if (earlier !== undefined)
-      throw new DataError(
-        `${column} and column ${show(earlier.header)} both mean ${subject}; keep one of them`,
-      );
-    sources.set(subject, source);
-  }
-  if (metrics.length === 0)
-    throw new DataError(
-      `${where}: table must have a column for a metric, such as ${referenceText(scope.main[0])}, got none`,
-    );
-  for (const [metric, spread, source] of spreads) {
-    const owners = metrics.filter((columns) => metric === undefined || columns.metric === metric);
-    if (owners.length === 0)
-      throw new DataError(
-        `${where}: column ${show(source.header)} needs a column with the measured values before it`,
-      );
-    for (const owner of owners)
-      owner.spreads[spread] = metric === undefined ? (owner.spreads[spread] ?? source) : source;
-  }
-  for (const columns of metrics) checkSpreads(where, columns);
-  return { parameters, metrics, numbering };
-}
-
-/** Checks that a metric's columns of uncertainties determine exactly one interval. */
-function checkSpreads(where: string, { metric, spreads }: MetricColumns): void {
-  const { low, high, stddev, stderr, halfWidth, count } = spreads;
-  const needs = (source: Source | undefined, other: Source | undefined, name: string): void => {
-    if (source !== undefined && other === undefined)
-      throw new DataError(
-        `${where}: column ${show(source.header)} needs a column ${name} to give an interval`,
-      );
-  };
-  needs(low, high, '"high"');
-  needs(high, low, '"low"');
-  needs(stddev ?? stderr, count, '"n" with the number of runs');
-  const given = [low, halfWidth, stddev, stderr].flatMap((source) =>
-    source === undefined ? [] : show(source.header),
+  const columns = columnsOf(scope, headers, options);
+  // pandas and R write row numbers into a first column without a name.
+  const numbering = columns.filter(
+    ({ index, name, meaning }) =>
+      !meaning && name !== null && (isRepetition(name) || (index === 0 && name === "")),
   );
-  if (given.length > 1)
-    throw new DataError(
-      `${where}: columns ${given.join(" and ")} both give the interval of ${metric}; skip one with the columns option`,
+  const misnamed = columns.find(
+    (one) =>
+      !one.meaning &&
+      one.name !== null &&
+      !numbering.includes(one) &&
+      (one.name !== one.header || options.select?.includes(one.header)),
+  );
+  if (misnamed !== undefined)
+    throw unknownColumn(
+      where,
+      scope,
+      [misnamed],
+      `column ${show(misnamed.header)} must name a swept parameter or a metric`,
     );
+  const parameters = columns.flatMap((column) =>
+    column.meaning?.parameter === undefined ? [] : [[column.meaning.parameter, column] as const],
+  );
+  const metrics = columns.flatMap((value): MetricColumns[] => {
+    const metric = value.meaning?.spread === undefined ? metricOf(where, value, columns) : undefined;
+    return metric === undefined ? [] : [{ metric, value, spreads: {} }];
+  });
+  if (metrics.length === 0)
+    throw unknownColumn(where, scope, columns, "table must have a column for a metric");
+  rejectRepeated(where, [...parameters, ...metrics.map(({ metric, value }) => [metric, value] as const)]);
+  attachSpreads(where, columns, metrics);
+  const used = new Set<Source>([
+    ...numbering,
+    ...parameters.map(([, source]) => source),
+    ...metrics.flatMap(({ value, spreads }) => [value, ...Object.values(spreads)]),
+  ]);
+  return {
+    parameters: new Map(parameters),
+    metrics,
+    numbering,
+    leftOut: columns.filter((column) => !used.has(column)),
+    notes: parameters
+      .filter(([, { name }]) => meaningOf(scope, name ?? "") === undefined)
+      .map(([parameter, { header }]) => `column ${show(header)} read as ${parameter}`),
+  };
 }

@@ -1,11 +1,16 @@
-/** Checks the columns that only number the rows of measurements, so that unlike rows are never averaged. */
+/** Selects rows of measurements, and checks that unlike rows are never averaged. */
 import { DataError, show } from "../../core/errors.ts";
+import { cellsText } from "../../input/tables/sheet.ts";
 import type { PointValue } from "../planning/points.ts";
 import type { Source } from "./measurement-columns.ts";
+import { words } from "./measurement-names.ts";
+import { type MeasurementOptions, remedy, skipping } from "./measurement-options.ts";
 
 /** A row of a file or a list, with its location for messages. */
 export interface Row {
   readonly where: string;
+  /** The line number, if the row comes from a file. */
+  readonly line?: number;
   readonly cells: readonly (PointValue | undefined)[];
 }
 
@@ -16,37 +21,163 @@ function patternOf(cell: string): string | null {
   return cell.toLowerCase().replace(/\b(?:0x)?[\da-f]{4,}\b|\d+[a-z]?\b|\d+/g, "0");
 }
 
-/** Finds the first cell that does not identify a run in the same way as the first one. Returns -1 if all do. */
-function firstNonRun(cells: readonly string[]): number {
-  const patterns = cells.map((cell) => patternOf(cell.replace(/^-(?=\d)/, "")));
-  return patterns.findIndex((pattern) => pattern === null || pattern !== patterns[0]);
+/** Returns a test of consecutive cells: whether each identifies a run in the same way as the first one. */
+function runTest(): (cell: string) => boolean {
+  let first: string | null | undefined;
+  return (cell) => {
+    const pattern = patternOf(cell.replace(/^-(?=\d)/, ""));
+    first ??= pattern;
+    return pattern !== null && pattern === first;
+  };
 }
 
-/** Finds the first cell that is not a row number. A number may repeat only if the count has restarted. */
-function firstNonIndex(cells: readonly string[]): number {
+/** Returns a test of consecutive row numbers. A number may repeat only if the count has restarted. */
+function indexTest(): (cell: string) => boolean {
   const seen = new Set<number>();
-  return cells.findIndex((cell, i) => {
+  let previous = Number.NaN;
+  return (cell) => {
     const number = Number(cell);
-    const isRepeated = seen.has(number) && number > 1 && number !== Number(cells[i - 1]) + 1;
+    const isRepeated = seen.has(number) && number > 1 && number !== previous + 1;
     seen.add(number);
-    return !/^\d+$/.test(cell) || isRepeated;
-  });
+    previous = number;
+    return /^\d+$/.test(cell) && !isRepeated;
+  };
 }
+
+const textAt = ({ cells }: Row, index: number): string => String(cells[index] ?? "");
 
 /**
- * Checks a column of run identifiers, or an unnamed column of row numbers.
+ * Checks a column of run identifiers, or an unnamed column of row numbers. The column may also be empty.
  *
  * @throws DataError for the first row that has anything else there, such as a spreadsheet's `Average`
  */
-export function checkNumbering(rows: readonly Row[], { index, header }: Source): void {
-  const cells = rows.map((row) => String(row.cells[index] ?? ""));
-  if (cells.every((cell) => cell === "")) return;
-  const odd = header === "" ? firstNonIndex(cells) : firstNonRun(cells);
-  if (odd < 0) return;
-  const got = cells[odd] === "" ? "an empty cell" : show(cells[odd]);
+export function checkNumbering(rows: Iterable<Row>, { index, header }: Source): void {
+  const fits = header === "" ? indexTest() : runTest();
+  let example = "1";
+  let odd: Row | undefined;
+  let hasText = false;
+  for (const row of rows) {
+    const cell = textAt(row, index);
+    if (!fits(cell)) odd ??= row;
+    else if (!hasText) example = cell;
+    hasText ||= cell !== "";
+    if (odd !== undefined && hasText) break;
+  }
+  if (odd === undefined || !hasText) return;
+  const got = textAt(odd, index) === "" ? "an empty cell" : show(textAt(odd, index));
   throw new DataError(
     header === ""
-      ? `${rows[odd].where}: the unnamed first column must hold row numbers, got ${got}; name it after a swept parameter, or delete it and keep only the runs of one system`
-      : `${rows[odd].where}: column ${show(header)} must identify a run, such as ${odd === 0 ? "1" : cells[0]}, got ${got}; delete the row if it is not a run, or skip the column with the columns option`,
+      ? `${odd.where}: the unnamed first column must hold row numbers, got ${got}; name it after a swept parameter, or delete it and keep only the runs of one system`
+      : `${odd.where}: column ${show(header)} must identify a run, such as ${example}, got ${got}; delete the row if it is not a run, or use ${skipping(header)}`,
   );
+}
+
+/** Compares two cells as numbers if both are numbers, and otherwise as text in any case. */
+const isSame = (a: string, b: string): boolean =>
+  a.toLowerCase() === b.toLowerCase() || (a !== "" && b !== "" && Number(a) === Number(b));
+
+/** Number of values listed if no row matches. */
+const MAX_EXAMPLES = 8;
+
+/**
+ * Applies the `where` option.
+ *
+ * @throws DataError if it keeps no row
+ */
+export function filteredRows(
+  header: Row,
+  all: () => Iterable<Row>,
+  where: NonNullable<MeasurementOptions["where"]>,
+): { readonly rows: () => Iterable<Row>; readonly notes: readonly string[] } {
+  const conditions = Object.entries(where).map(([name, values]) => {
+    const [index, texts] = [header.cells.indexOf(name), [values].flat().map(String)];
+    const holds = (row: Row): boolean => texts.some((text) => isSame(text, textAt(row, index)));
+    return { index, text: `${name}=${texts.join(",")}`, holds };
+  });
+  if (conditions.length === 0) return { rows: all, notes: [] };
+  const isKept = (row: Row): boolean => conditions.every(({ holds }) => holds(row));
+  let [kept, total] = [0, 0];
+  const examples = new Set<string>();
+  for (const row of all()) {
+    total++;
+    if (isKept(row)) kept++;
+    else if (examples.size < MAX_EXAMPLES)
+      examples.add(conditions.map(({ index }) => textAt(row, index)).join(" and "));
+  }
+  const text = conditions.map((one) => one.text).join(" and ");
+  if (kept === 0)
+    throw new DataError(`${header.where}: no row has ${text} (found: ${cellsText([...examples])})`);
+  return {
+    *rows() {
+      for (const row of all()) if (isKept(row)) yield row;
+    },
+    notes: kept === total ? [] : [`${total - kept} of ${total} rows left out by ${text}`],
+  };
+}
+
+/** Matches the names of columns that record when a run took place or how it went. */
+const OUTCOME = new RegExp(
+  [
+    /\b(?:latency|throughput|tput|errors?|failed|failures|timeouts|date|timestamp|stdev|stddev|p\d\d)\b/
+      .source,
+    /^(?:(?:min|max|mean|avg|std|sd|lat|total|count|n|ops|operations|requests|completed|success|elapsed|start|end|time|duration|cpu|mem|memory|id|[mun]?s|sec|seconds) ?)+$/
+      .source,
+  ].join("|"),
+);
+
+/** Returns true for a date or a number with many digits. Settings are round numbers or powers of two. */
+const isIrregular = (cell: string): boolean =>
+  /^\d+[-/]\d+[-/]\d/.test(cell) ||
+  (/^[\d.,]+$/.test(cell) &&
+    /[1-9]\d{2,}[1-9]/.test(cell.replace(/[.,]/g, "")) &&
+    Math.log2(Number(cell)) % 1 !== 0);
+
+/** Watches the columns that are left out, and finds those that tell apart rows of the same point. */
+export class HiddenSettings {
+  private readonly columns: readonly Source[];
+  /** The cells of each point's first row. Joining them saves memory. */
+  private readonly firstRows = new Map<string, string>();
+  /** The first difference in each column. */
+  private readonly differences = new Map<
+    Source,
+    { where: string; point: string; values: [string, string] }
+  >();
+  private readonly outcomes = new Set<Source>();
+
+  constructor(leftOut: readonly Source[]) {
+    this.columns = leftOut.filter(({ header }) => !OUTCOME.test(words(header)));
+  }
+
+  /** Compares a row with the first row of its point. */
+  see(point: string, row: Row): void {
+    const cells = this.columns.map(({ index }) => textAt(row, index));
+    const joined = cells.join("\0");
+    const first = this.firstRows.get(point);
+    if (first === undefined) this.firstRows.set(point, joined);
+    if (first === undefined || first === joined) return;
+    for (const [i, earlier] of first.split("\0").entries()) {
+      const column = this.columns[i];
+      if (this.differences.has(column) || this.outcomes.has(column) || isSame(earlier, cells[i])) continue;
+      if (isIrregular(earlier) && isIrregular(cells[i])) this.outcomes.add(column);
+      else this.differences.set(column, { where: row.where, point, values: [earlier, cells[i]] });
+    }
+  }
+
+  /**
+   * Returns a note on the columns in which averaged rows differ.
+   *
+   * @param skipped the headers that the user chose to skip
+   * @throws DataError if any other column looks like a setting and differs
+   */
+  notes(skipped: readonly string[]): string[] {
+    const open = [...this.differences].filter(([{ header }]) => !skipped.includes(header));
+    if (open.length > 0) {
+      const [[{ header }, { where, point, values }]] = open;
+      throw new DataError(
+        `${where}: rows of ${point} differ in column ${show(header)} (${values.map(show).join(" and ")}); choose rows with ${remedy("where", [header, values[0]])}, or average them with ${skipping(...open.map(([column]) => column.header))}`,
+      );
+    }
+    const differing = [...this.differences.keys(), ...this.outcomes].map(({ header }) => show(header));
+    return differing.length === 0 ? [] : [`averaged rows that differ in ${differing.join(", ")}`];
+  }
 }

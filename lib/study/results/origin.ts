@@ -14,7 +14,7 @@ export interface Origin {
   readonly facts: JobFacts;
   /** The simulated systems. Empty for runners that simulate no messages. */
   readonly cases: readonly Case[];
-  /** Sentences that describe anything the runner added to the user's system. */
+  /** Sentences that describe anything the runner added to the user's system, or left out of measurements. */
   readonly added?: readonly string[];
   /** The inputs to record in `rows.json`. Defaults to the first case. */
   readonly inputs?: object;

@@ -1,0 +1,106 @@
+/** Result tables that were not written for Protolab load, and the result lists what was left out. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { sampleFiles } from "../../input/sample-files.fixture.ts";
+import type { PointShape } from "../planning/points.ts";
+import { StudyResult } from "../study-result.ts";
+import type { MeasurementOptions } from "./measurements.ts";
+import { QUICK, withFastModel } from "./two-systems.fixture.ts";
+
+const base = await withFastModel.run(QUICK);
+const write = sampleFiles();
+const RATES = [{ rate: 100 }, { rate: 200 }];
+
+function load(
+  text: string,
+  options: MeasurementOptions = {},
+  points: readonly PointShape[] = RATES,
+): StudyResult {
+  const rows = points.map((point) => ({ ...base.rows[0], point }));
+  return new StudyResult(base.study, rows, base.facts).withMeasurements(write(text), options);
+}
+
+/** Returns each measurement as its point's values, its metric without the latency's name, and its mean. */
+const values = (...input: Parameters<typeof load>): string[] =>
+  load(...input).measurements.map(
+    ({ point, metric, mean }) => `${Object.values(point)} ${metric.replace("commitLatency", "")} ${mean}`,
+  );
+
+test("a wide table with empty cells loads, and the result lists what was left out", () => {
+  const text = [
+    "date,rate,errors,mean_ms,stddev,min_ms,p99_ms,p95_ms",
+    "2026-03-01,100,0,1.1,0.4,0.8,2.3,",
+    "2026-03-02,200,4,1.7,0.5,0.9,,NaN",
+    "2026-03-02,,4,1.9,0.5,0.9,3,",
+  ].join("\n");
+  assert.deepEqual(values(text), ["100  0.0011", "100 .p99 0.0023", "200  0.0017"]);
+  const shown = String(load(text).table()).replace(/\s+/g, " ");
+  assert.match(shown, /table\.csv: columns left out: "date", "errors", "stddev", "min_ms"/);
+  assert.match(shown, /cells without a number left out: 2 in "p95_ms", 1 in "p99_ms"/);
+  assert.match(shown, /rows without a parameter's value left out: 1 in "rate"/);
+});
+
+test("rows that differ in a setting are not averaged, and each remedy works", () => {
+  const text = "db,rate,max_ms,bytes,latency_ms\netcd,100,9,81234,1\netcd,100,7,80977,2\nzk,100,8,79001,6";
+  assert.throws(
+    () => load(text),
+    /csv:4: rows of \{"rate":100\} differ in column "db" \("etcd" and "zk"\); .*--where db=etcd.*--skip db/,
+  );
+  assert.deepEqual(values(text, { where: { db: "etcd" } }), ["100  0.0015"]);
+  assert.match(load(text, { where: { db: "etcd" } }).assumptions.join(), /1 of 3 rows left out by db=etcd/);
+  assert.deepEqual(values(text, { columns: { db: null } }), ["100  0.003"]);
+  assert.match(load(text, { columns: { db: null } }).assumptions.join(), /averaged rows that differ in "db"/);
+  assert.throws(() => load(text, { where: { db: "redis" } }), /no row has db=redis .*"etcd", "zk"/);
+  assert.throws(() => load("max_batch,rate,latency_ms\n1,100,1\n8,100,2"), /differ in column "max_batch"/);
+  assert.deepEqual(values("f,rate,latency_ms\n0.50,100,1\n1,100,2", { where: { f: 0.5 } }), ["100  0.001"]);
+});
+
+test("select chooses among columns, and unit applies to times without one", () => {
+  const text = "rate,median,p50,p99\n100,1,2,3";
+  assert.throws(() => load(text), /both mean commitLatency.p50; .*--skip p50/);
+  assert.deepEqual(values(text, { select: ["p50"], unit: "us" }), ["100 .p50 0.000002"]);
+  assert.throws(() => load(text, { select: ["p90"] }), /unknown column "p90"/);
+});
+
+test("the usual headers of benchmarks name a metric", () => {
+  for (const header of ["throughput (tx/s)", "tps", "tput", "throughput_ops_sec", "Requests/sec", "avg_thpt"])
+    assert.deepEqual(values(`rate,${header}\n100,99`), ["100 throughput 99"], header);
+  for (const header of ["ktps", "tput (Ktxn/s)"])
+    assert.deepEqual(values(`rate,${header}\n100,2`), ["100 throughput 2000"], header);
+  for (const header of ["99%", "99%-tile", "99th %ile", "lat_99", "tp99", "99% latency"])
+    assert.deepEqual(values(`rate,${header}\n100,2ms`), ["100 .p99 0.002"], header);
+  assert.deepEqual(values("rate,tput,throughput (MB/s)\n100,99,7"), ["100 throughput 99"]);
+});
+
+test("clients match closed arrivals, and a protocol matches the system", () => {
+  const closed = [{ arrivals: "closed:1" }, { arrivals: "closed:8" }];
+  assert.deepEqual(values("clients,avg latency (ms)\n1,1.11\n8,1.25", {}, closed), [
+    "closed:1  0.00111",
+    "closed:8  0.00125",
+  ]);
+  const systems = [{ system: "multi-paxos" }, { system: "raft" }];
+  assert.deepEqual(values("protocol,latency_ms\nMultiPaxos,1\nRaft,2\nRaft+,3", {}, systems), [
+    "multi-paxos  0.001",
+    "raft  0.002",
+    "Raft+  0.003",
+  ]);
+});
+
+test("a curve of latency against throughput has a point for each row", () => {
+  const text = "clients,throughput,latency (ms)\n1,100,1.1\n2,190,1.2";
+  assert.deepEqual(values(text), ["100 throughput 100", "100  0.0011", "190 throughput 190", "190  0.0012"]);
+  assert.match(load(text).assumptions.join(), /rate of each row is taken to be its throughput/);
+});
+
+test("a comment's unit applies only to the columns that it describes", () => {
+  for (const comment of ["warm-up (s): 10", "duration in s", "p99 in ms"])
+    assert.throws(
+      () => load(`# ${comment}\nrate,mean,p99\n100,1.1,2`),
+      /column "mean" needs a unit/,
+      comment,
+    );
+  assert.deepEqual(values("# mean in us, p99 in ms\n# rate in kops/s\nrate,mean,p99\n0.1,900,2.5"), [
+    "100  0.0009",
+    "100 .p99 0.0025",
+  ]);
+});

@@ -1,0 +1,53 @@
+/** The flags of `sweep` that add measurements of a real system. */
+import { parse } from "node:path";
+import { show, UsageError } from "../../lib/core/errors.ts";
+import { readSettings } from "../../lib/core/settings/setting-texts.ts";
+import type { StudyFile } from "../../lib/study/backends/study-file.ts";
+import type { MeasurementOptions } from "../../lib/study/results/measurements.ts";
+
+export interface MeasurementFlags {
+  readonly measurements?: readonly string[];
+  readonly select?: readonly string[];
+  readonly skip?: readonly string[];
+  readonly rename?: readonly string[];
+  readonly where?: readonly string[];
+  readonly at?: readonly string[];
+  readonly unit?: string;
+}
+
+/** Splits a list at its commas. A backslash keeps a comma in a header or a value. */
+const listIn = (text: string): string[] =>
+  text.split(/(?<!\\),/).map((item) => item.replaceAll("\\,", ",").trim());
+
+/** Converts the flags to options of `withMeasurements`. Throws a `UsageError` if there is no file for them. */
+export function measurementOptions(flags: MeasurementFlags): MeasurementOptions {
+  const { measurements = [], select = [], skip = [], rename = [], where = [], at = [], unit } = flags;
+  const given = Object.entries({ select, skip, rename, where, at, unit: unit === undefined ? [] : [unit] });
+  const [flag, values] = given.find(([, list]) => list.length > 0) ?? [];
+  if (flag !== undefined && measurements.length === 0)
+    throw new UsageError(`sweep: --${flag} needs --measurements, got ${show(values?.[0])} without a file`);
+  const conditions = Object.entries(readSettings("sweep", "--where", where));
+  return {
+    columns: {
+      ...Object.fromEntries(skip.flatMap(listIn).map((header) => [header, null])),
+      ...readSettings("sweep", "--rename", rename),
+    },
+    where: Object.fromEntries(conditions.map(([header, text]) => [header, listIn(text)])),
+    at: readSettings("sweep", "--at", at),
+    ...(select.length === 0 ? {} : { select: select.flatMap(listIn) }),
+    ...(unit === undefined ? {} : { unit }),
+  };
+}
+
+/** Adds files of measurements to a study. If there are several, each is labeled with its name. */
+export function withMeasuredFiles(study: StudyFile["study"], flags: MeasurementFlags): StudyFile["study"] {
+  const { measurements: files = [] } = flags;
+  const options = measurementOptions(flags);
+  const names = files.map((file) => parse(file).name);
+  const labels = new Set(names).size === names.length ? names : files;
+  return files.reduce(
+    (all, file, i) =>
+      all.withMeasurements(file, files.length > 1 ? { ...options, label: labels[i] } : options),
+    study,
+  );
+}
