@@ -176,7 +176,7 @@ export function isRanked({ probabilities }: Cdf): boolean {
 /** Converts a CDF to quantiles and extremes. Both ends of a flat part are kept, so that a gap stays empty. */
 export function summaryOfCdf({ times, probabilities }: Cdf): LatencySummary {
   const points = [...probabilities].map((p, i) => [p, times[i]] as const);
-  const least = points.findLast(([p]) => p === 0)?.[1];
+  const least = points.filter(([p]) => p === 0).at(-1)?.[1];
   const most = points.find(([p]) => p === 1)?.[1];
   // Extrapolating beyond the first or last row needs two different probabilities.
   const isOuter = (p: number): boolean => p === probabilities[0] || p === probabilities.at(-1);

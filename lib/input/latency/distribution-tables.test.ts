@@ -37,7 +37,7 @@ test("a CDF gives its distribution, under any usual name and in any order", () =
     assertExponential(table(`latency_ms,${name}`, (ms) => [ms, cdf(ms).toFixed(5)]));
   for (const name of ["ccdf", "1-CDF", "survival"])
     assertExponential(table(`latency_ms,${name}`, (ms) => [ms, 1 - cdf(ms)]));
-  assertExponential(table("CDF (%),latency (us)", (ms) => [100 * cdf(ms), 1000 * ms], TIMES.toReversed()));
+  assertExponential(table("CDF (%),latency (us)", (ms) => [100 * cdf(ms), 1000 * ms], [...TIMES].reverse()));
   assertExponential(table("", (ms) => [ms, cdf(ms)]));
   assertExponential(table("x,cdf", (ms) => [ms, cdf(ms)]));
   for (const name of ["pmf", "probability"])
