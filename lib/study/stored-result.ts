@@ -119,8 +119,8 @@ export function readStoredResult(path: string): StudyResult {
   const checked = measurements.map((one, i) =>
     checkedMeasurement(`${path}: measurements[${i}]`, parameters, one),
   );
-  const notes = [stored.measurementNotes ?? []].flat().map(String);
-  return new StudyResult(studyOf(stored), rows, facts, withFileNotes(checked, notes));
+  const leftOut = [stored.measurementNotes ?? []].flat().map(String);
+  return new StudyResult(studyOf(stored), rows, facts, withFileNotes(checked, leftOut));
 }
 
 function studyOf(stored: Stored): Study<StudyRow["point"]> {
