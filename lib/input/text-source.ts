@@ -34,6 +34,17 @@ export const wholeText = (path: string, text: string): TextSource => ({
   pieces: () => [text],
 });
 
+/** Wraps a long table that is already in memory, so that it is parsed in chunks like a streamed file. */
+export function chunkedText(path: string, text: string): TextSource {
+  const start = startOfText(text);
+  if (text.length < STREAMING_THRESHOLD || start === "" || /^\s*[[{]/.test(start))
+    return wholeText(path, text);
+  function* pieces(): Generator<string> {
+    for (let at = 0; at < text.length; at += CHUNK_BYTES) yield text.slice(at, at + CHUNK_BYTES);
+  }
+  return { path, start, isWhole: false, pieces };
+}
+
 /**
  * Opens a text file.
  *

@@ -14,7 +14,8 @@ export interface Entry {
 
 /** The measurements extracted from a table, and how to interpret them. */
 export interface Layout {
-  readonly entries: readonly Entry[];
+  /** Iterates over the measurements. They are not stored, because a file can have millions. */
+  readonly entries: () => Iterable<Entry>;
   /**
    * The file's time unit, given as the number of such units in one second (1000 for ms). Undefined if the
    * file states no unit.
@@ -37,6 +38,15 @@ export interface RowChoice {
   /** In a file of availability zones, the region whose rows to read. */
   readonly region?: string;
 }
+
+/** Returns the entries of a layout, given the entries of each row. */
+export const entriesOf = (
+  rows: readonly SheetRow[],
+  inRow: (row: SheetRow, index: number) => readonly Entry[],
+): Layout["entries"] =>
+  function* () {
+    for (const [index, row] of rows.entries()) yield* inRow(row, index);
+  };
 
 /** Number of rows searched for a header, which may follow titles and comments. */
 export const HEADER_SEARCH_ROWS = 20;

@@ -58,7 +58,7 @@ function fromRttMatrix(path: string, options: RttMatrixOptions): NetworkSpec {
     ...(window === undefined ? {} : { window }),
     ...(sites.length === 0 ? {} : { place: sites[0] }),
   };
-  const trips = readRoundTrips(WHERE, path, choice);
+  const trips = readRoundTrips(WHERE, path, choice, sites);
   for (const site of sites) {
     if (!trips.has(site)) throw unknownName(WHERE, "place", site, trips.places);
   }

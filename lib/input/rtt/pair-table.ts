@@ -9,7 +9,7 @@ import { Dates } from "../tables/dates.ts";
 import type { Sheet, SheetRow } from "../tables/sheet.ts";
 import {
   checkWidth,
-  type Entry,
+  entriesOf,
   HEADER_SEARCH_ROWS,
   type Layout,
   NAME_SEARCH_COLUMNS,
@@ -18,6 +18,9 @@ import {
   unitAbove,
   waysIn,
 } from "./layout.ts";
+
+/** Number of rows that decide the layout. It exceeds the number of sites in any matrix. */
+const SAMPLE_ROWS = 20_000;
 
 /**
  * Finds the first header that has source, destination, and time columns, and reads the rows below it. Returns
@@ -33,10 +36,10 @@ export function pairTable(
 ): Layout | undefined {
   const { path, rows } = sheet;
   for (const [i, header] of rows.slice(0, HEADER_SEARCH_ROWS).entries()) {
-    const below = rows.slice(i + 1);
-    const pairs = isMatrixHeader(header, below) ? [] : endsOf(header.cells, below);
+    const sample = rows.slice(i + 1, i + SAMPLE_ROWS);
+    const pairs = isMatrixHeader(header, sample) ? [] : endsOf(header.cells, sample);
     if (pairs.length === 0 || (choice.region !== undefined && regionColumn(header) < 0)) continue;
-    const ends = pairs.length === 1 ? pairs[0] : pairWith(pairs, below, choice.place);
+    const ends = pairs.length === 1 ? pairs[0] : pairWith(pairs, rows.slice(i + 1), choice.place);
     const others = header.cells.map((name, column) => (ends.includes(column) ? "" : name));
     const times = timeColumns(others);
     // A cell such as `183 ms` is a measurement, not a name.
@@ -105,12 +108,13 @@ export function splitPairColumn(sheet: Sheet): Sheet {
     names.findIndex((name) => PATH.test(name)),
   );
   const below = sheet.rows.slice(top + 1).filter(({ cells }) => cells.length > 1);
-  const paths = below.map(({ cells }) => endsIn(cells[column] ?? ""));
   const isOther =
     endColumns(names).length > 0 ||
     below.length === 0 ||
     (top < 0 && below.some(({ cells }) => cells.length > 2));
-  if (isOther || paths.includes(undefined)) return sheet;
+  if (isOther) return sheet;
+  const paths = below.map(({ cells }) => endsIn(cells[column] ?? ""));
+  if (paths.includes(undefined)) return sheet;
   const withEnds = (cells: readonly string[], ends: readonly string[]): string[] => [
     ...cells.slice(0, column),
     ...ends,
@@ -151,28 +155,26 @@ function longLayout(
     throw new DataError(`${path}:${header.line}: column ${show(twice)} must occur once, got it twice`);
   // A row with no source and no destination is a comment.
   const isPair = ({ cells }: SheetRow): boolean => (cells[from] ?? "") !== "" || (cells[to] ?? "") !== "";
-  const body = rows.slice(top + 1).filter((row) => isPair(row) && !isSameRow(row, header));
+  const body = rows.filter((row, i) => i > top && isPair(row) && !isSameRow(row, header));
   for (const row of body) checkWidth(path, row, header.cells.length);
   if (body.length === 0)
     throw new DataError(`${path}:${header.line + 1}: table must have at least 1 row, got none`);
   const inWindow = windowOf(where, path, header, body, choice);
   const region = regionColumn(header);
-  const entries = body
+  const chosen = body
     .filter(
       (row) =>
         inWindow(row) &&
         (choice.region === undefined || siteKey(row.cells[region] ?? "") === siteKey(choice.region)),
     )
     // Skip single-cell rows, which are footnotes.
-    .filter(({ cells }) => cells.length > 1)
-    .map(({ cells, line }): Entry => {
-      const empty = [from, to].find((end) => (cells[end] ?? "") === "");
-      if (empty !== undefined)
-        throw new DataError(
-          `${path}:${line}: column ${show(header.cells[empty])} must be a site name, got ""`,
-        );
-      return { from: cells[from], to: cells[to], text: cells[time] ?? "", line, column };
-    });
+    .filter(({ cells }) => cells.length > 1);
+  const entries = entriesOf(chosen, ({ cells, line }) => {
+    const empty = [from, to].find((end) => (cells[end] ?? "") === "");
+    if (empty !== undefined)
+      throw new DataError(`${path}:${line}: column ${show(header.cells[empty])} must be a site name, got ""`);
+    return [{ from: cells[from], to: cells[to], text: cells[time] ?? "", line, column }];
+  });
   const words = wordsOf(column);
   const { ways } = waysIn([column]);
   return {

@@ -5,9 +5,9 @@ import { DataError, show } from "../../core/errors.ts";
 import { readFileText, siteKey } from "../file-text.ts";
 import { unitIn } from "../tables/column-names.ts";
 import { readSheet } from "../tables/json-sheet.ts";
-import { isGap, Numerals, numberAndUnit } from "../tables/numerals.ts";
+import { type Cell, isGap, Numerals, numberAndUnit } from "../tables/numerals.ts";
 import { cellsText, type Sheet } from "../tables/sheet.ts";
-import { type Entry, HEADER_SEARCH_ROWS, type Layout, type RowChoice } from "./layout.ts";
+import { HEADER_SEARCH_ROWS, type Layout, type RowChoice } from "./layout.ts";
 import { endsByContent, pairTable, splitPairColumn } from "./pair-table.ts";
 import {
   matrixWithoutHeader,
@@ -35,14 +35,23 @@ export interface RoundTrips {
   readonly notes: readonly string[];
 }
 
-/** A parsed file, and the rows that each choice selects from it. */
+/** The cells of one pair of sites. A log of pings can have a million. */
+interface Cells {
+  readonly column: string;
+  readonly texts: string[];
+  readonly lines: number[];
+  /** The values in seconds, once they have been read. */
+  values?: readonly number[];
+}
+
+/** A parsed file, and the round trips that each choice selects from it. */
 interface ParsedFile {
   readonly sheet: Sheet;
-  readonly layouts: Memo<Layout>;
+  readonly choices: Memo<RoundTrips>;
 }
 
 /** Parsed files by path and content. A sweep builds a network from the same files at every point. */
-const parsedFiles = new Memo<ParsedFile>(4);
+const parsedFiles = new Memo<Memo<ParsedFile>>(4);
 
 /** Matches a line such as `oslo lima 183 ms`. */
 const TRIPLE = /^ *([\w.:-]+) +([\w.:-]+) +([\d.]+(?: ?[nuµm]?s)?) *$/gm;
@@ -56,10 +65,12 @@ function asTable(text: string): string {
 
 function parsedFile(path: string): ParsedFile {
   const text = readFileText(path);
-  return parsedFiles.get(`${path}\0${text}`, () => ({
-    sheet: splitPairColumn(readSheet(path, asTable(text))),
-    layouts: new Memo(64),
-  }));
+  return parsedFiles
+    .get(path, () => new Memo(1))
+    .get(text, () => ({
+      sheet: splitPairColumn(readSheet(path, asTable(text))),
+      choices: new Memo(64),
+    }));
 }
 
 function layoutOf(where: string, sheet: Sheet, choice: RowChoice): Layout {
@@ -81,55 +92,66 @@ function layoutOf(where: string, sheet: Sheet, choice: RowChoice): Layout {
  * Reads the round-trip times in a file.
  *
  * @param where prefix for errors about `choice`
+ * @param sites the sites whose measurements are needed. Defaults to all.
  * @throws DataError if the file has no round-trip times, or its numbers or dates are ambiguous
  */
-export function readRoundTrips(where: string, path: string, choice: RowChoice = {}): RoundTrips {
-  const { sheet, layouts } = parsedFile(path);
-  const layout = layouts.get(JSON.stringify(choice), () => layoutOf(where, sheet, choice));
+export function readRoundTrips(
+  where: string,
+  path: string,
+  choice: RowChoice = {},
+  sites?: readonly string[],
+): RoundTrips {
+  const { sheet, choices } = parsedFile(path);
+  return choices.get(JSON.stringify([choice, sites]), () =>
+    tripsIn(sheet, layoutOf(where, sheet, choice), sites),
+  );
+}
+
+function tripsIn(sheet: Sheet, layout: Layout, sites: readonly string[] | undefined): RoundTrips {
   const { entries, ways } = layout;
   const numerals = new Numerals(sheet);
-  for (const { text, line, column } of entries) numerals.see(numberAndUnit(text)[0], line, column);
-  const byPair = new Map<string, Map<string, Entry[]>>();
+  const byPair = new Map<string, Map<string, Cells>>();
   const places = new Map<string, string>();
-  let last: string | undefined;
-  let destinations = new Map<string, Entry[]>();
-  for (const entry of entries) {
-    const to = entry.to.toLowerCase();
-    // Most files group their rows by source, so reuse the previous lookup.
-    if (entry.from !== last) {
-      const from = entry.from.toLowerCase();
-      if (!places.has(from)) places.set(from, entry.from);
-      last = entry.from;
-      destinations = byPair.get(from) ?? new Map<string, Entry[]>();
-      byPair.set(from, destinations);
-    }
+  const needed = sites && new Set(sites.map(siteKey));
+  let hasUnits = false;
+  for (const entry of entries()) {
+    const [number, unit] = numberAndUnit(entry.text);
+    numerals.see(number, entry.line, entry.column);
+    hasUnits ||= unit !== "" && unitIn([unit]) !== undefined;
+    const [from, to] = [entry.from.toLowerCase(), entry.to.toLowerCase()];
+    if (!places.has(from)) places.set(from, entry.from);
     if (!places.has(to)) places.set(to, entry.to);
-    const same = destinations.get(to);
-    if (same === undefined) destinations.set(to, [entry]);
-    else same.push(entry);
+    if (needed !== undefined && !(needed.has(from) && needed.has(to))) continue;
+    const destinations = byPair.get(from) ?? new Map<string, Cells>();
+    const cells = destinations.get(to) ?? { column: entry.column, texts: [], lines: [] };
+    cells.texts.push(entry.text);
+    cells.lines.push(entry.line);
+    byPair.set(from, destinations.set(to, cells));
   }
-  const find = (from: string, to: string): readonly Entry[] =>
-    byPair.get(siteKey(from))?.get(siteKey(to)) ?? [];
-  const measured = (entry: Entry): boolean => !isGap(entry.text);
-  const unitNote =
-    layout.unit === undefined && !entries.some(({ text }) => unitIn([numberAndUnit(text)[1]]) !== undefined)
-      ? ["times in ms"]
-      : [];
+  const find = (from: string, to: string): Cells | undefined => byPair.get(siteKey(from))?.get(siteKey(to));
+  const unitNote = layout.unit === undefined && !hasUnits ? ["times in ms"] : [];
   return {
     places: [...places.values()],
     has: (place) => places.has(siteKey(place)),
-    from: (from, to) =>
-      find(from, to)
-        .filter(measured)
-        .map((entry) => ways * seconds(sheet.path, entry, numerals, layout.unit ?? 1000)),
+    from: (from, to) => {
+      const cells = find(from, to);
+      if (cells === undefined) return [];
+      const { column, texts, lines } = cells;
+      cells.values ??= texts.flatMap((text, i) =>
+        isGap(text)
+          ? []
+          : ways * seconds(sheet.path, { text, line: lines[i], column }, numerals, layout.unit ?? 1000),
+      );
+      return cells.values;
+    },
     get pairs() {
       return [...byPair].flatMap(([from, found]) =>
-        [...found].filter(([, some]) => some.some(measured)).map(([to]) => [from, to] as const),
+        [...found].filter(([, { texts }]) => !texts.every(isGap)).map(([to]) => [from, to] as const),
       );
     },
     gap: (from, to) => {
-      const [entry] = [...find(from, to), ...find(to, from)];
-      return entry === undefined ? "" : ` (line ${entry.line}: ${show(entry.text)})`;
+      const cells = find(from, to) ?? find(to, from);
+      return cells === undefined ? "" : ` (line ${cells.lines[0]}: ${show(cells.texts[0])})`;
     },
     get notes() {
       return [...sheet.notes, ...layout.notes, ...unitNote, ...numerals.notes];
@@ -137,7 +159,7 @@ export function readRoundTrips(where: string, path: string, choice: RowChoice = 
   };
 }
 
-function seconds(path: string, { text, line, column }: Entry, numerals: Numerals, unit: number): number {
+function seconds(path: string, { text, line, column }: Cell, numerals: Numerals, unit: number): number {
   const [number, own] = numberAndUnit(text);
   const perSecond = own === "" ? unit : unitIn([own]);
   const value = numerals.read(number);

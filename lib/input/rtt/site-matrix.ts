@@ -7,6 +7,7 @@ import type { Sheet, SheetRow } from "../tables/sheet.ts";
 import { unitStated } from "../tables/stated-units.ts";
 import {
   checkWidth,
+  entriesOf,
   HEADER_SEARCH_ROWS,
   type Layout,
   NAME_SEARCH_COLUMNS,
@@ -68,6 +69,9 @@ function sitesOfRows({ names, start }: Header, below: readonly SheetRow[]): Read
 
 /** Reads a matrix whose rows and columns have matching names. Returns undefined for any other table. */
 export function siteMatrix(sheet: Sheet): Layout | undefined {
+  // A matrix has about as many rows as columns. Searching a long list of pairs for one would be slow.
+  const width = Math.max(...sheet.rows.slice(0, 2 * HEADER_SEARCH_ROWS).map(({ cells }) => cells.length));
+  if (sheet.rows.length > 10_000 * width) return undefined;
   for (const [i, header] of sheet.rows.slice(0, HEADER_SEARCH_ROWS).entries()) {
     const below = sheet.rows.slice(i + 1);
     const { names, start } = headerOf(header, below);
@@ -82,9 +86,10 @@ export function siteMatrix(sheet: Sheet): Layout | undefined {
     const known = new Set(columns.map(({ to }) => to));
     if (![...rowNames].some((name) => known.has(name)) || hasNumbers(names[start], known)) continue;
     const rows = below.filter((row) => isMeasured(sheet.path, row, { names, start }, columns));
-    const entries = rows.flatMap((row) => {
+    const entries = entriesOf(rows, (row) => {
       checkWidth(sheet.path, row, names.length);
       const from = sites.get(row) ?? "";
+      if (from === "") return [];
       return columns.map(({ at, to }) => ({
         from,
         to,
@@ -96,7 +101,7 @@ export function siteMatrix(sheet: Sheet): Layout | undefined {
     const labels = [names[start], ...textsAbove(sheet, i)];
     rejectOtherUnit(sheet.path, header.line, labels);
     return {
-      entries: entries.filter(({ from }) => from !== ""),
+      entries,
       unit: unitStated([names[start]]) ?? unitIn(wordsOf(names[start])) ?? unitAbove(sheet, i),
       notes: ["a matrix of sites"],
       ...waysIn(labels),
@@ -181,7 +186,7 @@ function squareFrom({ rows }: Sheet, top: number, start: number): Layout["entrie
   // In a triangular matrix, the first or last row is empty, and the parser drops empty rows. If a row is
   // missing, derive each row's position from its line number.
   const row = (line: number, i: number): number => (below.length === n ? i : line - above - 1);
-  const entries = below.flatMap(({ cells, line }, i) =>
+  const entries = entriesOf(below, ({ cells, line }, i) =>
     names.map((to, at) => ({
       from: names[row(line, i)],
       to,
@@ -203,24 +208,24 @@ export function matrixWithoutHeader(sheet: Sheet): Layout | undefined {
     rows.some(({ cells }) => cells.length > rows.length + 1)
   )
     return undefined;
-  const entries = rows.flatMap(({ cells, line }, i) =>
+  const entries = entriesOf(rows, ({ cells, line }, i) =>
     names.map((to, at) => ({ from: names[i], to, text: cells[at + 1] ?? "", line, column: to })),
   );
   const note = "no header: a matrix of sites, with columns in the same order as the rows";
   return isSquare(entries) ? withoutHeader(sheet, 0, entries, note) : undefined;
 }
 
-const isSquare = (entries: Layout["entries"]): boolean =>
-  entries.every(({ from, text }) => from !== undefined && isNumberOrGap(text)) && hasDiagonal(entries);
-
-/** Returns true if each diagonal entry is the smallest in its row, as it must be for round-trip times. */
-function hasDiagonal(entries: Layout["entries"]): boolean {
+/** Returns true if all entries are numbers and each diagonal one is the smallest in its row, as round trips are. */
+function isSquare(entries: Layout["entries"]): boolean {
   const read = (text: string): number =>
     isGap(text) ? Number.NaN : Number.parseFloat(text.replace(",", "."));
-  const own = new Map(
-    entries.filter(({ from, to }) => from === to).map(({ from, text }) => [from, read(text)]),
-  );
-  return entries.every(({ from, text }) => !(read(text) < (own.get(from) ?? 0)));
+  const own = new Map<string, number>();
+  for (const { from, to, text } of entries()) {
+    if (from === undefined || !isNumberOrGap(text)) return false;
+    if (from === to) own.set(from, read(text));
+  }
+  for (const { from, text } of entries()) if (read(text) < (own.get(from) ?? 0)) return false;
+  return true;
 }
 
 /** Reads a square matrix of numbers alone. Its sites are numbered from 1. */
@@ -228,7 +233,7 @@ export function matrixWithoutNames(sheet: Sheet): Layout | undefined {
   const top = sheet.rows.findIndex(({ cells }) => cells.length > 1);
   const rows = sheet.rows.slice(top).filter(({ cells }) => cells.length > 1);
   if (top < 0 || rows.some(({ cells }) => cells.length !== rows.length)) return undefined;
-  const entries = rows.flatMap(({ cells, line }, i) =>
+  const entries = entriesOf(rows, ({ cells, line }, i) =>
     cells.map((text, at) => ({ from: `${i + 1}`, to: `${at + 1}`, text, line, column: `${at + 1}` })),
   );
   if (!isSquare(entries)) return undefined;
@@ -244,7 +249,9 @@ export function pairsWithoutHeader(sheet: Sheet): Layout | undefined {
   if (!rows.every(({ cells }) => cells.length === 3 && isNumberOrGap(cells[2]))) return undefined;
   if (!areSites(isName) && !(areSites((text) => /^\d+$/.test(text)) && sharesSites(rows, 0, 1)))
     return undefined;
-  const entries = rows.map(({ cells: [from, to, text], line }) => ({ from, to, text, line, column: "3" }));
+  const entries = entriesOf(rows, ({ cells: [from, to, text], line }) => [
+    { from, to, text, line, column: "3" },
+  ]);
   return withoutHeader(sheet, 0, entries, "no header: columns read as from, to, and round-trip time");
 }
 

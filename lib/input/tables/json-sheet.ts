@@ -3,17 +3,25 @@
  */
 import { DataError, show } from "../../core/errors.ts";
 import { readFileText, tidy } from "../file-text.ts";
-import { isJsonLines, type TextSource, wholeText } from "../text-source.ts";
+import { chunkedText, isJsonLines, type TextSource } from "../text-source.ts";
 import { unitIn, wordsOf } from "./column-names.ts";
 import { type JsonRecord, jsonRecords, parseJson } from "./json-records.ts";
 import { type Sheet, type SheetRow, sheetOf } from "./sheet.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
+const MAX_SHARED_TEXTS = 100_000;
+
 /** Reads all rows of a table from a JSON or delimited text file. */
 export function readSheet(path: string, text = readFileText(path)): Sheet {
-  const sheet = sheetIn(wholeText(path, text));
-  const rows = [...sheet.every()];
+  const sheet = sheetIn(chunkedText(path, text));
+  // Names repeat in a long table. Sharing their strings saves memory.
+  const texts = new Map<string, string>();
+  const shared = (cell: string): string => {
+    if (texts.size < MAX_SHARED_TEXTS && !texts.has(cell)) texts.set(cell, cell);
+    return texts.get(cell) ?? cell;
+  };
+  const rows = Array.from(sheet.every(), ({ line, cells }) => ({ line, cells: cells.map(shared) }));
   return { ...sheet, rows, every: () => rows };
 }
 
