@@ -95,6 +95,18 @@ test("every \\result compiles in text, in math, and in a caption", { skip }, asy
   for (const _ of [1, 2]) assert.doesNotMatch(compile(body, "10pt", "\\input{numbers}"), /no result/);
 });
 
+test("users' names compile in tables and as keys", { skip }, async () => {
+  const result = await withFastModel.run(QUICK);
+  const rows = ["C", "C#", "50% Λ"].map((value) => ({ ...result.rows[0], point: { "η#%": value } }));
+  await new StudyResult(result.study, rows, result.facts).export(folder, {
+    formats: ["tex"],
+    onFile: () => {},
+  });
+  const points = ["etahashpercent=C", "etahashpercent=Chash", "η=50 Λ", "etahashpercent=50percent Lambda"];
+  const body = `\\input{table} ${points.map((point) => `\\result{${point}}{throughput}`).join(" ")}`;
+  assert.doesNotMatch(compile(body, "10pt", "\\usepackage{booktabs}\\input{numbers}"), /no result/);
+});
+
 test("the whole bibliography compiles without a warning, with or without the url package", { skip }, () => {
   const text = bibtex([...modelIndex.keys(), ...protocolIndex.keys(), ...publishedNames()]);
   writeFileSync(join(folder, "all.bib"), text);
