@@ -13,6 +13,7 @@ import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
 import { attributionPlot, comparisonPlot } from "./comparison-figures.ts";
 import { listed } from "./figure-notes.ts";
 import { type FixedValues, parameterTitle, rowsAt, studyTitle, WORD_KEYS } from "./figure-text.ts";
+import { latencyThroughputPlot, mainLatency } from "./standard-plots.ts";
 import { studySource } from "./study-source.ts";
 import type { PlotOptions, SweepPlotOptions } from "./sweep-options.ts";
 import { sweepPlot } from "./sweep-plot.ts";
@@ -31,6 +32,7 @@ type Suggestion = readonly [name: string, draw: () => Chart];
  *
  * - The main metric over one parameter, with a second parameter as the series. Each combination of the
  *   remaining parameters gets its own chart.
+ * - Latency against throughput, if both were measured and the load was swept.
  * - Predicted against simulated values, for each model.
  * - The latency breakdown, if attribution was enabled.
  *
@@ -42,7 +44,12 @@ export function defaultFigures(
 ): Record<string, Chart> {
   const figures: Record<string, Chart> = {};
   const shown = downsample(result);
-  for (const [name, draw] of [...alongParameters(shown), ...comparisons(shown), ...attributions(result)]) {
+  for (const [name, draw] of [
+    ...alongParameters(shown),
+    ...measuredCurves(shown),
+    ...comparisons(shown),
+    ...attributions(result),
+  ]) {
     try {
       figures[name] = draw();
     } catch (error) {
@@ -203,6 +210,21 @@ function splitByPalette(values: readonly PointValue[]): PointValue[][] {
   return Array.from({ length: Math.ceil(values.length / size) }, (_, i) =>
     values.slice(i * size, (i + 1) * size),
   );
+}
+
+function measuredCurves(result: ResultData): Suggestion[] {
+  const { rows, measurements } = result;
+  const isMeasured = (name: string): boolean => measurements.some(({ metric }) => metric === name);
+  if (!isMeasured("throughput")) return [];
+  const source = studySource(result);
+  const [load] = ["rate", "arrivals", "clients"].filter((name) => {
+    const values = valuesOf(rows, name);
+    return values.length > 1 && values.every((value) => /^(?:closed:)?[\d.]+$/.test(String(value)));
+  });
+  const lines = new Set(rows.map(({ point }) => canonicalJson({ ...point, [load]: null })));
+  const isDrawable =
+    load !== undefined && lines.size <= SERIES_COLOURS.length && isMeasured(mainLatency(source));
+  return isDrawable ? [["latency-throughput", () => latencyThroughputPlot(source, { load })]] : [];
 }
 
 function comparisons(result: ResultData): Suggestion[] {

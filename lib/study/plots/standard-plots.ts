@@ -55,10 +55,23 @@ function parameterBehind(rows: readonly PlotRow[], property: (row: StudyRow) => 
   return candidates.find((name) => /^(rate|clients|load)$/.test(name)) ?? candidates[0];
 }
 
+const clientsIn = ({ point }: PlotRow): number => Number(/^closed:(\d+)$/.exec(String(point.arrivals))?.[1]);
+
+/** Replaces swept arrivals such as `closed:8` with their number of clients. Returns any other source unchanged. */
+function withClientCounts(source: PlotSource): PlotSource {
+  const { rows, measured = [] } = source;
+  if (!varyingIn(rows).includes("arrivals") || [...rows, ...measured].map(clientsIn).some(Number.isNaN))
+    return source;
+  const counted = (row: PlotRow): PlotRow => ({ ...row, point: { ...row.point, arrivals: clientsIn(row) } });
+  return { ...source, rows: rows.map(counted), measured: measured.map(counted) };
+}
+
 /** Charts latency against the achieved throughput, as the load rises. */
-export function latencyThroughputPlot(source: PlotSource, given: LatencyThroughputOptions = {}): Chart {
+export function latencyThroughputPlot(swept: PlotSource, given: LatencyThroughputOptions = {}): Chart {
   const where = "latencyThroughputPlot";
   const { load, ...options } = given;
+  const isFree = options.at?.arrivals === undefined && ![options.series, options.panels].includes("arrivals");
+  const source = isFree && (load ?? "arrivals") === "arrivals" ? withClientCounts(swept) : swept;
   if ("x" in options)
     throw new UsageError(`${where}: the x axis is the throughput; name the swept parameter with "load"`);
   const x = load ?? parameterBehind(studyRows(where, source, options.at), (row) => row.workload.arrivals);
@@ -69,7 +82,13 @@ export function latencyThroughputPlot(source: PlotSource, given: LatencyThroughp
   return sweepPlot(
     where,
     source,
-    { y: mainLatency(source), xScale: "linear", ...options, x },
+    {
+      y: mainLatency(source),
+      xScale: "linear",
+      ...(source === swept ? {} : { along: "swept" }),
+      ...options,
+      x,
+    },
     {
       axis: { name: "throughput", dimension: "rate" },
       simulated: (row) =>

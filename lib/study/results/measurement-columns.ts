@@ -19,6 +19,7 @@ import {
   type Meaning,
   meaningOf,
   nameAndUnit,
+  resemblesThroughput,
   type Spread,
   synonymOf,
 } from "./measurement-names.ts";
@@ -219,7 +220,11 @@ function unknownColumn(
   problem: string,
 ): DataError {
   const known = [...new Set([...scope.main.map(referenceText), "throughput"])];
-  const guesses = columns.map(({ name }) => nearest(nameAndUnit(name ?? "")[0].trim(), scope.metrics));
+  const guesses = columns.map(({ name }) =>
+    resemblesThroughput(name ?? "")
+      ? "throughput"
+      : nearest(nameAndUnit(name ?? "")[0].trim(), scope.metrics),
+  );
   const index = guesses.findIndex((guess) => guess !== undefined);
   const guess = index < 0 ? "" : ` (did you mean ${guesses[index]}?)`;
   const { header } = columns.at(index) ?? columns[0];

@@ -144,6 +144,9 @@ export interface Meaning {
   readonly unit: string | undefined;
 }
 
+/** Returns true if a header that names no metric may hold a throughput, as `put/s` or `write_tput` may. */
+export const resemblesThroughput = (header: string): boolean => /throughput|tput|\/s(?:ec)?$/i.test(header);
+
 /** Returns true for a column that only numbers the repetitions of a point. */
 export const isRepetition = (header: string): boolean => REPETITION.test(words(nameAndUnit(header)[0]));
 

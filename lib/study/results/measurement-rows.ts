@@ -132,52 +132,67 @@ const isIrregular = (cell: string): boolean =>
     /[1-9]\d{2,}[1-9]/.test(cell.replace(/[.,]/g, "")) &&
     Math.log2(Number(cell)) % 1 !== 0);
 
-/** Watches the columns that are left out, and finds those that tell apart rows of the same point. */
+/** Two rows of a point that differ in a column. */
+interface Difference {
+  readonly where: string;
+  readonly point: string;
+  /** The cells of the point's first row, in all watched columns. */
+  readonly first: readonly string[];
+  readonly value: string;
+}
+
+/** Watches the columns that are left out, and finds those that tell apart rows of the same point or curve. */
 export class HiddenSettings {
   private readonly columns: readonly Source[];
+  private readonly isCurve: boolean;
   /** The cells of each point's first row. Joining them saves memory. */
   private readonly firstRows = new Map<string, string>();
-  /** The first difference in each column. */
-  private readonly differences = new Map<
-    Source,
-    { where: string; point: string; values: [string, string] }
-  >();
-  private readonly outcomes = new Set<Source>();
+  /** The first difference in each column, by its position in `columns`. */
+  private readonly differences = new Map<number, Difference>();
+  /** The positions of the columns that differ but do not look like settings. */
+  private readonly harmless = new Set<number>();
 
-  constructor(leftOut: readonly Source[]) {
+  /** @param isCurve whether the rows form a curve. Its load may be in any column of numbers. */
+  constructor(leftOut: readonly Source[], isCurve: boolean) {
     this.columns = leftOut.filter(({ header }) => !OUTCOME.test(words(header)));
+    this.isCurve = isCurve;
   }
 
   /** Compares a row with the first row of its point. */
   see(point: string, row: Row): void {
     const cells = this.columns.map(({ index }) => textAt(row, index));
     const joined = cells.join("\0");
-    const first = this.firstRows.get(point);
-    if (first === undefined) this.firstRows.set(point, joined);
-    if (first === undefined || first === joined) return;
-    for (const [i, earlier] of first.split("\0").entries()) {
-      const column = this.columns[i];
-      if (this.differences.has(column) || this.outcomes.has(column) || isSame(earlier, cells[i])) continue;
-      if (isIrregular(earlier) && isIrregular(cells[i])) this.outcomes.add(column);
-      else this.differences.set(column, { where: row.where, point, values: [earlier, cells[i]] });
+    const earlier = this.firstRows.get(point);
+    if (earlier === undefined) this.firstRows.set(point, joined);
+    if (earlier === undefined || earlier === joined) return;
+    const first = earlier.split("\0");
+    const isHarmless = (cell: string): boolean =>
+      cell === "" || isIrregular(cell) || (this.isCurve && /^[\d.,]+$/.test(cell));
+    for (const [i, value] of cells.entries()) {
+      if (this.differences.has(i) || this.harmless.has(i) || isSame(first[i], value)) continue;
+      if (isHarmless(first[i]) && isHarmless(value)) this.harmless.add(i);
+      else this.differences.set(i, { where: row.where, point, first, value });
     }
   }
 
   /**
-   * Returns a note on the columns in which averaged rows differ.
+   * Returns a note on the columns in which combined rows differ.
    *
    * @param skipped the headers that the user chose to skip
    * @throws DataError if any other column looks like a setting and differs
    */
   notes(skipped: readonly string[]): string[] {
-    const open = [...this.differences].filter(([{ header }]) => !skipped.includes(header));
+    const headerAt = (i: number): string => this.columns[i].header;
+    const verb = this.isCurve ? "combine" : "average";
+    const open = [...this.differences].filter(([i]) => !skipped.includes(headerAt(i)));
     if (open.length > 0) {
-      const [[{ header }, { where, point, values }]] = open;
+      const [[column, { where, point, first, value }]] = open;
+      const choose = remedy("where", ...open.map(([i]) => [headerAt(i), first[i]] as const));
       throw new DataError(
-        `${where}: rows of ${point} differ in column ${show(header)} (${values.map(show).join(" and ")}); choose rows with ${remedy("where", [header, values[0]])}, or average them with ${skipping(...open.map(([column]) => column.header))}`,
+        `${where}: rows of ${this.isCurve ? "one curve" : point} differ in column ${show(headerAt(column))} (${show(first[column])} and ${show(value)}); choose rows with ${choose}, or ${verb} them with ${skipping(...open.map(([i]) => headerAt(i)))}`,
       );
     }
-    const differing = [...this.differences.keys(), ...this.outcomes].map(({ header }) => show(header));
-    return differing.length === 0 ? [] : [`averaged rows that differ in ${differing.join(", ")}`];
+    const differing = [...this.differences.keys(), ...this.harmless].map((i) => show(headerAt(i)));
+    return differing.length === 0 ? [] : [`${verb}d rows that differ in ${differing.join(", ")}`];
   }
 }

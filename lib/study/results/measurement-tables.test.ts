@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sampleFiles } from "../../input/sample-files.fixture.ts";
 import type { PointShape } from "../planning/points.ts";
+import { defaultFigures } from "../plots/result-figure-set.ts";
 import { StudyResult } from "../study-result.ts";
 import type { MeasurementOptions } from "./measurements.ts";
 import { QUICK, withFastModel } from "./two-systems.fixture.ts";
@@ -52,6 +53,10 @@ test("rows that differ in a setting are not averaged, and each remedy works", ()
   assert.match(load(text, { columns: { db: null } }).assumptions.join(), /averaged rows that differ in "db"/);
   assert.throws(() => load(text, { where: { db: "redis" } }), /no row has db=redis .*"etcd", "zk"/);
   assert.throws(() => load("max_batch,rate,latency_ms\n1,100,1\n8,100,2"), /differ in column "max_batch"/);
+  assert.throws(
+    () => load("db,op,rate,latency_ms\na,get,100,1\na,put,100,2\nb,get,100,3"),
+    /--where op=get --where db=a /,
+  );
   assert.deepEqual(values("f,rate,latency_ms\n0.50,100,1\n1,100,2", { where: { f: 0.5 } }), ["100  0.001"]);
 });
 
@@ -69,6 +74,7 @@ test("the usual headers of benchmarks name a metric", () => {
     assert.deepEqual(values(`rate,${header}\n100,2`), ["100 throughput 2000"], header);
   for (const header of ["99%", "99%-tile", "99th %ile", "lat_99", "tp99", "99% latency"])
     assert.deepEqual(values(`rate,${header}\n100,2ms`), ["100 .p99 0.002"], header);
+  assert.throws(() => load("rate,put/s\n100,99"), /--rename put\/s=throughput/);
   assert.deepEqual(values("rate,tput,throughput (MB/s)\n100,99,7"), ["100 throughput 99"]);
 });
 
@@ -90,6 +96,16 @@ test("a curve of latency against throughput has a point for each row", () => {
   const text = "clients,throughput,latency (ms)\n1,100,1.1\n2,190,1.2";
   assert.deepEqual(values(text), ["100 throughput 100", "100  0.0011", "190 throughput 190", "190  0.0012"]);
   assert.match(load(text).assumptions.join(), /rate of each row is taken to be its throughput/);
+  assert.throws(() => load("db,tput,latency_ms\netcd,100,1\nzk,190,2"), /differ in column "db"/);
+  assert.throws(() => load("put_tput,latency_ms\n100,1"), /--rename put_tput=throughput/);
+});
+
+test("measured latencies are drawn against their throughputs, for open and closed loops", () => {
+  const text = "clients,tput,latency_ms\n1,123,1.1\n8,456,1.2";
+  for (const points of [RATES, [{ arrivals: "closed:1" }, { arrivals: "closed:8" }]]) {
+    const figure = defaultFigures(load(text, {}, points))["latency-throughput"];
+    assert.match(JSON.stringify(figure.data), /"x":\[123,456\]/);
+  }
 });
 
 test("a comment's unit applies only to the columns that it describes", () => {

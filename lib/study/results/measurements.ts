@@ -22,6 +22,7 @@ import {
   readMeasurementColumns,
   type Source,
 } from "./measurement-columns.ts";
+import { meaningOf, resemblesThroughput } from "./measurement-names.ts";
 import { checkOptions, type MeasurementOptions, remedy, skipping } from "./measurement-options.ts";
 import { checkNumbering, filteredRows, HiddenSettings, type Row } from "./measurement-rows.ts";
 
@@ -52,7 +53,7 @@ export type MeasurementSource = string | readonly PointShape[] | readonly Measur
 /** Returns the values of the parameters that have no column: those in `at`, and those with a single value. */
 function fixedValues(
   scope: MeasuredScope,
-  where: string,
+  { where, cells: headers }: Row,
   inColumns: readonly string[],
   at: PointShape,
 ): PointShape {
@@ -67,8 +68,13 @@ function fixedValues(
         return [name, parameterReader(scope, table, name, { index, header: name, unit: undefined })(row)];
       const swept = scope.swept.get(name) ?? [];
       if (swept.length === 1) return [name, swept[0]];
+      const throughput = headers
+        .map(String)
+        .find((one) => resemblesThroughput(one) && !meaningOf(scope, one));
+      const renaming =
+        name === "rate" && throughput ? ([throughput, "throughput"] as const) : (["HEADER", name] as const);
       throw new DataError(
-        `${where}: the swept parameter ${name} needs a column; name one with ${remedy("rename", ["HEADER", name])}, or, if all rows have one value, state it as with ${remedy("at", [name, swept[0]])}`,
+        `${where}: the swept parameter ${name} needs a column; name one with ${remedy("rename", renaming)}, or, if all rows have one value, state it as with ${remedy("at", [name, swept[0]])}`,
       );
     }),
   );
@@ -94,7 +100,7 @@ function pointReader(
   parameters: ReadonlyMap<string, Source>,
   at: PointShape,
 ): (row: Row) => readonly [key: string, point: PointShape] {
-  const fixed = fixedValues(scope, table.header.where, [...parameters.keys()], at);
+  const fixed = fixedValues(scope, table.header, [...parameters.keys()], at);
   const readers = [...scope.swept.keys()].map((name): [string, (row: Row) => PointValue] => {
     const source = parameters.get(name);
     return [name, source === undefined ? () => fixed[name] : parameterReader(scope, table, name, source)];
@@ -147,7 +153,7 @@ function averaged(
   const [emptyCells, emptyRows, hidden] = [
     new Omissions(),
     new Omissions(),
-    new HiddenSettings(columns.leftOut),
+    new HiddenSettings(columns.leftOut, curve !== undefined),
   ];
   const keys = [...parameters.values()];
   for (const row of table.rows()) {
@@ -161,7 +167,8 @@ function averaged(
     const [key, point] = pointOf(row);
     const { repeats } = groups.get(key) ?? { repeats: [] as Repeats[] };
     groups.set(key, { point, repeats });
-    if (metrics.some(({ value }) => !isMissing(row, value))) hidden.see(key, row);
+    if (metrics.some(({ value }) => !isMissing(row, value)))
+      hidden.see(curve ? pointKey({ ...point, rate: 0 }) : key, row);
     if (curve && groups.size > MAX_CURVE_POINTS)
       throw new DataError(
         `${row.where}: a curve must have <= ${MAX_CURVE_POINTS} points, got more; if all rows have one rate, state it as with ${remedy("at", ["rate", point.rate])}`,
