@@ -80,6 +80,32 @@ test("after a zone is lost, writes pause for the session timeout and no record i
   assert.throws(() => readSystem("simulate", "kafka", texts, ["crash site=d at=2s"]), /unknown site "d"/);
 });
 
+test("one request carries a batch of every partition on a broker", () => {
+  const meanMs = (...texts: string[]): number => {
+    const load = ["brokers=3", "acks=1", "rate=5000/s", "payload=100B", ...texts];
+    const all = latencies(run(load, 2000)).filter(Number.isFinite);
+    return (1000 * all.reduce((sum, one) => sum + one, 0)) / all.length;
+  };
+  // A request leaves 5 ms after its first record, and 8.33 more arrive meanwhile. The mean wait is 2.77 ms.
+  for (const partitions of [3, 120])
+    for (const rtt of [2, 20]) {
+      const wait = meanMs(`num.partitions=${partitions}`, `rtt=${rtt}ms`) - rtt;
+      assert.ok(Math.abs(wait - 2.77) < 0.15, `${partitions} partitions, ${rtt} ms: ${wait} ms`);
+    }
+});
+
+test("the requests in flight and their size limit the throughput", () => {
+  const load = ["brokers=1", "num.partitions=8", "rtt=100ms", "payload=16384B", "arrivals=closed:1000"];
+  const perTrip = (...texts: string[]): number => {
+    const { protocol, system, workload } = kafka(...load, ...texts);
+    return (
+      simulateRun(protocol, system, workload, { seed: 1, operations: 1200, warmUp: 200 }).throughput / 10
+    );
+  };
+  assert.ok(Math.abs(perTrip() / (5 * 8) - 1) < 0.05, `${perTrip()}`);
+  assert.ok(Math.abs(perTrip("max.request.size=40000") / (5 * 2) - 1) < 0.05);
+});
+
 test("consumers send heartbeats at their own interval", () => {
   const heartbeats = (ms: number): number => run([`heartbeat.interval.ms=${ms}`, "rate=5/s"], 50).events;
   assert.ok(heartbeats(100) > heartbeats(3000) + 100);

@@ -80,7 +80,7 @@ const producerSettings: Product["settings"] = {
     "inFlight",
     "5",
     PRODUCER,
-    "maximum number of unacknowledged batches from one producer to one broker",
+    "maximum number of unacknowledged requests from one producer to one broker",
   ),
 };
 
@@ -119,7 +119,7 @@ const consumerSettings: Product["settings"] = {
 
 const limits: Product["settings"] = {
   ...sizeLimit("message.max.bytes", { default: "1048588", source: LOG, aliases: ["max.message.bytes"] }),
-  ...sizeLimit("max.request.size", { default: "1048576", source: PRODUCER }),
+  ...sizeLimit("max.request.size", { default: "1048576", source: PRODUCER, sets: "requestBytes" }),
 };
 
 const notSimulated: readonly Omission[] = [
@@ -181,6 +181,11 @@ const notSimulated: readonly Omission[] = [
     what: "manual commits, static members, slow-poll eviction, and the group protocol of KIP-848",
     effect: "offsets are committed periodically, and only a session timeout removes a consumer",
     settings: ["enable.auto.commit", "group.instance.id", "max.poll.interval.ms", "group.protocol"],
+  },
+  {
+    what: "a broker's one request at a time per connection",
+    effect:
+      "a busy producer's requests are replicated concurrently, so its throughput with acks=all may be too high",
   },
   {
     what: "TCP windows",

@@ -5,7 +5,11 @@ import { hasClients } from "../core/spec/no-clients.ts";
 import type { WorkloadSpec } from "../core/spec/system.ts";
 import type { Product, ProductSetting } from "./product.ts";
 
-type Limit = Pick<ProductSetting, "source" | "aliases"> & { readonly default: string };
+type Limit = Pick<ProductSetting, "source" | "aliases"> & {
+  readonly default: string;
+  /** The simulation setting that takes the same limit, in bytes. */
+  readonly sets?: string;
+};
 
 /** Fraction of oversized payloads below which there is no warning. Many distributions have no maximum. */
 const RARE = 1e-4;
@@ -23,13 +27,13 @@ function amountOf(name: string, text: string, kilo: number): number {
 /** Defines a limit. `excess` describes the part of a workload that exceeds it. A limit of 0 is off. */
 function limit(
   name: string,
-  setting: Limit & Pick<ProductSetting, "meaning">,
+  { sets, ...setting }: Limit & Pick<ProductSetting, "meaning">,
   kilo: number,
   excess: (most: number, workload: WorkloadSpec) => string | undefined,
 ): Product["settings"] {
   const as = (value: string) => {
-    amountOf(name, value, kilo);
-    return {};
+    const most = amountOf(name, value, kilo);
+    return sets === undefined ? {} : { [sets]: `${most > 0 ? most : Number.MAX_SAFE_INTEGER} B` };
   };
   const warning: ProductSetting["warning"] = (value, { workload }) => {
     const most = amountOf(name, value, kilo);

@@ -154,6 +154,7 @@ export const HINTS: Table<Table<string>> = {
   },
   log: {
     minInSync: "lagLimit=1 s; minInSync=3",
+    requestBytes: "partitions=12; linger=20 ms; requestBytes=1 B",
     fetchBytes: "rtt=10 ms; fetchBytes=1 B",
     batchSize: "linger=20 ms; batchSize=2000 B",
     rebalance: "partitions=4; consumers=2; consumerSession=5 s; crash node=5 at=3s",
@@ -363,7 +364,7 @@ export const THRESHOLDS: Readonly<Record<string, Table<string>>> = {
     pbft: "batchLimit",
     narwhal: "headerSize proposesAgain depth",
     mysticeti: "depth",
-    log: "batchSize fetchBytes",
+    log: "batchSize requestBytes fetchBytes",
     "llm-serving": "memory",
     kafka: "max.in.flight.requests.per.connection max.poll.records max.partition.fetch.bytes",
   },

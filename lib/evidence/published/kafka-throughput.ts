@@ -23,8 +23,8 @@ const BATCH = 8196;
 const OUTSTANDING = 4000;
 const MEASURE = "records per second of one producer, simulated [1/s]";
 
-const REQUEST_BATCHING_NOTE =
-  "Kafka combines the batches for several partitions of a broker into one request, whereas the simulated producer sends each separately and so has fewer batches in flight";
+const SERIAL_BROKER_NOTE =
+  "not explained; a real broker reads a connection's next request only after it has replied to the previous one, which is not simulated and would lower the throughput with acks=all";
 
 interface SetUp {
   readonly partitions: number;
@@ -91,7 +91,7 @@ export const kafkaLinkedinThroughput: Reproduction = {
           published,
           found,
           tolerance,
-          acks === "all" ? REQUEST_BATCHING_NOTE : undefined,
+          acks === "all" ? SERIAL_BROKER_NOTE : undefined,
         );
       progress((i + 1) / rows.length);
     }

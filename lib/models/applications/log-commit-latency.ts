@@ -7,10 +7,13 @@
  * only for a majority.
  *
  * Two more delays appear under load. A follower that is in the middle of a round trip fetches the batch half
- * a round trip later, on average. A batch also waits while the producer has `inFlight` batches outstanding,
+ * a round trip later, on average. A batch also waits while the producer has `inFlight` requests outstanding,
  * which is approximated with Erlang's loss formula.
+ *
+ * A produce request carries a batch of each partition on its broker, so their records gather together.
  */
 
+import { incompleteGammaQ } from "../../core/math/special.ts";
 import { allFeaturesBut } from "../../core/spec/features.ts";
 import { defineModel } from "../../formula/model.ts";
 import { gather } from "../consensus/batching.ts";
@@ -20,6 +23,24 @@ import { fromSystem, WHERE } from "./log-inputs.ts";
 
 const count = (tex: string, fallback: number, meaning: string) =>
   ({ tex, dimension: "one", integer: true, min: 1, max: 1e6, default: fallback, meaning }) as const;
+
+/** Number of intervals for the integral in `untilFull`. */
+const STEPS = 200;
+
+/**
+ * Returns the mean number of records in all partitions when the first of them holds `limit`. If each receives
+ * records at rate 1, that takes the minimum of independent Erlang times.
+ */
+function untilFull(limit: number, partitions: number): number {
+  if (partitions === 1 || limit === 1) return limit;
+  const spread = 8 * Math.sqrt(limit);
+  const from = Math.max(0, limit - spread);
+  const step = (limit + spread - from) / STEPS;
+  let time = from;
+  for (let i = 0; i < STEPS; i++)
+    time += step * incompleteGammaQ(limit, from + (i + 0.5) * step) ** partitions;
+  return Math.max(limit, Math.round(partitions * time));
+}
 
 /**
  * Predicts the produce latency and the mean batch size of a replicated log.
@@ -33,7 +54,7 @@ export const logCommitLatency = defineModel({
   cites: ["Kreps, Narkhede, Rao 2011, §3", "Kafka documentation, Replication"],
   assumes: [
     "arrivals are Poisson, all requests have the same size, and a whole number of requests fills a batch; there is no queueing at CPUs, links, or disks",
-    "two waits are approximated: the wait for a follower's next fetch, and the wait when the producer has reached its limit on in-flight batches",
+    "two waits are approximated: the wait for a follower's next fetch, and the wait when the producer has reached its limit on in-flight produce requests",
     "all in-sync replicas are up",
   ],
   inputs: {
@@ -51,12 +72,8 @@ export const logCommitLatency = defineModel({
       meaning: "maximum time that a batch waits for more requests",
     },
     batchLimit: count("B", 1e6, "number of requests in a full batch"),
-    inFlight: count("k", 5, "maximum in-flight batches from a producer to one broker"),
-    partitions: count(
-      "p",
-      1,
-      "number of partitions on the broker, which share the producer's limit on in-flight batches",
-    ),
+    inFlight: count("k", 5, "maximum in-flight produce requests from a producer to one broker"),
+    partitions: count("p", 1, "number of partitions on the broker, whose batches share produce requests"),
     leaderTrip: {
       tex: "R_l",
       dimension: "time",
@@ -71,11 +88,17 @@ export const logCommitLatency = defineModel({
     }),
   },
   between: {
+    limit: {
+      tex: "B_p",
+      dimension: "one",
+      meaning: "mean requests in all partitions when one batch is full",
+    },
+    carried: { tex: "m", dimension: "one", meaning: "mean requests that one produce request carries" },
     fetchTrip: { tex: "R", dimension: "time", meaning: "round-trip time to the farthest follower" },
     utilisation: {
       tex: "\\rho",
       dimension: "one",
-      meaning: "fraction of the producer's limit on in-flight batches that is in use",
+      meaning: "fraction of the producer's limit on in-flight produce requests that is in use",
     },
     idle: {
       tex: "q",
@@ -87,7 +110,8 @@ export const logCommitLatency = defineModel({
     windowWait: {
       tex: "W_k",
       dimension: "time",
-      meaning: "mean time that a batch waits because the producer has reached its limit on in-flight batches",
+      meaning:
+        "mean time that a batch waits because the producer has reached its limit on in-flight produce requests",
     },
   },
   outputs: {
@@ -100,6 +124,13 @@ export const logCommitLatency = defineModel({
     },
   },
   functions: {
+    filled: {
+      tex: "\\mathrm{E}[N]",
+      arguments: ["one", "one"],
+      result: "one",
+      meaning: "mean number of requests in p partitions when the first of them holds B",
+      compute: untilFull,
+    },
     gathered: {
       tex: "\\mathrm{E}[n]",
       arguments: ["rate", "time", "one"],
@@ -131,14 +162,16 @@ export const logCommitLatency = defineModel({
     },
   },
   equations: [
-    "batch = gathered(arrivalRate, linger, batchLimit)",
-    "gathering = waited(arrivalRate, linger, batchLimit)",
+    "limit = filled(batchLimit, partitions)",
+    "carried = gathered(partitions * arrivalRate, linger, limit)",
+    "batch = carried / (1 + (partitions - 1) * (1 - exp((1 - carried) / partitions)))",
+    "gathering = waited(partitions * arrivalRate, linger, limit)",
     "fetchTrip = farthest(followerTrips)",
-    "utilisation = partitions * arrivalRate * (leaderTrip + fetchTrip) / (inFlight * batchLimit)",
+    "utilisation = arrivalRate * (leaderTrip + fetchTrip) / (inFlight * batchLimit)",
     "idle = exp(-max(0, arrivalRate * fetchTrip - (batch - 1)))",
-    "fetchWait = (inFlight > partitions ? 1 : 0) * max(0, 1 - batch * idle / (arrivalRate * fetchTrip + idle)) * fetchTrip / 2",
+    "fetchWait = (inFlight > 1 ? 1 : 0) * max(0, 1 - batch * idle / (arrivalRate * fetchTrip + idle)) * fetchTrip / 2",
     "trip = leaderTrip + fetchTrip + fetchWait",
-    "windowWait = full(inFlight, partitions * arrivalRate * trip / batch) * trip * (partitions + 1) / (2 * (inFlight + 1) * (1 - utilisation))",
+    "windowWait = full(inFlight, partitions * arrivalRate * trip / carried) * trip / ((inFlight + 1) * (1 - utilisation))",
     "commitLatency = gathering + windowWait + trip",
   ],
   stable: ["utilisation < 1"],

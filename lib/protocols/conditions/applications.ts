@@ -41,6 +41,7 @@ const logConditions: ConditionsOf<typeof log> = {
   acks: [writes],
   minInSync: [given("acks=all", (s) => s.acks === "all"), writes],
   linger: [writes],
+  requestBytes: [rejecting(given("partitions > 1", (s) => s.partitions > 1)), rejecting(writes)],
   consumers: [
     {
       shortfall: ({ settings: { consumers, partitions } }) =>

@@ -102,8 +102,8 @@ export class RecordAudit {
   private batchesInFlight(): Set<number> {
     const ids = new Set<number>();
     for (const message of this.oracle.inFlight() as readonly LogMessage[]) {
-      if (message.kind === "produce") ids.add(message.batch.id);
-      else if (message.kind === "produced") ids.add(message.id);
+      if (message.kind === "produce") for (const { batch } of message.batches) ids.add(batch.id);
+      else if (message.kind === "produced") for (const { id } of message.batches) ids.add(id);
       else if ("entries" in message) for (const { batch } of message.entries) ids.add(batch.id);
     }
     return ids;

@@ -13,6 +13,7 @@ import {
   type Leadership,
   type LogNode,
   type Message,
+  type PartitionBatch,
   type Replica,
   StoredLog,
 } from "./state.ts";
@@ -207,7 +208,7 @@ export function advanceHighWatermark(node: LogNode, partition: number, replica: 
       ctx.claim("committed", partition * 2 ** 32 + index, batch.id);
       node.audit.committed(batch);
       if (ctx.settings.acks === "all")
-        ctx.send(batch.producer, { kind: "produced", partition, id: batch.id });
+        ctx.send(batch.producer, { kind: "produced", batches: [{ partition, id: batch.id }] });
     }
     replica.high = end;
     serveConsumer(partition, replica, ctx);
@@ -257,7 +258,7 @@ function acknowledgeAgain(
   const index = replica.stored.indexOf(id);
   if (index === undefined) return false;
   const end = acks === "all" ? replica.high : (replica.lead as LeaderState).written;
-  if (acks !== "none" && index < end) ctx.send(producer, { kind: "produced", partition, id });
+  if (acks !== "none" && index < end) ctx.send(producer, { kind: "produced", batches: [{ partition, id }] });
   return true;
 }
 
@@ -274,20 +275,35 @@ export function onProbe(
     ctx.send(from, { kind: "missing", partition, id, attempt });
 }
 
-/** Appends a producer's batch, unless the log already has it. */
-export function onProduce(node: LogNode, { partition, batch }: Message<"produce">, ctx: Ctx): void {
+/** Appends a producer's batch, and sends it to the waiting followers. Returns null if it is not appended. */
+function append(node: LogNode, { partition, batch }: PartitionBatch, ctx: Ctx): Replica | null {
   const replica = node.replicas.get(partition);
-  if (replica === undefined || replica.lead === null) return;
+  if (replica === undefined || replica.lead === null) return null;
   const { stored, lead, epoch } = replica;
   if (acknowledgeAgain(replica, partition, batch.id, batch.producer, ctx) || !acceptsWrites(lead, ctx))
-    return;
-  const entry = { epoch, batch };
-  stored.append(entry);
+    return null;
+  stored.append({ epoch, batch });
   for (const [id, puller] of lead.followers)
     if (puller.waits) serveFollower(partition, replica, id, puller, false, ctx);
-  ctx.persist({ kind: "append", partition, start: stored.log.first, entries: [entry] });
-  if (ctx.settings.acks === "leader") ctx.send(batch.producer, { kind: "produced", partition, id: batch.id });
-  ctx.send(node.id, { kind: "written", partition, epoch, end: stored.log.end });
+  return replica;
+}
+
+/** Handles a produce request. Its batches go to the followers first, so that they do not wait for the disk. */
+export function onProduce(node: LogNode, { batches }: Message<"produce">, ctx: Ctx): void {
+  const appended = batches.flatMap((one) => {
+    const replica = append(node, one, ctx);
+    return replica === null ? [] : [{ replica, ...one }];
+  });
+  for (const { partition, batch, replica } of appended) {
+    const entries = [{ epoch: replica.epoch, batch }];
+    ctx.persist({ kind: "append", partition, start: replica.stored.log.first, entries });
+  }
+  if (ctx.settings.acks === "leader" && appended.length > 0) {
+    const ids = appended.map(({ partition, batch }) => ({ partition, id: batch.id }));
+    ctx.send(batches[0].batch.producer, { kind: "produced", batches: ids });
+  }
+  for (const { partition, replica } of appended)
+    ctx.send(node.id, { kind: "written", partition, epoch: replica.epoch, end: replica.stored.log.end });
 }
 
 export function onFetched(node: LogNode, message: Message<"fetched">, ctx: Ctx): void {

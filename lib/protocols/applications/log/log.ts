@@ -10,7 +10,7 @@
  *
  * Assumes: Nodes crash and recover. Messages may be lost, duplicated, or reordered, but not forged.
  *
- * Leaves out: Failures of the controller quorum, multiple batches per request, compression, compaction,
+ * Leaves out: Failures of the controller quorum, fetches that combine partitions, compression, compaction,
  * and transactions.
  *
  * Followers fetch from the leader, and each fetch acknowledges the batches before it. A batch commits once
@@ -100,6 +100,9 @@ function newNode(ctx: Ctx, disk: Disk | null): LogNode {
     leaderships: disk === null ? first : first.map((one) => ({ ...one, leader: -1, epoch: -1, version: -1 })),
     replicas,
     outboxes: Array.from({ length: settings.partitions }, newOutbox),
+    waiting: new Set(),
+    requests: new Map(),
+    nextRequest: 0,
     readers: new Map(),
     queue: [],
     sharesSerial: 0,
@@ -146,7 +149,7 @@ function countsOf({ id, counts, audit, lostAtStart }: LogNode): Counts {
 
 const timers: Handlers["timers"] = {
   linger(node, ctx, partition = 0) {
-    node.outboxes[partition].isDue = true;
+    node.outboxes[partition].isDue = node.waiting.has(partition);
     sendBatches(node, partition, ctx);
   },
   lag(node, ctx) {
@@ -320,7 +323,7 @@ export const log: Handlers = {
     "with acks=all, acknowledged records survive as long as one in-sync replica keeps its disk; consumers process each record at least once",
   assumes: "nodes crash and recover; messages may be lost, duplicated, or reordered, but not forged",
   leavesOut:
-    "failures of the controller quorum, multiple batches per request, compression (set payload to the compressed size), compaction, transactions",
+    "failures of the controller quorum, fetches that combine partitions, compression (set payload to the compressed size), compaction, transactions",
   parameters,
   rules: logRules,
   defaults: defaultLayout,

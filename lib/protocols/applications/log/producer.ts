@@ -1,6 +1,15 @@
 /** The producer role of the replicated log. It runs on every node that receives client requests. */
 import { type NodeId, type Operation, timerName } from "../../../simulation/protocol.ts";
-import type { Batch, Ctx, LogNode, Message, Outbox, Unacknowledged } from "./state.ts";
+import type {
+  Batch,
+  Ctx,
+  LogNode,
+  Message,
+  OpenRequest,
+  Outbox,
+  PartitionBatch,
+  Unacknowledged,
+} from "./state.ts";
 
 /** Tolerance for rounding error, in seconds. A send queue with less backlog than this counts as empty. */
 const DRAINED = 1e-9;
@@ -22,53 +31,89 @@ export function request(node: LogNode, operation: Operation, ctx: Ctx): void {
   if (consumers > 0) ctx.began?.("untilConsumed", operation.id);
   outbox.operations.push(operation);
   outbox.bytes += operation.bytes;
+  node.waiting.add(partition);
   if (linger === 0 || outbox.bytes >= batchSize) outbox.isDue = true;
   else if (outbox.operations.length === 1) ctx.setTimer(timerName(partition, "linger"), linger);
   sendBatches(node, partition, ctx);
 }
 
-const inFlightTo = (node: LogNode, to: NodeId): number => {
+function inFlightTo({ requests }: LogNode, to: NodeId): number {
   let count = 0;
-  for (const { sent } of node.outboxes) for (const one of sent.values()) if (one.to === to) count++;
+  for (const one of requests.values()) if (one.to === to) count++;
   return count;
-};
+}
 
-/**
- * Sends a partition's batches that are full or have lingered long enough, subject to the `inFlight` limit.
- */
-export function sendBatches(node: LogNode, partition: number, ctx: Ctx): void {
-  const { acks, batchSize, linger, inFlight, recordsPerRequest } = ctx.settings;
-  const outbox = node.outboxes[partition];
-  const { leader } = node.leaderships[partition];
-  while (outbox.isDue && outbox.operations.length > 0 && leader >= 0) {
-    if (acks !== "none" && inFlightTo(node, leader) >= inFlight) return;
+/** Sends requests to a broker while one of its partitions has a due batch, subject to the `inFlight` limit. */
+function sendRequests(node: LogNode, to: NodeId, ctx: Ctx): void {
+  const { acks, inFlight } = ctx.settings;
+  while (to >= 0 && inFlightTo(node, to) < inFlight) {
+    const waiting = [...node.waiting].filter((partition) => node.leaderships[partition].leader === to);
+    const due = waiting.find((partition) => node.outboxes[partition].isDue);
+    if (due === undefined) return;
     // Without acknowledgments, the socket is the only source of backpressure.
-    if (acks === "none" && leader !== node.id && ctx.backlog() > DRAINED) {
-      ctx.setTimer(timerName(partition, "linger"), ctx.backlog());
+    if (acks === "none" && to !== node.id && ctx.backlog() > DRAINED) {
+      ctx.setTimer(timerName(due, "linger"), ctx.backlog());
       return;
     }
-    const batch = takeBatch(node, outbox, batchSize);
-    const isFull = outbox.bytes >= batchSize;
-    outbox.isDue = outbox.operations.length > 0 && (linger === 0 || isFull);
-    ctx.clearTimer(timerName(partition, "linger"));
-    if (outbox.operations.length > 0 && !outbox.isDue) ctx.setTimer(timerName(partition, "linger"), linger);
-    node.counts.records += batch.operations.length * recordsPerRequest;
-    node.counts.batches++;
-    node.audit.sent(batch, partition);
-    ctx.send(leader, { kind: "produce", partition, batch });
-    if (acks === "none") acknowledgeClients(node, batch, ctx);
-    else outbox.sent.set(batch.id, { batch, at: ctx.localTime(), to: leader, attempt: 0 });
+    const batches = drain(node, waiting, ctx);
+    ctx.send(to, { kind: "produce", batches });
+    if (acks === "none") for (const { batch } of batches) acknowledgeClients(node, batch, ctx);
+    else awaitReplies(node, batches, to, ctx);
   }
 }
 
+/** Sends a partition's batches if they are full or have lingered long enough. */
+export function sendBatches(node: LogNode, partition: number, ctx: Ctx): void {
+  if (node.outboxes[partition].isDue) sendRequests(node, node.leaderships[partition].leader, ctx);
+}
+
+/**
+ * Takes one batch from each partition, even if it is still lingering, until the request is full (Kafka's
+ * `RecordAccumulator.drain`). A partition with more records moves to the end of the line.
+ */
+function drain(node: LogNode, partitions: readonly number[], ctx: Ctx): PartitionBatch[] {
+  const { batchSize, requestBytes, linger, recordsPerRequest } = ctx.settings;
+  const batches: PartitionBatch[] = [];
+  let bytes = 0;
+  for (const partition of partitions) {
+    const outbox = node.outboxes[partition];
+    const batch = nextBatch(node, outbox, batchSize);
+    bytes += batch.bytes;
+    if (bytes > requestBytes && batches.length > 0) break;
+    outbox.operations.splice(0, batch.operations.length);
+    outbox.bytes -= batch.bytes;
+    const hasMore = outbox.operations.length > 0;
+    outbox.isDue = hasMore && (linger === 0 || outbox.bytes >= batchSize);
+    ctx.clearTimer(timerName(partition, "linger"));
+    if (hasMore && !outbox.isDue) ctx.setTimer(timerName(partition, "linger"), linger);
+    node.waiting.delete(partition);
+    if (hasMore) node.waiting.add(partition);
+    node.counts.records += batch.operations.length * recordsPerRequest;
+    node.counts.batches++;
+    node.audit.sent(batch, partition);
+    batches.push({ partition, batch });
+  }
+  return batches;
+}
+
+function awaitReplies(node: LogNode, batches: readonly PartitionBatch[], to: NodeId, ctx: Ctx): void {
+  const request = node.nextRequest++;
+  node.requests.set(request, { to, left: batches.length });
+  for (const { partition, batch } of batches)
+    node.outboxes[partition].sent.set(batch.id, { batch, at: ctx.localTime(), to, request, attempt: 0 });
+}
+
+/** Removes a batch from its request. The request stays in flight until it has no batch left. */
+function release({ requests }: LogNode, { request }: Unacknowledged): void {
+  if (--(requests.get(request) as OpenRequest).left === 0) requests.delete(request);
+}
+
 /** Builds a batch of at most `most` bytes from the outbox. It always takes at least one operation. */
-function takeBatch(node: LogNode, outbox: Outbox, most: number): Batch {
-  const { operations } = outbox;
+function nextBatch(node: LogNode, { operations }: Outbox, most: number): Batch {
   let [bytes, count] = [0, 0];
   while (count < operations.length && (count === 0 || bytes + operations[count].bytes <= most))
     bytes += operations[count++].bytes;
-  outbox.bytes -= bytes;
-  return { id: operations[0].id, operations: operations.splice(0, count), bytes, producer: node.id };
+  return { id: operations[0].id, operations: operations.slice(0, count), bytes, producer: node.id };
 }
 
 function acknowledgeClients(node: LogNode, batch: Batch, ctx: Ctx): void {
@@ -84,16 +129,18 @@ function acknowledgeClients(node: LogNode, batch: Batch, ctx: Ctx): void {
   node.audit.confirmed(batch, confirmed);
 }
 
-export function onProduced(node: LogNode, { partition, id }: Message<"produced">, ctx: Ctx): void {
-  const { sent } = node.outboxes[partition];
-  const one = sent.get(id);
-  if (one === undefined) return;
-  sent.delete(id);
-  acknowledgeClients(node, one.batch, ctx);
-  // Send more batches, starting with the partition after the one just acknowledged. This way, partitions on
-  // the same broker share the in-flight limit fairly.
-  const { partitions } = ctx.settings;
-  for (let next = 1; next <= partitions; next++) sendBatches(node, (partition + next) % partitions, ctx);
+export function onProduced(node: LogNode, { batches }: Message<"produced">, ctx: Ctx): void {
+  let broker = -1;
+  for (const { partition, id } of batches) {
+    const { sent } = node.outboxes[partition];
+    const one = sent.get(id);
+    if (one === undefined) continue;
+    sent.delete(id);
+    release(node, one);
+    acknowledgeClients(node, one.batch, ctx);
+    broker = one.to;
+  }
+  sendRequests(node, broker, ctx);
 }
 
 /**
@@ -110,24 +157,30 @@ export function resend(node: LogNode, ctx: Ctx): void {
     const { leader } = node.leaderships[partition];
     if (leader < 0) continue;
     for (const [id, one] of sent) {
-      if (one.to !== leader) sendAgain(one, partition, leader, ctx);
+      if (one.to !== leader) sendAgain(node, one, partition, leader, ctx);
       else if (now - one.at >= ctx.settings.resend) {
         one.at = now;
         ctx.send(leader, { kind: "probe", partition, id, attempt: one.attempt });
       }
     }
-    sendBatches(node, partition, ctx);
   }
+  for (const partition of [...node.waiting]) sendBatches(node, partition, ctx);
 }
 
 export function onMissing(node: LogNode, { partition, id, attempt }: Message<"missing">, ctx: Ctx): void {
   const one = node.outboxes[partition].sent.get(id);
-  if (one?.attempt === attempt) sendAgain(one, partition, one.to, ctx);
+  if (one?.attempt === attempt) sendAgain(node, one, partition, one.to, ctx);
 }
 
-function sendAgain(one: Unacknowledged, partition: number, leader: NodeId, ctx: Ctx): void {
+/** Resends a batch. For a new leader, it becomes a request of its own. */
+function sendAgain(node: LogNode, one: Unacknowledged, partition: number, leader: NodeId, ctx: Ctx): void {
+  if (one.to !== leader) {
+    release(node, one);
+    one.request = node.nextRequest++;
+    node.requests.set(one.request, { to: leader, left: 1 });
+  }
   one.at = ctx.localTime();
   one.to = leader;
   one.attempt++;
-  ctx.send(leader, { kind: "produce", partition, batch: one.batch });
+  ctx.send(leader, { kind: "produce", batches: [{ partition, batch: one.batch }] });
 }

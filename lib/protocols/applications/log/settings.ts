@@ -58,8 +58,20 @@ export const parameters = {
     source: "Kafka, ProducerConfig: 0 before version 4.0, then 5 ms",
   },
   inFlight: {
-    ...countSetting("maximum number of unacknowledged batches from one producer to one broker", 5, 1),
+    ...countSetting(
+      "maximum number of unacknowledged requests from one producer to one broker; a request carries one batch of each partition",
+      5,
+      1,
+    ),
     source: "Kafka, ProducerConfig: max.in.flight.requests.per.connection",
+  },
+  requestBytes: {
+    dimension: "size",
+    min: 1,
+    default: 2 ** 20,
+    meaning:
+      "maximum size of the batches in one produce request; a request always includes at least one batch",
+    source: "Kafka, ProducerConfig: max.request.size",
   },
   recordsPerRequest: countSetting(
     "number of records that one operation represents; `payload` is their combined size",

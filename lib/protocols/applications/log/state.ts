@@ -17,6 +17,10 @@ export interface Batch {
   readonly bytes: number;
   readonly producer: NodeId;
 }
+export interface PartitionBatch {
+  readonly partition: number;
+  readonly batch: Batch;
+}
 export interface Entry {
   /** Epoch of the leader that appended the batch. */
   readonly epoch: number;
@@ -45,8 +49,8 @@ export interface Assignment {
 
 type Of<Kind extends string, Fields> = Fields & { readonly kind: Kind; readonly partition: number };
 export type LogMessage =
-  | Of<"produce", { readonly batch: Batch }>
-  | Of<"produced", { readonly id: number }>
+  | { readonly kind: "produce"; readonly batches: readonly PartitionBatch[] }
+  | { readonly kind: "produced"; readonly batches: readonly { partition: number; id: number }[] }
   | Of<"probe", { readonly id: number; readonly attempt: number }>
   | Of<"missing", { readonly id: number; readonly attempt: number }>
   | Of<"look", { readonly operation: Operation }>
@@ -204,8 +208,16 @@ export interface Unacknowledged {
   /** The time at which the producer last sent this batch or checked whether the batch had been lost. */
   at: number;
   to: NodeId;
+  /** Key of the batch's request in the producer's `requests`. */
+  request: number;
   /** Number of times that the batch was resent. */
   attempt: number;
+}
+/** A produce request in flight. */
+export interface OpenRequest {
+  readonly to: NodeId;
+  /** Number of its batches that are not yet acknowledged. */
+  left: number;
 }
 export interface Outbox {
   operations: Operation[];
@@ -273,6 +285,10 @@ export interface LogNode {
   leaderships: readonly Leadership[];
   readonly replicas: Map<number, Replica>;
   readonly outboxes: Outbox[];
+  /** The partitions that have unsent records, starting with the one that has waited longest. */
+  readonly waiting: Set<number>;
+  readonly requests: Map<number, OpenRequest>;
+  nextRequest: number;
   readonly readers: Map<number, Reader>;
   /**
    * Fetched records that await processing, grouped into consumer polls. Each poll has the offset at which it
@@ -352,10 +368,10 @@ export function controllerOf(ctx: Ctx): NodeId {
 export const isAlive = ({ sessions }: Controller, id: NodeId, session: number, ctx: Ctx): boolean =>
   oracleOf(ctx).time() - sessions[id].heardAt <= adaptiveTimeout(session, ctx);
 
-const bytesOf = (entries: readonly Entry[]): number =>
+const bytesOf = (entries: readonly { readonly batch: Batch }[]): number =>
   entries.reduce((sum, { batch }) => sum + batch.bytes, 0);
 export function messageBytes(message: LogMessage, { headerBytes }: Settings): number {
-  if (message.kind === "produce") return headerBytes + message.batch.bytes;
+  if (message.kind === "produce") return headerBytes + bytesOf(message.batches);
   if (message.kind === "fetched" || message.kind === "polled") return headerBytes + bytesOf(message.entries);
   return headerBytes;
 }

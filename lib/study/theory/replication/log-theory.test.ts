@@ -7,6 +7,7 @@ import { workload } from "../../../core/spec/workloads.ts";
 import { ms, perSecond } from "../../../core/units.ts";
 import { consumerCatchUp } from "../../../models/applications/consumer-catch-up.ts";
 import { logCommitLatency } from "../../../models/applications/log-commit-latency.ts";
+import { fromSystem } from "../../../models/applications/log-inputs.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import { buildSystem } from "../../../protocols/system.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
@@ -55,6 +56,25 @@ test("waits for the follower's next fetch and the in-flight window are within 10
       assert.ok(
         Math.abs(commitLatency / (sum / 500) - 1) < 0.1,
         `${inFlight}, ${rate}/s: ${commitLatency} s, simulated ${sum / 500} s`,
+      );
+    }
+});
+
+test("with partitions that share produce requests, latency is within 10% of the model", () => {
+  const network = networks.lan({ nodes: 4, rtt: ms(10) });
+  const load = workload.poisson(2000, { clients: "node 3", keys: 60, payload: 100 });
+  for (const acks of ["leader", "all"])
+    for (const batching of [{}, { linger: ms(5) }, { linger: ms(200), batchSize: 500 }]) {
+      const system = buildSystem(log, { network, acks, partitions: 60, consumers: 0, ...batching });
+      let sum = 0;
+      const completion = (latency: number): void => {
+        sum += latency;
+      };
+      simulateRun(log, system, load, { seed: 1, operations: 2000, warmUp: 200, completion });
+      const { commitLatency } = logCommitLatency(fromSystem(system, load));
+      assert.ok(
+        Math.abs(commitLatency / (sum / 2000) - 1) < 0.1,
+        `${commitLatency} s, simulated ${sum / 2000} s`,
       );
     }
 });
