@@ -196,6 +196,98 @@ test("ZooKeeper, NATS, and RabbitMQ", () => {
   );
 });
 
+test("Kafka and ZooKeeper: the environment variables of containers", () => {
+  for (const text of [
+    "KAFKA_NUM_PARTITIONS=12\nKAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=1\nexport KAFKA_PRODUCER_ACKS=1",
+    "services:\n  a:\n    environment:\n      KAFKA_CFG_NUM_PARTITIONS: 12\n      KAFKA_ACKS: '1'",
+    'env:\n- name: KAFKA_NUM_PARTITIONS\n  value: "12"\n- name: KAFKA_ACKS\n  value: "1"',
+    "docker run -e KAFKA_NUM_PARTITIONS=12 \\\n -e KAFKA_ACKS=1 apache/kafka",
+  ])
+    assert.equal(settings("kafka", text), "num.partitions=12; acks=1", text);
+  const nodes = ["controller", "broker", "broker"].map(
+    (role, id) => `n${id}:\n  environment:\n  - KAFKA_NODE_ID=${id}\n  - KAFKA_PROCESS_ROLES=${role}\n`,
+  );
+  assert.equal(settings("kafka", nodes.join("")), "brokers=2");
+  for (const text of [
+    "ZOO_TICK_TIME=500\nZOO_SERVERS=server.1=a:1:2;2181 server.2=b:1:2;2181",
+    "environment:\n  ZOOKEEPER_TICK_TIME: 500\n  ZOOKEEPER_SERVERS: a:1:2;b:1:2",
+  ])
+    assert.equal(settings("zookeeper", text), "tickTime=500; nodes=2", text);
+});
+
+test("vLLM: Helm values", () => {
+  const values = `servingEngineSpec:
+  modelSpec:
+    - name: chat
+      replicaCount: 4
+      vllmConfig: {enablePrefixCaching: false, tensorParallelSize: 2, extraArgs: ["--max-num-seqs", "32"]}
+    - {name: code, replicaCount: 1}
+routerSpec: {replicaCount: 9}`;
+  assert.equal(
+    settings("vllm", values, "chat"),
+    "replicas=4; enable-prefix-caching=false; tensor-parallel-size=2; max-num-seqs=32",
+  );
+  assert.throws(() => read("vllm", values), /choose one server of chat, code/);
+  assert.equal(settings("vllm", "replicaCount: 2\nmaxNumSeqs: 8"), "replicas=2; max-num-seqs=8");
+  assert.equal(settings("vllm", 'replicaCount: 2\nimage:\n  command: ["vllm", "serve", "m"]'), "replicas=2");
+});
+
+test("every product rejects a file in another form, also beside a valid one", () => {
+  const foreign = [
+    "image:\n  tag: latest\nresources:\n  cpu: 2\n",
+    "SOME_VARIABLE=1\n",
+    '{"image": {"tag": "latest"}}',
+    "<configuration><size>3</size></configuration>",
+    "[{rabbit, [{heartbeat, 5}]}].",
+    "Some notes about the cluster",
+  ];
+  for (const [name, product] of productIndex)
+    for (const text of foreign) {
+      const files = [
+        { path: "empty", text: "# nothing\n" },
+        { path: "other", text },
+      ];
+      assert.throws(
+        () => readConfiguration(product, { files }),
+        /^DataError: other:\d: /,
+        `${name}: ${text}`,
+      );
+    }
+  for (const [name, text] of [
+    ["redis-sentinel", "services:\n  redis:\n    command: redis-server --appendonly yes"],
+    ["postgres", "port = 5432\nPOSTGRESQL_SYNCHRONOUS_COMMIT=off"],
+    ["etcd", "name: a\netcd:\n  heartbeatInterval: 5"],
+    ["nats", "port: 4222\nconfig: { merge: { max_payload: 1024 } }"],
+  ])
+    assert.throws(
+      () => read(name, text),
+      /^DataError: file:\d: file must be .*, got \S+ in another form/,
+      name,
+    );
+});
+
+test("a file of the right form needs no simulated setting, and a setting in another form gives a warning", () => {
+  const valid = {
+    etcd: "name: a\ndata-dir: /data",
+    haproxy: "global\n  daemon",
+    kafka: "bootstrap.servers=localhost:9092",
+    nats: "port: 4222",
+    nginx: "events {}",
+    postgres: "port = 5432",
+    prometheus: "groups:\n- rules:\n  - {record: x}",
+    rabbitmq: "listeners.tcp.default = 5672",
+    "redis-sentinel": "port 6379",
+    vllm: "model: m",
+    zookeeper: "dataDir=/data",
+  };
+  for (const [name, text] of Object.entries(valid)) assert.doesNotThrow(() => read(name, text), name);
+  const helm = "tickTime: 500\nreplicaCount: 5";
+  assert.deepEqual(read("zookeeper", helm).account.warnings, [
+    "file:2: replicaCount: this form is not read, so set the number of nodes yourself",
+  ]);
+  assert.deepEqual(read("zookeeper", helm, [], ["nodes"]).account.warnings, []);
+});
+
 test("Prometheus: jobs, rules, and routes", () => {
   const files = {
     "p.yml": `global: {scrape_interval: 15s, scrape_timeout: 12s}

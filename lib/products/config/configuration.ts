@@ -4,6 +4,7 @@ import type { ConfigAccount, ConfigPlace } from "../../protocols/given-settings.
 import { canonicalValue } from "../origin.ts";
 import { type Assignments, type Product, simulationSettings } from "../product.ts";
 import type { Alternatives, ConfigFile, Entry, Gap, Scope, Section, Value } from "./entries.ts";
+import { skippedSettings } from "./foreign-forms.ts";
 import { type Disk, Includes } from "./includes.ts";
 import { READERS, readProperties } from "./readers.ts";
 
@@ -47,6 +48,13 @@ export function readConfiguration(
   const includes = new Includes(source.disk);
   const parsed = (READERS[product.name] ?? readProperties)(source.files, includes, product);
   const groups = (parsed.alternatives ?? []).filter((group) => group.sections.length > 0);
+  const everywhere: Scope[] = [parsed, ...groups.flatMap((group) => group.sections)];
+  const found = {
+    entries: everywhere.flatMap((scope) => scope.entries),
+    values: everywhere.flatMap((scope) => scope.values),
+    gaps: everywhere.flatMap((scope) => scope.gaps ?? []),
+  };
+  const skipped = source.files.flatMap((file) => skippedSettings(product, file, found, stated));
   const wanted = [...(source.sections ?? []), ...sections];
   checkSections(source.files[0].path, groups, wanted);
   const chosen = groups.map((group) => choose(product, source, group, wanted));
@@ -61,6 +69,7 @@ export function readConfiguration(
   const applying = scopes.flatMap((scope) => scope.entries);
   const gaps = [
     ...includes.gaps,
+    ...skipped,
     ...scopes.flatMap((scope) => scope.gaps ?? []),
     ...unknown.map(({ setting, value, from }) => ({
       entry: from[0],

@@ -11,7 +11,7 @@ import {
   type Value,
   valueFrom,
 } from "./entries.ts";
-import { propertyEntries, shellEntries, yamlEntries } from "./formats.ts";
+import { propertyEntries, shellEntries, variableEntries, yamlEntries } from "./formats.ts";
 import type { Includes } from "./includes.ts";
 
 const NO_MEMBERS =
@@ -67,9 +67,22 @@ export const readEtcd: Reader = (files, includes, product) => {
 /** ZooKeeper's tick if a file omits it, in milliseconds. The sample file has 2000. */
 const BUILT_IN_TICK = "3000";
 
+/** Reads zoo.cfg, or the variables of ZooKeeper's container images, such as `ZOO_TICK_TIME`. */
+function zookeeperEntries(file: ConfigFile): Entry[] {
+  const variables = variableEntries(file, /^ZOO(?:KEEPER)?_(?:CFG_)?/).flatMap((entry): Entry[] => {
+    const name = entry.name.toLowerCase().replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
+    if (name !== "servers") return [{ ...entry, name }];
+    // A semicolon separates either two servers, or a server and its client port.
+    const servers = entry.args[0].split(/[\s,;]+/).filter((one) => /:\d+:\d+|\$/.test(one));
+    return servers.map((server, i) => ({ ...entry, name: `server.${i + 1}`, args: [server] }));
+  });
+  if (variables.length === 0) return propertyEntries(file);
+  return [...variables, ...propertyEntries(file).filter(({ args }) => args[0].includes("-Djute.maxbuffer"))];
+}
+
 export const readZookeeper: Reader = (files, includes, product) => {
   const entries = files
-    .flatMap(propertyEntries)
+    .flatMap(zookeeperEntries)
     .flatMap((entry) =>
       entry.name === "dynamicConfigFile" ? includes.follow(entry, entry.args[0], propertyEntries) : [entry],
     )
@@ -106,19 +119,13 @@ export const readZookeeper: Reader = (files, includes, product) => {
 };
 
 export const readRabbitmq: Reader = (files, _includes, product) => {
-  const isErlang = ({ text }: ConfigFile): boolean => /^(?:\s|%.*)*\[/.test(text);
   const entries = files
-    .filter((file) => !isErlang(file))
     .flatMap(propertyEntries)
     .map((entry) => ({ ...entry, args: [entry.args[0].replace(/\s*#.*/, "")] }));
   const size = named(entries, "quorum_queue.initial_cluster_size").slice(-1);
   return {
     entries,
     values: [...nativeValues(product, entries), ...nodeCount(Number(size[0]?.args[0]) || 0, size)],
-    gaps: files.filter(isErlang).map(({ path: file }) => ({
-      entry: { file, line: 1, name: "Erlang terms", args: [] },
-      reason: "only the format of rabbitmq.conf is read",
-    })),
     notes: size.length > 0 ? [] : ["the number of replicas is a setting of each queue, so set nodes to it"],
   };
 };

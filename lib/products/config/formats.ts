@@ -70,6 +70,21 @@ export function propertyEntries({ path: file, text }: ConfigFile): Entry[] {
 }
 
 /**
+ * Finds the environment variables that start with a prefix, and removes it. A value may contain spaces if
+ * the variable has a line to itself.
+ */
+export function variableEntries(file: ConfigFile, prefix: RegExp): Entry[] {
+  const lines = linesOf(file.text);
+  return shellEntries(file)
+    .filter(({ name, args }) => prefix.test(name) && args.join("") !== "")
+    .map((entry) => {
+      const whole = /^[\s-]*[A-Z\d_]+[=:]\s*([^"'#\\\s][^"'#\\]*)$/.exec(lines[entry.line - 1])?.[1].trim();
+      const isAlone = whole !== undefined && !/\s[A-Z\d_]+=/.test(whole);
+      return { ...entry, name: entry.name.replace(prefix, ""), args: isAlone ? [whole] : entry.args };
+    });
+}
+
+/**
  * Finds the flags and environment variables in an environment file, a shell script, a systemd unit, or a
  * container manifest. A flag's name keeps its leading `--`, and a flag without a value has no arguments.
  */

@@ -1,5 +1,6 @@
-/** Reads Kafka's server.properties, producer.properties, and consumer.properties. */
+/** Reads Kafka's server.properties, producer.properties, and consumer.properties, or a container's variables. */
 import {
+  type ConfigFile,
   type Entry,
   type Gap,
   named,
@@ -8,7 +9,7 @@ import {
   syntaxError,
   type Value,
 } from "./entries.ts";
-import { propertyEntries } from "./formats.ts";
+import { propertyEntries, variableEntries } from "./formats.ts";
 
 /** Values at which a setting that is not simulated agrees with the simulation, so that it needs no warning. */
 const AS_SIMULATED: Readonly<Record<string, RegExp>> = {
@@ -38,17 +39,31 @@ function normalized(entry: Entry): Entry {
   return { ...entry, name, isNeutral: Object.hasOwn(AS_SIMULATED, name) && AS_SIMULATED[name].test(value) };
 }
 
-/** Counts the brokers, if the files of several were given. One file says nothing about the cluster's size. */
+/** Reads properties, or the variables of the Apache, Confluent, and Bitnami images, such as `KAFKA_NUM_PARTITIONS`. */
+function kafkaEntries(file: ConfigFile): Entry[] {
+  const variables = variableEntries(file, /^KAFKA_(?:CFG_)?(?=[A-Z])/).map((entry) => ({
+    ...entry,
+    name: entry.name.toLowerCase().replaceAll("_", "."),
+  }));
+  return (variables.length > 0 ? variables : propertyEntries(file)).map(normalized);
+}
+
+/** Returns the IDs of the brokers in a file. A Compose file lists several nodes, each with its roles. */
+function brokerIds(entries: readonly Entry[]): Entry[] {
+  const [nodes, roles] = [named(entries, "node.id"), named(entries, "process.roles")];
+  const ids = nodes.length > 0 ? nodes : named(entries, "broker.id");
+  return ids.filter((_, i) => (roles[i] ?? roles[0])?.args[0].includes("broker") ?? true);
+}
+
+/** Counts the brokers, if several are configured. One broker's file says nothing about the cluster's size. */
 function brokerCount(files: readonly (readonly Entry[])[]): Value[] {
-  const isBroker = (entries: readonly Entry[]): boolean =>
-    named(entries, "process.roles").every(({ args }) => args[0].includes("broker"));
-  const from = files.filter(isBroker).flatMap((entries) => named(entries, "node.id", "broker.id").slice(-1));
+  const from = files.flatMap(brokerIds);
   const count = new Set(from.map(({ args }) => args[0])).size;
   return count > 1 ? [{ setting: "brokers", value: String(count), from }] : [];
 }
 
 export const readKafka: Reader = (files, _includes, product) => {
-  const byFile = files.map((file) => propertyEntries(file).map(normalized));
+  const byFile = files.map(kafkaEntries);
   const entries = byFile.flat();
   const gaps = named(entries, "broker.rack").map(
     (entry): Gap => ({ entry, reason: "the zones are the sites that rttMatrix and place define" }),

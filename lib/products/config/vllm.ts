@@ -1,4 +1,4 @@
-/** Reads vLLM's YAML configuration, or a `vllm serve` command in a script or a container manifest. */
+/** Reads vLLM's YAML configuration, Helm values, or a `vllm serve` command in a script or a container manifest. */
 import type { Product } from "../product.ts";
 import {
   type ConfigFile,
@@ -20,6 +20,8 @@ const SHORT_NAMES: Readonly<Record<string, string>> = {
   dp: "data-parallel-size",
   pp: "pipeline-parallel-size",
   q: "quantization",
+  "replica-count": "replicas",
+  "model-url": "model",
 };
 
 /** Values at which a setting that is not simulated agrees with the simulation, so that it needs no warning. */
@@ -35,11 +37,17 @@ const AS_SIMULATED: Readonly<Record<string, string>> = {
 const COMMAND = /\bvllm["',\s]+serve\b(?:["',\s]+([\w$/.][^\s"',\]]*))?|\bvllm\.entrypoints\./;
 const FLAG = /(?:^|[\s"'[])(?:--[a-z]|-[tdp]p\b)/;
 
+/** Whether a YAML value is null, which leaves the default in place. */
+const isEmpty = (args: readonly string[]): boolean => /^(null|~)$/.test(args[0] ?? "");
+
 const uncommented = (line: string): string => line.replace(/(^|\s)#.*/, "");
 
 /** Gives an argument its long name with dashes. A switch gets the value `true` or `false`. */
 function normalized(entry: Entry): Entry {
-  const given = entry.name.replace(/^--/, "").replace(/\..*/, "").replaceAll("_", "-");
+  const given = entry.name
+    .replace(/^--|\..*/g, "")
+    .replace(/_|(?<=[a-z])(?=[A-Z])/g, "-")
+    .toLowerCase();
   const long = Object.hasOwn(SHORT_NAMES, given) ? SHORT_NAMES[given] : given;
   const [, no, toggle] = /^(no-)?(en(?:able|force)-.*)$/.exec(long) ?? [];
   const name = toggle ?? long;
@@ -63,8 +71,7 @@ function yamlArguments(file: ConfigFile, product: Product): Entry[] {
       misplaced.from[0],
       `${misplaced.setting} must be at the top level, as vllm serve reads it`,
     );
-  // An empty value leaves the default in place.
-  return entries.filter(({ args }) => !/^(null|~)$/.test(args[0] ?? ""));
+  return entries.filter(({ args }) => !isEmpty(args));
 }
 
 /** Returns the arguments of one command. As in vLLM, they take precedence over the file of `--config`. */
@@ -97,19 +104,38 @@ function replicasAround(
     breaks.find((i) => i >= line),
   );
   const entries = document.flatMap((text, i): Entry[] => {
-    const value = /^\s*"?replicas"?:\s*["']?(\S.*?)["',\s]*$/.exec(text)?.[1];
+    const value = /^\s*"?replica(?:s|Count)"?:\s*["']?(\S.*?)["',\s]*$/.exec(text)?.[1];
     return value === undefined ? [] : [{ file, line: start + i + 1, name: "replicas", args: [value] }];
   });
-  const isResource = document.some((text) => /^\s*"?kind"?:/.test(text));
+  const isResource = document.some((text) => /^\s*"?kind"?:|^replicaCount:/.test(text));
   if (isResource && entries.length === 1 && entries[0].args[0] !== "0")
     return { values: [valueFrom(entries[0])], gaps: [] };
   const reason = "the number of vLLM pods is unclear, so set replicas yourself";
   return { values: [], gaps: entries.map((entry) => ({ entry, reason })) };
 }
 
+/** Returns one section for each model in the Helm values of vLLM's production stack. */
+function helmServers(file: ConfigFile, includes: Includes, product: Product): Section[] {
+  const modelsIn = (entries: readonly Entry[]): readonly Entry[] =>
+    entries.flatMap(({ name, children = [] }) => (name === "modelSpec" ? children : modelsIn(children)));
+  return modelsIn(yamlEntries(file)).map(({ line, children = [] }) => {
+    const own = children.flatMap((entry) => (entry.name === "vllmConfig" ? (entry.children ?? []) : [entry]));
+    const flags = named(own, "extraArgs").flatMap(({ line, args }) =>
+      shellEntries({ path: file.path, text: args.join(" ") }).map((flag) => ({ ...flag, line })),
+    );
+    const stated = own.filter(({ name, args }) => name !== "extraArgs" && !isEmpty(args));
+    const name = named(children, "name")[0]?.args[0] ?? `line-${line}`;
+    return { name, ...commandScope([...stated, ...flags], includes, product) };
+  });
+}
+
 /** Returns one section for each server that a file starts, named after its model. */
 function serversIn(file: ConfigFile, includes: Includes, product: Product): Section[] {
   const lines = linesOf(file.text).map(uncommented);
+  const models = lines.some((text) => /\bmodelSpec"?:/.test(text))
+    ? helmServers(file, includes, product)
+    : [];
+  if (models.length > 0) return models;
   const starts = lines.flatMap((text, i) => {
     const match = COMMAND.exec(text);
     return match === null ? [] : [{ line: i + 1, model: match[1] as string | undefined }];
