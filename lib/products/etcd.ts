@@ -3,9 +3,19 @@ import { parseQuantity } from "../core/units.ts";
 import { etcdCalibration } from "./calibration.ts";
 import { sizeLimit } from "./limits.ts";
 import type { Product } from "./product.ts";
-import { booleanAs, fixedPhase, hasRestart, instantDisk, unsyncedWrites } from "./shared.ts";
+import {
+  booleanAs,
+  extrapolatedBytes,
+  fixedPhase,
+  hasRestart,
+  instantDisk,
+  unsyncedWrites,
+} from "./shared.ts";
 
 const FLAGS = "etcd 3.5, configuration flags";
+
+/** The CPU time per byte, from values of 100 B and 10 kB. */
+const PER_BYTE = { cpuPerByte: "8.2e-9 s/B" };
 
 export const etcd: Product = {
   name: "etcd",
@@ -69,6 +79,7 @@ export const etcd: Product = {
   ],
   notSimulated: [
     fixedPhase("heartbeats", "one heartbeat-interval"),
+    extrapolatedBytes(PER_BYTE, 10_000),
     instantDisk((setting) => setting("unsafe-no-fsync") === "false"),
     {
       what: "startup and snapshot transfer",
@@ -95,7 +106,7 @@ export const etcd: Product = {
     cpuSend: "12 us",
     cpuRequest: "54 us",
     cpuReply: "23 us",
-    cpuPerByte: "8.2e-9 s/B",
+    ...PER_BYTE,
     cpuDelay: "0.187 ms",
     requestDelay: "lognormal(p50=0.374 ms, p99=1.57 ms)",
     batchMax: "1000",

@@ -1,12 +1,13 @@
 /** Presets for ZooKeeper, NATS JetStream, and RabbitMQ, calibrated for replicated write latency. */
 import { parseQuantity } from "../core/units.ts";
-import { NATS_COSTS, RABBITMQ_COSTS, ZOOKEEPER_COSTS } from "./costs.ts";
+import { LOG_MEASUREMENTS, NATS_COSTS, RABBITMQ_COSTS, ZOOKEEPER_COSTS } from "./costs.ts";
 import { nativeDuration, secondsIn } from "./durations.ts";
 import { connectionLimit, sizeLimit } from "./limits.ts";
 import type { Assignments, Product } from "./product.ts";
 import {
   ASSUMED_FSYNC,
   assumedDisk,
+  extrapolatedBytes,
   fixedPhase,
   freeBytes,
   hasRestart,
@@ -129,6 +130,7 @@ export const nats: Product = {
   notSimulated: [
     unsyncedWrites("storage=memory or a periodic sync", ({ system }) => system.disk === null),
     assumedDisk("sync_interval=always"),
+    extrapolatedBytes(NATS_COSTS.costs, LOG_MEASUREMENTS.nats.large.bytes),
     fixedPhase("heartbeats", "one heartbeat interval (1 s)"),
     {
       what: "streams that reject messages when they are full",
@@ -161,6 +163,7 @@ export const rabbitmq: Product = {
   settings: sizeLimit("max_message_size", { default: "134217728", source: "RabbitMQ 3.10, rabbitmq.conf" }),
   simulated: ["publisher confirms for one quorum queue, with a replica and a disk write on every node"],
   notSimulated: [
+    extrapolatedBytes(RABBITMQ_COSTS.costs, LOG_MEASUREMENTS.rabbitmq.large.bytes),
     {
       what: "RabbitMQ's failure detection, which uses Erlang monitors and an adaptive detector",
       effect: "elections use Raft's usual timeouts, so the time of a failover is not RabbitMQ's",

@@ -2,7 +2,7 @@
 import { meanOf } from "../core/distributions.ts";
 import type { FaultSpec } from "../core/spec/fault-types.ts";
 import { hasClients } from "../core/spec/no-clients.ts";
-import type { Omission, ProductQuestion, SettingLookup } from "./product.ts";
+import type { Assignments, Omission, ProductQuestion, SettingLookup } from "./product.ts";
 
 export const hasFault = ({ system }: ProductQuestion, test: (fault: FaultSpec) => boolean): boolean =>
   system.faults?.some(test) ?? false;
@@ -71,6 +71,18 @@ export const freeBytes = (fitted?: string): Omission => ({
   what: "the CPU time per byte",
   effect: `with payloads of 10 kB or more, latencies are lower bounds until you set cpuPerByte${fitted === undefined ? "" : ` or run fit ${fitted} with large=FILE`}`,
   when: ({ system, workload }) => system.cpu.perByte === 0 && meanOf(workload.payload) >= LARGE_PAYLOAD,
+});
+
+/** A payload counts as larger than a measured one above this ratio, so that 10 KiB is close enough to 10 kB. */
+const BEYOND_MEASURED = 1.5;
+
+/** Declares that the `cpuPerByte` in a product's costs rests on payloads of at most `largest` bytes. */
+export const extrapolatedBytes = (costs: Assignments, largest: number): Omission => ({
+  what: "the measured cost of larger payloads",
+  effect: `cpuPerByte was measured up to ${largest < 1e6 ? `${largest / 1e3} kB` : `${largest / 1e6} MB`}, so the latency of larger payloads is extrapolated unless you set it`,
+  when: ({ system, workload }) =>
+    system.cpu.perByte === Number.parseFloat(costs["cpuPerByte"]) &&
+    meanOf(workload.payload) > BEYOND_MEASURED * largest,
 });
 
 /** Declares that a product keeps acknowledged writes in memory, which the simulation treats as durable. */

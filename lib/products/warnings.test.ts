@@ -60,6 +60,18 @@ test("Mooncake's times are milliseconds, unless the user or the columns say othe
   assert.deepEqual([rate(""), rate("#s"), rate("", { chat_id: 1 })], [2, 0.002, 0.002]);
 });
 
+test("a cost per byte that is extrapolated beyond the measured sizes gives a warning", () => {
+  assert.match(warnings("rabbitmq", "payload=1MB"), /cpuPerByte was measured up to 10 kB.* extrapolated/);
+  assert.match(warnings("etcd", "payload=100kB"), /extrapolated/);
+  assert.match(warnings("nats", "payload=4MB"), /measured up to 1 MB/);
+  for (const [name, ...texts] of [
+    ["rabbitmq", "payload=10KiB"],
+    ["rabbitmq", "payload=1MB", "cpuPerByte=1e-9 s/B"],
+    ["nats", "payload=1MB"],
+  ])
+    assert.doesNotMatch(warnings(name, ...texts), /extrapolated/);
+});
+
 test("a large payload without a cost per byte gives a lower bound", () => {
   for (const name of ["redis-sentinel", "postgres", "zookeeper", "haproxy", "nginx", "kafka"]) {
     assert.match(warnings(name, "payload=10kB"), /lower bounds until you set cpuPerByte/, name);
