@@ -87,6 +87,7 @@ const OF_MODEL: Readonly<Record<string, Readonly<Record<string, readonly unknown
   closedSchweitzer: CLOSED,
   closedClasses: CLASSES,
   jackson: { servers: [[1, 1], [1], [2, 5]] },
+  primaryBackupLatency: { voters: [[], [1]] },
   logCommitLatency: { followerTrips: [[0, 0.01], [0]] },
   layeredServices: {
     workTimes: [[0.001, 0.002], [0.01], [0, 0]],

@@ -1,9 +1,10 @@
 /** Preset for PostgreSQL with streaming replication, covering the settings that control commit latency. */
 import { DomainError } from "../core/errors.ts";
+import { namedBackups, nodeOfBackup } from "../protocols/replication/primary-backup/backup-names.ts";
 import { POSTGRES_COSTS, POSTGRES_DELAY_WITHOUT_DISK } from "./costs.ts";
 import { nativeDuration } from "./durations.ts";
 import { connectionLimit } from "./limits.ts";
-import type { Assignments, Product, SettingLookup } from "./product.ts";
+import type { Assignments, Product, ProductQuestion, SettingLookup } from "./product.ts";
 import {
   booleanAs,
   fixedPhase,
@@ -28,7 +29,7 @@ export function standbyList(value: string): {
   const text = value.replace(/^'(.*)'$/, "$1").trim();
   const [, method = "first", count = "1", list = text] =
     /^(?:(any|first)\s+)?(\d+)\s*\((.*)\)$/i.exec(text) ?? [];
-  const names: string[] = list.match(STANDBY) ?? [];
+  const names = (list.match(STANDBY) ?? []).map((name) => name.replaceAll('"', "").replaceAll(",", "_"));
   if (text === "") return { isAny: false, count: 0, names };
   if (Number(count) === 0 || !/^x(?:,x)*$/.test(list.replace(STANDBY, "x").replace(/\s/g, "")))
     throw new DomainError(
@@ -49,9 +50,30 @@ function standbys(value: string, setting: SettingLookup): Assignments {
   if (!["", chosen.mode].includes(setting("mode"))) return chosen;
   return {
     ...chosen,
-    ...(names.includes("*") ? {} : { candidates: String(names.length) }),
+    ...(names[0] === "*" ? {} : { backups: names.join() }),
     ...(isAny ? {} : { ackFrom: "first", backupTimeout: setting("wal_sender_timeout") }),
   };
+}
+
+/** Says which nodes were assumed for names that state none, if the choice can change the latency. */
+function guessedStandbys(value: string, { system, setting }: ProductQuestion): string | undefined {
+  const { isAny, count, names } = standbyList(value);
+  const { sites, placement } = system.network;
+  const [primary, available] = [Number(system.settings.initialLeader), placement.length - 1];
+  const areAlike =
+    new Set(placement.filter((_, node) => node !== primary)).size < 2 && !system.machines?.length;
+  if (areAlike || system.settings.mode !== "semi-synchronous" || setting("backups") !== "") return undefined;
+  const named = namedBackups(
+    names,
+    placement.map((site) => sites[site]),
+    primary,
+  );
+  if ((isAny ? named.length : count) >= available) return undefined;
+  const guesses = named.flatMap(({ name, number, isGuess }) =>
+    isGuess ? `${name} is node ${nodeOfBackup(number, primary)}` : [],
+  );
+  if (guesses.length === 0) return undefined;
+  return `it is assumed that ${guesses.join(", ")}; to choose, name the standbys s1, s2, or after their sites`;
 }
 
 /** Returns the defaults. Settings of the protocol's failover describe a tool such as Patroni, and enable it. */
@@ -92,11 +114,12 @@ export const postgres: Product = {
     },
     synchronous_standby_names: {
       meaning:
-        'standbys that a commit waits for, such as "s1", "FIRST 1 (s1, s2)", or "ANY 2 (*)"; the names stand for nodes 1, 2, and so on; by default, PostgreSQL waits for no standby',
+        'standbys that a commit waits for, such as "s1", "FIRST 1 (s1, s2)", or "ANY 2 (*)"; s2 is node 2, a site\'s name is the standby there, and other names take the free nodes in order; by default, PostgreSQL waits for no standby',
       source: MANUAL,
       needs: "synchronous_commit is on, remote_write, or remote_apply",
       applies: (setting) => !["off", "local"].includes(setting("synchronous_commit")),
       as: standbys,
+      warning: guessedStandbys,
     },
     wal_sender_timeout: {
       meaning:

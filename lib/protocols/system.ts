@@ -117,6 +117,7 @@ export const factsOf = (network: NetworkSpec, disk: DiskSpec | null): SystemFact
   nodes: network.placement.length,
   longestRtt: longestRtt(network, "nodes"),
   regions: new Set(network.placement).size,
+  sites: network.placement.map((site) => network.sites[site]),
   write: disk === null ? 0 : meanOf(disk.fsync),
 });
 

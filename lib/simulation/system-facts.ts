@@ -9,6 +9,8 @@ export interface SystemFacts {
   readonly longestRtt: number;
   /** Number of regions that contain nodes. */
   readonly regions: number;
+  /** The name of each node's site. */
+  readonly sites?: readonly string[];
   /** Mean duration of a synchronous disk write, in seconds, or 0 without a disk. */
   readonly write: number;
 }

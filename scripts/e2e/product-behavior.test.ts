@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { productListing } from "../../lib/catalog/products.ts";
+import { primaryBackupLatency } from "../../lib/models/replication/primary-backup-latency.ts";
 import { productIndex } from "../../lib/products/index.ts";
 import type { ConfigAccount } from "../../lib/protocols/given-settings.ts";
 import { scenario } from "../../lib/scenario/scenario.ts";
@@ -71,10 +72,50 @@ test("PostgreSQL waits for the standbys that are named, and for none by default"
     ["*", 0.04],
     ['"a 1", b', 0.04],
     ["FIRST 2 (a, b, c)", 0.04],
+    ["s2", 0.01],
+    ["pg_standby3, pg_standby1", 0.02],
+    ["ANY 1 (s1, s3)", 0.02],
+    ["s9, S3", 0.02],
+    ["s3, *", 0.02],
+    ["FIRST 2 (db-3, db-2)", 0.02],
+    ["node4, node3, node2", 0.04],
   ] as const)
     assertWithin(median(names), rtt, rtt + 0.002);
   assert.throws(() => median("ANY 1 (a b)"), /synchronous_standby_names must look like/);
+  assert.throws(() => median("s4"), /must name at least 1 of the 3 backups, got s4/);
   assert.equal(settingsOf("postgres", { acks: 2 }).mode, "semi-synchronous");
+});
+
+test("the latency model waits for the same standbys as PostgreSQL", () => {
+  for (const [names, rtt] of [
+    ["ANY 1 (*)", 0.01],
+    ["*", 0.04],
+    ["s3", 0.02],
+    ["ANY 1 (s1, s3)", 0.02],
+    ["FIRST 2 (s3, s2, s1)", 0.02],
+  ] as const) {
+    const given = { rtts: "40 ms,10 ms,20 ms", rate: "1/s", synchronous_standby_names: names };
+    const { system, workload } = inputOf("postgres", given);
+    assertWithin(
+      primaryBackupLatency(primaryBackupLatency.fromSystem(system, workload)).commitLatency,
+      rtt,
+      rtt + 0.001,
+    );
+  }
+});
+
+test("PostgreSQL finds a standby by its region, and warns if it has to guess", () => {
+  const regions = {
+    rttMatrix: "data/published/wan_rtt_aws14.csv",
+    place: "us-east-1=1,us-west-1=1,eu-west-1=1",
+    fsync: "1 ms",
+  };
+  const named = (names: string): Settings => ({ ...regions, synchronous_standby_names: names });
+  assert.equal(settingsOf("postgres", named("eu_west_1")).backups, "2");
+  for (const names of ["eu_west_1", "s2", "ANY 1 (a, b)"])
+    assert.equal(warningsOf("postgres", named(names)), "");
+  assert.match(warningsOf("postgres", named("a, s1")), /assumed that a is node 2;/);
+  assert.match(warningsOf("postgres", named("db2")), /assumed that db2 is node 2;/);
 });
 
 test("PostgreSQL replaces a killed standby at once, and a silent one after wal_sender_timeout", () => {

@@ -218,6 +218,7 @@ export const HINTS: Table<Table<string>> = {
       "detector=phi-accrual; minDeviation=0.1 ms; failoverTimeout=60 ms; rtt=10 ms; sampleWindow=3",
     acks: "mode=semi-synchronous",
     candidates: `mode=semi-synchronous; candidates=1; ${SILENT}`,
+    backups: `mode=semi-synchronous; backups=1; ${SILENT}`,
     ackFrom: `mode=semi-synchronous; ${SILENT}`,
     backupTimeout: `mode=semi-synchronous; ackFrom=first; backupTimeout=0.2 s; ${SILENT}`,
     backupSync: "fsync=1 ms",

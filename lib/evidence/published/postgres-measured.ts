@@ -12,18 +12,14 @@ import { compareLatency, loadOf, loadText } from "./measured-latency.ts";
 export const postgresMeasured: Reproduction = {
   table: "postgres_measured",
   onlySimulated: true,
-  tried:
-    "the median and p99 commit latency of all rows; a commit that waits only for the distant standby is simulated as a commit that waits for both standbys",
+  tried: "the median and p99 commit latency of all rows",
   async run(context) {
     const cases = new Cases(this.table);
     const { rows } = cases.table;
     const network = networks.star({ rtts: [ms(10.1), ms(40.2)] });
     for (const [i, row] of rows.entries()) {
       const level = String(row.synchronous_commit);
-      const waits =
-        row.standby === "none"
-          ? {}
-          : { synchronous_standby_names: `ANY ${row.standby === "s1" ? 1 : 2} (*)` };
+      const waits = row.standby === "none" ? {} : { synchronous_standby_names: String(row.standby) };
       const system = products.postgres({
         network,
         disk: disk.fsync(ms(Number(row.fsync_ms))),

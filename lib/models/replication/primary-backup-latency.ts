@@ -6,18 +6,55 @@
  * backups' disk writes therefore happen in sequence. With asynchronous replication, the primary replies after
  * its own write. Backups forward their clients' writes to the primary and relay the replies.
  */
+import type { SystemSpec } from "../../core/spec/system.ts";
+import type { StructuredInput } from "../../formula/model.ts";
 import { leaderInput, leaderOf, readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
+import { readNumbers } from "../queueing/queue-symbols.ts";
+
+const INDEX = { dimension: "one", integer: true, min: 0, meaning: "index of a backup" } as const;
+
+const VOTERS = {
+  kind: "structured",
+  type: "nodes",
+  tex: "\\mathcal{V}",
+  meaning: "indices of the backups whose acknowledgments count; an empty list means all",
+  unit: "1",
+  default: [],
+  read: (where, given) =>
+    Array.isArray(given) && given.length === 0 ? [] : readNumbers(where, given, INDEX),
+} as const satisfies StructuredInput<readonly number[], readonly number[]>;
+
+/** Returns the backups whose acknowledgments count while all are connected, or none if all count. */
+function votersOf(system: SystemSpec): number[] {
+  const { backups = "*", candidates, ackFrom, acks } = system.settings;
+  const all = allBut(leaderOf(system), system.network.placement.length);
+  const named = String(backups)
+    .split(",")
+    .flatMap((number) => all[Number(number) - 1] ?? []);
+  const count = Number(ackFrom === "first" ? acks : (candidates ?? 0));
+  return [...new Set([...named, ...all])].slice(0, count);
+}
 
 /** Returns the flow of a write that a client sends to node `entry`. */
-function writeAt(entry: number, nodes: number, primary: number, acks: number): Flow {
+function writeAt(
+  entry: number,
+  nodes: number,
+  primary: number,
+  acks: number,
+  voters: readonly number[],
+): Flow {
   const answer: Action =
     entry === primary ? { answer: true } : { send: HEADER, to: entry, does: [{ answer: true }] };
-  const ack: Action = { send: HEADER, to: primary, does: [{ vote: "copies" }] };
-  const copies = sendAll(allBut(primary, nodes), OPERATION, () => [
+  const ack = (from: number): Action => ({
+    send: HEADER,
+    to: primary,
+    does: voters.length === 0 || voters.includes(from) ? [{ vote: "copies" }] : [],
+  });
+  const copies = sendAll(allBut(primary, nodes), OPERATION, (backup) => [
     { persist: OPERATION },
-    ...(acks > 0 ? [ack] : []),
+    ...(acks > 0 ? [ack(backup)] : []),
   ]);
   const take: readonly Action[] = [{ persist: OPERATION }, ...copies, ...(acks > 0 ? [] : [answer])];
   return {
@@ -49,9 +86,10 @@ export const primaryBackupLatency = defineFlowModel({
       default: 0,
       meaning: "number of backups that must store a write before the reply; 0 means asynchronous replication",
     },
+    voters: VOTERS,
   },
-  flows: (nodes, { primary, acks }) =>
-    Array.from({ length: nodes }, (_, entry) => writeAt(entry, nodes, primary, acks)),
+  flows: (nodes, { primary, acks, voters }) =>
+    Array.from({ length: nodes }, (_, entry) => writeAt(entry, nodes, primary, acks, voters)),
   requires: ["primary < size(oneWay)", "acks < size(oneWay)"],
   view: "primary",
   reads: "primary-backup",
@@ -59,5 +97,6 @@ export const primaryBackupLatency = defineFlowModel({
     primary: leaderOf(system),
     ...readFlowInputs("primaryBackupLatency", "primary-backup", "any", system, workload),
     acks: Number(system.settings.acks),
+    voters: votersOf(system),
   }),
 });

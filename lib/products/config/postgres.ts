@@ -1,4 +1,5 @@
 /** Reads postgresql.conf (PostgreSQL 15 manual, 20.1). */
+import { statedNumber } from "../../protocols/replication/primary-backup/backup-names.ts";
 import { standbyList } from "../postgres.ts";
 import {
   type ConfigFile,
@@ -39,7 +40,7 @@ function parse({ path: file, text }: ConfigFile, includes: Includes): Entry[] {
 function nodesFor({ value, from }: Value): Value[] {
   try {
     const { count, names } = standbyList(value);
-    const nodes = 1 + Math.max(count, names.length);
+    const nodes = 1 + Math.max(count, names.length, ...names.map(statedNumber));
     return nodes > USUAL_NODES ? nodeCount(nodes, from) : [];
   } catch {
     // The value is checked later, when its line can be named.

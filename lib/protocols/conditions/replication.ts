@@ -67,6 +67,7 @@ const primaryBackupConditions: ConditionsOf<typeof primaryBackup> = {
   ...DETECTOR,
   mode: [peers, writes],
   acks: [given("mode=semi-synchronous", (s) => s.mode === "semi-synchronous"), writes],
+  backups: [semiSynchronous],
   candidates: [semiSynchronous],
   ackFrom: [semiSynchronous],
   backupTimeout: [rejecting(given("ackFrom=first", (s) => s.ackFrom === "first"))],

@@ -31,6 +31,7 @@ import { checkGroup, deriveCommon } from "../../consensus/settings.ts";
 import { leaderMeasures, stalenessMeasures } from "../../measure-shapes.ts";
 import { deriveDetector, hear, newWatch } from "../../membership/heartbeat-watch.ts";
 import { lostWrites, withMissingWrites } from "../lost-writes.ts";
+import { deriveBackups } from "./backup-names.ts";
 import { accept, advance, becomePrimary, extendLease, repair, sendHeartbeat, stepDown } from "./primary.ts";
 import { primaryBackupRules } from "./rules.ts";
 import {
@@ -266,6 +267,7 @@ function derive(settings: Settings, facts: SystemFacts): Settings {
   const { detectionTimeout: _, ...filled } = deriveDetector({
     detectionTimeout: failoverTimeout,
     ...common,
+    ...deriveBackups({ ...common, acks }, facts),
     acks,
     failoverTimeout,
   });

@@ -1,5 +1,7 @@
 /** The primary role of `primary-backup`: accepts writes, replicates them, and replies to clients. */
+
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
+import { priorityOrder } from "./backup-names.ts";
 import {
   addWrite,
   applyUpTo,
@@ -107,7 +109,8 @@ function countCopies({ id }: PrimaryBackupNode, lead: PrimaryState, index: numbe
   let candidatesLeft = candidates || ctx.nodes;
   let acksLeft = acks;
   let copies = 0;
-  for (let peer = 0; peer < ctx.nodes && candidatesLeft > 0; peer++) {
+  for (const peer of priorityOrder(ctx.settings, ctx.nodes)) {
+    if (candidatesLeft === 0) break;
     if (peer === id) continue;
     candidatesLeft--;
     const counts = ackFrom === "any" || (lead.contact[peer] > since && acksLeft-- > 0);

@@ -26,8 +26,15 @@ export const parameters = {
     "number of backups that a semi-synchronous write waits for; ignored in the other modes",
     1,
   ),
+  backups: {
+    kind: "text",
+    default: "*",
+    meaning:
+      'backups whose acknowledgments count toward `acks`, in order of priority, such as "2,1"; each is a number from 1, a name such as s2, or a site; "*" means all others',
+    source: "PostgreSQL, synchronous_standby_names",
+  },
   candidates: countSetting(
-    "number of backups whose acknowledgments count toward `acks`, in the order of their node numbers; 0 means all",
+    "number of backups whose acknowledgments count toward `acks`, in the order of `backups`; 0 means all that it lists",
     0,
   ),
   ackFrom: {
@@ -35,7 +42,7 @@ export const parameters = {
     choices: ["any", "first"],
     default: "any",
     meaning:
-      "which backups a semi-synchronous write waits for: the fastest ones (any), or the lowest-numbered ones that are connected (first)",
+      "which backups a semi-synchronous write waits for: the fastest ones (any), or the first ones in `backups` that are connected (first)",
     source: "PostgreSQL, synchronous_standby_names",
   },
   backupTimeout: timeSetting(
