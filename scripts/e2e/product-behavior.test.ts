@@ -96,11 +96,9 @@ test("the latency model waits for the same standbys as PostgreSQL", () => {
   ] as const) {
     const given = { rtts: "40 ms,10 ms,20 ms", rate: "1/s", synchronous_standby_names: names };
     const { system, workload } = inputOf("postgres", given);
-    assertWithin(
-      primaryBackupLatency(primaryBackupLatency.fromSystem(system, workload)).commitLatency,
-      rtt,
-      rtt + 0.001,
-    );
+    const inputs = primaryBackupLatency.fromSystem?.(system, workload);
+    assert.ok(inputs);
+    assertWithin(primaryBackupLatency(inputs).commitLatency, rtt, rtt + 0.001);
   }
 });
 
