@@ -12,7 +12,7 @@ const FORMS: Readonly<Record<string, readonly [files: string, sign: RegExp]>> = 
   kafka: ["Kafka's properties, or contain KAFKA_ variables", /^[a-z]+(?:\.\w+)+\s*[=:\s]|KAFKA_[A-Z]/m],
   nats: [
     "a NATS server's configuration, or a stream's JSON",
-    /^[\s{]*"?(?:[a-z]+_\w+|port|host|listen|https?|tls|debug|jetstream|cluster|gateway|leafnodes|websocket|accounts|authorization|operator|subjects|include)\b(?!:\s*$)/im,
+    /^[\s{]*"?(?:[a-z]+_\w+|port|host|listen|https?|tls|debug|[jJ]et[sS]tream|cluster|gateway|leafnodes|websocket|accounts|authorization|operator|subjects|include)\b(?!:\s*$)/m,
   ],
   nginx: ["in the form of nginx.conf", /;|\bevents\s*\{/],
   postgres: [
