@@ -64,11 +64,20 @@ function kindOf(table: NumberTable, column: number): "cumulative" | "weights" | 
   if (POSITION.test(name) || timeColumns([name]).length > 0) return undefined;
   const { first, last, sum, isSorted } = trendOf(table, column);
   const [low, high] = [Math.min(first, last), Math.max(first, last)];
-  const isFraction = isSorted && low >= 0 && high >= 0.9 && high <= 1.001;
-  if (!PROBABILITY.test(name)) return isFraction ? "unclear" : undefined;
-  const isNamed = /\p{L}|%/u.test(table.names[column] ?? "");
+  const whole = high <= 1.001 ? 1 : 100;
+  // A CDF rises to almost 1, and its complement falls to almost 0.
+  const isCdf = (margin: number): boolean =>
+    isSorted &&
+    low >= 0 &&
+    high <= 1.001 * whole &&
+    (first < last ? high >= (1 - margin) * whole : low <= margin * whole && high >= 0.2 * whole);
+  const header = table.names[column] ?? "";
+  const isNamed = (PROBABILITY.test(name) && /\p{L}/u.test(header)) || header.includes("%");
   if (isNamed && (isNear(sum, 1) || isNear(sum, 100)) && !isNear(last, sum)) return "weights";
-  return isFraction || (isSorted && high >= (isNamed ? 90 : 99) && high <= 100) ? "cumulative" : undefined;
+  if (isNamed) return isCdf(0.1) || (isSorted && /\bcum/.test(name)) ? "cumulative" : undefined;
+  // Without such a name, small counts must not pass for percentages.
+  if (!(whole === 1 ? isCdf(0.1) : first < last && isCdf(0.01))) return undefined;
+  return PROBABILITY.test(name) ? "cumulative" : "unclear";
 }
 
 /** The columns of a table that describes a distribution. */

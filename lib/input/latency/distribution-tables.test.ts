@@ -35,10 +35,12 @@ test("a CDF gives its distribution, under any usual name and in any order", () =
     "y",
   ])
     assertExponential(table(`latency_ms,${name}`, (ms) => [ms, cdf(ms).toFixed(5)]));
-  for (const name of ["ccdf", "1-CDF", "survival"])
+  for (const name of ["ccdf", "1-CDF", "survival", "tail_prob", "P(X>x)"])
     assertExponential(table(`latency_ms,${name}`, (ms) => [ms, 1 - cdf(ms)]));
   assertExponential(table("CDF (%),latency (us)", (ms) => [100 * cdf(ms), 1000 * ms], [...TIMES].reverse()));
   assertExponential(table("", (ms) => [ms, cdf(ms)]));
+  assertExponential(table("ms,% of requests", (ms) => [ms, 100 * cdf(ms)]));
+  assertExponential(table("ms,cumulative", (ms) => [ms, Math.round(5000 * cdf(ms))]));
   assertExponential(table("x,cdf", (ms) => [ms, cdf(ms)]));
   for (const name of ["pmf", "probability"])
     assert.equal(read(`ms,${name}\n1,0.5\n2,0.25\n8,0.25`).mean, 0.003);
@@ -56,6 +58,7 @@ test("a file with several CDFs needs a choice", () => {
   const unnamed = table("latency_ms,raft", (ms) => [ms, cdf(ms)]);
   assert.throws(() => read(unnamed), /column "raft" may be a CDF; use FILE#raft .* FILE#latency_ms/);
   assertExponential(unnamed, "#raft");
+  assert.throws(() => read(table("ms,raft", (ms) => [ms, 100 * cdf(ms)])), /may be a CDF/);
 });
 
 test("samples stay samples beside their ranks or an unrelated fraction", () => {
@@ -73,6 +76,9 @@ test("percentiles are recognized in any usual spelling", () => {
   assert.deepEqual(inUs(`${percentiles("stat,us", (p) => `p${p}`)}errors,7\n`), [200, 300, 500]);
   assert.deepEqual(inUs(percentiles("system,stat,us", (p) => `raft,p${p}`)), [200, 300, 500]);
   assert.deepEqual(inUs(percentiles("fraction,us", (p) => `${p / 100}`)), [200, 300, 500]);
+  for (const name of ["p", "pctl", "%ile", "Latency percentile"])
+    assert.ok(read(`${name},ms\n50,2\n99,5`).mean < 0.0025, name);
+  assert.equal(read("stat,ms\nmedian,2\n2 nines,5\n3 nines,9").quantile(0.99), 0.005);
   assert.throws(
     () => read(percentiles("Percentile,us", (p) => `about ${p}`)),
     /csv:2: column "Percentile" must hold percentiles such as 99 or p99, got "about 50"/,

@@ -119,7 +119,13 @@ function hasQuantiles(labeled: Labeled): boolean {
 /** Finds the column of labels, such as `p99`, or `99` under a `percentile` header. */
 function labeledRows({ path, rows: all }: Sheet): Labeled | undefined {
   const rows = all.filter(({ cells }) => cells.length > 1);
-  const isPercentile = (name: string): boolean => /^(?:percentile|quantile|percentage)\D*$/i.test(name);
+  // A short name such as `p` counts only above the usual percentiles.
+  const isPercentile = (name: string, column: number): boolean =>
+    /^(?:(?:latency[ _-]?)?(?:percentile|quantile)|percentage|pctl|pctile|%[ -]?t?ile)\D*$/i.test(name) ||
+    (/^(?:p|q|pct|perc|%)$/i.test(name) &&
+      rows
+        .slice(1)
+        .every(({ cells }) => /^(?:0\.(?:25|50?|75|9[059]*)|25|50|75|9[059](?:\.9+)?)$/.test(cells[column])));
   const top = rows.slice(0, SAMPLE).findIndex(({ cells }) => cells.some(isPercentile));
   if (top >= 0) {
     const header = rows[top].cells;

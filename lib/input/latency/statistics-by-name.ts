@@ -64,6 +64,8 @@ export function statisticOf(name: string, bare = false): Statistic | number | un
     .replace(/\. |-/g, " ")
     .trim();
   if (Object.hasOwn(WORDS, plain)) return WORDS[plain];
+  const nines = /^([2-6]) nines$/.exec(plain)?.[1];
+  if (nines !== undefined) return Number(`0.${"9".repeat(Number(nines))}`);
   const after = SUFFIXED.exec(plain);
   const isNamed = bare || Boolean(after?.[2]);
   const digits = QUANTILE.exec(plain)?.[1] ?? (isNamed ? after?.[1] : undefined);

@@ -30,6 +30,8 @@ test("triples without a header may have units, addresses, or numbers", () => {
   for (const sites of [SITES, ["10.0.0.1", "10.0.0.2", "10.0.0.3"], ["0", "1", "2"]])
     for (const unit of ["", "ms", " ms"])
       for (const gap of [" ", ","]) assertTrips(links(sites, gap, unit), sites);
+  for (const first of ["src dst rtt", "oslo oslo 0"])
+    assertTrips(`${first}\n${links(SITES, " ", "ms")}`, SITES);
 });
 
 test("a table of links may name its columns in other ways", () => {
@@ -46,5 +48,11 @@ test("the sites of a matrix without names are numbered from 1", () => {
     for (const content of [plain, plain.replaceAll(",", " "), `[[${rows.join("],[")}]]`, inCode])
       assertTrips(content, ["1", "2", "3"]);
   }
+  const rows = "0,183,270\n183,0,239\n270,239,0";
+  assertTrips(`0,1,2\n${rows}`, ["0", "1", "2"]);
+  const inUs = rows.replace(/\d{3}/g, "$&000");
+  for (const content of [rows.replace(/\b0/g, "NaN"), rows.replace(/.+/g, "[$&],"), `# in us\n${inUs}`])
+    assertTrips(content, ["1", "2", "3"]);
+  assert.throws(() => assertTrips(inUs, SITES), /matrix needs a unit/);
   assert.throws(() => assertTrips("9.5,2,3\n4,8.5,6\n7,1,9.5", SITES), /columns must be from, to, rtt_ms/);
 });

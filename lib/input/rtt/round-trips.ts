@@ -7,6 +7,7 @@ import { unitIn } from "../tables/column-names.ts";
 import { readSheet } from "../tables/json-sheet.ts";
 import { type Cell, isGap, Numerals, numberAndUnit } from "../tables/numerals.ts";
 import { cellsText, type Sheet } from "../tables/sheet.ts";
+import { startOfText } from "../text-source.ts";
 import { HEADER_SEARCH_ROWS, type Layout, type RowChoice } from "./layout.ts";
 import { endsByContent, pairTable, splitPairColumn } from "./pair-table.ts";
 import {
@@ -53,14 +54,17 @@ interface ParsedFile {
 /** Parsed files by path and content. A sweep builds a network from the same files at every point. */
 const parsedFiles = new Memo<Memo<ParsedFile>>(4);
 
-/** Matches a line such as `oslo lima 183 ms`. */
-const TRIPLE = /^ *([\w.:-]+) +([\w.:-]+) +([\d.]+(?: ?[nuµm]?s)?) *$/gm;
+/** Matches a line of three words, such as `oslo lima 183 ms` or its header. */
+const TRIPLE = /^ *([\w.:-]+) +([\w.:-]+) +([\d.]+ [nuµm]?s|[\wµ.]+) *$/gm;
 
-/** Rewrites two layouts of programs as tables: an array's rows in braces, and triples with units. */
+/** Rewrites two layouts of programs as tables: an array's rows in brackets, and triples with units. */
 function asTable(text: string): string {
-  const rows = text.replace(/^[ \t]*\{([\d.,\- \t]+)\},?[ \t]*(?:\/\/.*)?$/gm, "$1");
-  const [first = ""] = /^ *[^#\s].*/m.exec(rows) ?? [];
-  return /s *$/.test(first) && first.search(TRIPLE) === 0 ? rows.replace(TRIPLE, "$1\t$2\t$3") : rows;
+  // JSON has its own reader.
+  if (/^\s*(?:\[\s*[[{]|\{\s*")/.test(text)) return text;
+  const rows = text.replace(/^[ \t]*[{[]([\d.,\- \t]+)[}\]],?[ \t]*(?:\/\/.*)?$/gm, "$1");
+  const start = startOfText(rows).replace(/^#.*/gm, "");
+  const hasTriples = !/[,;\t|]/.test(start) && /^ *\S+ +\S+ +[\d.]+ ?[nuµm]?s *$/m.test(start);
+  return hasTriples && start.replace(TRIPLE, "").trim() === "" ? rows.replace(TRIPLE, "$1\t$2\t$3") : rows;
 }
 
 function parsedFile(path: string): ParsedFile {

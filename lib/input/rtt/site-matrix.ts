@@ -20,12 +20,18 @@ import {
 const isNumberOrGap = (text: string): boolean => isGap(text) || /^[<~]?[+\-−]?[.,]?\d/.test(text);
 const isNumber = (text: string): boolean => /^[\d.,+-]+(?: ?[nuµm]?s)?$/.test(text);
 
+/** Returns true if the cells count up from 0 or 1. */
+const isNumbering = (cells: readonly string[]): boolean =>
+  [0, 1].some((first) => cells.every((cell, i) => cell === String(first + i)));
+
 /**
  * Returns true if a candidate header row is really a row of data. Site names may all be numbers, but a mix of
  * numbers and text indicates data.
  */
 const hasNumbers = (corner: string, names: ReadonlySet<string>): boolean =>
-  isNumber(corner) || ([...names].some(isNumber) && ![...names].every(isNumber));
+  isNumber(corner) ||
+  (/^(?:nan|inf|-)$/i.test(corner) && [...names].every(isNumber) && !isNumbering([...names])) ||
+  ([...names].some(isNumber) && ![...names].every(isNumber));
 
 /** Returns true if one name occurs within another, like `eu-west-1` in `Europe (Ireland) eu-west-1`. */
 function isPart(name: string, whole: string): boolean {
@@ -146,8 +152,7 @@ function rejectOtherUnit(path: string, line: number, texts: readonly string[]): 
 
 /** Returns true if the first column is empty or just numbers the rows, like a pandas index. */
 const isIndexColumn = (rows: readonly SheetRow[]): boolean =>
-  rows.every(({ cells }) => cells[0] === "") ||
-  [0, 1].some((first) => rows.every(({ cells }, i) => cells[0] === String(first + i)));
+  rows.every(({ cells }) => cells[0] === "") || isNumbering(rows.map(({ cells }) => cells[0]));
 
 /**
  * Reads a square matrix that has column names but no row names. Rows are in the same order as the columns.
@@ -204,6 +209,7 @@ export function matrixWithoutHeader(sheet: Sheet): Layout | undefined {
   const names = rows.map(({ cells }) => cells[0]);
   if (
     names.length < 2 ||
+    rows.every(({ cells }) => cells.length === 1) ||
     names.some(isNumberOrGap) ||
     rows.some(({ cells }) => cells.length > rows.length + 1)
   )
@@ -228,16 +234,34 @@ function isSquare(entries: Layout["entries"]): boolean {
   return true;
 }
 
-/** Reads a square matrix of numbers alone. Its sites are numbered from 1. */
+/** The longest round trip, in milliseconds, that a matrix without a unit can plausibly hold. */
+const MAX_PLAUSIBLE_MS = 5000;
+
+/** Reads a square matrix of numbers alone. Its sites are numbered from 1, unless a first row numbers them. */
 export function matrixWithoutNames(sheet: Sheet): Layout | undefined {
   const top = sheet.rows.findIndex(({ cells }) => cells.length > 1);
-  const rows = sheet.rows.slice(top).filter(({ cells }) => cells.length > 1);
-  if (top < 0 || rows.some(({ cells }) => cells.length !== rows.length)) return undefined;
+  if (top < 0) return undefined;
+  const all = sheet.rows.slice(top).filter(({ cells }) => cells.length > 1);
+  const [{ cells: first, line: firstLine }] = all;
+  const hasHeader = all.length === first.length + 1 && isNumbering(first);
+  const names = hasHeader ? first : first.map((_, i) => `${i + 1}`);
+  const rows = all.slice(hasHeader ? 1 : 0);
+  if (rows.some(({ cells }) => cells.length !== rows.length)) return undefined;
   const entries = entriesOf(rows, ({ cells, line }, i) =>
-    cells.map((text, at) => ({ from: `${i + 1}`, to: `${at + 1}`, text, line, column: `${at + 1}` })),
+    cells.map((text, at) => ({ from: names[i], to: names[at], text, line, column: names[at] })),
   );
   if (!isSquare(entries)) return undefined;
-  return withoutHeader(sheet, top, entries, `no names: a matrix of the sites 1 to ${rows.length}`);
+  const layout = withoutHeader(
+    sheet,
+    top,
+    entries,
+    `no names: a matrix of the sites ${names[0]} to ${names.at(-1)}`,
+  );
+  const large = rows[0].cells.filter((cell) => Number(cell) > MAX_PLAUSIBLE_MS);
+  if (layout.unit !== undefined || large.length < rows.length / 2) return layout;
+  throw new DataError(
+    `${sheet.path}:${firstLine}: matrix needs a unit, because ${large[0]} ms is implausible; add a first line such as "# in us"`,
+  );
 }
 
 /** Reads rows such as `Oslo,Lima,183` that have no header. Sites may also be addresses or integers. */

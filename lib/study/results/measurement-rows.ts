@@ -125,6 +125,10 @@ const OUTCOME = new RegExp(
   ].join("|"),
 );
 
+const isOutcome = ({ header }: Source): boolean =>
+  OUTCOME.test(words(header)) &&
+  !/\b(?:net|network|link|injected|added|target|tolerated)\b/.test(words(header));
+
 /** Returns true for a date or a number with many digits. Settings are round numbers or powers of two. */
 const isIrregular = (cell: string): boolean =>
   /^\d+[-/]\d+[-/]\d/.test(cell) ||
@@ -154,7 +158,7 @@ export class HiddenSettings {
 
   /** @param isCurve whether the rows form a curve. Its load may be in any column of numbers. */
   constructor(leftOut: readonly Source[], isCurve: boolean) {
-    this.columns = leftOut.filter(({ header }) => !OUTCOME.test(words(header)));
+    this.columns = leftOut;
     this.isCurve = isCurve;
   }
 
@@ -170,7 +174,7 @@ export class HiddenSettings {
       cell === "" || isIrregular(cell) || (this.isCurve && /^[\d.,]+$/.test(cell));
     for (const [i, value] of cells.entries()) {
       if (this.differences.has(i) || this.harmless.has(i) || isSame(first[i], value)) continue;
-      if (isHarmless(first[i]) && isHarmless(value)) this.harmless.add(i);
+      if (isOutcome(this.columns[i]) || (isHarmless(first[i]) && isHarmless(value))) this.harmless.add(i);
       else this.differences.set(i, { where: row.where, point, first, value });
     }
   }

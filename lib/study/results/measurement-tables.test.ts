@@ -50,12 +50,19 @@ test("rows that differ in a setting are not averaged, and each remedy works", ()
   assert.deepEqual(values(text, { where: { db: "etcd" } }), ["100  0.0015"]);
   assert.match(load(text, { where: { db: "etcd" } }).assumptions.join(), /1 of 3 rows left out by db=etcd/);
   assert.deepEqual(values(text, { columns: { db: null } }), ["100  0.003"]);
-  assert.match(load(text, { columns: { db: null } }).assumptions.join(), /averaged rows that differ in "db"/);
+  assert.match(
+    load(text, { columns: { db: null } }).assumptions.join(),
+    /averaged rows that differ in "db", "max_ms", "bytes"/,
+  );
   assert.throws(() => load(text, { where: { db: "redis" } }), /no row has db=redis .*"etcd", "zk"/);
   assert.throws(() => load("max_batch,rate,latency_ms\n1,100,1\n8,100,2"), /differ in column "max_batch"/);
   assert.throws(
     () => load("db,op,rate,latency_ms\na,get,100,1\na,put,100,2\nb,get,100,3"),
     /--where op=get --where db=a /,
+  );
+  assert.throws(
+    () => load("net_latency,rate,latency_ms\n1,100,1\n8,100,2"),
+    /differ in column "net_latency"/,
   );
   assert.deepEqual(values("f,rate,latency_ms\n0.50,100,1\n1,100,2", { where: { f: 0.5 } }), ["100  0.001"]);
 });
