@@ -9,7 +9,7 @@ import { Dates } from "../tables/dates.ts";
 import type { Sheet, SheetRow } from "../tables/sheet.ts";
 import {
   checkWidth,
-  entriesOf,
+  type Entry,
   HEADER_SEARCH_ROWS,
   type Layout,
   NAME_SEARCH_COLUMNS,
@@ -39,7 +39,7 @@ export function pairTable(
     const sample = rows.slice(i + 1, i + SAMPLE_ROWS);
     const pairs = isMatrixHeader(header, sample) ? [] : endsOf(header.cells, sample);
     if (pairs.length === 0 || (choice.region !== undefined && regionColumn(header) < 0)) continue;
-    const ends = pairs.length === 1 ? pairs[0] : pairWith(pairs, rows.slice(i + 1), choice.place);
+    const ends = pairs.length === 1 ? pairs[0] : pairWith(pairs, sheet, choice.place);
     const others = header.cells.map((name, column) => (ends.includes(column) ? "" : name));
     const times = timeColumns(others);
     // A cell such as `183 ms` is a measurement, not a name.
@@ -122,7 +122,8 @@ export function splitPairColumn(sheet: Sheet): Sheet {
   ];
   const header = { line: sheet.rows[Math.max(0, top)].line, cells: withEnds(names, ["from", "to"]) };
   const rows = below.map(({ cells, line }, i) => ({ line, cells: withEnds(cells, paths[i] ?? []) }));
-  return { ...sheet, rows: [...sheet.rows.slice(0, Math.max(0, top)), header, ...rows] };
+  const all = [...sheet.rows.slice(0, Math.max(0, top)), header, ...rows];
+  return { ...sheet, rows: all, every: () => all };
 }
 
 type Pair = readonly [from: number, to: number];
@@ -131,9 +132,12 @@ type Pair = readonly [from: number, to: number];
  * Returns the pair of source and destination columns that contains the given site. If no pair contains the
  * site, returns the first pair.
  */
-function pairWith(pairs: readonly Pair[], rows: readonly SheetRow[], site = ""): Pair {
-  const has = (pair: Pair): boolean =>
-    rows.some(({ cells }) => pair.some((end) => siteKey(cells[end] ?? "") === siteKey(site)));
+function pairWith(pairs: readonly Pair[], sheet: Sheet, site = ""): Pair {
+  const has = (pair: Pair): boolean => {
+    for (const { cells } of sheet.every())
+      if (pair.some((end) => siteKey(cells[end] ?? "") === siteKey(site))) return true;
+    return false;
+  };
   return pairs.find(has) ?? pairs[0];
 }
 
@@ -155,26 +159,34 @@ function longLayout(
     throw new DataError(`${path}:${header.line}: column ${show(twice)} must occur once, got it twice`);
   // A row with no source and no destination is a comment.
   const isPair = ({ cells }: SheetRow): boolean => (cells[from] ?? "") !== "" || (cells[to] ?? "") !== "";
-  const body = rows.filter((row, i) => i > top && isPair(row) && !isSameRow(row, header));
-  for (const row of body) checkWidth(path, row, header.cells.length);
-  if (body.length === 0)
+  function* body(): Generator<SheetRow> {
+    let index = 0;
+    for (const row of sheet.every()) {
+      if (index++ <= top || !isPair(row) || isSameRow(row, header)) continue;
+      checkWidth(path, row, header.cells.length);
+      yield row;
+    }
+  }
+  const [first] = body();
+  if (first === undefined)
     throw new DataError(`${path}:${header.line + 1}: table must have at least 1 row, got none`);
-  const inWindow = windowOf(where, path, header, body, choice);
+  const inWindow = windowOf(where, path, header, body(), choice);
   const region = regionColumn(header);
-  const chosen = body
-    .filter(
-      (row) =>
-        inWindow(row) &&
-        (choice.region === undefined || siteKey(row.cells[region] ?? "") === siteKey(choice.region)),
-    )
-    // Skip single-cell rows, which are footnotes.
-    .filter(({ cells }) => cells.length > 1);
-  const entries = entriesOf(chosen, ({ cells, line }) => {
-    const empty = [from, to].find((end) => (cells[end] ?? "") === "");
-    if (empty !== undefined)
-      throw new DataError(`${path}:${line}: column ${show(header.cells[empty])} must be a site name, got ""`);
-    return [{ from: cells[from], to: cells[to], text: cells[time] ?? "", line, column }];
-  });
+  const inRegion = ({ cells }: SheetRow): boolean =>
+    choice.region === undefined || siteKey(cells[region] ?? "") === siteKey(choice.region);
+  function* entries(): Generator<Entry> {
+    for (const row of body()) {
+      const { cells, line } = row;
+      // Skip single-cell rows, which are footnotes.
+      if (cells.length < 2 || !inWindow(row) || !inRegion(row)) continue;
+      const empty = [from, to].find((end) => (cells[end] ?? "") === "");
+      if (empty !== undefined)
+        throw new DataError(
+          `${path}:${line}: column ${show(header.cells[empty])} must be a site name, got ""`,
+        );
+      yield { from: cells[from], to: cells[to], text: cells[time] ?? "", line, column };
+    }
+  }
   const words = wordsOf(column);
   const { ways } = waysIn([column]);
   return {
@@ -194,7 +206,7 @@ function windowOf(
   where: string,
   path: string,
   header: SheetRow,
-  body: readonly SheetRow[],
+  body: Iterable<SheetRow>,
   { window: wanted, region }: RowChoice,
 ): (row: SheetRow) => boolean {
   const column = header.cells.findIndex((name) => ["window", "period"].includes(wordsOf(name)[0]));
@@ -202,9 +214,9 @@ function windowOf(
     if (wanted !== undefined) throw unknownName(where, "window", wanted, []);
     return () => true;
   }
-  const texts = [
-    ...new Set(body.filter(({ cells }) => cells.length > 1).map(({ cells }) => cells[column] ?? "")),
-  ];
+  const distinct = new Set<string>();
+  for (const { cells } of body) if (cells.length > 1) distinct.add(cells[column] ?? "");
+  const texts = [...distinct];
   if (texts.length === 0) return () => true;
   const dates = new Dates(texts);
   const named = wanted === undefined ? undefined : dates.same(tidy(wanted));

@@ -3,11 +3,11 @@
 import { Memo } from "../../core/collections/memo.ts";
 import { DataError, show } from "../../core/errors.ts";
 import { readFileText, siteKey } from "../file-text.ts";
-import { unitIn } from "../tables/column-names.ts";
-import { readSheet } from "../tables/json-sheet.ts";
+import { endColumns, timeColumns, unitIn } from "../tables/column-names.ts";
+import { readSheet, sheetIn } from "../tables/json-sheet.ts";
 import { type Cell, isGap, Numerals, numberAndUnit } from "../tables/numerals.ts";
-import { cellsText, type Sheet } from "../tables/sheet.ts";
-import { startOfText } from "../text-source.ts";
+import { cellsText, type Sheet, type SheetRow } from "../tables/sheet.ts";
+import { chunkedText, startOfText } from "../text-source.ts";
 import { HEADER_SEARCH_ROWS, type Layout, type RowChoice } from "./layout.ts";
 import { endsByContent, pairTable, splitPairColumn } from "./pair-table.ts";
 import {
@@ -67,12 +67,25 @@ function asTable(text: string): string {
   return hasTriples && start.replace(TRIPLE, "").trim() === "" ? rows.replace(TRIPLE, "$1\t$2\t$3") : rows;
 }
 
+/** Number of rows in the first chunk of a file from which it counts as a list and not as a matrix. */
+const MIN_LIST_ROWS = 500;
+
+/** Parses a table. The rows of a long list of pairs are not kept, but parsed again when they are needed. */
+function sheetOfTrips(path: string, text: string): Sheet {
+  const source = chunkedText(path, text);
+  const start = source.isWhole ? undefined : sheetIn(source);
+  const isHeader = ({ cells }: SheetRow): boolean =>
+    !cells.some((cell) => /^\d/.test(cell)) && endColumns(cells).length > 0 && timeColumns(cells).length > 0;
+  const isList = start !== undefined && start.rows.length >= MIN_LIST_ROWS && isHeader(start.rows[0]);
+  return isList ? start : splitPairColumn(readSheet(path, text));
+}
+
 function parsedFile(path: string): ParsedFile {
   const text = readFileText(path);
   return parsedFiles
     .get(path, () => new Memo(1))
     .get(text, () => ({
-      sheet: splitPairColumn(readSheet(path, asTable(text))),
+      sheet: sheetOfTrips(path, asTable(text)),
       choices: new Memo(64),
     }));
 }

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { measuredLatency } from "../latency/file.ts";
 import { arrivalInstants } from "../load/arrival-file.ts";
+import { readRoundTrips } from "../rtt/round-trips.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-large-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
@@ -52,6 +53,16 @@ test("an invalid cell deep in a file is reported with its line number", () => {
     ),
   );
   assert.throws(() => measuredLatency(path), { message: /:28001: file must be UTF-8/ });
+});
+
+test("round trips and CDFs are read to the end of a long file", () => {
+  writeFileSync(path, `from,to,note,rtt_ms\n${table((time, i) => `a,b${i},${LONG},${time}\n`)}`);
+  assert.deepEqual(readRoundTrips("test", path).from("a", `b${ROWS - 1}`), [0.1]);
+  writeFileSync(
+    path,
+    `ms,percentile,note\n${table((_, i) => `${i + 1},${100 * ((i + 1) / ROWS) ** 2},${LONG}\n`)}`,
+  );
+  assert.equal(measuredLatency(path).distribution.quantile(0.2501).toFixed(1), "15.0");
 });
 
 test("arrival times are read from a streamed file", () => {
