@@ -85,10 +85,11 @@ function readVaryingLoad(
     ...(rate === undefined ? {} : { rate }),
   };
   if (!/^[^#]*=/.test(text)) return noted(scheduledLoad(text, given));
-  const parts = text.split(",").map((part) => part.trim());
-  const rates = readSettings(`${where}: schedule`, "each entry", parts);
+  const entries = text
+    .split(",")
+    .flatMap((part) => Object.entries(readSettings(`${where}: schedule`, "each entry", [part.trim()])));
   return scheduledLoad(
-    Object.entries(rates).map(([at, rate]) => ({ at, rate })),
+    entries.map(([at, rate]) => ({ at, rate })),
     given,
   );
 }

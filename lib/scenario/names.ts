@@ -111,11 +111,11 @@ export const LOAD_SETTINGS = {
   speed: { default: "1", meaning: "factor by which a replayed trace (the replay setting) is sped up" },
   schedule: {
     meaning:
-      'instead of the arrivals setting: a time-varying rate, such as "0 h=100/s,8 h=2000/s,20 h=100/s", or a file of requests per minute; if the rate setting is given, the schedule is scaled to have that mean rate',
+      'instead of the arrivals setting: a time-varying rate, such as "0 h=100/s,8 h=2000/s,20 h=100/s", or a file of requests per minute; the rate ramps between the listed times, and a time that is listed twice makes a step; if the rate setting is given, the schedule is scaled to have that mean rate',
   },
   every: {
     meaning:
-      "period after which the schedule setting repeats, such as 24 h; by default, the last rate continues",
+      "period after which the schedule setting repeats, such as 24 h; by default, the last rate continues, and a day ends at the last listed time",
   },
   think: {
     default: "0 s",

@@ -131,6 +131,7 @@ export interface SystemSpec {
 
 /**
  * Poisson arrivals whose rate is interpolated linearly between points of (time in seconds, rate per second).
+ * Two points with the same time make a step.
  */
 export interface ScheduleSpec {
   readonly process: "schedule";

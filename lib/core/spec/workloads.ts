@@ -204,9 +204,12 @@ function scheduleOf(
 ): ScheduleSpec {
   const where = "workload.schedule";
   for (const [i, point] of given.entries()) refuseStray(where, `points[${i}]`, point, ["at", "rate"]);
-  const points = given.map(({ at, rate }, i) => {
-    const time = parseQuantity(`${where}: at`, at, "time");
-    const least = i === 0 ? { min: 0, max: 0 } : { above: parseQuantity(where, given[i - 1].at, "time") };
+  const times = given.map(({ at }) => parseQuantity(`${where}: at`, at, "time"));
+  const points = given.map(({ rate }, i) => {
+    const [time, before] = [times[i], times[i - 1]];
+    // A time may appear twice, which makes a step.
+    const mayRepeat = i > 1 && before > times[i - 2];
+    const least = i === 0 ? { min: 0, max: 0 } : mayRepeat ? { min: before } : { above: before };
     checkNumber(where, `at of point ${i}`, time, { dimension: "time", ...least, meaning: "time" });
     const value = parseQuantity(`${where}: rate`, rate, "rate");
     return [time, checkNumber(where, "rate", value, { dimension: "rate", min: 0, meaning: "rate" })] as const;
@@ -221,7 +224,7 @@ function scheduleOf(
       ? null
       : checkNumber(where, "every", parseQuantity(`${where}: every`, every, "time"), {
           dimension: "time",
-          above: end,
+          min: end,
           meaning: "cycle",
         });
   if (cycle === null && last === 0)
@@ -311,8 +314,8 @@ const members = {
   /**
    * Builds a workload of Poisson arrivals whose rate varies over time, for example over a day.
    *
-   * The rate is interpolated linearly between points. With `every`, the schedule repeats with that period.
-   * Otherwise, the last rate continues. With `rate`, all rates are scaled to have that mean.
+   * The rate is interpolated linearly between points, and two points with the same time make a step. With
+   * `every`, the schedule repeats with that period. Otherwise, the last rate continues. With `rate`, all rates are scaled to have that mean.
    *
    * @example
    * workload.schedule([{ at: 0, rate: 100 }, { at: "12 h", rate: 500 }], { every: "24 h" }).arrivals.process; // => "schedule"

@@ -10,6 +10,7 @@ import type { Interval } from "../../statistics/interval.ts";
 import { billingSentence } from "../../study/costs/run-cost.ts";
 import { freeResources } from "../../study/diagnosis/free-resources.ts";
 import { mayLimit } from "../../study/diagnosis/resources.ts";
+import { scheduleNotes } from "../../study/diagnosis/schedule-notes.ts";
 import { percentSpan } from "../../study/diagnosis/span-text.ts";
 import { warningSentences } from "../../study/diagnosis/warning-text.ts";
 import { isRequestLoss } from "../../study/estimation/requests.ts";
@@ -39,7 +40,12 @@ export function simulateJson(input: SimulateInput, outcome: SimulateOutcome): ob
     state,
     reason,
     warnings: outcome.warnings,
-    assumptions: [...freeResources([input]), ...networkNotes([input]), ...measuredNotes([input])],
+    assumptions: [
+      ...freeResources([input]),
+      ...scheduleNotes([input]),
+      ...networkNotes([input]),
+      ...measuredNotes([input]),
+    ],
     ...configurationsOf([input]),
     bottleneck: outcome.bottleneck,
     unfinished: outcome.unfinished,
@@ -124,6 +130,7 @@ export function simulateText(input: SimulateInput, outcome: SimulateOutcome): st
       Number.POSITIVE_INFINITY,
     ),
     ...freeResources([input]),
+    ...scheduleNotes([input]),
     ...fileNotes(input.system.settings),
     "",
     ...measureLines(outcome.measures, protocol.name, isUnstable),

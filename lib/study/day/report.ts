@@ -18,7 +18,7 @@ export function dayLines(protocol: string, result: DayAnswer): string[] {
   const pieces = parts.reduce((sum, part) => sum + part.simulated, 0);
   const all = parts.reduce((sum, part) => sum + part.pieces, 0);
   const covered = isFull
-    ? "the whole day"
+    ? "the whole schedule"
     : `${pieces} of ${all} pieces of ${significant(pieceLength / 60, 2)} min`;
   const { cells, notes } = result.table();
   return [

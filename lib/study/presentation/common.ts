@@ -8,6 +8,7 @@ import { DomainError, refuseUnknown } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
 import { measuredNotes, networkNotes } from "../../input/file-notes.ts";
 import { freeResources } from "../diagnosis/free-resources.ts";
+import { scheduleNotes } from "../diagnosis/schedule-notes.ts";
 import { warningMessages } from "../diagnosis/warning-text.ts";
 import type { ExportedFiles } from "../export/result-export.ts";
 import { exportRows, type RowExportOptions } from "../export/row-export.ts";
@@ -59,6 +60,7 @@ export abstract class BaseResult {
     return [
       ...added,
       ...freeResources(cases),
+      ...scheduleNotes(cases),
       ...networkNotes(cases).map((note) => `Network file: ${note}`),
       ...measuredNotes(cases),
     ];
