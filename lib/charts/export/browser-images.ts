@@ -21,6 +21,17 @@ const RENDER_SCRIPT = `async (figure) => {
   return Plotly.toImage(figure, { format: "svg", width, height, imageDataOnly: true });
 }`;
 
+/** Script that selects the characters that are drawn like an unassigned code point, as an empty box. */
+const WITHOUT_FONT_SCRIPT = `(characters) => {
+  const drawn = (character) => {
+    const canvas = Object.assign(document.createElement("canvas"), { width: 48, height: 48 });
+    Object.assign(canvas.getContext("2d"), { font: "24px sans-serif" }).fillText(character, 8, 32);
+    return canvas.toDataURL();
+  };
+  const box = drawn(String.fromCodePoint(0x50000));
+  return characters.filter((character) => drawn(character) === box);
+}`;
+
 /** A browser that starts on first use. Its methods throw `NoBrowserError` if none is available. */
 export class BrowserImages {
   readonly #signal: AbortSignal | undefined;
@@ -64,6 +75,12 @@ export class BrowserImages {
     const { data } = await page.send("Page.printToPDF", options);
     await page.evaluate("document.body.replaceChildren()");
     return withoutDates(Buffer.from(String(data), "base64"));
+  }
+
+  /** Returns the characters for which the browser has no font. */
+  async withoutFont(characters: readonly string[]): Promise<string[]> {
+    const page = await this.#page();
+    return (await page.evaluate(`(${WITHOUT_FONT_SCRIPT})(${JSON.stringify(characters)})`)) as string[];
   }
 
   /** Stops the browser if it was started. */

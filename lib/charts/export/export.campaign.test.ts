@@ -344,3 +344,19 @@ test("rejects invalid jobs before writing anything", async () => {
   for (const [jobs, message] of cases) await assert.rejects(exportFigures(jobs), message);
   assert.ok(!readdirSync(folder).some((name) => name.startsWith("bad")));
 });
+
+test("a character that no font has is reported, and one that the browser can draw is not", {
+  skip: withoutReason,
+}, async () => {
+  const hintFor = async (text: string): Promise<string | undefined> => {
+    const figure = {
+      data: [{ x: [1], y: [1] }],
+      layout: { title: { text }, width: 400, height: 300 },
+    } as Figure;
+    const job: ExportJob = { figure, path: join(folder, "fonts"), formats: ["pdf"] };
+    return (await exportFigures([job], { warn: () => {} })).hint;
+  };
+  // No font has the unassigned code point U+40000. The bundled fonts cannot place a combining accent in a PDF.
+  assert.match(String(await hintFor("\u{40000}")), /the PDF cannot show ".+"\. Install a font/);
+  assert.equal(await hintFor("x\u0302"), undefined);
+});

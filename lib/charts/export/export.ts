@@ -40,7 +40,7 @@ export interface ExportJob {
 /** Options for `exportFigures`. */
 export interface ExportOptions {
   readonly signal?: AbortSignal;
-  /** Receives the warning about a missing browser. Defaults to `console.warn`. */
+  /** Receives the warning about a missing browser or font. Defaults to `console.warn`. */
   readonly warn?: (line: string) => void;
   /** Called with each file's path once the file is complete. Use it to track progress before an abort. */
   readonly onFile?: (path: string) => void;
@@ -119,13 +119,15 @@ export async function exportFigures(
   return { files, skipped, hint };
 }
 
+const NO_FONT_HINT = "Install a font that has these characters, such as Noto Sans CJK for Chinese";
+
 /** The content of a file, or undefined if it cannot be rendered without a browser. */
 type Content = string | Uint8Array | undefined;
 
 /**
  * Returns a lazy renderer for each format.
  *
- * @param report receives the consequence of a missing browser
+ * @param report receives the consequence of a missing browser or font
  */
 function renderers(
   job: ExportJob,
@@ -159,12 +161,15 @@ function renderers(
     const title = isDrawing(figure) ? figure.title : figureTitle(figure);
     const convertWith = (tool: Pick<BrowserImages, "png" | "pdf">): Promise<Uint8Array> =>
       format === "png" ? tool.png(svg, job.scale ?? 2) : tool.pdf(svg, title);
-    if (byPlotly) return convertWith(browser);
+    const cannotShow = (characters: readonly string[]): string =>
+      `the ${format.toUpperCase()} cannot show ${show(characters.join(""))}`;
     const missing = missingCharacters(svg, format);
     try {
-      if (missing.length > 0) return await convertWith(browser);
+      const boxes = missing.length === 0 ? [] : await browser.withoutFont(missing);
+      if (boxes.length > 0) report(`${cannotShow(boxes)}. ${NO_FONT_HINT}`);
+      if (byPlotly || missing.length > 0) return await convertWith(browser);
     } catch (error) {
-      reportMissing(error, `the ${format.toUpperCase()} cannot show ${show(missing.join(""))}`);
+      reportMissing(error, cannotShow(missing));
     }
     return convertWith({ png: pngOf, pdf: pdfOf });
   };
