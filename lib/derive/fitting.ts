@@ -39,7 +39,9 @@ export async function inFlightLimit(structure: Structure): Promise<number | null
   // Such a limit is the same at every delay. Any other shortfall is not explained, and the validation reports it.
   const isSteady =
     behavior === "timed" || (limits.length > 1 && Math.max(...limits) < 1.4 * Math.min(...limits));
-  return limits.length > 0 && isSteady ? Number(median(limits).toPrecision(3)) : null;
+  if (limits.length > 0 && isSteady) return Number(median(limits).toPrecision(3));
+  // A lock serves one request at a time. The next request overlaps with it, and more so at longer delays.
+  return limits.length > 1 && Math.max(...limits) < 2 ? Number(limits[0].toPrecision(3)) : null;
 }
 
 /** The most messages in one run under load. A point that needs more is simulated at a lower rate. */

@@ -1,6 +1,6 @@
 /** Optional protocol members that describe capacity limits, for overload diagnosis and the sizing search. */
 import type { PopularitySpec } from "../core/random/key-popularity.ts";
-import type { NodeId } from "../core/spec/system.ts";
+import type { NodeId, SystemSpec } from "../core/spec/system.ts";
 import type { Deployment } from "./deployment.ts";
 import type { ServedLoad } from "./system-facts.ts";
 
@@ -30,6 +30,13 @@ export interface Demand {
   readonly isBounded?: boolean;
   /** True if every job takes the same time. Evenly spaced arrivals can then use 100% of the capacity. */
   readonly isConstant?: boolean;
+  /**
+   * True if runs do not sample the resource, as with a lock that passes between nodes. Its utilization then
+   * follows from the demand and the measured throughput.
+   */
+  readonly isUnsampled?: boolean;
+  /** True if the utilization may be too high, so that it proves no overload. */
+  readonly isEstimate?: boolean;
 }
 
 /** The current state of a resource that a protocol manages itself, such as a worker pool. */
@@ -58,7 +65,7 @@ export interface Capacity<Settings, Node> {
    * Lists a lower bound on the demand for each resource. A study reports an overload if the demand reaches
    * 100% of the capacity, unless the resource drops excess work.
    */
-  readonly demands?: (settings: Settings, load: OfferedLoad) => readonly Demand[];
+  readonly demands?: (settings: Settings, load: OfferedLoad, system: SystemSpec) => readonly Demand[];
   /**
    * Describes work that must pile up because all nodes that could do it are down, or returns null. The sizing
    * search then rejects the system without simulating it.

@@ -9,8 +9,9 @@ export function lockDemand(
   { hold }: { readonly hold: number },
   { rate, rates, keys }: OfferedLoad,
 ): Demand[] {
+  const kind = { isConstant: true, isUnsampled: true };
   return [
-    { resource: keys === 1 ? "lock" : "busiest lock", utilization: (hold * rate) / keys, isConstant: true },
-    { resource: "busiest lock holder", utilization: hold * Math.max(...rates), isConstant: true },
+    { resource: keys === 1 ? "lock" : "busiest lock", utilization: (hold * rate) / keys, ...kind },
+    { resource: "busiest lock holder", utilization: hold * Math.max(...rates), ...kind },
   ];
 }

@@ -117,7 +117,7 @@ export function setupOf(options: DayOptions): DaySetup {
   const within = options.within === undefined ? null : readTime("within", options.within);
   const highestRate = Math.max(...pieces.map(({ peak }) => peak));
   const demands = demandsOf(system, { ...workload, arrivals: { process: "poisson", rate: highestRate } });
-  const unbounded = demands.find(({ isBounded }) => isBounded !== true);
+  const unbounded = demands.find(({ isBounded, isEstimate }) => isBounded !== true && isEstimate !== true);
   const [first] = demands;
   return {
     system,

@@ -12,7 +12,7 @@ import {
   structureFor,
   WRITE,
 } from "../../derive/structures.fixture.ts";
-import { AT, derivationOf, points } from "./derivation.fixture.ts";
+import { AT, capacities, derivationOf, points } from "./derivation.fixture.ts";
 import { validationOf } from "./summary.ts";
 
 const summary = (changes: Parameters<typeof structureFor>[0]): string =>
@@ -107,4 +107,14 @@ test("the diagram follows the chosen kind of request", () => {
   const result = derivationOf(MIXED);
   assert.match(result.diagram().svg(), /one write.*2: δ/s);
   assert.doesNotMatch(result.diagram({ of: "read" }).svg(), /one write|δ/);
+});
+
+test("a capacity that every simulation contradicts is not stated", () => {
+  const text = (...errors: number[]): string => {
+    const validation = validationOf({ latency: points(1, 0), capacity: capacities(...errors) });
+    return String(derivationOf(structureFor(), { validation }));
+  };
+  assert.doesNotMatch(text(-0.99, -0.6), /limits it to/);
+  assert.match(text(-0.99, -0.6), /the capacity is unknown/);
+  assert.match(text(-0.99, -0.4), /limits it to 400\/s/);
 });

@@ -119,6 +119,15 @@ function atSentence({ at }: Derivation): string[] {
 const rateText = (rate: number): string =>
   `${Number(rate.toPrecision(3)).toLocaleString("en-US", { maximumSignificantDigits: 3 })}/s`;
 
+/** States the capacity at the user's settings, unless simulation contradicts the formula everywhere. */
+function capacitySentence({ at, capacity, validation }: Derivation): string {
+  const { points } = validation.capacity;
+  if (points.length > 0 && points.every(({ error }) => Math.abs(error) > 0.5))
+    return "Every simulated capacity differs from this formula by over 50%, so the capacity is unknown. Sweep the rate to find it.";
+  if (at.capacity === null) return "At your settings, nothing limits it.";
+  return `At your settings, ${capacity.bottleneck} limits it to ${rateText(at.capacity)}.`;
+}
+
 function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
   const { request, latency, load, capacity, at } = result;
   const loadParagraph = (name: string, own: LoadFormulas | null, none?: string): Paragraph[] => {
@@ -127,10 +136,6 @@ function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
     return [[`${style.heading(`${name}:`)} ${first}`, ...rest]];
   };
   const hasReads = result.symbols.some(({ name }) => name === "readShare");
-  const limit =
-    at.capacity === null
-      ? "nothing limits it"
-      : `${capacity.bottleneck} limits it to ${rateText(at.capacity)}`;
   const [wait, ...terms] = latency.wait.map((equation) => style.math(equation));
   const inputs = result.model
     .symbols()
@@ -163,7 +168,7 @@ function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
     ...loadParagraph("Per read", hasReads ? load.read : null),
     [
       `${style.heading("Capacity")} ${capacity.exact ? "=" : "≈"} ${style.math(capacity)}`,
-      `At your settings, ${limit}.`,
+      capacitySentence(result),
       ...(load.fromNodes === null ? [] : [`The load and the capacity are shown for n ≥ ${load.fromNodes}.`]),
     ],
     [`${style.heading("Validation:")} ${result.validation.text}`, ...atSentence(result)],

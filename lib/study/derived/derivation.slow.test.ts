@@ -129,3 +129,9 @@ test("fixed handler time, a stated quorum, and a restriction to odd sizes are de
     /assumes the default of echo/,
   );
 });
+
+test("a lock limits the capacity to about one request per hold time", async () => {
+  const settings = { nodes: 5, hold: "10 ms", rate: "20/s", clients: "every node" };
+  const { at } = await study(scenario("mutex", settings)).derive(QUIET);
+  assert.ok(Number(at.capacity) > 90 && Number(at.capacity) < 100, `${at.capacity}`);
+});

@@ -42,7 +42,7 @@ export function demandsOf(
   const { settings } = system;
   const utilization = demands === undefined ? (leastUtilisation?.(settings, load) ?? 0) : 0;
   const isConstant = Number(settings.serviceScv ?? 0) === 0;
-  const own = demands?.(settings, load) ?? [{ resource: "busiest server", utilization, isConstant }];
+  const own = demands?.(settings, load, system) ?? [{ resource: "busiest server", utilization, isConstant }];
   return [...own, ...entryCpu(system, load)]
     .filter((demand) => demand.utilization > 0)
     .sort((a, b) => b.utilization - a.utilization);
@@ -51,8 +51,9 @@ export function demandsOf(
 /** Returns the resource whose backlog must grow without bound, or null if the description proves no overload. */
 export function provenOverload(system: SystemSpec, workload: WorkloadSpec, during?: During): Demand | null {
   const isEvenlySpaced = workload.arrivals.process === "deterministic" && workload.clients.length === 1;
-  const overflows = ({ utilization, isBounded, isConstant }: Demand): boolean =>
+  const overflows = ({ utilization, isBounded, isConstant, isEstimate }: Demand): boolean =>
     isBounded !== true &&
+    isEstimate !== true &&
     (isEvenlySpaced && isConstant ? utilization > 1 + ROUNDING : utilization >= 1 - ROUNDING);
   return demandsOf(system, workload, during).find(overflows) ?? null;
 }

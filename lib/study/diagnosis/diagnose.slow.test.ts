@@ -12,7 +12,7 @@ import { cpu, disk } from "../../core/spec/machines.ts";
 import { networks } from "../../core/spec/networks.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
-import { balancer, log, raft, station } from "../../protocols/builders.ts";
+import { balancer, log, multiPaxos, raft, station } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { services } from "../../protocols/services/describe-services.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
@@ -108,7 +108,7 @@ test("a follower that falls behind gives a warning, and the latency is still rep
 
 test("an overload without a saturated resource is blamed on the protocol", async () => {
   const { state, reason } = await rowOf(
-    raft({ ...lan(3), pipeline: 1, cpu: cpu({ receive: "5 us" }) }),
+    multiPaxos({ ...lan(3), alpha: 1, cpu: cpu({ receive: "5 us" }) }),
     workload.poisson(3000),
   );
   assert.equal(state, "unstable");

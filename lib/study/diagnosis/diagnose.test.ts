@@ -10,7 +10,6 @@ import type { Backlog } from "../../simulation/timed/load-watch.ts";
 import { diagnose, UNDIAGNOSED } from "./diagnose.ts";
 import {
   asProduct,
-  CLOSED,
   copies,
   demanding,
   deployment,
@@ -250,7 +249,6 @@ test("runs that look too short are lengthened, or else get a warning", () => {
   assert.deepEqual(kindsOf({}, { system: stub({ fills: () => [{ warmUp: 5000, cycle: 0 }] }) }), [
     "short-run",
   ]);
-  assert.deepEqual(kindsOf({}, { ...CLOSED, operations: 100 }), ["short-run"]);
 });
 
 test("a worker that is never idle is suspect only with random arrivals and no dropped work", () => {

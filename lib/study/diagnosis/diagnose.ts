@@ -3,9 +3,11 @@
  *
  * The diagnosis uses only the runs and the description of the system, never an analytical model.
  */
+
 import { changes } from "../../core/spec/features.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Warning, WarningKind } from "../../core/warning.ts";
+import type { Demand } from "../../simulation/capacity.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { hardwareWarnings } from "../costs/run-cost.ts";
 import { countRequests, isIncomplete, lossMessage, unservedShare } from "../estimation/requests.ts";
@@ -30,6 +32,7 @@ import {
   neverRests,
   rootCause,
   undecidedResource,
+  unsampledResources,
 } from "./resources.ts";
 import { setupWarnings } from "./setup.ts";
 import { endsOf, silenceOf } from "./silence.ts";
@@ -102,23 +105,9 @@ export function diagnose(runs: Runs, limit: string | null = null): Diagnosis {
   const proven = provenOverload(runs.system, runs.workload, staysFaulty(runs) ? "end" : "whole run");
   const steadiness = stateOf(runs, resources, busiest, proven && overloadText(proven), limit);
   const cause = busiest && rootCause(busiest, resources);
-  // If the system is overloaded while all measured resources are mostly idle, the bottleneck must be a
-  // resource that the runs do not measure.
-  const isKnown =
-    cause !== undefined && (steadiness.state !== "unstable" || proven !== null || mayLimit(cause));
-  const measured = isKnown
-    ? { resource: cause.resource, utilization: cause.utilization, demand: null }
-    : null;
-  // The overloaded service need not be the busiest one, because its callers can saturate first.
-  const isElsewhere = proven?.role !== undefined && proven.role !== cause?.role;
-  const utilization =
-    (isElsewhere
-      ? resources.find(({ role, utilization: busy }) => role === proven.role && busy.mean > 0)
-      : measured
-    )?.utilization ?? null;
   return {
     ...steadiness,
-    bottleneck: proven ? { resource: proven.resource, utilization, demand: proven.utilization } : measured,
+    bottleneck: bottleneckOf(runs, resources, cause, proven, steadiness),
     ...(steadiness.state === "unstable" ? { isolated: isolatedMetrics(runs, resources) } : {}),
     isAtCapacity: resources.some(neverRests),
     unfinished: metrics.unfinishedOf(runs),
@@ -130,6 +119,34 @@ export function diagnose(runs: Runs, limit: string | null = null): Diagnosis {
       ...deploymentWarnings(runs, cause, steadiness.state),
     ],
   };
+}
+
+/** @param cause the sampled resource that is busiest, or that causes an overload */
+function bottleneckOf(
+  runs: Runs,
+  resources: readonly MeasuredResource[],
+  cause: MeasuredResource | undefined,
+  proven: Demand | null,
+  { state }: Steadiness,
+): Bottleneck | null {
+  const unsampled = unsampledResources(runs);
+  if (proven !== null) {
+    // The overloaded service need not be the busiest one, because its callers can saturate first.
+    const isElsewhere = proven.role !== undefined && proven.role !== cause?.role;
+    const sampled = isElsewhere
+      ? resources.find(({ role, utilization }) => role === proven.role && utilization.mean > 0)
+      : cause;
+    const found = proven.isUnsampled
+      ? unsampled.find(({ resource }) => resource === proven.resource)
+      : sampled;
+    return { resource: proven.resource, utilization: found?.utilization ?? null, demand: proven.utilization };
+  }
+  const [other] = unsampled;
+  const busiest =
+    other !== undefined && other.utilization.mean > (cause?.utilization.mean ?? 0) ? other : cause;
+  // If the system is overloaded while all known resources are mostly idle, the bottleneck is none of them.
+  if (busiest === undefined || (state === "unstable" && !mayLimit(busiest))) return null;
+  return { resource: busiest.resource, utilization: busiest.utilization, demand: null };
 }
 
 function stateOf(

@@ -1,9 +1,10 @@
 /** Finds the bottleneck of a point, and any resource whose backlog grows, from the samples of its runs. */
+import { hasClients } from "../../core/spec/no-clients.ts";
 import { type Backlog, MACHINE_RESOURCES, type ResourceUse } from "../../simulation/timed/load-watch.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
 import { meanInterval } from "../estimation/estimates.ts";
-import { nodeText } from "./demand.ts";
+import { demandsOf, nodeText } from "./demand.ts";
 import { percent, type Runs } from "./state.ts";
 
 /** One resource, as measured by all runs of a point. */
@@ -82,6 +83,22 @@ export function measuredResources({ replications, level }: Runs): MeasuredResour
       };
     })
     .sort((a, b) => b.utilization.mean - a.utilization.mean);
+}
+
+/**
+ * Returns the resources that runs do not sample, busiest first. By the utilization law, each is busy for its
+ * demand per request times the throughput.
+ */
+export function unsampledResources(runs: Runs): Pick<MeasuredResource, "resource" | "utilization">[] {
+  const { system, workload, replications, level } = runs;
+  if (replications.length < 2) return [];
+  const onePerSecond = { ...workload, arrivals: { process: "poisson", rate: 1 } } as const;
+  return (hasClients(workload) ? demandsOf(system, onePerSecond) : [])
+    .filter(({ isUnsampled }) => isUnsampled)
+    .map(({ resource, utilization }) => {
+      const fractions = replications.map(({ scalars }) => Math.min(1, utilization * scalars.throughput));
+      return { resource, utilization: meanInterval(fractions, level, 1) };
+    });
 }
 
 const busiestText = (role: string | null): string => `the busiest ${role === null ? "" : `${role} `}node`;

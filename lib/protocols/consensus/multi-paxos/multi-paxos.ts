@@ -25,6 +25,7 @@ import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { leaderMeasures } from "../../measure-shapes.ts";
 import { greatestIn, leaderIn } from "../final-state.ts";
+import { pipelineDemand } from "../pipeline-use.ts";
 import { checkGroup, deriveCommon } from "../settings.ts";
 import { firstNodes, fromMask, intersection } from "../vote-sets.ts";
 import { durable, type MultiPaxosDurable, newNode, recordBytes } from "./durable.ts";
@@ -184,6 +185,7 @@ export const multiPaxos: Protocol<
   rules: multiPaxosRules,
   entry: "leader",
   calls: true,
+  demands: pipelineDemand,
   derive: (settings, facts) => deriveMultiPaxos(settings, facts),
   check(settings, nodes) {
     checkMultiPaxos("multi-paxos", settings, nodes);

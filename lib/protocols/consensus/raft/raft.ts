@@ -32,6 +32,7 @@ import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { NodeId, Operation, Protocol, RunEnd } from "../../../simulation/protocol.ts";
 import { leaderMeasures } from "../../measure-shapes.ts";
 import { greatestIn, leaderIn } from "../final-state.ts";
+import { pipelineDemand } from "../pipeline-use.ts";
 import { including } from "../vote-sets.ts";
 import { handleAppend, handleAppendReply, updateMatchIndex } from "./commit.ts";
 import { applyConfiguration, initialConfiguration } from "./config.ts";
@@ -255,6 +256,7 @@ export const raft: Protocol<typeof parameters, RaftNode, RaftMessage, RaftDurabl
   rules: raftRules,
   entry: "leader",
   calls: true,
+  demands: pipelineDemand,
   derive,
   check,
   driftBound: ({ reads, clockDriftBound, unsafe }) =>

@@ -1,0 +1,58 @@
+/** Tests that locks and pipeline slots are reported as resources. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { disk } from "../../core/spec/machines.ts";
+import { networks } from "../../core/spec/networks.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { workload } from "../../core/spec/workloads.ts";
+import { lockService, multiPaxos, mutex, raft } from "../../protocols/builders.ts";
+import { study } from "../study.ts";
+import { demandsOf, provenOverload } from "./demand.ts";
+
+const network = networks.lan({ nodes: 5, rtt: 0.01 });
+
+async function assertBottleneck(
+  system: SystemSpec,
+  load: WorkloadSpec,
+  resource: string,
+  busy: number,
+): Promise<void> {
+  const options = { seed: 1, workers: 1, progress: false, maxReplications: 5, operations: 200 } as const;
+  const { rows } = await study({ system, workload: load }).run({
+    ...options,
+    warmUp: { rule: "fixed", operations: 20 },
+  });
+  const { bottleneck } = rows[0];
+  assert.equal(bottleneck?.resource, resource);
+  assert.ok(Math.abs(Number(bottleneck?.utilization?.mean) - busy) < 0.02, JSON.stringify(bottleneck));
+}
+
+test("a pipeline is busy for one round trip per batch, in open and closed loops", async () => {
+  await assertBottleneck(
+    raft({ network, pipeline: 1 }),
+    workload.deterministic(8),
+    "leader's pipeline",
+    0.08,
+  );
+  await assertBottleneck(multiPaxos({ network, pipeline: 2 }), workload.closed(10), "leader's pipeline", 1);
+});
+
+test("a lock is busy for its hold time, also when it is overloaded", async () => {
+  const load = (rate: number): WorkloadSpec =>
+    workload.deterministic(rate, { clients: ["node 3", "node 2"] });
+  await assertBottleneck(mutex({ network, hold: 0.01 }), load(20), "lock", 0.2);
+  const instant = networks.lan({ nodes: 6, rtt: 1e-5 });
+  await assertBottleneck(lockService({ network: instant, hold: 0.02 }), load(20), "lock", 0.4);
+  await assertBottleneck(mutex({ network: instant, hold: 0.02 }), load(60), "lock", 1);
+});
+
+test("a pipeline's capacity follows from the nearest quorum, the disk, the slots, and the batches", () => {
+  const star = networks.star({ rtts: [0.1, 0.004, 0.008, 0.2] });
+  const system = raft({ network: star, disk: disk.fsync(0.002), pipeline: 2, batchMax: 5 });
+  const [{ utilization }] = demandsOf(system, workload.poisson(1000, { reads: 0.5 }));
+  assert.ok(Math.abs(utilization - 0.5) < 1e-12);
+  assert.equal(provenOverload(system, workload.poisson(1000))?.resource, "leader's pipeline");
+  const jittery = networks.lan({ nodes: 5, rtt: 0.01, jitter: 0.5 });
+  assert.equal(provenOverload(raft({ network: jittery, pipeline: 1 }), workload.poisson(101)), null);
+  assert.deepEqual(demandsOf(raft({ network }), workload.poisson(1e6)), []);
+});
