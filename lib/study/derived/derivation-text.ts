@@ -129,7 +129,7 @@ function capacitySentence({ at, capacity, validation }: Derivation): string {
 }
 
 function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
-  const { request, latency, load, capacity, at } = result;
+  const { request, latency, load, capacity } = result;
   const loadParagraph = (name: string, own: LoadFormulas | null, none?: string): Paragraph[] => {
     if (own === null) return [];
     const [first, ...rest] = loadSentences(style, own, none);
