@@ -41,6 +41,7 @@ const IS_GIVEN: Readonly<Record<SharedName, (setup: Setup<Settings>) => boolean>
   cpuDelay: ({ system }) => system.cpu.delay !== undefined,
   linkSharing: ({ system }) => system.network.linkSharing === "fair",
   pacing: ({ system }) => system.network.pacing === "bbr",
+  jitterPeriod: ({ system }) => system.network.jitterPeriod !== undefined,
   readDelay: ({ system }) => system.cpu.readDelay !== undefined,
   loopback: ({ system }) => system.cpu.loopback === true,
   fsync: ({ system }) => system.disk !== null,

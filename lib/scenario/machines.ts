@@ -96,7 +96,9 @@ function readLinkOptions(reader: SettingReader): PortOptions {
   const order = reader.text("order") ?? "stream";
   if (order !== "stream" && order !== "datagram")
     throw unknownName(reader.where, "order", order, ["stream", "datagram"]);
+  const jitterPeriod = reader.number("jitterPeriod", { dimension: "time", above: 0 });
   return {
+    ...(jitterPeriod === undefined ? {} : { jitterPeriod }),
     ...(egress === undefined ? {} : { egress }),
     ...(ingress === undefined ? {} : { ingress }),
     ...readFraming(reader),

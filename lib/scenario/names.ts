@@ -36,6 +36,10 @@ export const MACHINE_SETTINGS = {
     default: "0",
     meaning: "coefficient of variation of each one-way delay, which is then lognormal",
   },
+  jitterPeriod: {
+    meaning:
+      "time for which each link keeps a random delay, so that delays vary slowly; by default, every message draws a new one",
+  },
   order: {
     default: "stream",
     meaning: "how messages are delivered: in order on each link (stream), or possibly reordered (datagram)",

@@ -42,6 +42,7 @@ export const SHARED_NAMES = [
   "payload",
   "linkSharing",
   "pacing",
+  "jitterPeriod",
   "readDelay",
   "loopback",
 ] as const;

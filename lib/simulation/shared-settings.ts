@@ -10,7 +10,7 @@ export const SHARED_SETTINGS = [
   ...(["nodes", "rtt", "rtts", "rttMatrix", "place", "within", "leaderIn", "window", "jitter"] as const),
   ...(["order", "bandwidth", "egress", "ingress", "framing", "cpuReceive", "cpuSend", "cpuPerByte"] as const),
   ...(["cpuRequest", "cpuReply", "cpuDelay", "requestDelay", "cores", "machine", "fsync"] as const),
-  ...(["linkSharing", "pacing", "readDelay", "loopback", "stalls"] as const),
+  ...(["linkSharing", "pacing", "jitterPeriod", "readDelay", "loopback", "stalls"] as const),
   ...(["diskBandwidth", "price", "traffic"] as const),
   ...(["arrivals", "rate", "on", "off", "replay", "speed", "schedule", "every", "think", "payload"] as const),
   ...(["semantics", "transactionSize", "readShare", "keys", "popularity", "clients", "timeout"] as const),

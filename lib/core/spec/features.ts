@@ -8,7 +8,8 @@ import { longestRtt } from "./longest-rtt.ts";
 import type { SystemSpec, WorkloadSpec } from "./system.ts";
 import { hasLargeValues } from "./tcp.ts";
 
-const hasJitter = (s: SystemSpec): boolean =>
+/** Whether the delay of any link is random. */
+export const hasJitter = (s: SystemSpec): boolean =>
   s.network.oneWay.some((row) => row.some((link) => distributionFrom(link).variance > 0));
 
 /**
@@ -118,6 +119,7 @@ const FEATURE_TESTS = {
     network.linkSharing === "fair" && network.egress !== null && hasLargeValues(w),
   pacing: (s, w) => s.network.pacing === "bbr" && hasLargeValues(w),
   jitter: hasJitter,
+  "slowly varying delays": (s) => s.network.jitterPeriod !== undefined,
   "unequal links": (s) => new Set(s.network.placement).size > 1,
   "in-order links": (s) => s.network.order === "stream",
   // On an in-order link, requests that are held up behind a slow one reach the leader in a burst.
@@ -174,7 +176,13 @@ const JITTER_AND_CPU_FEATURES: readonly Feature[] = [
 ];
 
 /** Features that no model represents. They are reported even if a model does not list them. */
-const NEVER_REPRESENTED: readonly Feature[] = ["shared links", "pacing", "stalls", "unequal machines"];
+const NEVER_REPRESENTED: readonly Feature[] = [
+  "shared links",
+  "pacing",
+  "slowly varying delays",
+  "stalls",
+  "unequal machines",
+];
 
 /**
  * Returns the features that a simple model ignores, which are those not listed in `represented`.

@@ -10,13 +10,13 @@ import {
   type DistributionSpec,
   deterministic,
   lognormal,
-  scaled,
   toDistribution,
 } from "../distributions.ts";
 import { DomainError, refuseMisplaced, refuseStray, show, unknownName } from "../errors.ts";
 import { LIMITS } from "../limits.ts";
 import { checkNumber } from "../settings/parameters.ts";
 import { type BandwidthInput, parseQuantity, type SizeInput, type TimeInput } from "../units.ts";
+import { oneWayDelay } from "./one-way-delay.ts";
 import type { NetworkSpec } from "./system.ts";
 import { type ConnectionSettings, connectionSettings } from "./tcp.ts";
 
@@ -44,6 +44,8 @@ export interface PortOptions {
   readonly linkSharing?: "fifo" | "fair";
   /** `bbr` paces large messages like TCP's BBR, which takes up to half a round trip. Defaults to `none`. */
   readonly pacing?: "none" | "bbr";
+  /** Time for which each link keeps a random delay. By default, every message draws a new one. */
+  readonly jitterPeriod?: TimeInput;
 }
 
 /**
@@ -56,8 +58,8 @@ const ETHERNET = { payload: 1448, overhead: 90 } as const;
 export interface LanOptions extends PortOptions {
   readonly nodes: number;
   /**
-   * Round-trip time between any two nodes, as a duration or a distribution. The one-way delay is half the
-   * round-trip time.
+   * Round-trip time between any two nodes, as a duration or a distribution. The two directions have
+   * independent delays, whose sum has this distribution.
    */
   readonly rtt?: TimeInput | Distribution | DistributionSpec;
   /** One-way delay. Give either `oneWay` or `rtt`, but not both. */
@@ -84,7 +86,16 @@ export interface MatrixOptions extends PortOptions {
   readonly jitter?: number;
 }
 
-const LINK_OPTIONS = ["bandwidth", "egress", "ingress", "order", "framing", "linkSharing", "pacing"] as const;
+const LINK_OPTIONS = [
+  "bandwidth",
+  "egress",
+  "ingress",
+  "order",
+  "framing",
+  "linkSharing",
+  "pacing",
+  "jitterPeriod",
+] as const;
 
 function framingOf(where: string, given: PortOptions["framing"]): NetworkSpec["framing"] {
   if (given === undefined) return undefined;
@@ -101,7 +112,8 @@ function framingOf(where: string, given: PortOptions["framing"]): NetworkSpec["f
   return { payload: size("payload", { above: 0 }), overhead: size("overhead", { min: 0 }) };
 }
 
-type LinkSettings = Pick<NetworkSpec, "egress" | "ingress" | "order" | "framing"> & ConnectionSettings;
+type LinkSettings = Pick<NetworkSpec, "egress" | "ingress" | "order" | "framing" | "jitterPeriod"> &
+  ConnectionSettings;
 
 function linkSettings(where: string, options: PortOptions): LinkSettings {
   const bandwidth = (name: "egress" | "ingress"): number | null => {
@@ -122,6 +134,7 @@ function linkSettings(where: string, options: PortOptions): LinkSettings {
     ingress: bandwidth("ingress"),
     order,
     ...connectionSettings(where, options),
+    ...(options.jitterPeriod === undefined ? {} : { jitterPeriod: periodOf(where, options.jitterPeriod) }),
   };
   const framing = framingOf(where, options.framing);
   if (framing === undefined) return limits;
@@ -131,6 +144,13 @@ function linkSettings(where: string, options: PortOptions): LinkSettings {
     );
   return { ...limits, framing };
 }
+
+const periodOf = (where: string, given: TimeInput): number =>
+  checkNumber(where, "jitterPeriod", parseQuantity(`${where}: jitterPeriod`, given, "time"), {
+    dimension: "time",
+    above: 0,
+    meaning: "jitter period",
+  });
 
 function checkJitter(where: string, jitter: number): number {
   return checkNumber(where, "jitter", jitter, { dimension: "one", min: 0, max: 10, meaning: "jitter" });
@@ -165,7 +185,7 @@ function lan(options: LanOptions): NetworkSpec {
   const key = options.rtt === undefined ? "oneWay" : "rtt";
   const drawn = toDistribution(`${where}: ${key}`, given);
   if (drawn.minimum < 0) throw new DomainError(`${where}: ${key} must be >= 0 s, got ${drawn.describe()}`);
-  const oneWay = options.rtt === undefined ? drawn : scaled(drawn, 0.5);
+  const oneWay = options.rtt === undefined ? drawn : oneWayDelay(drawn);
   const spec = drawn.variance === 0 ? delay(oneWay.mean, jitter) : oneWay.spec;
   return {
     sites: ["LAN"],

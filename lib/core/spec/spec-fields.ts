@@ -31,6 +31,7 @@ const NETWORK = fieldsOf<NetworkSpec>({
   framing: true,
   linkSharing: true,
   pacing: true,
+  jitterPeriod: true,
   notes: true,
 });
 const CPU = fieldsOf<CpuSpec>({

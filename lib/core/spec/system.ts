@@ -44,6 +44,8 @@ export interface NetworkSpec {
    * takes up to half a round trip. Defaults to `none`.
    */
   readonly pacing?: "none" | "bbr";
+  /** Seconds for which each link keeps a random delay. If absent, every message draws a new one. */
+  readonly jitterPeriod?: number;
   /**
    * Notes on a network that was read from a file. They list assumptions made about the file's format, and any
    * inconsistent measurements.

@@ -4,9 +4,11 @@
  * A *requirement* must hold for a setting to have any effect. A *shortfall* describes why a setting has less
  * effect than a user would expect.
  */
+
 import { type DistributionSpec, distributionFrom, meanOf } from "../../core/distributions.ts";
 import type { ParameterTable, ValuesOf } from "../../core/settings/parameters.ts";
 import type { FaultSpec } from "../../core/spec/fault-types.ts";
+import { hasJitter } from "../../core/spec/features.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { WorkloadSpec } from "../../core/spec/system.ts";
@@ -122,6 +124,12 @@ export const CONNECTION_CONDITIONS: Conditions<object> = {
     },
   ],
   pacing: [peers],
+  jitterPeriod: [
+    {
+      unless: "messages cross links with random delays (jitter, or a distribution as rtt)",
+      holds: ({ system, nodes, workload }) => hasJitter(system) && (nodes > 1 || hasSiteClients(workload)),
+    },
+  ],
   readDelay: [reads],
   loopback: [{ unless: "bytes cost CPU time (cpuPerByte)", holds: costsPerByte }],
 };

@@ -266,6 +266,7 @@ export abstract class EngineBase {
       !this.sized &&
       !this.sendCosts &&
       this.network.order === null &&
+      this.network.slow === null &&
       cpu.delay === undefined
     );
   }

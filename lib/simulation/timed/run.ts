@@ -190,6 +190,8 @@ export interface RunResult {
   readonly untraced: number;
   /** Number of times that an adaptive timeout was postponed because large messages were in transit. */
   readonly postponedTimeouts: number;
+  /** The fraction by which waiting for earlier messages on in-order links lengthened the delays. */
+  readonly orderDelay: number;
 }
 
 /**
@@ -416,5 +418,6 @@ function resultOf(
     faults: engine instanceof FaultEngine ? engine.log : { spans: [], marks: [], leaders: [] },
     untraced: tracer?.lost ?? 0,
     postponedTimeouts: engine.postponedTimeouts,
+    orderDelay: engine.network.heldSeconds / engine.network.flightSeconds || 0,
   };
 }

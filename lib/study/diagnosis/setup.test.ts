@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../core/spec/faults.ts";
+import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { saga } from "../../protocols/builders.ts";
 import { asProduct, lan, PLAIN, runs, SCHEDULED, use, withFaults } from "./runs.fixture.ts";
@@ -56,4 +57,14 @@ test("a product's warnings get the requested metrics", () => {
     textOf(runs({}, { system, measures: [{ measure: "throughput", statistic: "mean" }] })),
     "assumption: throughput",
   );
+});
+
+test("delays that in-order delivery inflates by over 10% are stated, if the links are random", () => {
+  const system = { ...PLAIN, network: networks.lan({ nodes: 3, rtt: 0.01, jitter: 0.5 }) };
+  assert.match(
+    textOf(runs({ orderDelay: 0.186 }, { system })),
+    /round trips take 18.6% longer.*set jitterPeriod/,
+  );
+  assert.equal(textOf(runs({ orderDelay: 0.09 }, { system })), "");
+  assert.equal(textOf(runs({ orderDelay: 0.186 })), "");
 });

@@ -1,4 +1,5 @@
 /** Warns of settings and faults that did not take effect in the runs as specified. */
+import { hasJitter } from "../../core/spec/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
@@ -7,7 +8,7 @@ import { idleSettings } from "../../protocols/idle-settings.ts";
 import { earlyFaults, lateFaults, startOf } from "./lasting-faults.ts";
 import { unrepresentedFaults } from "./recurring-faults.ts";
 import { isSaturated, measuredResources } from "./resources.ts";
-import type { Runs } from "./state.ts";
+import { percent, type Runs } from "./state.ts";
 
 export function setupWarnings(runs: Runs): Warning[] {
   return [
@@ -22,6 +23,7 @@ export function setupWarnings(runs: Runs): Warning[] {
     ...lateFaults(runs),
     ...unrepresentedFaults(runs),
     ...extendedTimeouts(runs),
+    ...inflatedDelays(runs),
   ];
 }
 
@@ -76,5 +78,19 @@ function extendedTimeouts({ replications }: Runs): Warning[] {
   if (!replications.some(({ postponedTimeouts = 0 }) => postponedTimeouts > 0)) return [];
   const message =
     "timeouts were extended while large messages were in transit; real software with fixed timeouts may time out here";
+  return [{ kind: "assumption", message }];
+}
+
+/** Fraction by which in-order delivery must lengthen the delays to cause a warning. */
+const NOTABLE_ORDER_DELAY = 0.1;
+
+/** Warns if random delays on in-order links make the round trips much longer than stated. */
+function inflatedDelays({ system, replications }: Runs): Warning[] {
+  const added = replications.reduce((sum, { orderDelay = 0 }) => sum + orderDelay, 0) / replications.length;
+  // Faults that delay or reorder messages hold up later ones too, as the user intends.
+  if (!(added > NOTABLE_ORDER_DELAY) || !hasJitter(system) || (system.faults ?? []).length > 0) return [];
+  const remedy =
+    system.network.jitterPeriod === undefined ? "set jitterPeriod, such as 1 s," : "increase jitterPeriod";
+  const message = `round trips take ${percent(added)} longer than stated, because messages on an in-order link wait for slower ones; ${remedy} for delays that vary slowly`;
   return [{ kind: "assumption", message }];
 }

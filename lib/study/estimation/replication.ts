@@ -292,6 +292,7 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
     load: run.load,
     unfinished: run.unfinished,
     postponedTimeouts: run.postponedTimeouts,
+    orderDelay: run.orderDelay,
     seconds: run.seconds,
     cut: withClients && ok + failed + unknown < task.operations,
     ok,

@@ -63,6 +63,8 @@ export interface Replication {
   readonly unfinished?: Readonly<Record<string, number>>;
   /** Number of times that a timeout was extended because large messages were in transit. */
   readonly postponedTimeouts?: number;
+  /** See `RunResult.orderDelay`. */
+  readonly orderDelay?: number;
   /** Duration of the run in virtual seconds. */
   readonly seconds?: number;
   /** Whether the run stopped before all measured operations had completed. */

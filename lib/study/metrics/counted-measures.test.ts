@@ -44,7 +44,7 @@ test("no stale reads out of 1,250 gives an upper bound of 0.3%, in the row and i
 
 test("with concurrent writes, 1.5% of reads are stale in real-time order", async () => {
   const system = quorumStore({
-    network: network.lan({ nodes: 4, rtt: "exponential(mean=20 ms)", order: "datagram" }),
+    network: network.lan({ nodes: 4, oneWay: "exponential(mean=10 ms)", order: "datagram" }),
     replicas: 3,
     read: 1,
     write: 2,

@@ -99,7 +99,7 @@ function quorum(random: RandomStream): Question {
     study: study({
       system: ({ write }) =>
         quorumStore({
-          network: networks.lan({ nodes: replicas + 1, rtt: exponential(2 * mean), order: "datagram" }),
+          network: networks.lan({ nodes: replicas + 1, oneWay: exponential(mean), order: "datagram" }),
           replicas,
           read,
           write,

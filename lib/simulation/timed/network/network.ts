@@ -13,6 +13,7 @@ import type { RandomStream } from "../../../core/random/random.ts";
 import type { NetworkSpec, NodeMachine } from "../../../core/spec/system.ts";
 import { Connections } from "./connections.ts";
 import { LinkOrder } from "./link-order.ts";
+import { SlowDelays } from "./slow-delays.ts";
 
 const BITS_PER_BYTE = 8;
 
@@ -55,6 +56,11 @@ export class Network {
   readonly ordered: boolean;
   /** Enforces FIFO order. Null if reordering is allowed or cannot happen. */
   readonly order: LinkOrder | null;
+  /** Null if every message draws its own delay. */
+  readonly slow: SlowDelays | null;
+  /** Total seconds that messages on ordered links spent propagating, and then waiting for earlier messages. */
+  flightSeconds = -0;
+  heldSeconds = -0;
   /** When each endpoint's NIC becomes idle, by direction. */
   readonly egressFree: Float64Array;
   readonly ingressFree: Float64Array;
@@ -116,6 +122,7 @@ export class Network {
     this.ingressLimited = spec.ingress !== null || this.perNode !== null;
     this.ordered = spec.order === "stream";
     this.random = random;
+    this.slow = spec.jitterPeriod === undefined ? null : new SlowDelays(spec.jitterPeriod, random);
     const simple = this.links.map(constantAndJitter);
     const allSimple = !simple.includes(null);
     this.constant = Float64Array.from(simple, (link) => (link !== null && allSimple ? link[0] : Number.NaN));
@@ -162,10 +169,20 @@ export class Network {
       left = connections.send(from, to, bytes, time, perByte > 0 ? transmission : null, left, rtt);
       this.egressWait = Math.max(0, left - time - transmission);
     }
-    let arrival = left + this.delayOn(this.linkOf(from, to)) + extra;
+    const link = this.linkOf(from, to);
+    const delay =
+      this.slow === null
+        ? this.delayOn(link)
+        : this.slow.delayAt(from * this.endpoints + to, left, this.links[link]);
+    let arrival = left + delay + extra;
     if (this.software !== null && from < this.nodes && to < this.nodes)
       arrival += this.software.time.sample(this.software.random);
-    if (this.order !== null) arrival = this.order.keep(from, to, arrival);
+    if (this.order !== null) {
+      const inOrder = this.order.keep(from, to, arrival);
+      this.flightSeconds += arrival - left;
+      this.heldSeconds += inOrder - arrival;
+      arrival = inOrder;
+    }
     this.transmission = transmission;
     this.propagation = arrival - left;
     this.firstBit = arrival - transmission;

@@ -56,7 +56,7 @@ function byDefinition(history: readonly HistoryRow[], placed: (write: HistoryRow
 }
 
 const jittery = (nodes: number) =>
-  networks.lan({ nodes, rtt: exponential(ms(20)), order: "datagram" } as never);
+  networks.lan({ nodes, oneWay: exponential(ms(10)), order: "datagram" } as never);
 const byClock = ({ invoked }: HistoryRow): number => invoked;
 const beside = (...nodes: readonly number[]) => nodes.map((node) => `node ${node}`);
 

@@ -1,0 +1,81 @@
+/**
+ * Finds the one-way delay for a given distribution of round-trip times.
+ *
+ * The two directions draw their delays independently, so the one-way delay must be a convolution square root of
+ * the round trip. Half of the round trip would average two draws and shorten the tail. The root is fitted by
+ * expectation maximization, as the weights of a fixed set of delays. Some distributions have no exact root,
+ * and get the closest fit. For a sample of only a few values, that fit exceeds the largest of them.
+ */
+import { type Distribution, empirical, scaled } from "../distributions.ts";
+
+/** Probabilities at which the round trip is matched, from 0.0009 to 0.999994. They are densest in the middle. */
+const LEVELS = Array.from({ length: 77 }, (_, i) => 1 / (1 + Math.exp(7 - i / 4)));
+const ITERATIONS = 200;
+/** Delays with a smaller probability are dropped. */
+const NEGLIGIBLE = 1e-9;
+/** Relative allowance for rounding, when a sum of two delays is compared with a round trip. */
+const ROUNDING = 1e-9;
+/** A single round-trip time with at least this probability is matched by itself. */
+const NOTABLE_ATOM = 0.01;
+
+/** The last root, because a sweep builds the same network for many points. */
+let last: { readonly key: string; readonly root: Distribution } | undefined;
+
+/** Returns the distribution of which two independent draws add up to `roundTrip`. It has half the mean. */
+export function oneWayDelay(roundTrip: Distribution): Distribution {
+  if (roundTrip.variance === 0 || !Number.isFinite(roundTrip.mean)) return scaled(roundTrip, 0.5);
+  const key = JSON.stringify(roundTrip.spec);
+  if (last?.key !== key) last = { key, root: fittedRoot(roundTrip) };
+  return last.root;
+}
+
+const ascending = (values: readonly number[]): number[] => [...new Set(values)].sort((a, b) => a - b);
+
+function fittedRoot(roundTrip: Distribution): Distribution {
+  const times = ascending(LEVELS.map((level) => roundTrip.quantile(level)));
+  const least = roundTrip.minimum / 2;
+  // A round trip may be slow in both directions, or in one while the other is typical.
+  const typical = roundTrip.quantile(0.5) / 2;
+  const shortest = Math.max(least, times[0] / 4);
+  const delays = ascending(times.flatMap((time) => [time / 2, Math.max(shortest, time - typical)]));
+  const fitted = fittedWeights(delays, binsOf(roundTrip, times));
+  const values = delays.filter((_, i) => fitted[i] > NEGLIGIBLE);
+  const weights = fitted.filter((weight) => weight > NEGLIGIBLE);
+  // The fit ignores where a time lies within its bin, which leaves a small error in the mean.
+  const excess = empirical({ values, weights }).mean - least;
+  const stretch = excess > 0 ? (roundTrip.mean / 2 - least) / excess : 1;
+  return empirical({ values: values.map((value) => least + stretch * (value - least)), weights });
+}
+
+/** A range of round-trip times, which ends at `upTo`, and its probability. */
+interface Bin {
+  readonly upTo: number;
+  readonly probability: number;
+}
+
+function binsOf(roundTrip: Distribution, times: readonly number[]): Bin[] {
+  const edges = times.flatMap((time) => {
+    const [below, above] = [time * (1 - ROUNDING), time * (1 + ROUNDING)];
+    return roundTrip.cdf(above) - roundTrip.cdf(below) >= NOTABLE_ATOM ? [below, above] : [above];
+  });
+  const cumulative = [0, ...edges.map((edge) => roundTrip.cdf(edge)), 1];
+  return [...edges, Number.POSITIVE_INFINITY].map((upTo, i) => ({
+    upTo,
+    probability: Math.max(0, cumulative[i + 1] - cumulative[i]),
+  }));
+}
+
+/** Returns the probabilities of the delays under which their pairwise sums fill the bins best. */
+function fittedWeights(delays: readonly number[], bins: readonly Bin[]): number[] {
+  const binOf = delays.map((a) => delays.map((b) => bins.findIndex(({ upTo }) => a + b <= upTo)));
+  let weights = delays.map(() => 1 / delays.length);
+  for (let round = 0; round < ITERATIONS; round++) {
+    const filled = new Float64Array(bins.length);
+    for (const [i, row] of binOf.entries())
+      for (let j = 0; j < row.length; j++) filled[row[j]] += weights[i] * weights[j];
+    const ratio = filled.map((mass, bin) => (mass > 0 ? bins[bin].probability / mass : 0));
+    const before = weights;
+    weights = binOf.map((row, i) => before[i] * row.reduce((sum, bin, j) => sum + before[j] * ratio[bin], 0));
+  }
+  return weights;
+}
