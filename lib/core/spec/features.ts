@@ -5,12 +5,9 @@
 import { distributionFrom } from "../distributions.ts";
 import { refuseUnknown } from "../errors.ts";
 import { longestRtt } from "./longest-rtt.ts";
+import { hasJitter } from "./one-way-delay.ts";
 import type { SystemSpec, WorkloadSpec } from "./system.ts";
 import { hasLargeValues } from "./tcp.ts";
-
-/** Whether the delay of any link is random. */
-export const hasJitter = (s: SystemSpec): boolean =>
-  s.network.oneWay.some((row) => row.some((link) => distributionFrom(link).variance > 0));
 
 /**
  * Returns true if some clients are remote from the leader. In a leaderless protocol, returns true if some

@@ -6,7 +6,8 @@
  * expectation maximization, as the weights of a fixed set of delays. Some distributions have no exact root,
  * and get the closest fit. For a sample of only a few values, that fit exceeds the largest of them.
  */
-import { type Distribution, empirical, scaled } from "../distributions.ts";
+import { type Distribution, distributionFrom, empirical, scaled } from "../distributions.ts";
+import type { SystemSpec } from "./system.ts";
 
 /** Probabilities at which the round trip is matched, from 0.0009 to 0.999994. They are densest in the middle. */
 const LEVELS = Array.from({ length: 77 }, (_, i) => 1 / (1 + Math.exp(7 - i / 4)));
@@ -28,6 +29,10 @@ export function oneWayDelay(roundTrip: Distribution): Distribution {
   if (last?.key !== key) last = { key, root: fittedRoot(roundTrip) };
   return last.root;
 }
+
+/** Whether the delay of any link is random. */
+export const hasJitter = (s: SystemSpec): boolean =>
+  s.network.oneWay.some((row) => row.some((link) => distributionFrom(link).variance > 0));
 
 const ascending = (values: readonly number[]): number[] => [...new Set(values)].sort((a, b) => a - b);
 

@@ -159,9 +159,7 @@ export function readMachines(system: SystemSpec, workload: WorkloadSpec) {
   const carried = carriedBytes(workload);
   const receive = distributionFrom(system.cpu.receive);
   const send = distributionFrom(system.cpu.send);
-  const { egress, ingress, jitterPeriod } = system.network;
-  // If delays vary slowly, a message hardly ever waits for an earlier one.
-  const order = jitterPeriod === undefined ? system.network.order : "datagram";
+  const { egress, ingress, order } = system.network;
   const headerBytes = Number(system.settings.headerBytes ?? 0);
   const replyPayload = workload.reads * distributionFrom(workload.payload).mean;
   // Packet headers cost time only on the network, so scale the CPU and disk costs per byte to exclude the

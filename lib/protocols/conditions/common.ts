@@ -8,9 +8,9 @@
 import { type DistributionSpec, distributionFrom, meanOf } from "../../core/distributions.ts";
 import type { ParameterTable, ValuesOf } from "../../core/settings/parameters.ts";
 import type { FaultSpec } from "../../core/spec/fault-types.ts";
-import { hasJitter } from "../../core/spec/features.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
+import { hasJitter } from "../../core/spec/one-way-delay.ts";
 import type { WorkloadSpec } from "../../core/spec/system.ts";
 import type { Conditions, Requirement, Setup, Shortfall } from "../../simulation/conditions.ts";
 

@@ -1,5 +1,5 @@
 /** Warns of settings and faults that did not take effect in the runs as specified. */
-import { hasJitter } from "../../core/spec/features.ts";
+import { hasJitter } from "../../core/spec/one-way-delay.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
