@@ -4,6 +4,7 @@
  * A network spec has a `notes` field. Latency and arrival specs do not, so their notes are kept here, keyed
  * by the spec object.
  */
+import { roundTripBehind } from "../core/spec/one-way-delay.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 
 type Rows = readonly { readonly system: SystemSpec; readonly workload: WorkloadSpec | null }[];
@@ -39,6 +40,7 @@ function* notesWithin(value: unknown, seen: Set<object>): Generator<string, void
   if (value === null || typeof value !== "object" || seen.has(value)) return;
   seen.add(value);
   yield* notes.get(value) ?? [];
+  yield* notesWithin(roundTripBehind(value), seen);
   if (Array.isArray(value) && typeof value[0] !== "object") return;
   for (const part of Object.values(value)) yield* notesWithin(part, seen);
 }

@@ -19,6 +19,11 @@ const ROUNDING = 1e-9;
 /** A single round-trip time with at least this probability is matched by itself. */
 const NOTABLE_ATOM = 0.01;
 
+const roundTrips = new WeakMap<object, object>();
+
+/** Returns the spec of the round trip from which a one-way delay's spec was fitted, if it was. */
+export const roundTripBehind = (spec: object): object | undefined => roundTrips.get(spec);
+
 /** The last root, because a sweep builds the same network for many points. */
 let last: { readonly key: string; readonly root: Distribution } | undefined;
 
@@ -27,7 +32,10 @@ export function oneWayDelay(roundTrip: Distribution): Distribution {
   if (roundTrip.variance === 0 || !Number.isFinite(roundTrip.mean)) return scaled(roundTrip, 0.5);
   const key = JSON.stringify(roundTrip.spec);
   if (last?.key !== key) last = { key, root: fittedRoot(roundTrip) };
-  return last.root;
+  // Each network gets its own spec, because equal round trips may come from different files.
+  const root = distributionFrom(last.root.spec);
+  roundTrips.set(root.spec, roundTrip.spec);
+  return root;
 }
 
 /** Whether the delay of any link is random. */

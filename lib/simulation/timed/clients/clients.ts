@@ -296,7 +296,7 @@ export class Clients {
       lost: this.lost - this.lostBefore,
       sent: this.issued - this.warmUp,
       sendingSeconds: this.lastInvoked - this.measuredFrom,
-      backlog: [this.backlogBefore, this.inFlight],
+      backlog: this.backlogBefore + this.inFlight,
       warmUp: this.warmUp,
       measured: this.measuredLeft > 0 ? null : { successRate, meanLatency },
     });

@@ -11,7 +11,7 @@ const BURSTS: MeasuredWindow = {
   lost: 0,
   sent: 5001,
   sendingSeconds: 5,
-  backlog: [900, 100],
+  backlog: 1000,
   warmUp: 1000,
   measured: { successRate: 1, meanLatency: 0.5 },
 };
@@ -20,18 +20,23 @@ const closed = (think: string | number = 0): ArrivalSpec => workload.closed(500,
 const of = (arrivals: ArrivalSpec, changes: Partial<MeasuredWindow> = {}): number =>
   throughputOf(arrivals, { ...BURSTS, ...changes });
 
-test("an open system that keeps up serves the offered rate, less its failures", () => {
+test("an open system serves at most the offered rate, less its failures", () => {
   assert.equal(of(poisson), 1000);
   assert.equal(of(poisson, { succeeded: 4350, lost: 1450 }), 750);
-  assert.equal(of(poisson, { succeeded: 4960, backlog: [100, 140] }), 1000);
+  assert.equal(of(workload.deterministic(1000).arrivals, { succeeded: 5001 }), 1000);
   assert.equal(of(poisson, { succeeded: 0, lost: 5000 }), 0);
 });
 
-test("a growing backlog, or arrivals that can pause, make the counted replies decide", () => {
-  assert.equal(of(poisson, { succeeded: 4950, backlog: [100, 150] }), 990);
-  const onOff = { process: "on-off", rate: 1000, onMean: 1, offMean: 1 } as const;
-  assert.equal(of(onOff, { seconds: 10, succeeded: 5000, backlog: [0, 0] }), 500);
-  assert.equal(of(onOff), 1000);
+test("the counted replies decide if they fall short, or exceed random arrivals only by chance", () => {
+  assert.equal(of(poisson, { succeeded: 4000 }), 800);
+  assert.deepEqual(
+    [5030, 5035].map((succeeded) => of(poisson, { succeeded })),
+    [1006, 1000],
+  );
+  assert.deepEqual(
+    [5005, 5010].map((succeeded) => of(poisson, { succeeded, backlog: 4 })),
+    [1001, 1000],
+  );
   assert.equal(of(poisson, { sendingSeconds: 0 }), 1160);
   assert.equal(of({ process: "mixed", rate: 100, clients: 5 }), 1160);
 });

@@ -3,7 +3,7 @@
  *
  * Counting the replies in the measured window is biased if replies come in bursts, because the window ends on a
  * burst and so includes a part of one burst too many. Every run makes the same error, so no confidence interval
- * shows it. Where possible, the estimate therefore uses flow balance or Little's law, which ignore bursts.
+ * shows it. The estimate is therefore limited to the offered rate, or follows Little's law in a closed loop.
  */
 import { distributionFrom } from "../../../core/distributions.ts";
 import type { ArrivalSpec } from "../../../core/spec/system.ts";
@@ -18,8 +18,8 @@ export interface MeasuredWindow {
   /** Requests that were sent in the window, and the time from the first of them to the last. */
   readonly sent: number;
   readonly sendingSeconds: number;
-  /** Requests in flight at the start of the window and at its end. */
-  readonly backlog: readonly [start: number, end: number];
+  /** Requests in flight at the start of the window, plus those at its end. */
+  readonly backlog: number;
   /** Number of requests before the window. */
   readonly warmUp: number;
   /** The measured requests' successes, and their mean latency including failures. Null if some have not ended. */
@@ -28,8 +28,8 @@ export interface MeasuredWindow {
 
 type ClosedArrivals = Extract<ArrivalSpec, { readonly process: "closed" }>;
 
-/** A backlog has grown if it rose by more than this many standard deviations of a Poisson count. */
-const GROWTH_DEVIATIONS = 3;
+/** An excess of up to this many replies over the random arrivals is sampling noise. */
+const MIN_NOISE = 5;
 
 /** Returns the successful requests per second. */
 export function throughputOf(arrivals: ArrivalSpec, window: MeasuredWindow): number {
@@ -40,11 +40,9 @@ export function throughputOf(arrivals: ArrivalSpec, window: MeasuredWindow): num
   const { succeeded, lost, sent, sendingSeconds, backlog } = window;
   if (!(sendingSeconds > 0)) return counted;
   const admitted = ((sent - 1) / sendingSeconds) * (succeeded / (succeeded + lost));
-  // Other arrivals may pause or end, so an overloaded system can finish the run without a backlog.
-  const isConstant = arrivals.process === "poisson" || arrivals.process === "deterministic";
-  const [start, end] = backlog;
-  const keepsUp = isConstant && end - start <= GROWTH_DEVIATIONS * Math.sqrt(start + end);
-  return keepsUp ? admitted : Math.min(admitted, counted);
+  // With random arrivals, the backlog at the window's edges differs by chance, like two Poisson counts.
+  const noise = arrivals.process === "deterministic" ? 0 : Math.max(MIN_NOISE, Math.sqrt(backlog));
+  return (counted - admitted) * window.seconds > noise ? admitted : counted;
 }
 
 /** Applies Little's law, if the clients can move in lockstep and the law's steady state holds. */
