@@ -4,7 +4,7 @@ import type { Chart } from "../../charts/chart.ts";
 import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
-import { hasQuantiles, metricInfo, metricTitle, protocolsOf } from "../metrics/metrics.ts";
+import { hasQuantiles, metricIn } from "../metrics/metrics.ts";
 import type { PointValue } from "../planning/points.ts";
 import { plotEstimates } from "../presentation/common.ts";
 import type { ResultData } from "../results/result-data.ts";
@@ -15,7 +15,7 @@ import { listed } from "./figure-notes.ts";
 import { type FixedValues, parameterTitle, rowsAt, studyTitle, WORD_KEYS } from "./figure-text.ts";
 import { latencyThroughputPlot, mainLatency } from "./standard-plots.ts";
 import { studySource } from "./study-source.ts";
-import type { PlotOptions, SweepPlotOptions } from "./sweep-options.ts";
+import { chooseMetrics, type PlotOptions, type SweepPlotOptions } from "./sweep-options.ts";
 import { sweepPlot } from "./sweep-plot.ts";
 
 const MAX_FIGURES = 12;
@@ -62,20 +62,26 @@ export function defaultFigures(
 
 /** Options that assign the swept parameters to axes, series, and panels. */
 const LAYOUT_KEYS = ["x", "series", "panels", "at"] as const;
-/** Options that select or convert the plotted values. With one of them, a chart adds no p99 by itself. */
+/** Options that select or convert the plotted values. */
 const VALUE_KEYS = ["y", "quantiles", "model", "curves", "transform", "yDimension"] as const;
 
-/** Implements `StudyResult.plot`. Anything that the options leave open is as in the default chart. */
+/**
+ * Implements `StudyResult.plot`. Options for text and style keep the default chart's data. With options that
+ * select parameters or values, the chart shows only the requested statistics, by default the mean.
+ */
 export function studyPlot(result: ResultData, options: SweepPlotOptions = {}): Chart {
   const sets = (keys: readonly (keyof SweepPlotOptions)[]): boolean =>
     keys.some((key) => options[key] !== undefined);
-  if (typeof options !== "object" || options === null || sets(LAYOUT_KEYS)) return plot(result, options);
+  if (typeof options !== "object" || options === null) return plot(result, options);
   const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
   const shown = downsample(result);
   const parts = sweepParts(shown);
-  if (parts.length === 0) return unsweptFigure(result, given);
-  if (!sets(VALUE_KEYS)) return wholeSweep(shown, parts, given);
-  if (parts.length === 1 || fitsPalette(shown.rows, parts[0].x)) return plot(result, given);
+  if (parts.length === 0) return sets(LAYOUT_KEYS) ? plot(result, given) : unsweptFigure(result, given);
+  if (!sets(LAYOUT_KEYS) && !sets(VALUE_KEYS)) return wholeSweep(shown, parts, given);
+  // Explicit choices need the default layout only if their lines would be too many for one chart.
+  const { x = parts[0].x } = options;
+  const keepsLayout = x === parts[0].x && !sets(["series", "panels", "at"]);
+  if (!keepsLayout || parts.length === 1 || fitsPalette(shown.rows, x)) return plot(result, given);
   const withoutP99 = parts.map(({ quantiles: _, ...part }) => part);
   return wholeSweep(shown, withoutP99, given);
 }
@@ -87,26 +93,32 @@ const plot = (result: ResultData, options: SweepPlotOptions, warnings: readonly 
     options,
   );
 
-/** Charts the mean and the percentiles of a metric, for a result without a sweep. */
+/** Charts the statistics of metrics as dots, for a result without a sweep. Both scales apply to the values. */
 function unsweptFigure(result: ResultData, options: SweepPlotOptions): Chart {
-  const { rows, warnings, mainMeasure } = result;
-  const { y = mainMeasure.measure, yScale, models: _, ...words } = options;
-  const isOneMetric = typeof y === "string" && (options.y === undefined || y in (rows[0]?.measures ?? {}));
-  const needsSweep = !isOneMetric || Object.keys(words).some((key) => !WORD_KEYS.includes(key));
-  if (needsSweep || (rows.length > 1 && options.y !== undefined)) return plot(result, options);
-  const measure = y as typeof mainMeasure.measure;
-  const estimate = rows.length === 1 ? rows[0].measures[measure] : null;
-  const name = metricTitle(measure, protocolsOf(rows));
+  const { rows, warnings } = result;
+  const { y, quantiles, xScale, yScale = xScale, transient, models: _, ...words } = options;
+  const selects = y !== undefined || quantiles !== undefined;
+  const needsSweep = Object.keys(words).some((key) => !WORD_KEYS.includes(key));
+  if (needsSweep || (rows.length !== 1 && selects)) return plot(result, options);
+  const source = studySource(result);
+  const metrics = chooseMetrics("study: plot", source, { y: result.mainMeasure.measure, ...options });
+  const [{ key, quantity, dimension, statistic }] = metrics;
+  const [row] = rows.length === 1 ? source.rows : [];
+  const labels = Object.keys(rows[0]?.measures[metricIn(key)]?.quantiles ?? {});
+  const isWhole = metrics.length === 1 && statistic === "mean" && quantiles === undefined;
+  const entries = isWhole
+    ? [["mean", key], ...labels.map((label) => [label, `${metricIn(key)}.${label}`])]
+    : metrics.map((metric) => [metric.title, metric.key]);
+  const name = metrics.every((metric) => metric.quantity === quantity) ? quantity : "value";
   return plotEstimates(
     {
       title: studyTitle(result, name),
       name: "statistic",
-      metric: {
-        name,
-        dimension: metricInfo(measure, protocolsOf(rows)).dimension,
-        ...(yScale && { scale: yScale }),
-      },
-      entries: [["mean", estimate], ...Object.entries(estimate?.quantiles ?? {})],
+      metric: { name, dimension, ...(yScale && { scale: yScale }) },
+      entries: entries.map(([label, metric]) => {
+        const { mean, low = mean, high = mean } = row?.estimate(metric, transient) ?? { mean: Number.NaN };
+        return [label, Number.isNaN(mean) ? null : { mean, low, high, level: result.facts.settings.level }];
+      }),
       warnings,
     },
     words,

@@ -157,7 +157,8 @@ function defaultX(rows: readonly PlotRow[], used: readonly string[]): string | u
   return numeric.includes("rate") ? "rate" : (numeric[0] ?? free[0]);
 }
 
-function chooseMetrics(where: string, source: PlotSource, options: SweepPlotOptions): PlotMetric[] {
+/** Returns the metrics that `y` and `quantiles` select. They must have the same dimension. */
+export function chooseMetrics(where: string, source: PlotSource, options: SweepPlotOptions): PlotMetric[] {
   const { y = source.mainMetric, quantiles } = options;
   const metrics = [y].flat().flatMap((name) => {
     const metric = source.metric(where, name);

@@ -86,6 +86,12 @@ test("options draw whenever the default chart does, and keep its layout", async 
   const single = await queue.sweep({ rate: [100] }).run(SHORT);
   assert.equal(single.plot({ yScale: "log" }).layout.xaxis?.type, "log");
   assert.match(staticSvg(single.plot({ y: "throughput" })), />throughput \[/);
+  assert.equal(single.plot({ xScale: "log" }).layout.xaxis?.type, "log");
+  for (const options of [{ y: "commitLatency.p50" }, { quantiles: ["p50"] }])
+    assert.match(staticSvg(single.plot(options)), />[^<]*p50[^<]*</);
+  assert.match(staticSvg(single.plot({ y: ["commitLatency", "clientLatency"] })), /client latency</);
+  assert.throws(() => single.plot({ y: "comitLatency" }), /did you mean "?commitLatency/);
+  assert.equal(countPoints(crowded.plot({ x: "rate" })), countPoints(crowded.plot()));
   assert.throws(() => single.plot({ titel: "A" } as never), /did you mean "?title/);
 });
 
