@@ -93,6 +93,10 @@ function replaceModules(build: PluginBuild): void {
   );
   replace(/lib[\\/]products[\\/]index\.[jt]s$/, () => "export const productIndex = new Map();");
   replace(UNUSED_MODULES, stubModule);
+  // The help texts of the shared settings reach the page with its list of systems.
+  replace(/lib[\\/]scenario[\\/]names\.[jt]s$/, (source) =>
+    source.replace(/\bmeaning:\s*(["'])(?:\\.|(?!\1).)*\1/g, 'meaning: ""'),
+  );
   replace(/lib[\\/]models[\\/].+\.[jt]s$/, (source) => {
     const exported = [...source.matchAll(/^export const (\w+)/gm)].flatMap(
       ([, name]) => modelIndex.get(name) ?? [],
