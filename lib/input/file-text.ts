@@ -4,6 +4,7 @@ import { DataError, show } from "../core/errors.ts";
 import { LIMITS, rejectDeepJson } from "../core/limits.ts";
 import { reasonOf } from "../runs/file-error.ts";
 import { projectFile } from "./project-file.ts";
+import { tidy } from "./tables/column-names.ts";
 
 /** Magic numbers of binary formats, each with a description and advice for the user. */
 const BINARY_FORMATS: readonly (readonly [start: readonly number[], kind: string, help: string])[] = [
@@ -140,20 +141,6 @@ export function withChoice(path: string, options: Choice): readonly [path: strin
     .filter((choice) => choice !== WITH_ERRORS)
     .map((choice) => (/^(?:s|ms|us|µs|ns)$/.test(choice) ? { unit: choice } : { column: choice }));
   return [file, Object.assign({}, ...found, options) as Choice];
-}
-
-/** Normalizes whitespace, accents, and invisible characters, so that strings that look equal are equal. */
-export function tidy(text: string): string {
-  return /^[!-~]*(?: [!-~]+)*$/.test(text)
-    ? text
-    : text
-        .normalize("NFC")
-        .replaceAll("\0", "")
-        .replace(/[\u00ad\u200b\u200e\u200f\u2060\ufeff]/g, "")
-        // Convert full-width characters to ASCII.
-        .replace(/[\uff01-\uff5e]/g, (wide) => String.fromCharCode(wide.charCodeAt(0) - 0xfee0))
-        .replace(/\s+/g, " ")
-        .trim();
 }
 
 /** Returns a normalized, case-insensitive key for comparing site names. */

@@ -1,11 +1,11 @@
 /** Reads lists of machine prices. */
 import { DataError, show } from "../core/errors.ts";
 import { HOURS_A_MONTH } from "../core/spec/prices.ts";
-import { wordsOf } from "./tables/column-names.ts";
+import { cellsText, wordsOf } from "./tables/column-names.ts";
 import { sheetIn } from "./tables/json-sheet.ts";
 import { namedTable, nameKey, openTable } from "./tables/named-table.ts";
 import { Numerals } from "./tables/numerals.ts";
-import { cellsText, type SheetRow } from "./tables/sheet.ts";
+import type { SheetRow } from "./tables/sheet.ts";
 
 /** A row of a price list. */
 export interface PriceRow extends SheetRow {

@@ -7,11 +7,12 @@ import { readParameter } from "../core/settings/parameters.ts";
 import { failedRowTest } from "./benchmarks/failed-requests.ts";
 import { readFileText } from "./file-text.ts";
 import { arrivalsByRow, type ParsedTimes } from "./load/arrival-file.ts";
+import { cellsText } from "./tables/column-names.ts";
 import { parseJson } from "./tables/json-records.ts";
 import { sheetIn } from "./tables/json-sheet.ts";
 import { type NamedTable, namedTable, nameKey, openTable } from "./tables/named-table.ts";
 import { isGap, Numerals } from "./tables/numerals.ts";
-import { cellsText, type Sheet } from "./tables/sheet.ts";
+import type { Sheet } from "./tables/sheet.ts";
 
 /** The records of a file as a JSON list, and notes on how they were read. */
 export interface FileRecords {

@@ -1,8 +1,7 @@
 /** Types for parsed tool output, which holds one measurement or several to choose from. */
 import { DataError, show, unknownName } from "../../core/errors.ts";
 import type { Failures } from "../benchmarks/failed-requests.ts";
-import { wordsOf } from "../tables/column-names.ts";
-import { cellsText } from "../tables/sheet.ts";
+import { cellsText, wordsOf } from "../tables/column-names.ts";
 import type { LatencySummary } from "./summary.ts";
 
 /** Latencies in seconds, as either individual values or a summary. */

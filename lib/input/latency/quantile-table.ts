@@ -1,8 +1,8 @@
 /** Reads tables of quantiles, with either one row per quantile or one column per quantile. */
 import { DataError, show } from "../../core/errors.ts";
-import { bareName, timeColumns, unitIn, wordsOf } from "../tables/column-names.ts";
+import { bareName, cellsText, timeColumns, unitIn, wordsOf } from "../tables/column-names.ts";
 import { isGap, Numerals, numberAndUnit } from "../tables/numerals.ts";
-import { cellsText, type Sheet, type SheetRow } from "../tables/sheet.ts";
+import type { Sheet, SheetRow } from "../tables/sheet.ts";
 import { unitStated } from "../tables/stated-units.ts";
 import { type Measurement, numbered, type Recorded, type ToolOutput } from "./output.ts";
 import { type Entry, nameOfStatistic, statisticsOf, summaryOf } from "./statistics-by-name.ts";

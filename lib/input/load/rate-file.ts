@@ -4,6 +4,7 @@ import { formatQuantity } from "../../core/units.ts";
 import { rangeSheet } from "../benchmarks/prometheus.ts";
 import { choicesIn } from "../file-text.ts";
 import { publishedNames } from "../published-table.ts";
+import { cellsText } from "../tables/column-names.ts";
 import { sheetIn } from "../tables/json-sheet.ts";
 import { openTable, rowsWithinLimit } from "../tables/named-table.ts";
 import {
@@ -15,7 +16,7 @@ import {
   numberTable,
 } from "../tables/number-columns.ts";
 import { rowsNamed } from "../tables/row-groups.ts";
-import { cellsText, type SheetRow, tooWide } from "../tables/sheet.ts";
+import { type SheetRow, tooWide } from "../tables/sheet.ts";
 import { isTime, secondsPer, type TimeColumns, timeColumnsOf, timesOf } from "./schedule-times.ts";
 import { isAmount, loadColumn, MEANINGS, type Meaning, meaningOf } from "./schedule-values.ts";
 

@@ -1,10 +1,10 @@
 /** Finds the time of each row in a table of load over time. */
 import { DataError, show } from "../../core/errors.ts";
-import { unitIn, wordsOf } from "../tables/column-names.ts";
+import { cellsText, unitIn, wordsOf } from "../tables/column-names.ts";
 import { clockTime, instantOf, isDay, isInstant, ORDERS } from "../tables/dates.ts";
 import { columnsOf, type NumberTable, nameOf } from "../tables/number-columns.ts";
 import { Numerals, numberAndUnit } from "../tables/numerals.ts";
-import { cellsText, type SheetRow } from "../tables/sheet.ts";
+import type { SheetRow } from "../tables/sheet.ts";
 
 const DAY = 86_400;
 

@@ -3,8 +3,8 @@
  * `rtt_ms`.
  */
 import { DataError, show, unknownName } from "../../core/errors.ts";
-import { siteKey, tidy } from "../file-text.ts";
-import { endColumns, timeColumns, unitIn, wordsOf } from "../tables/column-names.ts";
+import { siteKey } from "../file-text.ts";
+import { endColumns, tidy, timeColumns, unitIn, wordsOf } from "../tables/column-names.ts";
 import { Dates } from "../tables/dates.ts";
 import type { Sheet, SheetRow } from "../tables/sheet.ts";
 import {

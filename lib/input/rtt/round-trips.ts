@@ -3,10 +3,10 @@
 import { Memo } from "../../core/collections/memo.ts";
 import { DataError, show } from "../../core/errors.ts";
 import { readFileText, siteKey } from "../file-text.ts";
-import { endColumns, timeColumns, unitIn } from "../tables/column-names.ts";
+import { cellsText, endColumns, timeColumns, unitIn } from "../tables/column-names.ts";
 import { readSheet, sheetIn } from "../tables/json-sheet.ts";
 import { type Cell, isGap, Numerals, numberAndUnit } from "../tables/numerals.ts";
-import { cellsText, type Sheet, type SheetRow } from "../tables/sheet.ts";
+import type { Sheet, SheetRow } from "../tables/sheet.ts";
 import { chunkedText, startOfText } from "../text-source.ts";
 import { HEADER_SEARCH_ROWS, type Layout, type RowChoice } from "./layout.ts";
 import { endsByContent, pairTable, splitPairColumn } from "./pair-table.ts";

@@ -1,6 +1,5 @@
 /** Infers a column's content and unit from its name. */
 import { show, UsageError } from "../../core/errors.ts";
-import { tidy } from "../file-text.ts";
 
 /**
  * The number of each time unit in one second. Values are divided by these numbers, so that 35 ms becomes
@@ -166,4 +165,27 @@ export function endColumns(names: readonly string[]): readonly (readonly [from: 
     if (pairs.length > 0) return pairs;
   }
   return [];
+}
+
+/** Maximum number of cells listed in a message. */
+const MAX_CELLS_LISTED = 8;
+
+/** Formats cells for an error message. */
+export function cellsText(cells: readonly string[]): string {
+  const more = cells.length > MAX_CELLS_LISTED ? `, and ${cells.length - MAX_CELLS_LISTED} more` : "";
+  return `${cells.slice(0, MAX_CELLS_LISTED).map(show).join(", ")}${more}`;
+}
+
+/** Normalizes whitespace, accents, and invisible characters, so that strings that look equal are equal. */
+export function tidy(text: string): string {
+  return /^[!-~]*(?: [!-~]+)*$/.test(text)
+    ? text
+    : text
+        .normalize("NFC")
+        .replaceAll("\0", "")
+        .replace(/[\u00ad\u200b\u200e\u200f\u2060\ufeff]/g, "")
+        // Convert full-width characters to ASCII.
+        .replace(/[\uff01-\uff5e]/g, (wide) => String.fromCharCode(wide.charCodeAt(0) - 0xfee0))
+        .replace(/\s+/g, " ")
+        .trim();
 }

@@ -2,9 +2,9 @@
  * Converts JSON to rows. Supports arrays of records, JSON Lines, arrays of arrays, and nested maps of sites.
  */
 import { DataError, show } from "../../core/errors.ts";
-import { readFileText, tidy } from "../file-text.ts";
+import { readFileText } from "../file-text.ts";
 import { chunkedText, isJsonLines, type TextSource } from "../text-source.ts";
-import { unitIn, wordsOf } from "./column-names.ts";
+import { tidy, unitIn, wordsOf } from "./column-names.ts";
 import { type JsonRecord, jsonRecords, parseJson } from "./json-records.ts";
 import { type Sheet, type SheetRow, sheetOf } from "./sheet.ts";
 

@@ -2,8 +2,8 @@
 import { DataError } from "../../core/errors.ts";
 import { LIMITS } from "../../core/limits.ts";
 import { openText, rejectLongFile, type TextSource, tooManyRows } from "../text-source.ts";
-import { wordsOf } from "./column-names.ts";
-import { cellsText, type Sheet, type SheetRow, tooWide } from "./sheet.ts";
+import { cellsText, wordsOf } from "./column-names.ts";
+import { type Sheet, type SheetRow, tooWide } from "./sheet.ts";
 
 /** Opens a table whose rows will all be held in memory. Throws a `DataError` if it is too long for that. */
 export function openTable(path: string): TextSource {

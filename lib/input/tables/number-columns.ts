@@ -1,9 +1,9 @@
 /** Locates the header and the numeric columns of a table, and reads their values. */
 import { DataError, show, unknownName } from "../../core/errors.ts";
 import { statisticOf } from "../latency/statistics-by-name.ts";
-import { bareName, timeColumns, unitIn, wordsOf } from "./column-names.ts";
+import { bareName, cellsText, timeColumns, unitIn, wordsOf } from "./column-names.ts";
 import { isGap, Numerals, numberAndUnit } from "./numerals.ts";
-import { cellsText, type Sheet, type SheetRow, tooWide } from "./sheet.ts";
+import { type Sheet, type SheetRow, tooWide } from "./sheet.ts";
 import { type TimeKind, unitStated } from "./stated-units.ts";
 
 /** A table of numbers, with an optional header. */

@@ -1,9 +1,8 @@
 /** Selects one group of rows from a table that mixes several hosts, metrics, or operations. */
 import { DataError } from "../../core/errors.ts";
 import { requestMetric } from "../benchmarks/tool-texts.ts";
-import { wordsOf } from "./column-names.ts";
+import { cellsText, wordsOf } from "./column-names.ts";
 import { columnsOf, type NumberTable, nameOf } from "./number-columns.ts";
-import { cellsText } from "./sheet.ts";
 
 /** Names of columns whose values identify separate series, which must not be pooled. */
 const SERIES_COLUMNS =

@@ -1,9 +1,8 @@
 /** Parses delimited text into rows. Detects the separator and drops empty rows. */
 import { type Options, parse } from "csv-parse/sync";
-import { DataError, show } from "../../core/errors.ts";
-import { tidy } from "../file-text.ts";
+import { DataError } from "../../core/errors.ts";
 import { startOfText, type TextSource, wholeLines } from "../text-source.ts";
-import { unitIn, wordsOf } from "./column-names.ts";
+import { tidy, unitIn, wordsOf } from "./column-names.ts";
 import { tabsForSpaces } from "./space-columns.ts";
 
 /** A row and the number of the line on which it starts. */
@@ -289,15 +288,6 @@ export function quoteError(path: string, error: unknown, skipped: number): strin
         ? "an opening quote must be at the start of its field"
         : `row cannot be read (${message})`;
   return `${path}:${(lines ?? 1) + skipped}: ${reason}`;
-}
-
-/** Maximum number of cells listed in a message. */
-const MAX_CELLS_LISTED = 8;
-
-/** Formats cells for an error message. */
-export function cellsText(cells: readonly string[]): string {
-  const more = cells.length > MAX_CELLS_LISTED ? `, and ${cells.length - MAX_CELLS_LISTED} more` : "";
-  return `${cells.slice(0, MAX_CELLS_LISTED).map(show).join(", ")}${more}`;
 }
 
 /** Returns the error for a row that has more cells than the header. */

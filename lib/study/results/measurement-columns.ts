@@ -1,7 +1,7 @@
 /** Matches the columns of a table of measurements to a study's parameters and metrics, by name. */
 import { DataError, nearest, show, UsageError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
-import { cellsText } from "../../input/tables/sheet.ts";
+import { cellsText } from "../../input/tables/column-names.ts";
 import { roleLatencies } from "../../simulation/role-names.ts";
 import {
   COSTS,

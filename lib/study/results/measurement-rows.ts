@@ -1,6 +1,6 @@
 /** Selects rows of measurements, and checks that unlike rows are never averaged. */
 import { DataError, show } from "../../core/errors.ts";
-import { cellsText } from "../../input/tables/sheet.ts";
+import { cellsText } from "../../input/tables/column-names.ts";
 import type { PointValue } from "../planning/points.ts";
 import type { Source } from "./measurement-columns.ts";
 import { words } from "./measurement-names.ts";
