@@ -41,5 +41,8 @@ test("an explicit node count is kept, and settings that fit no count report thei
     /nodes must be 13 \(dispatchers 1 \+ servers 12\), got 3/,
   );
   assert.throws(() => nodesOf("balancer", "servers=4", "fanOut=5"), /fanOut must be <= servers 4, got 5/);
-  assert.throws(() => nodesOf("sharded-store", "servers=10"), /keySpace must be >= servers 10, got 8/);
+  assert.throws(
+    () => nodesOf("sharded-store", "servers=10", "keySpace=8"),
+    /keySpace must be >= servers 10, got 8/,
+  );
 });

@@ -32,6 +32,7 @@ const EVERYTHING: SystemSpec = {
     framing: "ethernet",
     linkSharing: "fair",
     pacing: "bbr",
+    jitterPeriod: 1,
     jitter: 0.1,
   }),
   cpu: cpu({
@@ -149,6 +150,7 @@ test("unrepresented reports ignored and never-represented features, and rejects 
   assert.deepEqual(unrepresented(model, EVERYTHING, workload.poisson(1)), [
     "disk",
     "batching",
+    "slowly varying delays",
     "stalls",
     "unequal machines",
   ]);

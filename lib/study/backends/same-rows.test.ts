@@ -27,7 +27,7 @@ const ROWS: Readonly<Record<string, readonly [string, string]>> = {
   "fast-paxos": ["1cccfc2063b880a4", "0928b2f8b9104133"],
   epaxos: ["924dbd3e282a94bc", "da0b9dc628a9cb0c"],
   zab: ["fc4ae7882910dc60", "e05eebaedd094bcc"],
-  mencius: ["4da40a99ffca37b1", "147b586c3abbbdab"],
+  mencius: ["ee4737d6f09075b0", "6d9ac5f5a1e59e22"],
   "pig-paxos": ["e3bbe784caed7c80", "bed06398bdfbb3d5"],
   station: ["187994225f5b55d4", "bf50b1cef5f14308"],
   balancer: ["8a63d72fb7f75e73", "3ca268354136e1ad"],

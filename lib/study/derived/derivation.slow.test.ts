@@ -92,8 +92,12 @@ test("a tree has logarithmic depth, and the table compares it with the ring", as
   assert.match(table.latex(), /Tree & \\raggedright \$2 \\lfloor \\log_\{2\}\(n\) \\rfloor\$/);
   // Waiting for the slowest of several jittery links takes much longer than the mean delay suggests.
   assert.deepEqual(
-    down.warnings.map(({ message }) => message.replace(/[\d.]+ ms/g, "T")),
-    ["the formula ignores jitter", "at your settings, the formula gives T, but the simulation gives T"],
+    down.warnings.map(({ message }) => message.replace(/[\d.]+ ms/g, "T").replace(/ \d+%.*/, "")),
+    [
+      "the formula ignores jitter",
+      "at your settings, the formula gives T, but the simulation gives T",
+      "round trips take",
+    ],
   );
 });
 

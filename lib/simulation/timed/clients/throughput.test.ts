@@ -23,7 +23,10 @@ const of = (arrivals: ArrivalSpec, changes: Partial<MeasuredWindow> = {}): numbe
 test("an open system serves at most the offered rate, less its failures", () => {
   assert.equal(of(poisson), 1000);
   assert.equal(of(poisson, { succeeded: 4350, lost: 1450 }), 750);
-  assert.equal(of(workload.deterministic(1000).arrivals, { succeeded: 5001 }), 1000);
+  assert.deepEqual(
+    [5001, 4999, 4995].map((succeeded) => of(workload.deterministic(1000).arrivals, { succeeded })),
+    [1000, 1000, 999],
+  );
   assert.equal(of(poisson, { succeeded: 0, lost: 5000 }), 0);
 });
 

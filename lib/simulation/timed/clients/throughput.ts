@@ -40,9 +40,11 @@ export function throughputOf(arrivals: ArrivalSpec, window: MeasuredWindow): num
   const { succeeded, lost, sent, sendingSeconds, backlog } = window;
   if (!(sendingSeconds > 0)) return counted;
   const admitted = ((sent - 1) / sendingSeconds) * (succeeded / (succeeded + lost));
-  // With random arrivals, the backlog at the window's edges differs by chance, like two Poisson counts.
-  const noise = arrivals.process === "deterministic" ? 0 : Math.max(MIN_NOISE, Math.sqrt(backlog));
-  return (counted - admitted) * window.seconds > noise ? admitted : counted;
+  const excess = (counted - admitted) * window.seconds;
+  // With evenly spaced arrivals, each edge of the window can miss one request.
+  if (arrivals.process === "deterministic") return excess > -2 ? admitted : counted;
+  // With random arrivals, the backlog at the two edges differs by chance, like two Poisson counts.
+  return excess > Math.max(MIN_NOISE, Math.sqrt(backlog)) ? admitted : counted;
 }
 
 /** Applies Little's law, if the clients can move in lockstep and the law's steady state holds. */
