@@ -88,7 +88,7 @@ test("options draw whenever the default chart does, and keep its layout", async 
   assert.match(staticSvg(single.plot({ y: "throughput" })), />throughput \[/);
   assert.equal(single.plot({ xScale: "log" }).layout.xaxis?.type, "log");
   for (const options of [{ y: "commitLatency.p50" }, { quantiles: ["p50"] }])
-    assert.match(staticSvg(single.plot(options)), />median response time</);
+    assert.match(staticSvg(single.plot(options)), />median of response time</);
   assert.match(staticSvg(single.plot({ y: ["commitLatency", "clientLatency"] })), /client latency</);
   assert.throws(() => single.plot({ y: "comitLatency" }), /did you mean "?commitLatency/);
   assert.equal(countPoints(crowded.plot({ x: "rate" })), countPoints(crowded.plot()));
