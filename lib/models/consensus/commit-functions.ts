@@ -83,7 +83,7 @@ export const COMMIT_FUNCTIONS = {
         arrivalPeak,
         slotWaits,
         quorum,
-        inOrderAnswers: answers === "applied",
+        inOrderAnswers: answers === "applied" && order !== "steady",
         recordBytes,
         send,
         transmission,

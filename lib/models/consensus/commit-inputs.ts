@@ -159,7 +159,11 @@ export function readMachines(system: SystemSpec, workload: WorkloadSpec) {
   const carried = carriedBytes(workload);
   const receive = distributionFrom(system.cpu.receive);
   const send = distributionFrom(system.cpu.send);
-  const { egress, ingress, order } = system.network;
+  const { egress, ingress, jitterPeriod = 0, oneWay } = system.network;
+  // If a delay with variance σ² lasts for a period P, messages wait only about σ²/(2P) for earlier ones.
+  const isSteady =
+    jitterPeriod > 0 && oneWay.flat().every((link) => distributionFrom(link).variance <= jitterPeriod ** 2);
+  const order = isSteady ? ("steady" as const) : system.network.order;
   const headerBytes = Number(system.settings.headerBytes ?? 0);
   const replyPayload = workload.reads * distributionFrom(workload.payload).mean;
   // Packet headers cost time only on the network, so scale the CPU and disk costs per byte to exclude the

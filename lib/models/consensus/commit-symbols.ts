@@ -188,10 +188,11 @@ export const COMMIT_INPUTS = {
   storage: diskInput,
   order: {
     kind: "choice",
-    choices: ["stream", "datagram"],
+    choices: ["stream", "datagram", "steady"],
     default: "stream",
     tex: "\\mathit{order}",
-    meaning: "whether links deliver messages in order (stream) or may reorder them (datagram)",
+    meaning:
+      "whether links deliver messages in order (stream), may reorder them (datagram), or keep each delay so long that no message waits for another (steady)",
   },
   batch: {
     tex: "m",

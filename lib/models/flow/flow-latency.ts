@@ -54,13 +54,13 @@ export function flowLatency(
   flows: readonly Flow[],
   places: readonly ClientPlace[],
   disk: DiskLaw | null,
-  ordered: boolean,
+  order: string,
   rate: number,
   costs: FlowCosts,
   view: number,
 ): FlowLatency {
   const classes = classesOf(flows, places, rate);
-  const waits = new FlowWaits(delays, classes, disk, ordered, costs);
+  const waits = new FlowWaits(delays, classes, disk, order, costs);
   const total = {
     clientPropagation: 0,
     replyEgress: 0,

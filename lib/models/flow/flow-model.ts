@@ -193,7 +193,7 @@ const FUNCTIONS = {
       costs: FlowCosts,
       rate: number,
       view: number,
-    ) => flowLatency(delays, flows, places, disk, order === "stream", rate, costs, view),
+    ) => flowLatency(delays, flows, places, disk, order, rate, costs, view),
   },
   cpuTime: ofLoad("c", "CPU time", ({ cpu }) => cpu),
   egressTime: ofLoad("x", "egress link time", ({ egress }) => egress),

@@ -79,14 +79,14 @@ export class FlowWaits {
     delays: Delays,
     classes: readonly FlowClass[],
     disk: DiskLaw | null,
-    ordered: boolean,
+    order: string,
     costs: FlowCosts,
   ) {
     const nodes = delays.length;
     this.delays = delays;
     this.classes = classes;
     this.costs = costs;
-    this.ordered = ordered;
+    this.ordered = order !== "datagram";
     this.load = flowLoad(nodes, classes, costs);
     this.storages = this.load.nodes.map(({ records, recordBytes, releasedCpu }) => {
       if (disk === null || records === 0) return null;
@@ -99,7 +99,7 @@ export class FlowWaits {
         releasedCpu: releasedCpu / records,
       };
     });
-    this.links = delays.map((row) => row.map((delay) => new LinkLaw(delay, ordered)));
+    this.links = delays.map((row) => row.map((delay) => new LinkLaw(delay, order === "stream")));
     const none = new Array<number>(nodes).fill(0);
     this.waits = {
       cpu: none,
