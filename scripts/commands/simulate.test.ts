@@ -147,3 +147,10 @@ test("a bandwidth that limits only the messages of the warm-up has an effect", a
   const settings = ["bandwidth=1Mbit/s", "runs=5", "operations=100", "warmUp=20", "seed=1"];
   assert.equal(await runCli(["simulate", "clock-sync", ...settings, "--quiet"], said), 0, said.written.err);
 });
+
+test("the busiest resource says why a disk that is mostly syncing does not count", async () => {
+  const said = recordingTerminal();
+  const settings = ["fsync=10ms", "arrivals=closed:1", "runs=5", "operations=50", "warmUp=5", "seed=1"];
+  await runCli(["simulate", "raft", ...settings], said);
+  assert.match(said.written.out, /^busiest resource: CPU .* \(fsyncs do not count, /m);
+});

@@ -253,14 +253,16 @@ function saturationLines(outcome: SimulateOutcome): string[] {
   ];
 }
 
-function bottleneckLines({ bottleneck }: SimulateOutcome): string[] {
+function bottleneckLines({ bottleneck, first }: SimulateOutcome): string[] {
   if (!bottleneck?.utilization) return [];
   const { utilization } = bottleneck;
   const { low, high } = utilization;
   // A mostly idle resource is not called the bottleneck, even if it is the busiest. The real limit may be
-  // lock contention, which is not measured.
+  // a window or a transaction's locks, which are not measured.
+  const isSyncing = first.utilisation.disk.some((busy) => busy > high);
+  const aside = isSyncing ? " (fsyncs do not count, because more writes can share each one)" : "";
   return [
-    `${mayLimit({ utilization }) ? "bottleneck" : "busiest resource"}: ${bottleneck.resource}, ${percentSpan(low, high)} busy`,
+    `${mayLimit({ utilization }) ? "bottleneck" : "busiest resource"}: ${bottleneck.resource}, ${percentSpan(low, high)} busy${aside}`,
   ];
 }
 
