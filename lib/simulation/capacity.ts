@@ -35,9 +35,14 @@ export interface Demand {
    * follows from the demand and the measured throughput.
    */
   readonly isUnsampled?: boolean;
+  /** The requests that use the resource one at a time. With `Capacity.isSerial`, runs measure its utilization. */
+  readonly scope?: SerialScope;
   /** True if the utilization may be too high, so that it proves no overload. */
   readonly isEstimate?: boolean;
 }
+
+/** The requests that share a serial resource: all of them, those on one key, or those at one node. */
+export type SerialScope = "system" | "key" | "node";
 
 /** The current state of a resource that a protocol manages itself, such as a worker pool. */
 export interface ResourceState {
@@ -86,6 +91,8 @@ export interface Capacity<Settings, Node> {
    * type chosen for pricing does not change these timings.
    */
   readonly hardware?: (settings: Settings) => string | null;
+  /** Set this if one of the `demands` has a `scope`. */
+  readonly isSerial?: true;
   /** Describes a system that consists of named services. */
   readonly deployment?: Deployment<Settings>;
   /** Lists the resources of a node other than its CPU, links, and disk. `now` is in seconds. */

@@ -11,7 +11,12 @@ export function lockDemand(
 ): Demand[] {
   const kind = { isConstant: true, isUnsampled: true };
   return [
-    { resource: keys === 1 ? "lock" : "busiest lock", utilization: (hold * rate) / keys, ...kind },
-    { resource: "busiest lock holder", utilization: hold * Math.max(...rates), ...kind },
+    {
+      resource: keys === 1 ? "lock" : "busiest lock",
+      utilization: (hold * rate) / keys,
+      scope: keys === 1 ? "system" : "key",
+      ...kind,
+    },
+    { resource: "busiest lock holder", utilization: hold * Math.max(...rates), scope: "node", ...kind },
   ];
 }

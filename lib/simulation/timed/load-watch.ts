@@ -4,8 +4,9 @@
  * Samples are taken only four times per run: when the first, the middle, the three-quarter, and the last measured
  * request are sent.
  */
+
 import type { NodeId } from "../../core/spec/system.ts";
-import type { ResourceState } from "../capacity.ts";
+import type { ResourceState, SerialScope } from "../capacity.ts";
 
 /** A resource of one node at one instant. `waiting` is in jobs, or in seconds of work for a CPU core or a link. */
 export interface Reading extends ResourceState {
@@ -59,6 +60,8 @@ export interface LoadProfile {
   readonly resources: readonly ResourceUse[];
   /** For each `observed` metric, the backlog of time measurements that have started but not finished. */
   readonly open: Readonly<Record<string, Backlog>>;
+  /** The utilization of the busiest serial resource of each scope. Absent if the protocol has none. */
+  readonly serial?: Readonly<Record<SerialScope, number>>;
 }
 
 /** Fractions of the measured requests after which a sample is taken. */

@@ -2,6 +2,7 @@
 import type { NodeId } from "../../core/spec/system.ts";
 import type { AnyProtocol } from "../protocol.ts";
 import type { Clients } from "./clients/clients.ts";
+import { SerialUse } from "./clients/serial-use.ts";
 import type { TimedEngine } from "./engine.ts";
 import {
   type LoadProfile,
@@ -29,7 +30,12 @@ export function watchLoad(
       open: engine.observations?.unfinished ?? {},
     });
   const roleOf = (node: NodeId): string | null => protocol.role?.(node, engine.settings) ?? null;
-  return () => (samples.length < SAMPLED_AT.length ? null : profileOf(samples, clients.byArrival, roleOf));
+  if (protocol.isSerial) clients.serial = new SerialUse();
+  return () => {
+    if (samples.length < SAMPLED_AT.length) return null;
+    const serial = clients.serial?.utilization(clients.lastEnd - clients.measuredFrom);
+    return { ...profileOf(samples, clients.byArrival, roleOf), ...(serial && { serial }) };
+  };
 }
 
 /** Reads the resources of all live nodes as of `time`. Work reserved beyond that time counts as backlog. */

@@ -22,6 +22,7 @@ import * as metrics from "./metrics.ts";
 import { productCostWarnings } from "./product-costs.ts";
 import {
   backlogText,
+  busiestOf,
   causeText,
   grows,
   isOverloaded,
@@ -129,7 +130,6 @@ function bottleneckOf(
   proven: Demand | null,
   { state }: Steadiness,
 ): Bottleneck | null {
-  const unsampled = unsampledResources(runs);
   if (proven !== null) {
     // The overloaded service need not be the busiest one, because its callers can saturate first.
     const isElsewhere = proven.role !== undefined && proven.role !== cause?.role;
@@ -137,13 +137,11 @@ function bottleneckOf(
       ? resources.find(({ role, utilization }) => role === proven.role && utilization.mean > 0)
       : cause;
     const found = proven.isUnsampled
-      ? unsampled.find(({ resource }) => resource === proven.resource)
+      ? unsampledResources(runs).find(({ resource }) => resource === proven.resource)
       : sampled;
     return { resource: proven.resource, utilization: found?.utilization ?? null, demand: proven.utilization };
   }
-  const [other] = unsampled;
-  const busiest =
-    other !== undefined && other.utilization.mean > (cause?.utilization.mean ?? 0) ? other : cause;
+  const busiest = busiestOf(runs, cause);
   // If the system is overloaded while all known resources are mostly idle, the bottleneck is none of them.
   if (busiest === undefined || (state === "unstable" && !mayLimit(busiest))) return null;
   return { resource: busiest.resource, utilization: busiest.utilization, demand: null };
@@ -182,7 +180,7 @@ function loadState(
 ): Steadiness | null {
   const cause = busiest && rootCause(busiest, resources);
   const overload = (symptom: string | null): Steadiness | null =>
-    symptom === null ? null : unstable(`${symptom}${causeText(cause)}`);
+    symptom === null ? null : unstable(`${symptom}${causeText(busiestOf(runs, cause))}`);
   const silent = runs.replications.findIndex(({ halves }) => halves === null);
   if (silent >= 0)
     return overload(latency.starvation(runs)) ?? collapse(runs) ?? noAnswers(runs, silent, cause);

@@ -22,6 +22,8 @@ export interface MeasuredResource {
   readonly backlogs: readonly Backlog[];
 }
 
+type BusyResource = Pick<MeasuredResource, "resource" | "utilization">;
+
 /**
  * Utilization at which a resource counts as saturated. The remaining 2% of spare capacity is too little for a
  * run to detect.
@@ -86,19 +88,29 @@ export function measuredResources({ replications, level }: Runs): MeasuredResour
 }
 
 /**
- * Returns the resources that runs do not sample, busiest first. By the utilization law, each is busy for its
- * demand per request times the throughput.
+ * Returns the resources that runs do not sample, busiest first. Runs measure the serial ones. By the
+ * utilization law, each of the others is busy for its demand per request times the throughput.
  */
-export function unsampledResources(runs: Runs): Pick<MeasuredResource, "resource" | "utilization">[] {
+export function unsampledResources(runs: Runs): BusyResource[] {
   const { system, workload, replications, level } = runs;
   if (replications.length < 2) return [];
   const onePerSecond = { ...workload, arrivals: { process: "poisson", rate: 1 } } as const;
   return (hasClients(workload) ? demandsOf(system, onePerSecond) : [])
     .filter(({ isUnsampled }) => isUnsampled)
-    .map(({ resource, utilization }) => {
-      const fractions = replications.map(({ scalars }) => Math.min(1, utilization * scalars.throughput));
+    .map(({ resource, utilization, scope }) => {
+      const fractions = replications.map(
+        ({ scalars, load }) =>
+          (scope && load?.serial?.[scope]) ?? Math.min(1, utilization * scalars.throughput),
+      );
       return { resource, utilization: meanInterval(fractions, level, 1) };
-    });
+    })
+    .sort((a, b) => b.utilization.mean - a.utilization.mean);
+}
+
+/** Returns a sampled resource, or the busiest unsampled one if that is busier. */
+export function busiestOf(runs: Runs, sampled: BusyResource | undefined): BusyResource | undefined {
+  const [other] = unsampledResources(runs);
+  return other !== undefined && other.utilization.mean > (sampled?.utilization.mean ?? 0) ? other : sampled;
 }
 
 const busiestText = (role: string | null): string => `the busiest ${role === null ? "" : `${role} `}node`;
@@ -172,7 +184,7 @@ export const backlogText = (queue: MeasuredResource, cause = queue): string =>
   `the ${queue.resource} is saturated, and its backlog keeps growing${cause === queue ? "" : causeText(cause)}`;
 
 /** Names the cause of an overload, as a clause to append to the symptom. */
-export function causeText(busiest: MeasuredResource | undefined): string {
+export function causeText(busiest: BusyResource | undefined): string {
   if (busiest === undefined) return "";
   const { resource, utilization } = busiest;
   const busy = `the ${resource}, ${percent(utilization.mean)} busy`;

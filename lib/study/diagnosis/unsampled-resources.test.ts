@@ -16,7 +16,7 @@ async function assertBottleneck(
   load: WorkloadSpec,
   resource: string,
   busy: number,
-): Promise<void> {
+): Promise<string | null> {
   const options = { seed: 1, workers: 1, progress: false, maxReplications: 5, operations: 200 } as const;
   const { rows } = await study({ system, workload: load }).run({
     ...options,
@@ -25,6 +25,7 @@ async function assertBottleneck(
   const { bottleneck } = rows[0];
   assert.equal(bottleneck?.resource, resource);
   assert.ok(Math.abs(Number(bottleneck?.utilization?.mean) - busy) < 0.02, JSON.stringify(bottleneck));
+  return rows[0].reason;
 }
 
 test("a pipeline is busy for one round trip per batch, in open and closed loops", async () => {
@@ -37,13 +38,25 @@ test("a pipeline is busy for one round trip per batch, in open and closed loops"
   await assertBottleneck(multiPaxos({ network, pipeline: 2 }), workload.closed(10), "leader's pipeline", 1);
 });
 
-test("a lock is busy for its hold time, also when it is overloaded", async () => {
+test("a lock is busy while it is acquired and held, also when it is overloaded", async () => {
   const load = (rate: number): WorkloadSpec =>
     workload.deterministic(rate, { clients: ["node 3", "node 2"] });
-  await assertBottleneck(mutex({ network, hold: 0.01 }), load(20), "lock", 0.2);
+  // Each entry takes a round trip and the hold time.
+  await assertBottleneck(mutex({ network, hold: 0.01 }), load(20), "lock", 0.4);
   const instant = networks.lan({ nodes: 6, rtt: 1e-5 });
-  await assertBottleneck(lockService({ network: instant, hold: 0.02 }), load(20), "lock", 0.4);
+  // A holder writes 1 ms after it has checked its lease.
+  await assertBottleneck(lockService({ network: instant, hold: 0.02 }), load(20), "lock", 0.42);
   await assertBottleneck(mutex({ network: instant, hold: 0.02 }), load(60), "lock", 1);
+});
+
+test("a lock that is held briefly is saturated by its handovers", async () => {
+  // With one server on the client's node, a visit takes 2 + 1 ms and one round trip to the resource.
+  const system = lockService({ network, replicas: 1, hold: 0.002 });
+  await assertBottleneck(system, workload.deterministic(40), "lock", 0.52);
+  await assertBottleneck(system, workload.closed(20), "lock", 1);
+  await assertBottleneck(system, workload.closed(2, { keys: 1000 }), "busiest lock holder", 1);
+  const reason = await assertBottleneck(system, workload.poisson(200), "lock", 1);
+  assert.match(String(reason), /the bottleneck is the lock/);
 });
 
 test("a pipeline's capacity follows from the nearest quorum, the disk, the slots, and the batches", () => {

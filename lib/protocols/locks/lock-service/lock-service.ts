@@ -111,6 +111,7 @@ const own: Own<typeof parameters, LockNode, LockMessage, Fences, LockRules> = {
   answers: "none",
   asksOnce: true,
   commits: false,
+  isSerial: true,
   demands: lockDemand,
   derive,
   check,

@@ -128,6 +128,7 @@ export const redlock: Protocol<typeof parameters, RedlockNode, RedlockMessage, W
   answers: "none",
   asksOnce: true,
   commits: false,
+  isSerial: true,
   demands: lockDemand,
   derive,
   check,

@@ -20,6 +20,7 @@ import type { Attribution } from "../tracer.ts";
 import { CallReplies } from "./call-replies.ts";
 import { type OperationSource, PlainSource } from "./operation-source.ts";
 import { RoleSource } from "./role-source.ts";
+import type { SerialUse } from "./serial-use.ts";
 import { SessionVersions } from "./session-versions.ts";
 import { throughputOf } from "./throughput.ts";
 
@@ -119,6 +120,8 @@ export class Clients {
   readonly roles: readonly RoleSpec[];
   /** Receives per-role latencies. Null if the workload has no roles. */
   ofRole: RoleObserver | null = null;
+  /** Receives the requests that succeed after the warm-up. Null unless the protocol has serial resources. */
+  serial: SerialUse | null = null;
 
   constructor(
     system: SystemSpec,
@@ -252,6 +255,11 @@ export class Clients {
       this.marks.take(operation);
       if (time >= this.measuredFrom) this.endedInWindow++;
       else if (Number.isNaN(this.measuredFrom)) this.earlyEnds.push(time);
+      if (this.serial !== null && time >= this.measuredFrom) {
+        const reached = this.reachedBy(operation, time);
+        const { target } = this.places[this.placeOf(operation)];
+        this.serial.add(operation.key, target, Math.max(reached, this.measuredFrom), reached + commitLatency);
+      }
     }
     const answer = operation.call === undefined ? undefined : this.answers.take(operation, value);
     if (this.history !== null) {
