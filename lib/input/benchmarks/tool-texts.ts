@@ -189,18 +189,27 @@ const memtier: Format = (_path, text) => {
   return outputOf("memtier", "command", found, "Totals");
 };
 
-/** Parses redis-benchmark's summary: a line of names, then a line of times in milliseconds. */
-const redisBenchmark: Format = (_path, text) => {
-  const sections = text.split(/^\W*====== (?=.* ======)/m).slice(1);
-  const found = sections.flatMap((section): Found[] => {
-    const table = /latency summary \(msec\):\s*\n(.*)\n(.*)/.exec(section.replaceAll("\r", ""));
-    if (table === null) return [];
+/** Parses one command's summary table or, if there is none, its lines such as `50.00% <= 2 milliseconds`. */
+function redisEntries(section: string): Entry[] {
+  const table = /latency summary \(msec\):\s*\n(.*)\n(.*)/.exec(section.replaceAll("\r", ""));
+  if (table !== null) {
     const [names, times] = table.slice(1).map((line) => line.trim().split(/\s+/));
-    const count = Number(/(\d+) requests completed/.exec(section)?.[1] ?? Number.NaN);
-    const entries = names.map((name, i): Entry => [name, Number(times[i]) / 1000]);
-    return [
-      { name: [section.slice(0, section.indexOf(" ======"))], entries: [...entries, ["count", count]] },
-    ];
+    return names.map((name, i) => [name, Number(times[i]) / 1000]);
+  }
+  // Rounded percentages repeat. The last line with 100% has the maximum, so it must come first.
+  return [...section.matchAll(/^[ \t]*([\d.]+%) <= ([\d.]+) milliseconds/gm)]
+    .map(([, percent, time]): Entry => [percent, Number(time) / 1000])
+    .reverse();
+}
+
+/** Parses redis-benchmark's report, or an excerpt without the command's title. */
+const redisBenchmark: Format = (_path, text) => {
+  const found = text.split(/^\W*====== (?=.* ======)/m).map((section): Found => {
+    const count = Number(/(?<!\d)(\d+) requests completed/.exec(section)?.[1] ?? Number.NaN);
+    return {
+      name: [/^(.*?) ======/.exec(section)?.[1] ?? ""],
+      entries: [...redisEntries(section), ["count", count]],
+    };
   });
   return outputOf("redis-benchmark", "command", found);
 };

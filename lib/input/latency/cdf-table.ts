@@ -4,6 +4,7 @@ import { timeColumns, wordsOf } from "../tables/column-names.ts";
 import {
   chooseColumn,
   columnsOf,
+  leftOut,
   type NumberColumn,
   type NumberTable,
   nameOf,
@@ -11,6 +12,7 @@ import {
 import { isGap, numberIn } from "../tables/numerals.ts";
 import { namesOfRows } from "../tables/row-groups.ts";
 import type { SheetRow } from "../tables/sheet.ts";
+import { areUsualPercentiles } from "./statistics-by-name.ts";
 import type { LatencySummary } from "./summary.ts";
 
 /** Names that always mean a distribution function. */
@@ -56,6 +58,14 @@ function trendOf(table: NumberTable, column: number): Trend {
 
 const isNear = (value: number, target: number): boolean => Math.abs(value / target - 1) < 0.02;
 
+/** Returns true if a column of a table without a header holds only values such as 50, 90, and 99. */
+const hasUsualPercentiles = (table: NumberTable, column: number): boolean =>
+  table.names.length === 0 &&
+  areUsualPercentiles(table.body.map((row) => numberAt(row, column)).filter(Number.isFinite));
+
+const hasCertainName = (table: NumberTable, column: number): boolean =>
+  [CUMULATIVE, DENSITY].some((one) => one.test(wordsAt(table, column)));
+
 /** Returns the kind of probabilities in a column, judged by its name and its values. */
 function kindOf(table: NumberTable, column: number): "cumulative" | "weights" | "unclear" | undefined {
   const name = wordsAt(table, column);
@@ -76,8 +86,30 @@ function kindOf(table: NumberTable, column: number): "cumulative" | "weights" | 
   if (isNamed && (isNear(sum, 1) || isNear(sum, 100)) && !isNear(last, sum)) return "weights";
   if (isNamed) return isCdf(0.1) || (isSorted && /\bcum/.test(name)) ? "cumulative" : undefined;
   // Without such a name, small counts must not pass for percentages.
-  if (!(whole === 1 ? isCdf(0.1) : first < last && isCdf(0.01))) return undefined;
+  if (!isCdf(0.1)) return undefined;
+  if (whole === 100 && !(first < last && isCdf(0.01)) && !hasUsualPercentiles(table, column))
+    return undefined;
   return PROBABILITY.test(name) ? "cumulative" : "unclear";
+}
+
+/**
+ * Picks the latencies if every column looks like probabilities, as latencies that end near 1 or 100 do.
+ *
+ * @throws DataError if a table has no header and nothing tells its two columns apart
+ */
+function latencyAmong(table: NumberTable, columns: readonly number[], wanted?: number): number | undefined {
+  const signs: readonly ((column: number) => boolean)[] = [
+    (column) => !hasCertainName(table, column),
+    (column) => kindOf(table, column) === "unclear",
+    (column) => column === wanted,
+    (column) => !hasUsualPercentiles(table, column),
+  ];
+  const found = signs.map((sign) => columns.filter(sign)).find(({ length }) => length === 1);
+  if (found !== undefined || table.names.length > 0 || columns.length > 2) return found?.[0];
+  const choices = columns.map((column) => `FILE#${nameOf(table, column)}`).join(" or ");
+  throw new DataError(
+    `${table.sheet.path}:${table.line}: table has no header, and either column may be a CDF; choose the latency with ${choices}`,
+  );
 }
 
 /** The columns of a table that describes a distribution. */
@@ -97,14 +129,14 @@ export function probabilityColumns(table: NumberTable, wanted?: number): Probabi
   const numbers = columnsOf(table, (text) => /^[<.]?\d/.test(text));
   if (numbers.length < 2) return undefined;
   const kinds = new Map(numbers.map((column) => [column, kindOf(table, column)]));
-  const found = numbers.filter((column) => kinds.get(column) !== undefined);
+  const fitting = numbers.filter((column) => kinds.get(column) !== undefined);
+  const lookalike = fitting.length === numbers.length ? latencyAmong(table, numbers, wanted) : undefined;
+  const found = fitting.filter((column) => column !== lookalike);
   const rest = numbers.filter((column) => !found.includes(column));
   const named = timeColumns(table.names.map((name, column) => (rest.includes(column) ? name : "")));
   const times = wanted !== undefined && rest.includes(wanted) ? [wanted] : named.length > 0 ? named : rest;
   // Unless its name leaves no doubt, a column counts only beside sorted latencies.
-  const certain = found.filter((column) =>
-    [CUMULATIVE, DENSITY].some((one) => one.test(wordsAt(table, column))),
-  );
+  const certain = found.filter((column) => hasCertainName(table, column));
   const isSorted = found.length > 0 && times.some((column) => trendOf(table, column).isSorted);
   const likely = isSorted
     ? found.filter((column) => kinds.get(column) !== "unclear" || column === wanted)
@@ -141,11 +173,17 @@ export interface Cdf {
  *
  * @throws DataError if the values are not those of one distribution
  */
-export function readCdf(table: NumberTable, columns: ProbabilityColumns, latencies: NumberColumn): Cdf {
+export function readCdf(
+  table: NumberTable,
+  columns: ProbabilityColumns,
+  latencies: NumberColumn,
+): Cdf & { readonly notes: readonly string[] } {
   const { probability, isCumulative } = columns;
   const where = `${table.sheet.path}: column ${show(nameOf(table, probability))}`;
   const [times, values]: [number[], number[]] = [[], []];
+  let rows = 0;
   latencies.forEach((time, row) => {
+    rows++;
     if (isGap(row.cells[probability] ?? "")) return;
     const value = numberAt(row, probability);
     if (!(value >= 0))
@@ -171,12 +209,15 @@ export function readCdf(table: NumberTable, columns: ProbabilityColumns, latenci
   return {
     times: Float64Array.from(order, (i) => times[i]),
     probabilities: sorted.map((value) => (direction > 0 ? value / whole : 1 - value / whole)),
+    notes: rows === times.length ? [] : [leftOut(rows - times.length)],
   };
 }
 
 /** Returns true if the probabilities rise in equal steps to 1, so that each row is one sample. */
 export function isRanked({ probabilities }: Cdf): boolean {
   const { length } = probabilities;
+  // The percentiles 1 to 99 also rise in equal steps, but they leave out both ends.
+  if (Math.min(probabilities[0], 1 - probabilities[length - 1]) > 0.75 / length) return false;
   // Rounding and counting from 0 shift the ranks slightly.
   const tolerance = length < 20 ? 0.005 : 1 / length + 1e-4;
   return probabilities.every((p, i) => Math.abs(p - (i + 1) / length) <= tolerance);

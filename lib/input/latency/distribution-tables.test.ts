@@ -99,3 +99,72 @@ test("a comment's unit applies only to what it describes", () => {
   assert.equal(read("# latency in us, time in s\ntime,latency\n1,2\n2,4").mean, 3e-6);
   assert.deepEqual(inUs("# p50 and p90 in us, p99 in ms\np50,p90,p99\n200,300,0.5"), [200, 300, 500]);
 });
+
+const STEPS = [
+  [1, 10],
+  [3, 50],
+  [6, 90],
+  [30, 99],
+  [100, 100],
+];
+const steps = (line: (ms: number, percent: number) => string): string =>
+  STEPS.map(([ms, percent]) => `${line(ms, percent)}\n`).join("");
+const STEPS_US = [3000, 6000, 30_000];
+const HUNDRED = Array.from({ length: 100 }, (_, i) => i + 1);
+
+test("lines with cumulative percentages are not a log of requests", () => {
+  const redis = steps((ms, p) => `${p}.00% <= ${ms} milliseconds`);
+  assert.deepEqual(inUs(redis), STEPS_US);
+  assert.equal(read(`${redis}100.00% <= 120 milliseconds`).maximum, 0.12);
+  const report = `====== SET ======\n${redis.replaceAll("<= ", "<= 1")}====== GET ======\n${redis}`;
+  assert.deepEqual(inUs(report, "#GET"), STEPS_US);
+  assert.deepEqual(inUs(steps((ms, p) => `${p}% of requests within ${ms} ms`)), STEPS_US);
+  assert.equal(read("10% done, took 5 ms\n50% done, took 1 ms\n100% done, took 6 ms").mean, 0.004);
+});
+
+test("latencies that end at 100 are told from their probabilities", () => {
+  for (const choice of ["", "#1"]) {
+    assert.deepEqual(
+      inUs(
+        steps((ms, p) => `${ms},${p / 100}`),
+        choice,
+      ),
+      STEPS_US,
+    );
+    assert.deepEqual(
+      inUs(
+        steps((ms, p) => `${ms} ${p}`),
+        choice,
+      ),
+      STEPS_US,
+    );
+    assert.equal(read("3 50\n6 90\n8 95", choice).quantile(0.5), 0.003);
+  }
+  assert.deepEqual(inUs(steps((ms, p) => `${p} ${ms}`)), STEPS_US);
+  assert.deepEqual(inUs(`x,cdf\n${steps((ms, p) => `${ms},${p}`)}`), STEPS_US);
+});
+
+test("if either column may be the CDF, the user chooses the latency", () => {
+  const content = table("", (ms) => [ms, Math.sqrt(ms / 100)], HUNDRED);
+  assert.throws(() => read(content), /either column may be a CDF; choose the latency with FILE#1 or FILE#2/);
+  assert.equal(read(content, "#1").quantile(0.5), 0.025);
+});
+
+test("the percentiles 1 to 99 are not 99 samples", () => {
+  const content = table("", (p) => [-2 * Math.log(1 - p / 100), p / 100], HUNDRED.slice(0, 99));
+  assert.equal(measuredLatency(write(content)).count, null);
+  assertExponential(content);
+});
+
+test("a trace without a header stays samples beside its index or time", () => {
+  for (const scale of [1, 100]) {
+    const content = table("", (i) => [i / scale, i % 2 === 0 ? 1.5 : 6.5], HUNDRED);
+    const { count, distribution } = measuredLatency(`${write(content)}#2`);
+    assert.deepEqual([count, distribution.mean.toFixed(6)], [100, "0.004000"]);
+  }
+});
+
+test("a row without a probability is reported", () => {
+  const { notes } = measuredLatency(write("ms,cdf\n1,n/a\n3,0.5\n6,0.9\n9,1"));
+  assert.match(notes.join(), /1 row without a number left out/);
+});

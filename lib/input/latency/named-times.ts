@@ -119,7 +119,17 @@ export const namedTimes: Format = (_path, whole, given) => {
 /** Matches a duration within a line, as in `GET /a took 12 ms` or `duration=12ms`. */
 const IN_LINE = new RegExp(`(?<=[ =(:])(${NUMBER}) ?(${UNIT})(?![\\w/])`, "g");
 
-/** Parses a log that has one duration per line. */
+/** Pairs each time with the percentage on its line, if both rise as in a CDF. Otherwise, returns no entries. */
+function cumulativeEntries(lines: readonly string[], times: readonly number[]): Entry[] {
+  if (times.some((time, i) => time < times[i - 1]) || times[0] === times.at(-1)) return [];
+  const percents = lines.map((line) => Number(/([\d.]+) ?%/.exec(line)?.[1]));
+  const last = percents[percents.length - 1];
+  const isCdf =
+    last >= 90 && last > percents[0] && percents.every((p, i) => p >= (percents[i - 1] ?? 0) && p <= 100);
+  return isCdf ? percents.map((p, i) => [`${p}%`, times[i]]) : [];
+}
+
+/** Parses text that has one duration per line: a log, or a list such as `90% of requests within 5 ms`. */
 export const timesInLines: Format = (_path, text) => {
   const lines = text.split(/\r\n|\r|\n/).filter((line) => line.trim() !== "");
   const timesOf = (line: string): RegExpMatchArray[] =>
@@ -133,5 +143,17 @@ export const timesInLines: Format = (_path, text) => {
   const left = lines.length - times.length;
   const values = times.map(([[, number, unit]]) => Number(number) / (unitOf(unit) ?? Number.NaN));
   const notes = left === 0 ? [] : [`${left} lines without a time left out`];
+  const summary = summaryOf(
+    cumulativeEntries(
+      times.map(([{ input = "" }]) => input),
+      values,
+    ),
+  );
+  if (summary !== undefined)
+    return {
+      tool: "a list of percentiles",
+      kind: "list",
+      measurements: [{ name: "list", read: () => ({ summary, notes }) }],
+    };
   return { tool: "log", kind: "log", measurements: [{ name: "log", read: () => ({ values, notes }) }] };
 };

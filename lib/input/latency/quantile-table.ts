@@ -5,7 +5,13 @@ import { isGap, Numerals, numberAndUnit } from "../tables/numerals.ts";
 import type { Sheet, SheetRow } from "../tables/sheet.ts";
 import { unitStated } from "../tables/stated-units.ts";
 import { type Measurement, numbered, type Recorded, type ToolOutput } from "./output.ts";
-import { type Entry, nameOfStatistic, statisticsOf, summaryOf } from "./statistics-by-name.ts";
+import {
+  areUsualPercentiles,
+  type Entry,
+  nameOfStatistic,
+  statisticsOf,
+  summaryOf,
+} from "./statistics-by-name.ts";
 
 /** Number of rows searched for a header. */
 const SAMPLE = 20;
@@ -116,6 +122,24 @@ function hasQuantiles(labeled: Labeled): boolean {
   return known.length > labeled.rows.length / 2 && known.filter((one) => typeof one === "number").length > 1;
 }
 
+/**
+ * Returns true if a first column of plain numbers may be something other than percentiles. It may be the index of
+ * a trace, whose latencies are unsorted, or the latencies of a CDF in the second column.
+ */
+function mayBeTraceOrCdf(rows: readonly SheetRow[]): boolean {
+  const pairs = rows.map(({ cells }) => cells.map((cell) => cell.replace(",", ".")));
+  const labels = pairs.map(([label]) => Number(label));
+  if (labels.some(Number.isNaN)) return false;
+  const values = pairs.sort((a, b) => Number(a[0]) - Number(b[0])).map(([, value]) => Number(value));
+  const last = values[values.length - 1];
+  const endsAsCdf = [1, 100].some((whole) => last >= 0.99 * whole && last <= whole);
+  // The comma of `1,200` may separate thousands, so such cells say nothing about the order.
+  const falls =
+    values.some((value, i) => value < values[i - 1]) &&
+    !rows.some(({ cells }) => /^[1-9]\d*,\d{3}\b/.test(cells[1]));
+  return falls || (endsAsCdf && !areUsualPercentiles(labels));
+}
+
 /** Finds the column of labels, such as `p99`, or `99` under a `percentile` header. */
 function labeledRows({ path, rows: all }: Sheet): Labeled | undefined {
   const rows = all.filter(({ cells }) => cells.length > 1);
@@ -145,7 +169,8 @@ function labeledRows({ path, rows: all }: Sheet): Labeled | undefined {
   // Without a `percentile` column, the first row may be either data or a header.
   const header = rows[0]?.cells ?? [];
   const bare = { header: [], rows, column: 0, isBare: undefined };
-  if (hasQuantiles(bare) && !statisticsIn(bare).includes(undefined)) return bare;
+  if (hasQuantiles(bare) && !statisticsIn(bare).includes(undefined))
+    return mayBeTraceOrCdf(rows) ? undefined : bare;
   // Beyond the first column, a percentage is more often a utilization than a label.
   const isLabel = (column: number): boolean => /\p{L}/u.test(rows[1]?.cells[column] ?? "");
   return header

@@ -94,6 +94,13 @@ function arePercentiles(numbers: readonly number[]): boolean {
   );
 }
 
+/** Returns true if the numbers are all percentiles that reports usually list, as percentages or as fractions. */
+export function areUsualPercentiles(numbers: readonly number[]): boolean {
+  const scale = numbers.every((number) => number <= 1) ? 100 : 1;
+  const percents = numbers.map((number) => Number((scale * number).toPrecision(12)));
+  return arePercentiles(numbers) && percents.every((p) => p % 5 === 0 || p === 1 || p === 66 || p > 95);
+}
+
 /**
  * Applies `statisticOf` to a list of names, using the whole list to decide between percentiles and
  * probabilities.

@@ -121,7 +121,8 @@ function fromProbabilities(
   const note = `probabilities from column ${show(nameOf(table, columns.probability))}`;
   if (columns.isCumulative && times.length <= MAX_INTERPOLATED_ROWS) {
     const distribution = fromSummary(summaryOfCdf({ times, probabilities }));
-    if (distribution !== undefined) return { distribution, count: null, notes: [`interpolated ${note}`] };
+    if (distribution !== undefined)
+      return { distribution, count: null, notes: [`interpolated ${note}`, ...cdf.notes] };
   }
   const weights = new Map<number, number>();
   for (const [i, time] of times.entries()) {
@@ -129,7 +130,7 @@ function fromProbabilities(
     if (weight > 0) weights.set(rounded(time), (weights.get(rounded(time)) ?? 0) + weight);
   }
   const distribution = empirical({ values: [...weights.keys()], weights: [...weights.values()] });
-  return { distribution, count: null, notes: [note] };
+  return { distribution, count: null, notes: [note, ...cdf.notes] };
 }
 
 /** Returns true if a table has counts beside its latencies. They are more exact than a CDF of the same rows. */
