@@ -6,6 +6,7 @@ import { DataError, show, unknownName } from "../../core/errors.ts";
 import { siteKey } from "../file-text.ts";
 import { endColumns, tidy, timeColumns, unitIn, wordsOf } from "../tables/column-names.ts";
 import { Dates } from "../tables/dates.ts";
+import { isGap } from "../tables/numerals.ts";
 import type { Sheet, SheetRow } from "../tables/sheet.ts";
 import {
   checkWidth,
@@ -70,15 +71,19 @@ const isSameRow = ({ cells }: SheetRow, other: SheetRow): boolean =>
   cells.length === other.cells.length && cells.every((cell, i) => cell === other.cells[i]);
 
 /**
- * Returns true if most column names are also row names, as in a matrix of sites. In a matrix, a header such
- * as `DC1, DC2` names two sites. It must not be mistaken for the source and destination columns of a list of
- * site pairs.
+ * Returns true if most column names are also row names, or the reverse, as in a matrix of sites. In a matrix, a
+ * header such as `DC1, DC2` names two sites. It must not be mistaken for the source and destination columns of
+ * a list of site pairs.
  */
 function isMatrixHeader({ cells }: SheetRow, below: readonly SheetRow[]): boolean {
   const names = cells.filter((name) => name !== "").map(siteKey);
   return cells.slice(0, NAME_SEARCH_COLUMNS).some((_, column) => {
     const starts = new Set(below.map((row) => siteKey(row.cells[column] ?? "")));
-    return names.filter((name) => starts.has(name)).length > names.length / 2;
+    const shared = names.filter((name) => starts.has(name)).length;
+    // A list's rows can match its header by chance, as with sites A and B under `a,b,rtt`, but they name two sites.
+    const hasOneSite = (row: SheetRow): boolean =>
+      row.cells.filter((cell) => /^\p{L}/u.test(cell) && !isGap(cell)).length <= 1;
+    return shared > names.length / 2 || (shared > starts.size / 2 && below.every(hasOneSite));
   });
 }
 

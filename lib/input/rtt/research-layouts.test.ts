@@ -56,3 +56,8 @@ test("the sites of a matrix without names are numbered from 1", () => {
   assert.throws(() => assertTrips(inUs, SITES), /matrix needs a unit/);
   assert.throws(() => assertTrips("9.5,2,3\n4,8.5,6\n7,1,9.5", SITES), /columns must be from, to, rtt_ms/);
 });
+
+test("a matrix may have rows for only some of its sites", () => {
+  const sites = ["eu-north-1", "sa-east-1", "ap-south-2", "us-east-2", "us-west-2"];
+  assertTrips(`,${sites}\n${sites[0]},1,183,270,90,140\n${sites[1]},183,1,239,120,170`, sites);
+});
