@@ -63,7 +63,7 @@ export function sheetOf(source: TextSource): Sheet {
     body = body.slice(declared[0].length);
     skipped++;
   }
-  const toTabs = declared === null ? tabsForSpaces(body) : undefined;
+  const toTabs = declared === null ? tabsForSpaces(body, comments) : undefined;
   const separator =
     declared !== null && isSeparator(declared[1]) ? declared[1] : toTabs ? "\t" : separatorOf(body);
   const parsed = (text: string, line: number): SheetRow[] =>

@@ -35,14 +35,41 @@ function isTable(lines: readonly string[], minDataRows: number): boolean {
   );
 }
 
+/** Returns true if a line or its first cell starts a comment. `#3` and a spreadsheet's `#N/A` are values. */
+export const isComment = (text: string): boolean => /^\s*#(?!\d|N\/A|[A-Z/0]+[!?])/.test(text);
+
+/** Applies a conversion to all lines but comments, which stay single cells. */
+const outsideComments =
+  (convert: (text: string) => string) =>
+  (text: string): string =>
+    text.includes("#")
+      ? text.replace(/.+/g, (line) => (isComment(line) ? line : convert(line)))
+      : convert(text);
+
 /**
  * Returns a function that converts the text's separating spaces to tabs, or undefined if it is not
  * space-separated.
+ *
+ * @param comments the comments above the text, one of which may be its header
  */
-export function tabsForSpaces(given: string): ((text: string) => string) | undefined {
+export function tabsForSpaces(
+  given: string,
+  comments: readonly string[],
+): ((text: string) => string) | undefined {
   const lines = startOfText(given)
     .split(/\r\n|\r|\n/)
     .filter((line) => line.trim() !== "");
+  const rows = lines.filter((line, i) => i === 0 || !isComment(line));
+  const asWritten = converterFor(lines, 2);
+  if (asWritten !== undefined) return asWritten;
+  // Below a comment with as many words as they have cells, two rows are enough.
+  const widthOf = (line = ""): number => single(line).split("\t").length;
+  const hasHeader = comments.some((comment) => rows.every((row) => widthOf(row) === widthOf(comment)));
+  const convert = converterFor(rows, hasHeader ? 1 : 2);
+  return convert && outsideComments(convert);
+}
+
+function converterFor(lines: readonly string[], minDataRows: number): ((text: string) => string) | undefined {
   const has = (sign: RegExp): boolean => lines.some((line) => sign.test(line));
   if (has(/[,;\t|]/)) return undefined;
   const inTabs = (change: (text: string) => string): string[] => lines.map(change);
@@ -50,7 +77,7 @@ export function tabsForSpaces(given: string): ((text: string) => string) | undef
   const first = inTabs(single);
   // Also accept a list of numbers on a single line.
   const numbers = first.length === 1 ? first[0].split("\t") : [];
-  if (isTable(first, 2) || (numbers.length > 2 && numbers.every((one) => /^[\d.+-]+$/.test(one))))
+  if (isTable(first, minDataRows) || (numbers.length > 2 && numbers.every((one) => /^[\d.+-]+$/.test(one))))
     return single;
   return isTable(inTabs(wide), 2) ? wide : undefined;
 }

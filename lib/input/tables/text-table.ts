@@ -2,35 +2,86 @@
 import { DataError } from "../../core/errors.ts";
 import { openText } from "../text-source.ts";
 import { sheetIn } from "./json-sheet.ts";
+import { isGap } from "./numerals.ts";
 import { type Sheet, type SheetRow, tooWide } from "./sheet.ts";
+import { isComment } from "./space-columns.ts";
 
 /** A table whose cells have not been interpreted. */
 export interface HeadedTable extends Pick<Sheet, "path" | "separator" | "totals"> {
   readonly header: SheetRow;
+  /** True if the file has no header, so that `header` numbers the columns from 1. */
+  readonly isNumbered: boolean;
   /** Iterates over the rows below the header. A large file is read again on each call. */
   readonly rows: () => Iterable<SheetRow>;
   /** The comments and titles above the header. They may state units. */
   readonly preamble: readonly string[];
 }
 
+const isNumber = (cell: string): boolean => /^[+-]?\.?\d[\d.,]*(?:e[+-]?\d+)?(?: ?[nuµm]?s)?$/i.test(cell);
+
+/** Returns true if a row has numbers wherever the row below it does, and they are not the names of columns. */
+function isData(cells: readonly string[], below: readonly string[]): boolean {
+  const numbers = cells.filter(isNumber);
+  // pandas numbers unnamed columns from 0.
+  const isNumbering = numbers.every((cell, i) => cell === String(i));
+  const arePercentiles = numbers.every((cell) => /^(?:50|75|9[059])(?:\.0|\.9+)?$/.test(cell));
+  if (
+    numbers.length === 0 ||
+    (numbers.length > 1 && (isNumbering || (arePercentiles && !isNumber(cells[0]))))
+  )
+    return false;
+  return cells.every((cell, i) => isNumber(cell) || isGap(cell) || !isNumber(below[i] ?? ""));
+}
+
+/** Splits a comment into column names. A unit in brackets stays with its name. Prose has no names. */
+function namesIn(comment: string): string[] {
+  const separator = [/\t+/, /;/, /\|/, /,/].find((one) => one.test(comment)) ?? / +(?![ ([])/;
+  const names = comment
+    .replace(/^#+ */, "")
+    .split(separator)
+    .map((name) => name.trim().replace(/^"(.*)"$/, "$1"));
+  return names.some((name) => /^(?:in|of|on|at|by|vs\.?|for|with|and)$|[:=]/.test(name)) ? [] : names;
+}
+
 /**
- * Reads a table with a header. Single-cell lines above the header are titles.
+ * Reads a table. Single-cell lines above the header are titles. If the first row is data, the header is a
+ * comment with a name for each column, as in gnuplot's files. Without one, the columns are numbered.
  *
+ * @param isHeader recognizes a header by its names, even if some are numbers
  * @throws DataError if the file cannot be read, has no rows, or has a row that is wider than the header
  */
-export function readHeadedTable(path: string): HeadedTable {
-  const sheet = sheetIn(openText(path));
+export function readHeadedTable(path: string, isHeader: (cells: readonly string[]) => boolean): HeadedTable {
+  const source = openText(path);
+  const sheet = sheetIn(source);
   const start = Math.max(
     0,
     sheet.rows.findIndex(({ cells }) => cells.length > 1),
   );
-  const header = sheet.rows[start];
+  const top = sheet.rows[start];
+  const below = sheet.rows.slice(start + 1).filter(({ cells }) => !isComment(cells[0] ?? ""));
+  const hasHeaderRow = !isData(top.cells, below[0]?.cells ?? []) || isHeader(top.cells);
+  const width = below.reduce((most, { cells }) => Math.max(most, cells.length), top.cells.length);
+  const fitting = sheet.comments.filter(
+    (text) => !hasHeaderRow && namesIn(text).length === width && !isData(namesIn(text), top.cells),
+  );
+  const comment = fitting.find((text) => isHeader(namesIn(text))) ?? fitting.at(-1);
+  const lineOf = (text: string): number =>
+    source.start.split(/\r\n|\r|\n/, top.line).findIndex((line) => line.includes(text)) + 1;
+  const numbered = { line: top.line, cells: Array.from({ length: width }, (_, i) => String(i + 1)) };
+  const header =
+    comment !== undefined
+      ? { line: lineOf(comment), cells: namesIn(comment) }
+      : hasHeaderRow
+        ? top
+        : numbered;
+  const isNumbered = header === numbered;
   const names = header.cells;
   function* rows(): Generator<SheetRow> {
     let index = 0;
     for (const row of sheet.every()) {
+      if (index++ < start || isComment(row.cells[0] ?? "")) continue;
       // Concatenated files repeat their header.
-      if (index++ <= start || names.every((name, i) => row.cells[i] === name)) continue;
+      if (!isNumbered && names.every((name, i) => row.cells[i] === name)) continue;
       if (row.cells.length > names.length) throw tooWide(path, row, names.length);
       yield row;
     }
@@ -42,5 +93,6 @@ export function readHeadedTable(path: string): HeadedTable {
     );
   const titles = sheet.rows.slice(0, start).map(({ cells }) => cells[0]);
   const { separator, totals, comments } = sheet;
-  return { path, separator, totals, header, rows, preamble: [...comments, ...titles] };
+  const preamble = [...comments.filter((text) => text !== comment), ...titles];
+  return { path, separator, totals, header, isNumbered, rows, preamble };
 }

@@ -157,6 +157,16 @@ function quantityText(number: number, dimension: Dimension): string {
   return isClose(sizeOf(text, dimension), number) ? text : `${number} ${SI_UNIT[dimension]}`;
 }
 
+/** Writes a swept value as a user would type it, such as `100us` for 0.0001. */
+export function typedValue(value: PointValue, dimension: Dimension): PointValue {
+  if (typeof value !== "number") return value;
+  const rounded = Number(value.toPrecision(15));
+  if (dimension === "one" || dimension === "rate") return rounded;
+  return quantityText(rounded, dimension)
+    .replace(/ (?!\d)/, "")
+    .replace("µ", "u");
+}
+
 function booleanOf(row: Row, source: Source): boolean {
   const cell = cellOf(row, source);
   if (/^(?:true|yes|on|1)$/i.test(String(cell))) return true;

@@ -127,7 +127,7 @@ const OUTCOME = new RegExp(
 
 const isOutcome = ({ header }: Source): boolean =>
   OUTCOME.test(words(header)) &&
-  !/\b(?:net|network|link|injected|added|target|tolerated)\b/.test(words(header));
+  !/\b(?:net|network|link|one ?way|injected|added|target|tolerated)\b/.test(words(header));
 
 /** Returns true for a date or a number with many digits. Settings are round numbers or powers of two. */
 const isIrregular = (cell: string): boolean =>
@@ -135,6 +135,10 @@ const isIrregular = (cell: string): boolean =>
   (/^[\d.,]+$/.test(cell) &&
     /[1-9]\d{2,}[1-9]/.test(cell.replace(/[.,]/g, "")) &&
     Math.log2(Number(cell)) % 1 !== 0);
+
+/** Writes a point's key for a message, without the rounding errors of unit conversions. */
+export const pointText = (key: string): string =>
+  key.replace(/\d+\.\d{15,}/g, (digits) => String(Number(Number(digits).toPrecision(15))));
 
 /** Two rows of a point that differ in a column. */
 interface Difference {
@@ -144,6 +148,9 @@ interface Difference {
   readonly first: readonly string[];
   readonly value: string;
 }
+
+/** Most rows that are kept to find a short filter. */
+const MAX_KEPT_ROWS = 10_000;
 
 /** Watches the columns that are left out, and finds those that tell apart rows of the same point or curve. */
 export class HiddenSettings {
@@ -155,6 +162,8 @@ export class HiddenSettings {
   private readonly differences = new Map<number, Difference>();
   /** The positions of the columns that differ but do not look like settings. */
   private readonly harmless = new Set<number>();
+  /** The point and watched cells of the table's distinct rows. */
+  private readonly rows = new Map<string, readonly [point: string, cells: readonly string[]]>();
 
   /** @param isCurve whether the rows form a curve. Its load may be in any column of numbers. */
   constructor(leftOut: readonly Source[], isCurve: boolean) {
@@ -166,6 +175,7 @@ export class HiddenSettings {
   see(point: string, row: Row): void {
     const cells = this.columns.map(({ index }) => textAt(row, index));
     const joined = cells.join("\0");
+    if (this.rows.size < MAX_KEPT_ROWS) this.rows.set(`${point}\0${joined}`, [point, cells]);
     const earlier = this.firstRows.get(point);
     if (earlier === undefined) this.firstRows.set(point, joined);
     if (earlier === undefined || earlier === joined) return;
@@ -179,6 +189,25 @@ export class HiddenSettings {
     }
   }
 
+  /** Returns the columns that a filter for the `wanted` cells needs, so that no point's rows differ in `open`. */
+  private neededColumns(open: readonly number[], wanted: readonly string[]): readonly number[] {
+    const keptBy = (filter: readonly number[]) =>
+      [...this.rows.values()].filter(([, cells]) => filter.every((i) => isSame(cells[i], wanted[i])));
+    const resolves = (filter: readonly number[]): boolean => {
+      const kept = keptBy(filter);
+      const last = new Map(kept);
+      return kept.every(([point, cells]) => open.every((i) => isSame(cells[i], last.get(point)?.[i] ?? "")));
+    };
+    if (this.rows.size === MAX_KEPT_ROWS) return open;
+    let needed = open;
+    // The conditions that drop the most rows are removed first.
+    for (const column of [...open].sort((a, b) => keptBy([a]).length - keptBy([b]).length || b - a)) {
+      const others = needed.filter((i) => i !== column);
+      if (others.length > 0 && resolves(others)) needed = others;
+    }
+    return needed;
+  }
+
   /**
    * Returns a note on the columns in which combined rows differ.
    *
@@ -190,10 +219,15 @@ export class HiddenSettings {
     const verb = this.isCurve ? "combine" : "average";
     const open = [...this.differences].filter(([i]) => !skipped.includes(headerAt(i)));
     if (open.length > 0) {
-      const [[column, { where, point, first, value }]] = open;
-      const choose = remedy("where", ...open.map(([i]) => [headerAt(i), first[i]] as const));
+      const [[, { first: wanted }]] = open;
+      const needed = this.neededColumns(
+        open.map(([i]) => i),
+        wanted,
+      );
+      const [[column, { where, point, first, value }]] = open.filter(([i]) => needed.includes(i));
+      const choose = remedy("where", ...needed.map((i) => [headerAt(i), wanted[i]] as const));
       throw new DataError(
-        `${where}: rows of ${this.isCurve ? "one curve" : point} differ in column ${show(headerAt(column))} (${show(first[column])} and ${show(value)}); choose rows with ${choose}, or ${verb} them with ${skipping(...open.map(([i]) => headerAt(i)))}`,
+        `${where}: rows of ${this.isCurve ? "one curve" : pointText(point)} differ in column ${show(headerAt(column))} (${show(first[column])} and ${show(value)}); choose rows with ${choose}, or ${verb} them with ${skipping(...open.map(([i]) => headerAt(i)))}`,
       );
     }
     const differing = [...this.differences.keys(), ...this.harmless].map((i) => show(headerAt(i)));

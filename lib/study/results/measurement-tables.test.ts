@@ -127,3 +127,49 @@ test("a comment's unit applies only to the columns that it describes", () => {
     "100 .p99 0.0025",
   ]);
 });
+
+test("the suggested filter has no condition that it does not need", () => {
+  const text = "notes,db,rate,latency_ms\n,a,100,1\nagain,a,200,2\n,b,100,3\nslow,b,200,4";
+  assert.throws(() => load(text), /choose rows with --where db=a \(/);
+  assert.deepEqual(values(text, { where: { db: "a" } }), ["100  0.001", "200  0.002"]);
+  const hosts = "host,db,rate,latency_ms\nh1,a,100,1\nh2,a,200,2\nh3,b,100,3\nh4,b,200,4";
+  assert.throws(() => load(hosts), /column "db" .* choose rows with --where db=a \(/);
+});
+
+test("a comment may be the header, and other comments are not rows", () => {
+  for (const gap of [", ", " ", "\t"]) {
+    const text =
+      "# op|rate|mean (ms)\n# git sha: 1f\nput|100|1\n# again, a, day, later\nput|100|1\nput|200|2";
+    assert.deepEqual(values(text.replaceAll("|", gap)), ["100  0.001", "200  0.002"]);
+  }
+  assert.deepEqual(values("# rate mean_ms\n100 1\n200 2"), ["100  0.001", "200  0.002"]);
+  assert.deepEqual(values("# a, b, c\nrun,rate,mean_ms\n#1,100,1\n# 2,100,9\n#3,100,3"), ["100  0.002"]);
+});
+
+test("a table without a header has numbered columns and keeps its first row", () => {
+  const text = "# latency in ms\n100, 1.5, 7\n200, 2.5, 8";
+  assert.throws(() => load(text), /csv:2: table has no header.*--rename 1=rate --rename 2=commitLatency/);
+  assert.deepEqual(values(text, { columns: { 1: "rate", 2: "commitLatency" } }), [
+    "100  0.0015",
+    "200  0.0025",
+  ]);
+  assert.deepEqual(values("0,1\n100,2", { columns: { 0: "rate", 1: "mean_ms" } }), ["100  0.002"]);
+  const systems = [{ system: "raft" }, { system: "zab" }];
+  assert.deepEqual(values("protocol,1,2\nraft,5,6", { columns: { 2: "mean_ms" } }, systems), ["raft  0.006"]);
+});
+
+test("the suggested value of a parameter is readable and works", () => {
+  const points = [{ rtt: 100 * 1e-6 }, { rtt: 200 * 1e-6 }];
+  assert.throws(() => load("op,mean_ms\nput,1", {}, points), /--at rtt=100us /);
+  assert.deepEqual(
+    load("op,mean_ms\nput,1", { at: { rtt: "100us" } }, points).measurements[0].point,
+    points[0],
+  );
+});
+
+test("a one-way latency is a setting, and its error shows the point without rounding noise", () => {
+  assert.throws(
+    () => load("one_way_latency,mean_ms\n1,3\n2,5", {}, [{ rtt: 100 * 1e-6 }]),
+    /rows of \{"rtt":0.0001\} differ in column "one_way_latency"/,
+  );
+});

@@ -14,6 +14,7 @@ import {
   type Table,
   tableOfFile,
   tableOfObjects,
+  typedValue,
   type Value,
 } from "./measurement-cells.ts";
 import {
@@ -22,9 +23,9 @@ import {
   readMeasurementColumns,
   type Source,
 } from "./measurement-columns.ts";
-import { meaningOf, resemblesThroughput } from "./measurement-names.ts";
+import { meaningOf, resemblesThroughput, synonymOf } from "./measurement-names.ts";
 import { checkOptions, type MeasurementOptions, remedy, skipping } from "./measurement-options.ts";
-import { checkNumbering, filteredRows, HiddenSettings, type Row } from "./measurement-rows.ts";
+import { checkNumbering, filteredRows, HiddenSettings, pointText, type Row } from "./measurement-rows.ts";
 
 /** One metric of a real system at one point, in SI units. */
 export interface Measurement {
@@ -74,7 +75,7 @@ function fixedValues(
       const renaming =
         name === "rate" && throughput ? ([throughput, "throughput"] as const) : (["HEADER", name] as const);
       throw new DataError(
-        `${where}: the swept parameter ${name} needs a column; name one with ${remedy("rename", renaming)}, or, if all rows have one value, state it as with ${remedy("at", [name, swept[0]])}`,
+        `${where}: the swept parameter ${name} needs a column; name one with ${remedy("rename", renaming)}, or, if all rows have one value, state it as with ${remedy("at", [name, typedValue(swept[0], scope.unitOf(name))])}`,
       );
     }),
   );
@@ -186,7 +187,7 @@ function averaged(
       const headers = Object.values(spreads).map(({ header }) => header);
       const advice = headers.length === 0 ? "" : `; average the rows with ${skipping(...headers)}`;
       throw new DataError(
-        `${row.where}: a point with a stated error or count must have one row, got a second row for ${key}${advice}`,
+        `${row.where}: a point with a stated error or count must have one row, got a second row for ${pointText(key)}${advice}`,
       );
     }
   }
@@ -210,6 +211,21 @@ function averaged(
 
 const skippedIn = (renamed: NonNullable<MeasurementOptions["columns"]>): string[] =>
   Object.keys(renamed).filter((header) => renamed[header] === null);
+
+/** Reads a file's table. Throws a `DataError` if neither the file nor the options name its columns. */
+function tableAt(path: string, scope: MeasuredScope, { columns = {}, at = {} }: MeasurementOptions): Table {
+  const parameters = [...scope.swept.keys()];
+  const table = readHeadedTable(path, (cells) =>
+    parameters.some((name) => cells.includes(name) || synonymOf(scope, name, cells) >= 0),
+  );
+  const { line, cells } = table.header;
+  if (!table.isNumbered || cells.some((number) => columns[number])) return tableOfFile(table);
+  const needed = parameters.filter((name) => !Object.hasOwn(at, name)).slice(0, cells.length - 1);
+  const example = [...needed, referenceText(scope.main[0])].map((name, i) => [cells[i], name] as const);
+  throw new DataError(
+    `${path}:${line}: table has no header; add one, or name its columns by number (1 to ${cells.length}), as with ${remedy("rename", ...example)}`,
+  );
+}
 
 /** Reads a table's measurements. The list carries notes on what was left out. */
 function measurementsIn(scope: MeasuredScope, whole: Table, options: MeasurementOptions): Measurement[] {
@@ -286,7 +302,7 @@ export function addMeasurements(
     throw new UsageError(`withMeasurements needs the path of a table or a list of rows, got ${show(source)}`);
   const added =
     typeof source === "string"
-      ? measurementsIn(scope, tableOfFile(readHeadedTable(source)), options)
+      ? measurementsIn(scope, tableAt(source, scope, options), options)
       : "point" in source[0]
         ? (source as readonly Measurement[]).map((one, i) =>
             checkedMeasurement(`withMeasurements: row ${i + 1}`, [...scope.swept.keys()], {
