@@ -11,7 +11,7 @@ import { fileNotes, noteFile } from "../input/file-notes.ts";
 import type { FileRecords } from "../input/record-file.ts";
 import { buildSystem } from "../protocols/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
-import { sharedSettingsOf } from "../simulation/shared-settings.ts";
+import { SHADOWABLE_SETTINGS, sharedSettingsOf } from "../simulation/shared-settings.ts";
 import { MAX_OPERATIONS, type RunOptions, type WarmUp } from "../study/planning/options.ts";
 import {
   faultDefaults,
@@ -23,7 +23,7 @@ import {
 } from "./deployment.ts";
 import { readFaults } from "./fault-text.ts";
 import { fileExists, fileText, recordsIn } from "./files.ts";
-import { readLoad } from "./load.ts";
+import { impliedLoad, readLoad } from "./load.ts";
 import { readCpu, readDisk, readMachineOverrides, readNetwork } from "./machines.ts";
 import { SHARED_KEYS, type SharedKey } from "./names.ts";
 import { nodesFor } from "./nodes.ts";
@@ -83,27 +83,24 @@ export function readSimulateInput(
   where = "simulate",
 ): SimulateInput {
   const { settings, paths } = splitPaths(where, protocol, readSettings(where, "--set", texts));
-  if (settings.reads !== undefined && /^[\d.+-]/.test(settings.reads))
-    throw new UsageError(
-      `${where}: the reads setting selects the protocol's read mode, got reads=${settings.reads}; use readShare for the fraction of reads`,
-    );
+  checkNames(where, protocol, settings);
   const { parameters } = protocol;
-  const names = Object.keys(settings).map((key) => preferredName(parameters, key));
-  refuseUnknown(`${where} ${protocol.name}`, "setting", names, [
-    ...preferredNames(parameters),
-    ...SHARED_KEYS,
-  ]);
+  const shadowed: string[] = SHADOWABLE_SETTINGS.filter((key) => Object.hasOwn(parameters, key));
+  const sharedKeys = SHARED_KEYS.filter((key) => !shadowed.includes(key));
+  const shared = without(settings, shadowed);
   const { own: read, tables } = withFiles(
     protocol,
-    withStoredKeys(where, parameters, without(settings, SHARED_KEYS)),
+    withStoredKeys(where, parameters, without(settings, sharedKeys)),
     settings["replay"],
   );
   const own = withDescription(where, protocol, read, paths, settings.cores);
+  const implied = impliedLoad(shared);
   const defaults = {
-    ...sharedSettingsOf(protocol, { ...settings, ...own }),
+    ...sharedSettingsOf(protocol, { ...implied, ...settings, ...own }),
+    ...implied,
     ...faultDefaults(protocol, faults),
   };
-  const reader = new SettingReader(where, defaults, settings);
+  const reader = new SettingReader(where, without(defaults as Settings, shadowed), shared);
   const stated = readNetwork(reader, (usual) => nodesFor(protocol, own, usual));
   const network = withReplicas(protocol, own, stated);
   const machines = { network, cpu: readCpu(reader), disk: readDisk(reader) };
@@ -116,7 +113,7 @@ export function readSimulateInput(
       machines: others,
       faults: readFaults(faults.map((fault) => withNodeNumbers(protocol, own, network, fault))),
       ...(leaderIn === undefined ? {} : { leaderIn }),
-      ...ownDefaults(protocol, defaults),
+      ...ownDefaults(protocol, without(defaults as Settings, sharedKeys)),
       ...own,
     },
     true,
@@ -142,10 +139,19 @@ export function readSimulateInput(
   return { protocol, system, workload, ...run, decidesOnce, used, notes };
 }
 
+function checkNames(where: string, { name, parameters }: AnyProtocol, settings: Settings): void {
+  if (settings.reads !== undefined && /^[\d.+-]/.test(settings.reads))
+    throw new UsageError(
+      `${where}: the reads setting selects the protocol's read mode, got reads=${settings.reads}; use readShare for the fraction of reads`,
+    );
+  const names = Object.keys(settings).map((key) => preferredName(parameters, key));
+  refuseUnknown(`${where} ${name}`, "setting", names, [...preferredNames(parameters), ...SHARED_KEYS]);
+}
+
 /** Selects the defaults that belong to the protocol's own settings, as text. */
 const ownDefaults = ({ parameters }: AnyProtocol, defaults: object): Record<string, string> =>
   Object.fromEntries(
-    Object.entries(without(defaults as Record<string, string>, SHARED_KEYS))
+    Object.entries(defaults)
       .filter(([key]) => key in parameters)
       .map(([key, value]) => [key, String(value)]),
   );

@@ -2,8 +2,8 @@
 import { show, UsageError, unknownName } from "../core/errors.ts";
 import { type PopularitySpec, popularity } from "../core/random/key-popularity.ts";
 import { namesIn } from "../core/settings/names-in.ts";
-import { readParameter } from "../core/settings/parameters.ts";
-import { readSettings } from "../core/settings/setting-texts.ts";
+import { type NumberParameter, readParameter } from "../core/settings/parameters.ts";
+import { readSettings, type Settings } from "../core/settings/setting-texts.ts";
 import { NO_CLIENTS } from "../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { type WorkloadOptions, workload } from "../core/spec/workloads.ts";
@@ -16,6 +16,12 @@ import type { SettingReader } from "./setting-reader.ts";
 const PROCESSES = ["poisson", "deterministic", "on-off", "closed"] as const;
 const RATE = { dimension: "rate", above: 0 } as const;
 const PERIOD = { dimension: "time", above: 0 } as const;
+const USERS = { dimension: "one", integer: true, min: 1, max: 1e6, meaning: "users" } as const;
+const MAX_KEYS = 1e6;
+
+/** Returns the defaults that other workload settings imply. A skewed choice of keys needs many keys. */
+export const impliedLoad = (given: Settings): Settings =>
+  "conflictRate" in given || "zipfExponent" in given ? { keys: String(MAX_KEYS) } : {};
 
 /**
  * Reads the workload. With `clients=none`, rejects all other workload settings.
@@ -59,7 +65,7 @@ function readVaryingLoad(
 ): WorkloadSpec {
   const { where } = reader;
   const replayed = reader.has("replay");
-  reader.rejectIfSet(["arrivals", "on", "off", "think"], `with ${replayed ? "replay" : "schedule"}`);
+  reader.rejectIfSet(["arrivals", "users", "on", "off", "think"], `with ${replayed ? "replay" : "schedule"}`);
   reader.rejectIfSet(
     replayed ? ["rate", "schedule", "every"] : ["speed"],
     replayed ? "with replay" : "with schedule",
@@ -102,6 +108,11 @@ function readArrivals(
   locationCount: number,
 ): readonly [(typeof PROCESSES)[number], number] {
   const { where } = reader;
+  const users = statedOrDefault(reader, "users", ["arrivals", "rate"], USERS);
+  if (users !== undefined) {
+    if (reader.text("arrivals", "closed") !== "closed") reader.rejectIfSet(["arrivals"], "with users");
+    return ["closed", users];
+  }
   const text = reader.text("arrivals") ?? "poisson";
   const [name, count, ...rest] = text.split(":");
   const process = PROCESSES.find((known) => known === name);
@@ -112,9 +123,17 @@ function readArrivals(
     throw new UsageError(
       `${where}: arrivals must be ${PROCESSES.slice(0, 3).join(", ")}, or closed:N, got ${show(text)}`,
     );
-  const rule = { dimension: "one", integer: true, min: 1, max: 1e6, meaning: "users" } as const;
-  return [process, readParameter(where, "N in arrivals=closed:N", count, rule, true) as number];
+  return [process, readParameter(where, "N in arrivals=closed:N", count, USERS, true) as number];
 }
+
+/** Reads a number. A protocol's default for it does not apply if the user has set one of its alternatives. */
+const statedOrDefault = (
+  reader: SettingReader,
+  key: LoadKey,
+  alternatives: readonly LoadKey[],
+  rule: Omit<NumberParameter, "meaning">,
+): number | undefined =>
+  reader.has(key) || !alternatives.some((other) => reader.has(other)) ? reader.number(key, rule) : undefined;
 
 function readClients(reader: SettingReader, system: SystemSpec): string[] {
   const { sites, placement } = system.network;
@@ -123,7 +142,7 @@ function readClients(reader: SettingReader, system: SystemSpec): string[] {
   if (text === "every node") return nodes;
   if (/^\d+$/.test(text) && !sites.includes(text))
     throw new UsageError(
-      `${reader.where}: clients must name locations, got ${text}; for a number of closed-loop clients, use arrivals=closed:${text}`,
+      `${reader.where}: clients must name locations, got ${text}; for a number of closed-loop clients, use arrivals=closed:${text} or users=${text}`,
     );
   const locations = namesIn(text, [...sites, ...nodes, "leader"]);
   for (const location of locations) {
@@ -156,7 +175,7 @@ function readWorkloadOptions(
   const retry = reader.number("retry", PERIOD);
   const semantics = reader.has("semantics") ? reader.text("semantics") : undefined;
   const transactionSize = reader.number("transactionSize", { dimension: "one", integer: true, min: 1 });
-  const keys = reader.number("keys", { dimension: "one", integer: true, min: 1, max: 1e6 }) ?? 1;
+  const keys = reader.number("keys", { dimension: "one", integer: true, min: 1, max: MAX_KEYS }) ?? 1;
   return {
     payload: payload ?? 0,
     reads: reader.number("readShare", { dimension: "one", min: 0, max: 1 }) ?? 0,
@@ -170,9 +189,22 @@ function readWorkloadOptions(
   };
 }
 
+/** The alternative ways to state the distribution of keys. */
+const KEY_CHOICES = ["popularity", "conflictRate", "zipfExponent"] as const;
+
 /** Parses a key distribution, such as `zipf:0.99` or `hot:0.9:10`. */
 function readPopularity(reader: SettingReader, keys: number): PopularitySpec {
   const { where } = reader;
+  const skew = (key: LoadKey, max: number): number | undefined => {
+    const others = KEY_CHOICES.filter((other) => other !== key);
+    const value = statedOrDefault(reader, key, others, { dimension: "one", min: 0, max });
+    if (value !== undefined) reader.rejectIfSet(others, `with ${key}`);
+    if (keys === 1) reader.rejectIfSet([key], "with keys=1");
+    return value;
+  };
+  const [share, exponent] = [skew("conflictRate", 1), skew("zipfExponent", 20)];
+  if (share !== undefined) return popularity.hot(keys, { share });
+  if (exponent !== undefined) return popularity.zipf(keys, exponent);
   const text = reader.text("popularity") ?? "uniform";
   const [name, ...given] = text.split(":");
   const most = ({ uniform: 0, zipf: 1, hot: 2 } as const)[name as "uniform" | "zipf" | "hot"];

@@ -107,6 +107,9 @@ export const LOAD_SETTINGS = {
       "arrival process: poisson, deterministic, on-off, closed:N (N closed-loop users), or closed (one user per client location)",
   },
   rate: { default: "1000 1/s", meaning: "requests per second; not for closed arrivals" },
+  users: {
+    meaning: "instead of arrivals and rate: number of closed-loop users, each with one request at a time",
+  },
   on: { default: "1 s", meaning: "with on-off arrivals: mean duration of a burst" },
   off: { default: "1 s", meaning: "with on-off arrivals: mean time between bursts" },
   replay: {
@@ -140,6 +143,13 @@ export const LOAD_SETTINGS = {
     default: "uniform",
     meaning:
       "key distribution: uniform, zipf, zipf:0.99, hot:0.9 (90% of requests to key 0), or hot:0.9:10 (90% to 10 keys)",
+  },
+  conflictRate: {
+    meaning:
+      "instead of popularity: fraction of requests on one shared key; the others use the remaining keys, and keys defaults to a million",
+  },
+  zipfExponent: {
+    meaning: "instead of popularity: exponent of a Zipf distribution of keys; keys defaults to a million",
   },
   clients: {
     default: "leader",

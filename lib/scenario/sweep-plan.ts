@@ -39,8 +39,9 @@ export function readAxes(where: string, fixed: Omit<SweepPlan, "axes">, over: Se
   const read = ([key, text]: readonly [string, string]): [string, PointValue[]] => {
     if (Object.hasOwn(settings, key))
       throw new UsageError(`${where}: ${key} must be either set or swept, got both`);
-    const { parameters } = protocolOf(systems[0]);
-    const parameter = parameters[storedKey(parameters, key)] ?? {};
+    const [parameter = { integer: key === "users" }] = systems
+      .map(protocolOf)
+      .flatMap(({ parameters }) => parameters[storedKey(parameters, key)] ?? []);
     const isInteger =
       INTEGER_SETTINGS.includes(key) ||
       isIntegerPath(key) ||

@@ -5,12 +5,19 @@
  * replicated log is measured under load, while gossip runs on 1000 nodes without clients.
  */
 
+/**
+ * Shared settings that are newer than users' protocols may be. If a protocol has its own setting with one of
+ * these names, the name refers to that setting.
+ */
+export const SHADOWABLE_SETTINGS = ["jitterPeriod", "users", "conflictRate", "zipfExponent"] as const;
+
 /** Names of the shared settings. `npx protolab simulate NAME --help` describes them. */
 export const SHARED_SETTINGS = [
   ...(["nodes", "rtt", "rtts", "rttMatrix", "place", "within", "leaderIn", "window", "jitter"] as const),
   ...(["order", "bandwidth", "egress", "ingress", "framing", "cpuReceive", "cpuSend", "cpuPerByte"] as const),
   ...(["cpuRequest", "cpuReply", "cpuDelay", "requestDelay", "cores", "machine", "fsync"] as const),
-  ...(["linkSharing", "pacing", "jitterPeriod", "readDelay", "loopback", "stalls"] as const),
+  ...(["linkSharing", "pacing", "readDelay", "loopback", "stalls"] as const),
+  ...SHADOWABLE_SETTINGS,
   ...(["diskBandwidth", "price", "traffic"] as const),
   ...(["arrivals", "rate", "on", "off", "replay", "speed", "schedule", "every", "think", "payload"] as const),
   ...(["semantics", "transactionSize", "readShare", "keys", "popularity", "clients", "timeout"] as const),

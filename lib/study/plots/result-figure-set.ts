@@ -229,7 +229,7 @@ function measuredCurves(result: ResultData): Suggestion[] {
   const isMeasured = (name: string): boolean => measurements.some(({ metric }) => metric === name);
   if (!isMeasured("throughput")) return [];
   const source = studySource(result);
-  const [load] = ["rate", "arrivals", "clients"].filter((name) => {
+  const [load] = ["rate", "arrivals", "users", "clients"].filter((name) => {
     const values = valuesOf(rows, name);
     return values.length > 1 && values.every((value) => /^(?:closed:)?[\d.]+$/.test(String(value)));
   });

@@ -52,7 +52,7 @@ function parameterBehind(rows: readonly PlotRow[], property: (row: StudyRow) => 
   const found = numeric.filter((name) => groupRows(rows, others(name)).some(changes));
   // Parameters that were zipped never change alone.
   const candidates = found.length === 0 && changes(rows) ? numeric : found;
-  return candidates.find((name) => /^(rate|clients|load)$/.test(name)) ?? candidates[0];
+  return candidates.find((name) => /^(rate|users|clients|load)$/.test(name)) ?? candidates[0];
 }
 
 const clientsIn = ({ point }: PlotRow): number => Number(/^closed:(\d+)$/.exec(String(point.arrivals))?.[1]);
