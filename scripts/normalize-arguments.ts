@@ -15,8 +15,8 @@ export function asMeant(program: Command, words: readonly string[]): string[] {
   const command = program.commands.find((known) => known.name() === words[0]);
   if (command === undefined) return [...words];
   const options = new Map(command.options.map((option) => [option.long ?? option.flags, option]));
-  // Without --over, sweep runs a study file, which takes no settings.
-  const takesSettings = words[0] !== "sweep" || words.some((word) => word.startsWith("--over"));
+  // Without --over or --design, sweep runs a study file, which takes no settings.
+  const takesSettings = words[0] !== "sweep" || words.some((word) => /^--(?:over|design)/.test(word));
   const settingOption = takesSettings ? SETTING_OPTIONS.find((name) => options.has(name)) : undefined;
   const normalized = [words[0]];
   for (let i = 1; i < words.length; i++) {

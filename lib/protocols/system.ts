@@ -88,6 +88,8 @@ export function buildSystem(
   for (const [machine, made] of Object.entries({ network, cpu, disk })) requireBuilt(where, machine, made);
   refuseStrayMachines(where, given);
   const settings: Record<string, unknown> = { ...settingsGiven };
+  if (leaderIn !== undefined && !Object.hasOwn(parameters, "initialLeader"))
+    throw new UsageError(`${where}: leaderIn has no effect, because this protocol has no leader to place`);
   if (leaderIn !== undefined) settings.initialLeader = firstNodeAt(where, network, leaderIn);
   const nodes = network.placement.length;
   rejectTooManyNodes(where, nodes);

@@ -1,4 +1,4 @@
 /** Public API of scenarios. */
 export type { IdlePart } from "../study/planning/idle-machines.ts";
 export type { StudyPresets, StudyQuestion } from "../study/presets.ts";
-export { type ScenarioSettings, type ScenarioSystem, scenario } from "./scenario.ts";
+export { type ScenarioDesigns, type ScenarioSettings, type ScenarioSystem, scenario } from "./scenario.ts";

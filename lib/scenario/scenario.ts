@@ -1,20 +1,23 @@
 /** Describes a system by its name and settings, with the same names and defaults as the command line. */
 
 import { show, UsageError } from "../core/errors.ts";
+import { readSettings } from "../core/settings/setting-texts.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
+import { withFileNotes } from "../input/file-notes.ts";
 import type { OwnSystemBuilder } from "../protocols/define-protocol.ts";
 import { registerProtocol } from "../protocols/registry.ts";
 import type { RunOptions } from "../study/planning/options.ts";
 import type { PointShape, PointValue } from "../study/planning/points.ts";
 import type { StudyDefinition } from "../study/study.ts";
 import { defaultModels } from "./default-models.ts";
+import { splitDesign, systemsOf } from "./designs.ts";
 import { defaultParts } from "./idle-defaults.ts";
 import { readSeed, runOptionsOf, type SimulateInput } from "./input.ts";
 import { RUN_SETTINGS } from "./names.ts";
 import { questionDefaults } from "./question-defaults.ts";
 import { withFewerRequests } from "./rare-requests.ts";
 import { commandOf, type Described, scriptOf } from "./source.ts";
-import { checkSettingNames, dimensionsOf, readSystem, SYSTEM } from "./systems.ts";
+import { checkSettingNames, dimensionsOf, hasSetting, readSystem, SYSTEM } from "./systems.ts";
 
 /**
  * Settings under the names that `protolab simulate --help` lists. Numbers are in SI units, and strings may
@@ -24,6 +27,14 @@ export type ScenarioSettings = Readonly<Record<string, PointValue>>;
 
 /** The name of a protocol or product, a `.json` file of services, or a protocol created with `defineProtocol`. */
 export type ScenarioSystem = string | OwnSystemBuilder;
+
+/**
+ * Systems with their own settings, by the names that tables and legends show. Each is a system, a text such as
+ * `"raft reads=lease"`, or an object such as `{ system: "raft", reads: "lease" }`.
+ */
+export type ScenarioDesigns = Readonly<
+  Record<string, ScenarioSystem | Readonly<Record<string, PointValue | OwnSystemBuilder>>>
+>;
 
 /** Number of sweep points per system that are sampled to choose its default model. */
 const SAMPLE_SIZE = 5;
@@ -36,32 +47,34 @@ const CACHE_SIZE = 64;
  * Creates a study definition from a system name and settings, as on the command line. The study can sweep,
  * size, or vary any setting, and it compares the system with its default analytical model.
  *
- * @param systems one system, or several, which are swept as the parameter `system`
+ * @param systems one system, or several systems or designs, which are swept as the parameter `system`
+ * @param settings shared settings. Each applies to the systems that have it, unless their design overrides it.
  * @param faults faults in the syntax of `--fault`, such as `"crash node=leader at=5s"`
  * @throws UsageError for an unknown system or setting
  * @example
  * study(scenario("etcd", { nodes: 5, rtt: "10 ms" })).sweep({ rate: [500, 1000] }).points(); // => [{ rate: 500 }, { rate: 1000 }]
  */
 export function scenario(
-  systems: ScenarioSystem | readonly ScenarioSystem[],
+  systems: ScenarioSystem | readonly ScenarioSystem[] | ScenarioDesigns,
   settings: ScenarioSettings = {},
   faults: readonly string[] = [],
 ): StudyDefinition<PointShape> {
-  const names = [systems].flat().map(nameOf);
-  checkArguments(names, settings, faults);
-  const described = { systems: names, settings, faults };
+  const described = { ...contendersOf(systems), settings, faults };
+  checkArguments(described);
+  const { systems: names, designs } = described;
+  const labels = designs === undefined ? names : Object.keys(designs);
   const inputAt = readerOf(described);
   // Register the protocols again before each use, in case another protocol with the same name has been
   // defined in the meantime.
-  const register = (): unknown => [systems].flat().map(nameOf);
+  const register = (): unknown => contendersOf(systems);
   return {
     name: names.map((name) => name.replace(/^(?:.*[\\/])?(.*)\.json$/, "$1")).join("-"),
-    title: names.join(", "),
+    title: labels.join(", "),
     system: (point) => inputAt(point).system,
     workload: (point) => inputAt(point).workload,
     units: dimensionsOf(names),
     presets: {
-      axes: names.length > 1 ? { [SYSTEM]: names } : {},
+      axes: names.length > 1 || designs !== undefined ? { [SYSTEM]: labels } : {},
       ...(settings.seed === undefined ? {} : { seed: readSeed("scenario", String(settings.seed)) as number }),
       at(points, seed) {
         register();
@@ -73,14 +86,19 @@ export function scenario(
           get compared() {
             return defaultModels(cases);
           },
-          machines: defaultParts(Object.keys({ ...settings, ...points[0] })),
+          machines: defaultParts(
+            Object.keys(Object.assign({}, settings, points[0], ...Object.values(designs ?? {}))),
+          ),
         };
       },
       optionsFor(question, point) {
         register();
-        if (names.length > 1 && !["difference", "crossover"].includes(question.method))
+        if (
+          (names.length > 1 || designs !== undefined) &&
+          !["difference", "crossover"].includes(question.method)
+        )
           throw new UsageError(
-            `${question.method}: the scenario must have exactly one system, got ${names.join(", ")}`,
+            `${question.method}: the scenario must have exactly one system, got ${designs === undefined ? names.join(", ") : "designs"}`,
           );
         return questionDefaults(described, question, () => inputAt(point));
       },
@@ -93,25 +111,68 @@ export function scenario(
 }
 
 /** Returns a function that builds the system at a point. The point's values replace the scenario's settings. */
-function readerOf({ systems, settings, faults }: Described): (point: PointShape) => SimulateInput {
+function readerOf(described: Described): (point: PointShape) => SimulateInput {
   const inputs = new Map<string, SimulateInput>();
   return (point) => {
     const id = JSON.stringify(point);
     const known = inputs.get(id);
     if (known !== undefined) return known;
-    const { [SYSTEM]: system = systems[0], ...swept } = point;
-    const ofRun = Object.keys(swept).find((key) => Object.hasOwn(RUN_SETTINGS, key));
-    if (ofRun !== undefined)
-      throw new UsageError(`scenario: ${ofRun} applies to the whole run and cannot be swept`);
-    const name = String(system);
-    const units = dimensionsOf([name]);
-    const texts = Object.entries({ ...settings, ...swept }).map(([key, value]) =>
-      settingOf(key, value, units[key]),
-    );
-    const input = readSystem("scenario", name, texts, faults);
+    const input = readPoint(described, point);
     if (inputs.size === CACHE_SIZE) inputs.clear();
     inputs.set(id, input);
     return input;
+  };
+}
+
+function readPoint({ systems, designs, settings, faults }: Described, point: PointShape): SimulateInput {
+  const { [SYSTEM]: label = Object.keys(designs ?? {})[0] ?? systems[0], ...swept } = point;
+  const { [SYSTEM]: system = label, ...own } = designs?.[String(label)] ?? {};
+  for (const key of Object.keys(swept)) {
+    if (Object.hasOwn(RUN_SETTINGS, key))
+      throw new UsageError(`scenario: ${key} applies to the whole run and cannot be swept`);
+    if (Object.hasOwn(own, key))
+      throw new UsageError(
+        `scenario: ${key} must be either swept or set by the design ${show(label)}, got both`,
+      );
+  }
+  const name = String(system);
+  const ownersOf = (key: string): string[] => [...new Set(systems)].filter((one) => hasSetting(one, key));
+  // With one system, a point that names another one is a design of `difference`, and its settings are its own.
+  const shared = systems.length > 1 ? { ...settings, ...swept } : name === systems[0] ? {} : settings;
+  const foreign = Object.keys(shared).filter((key) => !hasSetting(name, key) && ownersOf(key).length > 0);
+  const units = dimensionsOf([name]);
+  const texts = Object.entries({ ...settings, ...swept, ...own })
+    .filter(([key]) => !foreign.includes(key))
+    .map(([key, value]) => settingOf(key, value, units[key]));
+  const input = readSystem("scenario", name, texts, faults);
+  if (foreign.length > 0)
+    withFileNotes(
+      input.system,
+      foreign.map((key) => `${key} applies only to ${ownersOf(key).join(", ")}`),
+    );
+  return input;
+}
+
+/** Returns the names of the systems, and their designs if they have any. Registers users' protocols. */
+function contendersOf(given: Parameters<typeof scenario>[0]): Pick<Described, "systems" | "designs"> {
+  if (typeof given !== "object" || given === null || Array.isArray(given) || "protocol" in given)
+    return { systems: [given as ScenarioSystem[]].flat().map(nameOf) };
+  const designs = Object.fromEntries(
+    Object.entries(given).map(([label, design]) => [label, designOf(design)]),
+  );
+  return { systems: systemsOf("scenario", designs), designs };
+}
+
+function designOf(given: ScenarioDesigns[string]): PointShape {
+  if (typeof given === "string") {
+    const { system, settings } = splitDesign(given);
+    return { ...(system && { system }), ...readSettings("scenario", "each setting of a design", settings) };
+  }
+  if (typeof given !== "object" || given === null) return { [SYSTEM]: nameOf(given) };
+  const { [SYSTEM]: system, ...own } = given;
+  return {
+    ...(system !== undefined && { system: nameOf(system as ScenarioSystem) }),
+    ...(own as PointShape),
   };
 }
 
@@ -124,16 +185,20 @@ function nameOf(system: ScenarioSystem): string {
   return system.protocol.name;
 }
 
-function checkArguments(
-  names: readonly string[],
-  settings: ScenarioSettings,
-  faults: readonly string[],
-): void {
+function checkArguments({ systems: names, designs = {}, settings, faults }: Described): void {
   if (names.length === 0) throw new UsageError("scenario: systems must name at least one system, got []");
   if (settings === null || typeof settings !== "object" || Array.isArray(settings))
     throw new UsageError(`scenario: settings must be an object such as { nodes: 5 }, got ${show(settings)}`);
-  for (const name of names) checkSettingNames("scenario", name, Object.keys(settings));
-  for (const [key, value] of Object.entries(settings))
+  checkSettingNames("scenario", names, Object.keys(settings));
+  for (const [label, { [SYSTEM]: system, ...own }] of Object.entries(designs)) {
+    checkSettingNames("scenario", String(system), Object.keys(own));
+    const ofRun = Object.keys(own).find((key) => Object.hasOwn(RUN_SETTINGS, key));
+    if (ofRun !== undefined)
+      throw new UsageError(
+        `scenario: ${ofRun} applies to the whole run, so the design ${show(label)} cannot set it`,
+      );
+  }
+  for (const [key, value] of [settings, ...Object.values(designs)].flatMap((one) => Object.entries(one)))
     if (!["string", "number", "boolean"].includes(typeof value))
       throw new UsageError(`scenario: ${key} must be a number, a string, or a boolean, got ${show(value)}`);
   if (!Array.isArray(faults) || faults.some((fault) => typeof fault !== "string"))

@@ -13,12 +13,15 @@ import type { StudyQuestion } from "../study/presets.ts";
 import { readRequirements, type Targets } from "../study/sizing/requirements.ts";
 import type { CrossoverOptions } from "../study/validity/crossover.ts";
 import type { ValidityOptions } from "../study/validity/holds.ts";
+import { type Designs, joinDesign, splitDesign } from "./designs.ts";
 import { fileExists, fileText } from "./files.ts";
 import { dimensionsOf, protocolOf, SYSTEM } from "./systems.ts";
 
 /** The arguments of `scenario`. */
 export interface Described {
   readonly systems: readonly string[];
+  /** The name and own settings of each system, in the same order. Absent if the systems have neither. */
+  readonly designs?: Designs;
   readonly settings: PointShape;
   readonly faults: readonly string[];
 }
@@ -84,7 +87,7 @@ export function literal(value: unknown): string {
  * @param pathOf maps a protocol's file path to its import path
  */
 export function studyCode(
-  { systems, settings, faults }: Described,
+  { systems, designs, settings, faults }: Described,
   { factors = [] }: Pick<StudyQuestion, "factors">,
   pathOf = (file: string): string => (/^[./]/.test(file) ? file : `./${file}`),
 ): readonly [lines: string, study: string] {
@@ -95,13 +98,17 @@ export function studyCode(
     imports.push(`import { ${own.name} as own${imports.length + 1} } from ${literal(pathOf(own.file))};\n`);
     return `own${imports.length}`;
   });
+  const named = Object.entries(designs ?? {}).map(([label, { [SYSTEM]: _, ...own }], i) => {
+    const others = Object.keys(own).length === 0 ? " }" : `,${literal(own).slice(1)}`;
+    return `${literal(label)}: { ${SYSTEM}: ${names[i]}${others}`;
+  });
   const parts = [
-    names.length > 1 ? `[${names.join(", ")}]` : names[0],
+    named.length > 0 ? `{ ${named.join(", ")} }` : names.length > 1 ? `[${names.join(", ")}]` : names[0],
     literal(settings),
     ...(faults.length > 0 ? [literal(faults)] : []),
   ];
   const calls = factors
-    .filter(({ names: [name] }) => name !== SYSTEM || systems.length === 1)
+    .filter(({ names: [name] }) => name !== SYSTEM || (systems.length === 1 && designs === undefined))
     .map(
       ({ names: keys, values }) =>
         `.${keys.length > 1 ? "zip" : "sweep"}(${literal(Object.fromEntries(keys.map((key, i) => [key, values[i]])))})`,
@@ -206,8 +213,23 @@ function optionWords(
   return [settings, flags];
 }
 
+/** Writes each design as the text that commands accept. A label that the text cannot hold is left out. */
+function designTexts(designs: Designs, fallback = ""): string[] {
+  return Object.entries(designs).map(([label, { [SYSTEM]: name, ...own }]) => {
+    const units = dimensionsOf([String(name ?? fallback)]);
+    const settings = Object.entries(own).map(([key, value]) => `${key}=${valueText(value, units[key])}`);
+    const stated = name?.toString() ?? (settings.length === 0 ? fallback : undefined);
+    const system = stated && (fileOf(stated)?.file ?? stated);
+    const text = joinDesign({ label, system, settings });
+    return splitDesign(text).label === label ? text : joinDesign({ label: undefined, system, settings });
+  });
+}
+
+const designFlags = (designs: Designs, fallback?: string): string[] =>
+  designTexts(designs, fallback).flatMap((text) => ["--design", text]);
+
 /** Writes a call of `whereItHolds` or `crossover` as a command. */
-function searchCommand({ systems, settings, faults }: Described, question: StudyQuestion): string {
+function searchCommand({ systems, designs, settings, faults }: Described, question: StudyQuestion): string {
   const { over, model, models = {}, tolerance, between: _, ...others } = question.options as SearchCall;
   const units = dimensionsOf(systems);
   const swept = (question.factors ?? []).find(({ names }) => names[0] !== SYSTEM);
@@ -227,7 +249,9 @@ function searchCommand({ systems, settings, faults }: Described, question: Study
   const [stated, flags] = optionWords({ ...question, options }, protocolOf(systems[0]).name);
   const words = [
     question.method === "crossover" ? "crossover" : "holds",
-    ...systems.map((system) => fileOf(system)?.file ?? system),
+    ...(designs === undefined
+      ? systems.map((system) => fileOf(system)?.file ?? system)
+      : designTexts(designs)),
     ...ranges.flatMap((range) => ["--over", rangeText(range)]),
     ...Object.entries({ ...settings, ...stated })
       .filter(([key]) => !ranges.some(([name]) => name === key))
@@ -249,7 +273,11 @@ export function commandOf(described: Described, question: StudyQuestion): string
   if (question.method === "whereItHolds" || question.method === "crossover")
     return searchCommand(described, question);
   const { method, subject = {}, factors = [] } = question;
-  const { systems, faults } = described;
+  const { systems, designs, faults } = described;
+  if (designs !== undefined && method !== "run")
+    throw new UsageError(
+      `result: ${method} on a scenario's designs has no command-line equivalent; use toScript`,
+    );
   const units = dimensionsOf(systems);
   const nameOf = (system: string): string => fileOf(system)?.file ?? system;
   const pairs = (values: object): string[] =>
@@ -266,16 +294,16 @@ export function commandOf(described: Described, question: StudyQuestion): string
   if (factors.some(({ names }) => names.length > 1))
     throw new UsageError("result: zip has no command-line equivalent; use toScript");
   const [options, flags] = optionWords(question, protocolOf(systems[0]).name);
-  const over = factors.filter(({ names: [name] }) => name !== SYSTEM || systems.length === 1);
-  const subjectArguments = Object.entries(method === "day" ? {} : subject).flatMap(([key, value]) => {
-    if (method !== "difference")
-      return [method === "size" ? "--find" : "--vary", `${key}=${rangeText(key, value)}`];
-    const { [SYSTEM]: system, ...own } = value as PointShape;
-    return [
-      "--design",
-      [...(system === undefined ? [] : [nameOf(String(system))]), ...pairs(own)].join(" ") || systems[0],
-    ];
-  });
+  const over = factors.filter(
+    ({ names: [name] }) => name !== SYSTEM || (systems.length === 1 && designs === undefined),
+  );
+  const subjectArguments =
+    method === "difference"
+      ? designFlags(subject as Designs, systems[0])
+      : Object.entries(method === "day" ? {} : subject).flatMap(([key, value]) => [
+          method === "size" ? "--find" : "--vary",
+          `${key}=${rangeText(key, value)}`,
+        ]);
   const settings: Record<string, unknown> = {
     ...described.settings,
     ...(method === "day" ? subject : {}),
@@ -285,7 +313,7 @@ export function commandOf(described: Described, question: StudyQuestion): string
     delete settings[key];
   const words = [
     method !== "run" ? method : factors.length === 0 ? "simulate" : "sweep",
-    systems.map(nameOf).join(),
+    ...(designs === undefined ? [systems.map(nameOf).join()] : designFlags(designs)),
     ...over.flatMap(({ names: [key], values: [values] }) => [
       "--over",
       `${key}=${listText(texts(key, values))}`,

@@ -13,14 +13,11 @@ import { isIntegerPath, pathDimension } from "./deployment.ts";
 import { readRunSettings } from "./input.ts";
 import { RUN_SETTINGS } from "./names.ts";
 import { scenario } from "./scenario.ts";
-import { literal, studyCode } from "./source.ts";
+import { type Described, literal, studyCode } from "./source.ts";
 import { checkSettingNames, dimensionsOf, protocolOf } from "./systems.ts";
 
-export interface SweepPlan {
-  /** Names of protocols and products. */
-  readonly systems: readonly string[];
+export interface SweepPlan extends Described {
   readonly settings: Settings;
-  readonly faults: readonly string[];
   readonly axes: Readonly<Record<string, readonly PointValue[]>>;
 }
 
@@ -34,7 +31,7 @@ const INTEGER_SETTINGS = ["nodes", "cores", "keys", "transactionSize"];
  */
 export function readAxes(where: string, fixed: Omit<SweepPlan, "axes">, over: Settings): SweepPlan["axes"] {
   const { systems, settings } = fixed;
-  for (const name of systems) checkSettingNames(where, name, Object.keys({ ...settings, ...over }));
+  checkSettingNames(where, systems, Object.keys({ ...settings, ...over }));
   const dimensions = dimensionsOf(systems);
   const read = ([key, text]: readonly [string, string]): [string, PointValue[]] => {
     if (Object.hasOwn(settings, key))
@@ -51,8 +48,8 @@ export function readAxes(where: string, fixed: Omit<SweepPlan, "axes">, over: Se
   return Object.fromEntries(Object.entries(over).map(read));
 }
 
-export const studyOf = ({ systems, settings, faults, axes }: SweepPlan): Study<PointShape> =>
-  study(scenario(systems, settings, faults)).sweep(axes);
+export const studyOf = ({ systems, designs, settings, faults, axes }: SweepPlan): Study<PointShape> =>
+  study(scenario(designs ?? systems, settings, faults)).sweep(axes);
 
 /** Generates a study file for the sweep. `pathOf` maps a protocol's file path to its import path. */
 export function studyFileOf(plan: SweepPlan, pathOf: (file: string) => string, run: object = {}): string {

@@ -42,15 +42,31 @@ function settingNames(name: string): string[] {
   return [...own, ...preferredNames(protocolOf(name).parameters), ...SHARED_KEYS];
 }
 
-/** @throws UsageError if a protocol or product does not accept one of these settings */
-export function checkSettingNames(where: string, name: string, keys: readonly string[]): void {
+/** Returns the documented name of a setting that may be given under an older name. */
+function documentedName(name: string, key: string): string {
   const product = productIndex.get(name);
-  const names = keys
-    .map((key) => (product === undefined ? key : currentName(product, key)))
-    .map((key) => preferredName(protocolOf(name).parameters, key));
-  rejectBareCounts(where, protocolOf(name), keys);
-  const plain = names.filter((key) => !isPathOf(protocolOf(name), key));
-  refuseUnknown(`${where} ${name}`, "setting", plain, settingNames(name));
+  return preferredName(protocolOf(name).parameters, product === undefined ? key : currentName(product, key));
+}
+
+/** Whether a setting applies to a protocol or product. */
+export function hasSetting(name: string, key: string): boolean {
+  const protocol = protocolOf(name);
+  if (key === "leaderIn") return Object.hasOwn(protocol.parameters, "initialLeader");
+  return isPathOf(protocol, key) || settingNames(name).includes(documentedName(name, key));
+}
+
+/** @throws UsageError if none of the protocols or products accepts one of these settings */
+export function checkSettingNames(
+  where: string,
+  systems: string | readonly string[],
+  keys: readonly string[],
+): void {
+  const names = [...new Set([systems].flat())];
+  for (const name of names) rejectBareCounts(where, protocolOf(name), keys);
+  const unknown = keys.filter((key) => !names.some((name) => hasSetting(name, key)));
+  refuseUnknown(`${where} ${names.join(", ")}`, "setting", unknown, [
+    ...new Set(names.flatMap(settingNames)),
+  ]);
 }
 
 /**

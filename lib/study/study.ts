@@ -472,7 +472,7 @@ export class Study<P extends PointShape = NumericPoint> {
   /**
    * Solves two systems' models for the values at which one overtakes the other, and confirms them by simulation.
    *
-   * @throws UsageError unless the study sweeps two systems with the same workload and one model each
+   * @throws UsageError unless the study sweeps two systems with the same workload
    */
   crossover(options: CrossoverOptions): Promise<CrossoverResult> {
     return this.analyses.crossover(options);

@@ -2,9 +2,10 @@
 import { show, UsageError } from "../../lib/core/errors.ts";
 import { readSettings } from "../../lib/core/settings/setting-texts.ts";
 import { parseQuantity } from "../../lib/core/units.ts";
+import { readDesigns } from "../../lib/scenario/designs.ts";
 import { chooseSeed } from "../../lib/scenario/input.ts";
 import { scenario } from "../../lib/scenario/scenario.ts";
-import { scriptOf } from "../../lib/scenario/source.ts";
+import { type Described, scriptOf } from "../../lib/scenario/source.ts";
 import { protocolOf } from "../../lib/scenario/systems.ts";
 import { dayJson, dayLines } from "../../lib/study/day/report.ts";
 import type { JobOptions } from "../../lib/study/planning/job-options.ts";
@@ -27,13 +28,15 @@ type Texts<Name extends string> = Readonly<Partial<Record<Name, string>>>;
  */
 export async function runMethod<Method extends Exclude<StudyMethod, "run">>(
   terminal: Terminal,
-  name: string | readonly string[],
+  contenders: string | Pick<Described, "systems" | "designs">,
   flags: ScenarioFlags,
   { method, subject, options }: StudyQuestion & { readonly method: Method },
 ): Promise<Awaited<ReturnType<Study<PointShape>[Method]>> | null> {
   const settings = readSettings(method, "--set", flags.set);
-  const described = { systems: [name].flat(), settings, faults: flags.fault };
-  const target = study(scenario(name, settings, flags.fault));
+  const named = typeof contenders === "string" ? { systems: [contenders] } : contenders;
+  const described: Described = { ...named, settings, faults: flags.fault };
+  const name = described.systems.join();
+  const target = study(scenario(described.designs ?? described.systems, settings, flags.fault));
   // A derivation has a default seed, so that its fitted factors do not change from call to call.
   const seed = Object.hasOwn(settings, "seed") || method === "derive" ? undefined : chooseSeed();
   const question = { method, ...(subject && { subject }), options: defined({ ...options, seed }) };
@@ -166,29 +169,13 @@ export interface DifferenceFlags extends ScenarioFlags {
   readonly design: readonly string[];
 }
 
-/**
- * Runs `protolab difference`. Each design is a list of settings and may start with a system, as in `zab
- * nodes=5`.
- */
 export async function difference(terminal: Terminal, given: string, flags: DifferenceFlags): Promise<number> {
   if (flags.design.length < 2)
     throw new UsageError(
       `difference: needs at least two designs, such as --design policy=random --design policy=d-choices, got ${flags.design.length}`,
     );
   const name = await killable(terminal, () => protocolArgument(given));
-  const subject: Record<string, PointShape> = {};
-  for (const text of flags.design) {
-    if (Object.hasOwn(subject, text))
-      throw new UsageError(`difference: designs must differ, got ${show(text)} twice`);
-    // A value may contain spaces, as in `rtt=10 ms` or `fsync=lognormal(p50=1 ms, p99=6 ms)`.
-    const words = text
-      .trim()
-      .split(/\s+(?=[\w.-]+=)(?![^(]*\))/)
-      .filter((word) => word !== "");
-    const system =
-      words[0]?.includes("=") === false ? await protocolArgument(words.shift() as string) : undefined;
-    subject[text] = { ...defined({ system }), ...readSettings("difference", "--design", words) };
-  }
+  const subject = await readDesigns("difference", flags.design, protocolArgument);
   const result = await runMethod(terminal, name, flags, { method: "difference", subject, options: {} });
   return result === null
     ? 0

@@ -172,7 +172,7 @@ export function addValidity(add: Add, choose: Choose): void {
   withScenario(holds, choose, async () => (await validity()).holds);
   const crossover = add(
     "crossover <protocol> <other> [settings...]",
-    "solve two systems' models for the point where one overtakes the other, and confirm it by simulation",
+    "find the point where one system or design overtakes another, from their models and by simulation",
     "crossover raft chain --over payload=1KiB:1MiB nodes=5",
   )
     .option("--over <parameter[=from:to]>", "the setting to search and its range, as in holds", collect, [])
@@ -218,7 +218,7 @@ export function addComparisons(add: Add, choose: Choose): void {
     "difference balancer --design policy=random --design policy=d-choices",
   ).option(
     "--design <settings>",
-    'settings of one design, such as "policy=d-choices choices=3" or "zab nodes=5"; give at least two',
+    'settings of one design, such as "policy=d-choices choices=3" or "Five: zab nodes=5"; give at least two',
     collect,
     [],
   );

@@ -1,7 +1,9 @@
 /** Turns `sweep raft,epaxos --over nodes=3,5` into a study, or into a file that exports it. */
 import { dirname, relative, resolve } from "node:path";
+import { UsageError } from "../../lib/core/errors.ts";
 import { readSettings } from "../../lib/core/settings/setting-texts.ts";
 import { writeAtomic } from "../../lib/files/atomic-file.ts";
+import { readDesigns, systemsOf } from "../../lib/scenario/designs.ts";
 import { readAxes, type SweepPlan, studyFileOf } from "../../lib/scenario/sweep-plan.ts";
 import { inParts } from "../../lib/study/backends/parts-folder.ts";
 import { protocolArgument } from "./protocol-argument.ts";
@@ -9,20 +11,40 @@ import { protocolArgument } from "./protocol-argument.ts";
 const WHERE = "sweep";
 
 export interface NamedSweepFlags {
+  readonly design?: readonly string[];
   readonly over?: readonly string[];
   readonly set?: readonly string[];
   readonly fault?: readonly string[];
 }
 
-/** Parses a sweep over a comma-separated list of systems, and loads any that are protocol files. */
+/**
+ * Parses a sweep over a comma-separated list of systems or over designs, and loads any protocol files. With
+ * designs, the list may be empty. Otherwise, it names the system of the designs that name none.
+ */
 export async function readSweep(
   list: string,
-  { over = [], set = [], fault = [] }: NamedSweepFlags,
+  { design = [], over = [], set = [], fault = [] }: NamedSweepFlags,
 ): Promise<SweepPlan> {
   const systems: string[] = [];
-  for (const text of list.split(",")) systems.push(await protocolArgument(text.trim()));
-  const fixed = { systems, settings: readSettings(WHERE, "--set", set), faults: fault };
+  for (const text of list === "" ? [] : list.split(",")) systems.push(await protocolArgument(text.trim()));
+  const contenders = design.length === 0 ? { systems } : await designsOf(design, systems);
+  const fixed = { ...contenders, settings: readSettings(WHERE, "--set", set), faults: fault };
   return { ...fixed, axes: readAxes(WHERE, fixed, readSettings(WHERE, "--over", over)) };
+}
+
+async function designsOf(
+  texts: readonly string[],
+  listed: readonly string[],
+): Promise<Pick<SweepPlan, "systems" | "designs">> {
+  const given = Object.entries(await readDesigns(WHERE, texts, protocolArgument));
+  const designs = Object.fromEntries(given.map(([label, own]) => [label, { system: listed[0], ...own }]));
+  const systems = systemsOf(WHERE, designs);
+  const unused = listed[1] ?? listed.find((name) => !systems.includes(name));
+  if (unused !== undefined)
+    throw new UsageError(
+      `${WHERE}: with --design, write every system as a design, such as --design ${unused}`,
+    );
+  return { systems, designs };
 }
 
 /** Returns the sweep as a TypeScript module whose imports are relative to `folder`. */

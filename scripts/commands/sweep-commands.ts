@@ -33,13 +33,19 @@ const MEASUREMENT_FLAGS = {
 
 function addSweep(add: Add, choose: Choose): void {
   const command = add(
-    "sweep <target> [settings...]",
+    "sweep [target] [settings...]",
     "simulate systems, such as raft,etcd,./mine.ts, over a range of settings, or run a study file",
     'sweep raft --over nodes=3,5,7 --over "rate=log(100/s,20000/s,6)" --seed 7 --out report/raft',
   )
     .option(
       "--over <key=values>",
       "a setting to sweep and its values: 3,5,7 or FROM:TO:STEP or log(FROM,TO,COUNT) or lin(FROM,TO,COUNT); repeatable",
+      collect,
+      [],
+    )
+    .option(
+      "--design <design>",
+      'a system with its own name and settings, such as "Leases: raft reads=lease"; repeatable',
       collect,
       [],
     )
@@ -86,10 +92,18 @@ function addSweep(add: Add, choose: Choose): void {
     .option(...WORKERS_OPTION)
     .option(...QUIET_OPTION)
     .option(...JSON_OPTION)
-    .action((file: string, more: readonly string[], options: RunFlags & Omit<SweepFlags, keyof RunFlags>) =>
-      choose(async (t) =>
-        (await import("./sweep.ts")).sweep(t, file, { ...options, set: [...(options.set ?? []), ...more] }),
-      ),
+    .action(
+      (
+        first: string | undefined,
+        more: readonly string[],
+        options: RunFlags & Omit<SweepFlags, keyof RunFlags>,
+      ) => {
+        // Designs name their own systems, so the first argument may already be a setting.
+        const isSetting = first !== undefined && (options.design ?? []).length > 0 && first.includes("=");
+        const [target = "", ...settings] = isSetting ? ["", first, ...more] : [first, ...more];
+        const set = [...(options.set ?? []), ...(settings as string[])];
+        choose(async (t) => (await import("./sweep.ts")).sweep(t, target, { ...options, set }));
+      },
     );
 }
 

@@ -107,7 +107,10 @@ export async function sweep(terminal: Terminal, target: string, flags: SweepFlag
  * Whether the target is a list of systems rather than a study file. An existing file counts as a protocol
  * only if `--over` is given and the file exports no study.
  */
-async function namesSystems(target: string, { over = [] }: SweepFlags): Promise<boolean> {
+async function namesSystems(target: string, { design = [], over = [] }: SweepFlags): Promise<boolean> {
+  if (design.length > 0) return true;
+  if (target === "")
+    throw new UsageError("sweep: the target is missing: systems such as raft,zab, a study file, or --design");
   const isNamed = findProtocol(target) !== undefined || productIndex.has(target) || isDescriptionFile(target);
   if (!isNamed && existsSync(target))
     return over.length > 0 && !Object.values(await loadUserModule(target)).some(isStudy);

@@ -1,6 +1,7 @@
 /** `holds` and `crossover`: each turns its flags into one call of a method of `Study`. */
 import { show, UsageError } from "../../lib/core/errors.ts";
 import { readSettings } from "../../lib/core/settings/setting-texts.ts";
+import { readDesigns, splitDesign, systemsOf } from "../../lib/scenario/designs.ts";
 import { AUTO } from "../../lib/study/validity/axis.ts";
 import type { SearchResult } from "../../lib/study/validity/search-result.ts";
 import { modelArgument } from "./model-argument.ts";
@@ -64,11 +65,14 @@ export async function crossover(
   given: readonly [string, string],
   flags: CrossoverFlags,
 ): Promise<number> {
-  if (given[0] === given[1] || given[1].includes("="))
+  if (given[0] === given[1] || given.some((text) => splitDesign(text).system === undefined))
     throw new UsageError(
       `crossover: needs two different systems, such as raft chain, got ${show(given.join(" "))}`,
     );
-  const names = [await protocolArgument(given[0]), await protocolArgument(given[1])];
+  const designs = await readDesigns("crossover", given, protocolArgument);
+  const systems = systemsOf("crossover", designs);
+  const isPlain = given.every((text) => splitDesign(text).system === text);
+  const names = isPlain ? systems : Object.keys(designs);
   const over = readOver("crossover", flags, "payload=1KiB:1MiB");
   checkOutputFile(flags.out);
   const models: Record<string, unknown> = {};
@@ -80,5 +84,12 @@ export async function crossover(
     grid: numberOf("crossover: --grid", flags.grid),
     measure: flags.capacity && "capacity",
   };
-  return report(terminal, flags, await runMethod(terminal, names, flags, { method: "crossover", options }));
+  return report(
+    terminal,
+    flags,
+    await runMethod(terminal, isPlain ? { systems } : { systems, designs }, flags, {
+      method: "crossover",
+      options,
+    }),
+  );
 }

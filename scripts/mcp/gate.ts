@@ -9,6 +9,7 @@ import { DataError, show, UsageError, unknownName } from "../../lib/core/errors.
 import { productIndex } from "../../lib/products/index.ts";
 import { protocolIndex } from "../../lib/protocols/index.ts";
 import { isDescriptionFile } from "../../lib/scenario/deployment.ts";
+import { joinDesign, splitDesign } from "../../lib/scenario/designs.ts";
 import { protocolArgument } from "../commands/protocol-argument.ts";
 import type { Argument, Signature } from "./schema.ts";
 
@@ -93,12 +94,15 @@ const words = (where: string, value: unknown): string[] =>
 
 /** Rejects the `config` setting in a call that names a product, because the command would read that file. */
 function rejectProductFile(tool: string, given: Arguments): void {
-  const designs = ((given["designs"] ?? []) as string[]).map((text) => text.split(/\s+/));
+  const designs = ((given["designs"] ?? []) as string[]).map(splitDesign);
   const systems = [
     ...String(given["system"])
       .split(",")
       .map((name) => name.trim()),
-    ...designs.map(([first]) => first),
+    ...designs.flatMap(({ system = "", settings }) => [
+      system,
+      ...settings.map((one) => one.replace(/^system\s*=\s*/, "")),
+    ]),
   ];
   if (!systems.some((name) => productIndex.has(name))) return;
   const settings = [
@@ -108,7 +112,7 @@ function rejectProductFile(tool: string, given: Arguments): void {
       ...(given["over"] as object),
     }),
     ...((given["find"] ?? []) as string[]),
-    ...designs.flat(),
+    ...designs.flatMap((one) => one.settings),
   ];
   if (settings.some((text) => text.split("=")[0].trim() === "config"))
     throw new UsageError(
@@ -118,8 +122,8 @@ function rejectProductFile(tool: string, given: Arguments): void {
 
 /** Returns the name of a built-in system or the path of an allowed file. Throws for anything else. */
 function system(name: string, files: AllowedFiles): string {
-  // A description of services is data, which is parsed and never run.
-  if (protocolIndex.has(name) || isDescriptionFile(name)) return name;
+  // A description of services is data, which is parsed and never run. Its path must not read as a design.
+  if (protocolIndex.has(name) || (isDescriptionFile(name) && splitDesign(name).system === name)) return name;
   const listed = files.get(name) ?? [...files.values()].find((path) => path === resolve(name));
   if (listed !== undefined) return listed;
   if (productIndex.has(name)) return name;
@@ -141,12 +145,12 @@ function systemInList(name: string, files: AllowedFiles): string {
   return admitted;
 }
 
-/** Checks the description of a design, which may start with the name of a system, as in `zab nodes=5`. */
+/** Checks the description of a design, which may name a system, as in `Five: zab nodes=5`. */
 function design(text: string, files: AllowedFiles): string {
-  const [first] = text.split(/\s/);
-  if (first === "" || first.includes("=")) return text;
-  const admitted = system(first, files);
+  const parts = splitDesign(text);
+  if (parts.system === undefined) return text;
+  const admitted = system(parts.system, files);
   // The command splits a design at spaces. If the protocol file's path contains a space, keep the protocol's
   // name instead of substituting the path.
-  return /\s/.test(admitted) ? text : admitted + text.slice(first.length);
+  return /\s/.test(admitted) ? text : joinDesign({ ...parts, system: admitted });
 }

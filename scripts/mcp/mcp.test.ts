@@ -158,6 +158,8 @@ test("a product's configuration file is not read", async (t) => {
     ["simulate", { system: "etcd", settings: { [`config=${config}`]: "" } }],
     ["compare", { system: "raft", designs: ["nodes=3", `etcd config=${config}`] }],
     ["compare", { system: "raft", designs: ["nodes=3", "etcd"], settings: { config } }],
+    ["compare", { system: "raft", designs: ["nodes=3", `system=etcd config=${config}`] }],
+    ["sweep", { system: "raft", over: { nodes: "3,5" }, designs: ["raft", `Ours: etcd config=${config}`] }],
     ["what_matters_most", { system: "etcd", vary: { config } }],
   ] as const)
     await assertRejected(tool, given, /the config setting is not available/);

@@ -102,6 +102,9 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
       over: values(
         'values to sweep for each setting, such as {"nodes": "3,5,7", "rate": "log(100/s,20000/s,6)"}',
       ),
+      designs: designs(
+        'contenders with their own settings, such as ["Leases: reads=lease", "EPaxos: epaxos"]; system is then the system of those that name none',
+      ),
       settings: SETTINGS,
       faults: FAULTS,
     },
@@ -109,6 +112,7 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
     words: (given) => [
       "sweep",
       String(given["system"]),
+      ...listed(given["designs"], "--design"),
       ...pairs(given["over"], "--over"),
       ...scenario(given),
     ],

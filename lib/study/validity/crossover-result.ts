@@ -81,6 +81,9 @@ interface Found {
   readonly seed: number;
 }
 
+/** The model ID of a side that has no model. */
+export const NO_MODEL = "none";
+
 const finite = (value: number | null): number | null => (Number.isFinite(value) ? value : null);
 
 /** Where one system overtakes another. `String(result)` gives a text summary. */
@@ -91,7 +94,7 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
   readonly crossings: readonly Crossing[];
   /** Every simulated value of the parameter. */
   readonly rows: readonly CrossoverRow[];
-  /** The two systems, each with the ID of its model. */
+  /** The two systems, each with the ID of its model or `none`. */
   readonly sides: readonly { readonly name: string; readonly model: string }[];
   readonly parameter: string;
   readonly measure: string;
@@ -139,6 +142,10 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
     this.details = this.detailTexts();
   }
 
+  private get hasModels(): boolean {
+    return !this.found.models.includes(NO_MODEL);
+  }
+
   private at(value: number): string {
     return `${this.parameter} = ${quantityText(value, this.found.axis.dimension)}`;
   }
@@ -148,7 +155,7 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
     const beats = `${above} beats ${below} in ${this.metric.name}`;
     const bracket = simulated && bracketText(simulated.low, simulated.high, axis.dimension);
     if (predicted === null)
-      return `In simulation, ${beats} above a crossover at ${axis.name} ${bracket}, which the models do not predict.`;
+      return `In simulation, ${beats} above a crossover at ${axis.name} ${bracket}${this.hasModels ? ", which the models do not predict" : ""}.`;
     const isCount = axis.dimension === "one" && Number.isInteger(predicted);
     const claim = `${beats} ${isCount ? `from ${this.at(predicted)} on` : `above ${this.at(predicted)}`}`;
     if (status === "confirmed") return `${claim} (confirmed by simulation: the winner changes ${bracket}).`;
@@ -164,6 +171,10 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
     const simulated = duels.find(({ winner }) => winner !== null)?.winner ?? null;
     const beats = (i: 0 | 1): string => `${sides[i].name} beats ${sides[1 - i].name} in ${this.metric.name}`;
     const count = `${duels.filter(({ winner }) => winner !== null).length} of ${duels.length} simulated values`;
+    if (!this.hasModels)
+      return simulated === null
+        ? `${range}: the simulation shows no clear difference in ${this.metric.name}.`
+        : `${range}: ${beats(simulated)} at ${count}.`;
     if (simulated === null)
       return predicted === null
         ? `${range}: neither the models nor the simulation show a difference in ${this.metric.name}.`
@@ -178,7 +189,10 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
     return [
       `Models: ${this.sides.map(({ name, model }) => `${model} for ${name}`).join(", and ")}.`,
       ...(both.length === 0 ? [] : [`Both systems are overloaded at ${this.at(both[0].value)}.`]),
-      ...(gaps.length === 0
+      ...(this.hasModels
+        ? []
+        : ["Without two models, the search can miss a pair of crossovers between two simulated values."]),
+      ...(gaps.length === 0 || !this.hasModels
         ? []
         : [`A model does not apply to part of the range, such as ${this.at(gaps[0][0])}.`]),
     ];

@@ -13,7 +13,7 @@ import { factsSince, withOrigin } from "../results/origin.ts";
 import { type Fineness, LOADS, quantityText, type Span } from "./axis.ts";
 import { FIRST_RATE, requireRate, simulatedCapacity } from "./capacity.ts";
 import { matchCrossings, predictedWinner, solveModels } from "./crossings.ts";
-import { CrossoverResult } from "./crossover-result.ts";
+import { CrossoverResult, NO_MODEL } from "./crossover-result.ts";
 import { capacityDuel, type Duel, latencyDuel } from "./duel.ts";
 import { searchLine } from "./line-search.ts";
 import {
@@ -143,7 +143,7 @@ export async function findCrossover(
     });
     const result = new CrossoverResult({
       sides,
-      models: models.map(({ spec }) => spec.model.id),
+      models: models.map(({ spec }) => spec?.model.id ?? NO_MODEL),
       protocols: pointsAt(axis.grid[0]).map((point) => from.systemAt(point).protocol),
       axis,
       reference,
@@ -252,7 +252,7 @@ export async function checkMeaning(
   );
   if (odd >= 0)
     throw new DomainError(
-      `${WHERE}: ${models[odd].spec.model.id} must predict clientLatency, because clients of ${sides[odd].name} wait ${gapText(odd)} longer than its commit latency`,
+      `${WHERE}: ${models[odd].spec?.model.id} must predict clientLatency, because clients of ${sides[odd].name} wait ${gapText(odd)} longer than its commit latency`,
     );
   const [a, b] = latencies;
   if (measure === "clientLatency" || !(Math.abs(a.gap - b.gap) > SAME_LATENCY * Math.min(a.client, b.client)))

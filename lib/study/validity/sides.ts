@@ -20,7 +20,8 @@ export interface Side {
 
 /** A side's model. */
 export interface SideModel {
-  readonly spec: CompareSpec;
+  /** Null if the side has no model, so that only the simulation is searched. */
+  readonly spec: CompareSpec | null;
   /** Whether the model's commit latency is used because it predicts no client latency. */
   readonly usesCommitLatency: boolean;
   /** Returns the predicted metric, or null if the model does not apply. An unstable latency is Infinity. */
@@ -86,9 +87,11 @@ export function modelOf(
       `${WHERE}: ${side.name} must have one model, got ${usable.map(({ model }) => model.id).join(" and ")}; pass where to compareWith, or name it in models`,
     );
   const spec = usable[0] ?? (stated === undefined ? applying(from.defaultModels(points))[0] : undefined);
+  if (spec === undefined && stated === undefined)
+    return { spec: null, usesCommitLatency: false, valueAt: () => null };
   if (spec === undefined)
     throw new DomainError(
-      `${WHERE}: ${side.name} needs a model that applies in this range${own.length === 0 ? ", and has no default model" : `: ${reasonAt(own[0], points[0])}`}`,
+      `${WHERE}: ${side.name} needs a model that applies in this range: ${reasonAt(own[0], points[0])}`,
     );
   if (reference !== null) return metricModel(from, spec, reference);
   const valueAt = (point: PointShape): number | null => {
