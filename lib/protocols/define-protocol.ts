@@ -164,7 +164,7 @@ const OPTIONAL_FUNCTIONS = [
     "describe",
   ] as const),
   ...(["counts", "countOn", "outcome", "revision", "driftBound", "isolation", "brings"] as const),
-  ...(["leastUtilisation", "maxByzantine", "liars", "nagle", "isBilled"] as const),
+  ...(["leastUtilisation", "maxByzantine", "liars", "nagle", "isBilled", "traits"] as const),
   ...([
     "demands",
     "callsPerRequest",

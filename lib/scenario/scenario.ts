@@ -11,6 +11,7 @@ import type { PointShape, PointValue } from "../study/planning/points.ts";
 import type { StudyDefinition } from "../study/study.ts";
 import { defaultModels } from "./default-models.ts";
 import { splitDesign, systemsOf } from "./designs.ts";
+import { type Contender, fairnessWarnings } from "./fairness.ts";
 import { defaultParts } from "./idle-defaults.ts";
 import { readSeed, runOptionsOf, type SimulateInput } from "./input.ts";
 import { RUN_SETTINGS } from "./names.ts";
@@ -90,6 +91,19 @@ export function scenario(
             Object.keys(Object.assign({}, settings, points[0], ...Object.values(designs ?? {}))),
           ),
         };
+      },
+      fairness(points, own) {
+        const contender = (point: PointShape, name: PointValue = labels[0]): Contender => ({
+          ...inputAt(point),
+          name: String(name),
+        });
+        if (own !== undefined) return fairnessWarnings([points.map((point, i) => contender(point, own[i]))]);
+        const groups = new Map<string, Contender[]>();
+        for (const point of sampleOf(points)) {
+          const key = JSON.stringify({ ...point, [SYSTEM]: null });
+          groups.set(key, [...(groups.get(key) ?? []), contender(point, point[SYSTEM])]);
+        }
+        return fairnessWarnings([...groups.values()]);
       },
       optionsFor(question, point) {
         register();

@@ -6,6 +6,7 @@
  * therefore run under every driver: the timed engine (for latency under load), the untimed random walk (which
  * picks any enabled action next), and scripted scenarios.
  */
+
 import type { Distribution } from "../core/distributions.ts";
 import type { IsolationLevel } from "../core/history-types.ts";
 import type { RandomStream, RandomStreams } from "../core/random/random.ts";
@@ -20,6 +21,7 @@ import type { Settling } from "./settling.ts";
 import type { UsualSettings } from "./shared-settings.ts";
 import type { KeptClocks } from "./synchronized-clocks.ts";
 import type { RunEnd, ServedLoad, SitesOfNodes, SystemFacts } from "./system-facts.ts";
+import type { Traits } from "./traits.ts";
 
 export type { NodeId } from "../core/spec/system.ts";
 export type { KeptClocks, TimeInterval } from "./synchronized-clocks.ts";
@@ -289,6 +291,8 @@ export interface Protocol<
   readonly derive?: (settings: ValuesOf<Table>, facts: SystemFacts) => ValuesOf<Table>;
   /** Where clients send requests: to the leader or, with `"any"`, to the nearest node. */
   readonly entry: "leader" | "any";
+  /** Describes the protocol's copies and how it spreads load, so that comparisons can warn if they are unfair. */
+  readonly traits?: (settings: ValuesOf<Table>, nodes: number) => Traits;
   /** The meaning of replies, optionally as a function of the settings. Defaults to `register`. */
   readonly answers?: Answers | ((settings: ValuesOf<Table>) => Answers);
   /** Whether the protocol supports range scans. A scan returns the value of its first key. */

@@ -69,7 +69,7 @@ export class StudyAnalyses {
   }
 
   async difference(designs: Subject<PointShape>, options: DifferenceOptions) {
-    const { compareDesigns } = await import("./paired/designs.ts");
+    const { comparePaired } = await import("./paired/designs.ts");
     const points = Object.entries(isObject(designs) ? designs : {});
     if (points.length < 2 || !points.every(([, point]) => isObject(point)))
       throw new UsageError(
@@ -89,9 +89,10 @@ export class StudyAnalyses {
           throw new UsageError(
             `difference: all designs must have the same workload, got a different one for ${show(odd[0])}`,
           );
-        return compareDesigns(
+        return comparePaired(
           mapValues(designs, (point) => study.systemAt(point)),
           { ...all, workload },
+          this.presets?.fairness?.(Object.values(designs), Object.keys(designs)) ?? [],
         );
       },
     );
@@ -153,6 +154,7 @@ export class StudyAnalyses {
     const from: Searched = {
       ...this.sourceWith(units),
       points,
+      fairness: (at) => presets?.fairness?.(at.map((point) => this.withUnits(point, units))) ?? [],
       defaultModels: (at) => presets?.at(at.map((point) => this.withUnits(point, units))).compared ?? [],
     };
     const starts = spans.flatMap(({ name, values }) => (values.length > 0 ? [[name, values[0]]] : []));

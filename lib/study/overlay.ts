@@ -134,6 +134,9 @@ export function overlay(
   return new Overlay({
     ...first,
     title: sources.every(({ title }) => title === first.title) ? first.title : "",
+    // Commit latency would leave out the part of the wait that made one study prefer the client latency.
+    ...(first.mainMetric === "commitLatency" &&
+      sources.some((one) => one.mainMetric === "clientLatency") && { mainMetric: "clientLatency" }),
     rows,
     measured: sources.flatMap(({ measured = [] }, i) =>
       measured.map((row) => ({ ...row, point: { ...entries[i].point, ...row.point } })),

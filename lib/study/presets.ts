@@ -1,4 +1,5 @@
 /** Connects a study to the scenario that it was created from. */
+import type { Warning } from "../core/warning.ts";
 import type { CompareSpec } from "./comparison/comparison.ts";
 import type { IdlePart } from "./planning/idle-machines.ts";
 import type { RunOptions } from "./planning/options.ts";
@@ -52,6 +53,12 @@ export interface StudyPresets {
    * simulated.
    */
   optionsFor(question: StudyQuestion, point: PointShape): object;
+  /**
+   * Returns the reasons why a comparison of these points may be unfair.
+   *
+   * @param names a name for each point, if the points are the contenders. By default, the swept systems are.
+   */
+  fairness?(points: readonly PointShape[], names?: readonly string[]): readonly Warning[];
   /** Returns the shell command and the script that reproduce a call. */
   source(question: StudyQuestion): Source;
 }

@@ -9,6 +9,7 @@ import { refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { NO_CLIENTS } from "../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
+import type { Warning } from "../core/warning.ts";
 import { openBackend } from "../runs/backends.ts";
 import { protocolCodes } from "../runs/code/protocol-code.ts";
 import { type Executor, inThisThread } from "../runs/executor.ts";
@@ -130,6 +131,8 @@ interface Parts {
   readonly measured?: readonly (readonly [MeasurementSource, MeasurementOptions])[];
   /** Hardware settings that are allowed to have no effect. Absent until the presets have been applied. */
   readonly defaultMachines?: readonly IdlePart[];
+  /** True if a scenario chose the models, so that the user has not tied the study to a metric. */
+  readonly hasDefaultModels?: boolean;
 }
 
 /**
@@ -325,6 +328,7 @@ export class Study<P extends PointShape = NumericPoint> {
       const defaults = presets.at(this.points(), options?.seed);
       const preset = this.with({
         defaultMachines: defaults.machines,
+        hasDefaultModels: compared.length === 0,
         compared: compared.length > 0 ? compared : defaults.compared,
       });
       const unprintable = filters.length > 0 ? "filter" : compared.length > 0 ? "compareWith" : undefined;
@@ -359,7 +363,8 @@ export class Study<P extends PointShape = NumericPoint> {
     onPlanned(planned.plans);
     const facts = {
       ...known,
-      measures: settings.measures ?? withClientLatencies(baseMetrics, planned.plans),
+      measures:
+        settings.measures ?? withClientLatencies(baseMetrics, planned.plans, this.parts.hasDefaultModels),
     };
     refuseForeign("study", references, planned.plans);
     checkRecoveryMetrics(moments, planned.plans);
@@ -391,12 +396,7 @@ export class Study<P extends PointShape = NumericPoint> {
         options,
       });
       const ran = { complete, points: plans.length, workers: executor.workers, ended: new Date() };
-      const scaled = scaledParameterWarnings(
-        planned.plans,
-        (name) => this.unitOf(name),
-        this.definition.units,
-      );
-      const warned = withWarnings(rows, scaled);
+      const warned = withWarnings(rows, this.warningsAt(planned.plans));
       const result = new StudyResult<P>(this, warned as never, { ...facts, ...ran }, measurements);
       if (lost !== undefined) throw Object.defineProperty(lost, "result", { value: result });
       return result;
@@ -486,6 +486,15 @@ export class Study<P extends PointShape = NumericPoint> {
    */
   derive(options: DeriveOptions = {}): Promise<Derivation> {
     return this.analyses.derive(options);
+  }
+
+  /** Returns the warnings that concern the sweep as a whole. */
+  private warningsAt(plans: readonly PointPlan[]): Warning[] {
+    const { units, presets } = this.definition;
+    return [
+      ...(presets?.fairness?.(plans.map(({ point }) => point)) ?? []),
+      ...scaledParameterWarnings(plans, (name) => this.unitOf(name), units),
+    ];
   }
 
   private get analyses(): StudyAnalyses {

@@ -63,3 +63,10 @@ test("crossover compares designs, and searches the simulation if one has no mode
   const { low, high } = crossings[0].simulated;
   assert.ok(low > 0.009 && high < 0.011, `${low} to ${high}`);
 });
+
+test("the sentence that names a winner says why the comparison may be unfair", async () => {
+  const caveat =
+    /^.*\. However, the systems differ in copies of each value \(3 in raft, against 2 in chain\)/;
+  assert.match(await run("crossover", "raft", "chain", "--over", "payload=1kB,9kB", "warmUp=5"), caveat);
+  assert.match(await run("difference", "raft", "--design", "raft", "--design", "chain"), caveat);
+});

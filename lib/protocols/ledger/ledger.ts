@@ -47,6 +47,7 @@ export const signatureSettings = {
 export const bftDefaults = {
   defaults: { nodes: 4 },
   entry: "any",
+  traits: (_: unknown, nodes: number) => ({ copies: nodes }),
   liars: maxFaulty,
   walkLength: 500,
   readsPayload: true,

@@ -202,6 +202,7 @@ export const quorumStore: Protocol<
   parameters,
   rules: quorumStoreRules,
   entry: "any",
+  traits: ({ replicas, write }) => ({ copies: replicas, isAsynchronous: write === 1, spreadsLoad: true }),
   answers: "eventual",
   measures: stalenessMeasures,
   derive,

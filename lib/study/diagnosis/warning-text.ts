@@ -39,6 +39,10 @@ export function warningMessages(warnings: readonly Warning[], most = 2): string[
   });
 }
 
+/** Appends the reasons why a comparison may be unfair to the sentence that names its winner. */
+export const withCaveats = (finding: string, unfair: readonly Warning[]): string =>
+  [finding, ...unfair.map(({ message }, i) => `${i === 0 ? "However" : "Also"}, ${message}.`)].join(" ");
+
 /** Formats the result of `warningMessages` as sentences that start with "Warning:". */
 export const warningSentences = (warnings: readonly Warning[], most?: number): string[] =>
   warningMessages(warnings, most).map((message) => `Warning: ${message}.`);

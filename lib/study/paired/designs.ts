@@ -65,9 +65,18 @@ const GOODPUT: MeasureReference = { measure: "throughput", statistic: "mean" };
  * @example
  * compareDesigns.length; // => 2
  */
-export async function compareDesigns(
+export function compareDesigns(
   systems: Readonly<Record<string, SystemSpec>>,
   options: DesignOptions,
+): Promise<DesignComparison> {
+  return comparePaired(systems, options, []);
+}
+
+/** Implements `compareDesigns`. `unfair` lists the reasons why the comparison may be unfair. */
+export async function comparePaired(
+  systems: Readonly<Record<string, SystemSpec>>,
+  options: DesignOptions,
+  unfair: readonly Warning[],
 ): Promise<DesignComparison> {
   const started = new Date();
   const names = readNames(systems);
@@ -98,6 +107,7 @@ export async function compareDesigns(
     protocols: names.map((name) => systems[name].protocol),
     level: difference.level,
     seed: settings.seed,
+    unfair,
   });
   const cases = names.map((name) => ({ system: systems[name], workload }));
   return withOrigin(result, {

@@ -5,7 +5,7 @@ import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { spanText } from "../diagnosis/span-text.ts";
 import { percent } from "../diagnosis/state.ts";
-import { mergeWarnings, warningSentences } from "../diagnosis/warning-text.ts";
+import { mergeWarnings, warningSentences, withCaveats } from "../diagnosis/warning-text.ts";
 import { isRequestLoss } from "../estimation/requests.ts";
 import { metricInfo, metricTitle, readMetric, shownReference, statisticTitle } from "../metrics/metrics.ts";
 import type { FigureWords } from "../plots/figure-text.ts";
@@ -20,6 +20,7 @@ interface ComparisonData {
   readonly protocols: readonly string[];
   readonly level: number;
   readonly seed: number;
+  readonly unfair?: readonly Warning[];
 }
 
 /** The result of comparing each design with the first one. `String(comparison)` gives a text summary. */
@@ -36,16 +37,21 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
   readonly seed: number;
   /** The warnings of all designs, labeled by design. */
   readonly warnings: readonly Warning[];
+  private readonly unfair: readonly Warning[];
   private readonly protocols: readonly string[];
 
-  constructor({ designs, differences, protocols, level, seed }: ComparisonData) {
+  constructor({ designs, differences, protocols, level, seed, unfair = [] }: ComparisonData) {
     super();
     this.designs = designs;
     this.differences = differences;
     this.protocols = protocols;
     this.level = level;
     this.seed = seed;
-    this.warnings = mergeWarnings(designs.map(({ design, warnings }) => ({ label: design, warnings })));
+    this.unfair = unfair;
+    this.warnings = [
+      ...unfair,
+      ...mergeWarnings(designs.map(({ design, warnings }) => ({ label: design, warnings }))),
+    ];
     this.headline = this.sentences()[0];
   }
 
@@ -72,7 +78,9 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
 
   /** Returns one sentence per difference. */
   sentences(): string[] {
-    return this.differences.map((one) => `${this.sentenceOf(one)}${this.lossesOf(one)}`);
+    return this.differences.map((one, i) =>
+      withCaveats(`${this.sentenceOf(one)}${this.lossesOf(one)}`, i === 0 ? this.unfair : []),
+    );
   }
 
   /**

@@ -60,10 +60,14 @@ const MAX_ENDPOINTS_SHOWN = 6;
  * If clients are remote, they wait longer than the commit takes, so the client latency goes first. If the
  * workload has several roles, or the system has a few endpoints, the latency of each is appended. If no point has
  * clients, the protocol's own metric replaces the latencies.
+ *
+ * @param isFree whether the client latency also goes first for several protocols, which end the commit latency at
+ *   different points, and for faults, because the commit latency omits the attempts that failed
  */
 export function withClientLatencies(
   defaults: readonly MeasureReference[],
   plans: readonly { readonly system: SystemSpec; readonly workload: WorkloadSpec }[],
+  isFree = false,
 ): readonly MeasureReference[] {
   if (!defaults.includes(COMMIT)) return defaults;
   if (plans.length > 0 && !plans.some(({ workload }) => hasClients(workload))) {
@@ -80,7 +84,10 @@ export function withClientLatencies(
   const measures = [...defaults, ...perRole];
   const stride = Math.ceil(plans.length / MAX_POINTS_CHECKED);
   const isRemote = plans.some((plan, i) => i % stride === 0 && planHasRemoteClients(plan));
-  return isRemote ? [CLIENT, ...measures] : measures;
+  const differs =
+    isFree &&
+    plans.some(({ system }) => system.protocol !== plans[0].system.protocol || system.faults?.length);
+  return isRemote || differs ? [CLIENT, ...measures] : measures;
 }
 
 /** Returns false for an unknown client location. The run reports that error later, along with the point. */

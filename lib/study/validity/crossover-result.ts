@@ -6,7 +6,7 @@ import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { percent } from "../diagnosis/state.ts";
-import { mergeWarnings } from "../diagnosis/warning-text.ts";
+import { mergeWarnings, withCaveats } from "../diagnosis/warning-text.ts";
 import { type MeasureReference, referenceText, statisticTitle } from "../metrics/metrics.ts";
 import { type FigureWords, scaleOf } from "../plots/figure-text.ts";
 import type { Result } from "../presentation/common.ts";
@@ -76,6 +76,8 @@ interface Found {
   /** The winner at every value at which the models were solved. */
   readonly expected: readonly Winner[];
   readonly warnings: readonly Warning[];
+  /** The reasons why the comparison may be unfair. */
+  readonly unfair?: readonly Warning[];
   readonly operations: number;
   readonly level: number;
   readonly seed: number;
@@ -107,7 +109,7 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
 
   constructor(found: Found) {
     super();
-    const { sides, axis, reference, duels } = found;
+    const { sides, axis, reference, duels, unfair = [] } = found;
     const nameOf = (winner: Winner): string | null => (winner === null ? null : sides[winner].name);
     this.found = found;
     this.metric =
@@ -136,10 +138,13 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
     const labeled = duels.flatMap(({ value, warnings }) =>
       warnings.map((own, i) => ({ label: `${this.at(value)} with ${sides[i].name}`, warnings: own })),
     );
-    this.warnings = [...found.warnings, ...mergeWarnings(labeled)];
-    const sentences = this.crossings.map((one) => this.crossingText(one));
-    this.headline = sentences.length === 0 ? this.noCrossingText() : sentences.join(" ");
+    this.warnings = [...unfair, ...found.warnings, ...mergeWarnings(labeled)];
+    this.headline = withCaveats(this.finding(), unfair);
     this.details = this.detailTexts();
+  }
+
+  private finding(): string {
+    return this.crossings.map((one) => this.crossingText(one)).join(" ") || this.noCrossingText();
   }
 
   private get hasModels(): boolean {
@@ -253,7 +258,7 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
     const values = series.flatMap(({ simulated, model }) => [...simulated, ...model].map(({ y }) => y));
     const [first, second] = this.sides;
     return seriesFigure({
-      ...this.chartText(`${first.name} versus ${second.name}: ${this.metric.name}`, this.headline, words),
+      ...this.chartText(`${first.name} versus ${second.name}: ${this.metric.name}`, this.finding(), words),
       x: chartAxis(axis),
       y: { ...this.metric, scale: scaleOf(values) },
       level: Number(digits(100 * this.level)),

@@ -159,6 +159,7 @@ export async function findCrossover(
       ]),
       expected: samples.map(([, winner]) => winner),
       warnings,
+      unfair: from.fairness?.(points) ?? [],
       operations: on.operations(),
       level: settings.level,
       seed: settings.seed,

@@ -2,6 +2,7 @@
 import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
+import type { Warning } from "../../core/warning.ts";
 import { modelNamed } from "../../models/index.ts";
 import type { ComparableModel, CompareSpec } from "../comparison/comparison.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
@@ -19,6 +20,8 @@ export interface Subject extends PairedSystems {
   unitOf(parameter: string): Dimension;
   /** Returns the default models of the study's scenario for these points. */
   defaultModels(points: readonly PointShape[]): readonly CompareSpec[];
+  /** Returns the reasons why a comparison of these points may be unfair. */
+  fairness?(points: readonly PointShape[]): readonly Warning[];
 }
 
 export type Case = Pick<PointPlan, "point" | "system" | "workload">;

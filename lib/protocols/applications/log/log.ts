@@ -328,6 +328,7 @@ export const log: Handlers = {
   rules: logRules,
   defaults: defaultLayout,
   entry: "any",
+  traits: ({ replicas, acks }) => ({ copies: replicas, isAsynchronous: acks !== "all" }),
   answers: "none",
   latencyTitle: "produce latency",
   readsPayload: true,

@@ -218,6 +218,7 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
   parameters,
   rules: epaxosRules,
   entry: "any",
+  traits: (_, nodes) => ({ copies: nodes, spreadsLoad: true, hasKeyConflicts: true }),
   derive(settings, { nodes, longestRtt }) {
     return {
       ...settings,

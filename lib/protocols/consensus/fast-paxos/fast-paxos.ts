@@ -223,6 +223,7 @@ export const fastPaxos: Protocol<
   parameters,
   rules: fastPaxosRules,
   entry: "any",
+  traits: (_, nodes) => ({ copies: nodes }),
   calls: true,
   derive: deriveFast,
   check: checkFast,

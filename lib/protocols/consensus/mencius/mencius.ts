@@ -165,6 +165,7 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
     parameters,
     rules: menciusRules,
     entry: "any",
+    traits: (_, nodes) => ({ copies: nodes, spreadsLoad: true }),
     calls: true,
     derive,
     check(settings, nodes) {

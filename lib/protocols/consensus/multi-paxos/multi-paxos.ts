@@ -184,6 +184,7 @@ export const multiPaxos: Protocol<
   parameters,
   rules: multiPaxosRules,
   entry: "leader",
+  traits: (_, nodes) => ({ copies: nodes }),
   calls: true,
   demands: pipelineDemand,
   derive: (settings, facts) => deriveMultiPaxos(settings, facts),

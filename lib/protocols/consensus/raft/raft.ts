@@ -255,6 +255,7 @@ export const raft: Protocol<typeof parameters, RaftNode, RaftMessage, RaftDurabl
   parameters,
   rules: raftRules,
   entry: "leader",
+  traits: ({ members }) => ({ copies: members }),
   calls: true,
   demands: pipelineDemand,
   derive,

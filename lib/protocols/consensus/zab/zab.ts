@@ -201,6 +201,7 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
   parameters,
   rules: zabRules,
   entry: "any",
+  traits: (_, nodes) => ({ copies: nodes }),
   calls: true,
   answers: ({ reads }) => (reads === "local" ? "sessions" : "register"),
   derive(settings, facts) {

@@ -248,6 +248,7 @@ export const abd: Abd = {
   parameters,
   rules: abdRules,
   entry: "any",
+  traits: ({ replicas }) => ({ copies: replicas, spreadsLoad: true }),
   answers: ({ writeBack }) => (writeBack === "off" ? "eventual" : "register"),
   asksOnce: true,
   derive: (settings, { nodes, longestRtt, write }) => ({

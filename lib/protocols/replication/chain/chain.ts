@@ -261,6 +261,7 @@ export const chain: ChainProtocol = {
   parameters,
   rules: chainRules,
   entry: "any",
+  traits: ({ replicas, chains }) => ({ copies: replicas, shards: chains }),
   derive,
   check: settingsValidator("chain"),
   leastUtilisation: (settings, load) => busiestServer(settings, load, true),

@@ -254,6 +254,7 @@ export const crdt: Protocol<typeof parameters, CrdtNode, CrdtMessage, Map<number
   parameters,
   rules: crdtRules,
   entry: "any",
+  traits: (_, nodes) => ({ copies: nodes, isAsynchronous: true, spreadsLoad: true }),
   answers: "eventual",
   asksOnce: true,
   calls: ["counter", "set"],

@@ -364,6 +364,10 @@ export const primaryBackup: Protocol<
   parameters,
   rules: primaryBackupRules,
   entry: "any",
+  traits: ({ mode, acks }, nodes) => ({
+    copies: nodes,
+    isAsynchronous: mode === "asynchronous" || (mode === "semi-synchronous" && acks === 0),
+  }),
   answers: ({ acks, quorum, reads }) => (acks + 1 >= quorum && reads === "primary" ? "register" : "eventual"),
   driftBound: ({ clockDriftBound }) => clockDriftBound,
   derive,

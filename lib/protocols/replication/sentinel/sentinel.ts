@@ -127,6 +127,7 @@ export const sentinel: Protocol<typeof parameters, SentinelNode, SentinelMessage
   defaults: { nodes: 6 },
   rules: sentinelRules,
   entry: "any",
+  traits: ({ servers }) => ({ copies: servers, isAsynchronous: true }),
   answers: "eventual",
   derive,
   check,

@@ -153,6 +153,7 @@ const own: Own<typeof parameters, MultiRaftNode, MultiRaftMessage, object, unkno
   leavesOut: "splitting and moving groups, coalesced heartbeats",
   parameters,
   entry: "any",
+  traits: ({ replicas, groups }) => ({ copies: replicas, spreadsLoad: groups > 1, shards: groups }),
   calls: true,
   derive,
   check({ replicas }, nodes) {

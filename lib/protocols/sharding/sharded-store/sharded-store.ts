@@ -244,6 +244,7 @@ export const shardedStore: Store = {
   leastUtilisation: busiestShard,
   check: checkShardedStore,
   entry: "any",
+  traits: () => ({ copies: 1 }),
   durable: shardDurable,
   boot: (context, disk) => ({
     self: context.self,

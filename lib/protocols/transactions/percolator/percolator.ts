@@ -105,6 +105,7 @@ export const percolator: Protocol<
   defaults: { ...TRANSACTION_LOAD, clients: "every node" },
   rules: percolatorRules,
   entry: "any",
+  traits: () => ({ copies: 1 }),
   refuses: true,
   calls: ["transaction"],
   isolation: ({ isolation }) => (isolation === "serializable" ? "strict-serializable" : "strong-snapshot"),

@@ -99,6 +99,7 @@ export const transactionStore: Protocol<typeof parameters, StoreNode, StoreMessa
   defaults: { ...TRANSACTION_LOAD, clients: "every node" },
   rules: storeRules,
   entry: "any",
+  traits: () => ({ copies: 1 }),
   refuses: true,
   calls: ["transaction"],
   isolation: ({ isolation }) => (isolation === "serializable" ? "strict-serializable" : isolation),

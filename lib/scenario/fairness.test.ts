@@ -1,0 +1,91 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { protocolIndex } from "../protocols/index.ts";
+import { overlay } from "../study/overlay.ts";
+import { study } from "../study/study.ts";
+import { splitDesign } from "./designs.ts";
+import { type Contender, fairnessWarnings } from "./fairness.ts";
+import { scenario } from "./scenario.ts";
+import { readSystem } from "./systems.ts";
+
+const SHORT = { runs: 5, operations: 40, warmUp: 5, rate: 20 };
+const RUN = { seed: 1, workers: 1 };
+
+function contender(text: string): Contender {
+  const { system: name = "", settings } = splitDesign(text);
+  return { ...readSystem("x", name, settings), name };
+}
+
+const warned = (...texts: string[]): string =>
+  fairnessWarnings([texts.map(contender)])
+    .map(({ message }) => message)
+    .join("\n");
+
+test("a default that handicaps a contender is named, but the same value is accepted if it is stated", () => {
+  assert.match(
+    warned("raft", "epaxos keys=9", "mencius"),
+    /^.*one node, so epaxos and mencius cannot spread.*$/,
+  );
+  assert.match(warned("raft", "epaxos clients=every node"), /^.*every write conflicts in epaxos.*$/);
+  assert.equal(warned("raft", "epaxos clients=leader keys=1"), "");
+  assert.equal(warned("raft readShare=1", "epaxos clients=leader readShare=1"), "");
+  assert.equal(warned("raft", "multi-paxos", "zab"), "");
+});
+
+test("one system is checked only if its size varies", () => {
+  assert.equal(warned("multi-raft rate=5/s", "multi-raft rate=9/s"), "");
+  assert.match(
+    warned("multi-raft nodes=3", "multi-raft nodes=6"),
+    /one node.*\n.*only one shard of multi-raft/,
+  );
+});
+
+test("different copies, durability, and read guarantees are stated where they matter", () => {
+  assert.match(
+    warned("raft", "zab", "chain"),
+    /copies of each value \(3 in raft and zab, against 2 in chain\)/,
+  );
+  assert.match(
+    warned("raft", "postgres"),
+    /after replication in raft, against .* before replication in postgres/,
+  );
+  assert.match(
+    warned("raft readShare=0.5", "zab readShare=0.5"),
+    /linearizable in raft, against .* session in zab/,
+  );
+  assert.equal(warned("raft", "chain nodes=4", "primary-backup"), "");
+  assert.equal(warned("raft nodes=3", "raft nodes=5"), "");
+});
+
+test("every protocol that declares its copies has at least one, and at most one per node", () => {
+  for (const [name, { traits }] of protocolIndex) {
+    const { settings, network } = contender(name).system;
+    const { copies = 1, shards = 1 } = traits?.(settings, network.placement.length) ?? {};
+    assert.ok(copies >= 1 && copies <= network.placement.length && shards >= 1, name);
+  }
+});
+
+test("a sweep compares protocols at the client, and compares copies only within a point", async () => {
+  const sweep = (names: string[]) =>
+    study(scenario(names, { ...SHORT, rtt: 0.01 }))
+      .sweep({ nodes: [3, 4] })
+      .run(RUN);
+  const result = await sweep(["raft", "chain"]);
+  assert.equal(result.mainMeasure.measure, "clientLatency");
+  assert.match(String(result.table()), /Warning: the systems differ in copies/);
+  assert.deepEqual((await sweep(["raft", "zab"])).warnings, []);
+});
+
+test("a fault shows in the main metric, and in an overlay in either order", async () => {
+  const run = (...faults: string[]) =>
+    study(scenario("raft", { ...SHORT, retry: 0.2 }, faults))
+      .sweep({ nodes: [3, 5] })
+      .run(RUN);
+  const [calm, crash] = [await run(), await run("crash node=leader at=1s")];
+  assert.deepEqual([calm.mainMeasure.measure, crash.mainMeasure.measure], ["commitLatency", "clientLatency"]);
+  for (const results of [
+    { calm, crash },
+    { crash, calm },
+  ])
+    assert.match(JSON.stringify(overlay(results).plot().layout.yaxis), /client latency/);
+});
