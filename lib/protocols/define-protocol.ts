@@ -194,6 +194,7 @@ const KEYS = [
   "clocks",
   "commits",
   "refuses",
+  "masters",
   "isSerial",
   "scans",
   "noWriteRetry",

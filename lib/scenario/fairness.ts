@@ -24,16 +24,17 @@ const HANDICAPS: readonly (readonly [
   [
     (one) => hasDefault(one, "clients", "leader") && nodesOf(one) > 1 && traitsOf(one).spreadsLoad,
     (names) =>
-      `by default, all clients use one node, so ${names} cannot spread the load; set clients="every node"`,
+      `by default, all clients use one node, so ${names} cannot spread the load; set testbed=lan, or clients="every node"`,
   ],
   [
     (one) => hasDefault(one, "keys", "1") && one.workload.reads < 1 && traitsOf(one).hasKeyConflicts,
     (names) =>
-      `by default, all requests use one key, so every write conflicts in ${names}; set keys or conflictRate`,
+      `by default, all requests use one key, so every write conflicts in ${names}; set testbed=lan, keys, or conflictRate`,
   ],
   [
     (one) => hasDefault(one, "keys", "1") && (traitsOf(one).shards ?? 1) > 1,
-    (names) => `by default, all requests use one key, so they reach only one shard of ${names}; set keys`,
+    (names) =>
+      `by default, all requests use one key, so they reach only one shard of ${names}; set testbed=lan, or keys`,
   ],
 ];
 
@@ -47,15 +48,17 @@ interface Guarantee {
   readonly name: string;
   /** Describes a contender's guarantee. Returns undefined if it is unknown or does not matter to the workload. */
   readonly of: (one: Contender) => string | undefined;
-  /** The kind of setting that makes the guarantees equal. */
-  readonly remedy: string;
+  readonly remedy: (contenders: readonly Contender[]) => string;
 }
 
 const GUARANTEES: readonly Guarantee[] = [
   {
     name: "copies of each value",
     of: (one) => traitsOf(one).copies?.toString(),
-    remedy: "nodes or replicas",
+    remedy: (all) =>
+      all.some(({ protocol, used }) => protocol.masters && !used.some(({ key }) => key === "testbed"))
+        ? "set a testbed, such as testbed=lan, so that nodes does not count masters"
+        : "give each its own nodes or replicas in a design",
   },
   {
     name: "durability",
@@ -64,13 +67,13 @@ const GUARANTEES: readonly Guarantee[] = [
       if (copies === undefined || copies === 1 || one.workload.reads === 1) return undefined;
       return `writes are acknowledged ${isAsynchronous ? "before" : "after"} replication`;
     },
-    remedy: "acknowledgment settings",
+    remedy: () => "give each its own acknowledgment settings in a design",
   },
   {
     name: "read guarantees",
     of: ({ protocol, system, workload }) =>
       workload.reads > 0 ? READS[replySemanticsOf(protocol, system.settings)] : undefined,
-    remedy: "read settings",
+    remedy: () => "give each its own read settings in a design",
   },
 ];
 
@@ -82,9 +85,7 @@ function difference({ name, of, remedy }: Guarantee, contenders: readonly Conten
   const parts = values.map(
     (value) => `${value} in ${namesOf(contenders.filter((one) => of(one) === value))}`,
   );
-  return [
-    `the systems differ in ${name} (${parts.join(", against ")}); give each its own ${remedy} in a design`,
-  ];
+  return [`the systems differ in ${name} (${parts.join(", against ")}); ${remedy(contenders)}`];
 }
 
 /**

@@ -11,7 +11,7 @@ import { fileNotes, noteFile } from "../input/file-notes.ts";
 import type { FileRecords } from "../input/record-file.ts";
 import { buildSystem } from "../protocols/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
-import { SHADOWABLE_SETTINGS, sharedSettingsOf } from "../simulation/shared-settings.ts";
+import { SHADOWABLE_SETTINGS, sharedSettingsOf, type UsualSettings } from "../simulation/shared-settings.ts";
 import { MAX_OPERATIONS, type RunOptions, type WarmUp } from "../study/planning/options.ts";
 import {
   faultDefaults,
@@ -29,6 +29,7 @@ import { SHARED_KEYS, type SharedKey } from "./names.ts";
 import { nodesFor } from "./nodes.ts";
 import { readPrices } from "./prices.ts";
 import { isFile, SettingReader, type UsedSetting } from "./setting-reader.ts";
+import { confirmTestbed, testbedNetwork, withTestbed } from "./testbeds.ts";
 import { settingText } from "./value-text.ts";
 
 /** The seed, length, and number of runs. */
@@ -87,24 +88,27 @@ export function readSimulateInput(
   const { parameters } = protocol;
   const shadowed: string[] = SHADOWABLE_SETTINGS.filter((key) => Object.hasOwn(parameters, key));
   const sharedKeys = SHARED_KEYS.filter((key) => !shadowed.includes(key));
-  const shared = without(settings, shadowed);
+  const given = without(settings, shadowed);
+  const { shared, testbed } =
+    (given.testbed ?? "none") === "none" ? { shared: given } : withTestbed(where, given);
   const { own: read, tables } = withFiles(
     protocol,
     withStoredKeys(where, parameters, without(settings, sharedKeys)),
     settings["replay"],
   );
   const own = withDescription(where, protocol, read, paths, settings.cores);
-  const implied = impliedLoad(shared);
+  const implied = { ...testbed, ...impliedLoad(shared) };
   const defaults = {
-    ...sharedSettingsOf(protocol, { ...implied, ...settings, ...own }),
-    ...implied,
+    ...defaultsOf(protocol, implied, { ...shared, ...settings, ...own }),
     ...faultDefaults(protocol, faults),
   };
   const reader = new SettingReader(where, without(defaults as Settings, shadowed), shared);
-  const stated = readNetwork(reader, (usual) => nodesFor(protocol, own, usual));
+  const stated = testbed
+    ? testbedNetwork(reader, protocol, own)
+    : readNetwork(reader, (usual) => nodesFor(protocol, own, usual));
   const network = withReplicas(protocol, own, stated);
   const machines = { network, cpu: readCpu(reader), disk: readDisk(reader) };
-  const others = readMachineOverrides(reader, settings);
+  const others = readMachineOverrides(reader, shared);
   const leaderIn = reader.text("leaderIn");
   const built = buildSystem(
     protocol,
@@ -125,6 +129,7 @@ export function readSimulateInput(
   }
   const system = readPrices(reader, built);
   const workload = readLoad(reader, system, tables.find(({ arrivals }) => arrivals)?.arrivals);
+  if (testbed) confirmTestbed(reader, testbed, protocol, system);
   const decidesOnce = protocol.answers === "decision";
   const run = readRun(reader, decidesOnce ? network.placement.length : null, hasClients(workload));
   const position = ({ key }: UsedSetting): number => (SHARED_KEYS as readonly string[]).indexOf(key);
@@ -137,6 +142,18 @@ export function readSimulateInput(
     ...reader.notes,
   ];
   return { protocol, system, workload, ...run, decidesOnce, used, notes };
+}
+
+/** Combines a protocol's defaults with those that other settings imply. A protocol without clients gets none. */
+function defaultsOf(protocol: AnyProtocol, implied: Settings, stated: Settings): UsualSettings {
+  const usual = sharedSettingsOf(protocol, { ...implied, ...stated });
+  return {
+    ...usual,
+    ...without(implied, [
+      ...(usual.clients === "none" ? ["clients"] : []),
+      ...Object.keys(protocol.parameters),
+    ]),
+  };
 }
 
 function checkNames(where: string, { name, parameters }: AnyProtocol, settings: Settings): void {

@@ -140,6 +140,7 @@ function readClients(reader: SettingReader, system: SystemSpec): string[] {
   const nodes = placement.map((_, node) => `node ${node}`);
   const text = reader.text("clients") ?? "leader";
   if (text === "every node") return nodes;
+  if (text === "every site") return [...sites];
   if (/^\d+$/.test(text) && !sites.includes(text))
     throw new UsageError(
       `${reader.where}: clients must name locations, got ${text}; for a number of closed-loop clients, use arrivals=closed:${text} or users=${text}`,

@@ -6,7 +6,7 @@ import { namesIn } from "../core/settings/names-in.ts";
 import { readParameter } from "../core/settings/parameters.ts";
 import { readSettings, type Settings } from "../core/settings/setting-texts.ts";
 import { type CpuOptions, cpu, disk } from "../core/spec/machines.ts";
-import { networks, type PortOptions } from "../core/spec/networks.ts";
+import { type MatrixOptions, networks, type PortOptions } from "../core/spec/networks.ts";
 import { stallsOf } from "../core/spec/stall-input.ts";
 import type { CpuSpec, DiskSpec, NetworkSpec } from "../core/spec/system.ts";
 import { connectionSettings } from "../core/spec/tcp.ts";
@@ -29,6 +29,7 @@ const BANDWIDTH = { dimension: "bandwidth", above: 0 } as const;
 export function readNetwork(reader: SettingReader, nodesFor: (usual: number) => number): NetworkSpec {
   const { where } = reader;
   const ports = readLinkOptions(reader);
+  reader.rejectIfSet(["sites"], reader.has("rtts") ? "with rtts" : "without testbed");
   if (reader.has("rttMatrix") && reader.has("rtts"))
     throw new UsageError(`${where}: rtts and rttMatrix must not be given together`);
   if (reader.has("rttMatrix")) {
@@ -36,7 +37,12 @@ export function readNetwork(reader: SettingReader, nodesFor: (usual: number) => 
       ["nodes", "rtt"],
       "with rttMatrix, because the place setting gives the number of nodes at each site",
     );
-    return readMatrix(reader, ports);
+    const place = reader.text("place");
+    if (place === undefined)
+      throw new UsageError(
+        `${where}: the place setting is missing (the number of nodes at each site of rttMatrix, such as "Frankfurt=2,Tokyo=1")`,
+      );
+    return readMatrix(reader, { place: readPlacement(where, place) });
   }
   reader.rejectIfSet(["place", "within", "window"], "without rttMatrix");
   const jitter = reader.number("jitter", JITTER) ?? 0;
@@ -49,33 +55,41 @@ export function readNetwork(reader: SettingReader, nodesFor: (usual: number) => 
     const legs = rtts.split(",").map((text) => parseQuantity(`${where}: rtts`, text.trim(), "time"));
     return networks.star({ rtts: legs, jitter, ...ports });
   }
-  const nodes = reader.has("nodes")
-    ? (reader.number("nodes", NODES) ?? 1)
-    : (reader.number("nodes", NODES, String(nodesFor(Number(reader.defaultFor("nodes"))))) ?? 1);
-  const rtt = reader.distribution("rtt", "time") ?? 0;
-  if (jitter > 0 && typeof rtt === "object" && rtt.variance > 0)
-    throw new UsageError(`${where}: jitter has no effect when rtt is a distribution`);
-  return networks.lan({ nodes, rtt, jitter, ...ports });
+  return readLan(reader, readNodes(reader, nodesFor));
 }
 
-function readMatrix(reader: SettingReader, ports: PortOptions): NetworkSpec {
+export const readNodes = (reader: SettingReader, nodesFor: (usual: number) => number): number =>
+  reader.number(
+    "nodes",
+    NODES,
+    reader.has("nodes") ? undefined : String(nodesFor(Number(reader.defaultFor("nodes")))),
+  ) ?? 1;
+
+/** Reads a network of identical links, whose round-trip time is the setting `key`. */
+export function readLan(reader: SettingReader, nodes: number, key: "rtt" | "within" = "rtt"): NetworkSpec {
+  const jitter = reader.number("jitter", JITTER) ?? 0;
+  const rtt = reader.distribution(key, "time") ?? 0;
+  if (jitter > 0 && typeof rtt === "object" && rtt.variance > 0)
+    throw new UsageError(`${reader.where}: jitter has no effect when ${key} is a distribution`);
+  return networks.lan({ nodes, rtt, jitter, ...readLinkOptions(reader) });
+}
+
+export function readMatrix(
+  reader: SettingReader,
+  placed: Pick<MatrixOptions, "place" | "interleave">,
+): NetworkSpec {
   const path = reader.text("rttMatrix") ?? "";
-  const place = reader.text("place");
-  if (place === undefined)
-    throw new UsageError(
-      `${reader.where}: the place setting is missing (the number of nodes at each site of rttMatrix, such as "Frankfurt=2,Tokyo=1")`,
-    );
   const [within, window] = [reader.text("within"), reader.text("window")];
   return rttNetwork(path, {
-    place: readPlacement(reader.where, place),
+    ...placed,
     jitter: reader.number("jitter", JITTER) ?? 0,
     ...(within === undefined ? {} : { within }),
     ...(window === undefined ? {} : { window }),
-    ...ports,
+    ...readLinkOptions(reader),
   });
 }
 
-function readPlacement(where: string, text: string): Record<string, number> {
+export function readPlacement(where: string, text: string): Record<string, number> {
   const counts = readSettings(`${where}: place`, "each entry", namesIn(text, /=[^=]*$/));
   const rule = { dimension: "one", integer: true, min: 0, meaning: "nodes" } as const;
   return Object.fromEntries(

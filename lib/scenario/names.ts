@@ -16,6 +16,13 @@ export interface SettingHelp {
 
 /** Settings for the network, CPUs, disks, and prices. */
 export const MACHINE_SETTINGS = {
+  testbed: {
+    meaning:
+      "defaults that favor no protocol: lan, zones, regions, or a JSON file of settings; nodes then counts the servers that hold data",
+  },
+  sites: {
+    meaning: 'with testbed: the sites at which the servers are placed in turn, such as "Frankfurt,Tokyo"',
+  },
   nodes: { default: "3", meaning: "number of nodes, connected by identical links" },
   rtt: {
     default: "0.5 ms",
@@ -154,7 +161,7 @@ export const LOAD_SETTINGS = {
   clients: {
     default: "leader",
     meaning:
-      'client locations, which share the load equally: leader, "node 2", "every node", or a site; none means no clients',
+      'client locations, which share the load equally: leader, "node 2", "every node", a site, or "every site"; none means no clients',
   },
   timeout: {
     default: "none",
@@ -189,6 +196,28 @@ export const RUN_SETTINGS = {
       "number of unmeasured operations at the start of each run, or mser-5 to detect the warm-up automatically; defaults to 1000, or more if round trips are long",
   },
 } as const satisfies Readonly<Record<string, SettingHelp>>;
+
+const EVERY_TESTBED = {
+  within: "0.2 ms",
+  framing: "ethernet",
+  fsync: "0.5 ms",
+  keys: "1000000",
+  clients: "every site",
+  // Closed-loop users would otherwise move in lockstep.
+  think: "exponential(mean=20 us)",
+} as const;
+
+/** The defaults of each built-in testbed. They replace the defaults above and those of a protocol. */
+export const TESTBEDS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  lan: { ...EVERY_TESTBED, rtt: "0.2 ms", bandwidth: "10 Gbit/s" },
+  zones: { ...EVERY_TESTBED, sites: "zone a,zone b,zone c", rtt: "1 ms", bandwidth: "10 Gbit/s" },
+  regions: {
+    ...EVERY_TESTBED,
+    sites: "Washington DC,Frankfurt,Tokyo,Dallas,London,Sydney,Toronto,Madrid,Osaka",
+    rttMatrix: "ibm-cloud-regions-2026",
+    bandwidth: "1 Gbit/s",
+  },
+};
 
 export type MachineKey = keyof typeof MACHINE_SETTINGS;
 export type LoadKey = keyof typeof LOAD_SETTINGS;

@@ -293,6 +293,8 @@ export interface Protocol<
   readonly entry: "leader" | "any";
   /** Describes the protocol's copies and how it spreads load, so that comparisons can warn if they are unfair. */
   readonly traits?: (settings: ValuesOf<Table>, nodes: number) => Traits;
+  /** Number of nodes, counted from the last, that hold no data. A testbed adds them to `nodes`. Defaults to 0. */
+  readonly masters?: number;
   /** The meaning of replies, optionally as a function of the settings. Defaults to `register`. */
   readonly answers?: Answers | ((settings: ValuesOf<Table>) => Answers);
   /** Whether the protocol supports range scans. A scan returns the value of its first key. */

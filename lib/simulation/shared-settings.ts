@@ -9,7 +9,14 @@
  * Shared settings that are newer than users' protocols may be. If a protocol has its own setting with one of
  * these names, the name refers to that setting.
  */
-export const SHADOWABLE_SETTINGS = ["jitterPeriod", "users", "conflictRate", "zipfExponent"] as const;
+export const SHADOWABLE_SETTINGS = [
+  "testbed",
+  "sites",
+  "jitterPeriod",
+  "users",
+  "conflictRate",
+  "zipfExponent",
+] as const;
 
 /** Names of the shared settings. `npx protolab simulate NAME --help` describes them. */
 export const SHARED_SETTINGS = [

@@ -33,7 +33,7 @@ const UNUSED = [
   "charts/figures/dots",
   "protocols/load-protocol",
   "products/config/.+",
-  "scenario/source",
+  "scenario/(?:source|designs|testbeds)",
   "formula/model-slope",
 ];
 const UNUSED_MODULES = new RegExp(`lib/(?:${UNUSED.join("|")})\\.[jt]s$`.replaceAll("/", "[\\\\/]"));

@@ -173,6 +173,7 @@ const own: Own<typeof parameters, CommitNode, PartAnswer, object, CommitRules> =
   parameters,
   rules: commitRules,
   entry: "leader",
+  masters: 1,
   refuses: true,
   answers: "timestamps",
   derive,

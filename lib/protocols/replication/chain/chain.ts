@@ -261,6 +261,7 @@ export const chain: ChainProtocol = {
   parameters,
   rules: chainRules,
   entry: "any",
+  masters: 1,
   traits: ({ replicas, chains }) => ({ copies: replicas, shards: chains }),
   derive,
   check: settingsValidator("chain"),

@@ -130,6 +130,7 @@ const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRu
   defaults: { ...TRANSACTION_LOAD, rate: "100 1/s", replications: 5, operations: 5000 },
   rules: spannerRules,
   entry: "any",
+  masters: 1,
   traits: ({ replicas }) => ({ copies: replicas }),
   refuses: true,
   calls: ["transaction"],

@@ -86,6 +86,7 @@ const own: Own<typeof parameters, TwoPhaseNode, TwoPhaseMessage, Decisions, TwoP
   parameters,
   rules: twoPhaseRules,
   entry: "any",
+  masters: 1,
   traits: ({ replicas }) => ({ copies: replicas }),
   refuses: true,
   answers: "none",

@@ -1,0 +1,161 @@
+/** Applies a testbed: its defaults, and a network on which every server has its own clients. */
+import { deterministic, meanOf } from "../core/distributions.ts";
+import { DataError, DomainError, refuseUnknown, UsageError, unknownName } from "../core/errors.ts";
+import { type Settings, without } from "../core/settings/setting-texts.ts";
+import { networks } from "../core/spec/networks.ts";
+import type { NetworkSpec, SystemSpec } from "../core/spec/system.ts";
+import { withFileNotes } from "../input/file-notes.ts";
+import type { AnyProtocol } from "../simulation/protocol.ts";
+import { fileText } from "./files.ts";
+import { readLan, readMatrix, readNetwork, readNodes, readPlacement } from "./machines.ts";
+import { LOAD_SETTINGS, MACHINE_SETTINGS, TESTBEDS } from "./names.ts";
+import { nodesFor } from "./nodes.ts";
+import type { SettingReader } from "./setting-reader.ts";
+
+/** Round-trip time between clients and their nearest server, in seconds. */
+const CLIENT_RTT = 1e-4;
+/** Every server has its own site, so the table of delays grows with the square of this number. */
+const MAX_SERVERS = 500;
+
+/** The stated settings, including those of a testbed's file, and the defaults of the built-in testbed. */
+export interface TestbedSettings {
+  readonly shared: Settings;
+  readonly testbed?: Settings;
+}
+
+/**
+ * Resolves the `testbed` setting. A JSON file of settings extends the built-in testbed that it names, or `lan`.
+ *
+ * @throws UsageError for an unknown testbed or setting; DataError for a file that is not a JSON object
+ */
+export function withTestbed(where: string, stated: Settings): TestbedSettings {
+  const isFile = stated.testbed.endsWith(".json");
+  const { testbed: name = "lan", ...inFile } = isFile
+    ? readFile(stated.testbed)
+    : { testbed: stated.testbed };
+  if (!Object.hasOwn(TESTBEDS, name))
+    throw unknownName(where, "testbed", name, [...Object.keys(TESTBEDS), "FILE.json"]);
+  const shared: Settings = { ...inFile, ...stated };
+  return { shared, testbed: without(TESTBEDS[name], shared.bandwidth === "none" ? ["framing"] : []) };
+}
+
+function readFile(path: string): Settings {
+  const text = fileText(path);
+  const invalid = new DataError(
+    `${path}: must be a JSON object of settings, such as { "testbed": "zones", "fsync": "2 ms" }`,
+  );
+  let data: unknown;
+  try {
+    data = JSON.parse(text);
+  } catch {
+    throw invalid;
+  }
+  const entries =
+    typeof data === "object" && data !== null && !Array.isArray(data) ? Object.entries(data) : null;
+  if (entries === null || entries.some(([, value]) => typeof value === "object")) throw invalid;
+  refuseUnknown(
+    path,
+    "setting",
+    entries.map(([key]) => key),
+    Object.keys({ ...MACHINE_SETTINGS, ...LOAD_SETTINGS }),
+  );
+  return Object.fromEntries(entries.map(([key, value]) => [key, String(value)]));
+}
+
+/** Reads a testbed's network. `nodes` and `place` count the servers, and the masters join the first one's site. */
+export function testbedNetwork(reader: SettingReader, protocol: AnyProtocol, own: Settings): NetworkSpec {
+  const { masters = 0 } = protocol;
+  const servers = serverNetwork(reader, (usual) => nodesFor(protocol, own, usual + masters) - masters);
+  const { length } = servers.placement;
+  if (length > MAX_SERVERS)
+    throw new DomainError(`${reader.where}: nodes must be <= ${MAX_SERVERS} with a testbed, got ${length}`);
+  const network = withOwnSites(servers);
+  return { ...network, placement: [...network.placement, ...new Array<number>(masters).fill(0)] };
+}
+
+function serverNetwork(reader: SettingReader, defaultNodes: (usual: number) => number): NetworkSpec {
+  const place = reader.has("rtts") ? undefined : placeOf(reader, defaultNodes);
+  if (place === undefined) return readNetwork(reader, defaultNodes);
+  const interleave = !reader.has("place");
+  if (reader.has("rttMatrix")) reader.rejectIfSet(["rtt"], "with rttMatrix");
+  if (!reader.has("rtt") && reader.text("rttMatrix") !== undefined)
+    return readMatrix(reader, { place, interleave });
+  reader.rejectIfSet(["window"], "without rttMatrix");
+  const [between, within] = (["rtt", "within"] as const).map((key) => readLan(reader, 1, key));
+  const sites = Object.keys(place);
+  const { placement } = networks.fromMatrix({
+    sites,
+    rtt: sites.map(() => sites.map(() => 0)),
+    place,
+    interleave,
+  });
+  const oneWay = sites.map((a) => sites.map((b) => (a === b ? within : between).oneWay[0][0]));
+  return { ...between, sites, placement, oneWay };
+}
+
+/** Returns the number of servers at each site, or undefined if the testbed has only one site. */
+function placeOf(
+  reader: SettingReader,
+  defaultNodes: (usual: number) => number,
+): Record<string, number> | undefined {
+  const place = reader.text("place");
+  if (place !== undefined) {
+    reader.rejectIfSet(["nodes", "sites"], "with place, which gives the number of servers at each site");
+    return readPlacement(reader.where, place);
+  }
+  const sites = reader
+    .text("sites")
+    ?.split(",")
+    .map((site) => site.trim());
+  if (sites === undefined) return undefined;
+  const counts = new Map<string, number>();
+  const nodes = readNodes(reader, defaultNodes);
+  for (let node = 0; node < nodes; node++) {
+    const site = sites[node % sites.length];
+    counts.set(site, (counts.get(site) ?? 0) + 1);
+  }
+  return Object.fromEntries(counts);
+}
+
+/**
+ * Gives each server its own site, such as `Tokyo` and `Tokyo 2`, and keeps the delays between servers. Clients
+ * use their nearest server, so with shared sites some servers would get no requests.
+ */
+function withOwnSites(network: NetworkSpec): NetworkSpec {
+  const { sites, placement, oneWay } = network;
+  const origins = [...placement, ...[...sites.keys()].filter((site) => !placement.includes(site))];
+  const names = origins.map((site, i) => {
+    const earlier = origins.slice(0, i).filter((other) => other === site).length;
+    return earlier === 0 ? sites[site] : `${sites[site]} ${earlier + 1}`;
+  });
+  const means = oneWay.map((row) => row.map(meanOf));
+  const delays = origins.map((from, i) => {
+    const nearest = Math.min(...origins.flatMap((to, j) => (i === j ? [] : means[from][to])));
+    const local = deterministic(Math.min(CLIENT_RTT, nearest) / 2).spec;
+    return origins.map((to, j) => (i === j ? local : oneWay[from][to]));
+  });
+  return { ...network, sites: names, placement: [...placement.keys()], oneWay: delays };
+}
+
+/**
+ * Notes which of the testbed's defaults a system uses, so that its results state them.
+ *
+ * @throws UsageError if the nodes have several roles, and the protocol does not say which of them are servers
+ */
+export function confirmTestbed(
+  reader: SettingReader,
+  testbed: Settings,
+  { name, role, masters }: AnyProtocol,
+  { network, settings }: SystemSpec,
+): void {
+  const roles = [...new Set(network.placement.map((_, node) => role?.(node, settings)))];
+  if (roles.length > 1 && masters === undefined)
+    throw new UsageError(
+      `${reader.where}: a testbed cannot place the roles of ${name} (${roles.join(", ")}); state the network and clients instead`,
+    );
+  const used = reader.used.filter(({ key, text, default: isDefault }) => isDefault && testbed[key] === text);
+  withFileNotes(network, [
+    `testbed ${reader.text("testbed")}: ${used.map(({ key, text }) => `${key}=${text}`).join("; ")}`,
+    ...(masters ? [`${name} has ${masters} more ${masters === 1 ? "node" : "nodes"}, without data`] : []),
+  ]);
+}
