@@ -108,6 +108,15 @@ test("a conclusive miss rules out larger candidates with the same survivors, unl
   );
 });
 
+test("a miss does not rule out a candidate that is smaller in another service", async () => {
+  // One replica of each service survives in every candidate. The miss at 1,9 must not rule out 9,1.
+  const failure: Failure = ({ settings: { web }, network }) => [
+    { ...crashOf(0), down: [...network.placement.keys()].filter((node) => node !== 0 && node !== web) },
+  ];
+  const { tried } = await solve((web) => ({ isMet: web >= 2, doubt: 0 }), { failures: [failure] });
+  assert.ok(tried.includes("1,9") && tried.includes("9,1"), tried.join(" "));
+});
+
 test("the search gives up after 200 combinations", async () => {
   // 171 combinations have fewer than 20 machines, and 210 have fewer than 22.
   const { best } = await solve((web, db) => web + db >= 20, {}, 30);
