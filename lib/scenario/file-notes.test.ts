@@ -4,6 +4,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { measuredLatency } from "../input/latency/file.ts";
+import { simulateQueues } from "../study/experiments/queues.ts";
+import { simulateStorage } from "../study/experiments/storage.ts";
 import { readStoredResult } from "../study/stored-result.ts";
 import { study } from "../study/study.ts";
 import { scenario } from "./scenario.ts";
@@ -23,4 +26,31 @@ test("the notes on a file of stalls are among a result's assumptions, also after
   assert.match(result.assumptions.join("\n"), /stalls\.csv: .*no start times/);
   await result.export(join(folder, "out"), { formats: ["json"] });
   assert.deepEqual(readStoredResult(join(folder, "out", "result.json")).assumptions, result.assumptions);
+});
+
+test("results without a simulated system keep the notes on their distributions", () => {
+  const path = join(folder, "times.csv");
+  writeFileSync(path, "id,latency_ms\n1,2\n2,3\n3,1\n4,5\n");
+  const { distribution, notes } = measuredLatency(path);
+  assert.ok(notes.length > 0);
+  for (const { assumptions } of [
+    simulateQueues({ arrivalRate: 100, serviceTime: distribution }, { seed: 1, customers: 200 }),
+    simulateStorage({ nodes: 9, lifetime: 10, rebuildTime: distribution, time: 10 }, { seed: 1 }),
+  ])
+    assert.deepEqual(
+      assumptions,
+      notes.map((note) => `${path}: ${note}`),
+    );
+});
+
+test("a day keeps the notes on its schedule when it is scaled", async () => {
+  const schedule = join(folder, "load.csv");
+  writeFileSync(schedule, "time,requests\n0,600\n600,900\n1200,300\n");
+  const { assumptions } = await study(scenario("station", { serviceTime: "1 ms", schedule })).day({
+    seed: 1,
+    workers: 1,
+    progress: false,
+    requests: 1000,
+  });
+  assert.match(assumptions.join("\n"), /load\.csv: /);
 });

@@ -5,6 +5,7 @@ import { checkNumber } from "../../core/settings/parameters.ts";
 import { LoadSchedule } from "../../core/spec/load-schedule.ts";
 import type { ScheduleSpec, SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { parseQuantity, type TimeInput } from "../../core/units.ts";
+import { fileNotes, withFileNotes } from "../../input/file-notes.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { checkSeed } from "../../runs/seeds.ts";
 import { demandsOf } from "../diagnosis/demand.ts";
@@ -150,7 +151,7 @@ function arrivalsOf({ workload: { arrivals }, requests }: DayOptions): ScheduleS
   } as const;
   const factor = checkNumber(WHERE, "requests", requests, rule) / new LoadSchedule(arrivals).whole;
   const points = arrivals.points.map(([at, rate]) => [at, factor * rate] as const);
-  return { ...arrivals, points, rate: factor * arrivals.rate };
+  return withFileNotes({ ...arrivals, points, rate: factor * arrivals.rate }, fileNotes(arrivals));
 }
 
 const readTime = (name: string, given: TimeInput): number =>

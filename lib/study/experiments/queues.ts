@@ -17,6 +17,7 @@ import { DomainError, refuseUnknown, show } from "../../core/errors.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
 import { networks } from "../../core/spec/networks.ts";
 import { parseQuantity, type RateInput, type TimeInput } from "../../core/units.ts";
+import { fileNotes } from "../../input/file-notes.ts";
 import type { BalancerSettings } from "../../protocols/balancing/balancer-settings.ts";
 import type { QueueTotals } from "../../protocols/balancing/queue-run.ts";
 import { balancer } from "../../protocols/builders.ts";
@@ -203,7 +204,14 @@ function resultOf(
       metricPlot(["Response time and waiting time", "mean time"], metrics, [], words),
   });
   const facts = { ...given, seed: group.seed };
-  return withOrigin(result, { name: WHERE, facts, cases: [], inputs: { group, service }, columns: COLUMNS });
+  return withOrigin(result, {
+    name: WHERE,
+    facts,
+    cases: [],
+    added: fileNotes(service),
+    inputs: { group, service },
+    columns: COLUMNS,
+  });
 }
 
 function serviceDistribution(given: QueueGroup["serviceTime"]): Distribution {

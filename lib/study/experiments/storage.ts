@@ -15,6 +15,7 @@ import {
 import { DomainError, refuseUnknown, unknownName } from "../../core/errors.ts";
 import { checkNumber, type NumberParameter } from "../../core/settings/parameters.ts";
 import { parseQuantity, type TimeInput } from "../../core/units.ts";
+import { fileNotes } from "../../input/file-notes.ts";
 import type { StorageSystem, StorageTotals } from "../../protocols/replication/storage-run.ts";
 import { valueIn } from "../../runs/task.ts";
 import { rateInterval, shareInterval } from "../../statistics/counted.ts";
@@ -281,6 +282,7 @@ function resultOf(
     name: WHERE,
     facts: { ...given, seed: group.seed },
     cases: [],
+    added: [lifetime, rebuildTime].flatMap(fileNotes),
     inputs,
     columns: COLUMNS,
   });
