@@ -122,4 +122,6 @@ test("a narrow figure shortens a long warning, and its caption has all of it", (
   assert.equal(lines.length, 2);
   assert.match(lines.join(" "), /^unsafe: the quorums .* \(see caption\)$/);
   assert.equal(caption, `Warning: ${warning}.`);
+  const two = seriesFigure({ ...small, warning: [warning, "audit failed"], width: "column" });
+  assert.match(plainLines(two.layout.annotations?.[0].text ?? "").join(" "), /more warnings in caption/);
 });

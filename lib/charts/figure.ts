@@ -104,9 +104,10 @@ function warningLines(text: FrameText, width: number, plotWidth: number): string
   const wrapped = (parts: readonly string[]): string[] =>
     wrap(parts.join(" "), plotWidth - 8, warningSize(width), true);
   if (!isNarrow(width)) return wrapEvenly(words.join(" "), plotWidth - 24, warningSize(width), true);
+  const rest = warningsOf(text).length > 1 ? "… (more warnings in caption)" : "… (see caption)";
   let lines = wrapped(words);
   for (let count = Math.min(30, words.length); lines.length > MAX_NARROW_WARNING_LINES && count > 0; count--)
-    lines = wrapped([...words.slice(0, count - 1), "… (see caption)"]);
+    lines = wrapped([...words.slice(0, count - 1), rest]);
   return lines;
 }
 

@@ -23,6 +23,7 @@ import { percent } from "../study/diagnosis/state.ts";
 import { warningSentences } from "../study/diagnosis/warning-text.ts";
 import type { JobOptions } from "../study/planning/job-options.ts";
 import type { PointShape } from "../study/planning/points.ts";
+import { type FigureWords, WORD_KEYS } from "../study/plots/figure-text.ts";
 import { BaseResult, type Result } from "../study/presentation/common.ts";
 import { factsSince, withOrigin, withSource } from "../study/results/origin.ts";
 import type { StudyRow } from "../study/results/row.ts";
@@ -146,7 +147,8 @@ export class TraceImport extends BaseResult implements Result<ImportedEndpoint> 
   }
 
   /** Charts the traced and simulated mean latency of the most frequent endpoints. */
-  plot(): Chart {
+  plot(words: FigureWords = {}): Chart {
+    refuseUnknown("plot", "option", Object.getOwnPropertyNames(words), WORD_KEYS);
     const rows = this.rows.slice(0, MAX_PLOTTED);
     const simulated = rows.flatMap(({ simulatedMean: one }, x) =>
       one ? [{ x, y: one.mean, low: one.low, high: one.high }] : [],
@@ -154,6 +156,7 @@ export class TraceImport extends BaseResult implements Result<ImportedEndpoint> 
     const traced = rows.map(({ tracedMean: y }, x) => ({ x, y }));
     return dotsFigure({
       title: "Mean latency as traced and as simulated",
+      ...words,
       name: "endpoint",
       names: rows.map(({ endpoint }) => endpoint),
       x: { name: "mean latency", dimension: "time" },

@@ -78,6 +78,7 @@ thorough("without facts, the import writes a template and marks its guesses", as
   );
   assert.doesNotMatch(JSON.stringify(busy.warnings), /sampling/);
   assert.doesNotMatch(staticSvg(busy.plot()), /NaN|undefined/);
+  assert.match(staticSvg(busy.plot({ title: "Our shop" })), />Our shop</);
 });
 
 thorough(

@@ -96,7 +96,7 @@ const plot = (result: ResultData, options: SweepPlotOptions, warnings: readonly 
 /** Charts the statistics of metrics as dots, for a result without a sweep. Both scales apply to the values. */
 function unsweptFigure(result: ResultData, options: SweepPlotOptions): Chart {
   const { rows, warnings } = result;
-  const { y, quantiles, xScale, yScale = xScale, transient, models: _, ...words } = options;
+  const { y, quantiles, xScale, yScale = xScale, transient, models, ...words } = options;
   const selects = y !== undefined || quantiles !== undefined;
   const needsSweep = Object.keys(words).some((key) => !WORD_KEYS.includes(key));
   if (needsSweep || (rows.length !== 1 && selects)) return plot(result, options);
@@ -118,6 +118,10 @@ function unsweptFigure(result: ResultData, options: SweepPlotOptions): Chart {
       entries: entries.map(([label, metric]) => {
         const { mean, low = mean, high = mean } = row?.estimate(metric, transient) ?? { mean: Number.NaN };
         return [label, Number.isNaN(mean) ? null : { mean, low, high, level: result.facts.settings.level }];
+      }),
+      model: entries.flatMap(([, metric], x) => {
+        const y = models === false ? undefined : row?.predict?.(metric, {});
+        return typeof y === "number" ? [{ x, y }] : [];
       }),
       warnings,
     },

@@ -95,6 +95,15 @@ test("options draw whenever the default chart does, and keep its layout", async 
   assert.throws(() => single.plot({ titel: "A" } as never), /did you mean "?title/);
 });
 
+test("a single point is drawn with its model", async () => {
+  const single = await queue
+    .sweep({ rate: [100] })
+    .compareWith(mm1, AS_FAST)
+    .run(SHORT);
+  assert.match(staticSvg(single.plot()), />model \(/);
+  assert.doesNotMatch(staticSvg(single.plot({ models: false })), />model \(/);
+});
+
 test("a dot plot that cannot tell points apart does not suggest panels", () => {
   assert.throws(() => grid.plot({ x: "store", series: "nodes" }), /select values with "at"; for example/);
 });

@@ -117,6 +117,8 @@ export interface NamedEstimates {
   readonly metric: AxisInput;
   /** An item without an estimate gets an empty row in the chart. */
   readonly entries: readonly (readonly [name: string, estimate: Estimate | null | undefined])[];
+  /** A model's predictions. Each `x` is an index into `entries`. */
+  readonly model?: readonly { readonly x: number; readonly y: number }[];
   readonly warnings: readonly Warning[];
 }
 
@@ -128,7 +130,7 @@ type Estimate = Readonly<Record<"mean" | "low" | "high", number>> & { readonly l
  * @throws DomainError if no item has an estimate
  */
 export function plotEstimates(input: NamedEstimates, words: FigureWords = {}): Chart {
-  const { title, name, metric, entries, warnings } = input;
+  const { title, name, metric, entries, model = [], warnings } = input;
   refuseUnknown("plot", "option", Object.getOwnPropertyNames(words), WORD_KEYS);
   const simulated = entries.flatMap(([, one], x) =>
     one ? [{ x, y: one.mean, low: one.low, high: one.high }] : [],
@@ -145,7 +147,7 @@ export function plotEstimates(input: NamedEstimates, words: FigureWords = {}): C
     name,
     names: entries.map(([label]) => label),
     x: metric,
-    series: [{ simulated }],
+    series: [{ simulated, ...(model.length > 0 && { model }) }],
     level: Number((100 * level).toPrecision(6)),
   });
 }

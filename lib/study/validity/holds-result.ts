@@ -244,9 +244,9 @@ export class ValidityResult extends SearchResult implements Result<ValidityRow> 
         { series: `+${this.within}`, model: band(1) },
         { series: `−${this.within}`, model: band(-1) },
       ],
-      knees: this.boundaries.map(({ inside, holds }) => ({
+      knees: this.boundaries.map(({ inside, outside, holds }) => ({
         x: inside[axis.name] as number,
-        label: holds === "below" ? "holds up to" : "holds from",
+        label: `holds ${outside === null ? "at least " : ""}${holds === "below" ? "up to" : "from"}`,
       })),
     };
   }
