@@ -375,7 +375,7 @@ test("bad input gives the exact message", () => {
     [{ links: two, arrivalRate: 0 }, "leaderCommitLatency: arrivalRate must be > 0 1/s, got 0"],
     [
       { links: two, arrivalRate: 1, order: "tcp" },
-      'leaderCommitLatency: unknown order "tcp" (known: stream, datagram)',
+      'leaderCommitLatency: unknown order "tcp" (known: stream, datagram, steady)',
     ],
     [{ links: two, arrivalRate: 1, storage: {} }, ""],
     [

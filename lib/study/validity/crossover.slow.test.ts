@@ -132,7 +132,6 @@ test("bad input is rejected before any simulation", async () => {
     [exact, { measure: "throughput" }, /measure must be capacity or a latency/],
     [exact, { models: { slow: MM1 } }, /unknown key of models "slow"/],
     [exact, { over: { ...over, rate: [1, 2] } }, /over must name one parameter/],
-    [pair, {}, /steady needs a model that applies in this range/],
     [exact.compareWith(formula("bare", "S"), { tolerance: 1 }), {}, /steady must have one model/],
   ] as const)
     await assert.rejects(from.crossover({ ...SEARCH, onProgress, ...options } as never), message);

@@ -47,7 +47,7 @@ test("a side uses its stated model, the compared one that applies, or the defaul
   assert.equal(pick([nowhere]), BARE);
   assert.throws(() => pick([BARE, QUEUE]), /must have one model/);
   assert.throws(() => pick([nowhere], MM1), /applies in this range: /);
-  assert.throws(() => modelOf(STATION, SIDE, POINTS, COMMIT, undefined), /has no default model/);
+  assert.equal(modelOf(STATION, SIDE, POINTS, COMMIT, undefined).spec, null);
 });
 
 test("a prediction is infinite if the model is unstable, and null if it does not apply", () => {
