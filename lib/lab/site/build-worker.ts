@@ -38,15 +38,17 @@ const ONLY_IN_NODE =
   /^(?:node:.*|esbuild|katex|marked|mathjs|piscina|playwright-core|tslab|tsx|typescript|ws)(?:\/.*)?$/;
 
 /**
- * Modules that the core calls only for service graphs. They load with the part for `services`, and the core has
- * functions that forward to them.
+ * Modules that the core calls only for service graphs, or only for products. They load with the parts of those
+ * systems, and the core has functions that forward to them.
  */
-const LOADED_LATE = [
+const FOR_SERVICES = [
   "core/services/graph",
   "core/services/paths",
   "core/services/read-graph",
   "protocols/conditions/service-options",
 ];
+const FOR_PRODUCTS = ["products/origin"];
+const LOADED_LATE = [...FOR_SERVICES, ...FOR_PRODUCTS];
 
 const from = (name: string): string => JSON.stringify(libraryFile(name));
 
@@ -106,7 +108,10 @@ async function shippedParts(systems: readonly ExploredSystem[]): Promise<[string
       `import { productIndex } from ${from("products/index")};`,
       importOf(products, "product", (value) => value["name"] === system.scenario && "costs" in value),
       "if (product !== undefined) productIndex.set(product.name, product);",
-      ...(name === "services" ? LOADED_LATE : []).map(
+      ...[
+        ...(name === "services" ? FOR_SERVICES : []),
+        ...(name === system.scenario ? [] : FOR_PRODUCTS),
+      ].map(
         (module, i) => `import * as late${i} from ${from(module)};\n${TABLE}["late ${module}"] = late${i};`,
       ),
       "addProtocol(protocol);",
@@ -199,7 +204,7 @@ function linkToCore(
 
 /** Replaces the core's imports of `LOADED_LATE` with forwarding functions. */
 function forwardLateModules(build: PluginBuild): void {
-  build.onResolve({ filter: /^\.\.?\/.*service/ }, ({ path, resolveDir }) => {
+  build.onResolve({ filter: /^\.\.?\/.*(?:service|products)/ }, ({ path, resolveDir }) => {
     const module = LOADED_LATE.find((name) => libraryFile(name) === join(resolveDir, path));
     return module === undefined ? undefined : { path: module, namespace: "late" };
   });

@@ -33,7 +33,7 @@ const UNUSED = [
   "charts/figures/dots",
   "protocols/load-protocol",
   "products/config/.+",
-  "scenario/(?:source|designs|testbeds)",
+  "scenario/(?:source|designs|testbeds|question-defaults)",
   "formula/model-slope",
 ];
 const UNUSED_MODULES = new RegExp(`lib/(?:${UNUSED.join("|")})\\.[jt]s$`.replaceAll("/", "[\\\\/]"));
@@ -93,6 +93,10 @@ function replaceModules(build: PluginBuild): void {
   );
   replace(/lib[\\/]products[\\/]index\.[jt]s$/, () => "export const productIndex = new Map();");
   replace(UNUSED_MODULES, stubModule);
+  // Explore never breaks latency down, but results need the names of the components from the same module.
+  replace(/timed[\\/]tracer\.[jt]s$/, (source) =>
+    source.replace(/^export class Tracer\b.*?^\}/ms, stubModule),
+  );
   // The help texts of the shared settings reach the page with its list of systems.
   replace(/lib[\\/]scenario[\\/]names\.[jt]s$/, (source) =>
     source.replace(/\bmeaning:\s*(["'])(?:\\.|(?!\1).)*\1/g, 'meaning: ""'),
