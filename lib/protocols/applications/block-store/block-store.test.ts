@@ -156,3 +156,13 @@ test("reads of lost blocks fail, and a loss during the warm-up is counted", () =
   assert.ok(Math.abs(operations.ok - 667) < 60, `${operations.ok}`);
   assert.ok(Math.abs(own.lostBlocks - 1000) < 105, `${own.lostBlocks}`);
 });
+
+test("blocks count as lost before the name node has noticed the crash", () => {
+  const network = networks.lan({ nodes: 5, rtt: 0.0005 });
+  const system = build({ network, faults: [fault.crash({ node: 1, at: 1 })], copies: 1, deadAfter: 100 });
+  const [early, late] = [50, 500].map(
+    (maxSeconds) => simulateRun(erased(blockStore), system, null, { seed: 1, maxSeconds }).own.lostBlocks,
+  );
+  assert.ok(late > 0);
+  assert.equal(early, late);
+});

@@ -296,11 +296,18 @@ export const blockStore: Protocol<
     node.role === "name node"
       ? `${node.missing} replicas missing, ${node.copying.size} being re-replicated`
       : `data node`,
-  counts: (node): Counts =>
-    node.role === "name node" ? { atOneCopy: node.atOneCopy, lost: node.lost, restored: node.restored } : {},
+  counts(node, at): Counts {
+    if (node.role !== "name node") return {};
+    const undetected = node.undetectedLosses(
+      (other) => at !== undefined && at.now > 0 && at.upFor(other) === 0,
+    );
+    return { atOneCopy: node.atOneCopy, lost: node.lost, undetected, restored: node.restored };
+  },
   // Blocks that were lost during the warm-up are still missing afterward.
   finalCounts: (counts, node) =>
-    node.role === "name node" ? { ...counts, lost: Math.max(counts["lost"], node.lost) } : counts,
+    node.role === "name node"
+      ? { ...counts, lost: Math.max(counts["lost"], node.lost) + counts["undetected"] }
+      : counts,
   measures: {
     repairTime: observed({
       title: "re-replication time",

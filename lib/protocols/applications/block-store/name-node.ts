@@ -214,6 +214,17 @@ export class NameNode {
     if (live < this.needed && live + hits >= this.needed) this.lost++;
   }
 
+  /** Counts the blocks that are lost on nodes that are down but have not been declared dead yet. */
+  undetectedLosses(isDown: (node: NodeId) => boolean): number {
+    if (!this.isUp.some((isUp, node) => isUp === 1 && isDown(node))) return 0;
+    let count = 0;
+    for (let first = 0; first < this.usedSlots; first += this.copies) {
+      const known = this.holders.subarray(first, first + this.copies).filter((node) => this.canRead(node));
+      if (known.length >= this.needed && known.filter((node) => !isDown(node)).length < this.needed) count++;
+    }
+    return count;
+  }
+
   /** Detects dead nodes, and expires stalled re-replications and writes. */
   look(context: BlockContext): void {
     const { deadAfter, copyTimeout } = context.settings;
