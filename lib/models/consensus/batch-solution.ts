@@ -5,6 +5,7 @@
 import type { Distribution } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
 import type { ModelAnswer, ModelGiven, ModelOutputs } from "../../formula/model.ts";
+import { stationWait } from "../queueing/station-wait.ts";
 import { backlog, type Gathered, gather, pipeline } from "./batching.ts";
 import type { COMMIT_INPUTS, COMMIT_OUTPUTS } from "./commit-symbols.ts";
 import { leaderCommitLatency } from "./leader-commit-latency.ts";
@@ -95,6 +96,17 @@ function throughPipeline(
   const rate = Number(leader.arrivalRate) / gathered.batch;
   const most = limits.batchMax / gathered.batch;
   const shared = outputs.commitLatency - outputs.batchWait;
+  const rest = shared - outputs.propagation - outputs.quorumWait;
+  const rounds = roundTrips(leader).map((trip) => trip + rest);
+  const nearest = [...rounds].sort((a, b) => a - b);
+  const deciding = nearest[Math.min(rounds.length, Math.max(1, Number(leader.quorum ?? 0) - 1)) - 1] ?? 0;
+  if (limits.batchMax === 1) {
+    // Each operation holds a slot for one round, so the pipeline is an M/D/c queue.
+    const round = limits.kind === "shared" ? shared : deciding;
+    const load = (rate * round) / limits.pipeline;
+    const gatherWait = load < 1 ? stationWait("md1", rate, round, round ** 2, 1, limits.pipeline) : 0;
+    return { batch: 1, load, extra: { gatherWait, gatherLongest: Math.max(round, 3 * gatherWait) } };
+  }
   if (limits.kind === "shared" || (limits.pipeline === 1 && repliesInLockstep(leader))) {
     const found = pipeline(rate, shared, limits.pipeline);
     const arrivals = (rate * shared) / limits.pipeline;
@@ -109,8 +121,6 @@ function throughPipeline(
       },
     };
   }
-  const rest = shared - outputs.propagation - outputs.quorumWait;
-  const rounds = roundTrips(leader).map((trip) => trip + rest);
   const each = rounds.map((round) => pipeline(rate, round, limits.pipeline));
   const slotWaits: SlotWait[] = each.map(({ full, wait }, i) => ({
     chance: full,
@@ -120,8 +130,6 @@ function throughPipeline(
         : 0,
   }));
   const messages = each.reduce((sum, { growth }) => sum + 1 / Math.min(growth, most), 0);
-  const nearest = [...rounds].sort((a, b) => a - b);
-  const deciding = nearest[Math.min(rounds.length, Math.max(1, Number(leader.quorum ?? 0) - 1)) - 1] ?? 0;
   const full = each.reduce((sum, one) => sum + one.full, 0) / Math.max(1, each.length);
   return {
     batch: messages > 0 ? (gathered.batch * each.length) / messages : gathered.batch,

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
+import { randomStreams } from "../../core/random/random.ts";
 import { FREE_CPU } from "../../core/spec/machines.ts";
 import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
@@ -200,4 +201,29 @@ test("fromSystem reads the batching settings", () => {
   assert.equal(given?.batchMax, 100);
   const found = batchedCommitLatency(given as never);
   assert.ok(found.batch > 2.9 && found.commitLatency > 0.01 && found.commitLatency < 0.013);
+});
+
+test("without batching, the slots of a pipeline are the servers of an M/D/c queue", () => {
+  const random = randomStreams(1).stream("arrivals");
+  for (const [slots, arrivalRate] of [
+    [1, 50],
+    [2, 100],
+    [2, 170],
+    [4, 320],
+  ]) {
+    // With constant rounds, requests take the slots in turn.
+    const free = new Array<number>(slots).fill(0);
+    let [now, sum] = [0, 0];
+    for (let i = 0; i < 1e6; i++) {
+      now -= Math.log(1 - random.uniform()) / arrivalRate;
+      free[i % slots] = Math.max(now, free[i % slots]) + 0.01;
+      sum += free[i % slots] - now;
+    }
+    for (const sharing of ["shared", "each follower"] as const)
+      near(
+        batchedCommitLatency({ leader: { links: LAN, arrivalRate }, pipeline: slots, sharing }).commitLatency,
+        sum / 1e6,
+        0.03,
+      );
+  }
 });
