@@ -71,10 +71,10 @@ interface DrawnBar {
  * tornadoFigure({ title: "T", x: { name: "latency", dimension: "time" }, centre: 0.01, bars: [{ name: "rate", ends: [{ label: "800 1/s", value: 0.008 }, { label: "1200 1/s", value: 0.015 }] }] }).layout.yaxis.ticktext; // => ["rate"]
  */
 export function tornadoFigure(input: TornadoFigureInput): Chart {
-  return chart("tornadoFigure", KEYS, input, draw);
+  return chart("tornadoFigure", KEYS, input, (where, framed) => draw(where, framed, input.yLabel));
 }
 
-function draw(where: string, input: Framed<TornadoFigureInput>): Figure {
+function draw(where: string, input: Framed<TornadoFigureInput>, rowTitle = ""): Figure {
   const level = checkLevel(where, input.level);
   const centre = finite(where, "centre", input.centre);
   const bars = nonEmpty(where, "bars", input.bars, "bar");
@@ -95,7 +95,7 @@ function draw(where: string, input: Framed<TornadoFigureInput>): Figure {
     data: [...ends.flatMap((end) => barOf(end, centre, x)), ...labelsOf(ends, centre, x, area), ...keys],
     layout: {
       ...layout,
-      ...withoutRowGrid(axesIn(area, x, { ...rows, title: "" })),
+      ...withoutRowGrid(axesIn(area, x, { ...rows, title: rowTitle })),
       shapes: [...(layout.shapes ?? []), centreLine(centre / x.factor)],
     },
     config: CONFIG,
