@@ -55,6 +55,7 @@ const IN_CI: readonly (string | RegExp)[] = [
   "lib/evidence/published/",
   // Each protocol's fuzzing, with its first seeds
   /^lib\/protocols\/.+\/[\w-]+$/,
+  "lib/fuzzing/other-protocols",
 ];
 
 /**
