@@ -3,7 +3,7 @@
 import type { Chart } from "../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../charts/display-symbols.ts";
 import { dotsFigure } from "../charts/figures/dots.ts";
-import { DomainError, refuseMisplaced, show, UsageError } from "../core/errors.ts";
+import { DomainError, refuseMisplaced, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { FILE_FORMATS } from "../core/file-format.ts";
 import type { ServicesInput } from "../core/services/description.ts";
 import { readGraph } from "../core/services/read-graph.ts";

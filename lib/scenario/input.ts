@@ -29,7 +29,7 @@ import { SHARED_KEYS, type SharedKey } from "./names.ts";
 import { nodesFor } from "./nodes.ts";
 import { readPrices } from "./prices.ts";
 import { isFile, SettingReader, type UsedSetting } from "./setting-reader.ts";
-import { confirmTestbed, testbedNetwork, withTestbed } from "./testbeds.ts";
+import { confirmTestbed, type TestbedSettings, testbedNetwork, withTestbed } from "./testbeds.ts";
 import { settingText } from "./value-text.ts";
 
 /** The seed, length, and number of runs. */
@@ -89,7 +89,7 @@ export function readSimulateInput(
   const shadowed: string[] = SHADOWABLE_SETTINGS.filter((key) => Object.hasOwn(parameters, key));
   const sharedKeys = SHARED_KEYS.filter((key) => !shadowed.includes(key));
   const given = without(settings, shadowed);
-  const { shared, testbed } =
+  const { shared, testbed }: TestbedSettings =
     (given.testbed ?? "none") === "none" ? { shared: given } : withTestbed(where, given);
   const { own: read, tables } = withFiles(
     protocol,

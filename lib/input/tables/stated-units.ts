@@ -30,7 +30,7 @@ const stemsOf = (text: string): string[] => wordsOf(text).map((word) => word.rep
 function statementsIn(text: string, isUnit: (word: string) => boolean): Statement[] {
   const statements: Statement[] = [];
   let start = 0;
-  for (const { 0: whole, 1: unit, index } of text.matchAll(STATED)) {
+  for (const { 0: whole, 1: unit, index = 0 } of text.matchAll(STATED)) {
     // Uppercase "US" is the country, not microseconds.
     if (unit === "US" || !isUnit(unit)) continue;
     const subject = stemsOf(text.slice(start, index).replace(/.*(?:;|\. |\d ?\p{L}*,(?<!p[\d.]+,))/u, ""));

@@ -54,7 +54,10 @@ const codeOf = ({ text }: ConfigFile): string[] =>
   linesOf(text).map((line) => line.replace(/(?:^|\s)(?:#|\/\/ ).*|^\s*(?:[!;]|---).*/, ""));
 
 /** Lists the keys that name one of the product's settings in any spelling, or the size of the cluster. */
-function mentionsIn(file: ConfigFile, { settings }: Product): (readonly [Entry, setting: string | null])[] {
+function mentionsIn(
+  file: ConfigFile,
+  { settings }: Product,
+): (readonly [entry: Entry, setting: string | null])[] {
   const known = new Map(
     Object.entries(settings).flatMap(([name, { aliases = [] }]) =>
       [name, ...aliases].map((one) => [plain(one), name]),

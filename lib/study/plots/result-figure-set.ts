@@ -116,7 +116,8 @@ function unsweptFigure(result: ResultData, options: SweepPlotOptions): Chart {
       name: "statistic",
       metric: { name, dimension, ...(yScale && { scale: yScale }) },
       entries: entries.map(([label, metric]) => {
-        const { mean, low = mean, high = mean } = row?.estimate(metric, transient) ?? { mean: Number.NaN };
+        const estimate = row?.estimate(metric, transient) ?? { mean: Number.NaN };
+        const { mean, low = estimate.mean, high = estimate.mean } = estimate;
         return [label, Number.isNaN(mean) ? null : { mean, low, high, level: result.facts.settings.level }];
       }),
       model: entries.flatMap(([, metric], x) => {
