@@ -76,6 +76,14 @@ test("a sweep compares protocols at the client, and compares copies only within 
   assert.deepEqual((await sweep(["raft", "zab"])).warnings, []);
 });
 
+test("a measured latency without a kind is the main one, unless another column names the kind", async () => {
+  const result = await study(scenario(["raft", "zab"], SHORT)).run(RUN);
+  const metricsOf = (cells: Record<string, string>): string[] =>
+    result.withMeasurements([{ system: "raft", ...cells }]).measurements.map(({ metric }) => metric);
+  assert.deepEqual(metricsOf({ latency: "1 ms" }), ["clientLatency"]);
+  assert.deepEqual(metricsOf({ commitLatency: "1 ms", p50: "1 ms" }), ["commitLatency", "commitLatency.p50"]);
+});
+
 test("a fault shows in the main metric, and in an overlay in either order", async () => {
   const run = (...faults: string[]) =>
     study(scenario("raft", { ...SHORT, retry: 0.2 }, faults))

@@ -6,6 +6,7 @@ import { roleLatencies } from "../../simulation/role-names.ts";
 import {
   COSTS,
   GENERAL_NAMES,
+  LATENCY_NAMES,
   type MeasureReference,
   metricIn,
   ownMetricsOf,
@@ -35,6 +36,8 @@ export interface MeasuredScope {
   readonly metrics: readonly string[];
   /** The study's main metrics. */
   readonly main: readonly MeasureReference[];
+  /** The metric that a plain `latency` means if no column says. Absent if the user must choose. */
+  readonly plainLatency?: string;
   readonly level: number;
 }
 
@@ -47,7 +50,10 @@ export function measuredScope(
   if (points.length === 0) throw new UsageError("withMeasurements needs at least 1 finished point, got 0");
   const protocols = protocolsOf(points);
   const own = [...protocols.flatMap(ownMetricsOf), ...roleLatencies(points[0].workload.roles)];
+  // These studies have both latencies among their main metrics even if the user chose neither.
+  const leadsAtClient = protocols.length > 1 || points.some(({ system }) => system.faults?.length);
   return {
+    ...(leadsAtClient && measures[0].measure === "clientLatency" && { plainLatency: "clientLatency" }),
     swept: new Map(
       Object.keys(points[0].point).map((name) => [
         name,
@@ -120,7 +126,20 @@ function columnsOf(scope: MeasuredScope, headers: readonly string[], options: Me
     const unit = nameAndUnit(free[index])[1] ?? columns[index].unit;
     columns[index] = { ...columns[index], unit, meaning: { parameter, metrics: [], unit } };
   }
-  return columns;
+  return withPlainLatency(scope, columns);
+}
+
+/** Resolves the columns that may mean either latency, if the study has a default and no column names one. */
+function withPlainLatency({ plainLatency }: MeasuredScope, columns: Column[]): Column[] {
+  const namesOne = ({ meaning }: Column): boolean =>
+    meaning?.metrics.length === 1 && (LATENCY_NAMES as string[]).includes(metricIn(meaning.metrics[0]));
+  if (columns.some(namesOne)) return columns;
+  return columns.map((column) => {
+    const metrics = column.meaning?.metrics.filter((metric) => metricIn(metric) === plainLatency) ?? [];
+    return column.meaning && metrics.length === 1
+      ? { ...column, meaning: { ...column.meaning, metrics } }
+      : column;
+  });
 }
 
 /** Returns the metric of a column. If it may be either latency, it is the one that the other columns name. */
