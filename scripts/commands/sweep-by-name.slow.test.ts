@@ -96,7 +96,7 @@ test("an invalid sweep is rejected with the cause", async () => {
   for (const [words, expected] of [
     [["raft"], /^protolab: sweep: --over is missing/],
     [["raft", "--over", "rate=1/s,2/s", "rate=5/s"], /rate must be either set or swept/],
-    [["raft,station", "--over", "nodes=3,5", "preVote=true"], /sweep station: unknown setting "preVote"/],
+    [["zab,station", "--over", "nodes=3,5", "preVote=true"], /sweep zab, station: unknown setting "preVote"/],
     [["raft", "--over", "rtt=1,2", "seed=1"], /^protolab: sweep: rtt needs a unit/],
     [["study.ts", "--set", "rate=5/s", "--part", "1/2", "--out", folder], /put the settings in study\.ts/],
   ] as const)

@@ -31,6 +31,10 @@ const MEASUREMENT_FLAGS = {
   "--at <key=value>": "with --measurements: the value of a swept setting that has no column",
 };
 
+/** Prepends an empty target if there is none. Designs name their systems, so a setting may come first. */
+const withTarget = (words: readonly string[], { design = [] }: SweepFlags): readonly string[] =>
+  words.length === 0 || (design.length > 0 && words[0].includes("=")) ? ["", ...words] : words;
+
 function addSweep(add: Add, choose: Choose): void {
   const command = add(
     "sweep [target] [settings...]",
@@ -92,19 +96,11 @@ function addSweep(add: Add, choose: Choose): void {
     .option(...WORKERS_OPTION)
     .option(...QUIET_OPTION)
     .option(...JSON_OPTION)
-    .action(
-      (
-        first: string | undefined,
-        more: readonly string[],
-        options: RunFlags & Omit<SweepFlags, keyof RunFlags>,
-      ) => {
-        // Designs name their own systems, so the first argument may already be a setting.
-        const isSetting = first !== undefined && (options.design ?? []).length > 0 && first.includes("=");
-        const [target = "", ...settings] = isSetting ? ["", first, ...more] : [first, ...more];
-        const set = [...(options.set ?? []), ...(settings as string[])];
-        choose(async (t) => (await import("./sweep.ts")).sweep(t, target, { ...options, set }));
-      },
-    );
+    .action((first: string | undefined, more: readonly string[], options: SweepFlags & RunFlags) => {
+      const [target, ...settings] = withTarget([first ?? [], more].flat(), options);
+      const set = [...(options.set ?? []), ...settings];
+      choose(async (t) => (await import("./sweep.ts")).sweep(t, target, { ...options, set }));
+    });
 }
 
 /** Adds `sweep`, `collect`, `archive`, and `worker`. */
