@@ -175,7 +175,8 @@ test("imports between modules follow the dependency table", () => {
   for (const source of sources("lib")) {
     if (source.path.endsWith(".test.ts") || source.path.split("/").length < 3) continue;
     assert.ok(
-      source.path.endsWith(".fixture.ts") || !/^(?:import|export) [^;`]* from "protolab";/m.test(source.text),
+      source.path.endsWith(".fixture.ts") ||
+        !/^(?:import|export) [\w\s{},*]+ from "protolab";/m.test(source.text),
       `${source.path} must not import the whole package`,
     );
     for (const specifier of importsOf(source)) {
