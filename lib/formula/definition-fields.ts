@@ -18,6 +18,7 @@ const FIELDS = [
   "stable",
   "fromSystem",
   "reads",
+  "predicts",
 ];
 /** A model's own members. They are ignored, so that `{ ...model, equations }` defines a variant of a model. */
 const MODEL_MEMBERS = ["evaluate", "table", "latex", "symbols", "derivative", "sensitivity", "source"];

@@ -184,6 +184,11 @@ export interface ModelDefinition<I extends InputTable, O extends Readonly<Record
   fromSystem?(system: SystemSpec, workload: WorkloadSpec): ModelGiven<I>;
   /** The protocols that `fromSystem` supports. */
   readonly reads?: readonly string[];
+  /**
+   * The output that predicts each metric, such as `{ commitLatency: "responseTime" }`. By default, an output
+   * predicts the metric of the same name, and `commitLatencyP99` predicts `commitLatency.p99`.
+   */
+  readonly predicts?: Readonly<Record<string, string>>;
 }
 
 /** An analytical model: a function from inputs to outputs, with methods for grids, LaTeX, and derivatives. */
