@@ -1,87 +1,119 @@
-/** Chooses the default analytical model to compare a protocol with. */
+/** Chooses the analytical models that a scenario is compared with, for each point and metric. */
 
+import { type Feature, unrepresented } from "../core/spec/features.ts";
+import { hasClients } from "../core/spec/no-clients.ts";
 import {
   type ComparableModel,
-  type CompareOptions,
   type CompareSpec,
-  ignoredBy,
+  DEFAULT_TOLERANCE,
+  type Prediction,
   predict,
-  readCompare,
 } from "../study/comparison/comparison.ts";
-import { LATENCY_NAMES } from "../study/metrics/metrics.ts";
+import { predictedMetrics, withImpliedMetrics } from "../study/comparison/predicted-metrics.ts";
+import { LATENCY_NAMES, readMetric, referenceText } from "../study/metrics/metrics.ts";
 import type { PointPlan } from "../study/planning/plan.ts";
-import type { PointShape } from "../study/planning/points.ts";
 import { formulasReading } from "../study/sizing/protocol-formulas.ts";
-import type { UsedSetting } from "./setting-reader.ts";
+import { defaultMetricsWithoutWorkload } from "../study/sweep/default-metrics.ts";
 
-type Case = Pick<PointPlan, "point" | "system" | "workload"> & { readonly used?: readonly UsedSetting[] };
+type Case = Pick<PointPlan, "point" | "system" | "workload">;
 
-/** Relative error within which a default model counts as agreeing with the simulation. */
-export const DEFAULT_TOLERANCE = 0.1;
-/**
- * No default model is chosen above this node count, because some models would take longer to evaluate than
- * the simulation takes to run.
- */
-export const MAX_NODES = 50;
+/** A model that ignores one of these costs is a rule of thumb. It never stands in for a model that has the cost. */
+const MAIN_COSTS: readonly Feature[] = ["cpu", "egress bandwidth"];
 
 /**
- * Returns one default model for each protocol among `cases` that has a model. Each model is compared only
- * with the systems that run its own protocol.
+ * Returns the default models of the protocols among `cases`, best first. At each point, the first model that applies
+ * predicts a metric.
+ *
+ * @param measures the metrics that the user has named
  */
-export function defaultModels(cases: readonly Case[]): CompareSpec[] {
-  const chosen = new Map<string, CompareSpec>();
+export function defaultModels(cases: readonly Case[], measures: readonly string[] = []): CompareSpec[] {
+  const chosen = new Map<ComparableModel, { protocols: Set<string>; metrics: Set<string> }>();
   for (const protocol of new Set(cases.map(({ system }) => system.protocol))) {
-    const spec = bestModel(
-      protocol,
-      cases.filter(({ system }) => system.protocol === protocol),
-    );
-    if (spec === undefined) continue;
-    const protocols = [...(chosen.get(spec.model.id)?.protocols ?? []), protocol];
-    chosen.set(spec.model.id, { ...spec, protocols });
+    const own = cases.filter(({ system }) => system.protocol === protocol);
+    const wanted = wantedMetrics(own, measures);
+    const predictionOf = predictorFor(protocol, wanted);
+    for (const metric of wanted) {
+      let open = own;
+      for (const model of candidatesFor(metric, own)) {
+        const output = outputsOf(model)[metric];
+        const left = open.filter((one) => !hasValue(predictionOf(model, one), metric, output));
+        if (left.length === open.length) continue;
+        const { protocols = new Set<string>(), metrics = new Set<string>() } = chosen.get(model) ?? {};
+        chosen.set(model, { protocols: protocols.add(protocol), metrics: metrics.add(metric) });
+        open = left;
+      }
+    }
   }
-  return [...chosen.values()].map((spec) => withoutPartialLatency(spec, cases));
+  return [...chosen].map(([model, { protocols, metrics }]) => specOf(model, [...protocols], [...metrics]));
 }
 
-/**
- * Removes client latency from the compared metrics if the model ignores the delay of client requests and some
- * system has such a delay.
- */
-function withoutPartialLatency(spec: CompareSpec, cases: readonly Case[]): CompareSpec {
-  const isPartial =
-    spec.model.ignores?.includes("delay of requests") &&
-    cases.some(
-      ({ system }) => spec.protocols?.includes(system.protocol) && system.cpu.requestDelay !== undefined,
-    );
-  return isPartial
-    ? { ...spec, map: spec.map.filter(({ reference }) => reference.measure !== "clientLatency") }
-    : spec;
+/** Says why no default model predicts a metric at a point. */
+export function whyNoModel(one: Case, metric: string): string {
+  const { protocol } = one.system;
+  const [best] = candidatesFor(metric, [one]);
+  if (best === undefined) return `no shipped model predicts it for ${protocol}`;
+  const { inapplicable } = predict(specOf(best, [protocol], [metric]), one);
+  return inapplicable ?? `${best.id} does not predict it with these settings`;
 }
 
-/** Returns options that compare only a model's latencies, at the default tolerance. */
-function defaultComparison({ outputs }: ComparableModel): CompareOptions<PointShape> {
-  const latencies = LATENCY_NAMES.filter((name) => Object.hasOwn(outputs, name));
-  return { tolerance: DEFAULT_TOLERANCE, map: Object.fromEntries(latencies.map((name) => [name, name])) };
+function wantedMetrics(cases: readonly Case[], measures: readonly string[]): string[] {
+  const named = measures.map((text) => referenceText(readMetric("study", text)));
+  const loads = cases.map(({ workload }) => workload).filter(hasClients);
+  if (loads.length === 0)
+    return named.length > 0
+      ? named
+      : defaultMetricsWithoutWorkload(cases[0].system.protocol).map(referenceText);
+  const isClosed = loads.some(({ arrivals }) => arrivals.process === "closed");
+  return [...new Set([...LATENCY_NAMES, ...named, ...(isClosed ? ["throughput"] : [])])];
 }
 
-/**
- * Picks the latency model that applies to the most cases. Ties go to the model that ignores the fewest
- * features.
- */
-function bestModel(protocol: string, cases: readonly Case[]): CompareSpec | undefined {
-  if (cases.some(({ system }) => system.network.placement.length > MAX_NODES)) return undefined;
-  const hasUsers = cases.some(({ used = [] }) =>
-    used.some(({ key, name }) => key === "users" && name === undefined),
-  );
-  const scored = formulasReading(protocol).flatMap((model) => {
-    if (!Object.hasOwn(model.outputs, "commitLatency")) return [];
-    // Such a model would give the idle latency for any number of users.
-    if (hasUsers && model.ignores?.includes("non-Poisson arrivals")) return [];
-    const spec = { ...readCompare(model, defaultComparison(model)), protocols: [protocol] };
-    const usable = cases.map((one) => predict(spec, one)).filter(({ inapplicable }) => inapplicable === null);
-    // A latency of zero means that the real latency consists entirely of costs that the model ignores.
-    return usable.every(({ outputs }) => outputs?.["commitLatency"] === 0)
-      ? []
-      : [{ spec, applies: usable.length, ignores: usable.flatMap(ignoredBy).length }];
-  });
-  return scored.sort((a, b) => b.applies - a.applies || a.ignores - b.ignores)[0]?.spec;
+const outputsOf = (model: ComparableModel): Readonly<Record<string, string>> =>
+  withImpliedMetrics(predictedMetrics(model));
+
+function specOf(
+  model: ComparableModel,
+  protocols: readonly string[],
+  metrics: readonly string[],
+): CompareSpec {
+  const [outputs, tolerance] = [outputsOf(model), DEFAULT_TOLERANCE];
+  const map = metrics
+    .filter((metric) => metric in outputs)
+    .map((metric) => ({ reference: readMetric("study", metric), output: outputs[metric], tolerance }));
+  return { model, tolerance, map, inputs: null, protocols };
+}
+
+/** Returns a function that evaluates each model at most once per case. */
+function predictorFor(
+  protocol: string,
+  metrics: readonly string[],
+): (model: ComparableModel, one: Case) => Prediction {
+  const known = new Map<Case, Record<string, Prediction>>();
+  return (model, one) => {
+    const byModel = known.get(one) ?? {};
+    known.set(one, byModel);
+    byModel[model.id] ??= predict(specOf(model, [protocol], metrics), one);
+    return byModel[model.id];
+  };
+}
+
+/** A latency of zero does not count, because the real one consists of costs that the model ignores. */
+const hasValue = ({ outputs, unstable }: Prediction, metric: string, output: string): boolean =>
+  unstable !== null ||
+  (outputs?.[output] !== undefined && !(outputs[output] === 0 && /Latency/.test(metric)));
+
+/** Lists the models of a metric, starting with the one that ignores the fewest features of the cases. */
+function candidatesFor(metric: string, cases: readonly Case[]): ComparableModel[] {
+  const scored = formulasReading(cases[0].system.protocol)
+    .filter((model) => metric in outputsOf(model))
+    .map((model) => {
+      const ignored = cases.flatMap(({ system, workload }) => unrepresented(model, system, workload));
+      return { model, ignored, gaps: MAIN_COSTS.filter((cost) => ignored.includes(cost)).length };
+    });
+  const fewest = Math.min(...scored.map(({ gaps }) => gaps));
+  const isPartial = (ignored: readonly Feature[]): boolean =>
+    metric.startsWith("clientLatency") && ignored.includes("delay of requests");
+  return scored
+    .filter(({ gaps, ignored }) => gaps === fewest && !isPartial(ignored))
+    .sort((a, b) => a.ignored.length - b.ignored.length)
+    .map(({ model }) => model);
 }

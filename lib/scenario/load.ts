@@ -5,12 +5,14 @@ import { type PopularitySpec, popularity } from "../core/random/key-popularity.t
 import { namesIn } from "../core/settings/names-in.ts";
 import { type NumberParameter, readParameter } from "../core/settings/parameters.ts";
 import { readSettings, type Settings } from "../core/settings/setting-texts.ts";
+import { changes } from "../core/spec/features.ts";
 import { NO_CLIENTS } from "../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { withUnstated } from "../core/spec/unstated.ts";
 import { type WorkloadOptions, workload } from "../core/spec/workloads.ts";
 import { fileNotes, noteFile } from "../input/file-notes.ts";
 import type { ParsedTimes } from "../input/load/arrival-file.ts";
+import { saturationOf } from "../study/capacity/saturation.ts";
 import { replayedLoad, scheduledLoad } from "./files.ts";
 import { LOAD_SETTINGS, type LoadKey, YCSB } from "./names.ts";
 import type { SettingReader } from "./setting-reader.ts";
@@ -20,9 +22,17 @@ const RATE = { dimension: "rate", above: 0 } as const;
 const PERIOD = { dimension: "time", above: 0 } as const;
 const USERS = { dimension: "one", integer: true, min: 1, max: 1e6, meaning: "users" } as const;
 const MAX_KEYS = 1e6;
+/** A higher load is more likely a percentage without its sign. */
+const MAX_LOAD = 4;
 
 /** Returns the defaults that other workload settings imply. A skewed choice of keys needs many keys. */
 export function impliedLoad(where: string, given: Settings): Settings {
+  // The default rate may overload the system, which would distract from its capacity.
+  const load = given.measure?.split(",").includes("capacity") ? { load: "50%" } : {};
+  return { ...load, ...impliedKeys(where, given) };
+}
+
+function impliedKeys(where: string, given: Settings): Settings {
   const name = given.ycsb?.toLowerCase() ?? "none";
   if (Object.hasOwn(YCSB, name)) return YCSB[name];
   if (name !== "none") throw unknownName(where, "YCSB workload", given.ycsb, Object.keys(YCSB));
@@ -45,10 +55,30 @@ export function readLoad(reader: SettingReader, system: SystemSpec, paired?: Par
   reader.text("ycsb");
   const isDefault = (key: LoadKey, text: string): boolean =>
     !reader.has(key) && reader.defaultFor(key) === text;
-  return withUnstated(readRequests(reader, system, paired), {
+  return withUnstated(atLoad(reader, system, readRequests(reader, system, paired)), {
     clients: isDefault("clients", "leader"),
     keys: isDefault("keys", "1"),
   });
+}
+
+function loadOf(reader: SettingReader): number | undefined {
+  const load = statedOrDefault(reader, "load", ["rate"], { dimension: "one", above: 0 });
+  if (load === undefined) return undefined;
+  reader.rejectIfSet(["rate"], "with load");
+  if (load <= MAX_LOAD) return load;
+  throw new DomainError(
+    `${reader.where}: load must be a fraction of the capacity up to ${MAX_LOAD}, such as 0.7 or 70%, got ${load}`,
+  );
+}
+
+/** Sets the rate to a fraction of the capacity, if the setting `load` applies. */
+function atLoad(reader: SettingReader, system: SystemSpec, requests: WorkloadSpec): WorkloadSpec {
+  const { arrivals } = requests;
+  const fraction = arrivals.process === "closed" || changes(requests) ? undefined : loadOf(reader);
+  if (fraction === undefined || arrivals.process === "closed") return requests;
+  const capacity = Number(saturationOf(system, requests).capacity.toPrecision(4));
+  const rate = Number((fraction * capacity).toPrecision(12));
+  return { ...requests, arrivals: { ...arrivals, rate }, load: { fraction, capacity } };
 }
 
 function readRequests(reader: SettingReader, system: SystemSpec, paired?: ParsedTimes): WorkloadSpec {
@@ -60,14 +90,14 @@ function readRequests(reader: SettingReader, system: SystemSpec, paired?: Parsed
   if (process !== "closed") reader.rejectIfSet(["think"], `with arrivals=${process}`);
   else
     reader.rejectIfSet(
-      ["rate"],
+      ["rate", "load"],
       "with closed arrivals, because each user waits for a reply before sending again",
     );
   if (process !== "on-off") reader.rejectIfSet(["on", "off"], `with arrivals=${process}`);
   const options = readWorkloadOptions(reader, system, clients);
   if (process === "closed")
     return workload.closed(users, { ...options, think: reader.distribution("think", "time") ?? 0 });
-  const rate = reader.number("rate", RATE) ?? 0;
+  const rate = loadOf(reader) ?? reader.number("rate", RATE) ?? 0;
   if (process === "deterministic") return workload.deterministic(rate, options);
   if (process === "poisson") return workload.poisson(rate, options);
   const [on, off] = [reader.number("on", PERIOD) ?? 0, reader.number("off", PERIOD) ?? 0];
@@ -83,7 +113,10 @@ function readVaryingLoad(
 ): WorkloadSpec {
   const { where } = reader;
   const replayed = reader.has("replay");
-  reader.rejectIfSet(["arrivals", "users", "on", "off", "think"], `with ${replayed ? "replay" : "schedule"}`);
+  reader.rejectIfSet(
+    ["arrivals", "load", "users", "on", "off", "think"],
+    `with ${replayed ? "replay" : "schedule"}`,
+  );
   reader.rejectIfSet(
     replayed ? ["rate", "schedule", "every"] : ["speed"],
     replayed ? "with replay" : "with schedule",
@@ -126,7 +159,7 @@ function readArrivals(
   locationCount: number,
 ): readonly [(typeof PROCESSES)[number], number] {
   const { where } = reader;
-  const users = statedOrDefault(reader, "users", ["arrivals", "rate"], USERS);
+  const users = statedOrDefault(reader, "users", ["arrivals", "rate", "load"], USERS);
   if (users !== undefined) {
     if (reader.text("arrivals", "closed") !== "closed") reader.rejectIfSet(["arrivals"], "with users");
     return ["closed", users];

@@ -130,6 +130,10 @@ export const LOAD_SETTINGS = {
       "arrival process: poisson, deterministic, on-off, closed:N (N closed-loop users), or closed (one user per client location)",
   },
   rate: { default: "1000 1/s", meaning: "requests per second; not for closed arrivals" },
+  load: {
+    meaning:
+      "instead of rate: a fraction of the system's own capacity, such as 70%; the capacity is measured first",
+  },
   users: {
     meaning: "instead of arrivals and rate: number of closed-loop users, each with one request at a time",
   },

@@ -10,7 +10,7 @@ import type { RunOptions } from "../study/planning/options.ts";
 import type { PointShape, PointValue } from "../study/planning/points.ts";
 import { type FixedSetting, mergeSetups } from "../study/results/setup.ts";
 import type { StudyDefinition } from "../study/study.ts";
-import { defaultModels } from "./default-models.ts";
+import { defaultModels, whyNoModel } from "./default-models.ts";
 import { splitDesign, systemsOf } from "./designs.ts";
 import { fixedSettings, implementationNotes } from "./fixed-settings.ts";
 import { defaultParts } from "./idle-defaults.ts";
@@ -78,7 +78,7 @@ export function scenario(
     presets: {
       axes: names.length > 1 || designs !== undefined ? { [SYSTEM]: labels } : {},
       ...(settings.seed === undefined ? {} : { seed: readSeed("scenario", String(settings.seed)) as number }),
-      at(points, seed) {
+      at(points, { seed, measure } = {}) {
         register();
         const cases = sampleOf(points).map((point) => ({ ...inputAt(point), point }));
         const runOf = (input: SimulateInput): Partial<RunOptions> =>
@@ -86,13 +86,14 @@ export function scenario(
         return {
           run: sharedOptions(cases.map(runOf)),
           get compared() {
-            return defaultModels(cases);
+            return defaultModels(cases, [measure ?? cases[0].measure ?? []].flat());
           },
           machines: defaultParts(
             Object.keys(Object.assign({}, settings, points[0], ...Object.values(designs ?? {}))),
           ),
         };
       },
+      whyNoModel,
       setup: (points, varied = []) => setupOf(described, inputAt, points, varied),
       setupOfDesigns(own) {
         const entries = Object.entries(own).map(([label, { [SYSTEM]: name = labels[0], ...point }]) => [

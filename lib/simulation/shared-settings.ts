@@ -18,6 +18,7 @@ export const SHADOWABLE_SETTINGS = [
   "tcpSlowStart",
   "packetLoss",
   "users",
+  "load",
   "conflictRate",
   "zipfExponent",
   "ycsb",

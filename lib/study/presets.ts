@@ -3,6 +3,7 @@
 import type { CompareSpec } from "./comparison/comparison.ts";
 import type { IdlePart } from "./planning/idle-machines.ts";
 import type { RunOptions } from "./planning/options.ts";
+import type { PointPlan } from "./planning/plan.ts";
 import type { GridFactor, PointShape, PointValue } from "./planning/points.ts";
 import type { Source } from "./results/origin.ts";
 import type { FixedSetting } from "./results/setup.ts";
@@ -39,7 +40,7 @@ export interface StudyPresets {
   /** Returns the defaults for a sweep over these points. */
   at(
     points: readonly PointShape[],
-    seed?: number,
+    options?: Partial<Pick<RunOptions, "seed" | "measure">>,
   ): {
     readonly run: Partial<RunOptions>;
     readonly compared: readonly CompareSpec[];
@@ -49,6 +50,8 @@ export interface StudyPresets {
      */
     readonly machines: readonly IdlePart[];
   };
+  /** Says why no default model predicts a metric at a point. */
+  whyNoModel?(at: Pick<PointPlan, "point" | "system" | "workload">, metric: string): string;
   /**
    * Returns the default options for any method other than `run`. `point` is one of the points to be
    * simulated.

@@ -320,7 +320,7 @@ export class Study<P extends PointShape = NumericPoint> {
     if (presets !== undefined && this.parts.defaultMachines === undefined) {
       checkGridSize(this.parts.factors, readRunOptions({ ...options, seed: 0 }));
       const { factors, filters, compared } = this.parts;
-      const defaults = presets.at(this.points(), options?.seed);
+      const defaults = presets.at(this.points(), options ?? {});
       const preset = this.with({
         defaultMachines: defaults.machines,
         hasDefaultModels: compared.length === 0,

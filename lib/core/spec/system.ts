@@ -178,7 +178,13 @@ export type ArrivalSpec =
   | ScheduleSpec
   | ReplaySpec
   /** Closed loop: each of `clients` clients thinks, sends one request, and waits for the reply. */
-  | { readonly process: "closed"; readonly clients: number; readonly think: DistributionSpec }
+  | {
+      readonly process: "closed";
+      readonly clients: number;
+      readonly think: DistributionSpec;
+      /** True if each request draws its location anew, so that near locations send no more than their share. */
+      readonly roams?: true;
+    }
   /**
    * The combined arrivals of several client groups (roles) that have different arrival processes. `rate` is
    * the total open-loop rate, and `clients` is the number of closed-loop clients.
@@ -235,6 +241,8 @@ export interface WorkloadSpec {
   readonly roles?: readonly RoleSpec[];
   /** The properties by which latencies are split. A study sets this field from its option `by`. */
   readonly by?: readonly Grouping[];
+  /** Present if the rate is a fraction of the system's measured capacity, which is in requests per second. */
+  readonly load?: { readonly fraction: number; readonly capacity: number };
 }
 
 /**

@@ -5,12 +5,16 @@ import type { SystemSpec } from "../../core/spec/system.ts";
 import { columns, significant } from "../../core/text-table.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { serviceCapacity, whyUnmodeled } from "../../models/services/service-capacity.ts";
-import { type Comparison, ignoredBy } from "../../study/comparison/comparison.ts";
+import {
+  type Comparison,
+  DEFAULT_TOLERANCE,
+  ignoredBy,
+  MAX_NODES,
+} from "../../study/comparison/comparison.ts";
 import { percent } from "../../study/diagnosis/state.ts";
 import type { SimulateOutcome } from "../../study/experiments/single-system.ts";
 import { signedPercent } from "../../study/tables/text-table.ts";
 import { capacityCaveat } from "../capacity-caveat.ts";
-import { DEFAULT_TOLERANCE, MAX_NODES } from "../default-models.ts";
 import type { SimulateInput } from "../input.ts";
 
 /**

@@ -4,8 +4,10 @@
  * This is the only module that connects the two. A model and the simulator share nothing but the description
  * of the system, so each is an independent check of the other.
  */
+
 import { DomainError, refuseUnknown, show, UsageError, unknownName } from "../../core/errors.ts";
 import { type Feature, unrepresented } from "../../core/spec/features.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Quantity } from "../../formula/model-types.ts";
@@ -25,6 +27,16 @@ import { errorAtPoint } from "../planning/point-function.ts";
 import { type PointSelector, readSelector } from "../planning/point-selector.ts";
 import { type PointShape, pointKey } from "../planning/points.ts";
 import { ignoredSettings } from "./ignored-settings.ts";
+import { closedLoopOf, type Metrics, type OpenModel, stabilityLimit } from "./operational-laws.ts";
+import { predictedMetrics, withImpliedMetrics } from "./predicted-metrics.ts";
+
+/** Relative error within which a model agrees with the simulation, unless the user states a tolerance. */
+export const DEFAULT_TOLERANCE = 0.1;
+/** Above this node count, a default model of requests could take longer than the simulation. */
+export const MAX_NODES = 50;
+
+type Case = Pick<PointPlan, "point" | "system" | "workload">;
+type Answer = ReturnType<ComparableModel["evaluate"]>;
 
 /** The interface that a study requires of a model. Every built-in model implements it. */
 export interface ComparableModel {
@@ -32,6 +44,7 @@ export interface ComparableModel {
   readonly title: string;
   readonly outputs: Readonly<Record<string, Quantity>>;
   readonly ignores?: readonly Feature[];
+  readonly predicts?: Readonly<Record<string, string>>;
   evaluate(
     inputs: never,
   ):
@@ -78,7 +91,7 @@ export interface CompareSpec {
   readonly tolerance: Tolerance;
   readonly map: readonly ({ readonly reference: MeasureReference } & Predicted)[];
   readonly inputs: ((point: PointShape, system: SystemSpec, workload: WorkloadSpec) => object) | null;
-  /** The only protocols with which the model is compared. Absent if there is no such limit. */
+  /** The only protocols with which the model is compared. Present only for a default model. */
   readonly protocols?: readonly string[];
   /** Whether the model is compared at a point. Absent if it is compared at all points. */
   readonly where?: (point: PointShape) => boolean;
@@ -220,7 +233,11 @@ export function predict(
 ): Prediction {
   const { model } = spec;
   const { point, system, workload } = plan;
-  const notRepresented = unrepresented(model, system, workload);
+  const ignoredAt = (busiest?: number): Feature[] =>
+    unrepresented(model, system, workload, busiest).filter(
+      (feature) => feature !== "non-Poisson arrivals" || !solvesClosedLoop(spec, workload),
+    );
+  const notRepresented = ignoredAt();
   const empty = { model: model.id, outputs: null, unstable: null, inapplicable: null, notRepresented };
   if (spec.where?.(point) === false)
     return { ...empty, notRepresented: [], inapplicable: excludedText(model, point) };
@@ -231,10 +248,11 @@ export function predict(
       inapplicable: `${model.id} does not model ${system.protocol}`,
     };
   try {
-    const inputs = inputsOf(spec, plan);
-    const result = model.evaluate(inputs as never);
+    const result = answerOf(spec, plan);
     const unread = ignoredSettings(system, workload, (watched) =>
-      model.evaluate(inputsOf(spec, { ...plan, system: watched }) as never),
+      solvesClosedLoop(spec, workload)
+        ? openModel(spec, { ...plan, system: watched })(1)
+        : evaluated(spec, { ...plan, system: watched }),
     );
     const known =
       unread.length === 0 || hasOwnInputs(spec, plan) ? empty : { ...empty, ignoredSettings: unread };
@@ -244,11 +262,63 @@ export function predict(
     const { outputs } = result;
     // Some ignored features matter only at high CPU utilization.
     const busiest = outputs.busiestCpu ?? outputs.cpuUtilisation ?? 0;
-    return { ...known, outputs, notRepresented: unrepresented(model, system, workload, busiest) };
+    return { ...known, outputs, notRepresented: ignoredAt(busiest) };
   } catch (error) {
     if (error instanceof DomainError) return { ...empty, inapplicable: error.message };
     throw errorAtPoint(`inputs of ${model.id}`, point, error);
   }
+}
+
+const evaluated = (spec: CompareSpec, one: Case): Answer => spec.model.evaluate(inputsOf(spec, one) as never);
+
+/** Returns a model as a function of the rate of Poisson arrivals. */
+function openModel(spec: CompareSpec, one: Case): OpenModel {
+  const pairs = Object.entries(predictedMetrics(spec.model));
+  return (rate, clients = one.workload.clients) => {
+    const workload: WorkloadSpec = { ...one.workload, clients, arrivals: { process: "poisson", rate } };
+    const answer = evaluated(spec, { ...one, workload });
+    return answer.stable
+      ? Object.fromEntries(pairs.map(([metric, name]) => [metric, answer.outputs[name]]))
+      : null;
+  };
+}
+
+/** Whether a default model of Poisson arrivals is extended to the workload's closed loop. */
+export const solvesClosedLoop = ({ protocols, model }: CompareSpec, workload: WorkloadSpec): boolean =>
+  protocols !== undefined &&
+  hasClients(workload) &&
+  workload.arrivals.process === "closed" &&
+  model.ignores?.includes("non-Poisson arrivals") === true &&
+  LATENCY_NAMES.some((name) => name in predictedMetrics(model));
+
+/** Evaluates a model. A default model also gets the compared metrics that follow from its outputs. */
+function answerOf(spec: CompareSpec, one: Case): Answer {
+  if (spec.protocols === undefined) return evaluated(spec, one);
+  const { model, map } = spec;
+  const { system, workload } = one;
+  const { arrivals } = workload;
+  if (hasClients(workload) && system.network.placement.length > MAX_NODES)
+    throw new DomainError(`${model.id} is slow above ${MAX_NODES} nodes, so it is compared only on request`);
+  const names = withImpliedMetrics(predictedMetrics(model));
+  const asOutputs = (metrics: Metrics): Metrics =>
+    Object.fromEntries(
+      Object.entries(metrics).flatMap(([metric, value]) =>
+        metric in names && Number.isFinite(value) ? [[names[metric], value]] : [],
+      ),
+    );
+  const answer: Answer =
+    arrivals.process === "closed" && solvesClosedLoop(spec, workload)
+      ? { stable: true, outputs: asOutputs(closedLoopOf(openModel(spec, one), arrivals, workload.clients)) }
+      : evaluated(spec, one);
+  if (!answer.stable) return answer;
+  const lacks = (metric: string): boolean =>
+    !(names[metric] in answer.outputs) && map.some(({ output }) => output === names[metric]);
+  const served = 1 - (answer.outputs[names.failedShare] ?? 0);
+  const implied = {
+    ...(lacks("throughput") && "rate" in arrivals && { throughput: arrivals.rate * served }),
+    ...(lacks("capacity") && { capacity: stabilityLimit(openModel(spec, one)) }),
+  };
+  return { stable: true, outputs: { ...answer.outputs, ...asOutputs(implied) } };
 }
 
 /** Evaluates every model at every point, yielding once per point. */
@@ -311,6 +381,7 @@ export function compare(
     if (prediction.outputs === null)
       return { ...base, prediction: null, error: null, verdict: unstableVerdict(state) };
     const predicted = prediction.outputs[output];
+    if (predicted === undefined) return { ...base, prediction: null, error: null, verdict: null };
     const simulated = pickEstimate(estimates, reference);
     if (!hasMeans(state) || simulated === undefined)
       return { ...base, prediction: predicted, error: null, verdict: steadyVerdict(state) };
@@ -324,6 +395,24 @@ export function compare(
       verdict: verdict(simulated, predicted, tolerance),
     };
   });
+}
+
+/** Compares all models at one point. Of the default models, only the first that applies predicts a metric. */
+export function compareAll(
+  specs: readonly CompareSpec[],
+  predictions: readonly Prediction[],
+  simulated: Simulated,
+): Comparison[] {
+  const predicted = new Set<string>();
+  return specs.flatMap((spec, i) =>
+    compare(spec, predictions[i], simulated).map((one) => {
+      if (spec.protocols === undefined || one.verdict === null) return one;
+      if (predicted.has(one.measure))
+        return { ...one, prediction: null, unstable: null, error: null, verdict: null };
+      predicted.add(one.measure);
+      return one;
+    }),
+  );
 }
 
 /**

@@ -25,6 +25,7 @@ import { type Attribution, PARTS } from "../../simulation/timed/tracer.ts";
 import { Halves } from "../../statistics/halves.ts";
 import { cleared, LatencyHistogram } from "../../statistics/histogram.ts";
 import { Moments } from "../../statistics/moments.ts";
+import { capacityIn, runSaturated } from "../capacity/saturated-run.ts";
 import { costsOf } from "../costs/run-cost.ts";
 import type { ScalarName } from "../metrics/metrics.ts";
 import { warmUpJit } from "./jit-warm-up.ts";
@@ -286,7 +287,10 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
     // Without clients, throughput is undefined rather than zero.
     scalars: { ...scalarsOf(task, run), ...(withClients ? {} : { throughput: Number.NaN }) },
     ...recorder.observations,
-    ...withCosts(task, run, measuresOf(protocol, run, counted?.())),
+    ...withOwn(measuresOf(protocol, run, counted?.()), {
+      ...costsOf(task.system, run),
+      ...capacityOf(task, seed),
+    }),
     halves: recorder.inOrder.means,
     eighths: recorder.inOrder.parts(8),
     load: run.load,
@@ -308,11 +312,17 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
   };
 }
 
-const withCosts = (
-  { system }: ReplicationTask,
-  run: RunResult,
+const withOwn = (
   { own, tallies }: Pick<RunResult, "own" | "tallies">,
-): Pick<RunResult, "own" | "tallies"> => ({ own: { ...own, ...costsOf(system, run) }, tallies });
+  more: RunResult["own"],
+): Pick<RunResult, "own" | "tallies"> => ({ own: { ...own, ...more }, tallies });
+
+function capacityOf(task: ReplicationTask, seed: number): RunResult["own"] {
+  const { saturated, system } = task;
+  return saturated
+    ? { capacity: capacityIn(saturated, runSaturated(protocolOf(task), system, saturated, seed)) }
+    : {};
+}
 
 /**
  * Returns the number of measured requests still in flight when the run ended. Warm-up requests are excluded.

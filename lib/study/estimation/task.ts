@@ -1,10 +1,12 @@
 /** The tasks sent to a worker and the results that it returns. Both are small, plain data. */
+
 import type { WorkloadSpec } from "../../core/spec/system.ts";
 import type { Outcomes } from "../../runs/task.ts";
 import type { Tally } from "../../simulation/custom-metrics.ts";
 import type { LoadProfile } from "../../simulation/timed/load-watch.ts";
 import type { HistogramData } from "../../statistics/histogram.ts";
 import type { MomentsData } from "../../statistics/moments.ts";
+import type { SaturatedRun } from "../capacity/saturated-run.ts";
 import type { LatencyName, ScalarName } from "../metrics/metrics.ts";
 import type { SystemTask } from "./protocol-run.ts";
 
@@ -21,6 +23,8 @@ export interface ReplicationTask extends SystemTask {
   readonly histories: boolean;
   /** Recovery-time metrics to measure. Absent if there are none. */
   readonly moments?: readonly string[];
+  /** A second run with the same seed that measures the capacity. Absent unless that metric is wanted. */
+  readonly saturated?: SaturatedRun;
   readonly maxEvents: number;
   /** Limit on a run's virtual time in seconds, or null for no limit. */
   readonly maxSeconds: number | null;

@@ -5,6 +5,7 @@
  * index. It never depends on wall-clock time or completion order, so the number of runs and the results are
  * identical for any number of workers.
  */
+
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { mapLocations } from "../../protocols/handler-error.ts";
 import type { ProtocolCode } from "../../runs/code/protocol-code.ts";
@@ -14,6 +15,7 @@ import { errorOf, type Outcome, type Work } from "../../runs/task.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { type PrecisionPlan, precisionPlan } from "../../statistics/sequential.ts";
 import { mser5 } from "../../statistics/warm-up.ts";
+import { saturationOf, wantsCapacity } from "../capacity/saturation.ts";
 import { floodOf } from "../diagnosis/demand.ts";
 import { type Diagnosis, diagnose } from "../diagnosis/diagnose.ts";
 import { hasMeans, type Runs } from "../diagnosis/state.ts";
@@ -335,6 +337,9 @@ function taskOf(plan: PointPlan, context: RunContext, round: Round, purpose: See
     attribution: settings.attribution,
     histories: settings.histories,
     ...(plan.moments.length === 0 || purpose === "pilot" ? {} : { moments: plan.moments }),
+    ...(wantsCapacity(context.measures, plan.protocol) && {
+      saturated: saturationOf(plan.system, plan.workload).run,
+    }),
     maxEvents: settings.maxEvents,
     maxSeconds: hasClients(plan.workload) ? runTimeLimit(plan, round.warmUp) : plan.horizon,
   };

@@ -114,6 +114,16 @@ export const COSTS = {
   },
 } as const satisfies Readonly<Record<string, MetricInfo>>;
 
+/** Metrics that need runs of their own, and so are measured only on request. */
+const ON_REQUEST = {
+  capacity: {
+    dimension: "rate",
+    title: "capacity",
+    meaning:
+      "highest sustained rate of successful operations, for the workload's mix of requests and clients",
+  },
+} as const satisfies Readonly<Record<string, MetricInfo>>;
+
 export type LatencyName = keyof typeof LATENCIES;
 export type ScalarName = keyof typeof SCALARS;
 export type ShareName = keyof typeof SHARES;
@@ -136,6 +146,7 @@ export const MEASURES: Readonly<Record<MeasureName, MetricInfo> & Record<string,
   ...SCALARS,
   ...SHARES,
   ...COSTS,
+  ...ON_REQUEST,
   ...PROTOCOL_METRICS,
 };
 /**
@@ -324,7 +335,11 @@ export function refuseForeign(
   );
   const named =
     isNamed && protocols.includes("services") ? plans.flatMap(({ system }) => deploymentMetrics(system)) : [];
-  const known = [...GENERAL_NAMES, ...Object.keys(COSTS), ...new Set([...available, ...named])];
+  const known = [
+    ...GENERAL_NAMES,
+    ...Object.keys({ ...COSTS, ...ON_REQUEST }),
+    ...new Set([...available, ...named]),
+  ];
   const endpoints = [...new Set(named.flatMap((name) => endpointOfMeasure(name) ?? []))];
   refuseUnknown(
     where,

@@ -12,7 +12,7 @@ import { observedNames } from "../../simulation/observations.ts";
 import { readGroupMetric } from "../../simulation/request-groups.ts";
 import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
-import { type CompareSpec, type Comparison, compare, type Prediction } from "../comparison/comparison.ts";
+import { type CompareSpec, type Comparison, compareAll, type Prediction } from "../comparison/comparison.ts";
 import type { Bottleneck } from "../diagnosis/diagnose.ts";
 import { hasMeans, type LoadState } from "../diagnosis/state.ts";
 import {
@@ -47,6 +47,8 @@ export interface RowAttribution {
 export interface StudyRow<P = PointShape> extends RequestCounts {
   readonly point: P;
   readonly key: string;
+  /** The requests per second that result from the setting `load`. Absent without that setting. */
+  readonly rate?: number;
   readonly state: LoadState;
   /** The reason that the state is not steady, or null if it is. */
   readonly reason: string | null;
@@ -127,6 +129,7 @@ export function makeRow(
   return {
     point: plan.point,
     key: plan.key,
+    ...rateAtLoad(plan.workload),
     state,
     reason,
     warnings,
@@ -157,7 +160,7 @@ export function makeRow(
     ended: { ok: sum("ok"), failed: sum("failed"), unknown: sum("unknown") },
     ...requests,
     predictions,
-    comparisons: compared.flatMap((spec, i) => compare(spec, predictions[i], { state, estimates, unserved })),
+    comparisons: compareAll(compared, predictions, { state, estimates, unserved }),
     attribution: attributionOf(outcome, predictions, settings.level),
     judged: settings.histories,
     seen: [...new Set(replications.flatMap((r) => r.seen))].sort((a, b) => (a < b ? -1 : 1)),
@@ -165,6 +168,9 @@ export function makeRow(
     workload: plan.workload,
   };
 }
+
+const rateAtLoad = ({ load, arrivals }: WorkloadSpec): Pick<StudyRow, "rate"> =>
+  load !== undefined && "rate" in arrivals ? { rate: arrivals.rate } : {};
 
 /**
  * Returns the names of the duration metrics that a protocol defines. Like latencies, they have no mean under

@@ -6,7 +6,7 @@ import { LATENCY_NAMES, type MeasureReference, protocolsOf, referenceText } from
 import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import type { TableColumn } from "./text-table.ts";
+import { digits, type TableColumn } from "./text-table.ts";
 
 const isLatency = ({ measure }: MeasureReference): boolean => (LATENCY_NAMES as string[]).includes(measure);
 
@@ -79,4 +79,14 @@ export function limitColumn(
     bottleneck && (bottleneck.utilization?.mean ?? 1) >= BUSY ? bottleneck.resource : "nothing",
   );
   return hasUsers ? [{ heading: "saturated", align: "left", cells }] : [];
+}
+
+/** Returns a column with the rate that results from the setting `load`, unless only the capacity is shown. */
+export function rateColumn(
+  rows: readonly StudyRow[],
+  shown: readonly MeasureReference[],
+): (TableColumn & { readonly cells: string[] })[] {
+  const cells = rows.map(({ rate }) => (rate === undefined ? "" : digits(rate)));
+  const isUseful = cells.some(Boolean) && shown.some(({ measure }) => measure !== "capacity");
+  return isUseful ? [{ heading: "rate [1/s]", cells }] : [];
 }

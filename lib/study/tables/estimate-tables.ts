@@ -33,7 +33,7 @@ import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { warningsOf } from "../results/row-warnings.ts";
-import { defaultColumns, limitColumn } from "./default-columns.ts";
+import { defaultColumns, limitColumn, rateColumn } from "./default-columns.ts";
 import { measuredColumns, measurementNotes, percentileNotes } from "./measured-columns.ts";
 import { type Line, recordsOf } from "./table-lines.ts";
 import {
@@ -128,6 +128,7 @@ export function resultTable(
   const firstLatency = references.find(({ measure }) => (LATENCY_NAMES as string[]).includes(measure));
   const columns = [
     ...parameterColumns(result, lines),
+    ...rateColumn(rows, references).map((column) => spread(column)),
     ...references.flatMap((reference) => {
       const unit = unitOfMeasure(result, lines, reference);
       const [simulated, ...others] = measureColumns(rows, reference, unit, reference === firstLatency);

@@ -83,7 +83,7 @@ export class PlainSource implements OperationSource {
   }
 
   get activePlaces(): number[] {
-    if (this.arrivals === null)
+    if (this.arrivals === null && !("roams" in this.workload.arrivals))
       return [...new Set(Array.from({ length: this.users }, (_, user) => this.placeOfUser(user)))];
     return this.workload.clients.flatMap(({ share }, place) => (share > 0 ? [place] : []));
   }
@@ -91,6 +91,7 @@ export class PlainSource implements OperationSource {
   /** Assigns closed-loop users to locations in order, in proportion to each location's `share`. */
   placeOfUser(user: number): number {
     if (this.cumulative.length === 1) return 0;
+    if ("roams" in this.workload.arrivals) return this.drawPlace();
     const at = this.cumulative.findIndex((upTo) => (user + 0.5) / this.users <= upTo);
     return at < 0 ? this.cumulative.length - 1 : at;
   }

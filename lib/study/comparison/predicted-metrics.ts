@@ -1,0 +1,35 @@
+/** Matches the outputs of a model with the metrics that they predict. */
+import type { Quantity } from "../../formula/model-types.ts";
+import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
+import { metricIn, metricNames } from "../metrics/metrics.ts";
+
+interface Predicting {
+  readonly outputs: Readonly<Record<string, Quantity>>;
+  readonly predicts?: Readonly<Record<string, string>>;
+}
+
+/** Outputs that shipped models name differently from their metrics. */
+const METRIC_OF: Readonly<Record<string, string>> = {
+  busiestCpu: "cpuUtilisationMax",
+  busiestEgress: "egressUtilisationMax",
+  maxThroughput: "capacity",
+};
+
+/** Returns the output that predicts each metric, by references such as `commitLatency.p99`. */
+export function predictedMetrics({ outputs, predicts }: Predicting): Readonly<Record<string, string>> {
+  if (predicts !== undefined) return predicts;
+  const names = metricNames();
+  const pairs = Object.entries(outputs).flatMap(([output, { dimension }]) => {
+    const text = names.includes(output) ? output : (METRIC_OF[output] ?? output.replace(/P(\d\d)$/, ".p$1"));
+    const isMetric = names.includes(metricIn(text)) || readRecoveryMetric(metricIn(text)) !== undefined;
+    // In some models, `capacity` is a number of slots.
+    return isMetric && (text !== "capacity" || dimension === "rate") ? [[text, output]] : [];
+  });
+  return Object.fromEntries(pairs);
+}
+
+/** Adds the throughput and the capacity, which follow from any model of the latency under load. */
+export function withImpliedMetrics(own: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+  const isOfLatency = "commitLatency" in own || "clientLatency" in own;
+  return isOfLatency ? { throughput: "impliedThroughput", capacity: "impliedCapacity", ...own } : own;
+}
