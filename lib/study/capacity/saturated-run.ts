@@ -31,13 +31,16 @@ export function runSaturated(
   system: SystemSpec,
   { workload, warmUp, operations, maxSeconds }: SaturatedRun,
   seed: number,
+  maxEvents = MAX_EVENTS,
 ): RunResult {
-  const options = { seed, warmUp, operations, maxSeconds, maxEvents: MAX_EVENTS, history: "off" } as const;
+  const options = { seed, warmUp, operations, maxSeconds, maxEvents, history: "off" } as const;
   return simulateRun(protocol, steadySystem(system), workload, options);
 }
 
 /** Returns the capacity that a run shows, in successful requests per second. */
 export function capacityIn({ background }: SaturatedRun, { throughput, load }: RunResult): number {
-  const used = load?.resources.find(({ name, role }) => name === background?.name && role === background.role);
+  const used = load?.resources.find(
+    ({ name, role }) => name === background?.name && role === background.role,
+  );
   return throughput / (used?.utilization || 1);
 }
