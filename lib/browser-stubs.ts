@@ -16,6 +16,7 @@ import type * as places from "./runs/backends.ts";
 import type * as protocolCode from "./runs/code/protocol-code.ts";
 import { inThisThread } from "./runs/executor.ts";
 import type * as scenarioFiles from "./scenario/files.ts";
+import type * as modelFiles from "./study/comparison/model-file.ts";
 import type * as prices from "./study/costs/prices.ts";
 import type * as references from "./study/export/references.ts";
 import type * as exporting from "./study/export/result-export.ts";
@@ -60,6 +61,9 @@ export const protocolCodes: typeof protocolCode.protocolCodes = async () => ({
  * protocol.
  */
 export const formulasReading: typeof protocolFormulas.formulasReading = () => [];
+export const isShipped: typeof protocolFormulas.isShipped = () => false;
+export const shippedModel: typeof protocolFormulas.shippedModel = needsNode("looking up a model by name");
+export const loadModel: typeof modelFiles.loadModel = needsDisk("loading a model's file");
 
 export const bibtex: typeof references.bibtex = needsNode("bibtex");
 export const readHeadedTable: typeof textTables.readHeadedTable = needsNode("reading a file");

@@ -6,6 +6,7 @@ import {
   type ComparableModel,
   type CompareSpec,
   DEFAULT_TOLERANCE,
+  lacksClosedLoop,
   type Prediction,
   predict,
 } from "../study/comparison/comparison.ts";
@@ -34,13 +35,14 @@ export function defaultModels(cases: readonly Case[], measures: readonly string[
     const predictionOf = predictorFor(protocol, wanted);
     for (const metric of wanted) {
       let open = own;
-      for (const model of candidatesFor(metric, own)) {
+      const candidates = candidatesFor(metric, own);
+      for (const model of candidates) {
         const output = outputsOf(model)[metric];
-        const left = open.filter((one) => !hasValue(predictionOf(model, one), metric, output));
-        if (left.length === open.length) continue;
+        const covers = (one: Case): boolean => hasValue(predictionOf(model, one), metric, output);
+        if (!open.some(covers)) continue;
         const { protocols = new Set<string>(), metrics = new Set<string>() } = chosen.get(model) ?? {};
         chosen.set(model, { protocols: protocols.add(protocol), metrics: metrics.add(metric) });
-        open = left;
+        if (model !== candidates.at(-1)) open = open.filter((one) => !covers(one));
       }
     }
   }
@@ -51,7 +53,7 @@ export function defaultModels(cases: readonly Case[], measures: readonly string[
 export function whyNoModel(one: Case, metric: string): string {
   const { protocol } = one.system;
   const [best] = candidatesFor(metric, [one]);
-  if (best === undefined) return `no shipped model predicts it for ${protocol}`;
+  if (best === undefined) return "none is shipped; state your own with --model or compareWith";
   const { inapplicable } = predict(specOf(best, [protocol], [metric]), one);
   return inapplicable ?? `${best.id} does not predict it with these settings`;
 }
@@ -107,13 +109,14 @@ function candidatesFor(metric: string, cases: readonly Case[]): ComparableModel[
     .filter((model) => metric in outputsOf(model))
     .map((model) => {
       const ignored = cases.flatMap(({ system, workload }) => unrepresented(model, system, workload));
-      return { model, ignored, gaps: MAIN_COSTS.filter((cost) => ignored.includes(cost)).length };
+      const score = ignored.length + cases.filter((one) => lacksClosedLoop(model, one)).length;
+      return { model, ignored, score, gaps: MAIN_COSTS.filter((cost) => ignored.includes(cost)).length };
     });
   const fewest = Math.min(...scored.map(({ gaps }) => gaps));
   const isPartial = (ignored: readonly Feature[]): boolean =>
     metric.startsWith("clientLatency") && ignored.includes("delay of requests");
   return scored
     .filter(({ gaps, ignored }) => gaps === fewest && !isPartial(ignored))
-    .sort((a, b) => a.ignored.length - b.ignored.length)
+    .sort((a, b) => a.score - b.score)
     .map(({ model }) => model);
 }

@@ -1,6 +1,6 @@
 /** Builds a workload from settings: the arrival process, the operations, and the clients' locations. */
 
-import { show, UsageError, unknownName } from "../core/errors.ts";
+import { DomainError, show, UsageError, unknownName } from "../core/errors.ts";
 import { type PopularitySpec, popularity } from "../core/random/key-popularity.ts";
 import { namesIn } from "../core/settings/names-in.ts";
 import { type NumberParameter, readParameter } from "../core/settings/parameters.ts";

@@ -28,6 +28,14 @@ export function questionDefaults(
   if (method === "day") checkDay([...stated, ...Object.keys(subject)]);
   if (method === "derive") refuseRunSettings(method, stated, "the derivation chooses its own runs");
   const input = read();
+  if (
+    input.workload.load !== undefined &&
+    stated.includes("load") &&
+    !["derive", "whereItHolds"].includes(method)
+  )
+    throw new UsageError(
+      `${method}: load would give each candidate a different rate; set rate, or use sweep`,
+    );
   if (input.by !== null)
     throw new UsageError(`${method}: by has no effect here; use it with sweep or simulate`);
   for (const note of input.notes) (options as JobOptions | undefined)?.warn?.(note);

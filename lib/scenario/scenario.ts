@@ -2,6 +2,7 @@
 
 import { show, UsageError } from "../core/errors.ts";
 import { readSettings } from "../core/settings/setting-texts.ts";
+import { withSettingTexts } from "../core/spec/setting-values.ts";
 import { type Dimension, formatQuantity, SI_UNIT } from "../core/units.ts";
 import { withFileNotes } from "../input/file-notes.ts";
 import type { OwnSystemBuilder } from "../protocols/define-protocol.ts";
@@ -38,8 +39,8 @@ export type ScenarioDesigns = Readonly<
   Record<string, ScenarioSystem | Readonly<Record<string, PointValue | OwnSystemBuilder>>>
 >;
 
-/** Number of sweep points per system that are sampled to choose its default model. */
-const SAMPLE_SIZE = 5;
+/** Numbers of sweep points per system from which its defaults, and its candidate models, are chosen. */
+const [SAMPLE_SIZE, MODEL_SAMPLE_SIZE] = [5, 24];
 /**
  * Maximum number of sweep points whose parsed settings are cached. The cache avoids rereading input files.
  */
@@ -86,7 +87,8 @@ export function scenario(
         return {
           run: sharedOptions(cases.map(runOf)),
           get compared() {
-            return defaultModels(cases, [measure ?? cases[0].measure ?? []].flat());
+            const all = sampleOf(points, MODEL_SAMPLE_SIZE).map((point) => ({ ...inputAt(point), point }));
+            return defaultModels(all, [measure ?? cases[0].measure ?? []].flat());
           },
           machines: defaultParts(
             Object.keys(Object.assign({}, settings, points[0], ...Object.values(designs ?? {}))),
@@ -94,16 +96,12 @@ export function scenario(
         };
       },
       whyNoModel,
-      setup: (points, varied = []) => setupOf(described, inputAt, points, varied),
-      setupOfDesigns(own) {
-        const entries = Object.entries(own).map(([label, { [SYSTEM]: name = labels[0], ...point }]) => [
-          label,
-          { [SYSTEM]: name, ...designs?.[String(name)], ...point },
-        ]);
-        const points = Object.keys(own).map((label) => ({ [SYSTEM]: label }));
-        const inputOf = (point: PointShape): SimulateInput => inputAt(own[String(point[SYSTEM])]);
-        return setupOf({ ...described, designs: Object.fromEntries(entries) }, inputOf, points, []);
+      needsCapacities(point) {
+        register();
+        return needsCapacities(described, point);
       },
+      setup: (points, varied = []) => setupOf(described, inputAt, points, varied),
+      setupOfDesigns: (own) => setupOfDesigns(described, inputAt, own),
       optionsFor(question, point) {
         register();
         if (
@@ -122,6 +120,11 @@ export function scenario(
     },
   };
 }
+
+const needsCapacities = ({ settings, designs = {} }: Described, point: PointShape = {}): boolean =>
+  [settings, point, ...Object.values(designs)].some(
+    (one) => "load" in one || /\bcapacity\b/.test(String(one.measure)),
+  );
 
 /** Returns a function that builds the system at a point. The point's values replace the scenario's settings. */
 function readerOf(described: Described): (point: PointShape) => SimulateInput {
@@ -163,6 +166,22 @@ function setupOf(
   return mergeSetups([...new Set(sample.map(labelOf))].map((label) => [label, ofSystem(label)]));
 }
 
+function setupOfDesigns(
+  described: Described,
+  inputAt: (point: PointShape) => SimulateInput,
+  own: Readonly<Record<string, PointShape>>,
+): FixedSetting[] {
+  const { systems, designs } = described;
+  const [first = systems[0]] = Object.keys(designs ?? {});
+  const entries = Object.entries(own).map(([label, { [SYSTEM]: name = first, ...point }]) => [
+    label,
+    { [SYSTEM]: name, ...designs?.[String(name)], ...point },
+  ]);
+  const points = Object.keys(own).map((label) => ({ [SYSTEM]: label }));
+  const inputOf = (point: PointShape): SimulateInput => inputAt(own[String(point[SYSTEM])]);
+  return setupOf({ ...described, designs: Object.fromEntries(entries) }, inputOf, points, []);
+}
+
 /** Whether a setting applies to the whole run. A protocol's own setting of the same name does not. */
 const isRunSetting = (system: string, key: string): boolean =>
   Object.hasOwn(RUN_SETTINGS, key) && !Object.hasOwn(protocolOf(system).parameters, key);
@@ -192,6 +211,8 @@ function readPoint({ systems, designs, settings, faults }: Described, point: Poi
     ...foreign.map((key) => `${key} applies only to ${ownersOf(key).join(", ")}`),
     ...(new Set([name, ...systems]).size > 1 ? implementationNotes(input) : []),
   ];
+  const used = Object.fromEntries(input.used.map(({ key, text }) => [key, text]));
+  withSettingTexts(input.system, { ...used, ...readSettings("scenario", "each setting", texts) });
   if (notes.length > 0) withFileNotes(input.system, notes);
   return input;
 }
@@ -256,12 +277,10 @@ const settingOf = (key: string, value: PointValue, dimension: Dimension = "one")
     : `${key}=${value}`;
 
 /** Returns a few evenly spaced sweep points for each system. */
-function sampleOf(points: readonly PointShape[]): PointShape[] {
+function sampleOf(points: readonly PointShape[], size = SAMPLE_SIZE): PointShape[] {
   return [...new Set(points.map((point) => point[SYSTEM]))].flatMap((name) => {
     const own = points.filter((point) => point[SYSTEM] === name);
-    const indices = Array.from({ length: SAMPLE_SIZE }, (_, i) =>
-      Math.round((i * (own.length - 1)) / (SAMPLE_SIZE - 1)),
-    );
+    const indices = Array.from({ length: size }, (_, i) => Math.round((i * (own.length - 1)) / (size - 1)));
     return [...new Set(indices)].map((index) => own[index]);
   });
 }

@@ -5,6 +5,8 @@ import { readParameter } from "../core/settings/parameters.ts";
 import { storedKey } from "../core/settings/preferred-names.ts";
 import { type Settings, without } from "../core/settings/setting-texts.ts";
 import { parseQuantity } from "../core/units.ts";
+import type { CompareOptions } from "../study/comparison/comparison.ts";
+import { isModelFile } from "../study/comparison/stated-model.ts";
 import type { RunOptions } from "../study/planning/options.ts";
 import { gridFactors, type PointShape, type PointValue } from "../study/planning/points.ts";
 import { type Study, study } from "../study/study.ts";
@@ -19,7 +21,16 @@ import { checkSettingNames, dimensionsOf, protocolOf } from "./systems.ts";
 export interface SweepPlan extends Described {
   readonly settings: Settings;
   readonly axes: Readonly<Record<string, readonly PointValue[]>>;
+  readonly models?: readonly StatedModel[];
 }
+
+/** The arguments of one call of `compareWith`. */
+export type StatedModel = readonly [model: string, options: CompareOptions<PointShape>];
+
+export const withModels = (
+  given: Study<PointShape>,
+  models: readonly StatedModel[] = [],
+): Study<PointShape> => models.reduce((soFar, [model, options]) => soFar.compareWith(model, options), given);
 
 /** Shared settings that accept only integers. */
 const INTEGER_SETTINGS = ["nodes", "cores", "keys", "transactionSize"];
@@ -48,14 +59,20 @@ export function readAxes(where: string, fixed: Omit<SweepPlan, "axes">, over: Se
   return Object.fromEntries(Object.entries(over).map(read));
 }
 
-export const studyOf = ({ systems, designs, settings, faults, axes }: SweepPlan): Study<PointShape> =>
-  study(scenario(designs ?? systems, settings, faults)).sweep(axes);
+export const studyOf = ({ systems, designs, settings, faults, axes, models }: SweepPlan): Study<PointShape> =>
+  withModels(study(scenario(designs ?? systems, settings, faults)).sweep(axes), models);
 
 /** Generates a study file for the sweep. `pathOf` maps a protocol's file path to its import path. */
 export function studyFileOf(plan: SweepPlan, pathOf: (file: string) => string, run: object = {}): string {
   const [lines, expression] = studyCode(plan, { factors: gridFactors(plan.axes) }, pathOf);
   const options = Object.keys(run).length === 0 ? "" : `export const run = ${literal(run)};\n`;
-  return `${lines}export const sweep = ${expression};\n${options}`;
+  const compared = (plan.models ?? []).map(([model, own]) => {
+    const stated = isModelFile(model)
+      ? `decodeURIComponent(new URL(${literal(pathOf(model))}, import.meta.url).pathname)`
+      : literal(model);
+    return `\n  .compareWith(${stated}${Object.keys(own).length === 0 ? "" : `, ${literal(own)}`})`;
+  });
+  return `${lines}export const sweep = ${expression}${compared.join("")};\n${options}`;
 }
 
 /** Applies `--set` and `--over` to a study loaded from a file. Returns the new study and its run options. */

@@ -174,6 +174,7 @@ export class StudyAnalyses {
     const from: Searched = {
       ...source,
       points,
+      units: { ...study.units, ...units },
       fairness: (at) => sweepFairness(at.map(caseAt)),
       defaultModels: (at) => presets?.at(at.map((point) => this.withUnits(point, units))).compared ?? [],
     };

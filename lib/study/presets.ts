@@ -50,6 +50,8 @@ export interface StudyPresets {
      */
     readonly machines: readonly IdlePart[];
   };
+  /** Whether building a point's workload measures the system's capacity. */
+  needsCapacities?(point: PointShape): boolean;
   /** Says why no default model predicts a metric at a point. */
   whyNoModel?(at: Pick<PointPlan, "point" | "system" | "workload">, metric: string): string;
   /**

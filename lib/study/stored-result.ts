@@ -36,6 +36,7 @@ interface Stored {
     readonly warmUp: string;
   };
   readonly setup?: readonly FixedSetting[];
+  readonly modelNotes?: readonly string[];
   readonly units: Readonly<Record<string, string>>;
   readonly compared: readonly {
     readonly model: string;
@@ -112,6 +113,7 @@ export function readStoredResult(path: string): StudyResult {
     settings: { ...stored.settings, measures, warmUp: readWarmUpText(stored.settings.warmUp), workers },
     measures,
     ...(Array.isArray(stored.setup) && { setup: stored.setup }),
+    ...(Array.isArray(stored.modelNotes) && { modelNotes: stored.modelNotes.map(String) }),
     workers,
     started: new Date(started),
     ended: new Date(ended),

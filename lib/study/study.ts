@@ -9,84 +9,54 @@ import { refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { NO_CLIENTS } from "../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
-import type { Warning } from "../core/warning.ts";
-import { openBackend } from "../runs/backends.ts";
-import { protocolCodes } from "../runs/code/protocol-code.ts";
-import { type Executor, inThisThread } from "../runs/executor.ts";
+import type { Executor } from "../runs/executor.ts";
 import type { Outcomes, Task } from "../runs/task.ts";
-import { atOnce, runYielding } from "../runs/yielding.ts";
+import { atOnce } from "../runs/yielding.ts";
 import { StudyAnalyses } from "./analyses.ts";
+import { measureCapacities } from "./capacity/before-sweep.ts";
 import {
   type ComparableModel,
   type CompareOptions,
   type CompareSpec,
   readCompare,
-  refuseInapplicable,
+  withMeasured,
 } from "./comparison/comparison.ts";
+import { loadModel } from "./comparison/model-file.ts";
+import { isModelFile, statedModel } from "./comparison/stated-model.ts";
 import type { DayAnswer } from "./day/result.ts";
 import type { DayOptions } from "./day/setup.ts";
 import type { DeriveOptions } from "./derive-study.ts";
 import type { Derivation } from "./derived/derivation.ts";
-import { sweepFairness } from "./diagnosis/fairness.ts";
-import { scaledParameterWarnings, withWarnings } from "./diagnosis/scaled-parameters.ts";
-import { longReplications, replications } from "./estimation/replication.ts";
 import type { ReplicationTask, TaskResult } from "./estimation/task.ts";
-import { partOf, splitIntoParts } from "./execution/part.ts";
-import { type MeasureReference, momentsAmong, refuseForeign } from "./metrics/metrics.ts";
 import type { DesignComparison } from "./paired/result.ts";
 import type { DifferenceOptions } from "./paired/session.ts";
 import { checkDefinition } from "./planning/check-definition.ts";
-import { withGroupings } from "./planning/groupings.ts";
-import type { IdlePart } from "./planning/idle-machines.ts";
-import { readJournal, readOn } from "./planning/job-options.ts";
-import {
-  mergeRunOptions,
-  quantilesWith,
-  type RunOptions,
-  type RunSettings,
-  readRunOptions,
-} from "./planning/options.ts";
-import { checkRecoveryMetrics, type PointBuilder, type PointPlan } from "./planning/plan.ts";
+import { mergeRunOptions, type RunOptions, readRunOptions } from "./planning/options.ts";
+import type { PointPlan } from "./planning/plan.ts";
 import { callAtPoint, requireSpec } from "./planning/point-function.ts";
 import {
   type Axes,
   expandPoints,
-  type GridFactor,
   gridFactors,
-  gridSize,
   type NumericPoint,
   type PointShape,
   replaceAxes,
   withQuantities,
   zipFactor,
 } from "./planning/points.ts";
-import { checkGridSize, isLongStudy, minTotalOperations, ROUGH_SPEED } from "./planning/study-size.ts";
+import { checkGridSize } from "./planning/study-size.ts";
 import { unitByName } from "./planning/units-by-name.ts";
 import type { StudyPresets } from "./presets.ts";
-import { measuredScope } from "./results/measurement-columns.ts";
-import {
-  addMeasurements,
-  type Measurement,
-  type MeasurementOptions,
-  type MeasurementSource,
-} from "./results/measurements.ts";
+import type { MeasurementOptions, MeasurementSource } from "./results/measurements.ts";
 import { withSource } from "./results/origin.ts";
-import type { RunFacts } from "./results/result-data.ts";
 import type { UncertainRange } from "./sensitivity/ranges.ts";
 import type { SensitivityAnswer } from "./sensitivity/result.ts";
 import type { SensitivityOptions } from "./sensitivity/sensitivity.ts";
 import type { Range } from "./sizing/candidates.ts";
 import type { SizingAnswer } from "./sizing/result.ts";
 import type { SizingOptions } from "./sizing/smallest.ts";
-import { StudyResult } from "./study-result.ts";
-import {
-  defaultMetricsWithoutWorkload,
-  defaultMetricsWithWorkload,
-  outageMetrics,
-  withClientLatencies,
-} from "./sweep/default-metrics.ts";
-import { type Planned, planSweep } from "./sweep/plan-sweep.ts";
-import { runPlans } from "./sweep/schedule.ts";
+import type { StudyResult } from "./study-result.ts";
+import { type Parts, SweepRun } from "./sweep/sweep-run.ts";
 import type { CrossoverOptions } from "./validity/crossover.ts";
 import type { CrossoverResult } from "./validity/crossover-result.ts";
 import type { ValidityOptions } from "./validity/holds.ts";
@@ -117,18 +87,6 @@ export interface StudyDefinition<P extends PointShape> {
 export interface ReplicationRunner {
   readonly workers: number;
   run(task: ReplicationTask, signal?: AbortSignal): Promise<TaskResult>;
-}
-
-/** The state that a study's builder methods accumulate. */
-interface Parts {
-  readonly factors: readonly GridFactor[];
-  readonly filters: readonly ((point: PointShape) => boolean)[];
-  readonly compared: readonly CompareSpec[];
-  readonly measured?: readonly (readonly [MeasurementSource, MeasurementOptions])[];
-  /** Hardware settings that are allowed to have no effect. Absent until the presets have been applied. */
-  readonly defaultMachines?: readonly IdlePart[];
-  /** True if a scenario chose the models, so that the user has not tied the study to a metric. */
-  readonly hasDefaultModels?: boolean;
 }
 
 /**
@@ -203,12 +161,22 @@ export class Study<P extends PointShape = NumericPoint> {
     return this.with({ filters: [...this.parts.filters, keep as (point: PointShape) => boolean] });
   }
 
-  /** Adds an analytical model to compare with the simulation. Call it once per model. */
-  compareWith(model: ComparableModel, options: CompareOptions<P>): Study<P> {
+  /**
+   * Adds an analytical model to compare with the simulation. Call it once per model.
+   *
+   * @param given a model, the name of a shipped one, a file that exports one, or equations over the names of
+   *   settings, such as `"commitLatency = rtt + fsync + overhead; overhead = ? us"`, where `?` is fitted
+   */
+  compareWith(given: ComparableModel | string, options: CompareOptions<P> = {}): Study<P> {
+    const { modelFiles = [], compared } = this.parts;
+    if (typeof given === "string" && isModelFile(given))
+      return this.with({ modelFiles: [...modelFiles, [given, options as CompareOptions<never>]] });
+    const ids = compared.map((other) => other.model.id);
+    const model = typeof given === "string" ? statedModel(given, this.units, ids) : given;
     const spec = readCompare(model, options, (name) => this.unitOf(name));
-    if (this.parts.compared.some((other) => other.model.id === model.id))
+    if (ids.includes(model.id))
       throw new UsageError(`study: compareWith must be called only once per model, got ${model.id} twice`);
-    return this.with({ compared: [...this.parts.compared, spec] });
+    return this.with({ compared: [...compared, spec] });
   }
 
   /**
@@ -217,18 +185,6 @@ export class Study<P extends PointShape = NumericPoint> {
    */
   withMeasurements(source: MeasurementSource, options: MeasurementOptions = {}): Study<P> {
     return this.with({ measured: [...(this.parts.measured ?? []), [source, options]] });
-  }
-
-  /** Reads the measurements for the planned points. */
-  private measurementsAt(
-    plans: readonly PointPlan[],
-    facts: Pick<RunFacts, "measures" | "settings">,
-  ): Measurement[] {
-    return (this.parts.measured ?? []).reduce<Measurement[]>(
-      (earlier, [source, options]) =>
-        addMeasurements(measuredScope(this, plans, facts), earlier, source, options),
-      [],
-    );
   }
 
   /** Returns all points, in sweep order. */
@@ -268,6 +224,12 @@ export class Study<P extends PointShape = NumericPoint> {
    */
   unitOf(parameter: string): Dimension {
     return this.definition.units?.[parameter] ?? unitByName(parameter);
+  }
+
+  /** The dimension of each swept parameter and, in a scenario, of each setting. */
+  get units(): Readonly<Record<string, Dimension>> {
+    const swept = this.parts.factors.flatMap(({ names }) => names.map((name) => [name, this.unitOf(name)]));
+    return { ...Object.fromEntries(swept), ...this.definition.units };
   }
 
   /** The seed that the study's scenario states, if any. */
@@ -317,10 +279,24 @@ export class Study<P extends PointShape = NumericPoint> {
     onPlanned: (plans: readonly PointPlan[]) => void = () => {},
   ): Promise<StudyResult<P>> {
     const { presets } = this.definition;
+    const [file, ...modelFiles] = this.parts.modelFiles ?? [];
+    if (file !== undefined) {
+      const loaded = this.with({ modelFiles }).compareWith(
+        await loadModel(file[0]),
+        file[1] as CompareOptions<P>,
+      );
+      return loaded.runWith(options, given, onPlanned);
+    }
     if (presets !== undefined && this.parts.defaultMachines === undefined) {
       checkGridSize(this.parts.factors, readRunOptions({ ...options, seed: 0 }));
       const { factors, filters, compared } = this.parts;
-      const defaults = presets.at(this.points(), options ?? {});
+      const points = this.points();
+      if (presets.needsCapacities?.(points[0]) && !(await measureCapacities(this, points, options)))
+        return this.with({ defaultMachines: [] }).runWith(
+          { ...options, seed: options.seed ?? this.statedSeed },
+          given,
+        );
+      const defaults = presets.at(points, options ?? {});
       const preset = this.with({
         defaultMachines: defaults.machines,
         hasDefaultModels: compared.length === 0,
@@ -330,70 +306,13 @@ export class Study<P extends PointShape = NumericPoint> {
       const result = await preset.runWith(mergeRunOptions(defaults.run, options), given, onPlanned);
       return withSource(result, presets.source({ method: "run", options, factors, unprintable }));
     }
-    return this.runWithoutPresets(options, given, onPlanned);
-  }
-
-  private async runWithoutPresets(
-    options: RunOptions,
-    given: Executor | ((chosen: Executor) => Executor) | null,
-    onPlanned: (plans: readonly PointPlan[]) => void,
-  ): Promise<StudyResult<P>> {
-    const started = new Date();
-    const settings = readRunOptions(options);
-    const journal = readJournal("study", options);
-    const part = partOf(options);
-    const on = readOn("study", options);
-    checkGridSize(this.parts.factors, settings);
-    const baseMetrics = settings.measures ?? this.defaultMetrics();
-    const references = [...baseMetrics, ...this.compared.flatMap((spec) => spec.map.map((m) => m.reference))];
-    const quantiles = quantilesWith(settings, references);
-    const known = { settings: { ...settings, quantiles }, started };
-    const moments = momentsAmong(references);
-    const planned = await this.plan(known.settings, moments, options);
-    if (planned === null) {
-      const points = gridSize(this.parts.factors);
-      const stopped = { complete: false, points, workers: 1, ended: new Date() };
-      return new StudyResult<P>(this, [], { ...known, measures: baseMetrics, ...stopped });
-    }
-    onPlanned(planned.plans);
-    const facts = { ...known, ...this.factsAt(planned.plans, settings, baseMetrics) };
-    refuseForeign("study", references, planned.plans);
-    checkRecoveryMetrics(moments, planned.plans);
-    // A part may run on a machine that lacks the files, so only the merged result has measurements.
-    const measurements = part === null ? this.measurementsAt(planned.plans, facts) : [];
-    const plans = part === null ? planned.plans : splitIntoParts(planned.plans, part.of)[part.number - 1];
-    const { warn } = options;
-    const protocols = new Set(plans.map((plan) => plan.protocol));
-    const { codes, portable } = await protocolCodes("study", protocols, { journal, warn });
-    const operations = minTotalOperations(plans, settings);
-    const isShort = operations < ROUGH_SPEED / 2;
-    const need = { work: replications, on, workers: settings.workers, isShort, journal, warn };
-    const chosen = portable ? null : inThisThread;
-    const backend = await openBackend(need, typeof given === "function" ? chosen : (given ?? chosen));
-    const executor = typeof given === "function" ? given(backend.executor) : backend.executor;
-    try {
-      for (const i of this.compared.keys()) refuseInapplicable(planned.predictions.map((list) => list[i]));
-      const { rows, complete, lost } = await runPlans(plans, {
-        name: this.name,
-        settings: facts.settings,
-        measures: facts.measures,
-        compared: this.compared,
-        predictions: planned.predictions,
-        defaultMachines: this.parts.defaultMachines ?? [],
-        executor,
-        codes,
-        isAnnounced: planned.isAnnounced,
-        work: isLongStudy(plans, settings, executor.workers) ? longReplications : replications,
-        options,
-      });
-      const ran = { complete, points: plans.length, workers: executor.workers, ended: new Date() };
-      const warned = withWarnings(rows, this.warningsAt(planned.plans));
-      const result = new StudyResult<P>(this, warned as never, { ...facts, ...ran }, measurements);
-      if (lost !== undefined) throw Object.defineProperty(lost, "result", { value: result });
-      return result;
-    } finally {
-      await backend.close();
-    }
+    const measures = readRunOptions(options).measures ?? [];
+    const compared = this.compared.map((spec) => withMeasured(spec, measures));
+    const parts = compared.every((spec, i) => spec === this.compared[i])
+      ? this.parts
+      : { ...this.parts, compared };
+    const build = (own: Parts): Study<P> => (own === this.parts ? this : this.with(own));
+    return new SweepRun(this.definition, parts, build).run(options, given, onPlanned);
   }
 
   /**
@@ -479,59 +398,13 @@ export class Study<P extends PointShape = NumericPoint> {
     return this.analyses.derive(options);
   }
 
-  /** Returns the main metrics, and the fixed settings of a scenario. */
-  private factsAt(
-    plans: readonly PointPlan[],
-    { measures }: RunSettings,
-    base: readonly MeasureReference[],
-  ): Pick<RunFacts, "measures" | "setup"> {
-    const isFree = this.parts.hasDefaultModels ?? (this.compared.length === 0 && plans.length > 1);
-    const setup = this.definition.presets?.setup?.(plans.map(({ point }) => point));
-    return { measures: measures ?? withClientLatencies(base, plans, isFree), ...(setup && { setup }) };
-  }
-
-  /** Returns the warnings that concern the sweep as a whole. */
-  private warningsAt(plans: readonly PointPlan[]): Warning[] {
-    return [
-      ...sweepFairness(plans),
-      ...scaledParameterWarnings(plans, (name) => this.unitOf(name), this.definition.units),
-    ];
-  }
-
   private get analyses(): StudyAnalyses {
+    const [file] = this.parts.modelFiles ?? [];
+    if (file !== undefined)
+      throw new UsageError(
+        `study: only run loads a model's file; import the model from ${file[0]}, and pass it to compareWith`,
+      );
     return new StudyAnalyses(this as never, this.definition.presets, this.parts.factors);
-  }
-
-  /** Plans every point and evaluates the models for it. Returns null if the signal aborts first. */
-  private async plan(
-    settings: RunSettings,
-    requested: readonly string[],
-    options: RunOptions,
-  ): Promise<Planned | null> {
-    const { signal } = options;
-    const builder: PointBuilder = {
-      system: (point) => this.systemAt(point as P),
-      workload: (point) => withGroupings(this.workloadAt(point as P), point, settings.by),
-    };
-    try {
-      const points = await runYielding(expandPoints(this.parts.factors, this.parts.filters), signal);
-      const { name, compared } = this;
-      const outages = this.parts.hasDefaultModels === undefined ? [] : outageMetrics(builder, points[0]);
-      const moments = [...new Set([...requested, ...outages])];
-      return await planSweep({ name, points, builder, compared, settings, moments }, options);
-    } catch (error) {
-      if (signal?.aborted) return null;
-      throw error;
-    }
-  }
-
-  private defaultMetrics(): MeasureReference[] {
-    if (this.definition.workload === undefined && this.compared.length === 0) {
-      const [point] = this.points();
-      const own = point === undefined ? [] : defaultMetricsWithoutWorkload(this.systemAt(point).protocol);
-      if (own.length > 0) return own;
-    }
-    return defaultMetricsWithWorkload(this.compared);
   }
 }
 

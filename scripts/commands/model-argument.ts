@@ -1,26 +1,15 @@
-/** Resolves a model argument, which is the name of a shipped model or a file that exports a user's model. */
-import { UsageError } from "../../lib/core/errors.ts";
+/** Resolves `--model`: the name of a shipped model, a file that exports a user's model, or equations. */
 import type { ComparableModel } from "../../lib/study/comparison/comparison.ts";
-import { importAllowed, isPath } from "./protocol-argument.ts";
+import { loadModel } from "../../lib/study/comparison/model-file.ts";
+import { isModelFile } from "../../lib/study/comparison/stated-model.ts";
+import { importAllowed } from "./protocol-argument.ts";
 
-const isModel = (value: unknown): value is ComparableModel => {
-  const { id, evaluate } = (value ?? {}) as Partial<ComparableModel>;
-  return typeof id === "string" && typeof evaluate === "function";
-};
+/** Loads the model of a path, and returns a name or an equation unchanged. */
+export const modelArgument = async (text: string): Promise<ComparableModel | string> =>
+  isModelFile(text) ? loadModel(text, importAllowed) : text;
 
-/**
- * Returns a name unchanged, and loads the model of a path.
- *
- * @throws DataError if the file cannot be loaded
- * @throws UsageError if the file exports no model, or several without a default
- */
-export async function modelArgument(text: string): Promise<ComparableModel | string> {
-  if (!isPath(text)) return text;
-  const module = await importAllowed(text);
-  if (isModel(module["default"])) return module["default"];
-  const models = [...new Set(Object.values(module).filter(isModel))];
-  if (models.length === 1) return models[0];
-  throw new UsageError(
-    `${text}: must export exactly one model, or have one as its default export, got ${Object.keys(module).join(", ") || "nothing"}`,
-  );
+/** Splits `SYSTEM=MODEL`. If the text does not start with one of the systems, it is a model for all of them. */
+export function splitModel(text: string, systems: readonly string[]): { system?: string; model: string } {
+  const [, name, model] = /^\s*([^=]+?)\s*=\s*(.*)$/s.exec(text) ?? [];
+  return systems.includes(name) ? { system: name, model } : { model: text };
 }

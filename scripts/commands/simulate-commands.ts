@@ -164,7 +164,10 @@ export function addValidity(add: Add, choose: Choose): void {
       collect,
       [],
     )
-    .option("--model <name|file>", "a shipped model, or a file that exports one (default: as in simulate)")
+    .option(
+      "--model <name|file>",
+      "a shipped model, a file that exports one, or an equation (default: as in simulate)",
+    )
     .option("--tolerance <fraction>", "largest error that counts as agreement (default: 5%)")
     .option(
       "--grid <count>",

@@ -42,6 +42,13 @@ function addSweep(add: Add, choose: Choose): void {
     'sweep raft --over nodes=3,5,7 --over "rate=log(100/s,20000/s,6)" --seed 7 --out report/raft',
   )
     .option(
+      "--model <model>",
+      'a shipped model, a file, or an equation such as "commitLatency = rtt + k; k = ? us", where ? is fitted; SYSTEM=MODEL limits it to one system; repeatable',
+      collect,
+      [],
+    )
+    .option("--tolerance <fraction>", "with --model: largest error that counts as agreement (default: 10%)")
+    .option(
       "--over <key=values>",
       "a setting to sweep and its values: 3,5,7 or FROM:TO:STEP or log(FROM,TO,COUNT) or lin(FROM,TO,COUNT); repeatable",
       collect,

@@ -9,7 +9,7 @@ import { productIndex } from "../../lib/products/index.ts";
 import { findProtocol } from "../../lib/protocols/index.ts";
 import { isDescriptionFile } from "../../lib/scenario/deployment.ts";
 import { readSeed } from "../../lib/scenario/input.ts";
-import { studyOf, withSettings } from "../../lib/scenario/sweep-plan.ts";
+import { studyOf, withModels, withSettings } from "../../lib/scenario/sweep-plan.ts";
 import { initParts, journalOf } from "../../lib/study/backends/parts-folder.ts";
 import {
   isStudy,
@@ -23,7 +23,7 @@ import { checkOutputFolder } from "./output-paths.ts";
 import { progressOf } from "./progress.ts";
 import { readOn, readWorkers } from "./run-flags.ts";
 import { runStudy, type StudyRun } from "./run-study.ts";
-import { fileForParts, type NamedSweepFlags, readSweep, scriptIn } from "./sweep-by-name.ts";
+import { fileForParts, type NamedSweepFlags, readModels, readSweep, scriptIn } from "./sweep-by-name.ts";
 import { type MeasurementFlags, measurementOptions, withMeasuredFiles } from "./sweep-measurements.ts";
 import { SLURM, slurmRun, sweepOnSlurm } from "./sweep-on-slurm.ts";
 import type { Terminal } from "./terminal.ts";
@@ -110,7 +110,7 @@ export async function sweep(terminal: Terminal, target: string, flags: SweepFlag
  */
 async function namesSystems(
   target: string,
-  { design = [], over = [], fault = [], by, out }: SweepFlags,
+  { design = [], over = [], fault = [], model = [], by, out }: SweepFlags,
 ): Promise<boolean> {
   if (design.length > 0) return true;
   if (target === "")
@@ -118,7 +118,7 @@ async function namesSystems(
   const isNamed = findProtocol(target) !== undefined || productIndex.has(target) || isDescriptionFile(target);
   if (!isNamed && existsSync(target))
     return over.length > 0 && !Object.values(await loadUserModule(target)).some(isStudy);
-  if (isNamed && over.length + fault.length === 0 && (by ?? out) === undefined)
+  if (isNamed && over.length + fault.length + model.length === 0 && (by ?? out) === undefined)
     throw new UsageError(
       `sweep: --over is missing: a setting of ${target} and its values, such as rate=500/s,1000/s`,
     );
@@ -134,15 +134,17 @@ function sweepFile(terminal: Terminal, file: string, flags: SweepFlags): Promise
   if (fault.length > 0 || printScript)
     throw new UsageError("sweep: --fault and --print-script need the name of a system, got a study file");
   if (
-    Object.keys({ ...set, ...over }).length > 0 &&
+    Object.keys({ ...set, ...over }).length + (flags.model?.length ?? 0) > 0 &&
     (on === SLURM || (part !== undefined && out !== undefined))
   )
     throw new UsageError(
-      `sweep: --set and --over cannot be used when a study file runs in parts; put the settings in ${file}`,
+      `sweep: --model, --set, and --over cannot be used when a study file runs in parts; put the settings in ${file}`,
     );
   return sweepStudy(terminal, file, flags, async () => {
     const loaded = await loadStudyFile(file);
-    const { study, run } = withSettings(loaded.study, set, over);
+    const { study: swept, run } = withSettings(loaded.study, set, over);
+    const systems = flags.model?.length ? swept.points().flatMap(({ system }) => system ?? []) : [];
+    const study = withModels(swept, await readModels(flags, [...new Set(systems)].map(String)));
     const { minRuns, maxRuns, ...others } = loaded.run;
     return { study, run: { ...(run.minReplications === undefined ? loaded.run : others), ...run } };
   });

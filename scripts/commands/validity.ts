@@ -1,10 +1,12 @@
 /** `holds` and `crossover`: each turns its flags into one call of a method of `Study`. */
+
 import { show, UsageError } from "../../lib/core/errors.ts";
 import { readSettings } from "../../lib/core/settings/setting-texts.ts";
 import { readDesigns, splitDesign, systemsOf } from "../../lib/scenario/designs.ts";
+import { metricNamed } from "../../lib/study/comparison/stated-model.ts";
 import { AUTO } from "../../lib/study/validity/axis.ts";
 import type { SearchResult } from "../../lib/study/validity/search-result.ts";
-import { modelArgument } from "./model-argument.ts";
+import { modelArgument, splitModel } from "./model-argument.ts";
 import { checkOutputFile } from "./output-paths.ts";
 import { protocolArgument } from "./protocol-argument.ts";
 import { numberOf, runMethod } from "./questions.ts";
@@ -76,7 +78,14 @@ export async function crossover(
   const over = readOver("crossover", flags, "payload=1KiB:1MiB");
   checkOutputFile(flags.out);
   const models: Record<string, unknown> = {};
-  for (const [system, text] of Object.entries(readSettings("crossover", "--model", flags.model)))
+  // An equation without a system's name applies to both systems.
+  const isShared = (text: string): boolean =>
+    splitModel(text, [...given, ...names]).system === undefined &&
+    metricNamed(text.split(/[.=]/)[0].trim()) !== undefined;
+  const stated = flags.model.flatMap((text) =>
+    isShared(text) ? names.map((name) => `${name}=${text}`) : text,
+  );
+  for (const [system, text] of Object.entries(readSettings("crossover", "--model", stated)))
     models[names[given.indexOf(system)] ?? system] = await modelArgument(text);
   const options = {
     over,

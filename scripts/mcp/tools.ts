@@ -105,6 +105,9 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
       designs: designs(
         'contenders with their own settings, such as ["Leases: reads=lease", "EPaxos: epaxos"]; system is then the system of those that name none',
       ),
+      formula: text(
+        'replaces the default model: a name from list_formulas, or an equation over settings, such as "commitLatency = rtt + fsync"',
+      ),
       settings: SETTINGS,
       faults: FAULTS,
     },
@@ -114,6 +117,7 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
       String(given["system"]),
       ...listed(given["designs"], "--design"),
       ...pairs(given["over"], "--over"),
+      ...(given["formula"] === undefined ? [] : ["--model", String(given["formula"])]),
       ...scenario(given),
     ],
   },

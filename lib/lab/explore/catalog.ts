@@ -50,7 +50,8 @@ export const modelNamed = (id: string): ComparableModel =>
 /** Returns the model that `protolab simulate` compares the system with, or null if there is none. */
 function defaultModel({ system, workload }: SimulateInput): ExploredModel | null {
   const [spec] = defaultModels([{ system, workload, point: {} }]);
-  return spec === undefined ? null : { id: spec.model.id, output: "commitLatency", inputs: null };
+  const output = spec?.map.find(({ reference }) => reference.measure === "commitLatency")?.output;
+  return output === undefined ? null : { id: spec.model.id, output, inputs: null };
 }
 
 /** Returns the drop-down list of metrics for a system without clients, or nothing if it has no metrics. */

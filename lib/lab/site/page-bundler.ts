@@ -25,6 +25,8 @@ export const shortPath = (file: string): string => relative(ROOT, file).replaceA
 const UNUSED = [
   "checkers/.+",
   "study/analyses",
+  "study/comparison/(?:stated-model|fitted-constants|operational-laws)",
+  "study/capacity/(?:before-sweep|saturated-run)",
   "study/(?:paired|day|derived|plots|sensitivity|validity)/.+",
   "study/sweep/(?:capacity|replay)",
   "study/results/(?:measurements|measurement-.+)",
@@ -108,6 +110,19 @@ function replaceModules(build: PluginBuild): void {
   replace(
     /layout-adjust\.[jt]s$/,
     () => "export const drawAdjusted = (where, text, given, draw) => draw(text);",
+  );
+  // Explore sets rates, and names the model of each system.
+  replace(/capacity[\\/]saturation\.[jt]s$/, (source) =>
+    stubModule(source).replace(
+      "export { none as wantsCapacity }",
+      "export const wantsCapacity = () => false",
+    ),
+  );
+  replace(/capacity-estimate\.[jt]s$/, () => "export const withCapacity = (row) => row;");
+  replace(/default-models\.[jt]s$/, () => "export const defaultModels = () => [], whyNoModel = undefined;");
+  replace(
+    /model-notes\.[jt]s$/,
+    () => "export const finishComparison = (rows, compared) => ({ rows, compared, notes: [] });",
   );
   // Explore simulates one point at a time, and its sliders show the setup.
   replace(/diagnosis[\\/]fairness\.[jt]s$/, () => "export const sweepFairness = () => [];");

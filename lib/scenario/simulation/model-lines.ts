@@ -13,6 +13,7 @@ import {
 } from "../../study/comparison/comparison.ts";
 import { percent } from "../../study/diagnosis/state.ts";
 import type { SimulateOutcome } from "../../study/experiments/single-system.ts";
+import { metricIn, metricInfo } from "../../study/metrics/metrics.ts";
 import { signedPercent } from "../../study/tables/text-table.ts";
 import { capacityCaveat } from "../capacity-caveat.ts";
 import type { SimulateInput } from "../input.ts";
@@ -21,21 +22,26 @@ import type { SimulateInput } from "../input.ts";
  * Formats the model's predictions and their errors as lines of text. Returns no lines if no model applies to
  * the protocol.
  */
-export function modelLines({ predictions: [prediction], comparisons, measures }: SimulateOutcome): string[] {
-  if (prediction === undefined) return [];
-  const row = ({ measure, prediction: value, error, verdict }: Comparison): string[] => [
-    `  ${measures.find(({ name }) => name === measure)?.title ?? measure}`,
-    value === null ? "unstable" : formatQuantity(value, "time", 4),
-    error === null ? "" : `error ${signedPercent(error)}`,
-    verdict ?? "",
-  ];
-  const ignored = ignoredBy(prediction);
-  return [
-    "",
-    `model ${prediction.model}, tolerance ${100 * DEFAULT_TOLERANCE}%`,
-    ...columns(comparisons.map(row)),
-    ...(ignored.length === 0 ? [] : [`  not modeled: ${ignored.join(", ")}`]),
-  ];
+export function modelLines({ predictions, comparisons, measures }: SimulateOutcome): string[] {
+  const row = ({ measure, prediction: value, error, verdict }: Comparison): string[] => {
+    const name = metricIn(measure);
+    const { title, dimension } = measures.find((one) => one.name === name) ?? metricInfo(name);
+    return [
+      `  ${title} ${measure.slice(name.length + 1)}`.trimEnd(),
+      value === null ? "unstable" : formatQuantity(value, dimension, 4).replace(" 1/s", "/s"),
+      error === null ? "" : `error ${signedPercent(error)}`,
+      verdict ?? "",
+    ];
+  };
+  return predictions.flatMap((prediction) => {
+    const ignored = ignoredBy(prediction);
+    return [
+      "",
+      `model ${prediction.model}, tolerance ${100 * DEFAULT_TOLERANCE}%`,
+      ...columns(comparisons.filter(({ model }) => model === prediction.model).map(row)),
+      ...(ignored.length === 0 ? [] : [`  not modeled: ${ignored.join(", ")}`]),
+    ];
+  });
 }
 
 /** Says why a deployment has no analytical estimate. */

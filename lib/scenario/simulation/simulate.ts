@@ -69,7 +69,7 @@ async function runSteady(
   const flood = floodOf(system, workload);
   if (flood !== null)
     throw new UsageError(`simulate ${protocol.name}: rate is too high to simulate: ${overloadText(flood)}`);
-  const compared = withClients ? defaultModels([{ ...input, point: {} }]) : [];
+  const compared = defaultModels([{ ...input, point: {} }], input.measure ?? []);
   const result = await new Study(
     { system, ...(withClients ? { workload } : {}), name: protocol.name },
     { factors: [], filters: [], compared, hasDefaultModels: true },

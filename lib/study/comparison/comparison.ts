@@ -10,7 +10,8 @@ import { type Feature, unrepresented } from "../../core/spec/features.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
-import type { Quantity } from "../../formula/model-types.ts";
+import type { InputTable, Quantity } from "../../formula/model-types.ts";
+import { protocolNamed } from "../../protocols/index.ts";
 import { relativeError, type Tolerance, type Verdict, verdict } from "../../statistics/verdict.ts";
 import { hasMeans, type LoadState } from "../diagnosis/state.ts";
 import { type Estimates, pickEstimate } from "../estimation/estimates.ts";
@@ -26,9 +27,10 @@ import { built, type PointPlan } from "../planning/plan.ts";
 import { errorAtPoint } from "../planning/point-function.ts";
 import { type PointSelector, readSelector } from "../planning/point-selector.ts";
 import { type PointShape, pointKey } from "../planning/points.ts";
+import { boundInputs, contradictions } from "./bound-inputs.ts";
 import { ignoredSettings } from "./ignored-settings.ts";
 import { closedLoopOf, type Metrics, type OpenModel, stabilityLimit } from "./operational-laws.ts";
-import { predictedMetrics, withImpliedMetrics } from "./predicted-metrics.ts";
+import { predictedMetrics, usualMap, withImpliedMetrics } from "./predicted-metrics.ts";
 
 /** Relative error within which a model agrees with the simulation, unless the user states a tolerance. */
 export const DEFAULT_TOLERANCE = 0.1;
@@ -45,6 +47,11 @@ export interface ComparableModel {
   readonly outputs: Readonly<Record<string, Quantity>>;
   readonly ignores?: readonly Feature[];
   readonly predicts?: Readonly<Record<string, string>>;
+  readonly inputs?: InputTable;
+  /** The equations and the constants to fit, if the user wrote the model as a line of text. */
+  readonly text?: string;
+  readonly unknowns?: readonly string[];
+  latex?(): string;
   evaluate(
     inputs: never,
   ):
@@ -63,9 +70,9 @@ export interface Predicted {
 export interface CompareOptions<P> {
   /**
    * Largest difference that counts as agreement, chosen before the runs. A value of 0.05 means 5% of the
-   * prediction.
+   * prediction. Defaults to 10%.
    */
-  readonly tolerance: Tolerance;
+  readonly tolerance?: Tolerance;
   /**
    * Maps each metric to the model output that predicts it: `{ clientLatency: "responseTime",
    * "commitLatency.p99": "quantile" }`. An entry can have its own tolerance: `{ "commitLatency.p99": {
@@ -74,8 +81,8 @@ export interface CompareOptions<P> {
    */
   readonly map?: Readonly<Record<string, string | Predicted>>;
   /**
-   * Returns the model's inputs at a point. This option is required if the model cannot derive its inputs from
-   * the system. If the model can, the returned inputs override the derived inputs.
+   * Returns the model's inputs at a point. A required input that is left out comes from the system, or from
+   * the setting of the same name and dimension.
    */
   readonly inputs?: (point: P, system: SystemSpec, workload: WorkloadSpec) => object;
   /**
@@ -93,6 +100,8 @@ export interface CompareSpec {
   readonly inputs: ((point: PointShape, system: SystemSpec, workload: WorkloadSpec) => object) | null;
   /** The only protocols with which the model is compared. Present only for a default model. */
   readonly protocols?: readonly string[];
+  /** True if the user gave no `map`, so that the study may add the metrics that it measures. */
+  readonly mapsByName?: boolean;
   /** Whether the model is compared at a point. Absent if it is compared at all points. */
   readonly where?: (point: PointShape) => boolean;
 }
@@ -110,6 +119,10 @@ export interface Prediction {
   readonly notRepresented: readonly Feature[];
   /** Protocol settings that were changed and that the model does not read. Absent if there are none. */
   readonly ignoredSettings?: readonly string[];
+  /** Describes each explicit input that contradicts the simulated point. Absent if there are none. */
+  readonly contradictions?: readonly string[];
+  /** The constants that were fitted to all points, in SI units. Absent if there are none. */
+  readonly fitted?: Readonly<Record<string, number>>;
 }
 
 /** Lists the features and settings of a system that a prediction ignores. */
@@ -147,23 +160,27 @@ export function readCompare<P>(
   if (typeof model?.evaluate !== "function" || typeof model.id !== "string")
     throw new UsageError(`study: compareWith needs a model, got ${show(model)}`);
   const where = `study: compareWith ${model.id}`;
-  if (options === undefined || options === null || typeof options !== "object" || !("tolerance" in options))
-    throw new UsageError(`${where}: tolerance is required, for example { tolerance: 0.05 }`);
+  if (options === null || typeof options !== "object")
+    throw new UsageError(
+      `${where}: options must be an object such as { tolerance: 0.05 }, got ${show(options)}`,
+    );
   refuseUnknown(where, "option", Object.getOwnPropertyNames(options), [
     "tolerance",
     "map",
     "inputs",
     "where",
   ]);
-  checkTolerance(options.tolerance);
-  if (options.inputs === undefined && model.fromSystem === undefined)
+  const { tolerance = DEFAULT_TOLERANCE } = options;
+  checkTolerance(tolerance);
+  if (options.inputs === undefined && model.fromSystem === undefined && model.inputs === undefined)
     throw new UsageError(
       `${where}: the inputs option is required, because this model cannot derive its inputs from a system. Pass { inputs: (p) => ({ … }) }`,
     );
   return {
     model,
-    tolerance: options.tolerance,
-    map: readMap(where, model, options.tolerance, options.map),
+    tolerance,
+    map: readMap(where, model, tolerance, options.map),
+    mapsByName: options.map === undefined,
     inputs: (options.inputs as CompareSpec["inputs"]) ?? null,
     ...(options.where === undefined ? {} : { where: readSelector(`${where}: where`, options.where, unitOf) }),
   };
@@ -181,10 +198,7 @@ function readMap(
   given: CompareOptions<never>["map"],
 ): CompareSpec["map"] {
   const outputs = Object.keys(model.outputs);
-  const named =
-    given === undefined
-      ? GENERAL_NAMES.filter((name) => outputs.includes(name)).map((name) => [name, name])
-      : Object.entries(given);
+  const named = given === undefined ? usualMap(model) : Object.entries(given);
   if (named.length === 0)
     throw new UsageError(
       `${where}: the map option must say which output predicts which metric (metrics: ${GENERAL_NAMES.join(", ")}; outputs: ${outputs.join(", ")})`,
@@ -214,12 +228,11 @@ export function inputsOf(
 ): object | undefined {
   if (where?.(point) === false) throw new DomainError(excludedText(model, point));
   const given = inputs?.(point, system, workload);
-  if (given !== undefined && given !== null) return given;
-  if (workload.arrivals.process === "mixed")
+  if (given == null && workload.arrivals.process === "mixed")
     throw new DomainError(
       `${model.id}: all roles must have the same arrival process, got mixed arrivals. Pass the model's inputs explicitly`,
     );
-  return model.fromSystem?.(system, workload);
+  return boundInputs(model, { point, system, workload }, given ?? null);
 }
 
 /**
@@ -235,7 +248,7 @@ export function predict(
   const { point, system, workload } = plan;
   const ignoredAt = (busiest?: number): Feature[] =>
     unrepresented(model, system, workload, busiest).filter(
-      (feature) => feature !== "non-Poisson arrivals" || !solvesClosedLoop(spec, workload),
+      (feature) => feature !== "non-Poisson arrivals" || !solvesClosedLoop(spec, plan),
     );
   const notRepresented = ignoredAt();
   const empty = { model: model.id, outputs: null, unstable: null, inapplicable: null, notRepresented };
@@ -250,12 +263,18 @@ export function predict(
   try {
     const result = answerOf(spec, plan);
     const unread = ignoredSettings(system, workload, (watched) =>
-      solvesClosedLoop(spec, workload)
+      solvesClosedLoop(spec, plan)
         ? openModel(spec, { ...plan, system: watched })(1)
         : evaluated(spec, { ...plan, system: watched }),
     );
-    const known =
-      unread.length === 0 || hasOwnInputs(spec, plan) ? empty : { ...empty, ignoredSettings: unread };
+    // Explicit inputs may reflect a protocol setting although the model never reads the setting itself.
+    const given = spec.inputs?.(point, system, workload) ?? null;
+    const wrong = contradictions(model, plan, given ?? {});
+    const known = {
+      ...empty,
+      ...(unread.length > 0 && given === null && { ignoredSettings: unread }),
+      ...(wrong.length > 0 && { contradictions: wrong }),
+    };
     const gap = spec.protocols === undefined ? undefined : majorGap(known, workload);
     if (gap !== undefined) return { ...empty, inapplicable: `${model.id} does not model ${gap}` };
     if (!result.stable) return { ...known, unstable: result.reason };
@@ -283,21 +302,31 @@ function openModel(spec: CompareSpec, one: Case): OpenModel {
   };
 }
 
-/** Whether a default model of Poisson arrivals is extended to the workload's closed loop. */
-export const solvesClosedLoop = ({ protocols, model }: CompareSpec, workload: WorkloadSpec): boolean =>
-  protocols !== undefined &&
-  hasClients(workload) &&
-  workload.arrivals.process === "closed" &&
-  model.ignores?.includes("non-Poisson arrivals") === true &&
-  LATENCY_NAMES.some((name) => name in predictedMetrics(model));
+/** Whether a point has a closed loop, and a model of the latency knows only open ones. */
+export function lacksClosedLoop(model: ComparableModel, { system, workload }: Case): boolean {
+  if (!hasClients(workload) || workload.arrivals.process !== "closed") return false;
+  if (!LATENCY_NAMES.some((name) => name in predictedMetrics(model))) return false;
+  if (protocolNamed(system.protocol).answers === "decision") return false;
+  try {
+    model.fromSystem?.(system, workload);
+    return model.ignores?.includes("non-Poisson arrivals") === true;
+  } catch (error) {
+    return error instanceof DomainError;
+  }
+}
 
-/** Evaluates a model. A default model also gets the compared metrics that follow from its outputs. */
+/** Only a default model is extended to closed loops. A user who names a model wants its own numbers. */
+const solvesClosedLoop = ({ protocols, model }: CompareSpec, one: Case): boolean =>
+  protocols !== undefined && lacksClosedLoop(model, one);
+
+/** Evaluates a model, and adds the compared metrics that follow from its outputs. */
 function answerOf(spec: CompareSpec, one: Case): Answer {
-  if (spec.protocols === undefined) return evaluated(spec, one);
-  const { model, map } = spec;
+  const { model, map, protocols } = spec;
+  if (protocols === undefined && map.every(({ output }) => output in model.outputs))
+    return evaluated(spec, one);
   const { system, workload } = one;
   const { arrivals } = workload;
-  if (hasClients(workload) && system.network.placement.length > MAX_NODES)
+  if (protocols !== undefined && hasClients(workload) && system.network.placement.length > MAX_NODES)
     throw new DomainError(`${model.id} is slow above ${MAX_NODES} nodes, so it is compared only on request`);
   const names = withImpliedMetrics(predictedMetrics(model));
   const asOutputs = (metrics: Metrics): Metrics =>
@@ -307,7 +336,7 @@ function answerOf(spec: CompareSpec, one: Case): Answer {
       ),
     );
   const answer: Answer =
-    arrivals.process === "closed" && solvesClosedLoop(spec, workload)
+    arrivals.process === "closed" && solvesClosedLoop(spec, one)
       ? { stable: true, outputs: asOutputs(closedLoopOf(openModel(spec, one), arrivals, workload.clients)) }
       : evaluated(spec, one);
   if (!answer.stable) return answer;
@@ -337,14 +366,20 @@ export function* predictAll(
   return all;
 }
 
-/**
- * Returns true if the user supplies the model's inputs. Those inputs may reflect a protocol setting even
- * though the model never reads the setting itself.
- */
-const hasOwnInputs = (
-  { inputs }: CompareSpec,
-  plan: Pick<PointPlan, "point" | "system" | "workload">,
-): boolean => (inputs?.(plan.point, plan.system, plan.workload) ?? null) !== null;
+/** Adds the measured metrics that a model predicts, unless the user has mapped its outputs. */
+export function withMeasured(spec: CompareSpec, measures: readonly MeasureReference[]): CompareSpec {
+  if (spec.mapsByName !== true) return spec;
+  const { model, map, tolerance } = spec;
+  const own = predictedMetrics(model);
+  // A model whose inputs are explicit does not see a change of the rate.
+  const outputs = spec.inputs === null && model.text === undefined ? withImpliedMetrics(own) : own;
+  const added = measures.flatMap((reference) => {
+    const output = outputs[referenceText(reference)];
+    const isMapped = map.some((one) => referenceText(one.reference) === referenceText(reference));
+    return output === undefined || isMapped ? [] : [{ reference, output, tolerance }];
+  });
+  return added.length === 0 ? spec : { ...spec, map: [...map, ...added] };
+}
 
 /** Throws a DomainError if a model applies to none of the points. */
 export function refuseInapplicable(predictions: readonly Prediction[]): void {

@@ -1,7 +1,7 @@
 /** Matches the outputs of a model with the metrics that they predict. */
 import type { Quantity } from "../../formula/model-types.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
-import { metricIn, metricNames } from "../metrics/metrics.ts";
+import { GENERAL_NAMES, metricIn, metricNames } from "../metrics/metrics.ts";
 
 interface Predicting {
   readonly outputs: Readonly<Record<string, Quantity>>;
@@ -32,4 +32,13 @@ export function predictedMetrics({ outputs, predicts }: Predicting): Readonly<Re
 export function withImpliedMetrics(own: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   const isOfLatency = "commitLatency" in own || "clientLatency" in own;
   return isOfLatency ? { throughput: "impliedThroughput", capacity: "impliedCapacity", ...own } : own;
+}
+
+/** Pairs metrics with outputs for a model that the user chose. Outputs that are named after general metrics win. */
+export function usualMap(model: Predicting & { readonly text?: string }): [metric: string, output: string][] {
+  const general = GENERAL_NAMES.filter((name) => Object.hasOwn(model.outputs, name));
+  if (general.length > 0 && model.text === undefined) return general.map((name) => [name, name]);
+  if (model.predicts === undefined && "responseTime" in model.outputs)
+    return [["commitLatency", "responseTime"]];
+  return Object.entries(predictedMetrics(model));
 }

@@ -92,6 +92,7 @@ export function columnsOf(result: ResultData): DataColumn[] {
   const { rows } = result;
   const columns = [
     ...parameterColumns(result, rows),
+    ...loadColumns(rows),
     ...stateColumns(rows),
     ...measureColumns(result, rows),
     ...comparisonColumns(result, rows),
@@ -148,6 +149,17 @@ function parameterColumns(result: ResultData, rows: readonly StudyRow[]): DataCo
 
 function unitText(dimension: Dimension): string {
   return dimension === "one" ? "" : SI_UNIT[dimension];
+}
+
+/** Returns the rate that results from the setting `load`, and the resource that limits a measured capacity. */
+function loadColumns(rows: readonly StudyRow[]): DataColumn[] {
+  const columns = [
+    { name: "rate", type: "number", unit: "1/s", meaning: "request rate at this load" },
+    { name: "limitedBy", type: "text", unit: "", meaning: "resource that limits the capacity" },
+  ] as const;
+  return columns
+    .filter(({ name }) => rows.some((row) => row[name] !== undefined))
+    .map((column) => ({ ...column, values: cellsOf(rows, (row) => row[column.name] ?? null) }));
 }
 
 function stateColumns(rows: readonly StudyRow[]): DataColumn[] {

@@ -22,7 +22,7 @@ function unitsOf({ study, rows }: ResultData): Readonly<Record<string, string>> 
 }
 
 export function resultJson(result: ResultData) {
-  const { settings, complete, points, measures, setup } = result.facts;
+  const { settings, complete, points, measures, setup, modelNotes } = result.facts;
   const { workers: _, ...stated } = settings;
   const measurementNotes = fileNotes(result.measurements);
   return {
@@ -37,6 +37,7 @@ export function resultJson(result: ResultData) {
       warmUp: warmUpText(settings.warmUp),
     },
     ...(setup && { setup }),
+    ...(modelNotes && { modelNotes }),
     units: unitsOf(result),
     compared: result.study.compared.map(({ model, tolerance, map }) => ({
       model: model.id,

@@ -52,6 +52,7 @@ export function defaultFigures(
   const shown = downsample(result);
   for (const [name, draw] of [
     ...alongParameters(shown),
+    ...overRate(shown),
     ...ofGroups(shown),
     ...throughputs(shown),
     ...timelines(result),
@@ -96,9 +97,10 @@ export function studyPlot(result: ResultData, options: SweepPlotOptions = {}): C
   if (!sets(LAYOUT_KEYS) && !sets(VALUE_KEYS)) return wholeSweep(shown, parts, given);
   // Explicit choices need the default layout only if their lines would be too many for one chart.
   const { x = parts[0].x } = options;
-  const keepsLayout = x === parts[0].x && !sets(["series", "panels", "at"]);
-  if (!keepsLayout || parts.length === 1 || fitsPalette(shown.rows, x)) return plot(result, given);
-  const withoutP99 = parts.map(({ quantiles: _, ...part }) => part);
+  const along = x === "rate" && parts[0].x === "load" ? "load" : x;
+  const keepsLayout = along === parts[0].x && !sets(["series", "panels", "at"]);
+  if (!keepsLayout || parts.length === 1 || fitsPalette(shown.rows, along)) return plot(result, given);
+  const withoutP99 = parts.map(({ quantiles: _, ...part }) => ({ ...part, x }));
   return wholeSweep(shown, withoutP99, given);
 }
 
@@ -213,11 +215,11 @@ function sweepParts(result: ResultData): PlotOptions[] {
   const { measure } = reference;
   const varying = parameterNames(rows).filter((name) => valuesOf(rows, name).length > 1);
   const numeric = varying.filter((name) => rows.every((row) => typeof row.point[name] === "number"));
-  // The x axis is the rate if it is swept. Otherwise, it is the parameter with the most values, preferably a
-  // numeric one.
+  // The x axis is the rate or the load if it is swept. Otherwise, it is the parameter with the most values,
+  // preferably a numeric one.
   const finest = (names: readonly string[]): string | undefined =>
     [...names].sort((a, b) => valuesOf(rows, b).length - valuesOf(rows, a).length)[0];
-  const x = numeric.includes("rate") ? "rate" : (finest(numeric) ?? finest(varying));
+  const x = ["rate", "load"].find((name) => numeric.includes(name)) ?? finest(numeric) ?? finest(varying);
   if (x === undefined || !rows.some((row) => simulatedAt(row, reference) !== undefined)) return [];
   const [series, ...fixed] = varying.filter((name) => name !== x);
   const p99 =
@@ -274,6 +276,11 @@ function ofGroups(result: ResultData): Suggestion[] {
     [`cdf-${ending}`, () => ifDrawable(() => cdfPlot(studySource(split), { y }))],
   ];
 }
+
+const overRate = (result: ResultData): Suggestion[] =>
+  result.rows.every(({ rate }) => rate !== undefined) && valuesOf(result.rows, "load").length > 1
+    ? [[`${result.mainMeasure.measure}-by-rate`, () => ifDrawable(() => studyPlot(result, { x: "rate" }))]]
+    : [];
 
 const throughputs = (result: ResultData): Suggestion[] =>
   result.facts.setup !== undefined &&

@@ -2,6 +2,7 @@
 
 import type { Warning } from "../../core/warning.ts";
 import { fileNotes } from "../../input/file-notes.ts";
+import { withKnownCapacities } from "../capacity/saturation.ts";
 import { type CompareSpec, ignoredBy, inputsOf, type Prediction } from "../comparison/comparison.ts";
 import { freeResources } from "../diagnosis/free-resources.ts";
 import { hasMeans } from "../diagnosis/state.ts";
@@ -41,7 +42,7 @@ export function studySource(result: ResultData, { everyModel = false } = {}): Pl
   const plotRow = (origin: RowOrigin): PlotRow => ({
     point: origin.row.point,
     estimate: (metric, transient) => estimateAt(origin.row, metric, transient),
-    predict: (metric, changes) => predictAt(origin, metric, changes, evaluate),
+    predict: (metric, changes) => withKnownCapacities(() => predictAt(origin, metric, changes, evaluate)),
     modelTitle: (metric) => predictorOf(origin, metric)?.spec.model.title,
     study: origin,
   });
@@ -227,6 +228,9 @@ export function studyNotes(
     ...runNotes(rows, results).map((note) => note.replace(/^± /, "Error bars show ")),
     ...unsteadyNotes(rows, (row) => drawn.has(row)),
     ...limits,
+    ...results
+      .flatMap(({ facts }) => facts.modelNotes ?? [])
+      .filter((note) => used.some(({ model }) => note.startsWith(`${model.id}: `))),
     ...failureNotes(rows),
     // A paper's readers do not know the defaults of Protolab's functions.
     ...freeResources(rows).map((note) => note.split(", unlike")[0]),

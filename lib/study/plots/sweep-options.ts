@@ -154,7 +154,7 @@ function defaultX(rows: readonly PlotRow[], used: readonly string[]): string | u
     .filter((name) => !used.includes(name))
     .sort((a, b) => countValues(rows, b) - countValues(rows, a));
   const numeric = free.filter((name) => isNumeric(rows, name));
-  return numeric.includes("rate") ? "rate" : (numeric[0] ?? free[0]);
+  return ["rate", "load"].find((name) => numeric.includes(name)) ?? numeric[0] ?? free[0];
 }
 
 /** Returns the metrics that `y` and `quantiles` select. They must have the same dimension. */

@@ -21,6 +21,8 @@ export interface RunFacts {
   readonly measures: readonly MeasureReference[];
   /** The fixed settings. Absent unless the study comes from a scenario. */
   readonly setup?: readonly FixedSetting[];
+  /** The equations that the user wrote, fitted constants, and the reasons why default models are missing. */
+  readonly modelNotes?: readonly string[];
   readonly workers: number;
   readonly started: Date;
   readonly ended: Date;

@@ -10,7 +10,7 @@ import type { StudyRow } from "./row.ts";
 export function valueText(result: ResultData, name: string, value: PointValue): string {
   if (typeof value !== "number") return String(value);
   const dimension = result.study.unitOf(name);
-  return dimension === "one" ? `${value}` : formatQuantity(value, dimension);
+  return dimension === "one" ? `${value}` : formatQuantity(value, dimension).replace(" 1/s", "/s");
 }
 
 export function pointText(result: ResultData, point: PointShape, leave: readonly string[] = []): string {

@@ -12,6 +12,7 @@ import { observedNames } from "../../simulation/observations.ts";
 import { readGroupMetric } from "../../simulation/request-groups.ts";
 import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
+import { withCapacity } from "../capacity/capacity-estimate.ts";
 import { type CompareSpec, type Comparison, compareAll, type Prediction } from "../comparison/comparison.ts";
 import type { Bottleneck } from "../diagnosis/diagnose.ts";
 import { hasMeans, type LoadState } from "../diagnosis/state.ts";
@@ -49,6 +50,8 @@ export interface StudyRow<P = PointShape> extends RequestCounts {
   readonly key: string;
   /** The requests per second that result from the setting `load`. Absent without that setting. */
   readonly rate?: number;
+  /** The resource that limits the capacity. Absent unless the metric `capacity` was measured. */
+  readonly limitedBy?: string;
   readonly state: LoadState;
   /** The reason that the state is not steady, or null if it is. */
   readonly reason: string | null;
@@ -100,7 +103,10 @@ export interface StudyRow<P = PointShape> extends RequestCounts {
 }
 
 /** Builds the row for a finished point. */
-export function makeRow(
+export const makeRow: typeof simulatedRow = (outcome, predictions, compared, settings) =>
+  withCapacity(simulatedRow(outcome, predictions, compared, settings), compared);
+
+function simulatedRow(
   outcome: PointOutcome,
   predictions: readonly Prediction[],
   compared: readonly CompareSpec[],
@@ -132,7 +138,7 @@ export function makeRow(
     ...rateAtLoad(plan.workload),
     state,
     reason,
-    warnings,
+    warnings: [...warnings, ...inputWarnings(predictions)],
     bottleneck,
     unfinished,
     measures: { ...measures, ...Object.fromEntries(growing.map((name) => [name, null])) },
@@ -168,6 +174,11 @@ export function makeRow(
     workload: plan.workload,
   };
 }
+
+const inputWarnings = (predictions: readonly Prediction[]): Warning[] =>
+  predictions.flatMap(({ contradictions = [] }) =>
+    contradictions.map((message) => ({ kind: "assumption", message }) as const),
+  );
 
 const rateAtLoad = ({ load, arrivals }: WorkloadSpec): Pick<StudyRow, "rate"> =>
   load !== undefined && "rate" in arrivals ? { rate: arrivals.rate } : {};

@@ -113,7 +113,8 @@ function outputFor(
   const outputOf = (name: string, of: string): string | undefined => {
     const mapped = map.find((entry) => entry.reference.measure === name && entry.reference.statistic === of);
     const own = of === "mean" ? name : `${name}${of.toUpperCase()}`;
-    return mapped?.output ?? (Object.hasOwn(model.outputs, own) ? own : undefined);
+    const stated = model.predicts?.[of === "mean" ? name : `${name}.${of}`];
+    return mapped?.output ?? stated ?? (Object.hasOwn(model.outputs, own) ? own : undefined);
   };
   const find = (of: string): string | undefined =>
     measures.map((name) => outputOf(name, of)).find((output) => output !== undefined);

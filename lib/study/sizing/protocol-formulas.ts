@@ -2,7 +2,7 @@
  * Looks up the analytical models for a protocol. Browser builds replace this module with `browser-stubs.ts`,
  * because each page bundles its own models.
  */
-import { modelIndex } from "../../models/index.ts";
+import { modelIndex, modelNamed } from "../../models/index.ts";
 import type { ComparableModel } from "../comparison/comparison.ts";
 
 /** Returns every model that can derive its inputs from a system running this protocol. */
@@ -10,3 +10,8 @@ export const formulasReading = (protocol: string): ComparableModel[] =>
   [...modelIndex.values()]
     .filter(({ reads, fromSystem }) => reads?.includes(protocol) && fromSystem !== undefined)
     .map((model) => model as unknown as ComparableModel);
+
+/** @throws UsageError for an unknown name */
+export const shippedModel = (id: string): ComparableModel => modelNamed(id) as unknown as ComparableModel;
+
+export const isShipped = (model: { readonly id: string }): boolean => modelIndex.get(model.id) === model;

@@ -6,10 +6,12 @@
  * limit is found by bisection. If only intermediate values meet the target, as can happen for a timeout or a
  * batch size, there are two limits.
  */
+
 import { DomainError, refuseUnknown, UsageError, unknownName } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import { formatQuantity, parseQuantity } from "../../core/units.ts";
 import type { Interval } from "../../statistics/interval.ts";
+import { withKnownCapacities } from "../capacity/saturation.ts";
 import { type CompareSpec, predict } from "../comparison/comparison.ts";
 import { isIncomplete, unservedShare } from "../estimation/requests.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
@@ -36,7 +38,7 @@ import { capacityText } from "./capacity-text.ts";
  * Give exactly one target: `mean`, or a percentile such as `p50`, `p99`, or `p99.9`.
  */
 export interface KneeRequest<P = PointShape> {
-  /** The swept parameter to search along. Defaults to `rate`. */
+  /** The swept parameter to search along. Defaults to `rate`, or else `load`. */
   readonly along?: keyof P & string;
   /**
    * The latency metric. Defaults to the study's main metric if that has quantiles, and otherwise to
@@ -114,8 +116,8 @@ export function capacitiesOf(
   if (request === null || typeof request !== "object")
     throw new UsageError(`${where} needs a target such as { p99: ms(200) }`);
   const { rows } = result;
-  const parameter = (request.along as string | undefined) ?? "rate";
   const names = parameterNames(rows);
+  const parameter = request.along ?? (names.includes("load") && !names.includes("rate") ? "load" : "rate");
   if (!names.includes(parameter)) throw unknownName(where, "parameter", parameter, names);
   if (!rows.every((row) => typeof row.point[parameter] === "number"))
     throw new DomainError(`${where}: ${parameter} must be a number at every point`);
@@ -134,7 +136,9 @@ export function capacitiesOf(
       target: target.text,
       side: search.side,
       simulated: simulatedCapacity(group, search),
-      modelled: result.study.compared.map((spec) => modeledCapacity(result, spec, group, search)),
+      modelled: result.study.compared.map((spec) =>
+        withKnownCapacities(() => modeledCapacity(result, spec, group, search)),
+      ),
     };
     return { ...found, text: capacityText(found, result.study.unitOf(parameter), isWhole) };
   });

@@ -36,6 +36,9 @@ export function defaultMetricsWithoutWorkload(protocol: string): MeasureReferenc
  */
 export function defaultMetricsWithWorkload(compared: readonly CompareSpec[]): MeasureReference[] {
   const predicted = compared.flatMap((spec) => spec.map.map(({ reference }) => reference));
+  // A user's own equations state the question.
+  if (compared.length > 0 && compared.every(({ model }) => model.text !== undefined))
+    return [...new Map(predicted.map((one) => [referenceText(one), one])).values()];
   const isPredicted = predicted.some((reference) => referenceText(reference) === COMMIT.measure);
   return predicted.length === 0 || isPredicted ? [COMMIT] : [predicted[0]];
 }

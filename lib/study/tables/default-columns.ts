@@ -45,7 +45,7 @@ export function defaultColumns(result: ResultData): string[] {
   const hasFault = isScenario && rows.some(({ system }) => system.faults?.length);
   const isClosed = isScenario && rows.some(({ workload }) => workload.arrivals.process === "closed");
   const isOverloaded = isScenario && rows.every(({ state }) => state === "unstable");
-  const hasRoom = study.compared.length === 0 && !isSplit;
+  const hasRoom = study.compared.length === 0 && !isSplit && mainMeasure.measure !== "capacity";
   // The commit latency stays if a model predicts nothing else.
   const isContest =
     isScenario &&
@@ -68,11 +68,13 @@ export function defaultColumns(result: ResultData): string[] {
 /** Utilization below which more users would raise the throughput. */
 const BUSY = 0.9;
 
-/** Returns a column that says what limits the throughput, if a scenario has the setting `users`. */
+/** Returns a column that says what limits the throughput, if the capacity is measured or `users` is set. */
 export function limitColumn(
   { facts: { setup } }: ResultData,
   rows: readonly StudyRow[],
 ): (TableColumn & { readonly cells: string[] })[] {
+  if (rows.some(({ limitedBy }) => limitedBy !== undefined))
+    return [{ heading: "limited by", align: "left", cells: rows.map(({ limitedBy = "" }) => limitedBy) }];
   const hasUsers =
     setup?.some(({ name }) => name === "users") || (setup && rows.some(({ point }) => "users" in point));
   const cells = rows.map(({ bottleneck }) =>

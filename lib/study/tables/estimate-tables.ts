@@ -11,6 +11,7 @@ import { readGroupMetric } from "../../simulation/request-groups.ts";
 import { PARTS } from "../../simulation/timed/tracer.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import type { Tolerance } from "../../statistics/verdict.ts";
+import { loadNotes } from "../capacity/load-notes.ts";
 import type { Comparison } from "../comparison/comparison.ts";
 import { ignoredBy } from "../comparison/comparison.ts";
 import { hasMeans } from "../diagnosis/state.ts";
@@ -146,7 +147,7 @@ export function resultTable(
       .flat()
       .map((column) => spread(column)),
   ];
-  const notes = [...new Set([...tableNotes(result), ...percentileNotes(result, references)])];
+  const notes = [...new Set([...tableNotes(result, references), ...percentileNotes(result, references)])];
   return new TextTable(columns, transposed(columns), recordsOf(lines), notes, { forPrint });
 }
 
@@ -281,9 +282,20 @@ export function range(values: readonly number[]): string {
 export const levelText = ({ facts }: ResultData): string =>
   `${Number((100 * facts.settings.level).toPrecision(4))}%`;
 
+/** Lists the models that predict none of a table's metrics. */
+const hiddenModels = ({ study }: ResultData, metrics?: readonly MeasureReference[]): string[] =>
+  study.compared.flatMap(({ model, map }) =>
+    map.some(({ reference }) => metrics?.map(referenceText).includes(referenceText(reference)) ?? true)
+      ? []
+      : model.id,
+  );
+
 /** Returns the notes below a table. Unlike a chart's notes, they also explain how input files were parsed. */
-export const tableNotes = (result: ResultData): string[] => [
-  ...notesOf(result),
+export const tableNotes = (result: ResultData, metrics?: readonly MeasureReference[]): string[] => [
+  ...notesOf(result).filter(
+    (note) => !hiddenModels(result, metrics).some((id) => note.startsWith(`${id}: `)),
+  ),
+  ...(result.facts.modelNotes ?? []),
   ...measurementNotes(result),
   ...warningSentences(warningsOf(result)),
   ...result.assumptions,
@@ -305,7 +317,7 @@ export function runNotes(rows: readonly StudyRow[], results: readonly ResultData
     notes.push(
       `Control variates reduce the noise in the mean latencies of ${controlled} of ${rows.length} points; the rows also contain the unadjusted means`,
     );
-  return notes;
+  return [...notes, ...loadNotes(rows)];
 }
 
 /** Returns the notes about lost requests, censored times, injected faults, and unsafe settings. */

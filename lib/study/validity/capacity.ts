@@ -1,7 +1,9 @@
 /** Finds the highest request rate that a system sustains, by simulation or from a model. */
+
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { type CompareSpec, predict } from "../comparison/comparison.ts";
+import { stabilityLimit, UNLIMITED } from "../comparison/operational-laws.ts";
 import { demandsOf, offeredLoad } from "../diagnosis/demand.ts";
 import type { Replication } from "../estimation/task.ts";
 import type { PairedSystems } from "../paired/session.ts";
@@ -15,8 +17,6 @@ export type Capacity = Pick<Interval, "mean" | "low" | "high">;
 
 /** The rate at which a system is first built if the study does not set one. */
 export const FIRST_RATE = 100;
-/** A system that sustains this rate has no resource that limits it. */
-const UNLIMITED = 1e9;
 const RUNS = 5;
 /** Minimum number of operations per run of a probe. */
 const PROBE_OPERATIONS = 2000;
@@ -111,16 +111,14 @@ export async function simulatedCapacity(
  */
 export function modeledCapacity(spec: CompareSpec, from: PairedSystems, point: PointShape): number | string {
   const output = CAPACITY_OUTPUTS.find((name) => Object.hasOwn(spec.model.outputs, name));
-  let [low, high] = [0, Number.POSITIVE_INFINITY];
-  for (let rate = FIRST_RATE; high / low > 1 + 1e-4; ) {
-    const { outputs, inapplicable } = predict(spec, caseAt(withRate(from), { ...point, rate }));
-    if (inapplicable !== null) return inapplicable;
-    if (outputs !== null && output !== undefined) return outputs[output];
-    if (outputs === null) high = rate;
-    else low = rate;
-    if (low >= UNLIMITED) return Number.POSITIVE_INFINITY;
-    if (high <= 1 / UNLIMITED) return 0;
-    rate = low === 0 ? high / 16 : Number.isFinite(high) ? Math.sqrt(low * high) : low * 16;
+  try {
+    return stabilityLimit((rate) => {
+      const { outputs, inapplicable } = predict(spec, caseAt(withRate(from), { ...point, rate }));
+      if (inapplicable !== null) throw new DomainError(inapplicable);
+      return outputs && (output === undefined ? {} : { capacity: outputs[output] });
+    });
+  } catch (error) {
+    if (error instanceof DomainError) return error.message;
+    throw error;
   }
-  return Math.sqrt(low * high);
 }

@@ -4,9 +4,11 @@
  * The search simulates a coarse grid, and then bisects every edge of the grid whose ends get different
  * verdicts. It therefore finds any number of boundaries, as long as the grid separates them.
  */
+
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { type Tolerance, verdict } from "../../statistics/verdict.ts";
 import { type ComparableModel, type CompareSpec, ignoredBy, predict } from "../comparison/comparison.ts";
+import { usualMap } from "../comparison/predicted-metrics.ts";
 import { LATENCY_NAMES, readMetric, referenceText } from "../metrics/metrics.ts";
 import type { PointShape } from "../planning/points.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
@@ -184,9 +186,7 @@ export async function traceBoundaries(
 export function claimOf(from: Subject, points: readonly PointShape[], options: ValidityOptions): Claim {
   const spec = modelOf(from, points, options.model);
   const { id, outputs } = spec.model;
-  const usual = spec.map[0]
-    ? referenceText(spec.map[0].reference)
-    : LATENCY_NAMES.find((name) => name in outputs);
+  const usual = spec.map[0] ? referenceText(spec.map[0].reference) : usualMap(spec.model)[0]?.[0];
   const reference = readMetric(WHERE, options.measure ?? usual ?? LATENCY_NAMES[0]);
   const measure = referenceText(reference);
   const predictor = predictorOf(spec, reference);
@@ -204,7 +204,7 @@ export function claimOf(from: Subject, points: readonly PointShape[], options: V
 
 function modelOf(from: Subject, points: readonly PointShape[], given: ValidityOptions["model"]): CompareSpec {
   const named = from.compared.find(({ model }) => model === given || model.id === given);
-  const own = given === undefined ? from.compared : [named ?? specOf(WHERE, given)];
+  const own = given === undefined ? from.compared : [named ?? specOf(WHERE, given, from.units)];
   const specs = own.length > 0 ? own : from.defaultModels(points);
   if (specs.length === 0)
     throw new UsageError(
@@ -217,7 +217,7 @@ function modelOf(from: Subject, points: readonly PointShape[], given: ValidityOp
     throw new DomainError(
       `${WHERE}: ${specs[0].model.id} must apply somewhere in the range: ${reasonAt(specs[0], points[0])}`,
     );
-  if (usable.length > 1)
+  if (usable.length > 1 && own.length > 0)
     throw new UsageError(
       `${WHERE}: model must name one of the compared models (${usable.map(({ model }) => model.id).join(", ")})`,
     );

@@ -80,7 +80,7 @@ export function modelOf(
   const applying = (specs: readonly CompareSpec[]): CompareSpec[] =>
     specs.filter((spec) => points.some((point) => reasonAt(spec, point) === null));
   const named = from.compared.find(({ model }) => model === stated || model.id === stated);
-  const own = stated === undefined ? from.compared : [named ?? specOf(WHERE, stated)];
+  const own = stated === undefined ? from.compared : [named ?? specOf(WHERE, stated, from.units)];
   const usable = applying(own);
   if (usable.length > 1)
     throw new UsageError(

@@ -3,8 +3,8 @@ import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
-import { modelNamed } from "../../models/index.ts";
 import type { ComparableModel, CompareSpec } from "../comparison/comparison.ts";
+import { statedModel } from "../comparison/stated-model.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
 import type { PairedSystems } from "../paired/session.ts";
 import type { PointPlan } from "../planning/plan.ts";
@@ -18,6 +18,8 @@ export interface Subject extends PairedSystems {
   readonly points: readonly PointShape[];
   readonly compared: readonly CompareSpec[];
   unitOf(parameter: string): Dimension;
+  /** The dimensions of the names that equations can use. */
+  readonly units?: Readonly<Record<string, Dimension>>;
   /** Returns the default models of the study's scenario for these points. */
   defaultModels(points: readonly PointShape[]): readonly CompareSpec[];
   /** Returns the reasons why a comparison of these points may be unfair. */
@@ -75,15 +77,21 @@ export function axisAt(
   return axis;
 }
 
-/** Wraps a model, or the name of a shipped model, that reads its inputs from the system. */
-export function specOf(where: string, given: ComparableModel | string): CompareSpec {
-  const model = typeof given === "string" ? (modelNamed(given) as unknown as ComparableModel) : given;
+/** Wraps a model, the name of a shipped model, or equations. The inputs come from the system. */
+export function specOf(
+  where: string,
+  given: ComparableModel | string,
+  units: Subject["units"] = {},
+): CompareSpec {
+  const model = typeof given === "string" ? statedModel(given, units) : given;
   if (typeof model?.evaluate !== "function" || typeof model.id !== "string")
     throw new UsageError(`${where}: model must be a model or the name of one, got ${show(given)}`);
-  if (model.fromSystem === undefined)
+  if (model.fromSystem === undefined && model.inputs === undefined)
     throw new UsageError(
       `${where}: ${model.id} cannot derive its inputs from a system; give it fromSystem, or use compareWith with inputs`,
     );
+  if (model.unknowns?.length)
+    throw new UsageError(`${where}: only a sweep fits constants; give ${model.unknowns.join(", ")} a value`);
   return { model, tolerance: 0, map: [], inputs: null };
 }
 

@@ -1,0 +1,34 @@
+/** Completes the measured capacity of a row. */
+import { type CompareSpec, compareAll } from "../comparison/comparison.ts";
+import { nodeText } from "../diagnosis/demand.ts";
+import type { Estimates } from "../estimation/estimates.ts";
+import { ownMetricsOf } from "../metrics/metrics.ts";
+import type { StudyRow } from "../results/row.ts";
+import { resolutionOf, saturationOf } from "./saturation.ts";
+
+/**
+ * Widens the capacity's interval by the resolution of the search, and names the resource that limits it. The
+ * capacity has a verdict even if the row's own rate overloads the system.
+ */
+export function withCapacity(row: StudyRow, compared: readonly CompareSpec[]): StudyRow {
+  const { system, workload, measures, predictions } = row;
+  if (!measures.capacity || ownMetricsOf(system.protocol).includes("capacity")) return row;
+  const saturation = saturationOf(system, workload);
+  const { mean } = measures.capacity;
+  const halfWidth = Math.hypot(measures.capacity.halfWidth, resolutionOf(saturation) * mean);
+  const capacity = { ...measures.capacity, halfWidth, low: mean - halfWidth, high: mean + halfWidth };
+  const estimates = { capacity } as unknown as Estimates;
+  const judged = compareAll(compared, predictions, { state: "steady", estimates, unserved: 0 });
+  const { limit } = saturation;
+  return {
+    ...row,
+    limitedBy:
+      limit === null
+        ? "the protocol's locks, windows, or timers"
+        : `${limit.name} of ${nodeText(limit.node, limit.role)}`,
+    measures: { ...measures, capacity },
+    comparisons: row.comparisons.map((one, i) =>
+      one.measure === "capacity" && one.unstable === null ? judged[i] : one,
+    ),
+  };
+}

@@ -1,0 +1,98 @@
+/** Binds the inputs of a model to the settings of the simulated point, by name and dimension. */
+import { toDistribution } from "../../core/distributions.ts";
+import { DomainError } from "../../core/errors.ts";
+import { storedKey } from "../../core/settings/preferred-names.ts";
+import { SETTING_VALUES, settingTexts } from "../../core/spec/setting-values.ts";
+import { type Dimension, formatQuantity } from "../../core/units.ts";
+import type { InputTable, ModelInput } from "../../formula/model-types.ts";
+import { protocolNamed } from "../../protocols/index.ts";
+import type { PointPlan } from "../planning/plan.ts";
+import { isShipped } from "../sizing/protocol-formulas.ts";
+
+type Case = Pick<PointPlan, "point" | "system" | "workload">;
+
+interface Bindable {
+  readonly id: string;
+  readonly inputs?: InputTable;
+  fromSystem?(system: Case["system"], workload: Case["workload"]): object;
+}
+
+/** Inputs that queueing theory names differently from the settings. */
+const SETTING_OF: Readonly<Record<string, string>> = { arrivalRate: "rate", thinkTime: "think" };
+/** Shipped models use these names for other things, such as a utilization or the size of a buffer. */
+const AMBIGUOUS: readonly string[] = ["load", "capacity"];
+/** Relative difference up to which an input counts as a rounded setting. */
+const ROUNDING = 0.005;
+
+function numberIn(given: unknown, dimension: Dimension): number | undefined {
+  if (typeof given !== "string") return typeof given === "number" ? given : undefined;
+  try {
+    return toDistribution("", given, dimension).mean;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns the value of a setting, or undefined if it has no single value of this dimension. */
+function settingAt(
+  { point, system, workload }: Case,
+  name: string,
+  dimension: Dimension,
+): number | undefined {
+  const { parameters } = protocolNamed(system.protocol);
+  const key = storedKey(parameters, name);
+  if (Object.hasOwn(parameters, key)) {
+    const own = parameters[key];
+    return "dimension" in own && own.dimension === dimension
+      ? numberIn(system.settings[key], dimension)
+      : undefined;
+  }
+  const texts = settingTexts(system);
+  // On a testbed, `nodes` omits the machines that hold no data, and `rtt` omits the links within a site.
+  const stated = numberIn(texts === undefined ? point[name] : texts[name], dimension);
+  if (!Object.hasOwn(SETTING_VALUES, name)) return stated;
+  const [unit, read] = SETTING_VALUES[name];
+  if (unit !== dimension) return undefined;
+  return (name === "nodes" || name === "rtt" ? stated : undefined) ?? read(system, workload);
+}
+
+function boundValue(model: Bindable, name: string, input: ModelInput, at: Case): number | undefined {
+  if (!("dimension" in input) || (AMBIGUOUS.includes(name) && isShipped(model))) return undefined;
+  return settingAt(at, name, input.dimension) ?? settingAt(at, SETTING_OF[name] ?? name, input.dimension);
+}
+
+/**
+ * Completes the inputs that a user gave, from the model's own reader or else from the settings. Inputs that are
+ * already complete stay as they are, so that the model's defaults apply to the rest.
+ *
+ * @throws DomainError if an input has no value
+ */
+export function boundInputs(model: Bindable, at: Case, given: object | null): object {
+  const inputs = Object.entries(model.inputs ?? {});
+  const lacking = (values: object): string[] =>
+    inputs.flatMap(([name, input]) => (input.default !== undefined || name in values ? [] : name));
+  const isMisspelled = Object.keys(given ?? {}).some((name) => !(name in (model.inputs ?? {})));
+  if (given !== null && (isMisspelled || lacking(given).length === 0)) return given;
+  if (model.fromSystem !== undefined) return { ...model.fromSystem(at.system, at.workload), ...given };
+  const bound = inputs.map(([name, input]) => [name, boundValue(model, name, input, at)]);
+  const all = { ...Object.fromEntries(bound.filter(([, value]) => value !== undefined)), ...given };
+  const missing = lacking(all);
+  if (missing.length === 0) return all;
+  throw new DomainError(
+    `${model.id}: no setting of ${at.system.protocol} gives a single value to ${missing.join(", ")}; ${"text" in model ? "write a number in its place" : "pass it in the inputs option of compareWith"}`,
+  );
+}
+
+/** Describes each explicit input that differs from the scenario's setting, or the swept parameter, of its name. */
+export function contradictions(model: Bindable, at: Case, given: object): string[] {
+  return Object.entries(given).flatMap(([name, stated]) => {
+    const input = model.inputs?.[name];
+    if (input === undefined || !("dimension" in input)) return [];
+    if (settingTexts(at.system) === undefined && !(name in at.point)) return [];
+    const [value, simulated] = [numberIn(stated, input.dimension), boundValue(model, name, input, at)];
+    if (value === undefined || simulated === undefined || value === at.point[name]) return [];
+    if (Math.abs(value - simulated) <= ROUNDING * simulated) return [];
+    const text = (one: number): string => formatQuantity(one, input.dimension).replace(" 1/s", "/s");
+    return `${model.id} was given ${name} = ${text(value)}, but the simulation has ${text(simulated)}; leave that input out to use the setting`;
+  });
+}

@@ -1,0 +1,58 @@
+/** Completes the comparison of a finished sweep: fits constants, prints equations, and explains missing models. */
+import { type MeasureReference, referenceText, shownReference } from "../metrics/metrics.ts";
+import type { StudyPresets } from "../presets.ts";
+import type { StudyRow } from "../results/row.ts";
+import type { CompareSpec } from "./comparison.ts";
+import { type Compared, withFit } from "./fitted-constants.ts";
+
+/** Matches a conversion to bits that the user may have written out, such as `8 * payload`. */
+const FACTOR_8 = /(?<![\w.])8\s*\*|[*/]\s*8(?![\w.]|\s+[a-z])/i;
+
+function equationNotes({ model: { id, text, latex } }: CompareSpec): string[] {
+  if (text === undefined) return [];
+  const isDoubled = FACTOR_8.test(text) && /bandwidth|gress/i.test(text);
+  return [
+    `${id}: ${text}`,
+    `${id} in LaTeX: ${latex?.()}`,
+    ...(isDoubled
+      ? [`Warning: ${id} has a factor of 8, but bytes and bits already convert by themselves.`]
+      : []),
+  ];
+}
+
+/** Gives one line for each protocol that lacks a prediction at some point, with the first such point's reason. */
+function missingNotes(
+  rows: readonly StudyRow[],
+  measures: readonly MeasureReference[],
+  why: NonNullable<StudyPresets["whyNoModel"]>,
+): string[] {
+  return [...new Set(rows.map(({ system }) => system.protocol))].flatMap((protocol) => {
+    const own = rows.filter(({ system }) => system.protocol === protocol);
+    const byReason = new Map<string, string[]>();
+    for (const reference of measures) {
+      const metric = referenceText(reference);
+      const lacking = own.filter(
+        (row) => !row.comparisons.some((one) => one.measure === metric && one.verdict),
+      );
+      if (lacking.length === 0) continue;
+      const some = lacking.length < own.length ? ` at ${lacking.length} of ${own.length} points` : "";
+      const reason = `${some}: ${why(lacking[0], metric)}`;
+      byReason.set(reason, [...(byReason.get(reason) ?? []), shownReference(reference, [protocol])]);
+    }
+    return [...byReason].map(([reason, names]) => `No model of ${names.join(", ")} for ${protocol}${reason}`);
+  });
+}
+
+/** @param why explains a missing default model. It is absent if the user chose the models. */
+export function finishComparison(
+  rows: readonly StudyRow[],
+  compared: readonly CompareSpec[],
+  measures: readonly MeasureReference[],
+  why: StudyPresets["whyNoModel"],
+): Compared {
+  const notes = [...compared.flatMap(equationNotes), ...(why ? missingNotes(rows, measures, why) : [])];
+  return compared.reduce<Compared>(
+    (soFar, { model }, index) => (model.unknowns?.length ? withFit(soFar, index) : soFar),
+    { rows, compared, notes },
+  );
+}

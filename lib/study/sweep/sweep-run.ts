@@ -1,0 +1,224 @@
+/** Plans, simulates, and compares the points of a study whose defaults have been applied. */
+
+import type { Warning } from "../../core/warning.ts";
+import { openBackend } from "../../runs/backends.ts";
+import { protocolCodes } from "../../runs/code/protocol-code.ts";
+import { type Executor, inThisThread } from "../../runs/executor.ts";
+import { runYielding } from "../../runs/yielding.ts";
+import { type CompareOptions, type CompareSpec, refuseInapplicable } from "../comparison/comparison.ts";
+import { requirePointsToFit } from "../comparison/fitted-constants.ts";
+import { finishComparison } from "../comparison/model-notes.ts";
+import { sweepFairness } from "../diagnosis/fairness.ts";
+import { scaledParameterWarnings, withWarnings } from "../diagnosis/scaled-parameters.ts";
+import { longReplications, replications } from "../estimation/replication.ts";
+import { partOf, splitIntoParts } from "../execution/part.ts";
+import { type MeasureReference, momentsAmong, refuseForeign } from "../metrics/metrics.ts";
+import { withGroupings } from "../planning/groupings.ts";
+import type { IdlePart } from "../planning/idle-machines.ts";
+import { readJournal, readOn } from "../planning/job-options.ts";
+import { quantilesWith, type RunOptions, type RunSettings, readRunOptions } from "../planning/options.ts";
+import { checkRecoveryMetrics, type PointBuilder, type PointPlan } from "../planning/plan.ts";
+import { expandPoints, type GridFactor, gridSize, type PointShape } from "../planning/points.ts";
+import { checkGridSize, isLongStudy, minTotalOperations, ROUGH_SPEED } from "../planning/study-size.ts";
+import { measuredScope } from "../results/measurement-columns.ts";
+import {
+  addMeasurements,
+  type Measurement,
+  type MeasurementOptions,
+  type MeasurementSource,
+} from "../results/measurements.ts";
+import type { RunFacts } from "../results/result-data.ts";
+import type { StudyRow } from "../results/row.ts";
+import type { Study, StudyDefinition } from "../study.ts";
+import { StudyResult } from "../study-result.ts";
+import {
+  defaultMetricsWithoutWorkload,
+  defaultMetricsWithWorkload,
+  outageMetrics,
+  withClientLatencies,
+} from "./default-metrics.ts";
+import { type Planned, planSweep } from "./plan-sweep.ts";
+import { runPlans } from "./schedule.ts";
+
+/** The state that a study's builder methods accumulate. */
+export interface Parts {
+  readonly factors: readonly GridFactor[];
+  readonly filters: readonly ((point: PointShape) => boolean)[];
+  readonly compared: readonly CompareSpec[];
+  /** The paths of models, which are loaded when the study runs, with their options. */
+  readonly modelFiles?: readonly (readonly [string, CompareOptions<never>])[];
+  readonly measured?: readonly (readonly [MeasurementSource, MeasurementOptions])[];
+  /** Hardware settings that are allowed to have no effect. Absent until the presets have been applied. */
+  readonly defaultMachines?: readonly IdlePart[];
+  /** True if a scenario chose the models, so that the user has not tied the study to a metric. */
+  readonly hasDefaultModels?: boolean;
+}
+
+export class SweepRun<P extends PointShape> {
+  private readonly study: Study<P>;
+  private readonly definition: StudyDefinition<P>;
+  private readonly parts: Parts;
+  private readonly build: (parts: Parts) => Study<P>;
+
+  constructor(definition: StudyDefinition<P>, parts: Parts, build: (parts: Parts) => Study<P>) {
+    this.study = build(parts);
+    this.definition = definition;
+    this.parts = parts;
+    this.build = build;
+  }
+
+  async run(
+    options: RunOptions,
+    given: Executor | ((chosen: Executor) => Executor) | null,
+    onPlanned: (plans: readonly PointPlan[]) => void,
+  ): Promise<StudyResult<P>> {
+    const started = new Date();
+    const settings = readRunOptions(options);
+    const journal = readJournal("study", options);
+    const part = partOf(options);
+    const on = readOn("study", options);
+    checkGridSize(this.parts.factors, settings);
+    const baseMetrics = settings.measures ?? this.defaultMetrics();
+    const references = [
+      ...baseMetrics,
+      ...this.parts.compared.flatMap((spec) => spec.map.map((m) => m.reference)),
+    ];
+    const quantiles = quantilesWith(settings, references);
+    const known = { settings: { ...settings, quantiles }, started };
+    const moments = momentsAmong(references);
+    const planned = await this.plan(known.settings, moments, options);
+    if (planned === null) {
+      const points = gridSize(this.parts.factors);
+      const stopped = { complete: false, points, workers: 1, ended: new Date() };
+      return new StudyResult<P>(this.study, [], { ...known, measures: baseMetrics, ...stopped });
+    }
+    onPlanned(planned.plans);
+    const facts = { ...known, ...this.factsAt(planned.plans, settings, baseMetrics) };
+    refuseForeign("study", references, planned.plans);
+    checkRecoveryMetrics(moments, planned.plans);
+    // A part may run on a machine that lacks the files, so only the merged result has measurements.
+    const measurements = part === null ? this.measurementsAt(planned.plans, facts) : [];
+    const plans = part === null ? planned.plans : splitIntoParts(planned.plans, part.of)[part.number - 1];
+    const { warn } = options;
+    const protocols = new Set(plans.map((plan) => plan.protocol));
+    const { codes, portable } = await protocolCodes("study", protocols, { journal, warn });
+    const operations = minTotalOperations(plans, settings);
+    const isShort = operations < ROUGH_SPEED / 2;
+    const need = { work: replications, on, workers: settings.workers, isShort, journal, warn };
+    const chosen = portable ? null : inThisThread;
+    const backend = await openBackend(need, typeof given === "function" ? chosen : (given ?? chosen));
+    const executor = typeof given === "function" ? given(backend.executor) : backend.executor;
+    try {
+      this.checkModels(planned);
+      const { rows, complete, lost } = await runPlans(plans, {
+        name: this.study.name,
+        settings: facts.settings,
+        measures: facts.measures,
+        compared: this.parts.compared,
+        predictions: planned.predictions,
+        defaultMachines: this.parts.defaultMachines ?? [],
+        executor,
+        codes,
+        isAnnounced: planned.isAnnounced,
+        work: isLongStudy(plans, settings, executor.workers) ? longReplications : replications,
+        options,
+      });
+      const ran = { complete, points: plans.length, workers: executor.workers, ended: new Date() };
+      const warned = withWarnings(rows, this.warningsAt(planned.plans));
+      const result = this.resultOf(warned, { ...facts, ...ran }, measurements);
+      if (lost !== undefined) throw Object.defineProperty(lost, "result", { value: result });
+      return result;
+    } finally {
+      await backend.close();
+    }
+  }
+
+  private checkModels({ predictions }: Planned): void {
+    for (const [i, spec] of this.parts.compared.entries()) {
+      const own = predictions.map((list) => list[i]);
+      refuseInapplicable(own);
+      if (spec.model.unknowns?.length) requirePointsToFit(spec, own);
+    }
+  }
+
+  private resultOf(
+    simulated: readonly StudyRow[],
+    facts: RunFacts,
+    measurements: Measurement[],
+  ): StudyResult<P> {
+    const { parts, definition } = this;
+    const why = parts.hasDefaultModels ? definition.presets?.whyNoModel : undefined;
+    const { rows, compared, notes } = finishComparison(simulated, parts.compared, facts.measures, why);
+    const study = compared === parts.compared ? this.study : this.build({ ...parts, compared });
+    return new StudyResult<P>(
+      study,
+      rows as never,
+      { ...facts, ...(notes.length > 0 && { modelNotes: notes }) },
+      measurements,
+    );
+  }
+
+  /** Reads the measurements for the planned points. */
+  private measurementsAt(
+    plans: readonly PointPlan[],
+    facts: Pick<RunFacts, "measures" | "settings">,
+  ): Measurement[] {
+    return (this.parts.measured ?? []).reduce<Measurement[]>(
+      (earlier, [source, options]) =>
+        addMeasurements(measuredScope(this.study, plans, facts), earlier, source, options),
+      [],
+    );
+  }
+
+  /** Returns the main metrics, and the fixed settings of a scenario. */
+  private factsAt(
+    plans: readonly PointPlan[],
+    { measures }: RunSettings,
+    base: readonly MeasureReference[],
+  ): Pick<RunFacts, "measures" | "setup"> {
+    const isFree = this.parts.hasDefaultModels ?? (this.parts.compared.length === 0 && plans.length > 1);
+    const setup = this.definition.presets?.setup?.(plans.map(({ point }) => point));
+    return { measures: measures ?? withClientLatencies(base, plans, isFree), ...(setup && { setup }) };
+  }
+
+  /** Returns the warnings that concern the sweep as a whole. */
+  private warningsAt(plans: readonly PointPlan[]): Warning[] {
+    return [
+      ...sweepFairness(plans),
+      ...scaledParameterWarnings(plans, (name) => this.study.unitOf(name), this.definition.units),
+    ];
+  }
+
+  /** Plans every point and evaluates the models for it. Returns null if the signal aborts first. */
+  private async plan(
+    settings: RunSettings,
+    requested: readonly string[],
+    options: RunOptions,
+  ): Promise<Planned | null> {
+    const { signal } = options;
+    const builder: PointBuilder = {
+      system: (point) => this.study.systemAt(point as P),
+      workload: (point) => withGroupings(this.study.workloadAt(point as P), point, settings.by),
+    };
+    try {
+      const points = await runYielding(expandPoints(this.parts.factors, this.parts.filters), signal);
+      const { name, compared } = this.study;
+      const outages = this.parts.hasDefaultModels === undefined ? [] : outageMetrics(builder, points[0]);
+      const moments = [...new Set([...requested, ...outages])];
+      return await planSweep({ name, points, builder, compared, settings, moments }, options);
+    } catch (error) {
+      if (signal?.aborted) return null;
+      throw error;
+    }
+  }
+
+  private defaultMetrics(): MeasureReference[] {
+    if (this.definition.workload === undefined && this.parts.compared.length === 0) {
+      const [point] = this.study.points();
+      const own =
+        point === undefined ? [] : defaultMetricsWithoutWorkload(this.study.systemAt(point).protocol);
+      if (own.length > 0) return own;
+    }
+    return defaultMetricsWithWorkload(this.parts.compared);
+  }
+}
