@@ -44,6 +44,7 @@ function boot(ctx: Ctx, disk: SagaLog | null): SagaNode {
     log: copyOf(disk ?? emptyLog()),
     running: new Map(),
     working: [],
+    active: new Set(),
     outcomes: [],
     isTimerArmed: false,
     ended: 0,

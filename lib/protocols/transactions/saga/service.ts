@@ -4,12 +4,12 @@ import { type Ctx, isApplied, type MessageOf, type SagaNode, type Work, write } 
 
 export function act(node: SagaNode, { saga, undoes }: MessageOf<"act">, from: NodeId, ctx: Ctx): void {
   const { log, working } = node;
-  const inProgress = working.findIndex((work) => work.saga === saga);
+  const inProgress = node.active.has(saga) ? working.findIndex((work) => work.saga === saga) : -1;
   if (log.undone.has(saga) || (log.done.has(saga) && !undoes)) sendReply(node, saga, undoes, from, ctx);
   else if (undoes && !log.done.has(saga)) {
     // The step to be compensated may still be in flight or in progress. Cancel the step, and log that it must
     // not run later.
-    if (inProgress >= 0) working.splice(inProgress, 1);
+    if (node.active.delete(saga)) working.splice(inProgress, 1);
     setFinishTimer(node, ctx);
     if (ctx.rules.remembersUndone()) write(node, { what: "undone", saga }, ctx);
     sendReply(node, saga, undoes, from, ctx);
@@ -25,8 +25,10 @@ function begin(node: SagaNode, saga: number, undoes: boolean, coordinator: NodeI
   const { stepTime, compensationTime } = ctx.settings;
   const until = runTime(ctx) + (undoes ? compensationTime : stepTime);
   const work: Work = { saga, undoes, coordinator, until };
-  const later = node.working.findIndex(({ until }) => until > work.until);
-  node.working.splice(later < 0 ? node.working.length : later, 0, work);
+  let at = node.working.length;
+  while (at > 0 && node.working[at - 1].until > until) at--;
+  node.working.splice(at, 0, work);
+  node.active.add(saga);
   if (node.working[0] === work) setFinishTimer(node, ctx);
 }
 
@@ -44,6 +46,7 @@ export function finish(node: SagaNode, ctx: Ctx): void {
   setFinishTimer(node, ctx);
   if (work === undefined) return;
   const { saga, undoes, coordinator } = work;
+  node.active.delete(saga);
   const fails = !undoes && ctx.random.uniform() < ctx.settings.failureShare;
   write(node, { what: undoes || fails ? "undone" : "done", saga }, ctx);
   sendReply(node, saga, undoes, coordinator, ctx);

@@ -119,6 +119,8 @@ export interface SagaNode {
   readonly running: Map<number, Running>;
   /** Work in progress, ordered by completion time. */
   readonly working: Work[];
+  /** The sagas in `working`. A busy service has thousands, which are too many to search for each request. */
+  readonly active: Set<number>;
   /** Outcomes of this coordinator's most recent sagas. The invariant compares them with the services. */
   readonly outcomes: { readonly saga: number; readonly committed: boolean }[];
   isTimerArmed: boolean;
