@@ -45,6 +45,7 @@ export {
 export type { DeriveOptions } from "../study/derive-study.ts";
 export type { Derivation, PathDiagramOptions } from "../study/derived/derivation.ts";
 export { formulaTable } from "../study/derived/formula-table.ts";
+export type { PerRequest, PerRequestRow } from "../study/derived/per-request.ts";
 export type { Bottleneck } from "../study/diagnosis/diagnose.ts";
 export type { LoadState } from "../study/diagnosis/state.ts";
 export type { Estimate, Estimates } from "../study/estimation/estimates.ts";

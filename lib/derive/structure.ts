@@ -98,3 +98,24 @@ export async function structureOf(given: Screened): Promise<Structure> {
     slow: isPlain ? await slowPath(chosen) : null,
   };
 }
+
+/** Derives only the load, which is much quicker than the paths. */
+export async function loadStructureOf(given: Screened): Promise<Structure> {
+  const shapes = shapesFor(given, []);
+  const { screened, finder } = shapes;
+  const isTimed = screened.behavior === "timed";
+  const kindFor = async (reads: number): Promise<RequestKind> => {
+    const alone = isTimed ? null : await loadOf(screened, finder, reads, false);
+    const isBatched = !isTimed && !screened.hasRareWork && ifAllowed(() => batches(screened, reads)) === true;
+    const saturated = alone === null || isBatched ? await loadOf(screened, finder, reads, true) : alone;
+    return { paths: [], toClient: null, alone, saturated };
+  };
+  const { reads } = screened.subject.at;
+  const isMixed = reads > 0 && !isTimed && servesReads(screened);
+  return {
+    ...shapes,
+    write: await kindFor(isMixed ? 0 : reads),
+    read: isMixed ? await kindFor(1) : null,
+    slow: null,
+  };
+}

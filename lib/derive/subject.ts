@@ -1,4 +1,5 @@
 /** The system under derivation, and its copies with other cluster sizes and costs. */
+
 import { meanOf } from "../core/distributions.ts";
 import { DomainError } from "../core/errors.ts";
 import { type ParameterTable, readParameters, type ValuesOf } from "../core/settings/parameters.ts";
@@ -9,6 +10,7 @@ import { changedSettings } from "../protocols/idle-settings.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { factsOf } from "../protocols/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
+import { placeOf } from "../simulation/timed/clients/clients.ts";
 import { type Cost, type CostValues, machineCosts, machineCostsOf } from "./costs.ts";
 import { hasClientsEverywhere } from "./derived-inputs.ts";
 import { type HandlerCost, withHandlerTimes } from "./handler-time.ts";
@@ -118,9 +120,7 @@ export function systemAt(subject: Subject, { shape, costs }: Point): SystemSpec 
   const transfer = has("diskBandwidth") && costs["diskBandwidth"] > 0 ? 8 / costs["diskBandwidth"] : null;
   const machines = {
     network: {
-      sites: [SITE],
-      placement: new Array<number>(nodes).fill(0),
-      oneWay: [[constant(costs["delay"])]],
+      ...sitesAt(subject, nodes, costs["delay"]),
       egress: share(egress),
       ingress: share(ingress),
       order,
@@ -163,7 +163,34 @@ export function protocolAt({ protocol, handler }: Subject, { costs }: Point): An
   );
 }
 
-function clientsAt({ system, workload }: Subject, nodes: number): readonly ClientSpec[] {
+/** Whether every node has its own remote clients, as in a leaderless protocol on a testbed. */
+function entersEverywhere({ protocol, system, workload: { clients } }: Subject): boolean {
+  if (clients.length < 2) return false;
+  const remote = clients
+    .map(({ at }) => placeOf(system, at, protocol.entry))
+    .filter(({ colocated }) => colocated < 0);
+  return new Set(remote.map(({ target }) => target)).size === Math.max(2, system.network.placement.length);
+}
+
+/** Puts all nodes at one site, unless each needs a site whose clients find it to be the nearest by a hair. */
+function sitesAt(
+  subject: Subject,
+  nodes: number,
+  delay: number,
+): Pick<SystemSpec["network"], "sites" | "placement" | "oneWay"> {
+  const all = Array.from({ length: nodes }, (_, node) => node);
+  if (!entersEverywhere(subject))
+    return { sites: [SITE], placement: all.fill(0), oneWay: [[constant(delay)]] };
+  const oneWay = all.map((from) => all.map((to) => constant(from === to ? delay * (1 - 2 ** -30) : delay)));
+  return { sites: all.map(siteOf), placement: all, oneWay };
+}
+
+const siteOf = (node: number): string => (node === 0 ? SITE : `${SITE} ${node}`);
+
+function clientsAt(subject: Subject, nodes: number): readonly ClientSpec[] {
+  const { system, workload } = subject;
+  if (entersEverywhere(subject))
+    return Array.from({ length: nodes }, (_, node) => ({ at: siteOf(node), share: 1 / nodes }));
   if (hasClientsEverywhere(system, workload))
     return Array.from({ length: nodes }, (_, node) => ({ at: `node ${node}`, share: 1 / nodes }));
   return workload.clients.map(({ at, share }) => ({ at: /^(leader|node \d+)$/.test(at) ? at : SITE, share }));

@@ -23,7 +23,8 @@ export function questionDefaults(
   question: StudyQuestion,
   read: () => SimulateInput,
 ): object {
-  const { method, subject = {}, options } = question;
+  const { subject = {}, options } = question;
+  const method = question.method === "perRequest" ? "derive" : question.method;
   const stated = Object.keys(settings);
   if (method === "day") checkDay([...stated, ...Object.keys(subject)]);
   if (method === "derive") refuseRunSettings(method, stated, "the derivation chooses its own runs");

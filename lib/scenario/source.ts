@@ -270,6 +270,8 @@ type SearchCall = ValidityOptions & CrossoverOptions;
 
 export function commandOf(described: Described, question: StudyQuestion): string {
   rejectUnprintable(question);
+  if (question.method === "perRequest")
+    return `${commandOf(described, { ...question, method: "derive" })} --per-request`;
   if (question.method === "whereItHolds" || question.method === "crossover")
     return searchCommand(described, question);
   const { method, subject = {}, factors = [] } = question;

@@ -4,6 +4,7 @@
  */
 
 import { refuseUnknown, show, UsageError } from "../core/errors.ts";
+import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { canonicalJson } from "../core/spec/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import type { DayOptions } from "./day/setup.ts";
@@ -115,7 +116,18 @@ export class StudyAnalyses {
   }
 
   async derive(options: DeriveOptions) {
-    const { deriveFrom } = await import("./derive-study.ts");
+    return this.atFirstPoint("derive", options, (await import("./derive-study.ts")).deriveFrom);
+  }
+
+  async perRequest(options: DeriveOptions) {
+    return this.atFirstPoint("perRequest", options, (await import("./derive-study.ts")).perRequestFrom);
+  }
+
+  private atFirstPoint<Result extends object>(
+    method: "derive" | "perRequest",
+    options: DeriveOptions,
+    deriveFrom: (system: SystemSpec, workload: WorkloadSpec, options: DeriveOptions) => Promise<Result>,
+  ): Promise<Result> {
     const { study } = this;
     if (!isObject(options)) throw new UsageError(`derive: options must be an object, got ${show(options)}`);
     const [first = {}] = study.points();
@@ -128,10 +140,8 @@ export class StudyAnalyses {
       );
     const point = { ...first, ...options.at };
     const at = Object.keys(point).length === 0 ? {} : { at: point };
-    return this.runWithPresets(
-      { method: "derive", options: { ...options, ...at } },
-      point,
-      (all: DeriveOptions) => deriveFrom(study.systemAt(point), study.workloadAt(point), all),
+    return this.runWithPresets({ method, options: { ...options, ...at } }, point, (all: DeriveOptions) =>
+      deriveFrom(study.systemAt(point), study.workloadAt(point), all),
     );
   }
 

@@ -1,4 +1,5 @@
 /** Implements `Study.derive`: derives a model, validates it, and checks it at the user's own settings. */
+
 import { distributionFrom } from "../core/distributions.ts";
 import { refuseUnknown } from "../core/errors.ts";
 import { checkNumber } from "../core/settings/parameters.ts";
@@ -18,6 +19,7 @@ import { yieldToEventLoop } from "../runs/yielding.ts";
 import type { Interval } from "../statistics/interval.ts";
 import { Derivation, type OperatingPoint } from "./derived/derivation.ts";
 import { deriveForecast } from "./derived/derive-forecast.ts";
+import { type PerRequest, perRequestOf } from "./derived/per-request.ts";
 import { percent, type Validation, validationOf } from "./derived/summary.ts";
 import type { IdlePart } from "./planning/idle-machines.ts";
 import { checkListeners, type JobOptions, readWorkers } from "./planning/job-options.ts";
@@ -226,6 +228,28 @@ export async function deriveFrom(
     counter.finished(100);
     return withOrigin(result, {
       name: "derivation",
+      facts: factsSince(started, { seed, workers: 1 }),
+      cases: [{ system, workload }],
+    });
+  } finally {
+    counter.end();
+  }
+}
+
+/** Derives only the load formulas and the capacity, and simulates both. */
+export async function perRequestFrom(
+  system: SystemSpec,
+  workload: WorkloadSpec,
+  options: DeriveOptions,
+): Promise<PerRequest> {
+  const started = new Date();
+  const seed = checkedSeed(options);
+  const { counter, pause } = progressOf(`derive ${system.protocol}`, options);
+  try {
+    const result = await perRequestOf(subjectOf(system, workload, { seed, pause }));
+    counter.finished(100);
+    return withOrigin(result, {
+      name: "per-request",
       facts: factsSince(started, { seed, workers: 1 }),
       cases: [{ system, workload }],
     });

@@ -18,6 +18,7 @@ export interface StudyQuestion {
     | "day"
     | "whereItHolds"
     | "crossover"
+    | "perRequest"
     | "derive";
   /** The ranges or designs that were passed to the method. */
   readonly subject?: Readonly<Record<string, unknown>>;

@@ -27,6 +27,7 @@ import type { DayAnswer } from "./day/result.ts";
 import type { DayOptions } from "./day/setup.ts";
 import type { DeriveOptions } from "./derive-study.ts";
 import type { Derivation } from "./derived/derivation.ts";
+import type { PerRequest } from "./derived/per-request.ts";
 import type { ReplicationTask, TaskResult } from "./estimation/task.ts";
 import type { DesignComparison } from "./paired/result.ts";
 import type { DifferenceOptions } from "./paired/session.ts";
@@ -396,6 +397,16 @@ export class Study<P extends PointShape = NumericPoint> {
    */
   derive(options: DeriveOptions = {}): Promise<Derivation> {
     return this.analyses.derive(options);
+  }
+
+  /**
+   * Shows the messages, bytes, and disk writes per request at each role, and the capacity that follows. Each derived
+   * formula stands beside its simulated value at the study's first point.
+   *
+   * @throws DomainError if the system has no steady stream of requests
+   */
+  perRequest(options: DeriveOptions = {}): Promise<PerRequest> {
+    return this.analyses.perRequest(options);
   }
 
   private get analyses(): StudyAnalyses {

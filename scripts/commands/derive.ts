@@ -1,10 +1,12 @@
 /** `protolab derive`: formulas for one protocol, or a table of them for several. */
+
 import { resolve } from "node:path";
 import { show, UsageError } from "../../lib/core/errors.ts";
 import { readSettings } from "../../lib/core/settings/setting-texts.ts";
 import { scenario } from "../../lib/scenario/scenario.ts";
 import { checkModelFile, type Derivation } from "../../lib/study/derived/derivation.ts";
 import { formulaTable } from "../../lib/study/derived/formula-table.ts";
+import type { PerRequest } from "../../lib/study/derived/per-request.ts";
 import { checkOutputFile } from "./output-paths.ts";
 import { protocolArgument } from "./protocol-argument.ts";
 import { runMethod } from "./questions.ts";
@@ -12,6 +14,7 @@ import type { ScenarioFlags } from "./shared-options.ts";
 import { print, type Terminal } from "./terminal.ts";
 
 export interface DeriveFlags extends ScenarioFlags {
+  readonly perRequest?: true;
   readonly out?: string;
   readonly diagram?: string;
   readonly table?: string;
@@ -28,6 +31,21 @@ function checkFiles({ out, diagram, table }: DeriveFlags, systems: readonly stri
   for (const file of [out, diagram, table]) checkOutputFile(file);
 }
 
+async function perRequest(terminal: Terminal, names: readonly string[], flags: DeriveFlags): Promise<number> {
+  if ((flags.out ?? flags.diagram ?? (names.length > 1 ? flags.table : undefined)) !== undefined)
+    throw new UsageError("derive: --per-request writes only the --table of one protocol");
+  const results: PerRequest[] = [];
+  for (const name of names) {
+    const result = await runMethod(terminal, name, flags, { method: "perRequest", options: {} });
+    if (result !== null) results.push(result);
+  }
+  if (results.length === 0) return 0;
+  const files = flags.table === undefined ? [] : [await results[0].table().save(flags.table)];
+  return print(terminal, flags, names.length === 1 ? results[0] : results, () => [
+    [...results.map((one) => `${one.title}\n\n${one.table()}`), ...files].join("\n\n"),
+  ]);
+}
+
 export async function derive(terminal: Terminal, given: string, flags: DeriveFlags): Promise<number> {
   const systems = given.split(",");
   checkFiles(flags, systems);
@@ -35,6 +53,7 @@ export async function derive(terminal: Terminal, given: string, flags: DeriveFla
   for (const system of systems) names.push(await protocolArgument(system));
   // Reject a setting that one of the systems lacks before any of them is derived.
   if (names.length > 1) scenario(names, readSettings("derive", "--set", flags.set), flags.fault);
+  if (flags.perRequest) return perRequest(terminal, names, flags);
   const results: Derivation[] = [];
   for (const name of names) {
     const result = await runMethod(terminal, name, flags, { method: "derive", options: {} });

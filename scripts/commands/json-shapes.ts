@@ -148,6 +148,10 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
         "capacity: { fits, tolerance, within, total, points: [{ inputs: { INPUT }, predicted, simulated, error, within }] } }, " +
         `at: { commitLatency, capacity, rate, utilization, simulated: { ${INTERVAL} }, error }, ${CAVEATS}, seed }`,
     ],
+    [
+      "--per-request",
+      `{ title, rows: [{ role, quantity, simulated: { mean, low, high }, formula: { ${FORMULA} }, predicted, error }], ${CAVEATS} }`,
+    ],
   ],
   holds: [
     [

@@ -147,6 +147,10 @@ export function addDerive(add: Add, choose: Choose): void {
     "derive raft nodes=5 fsync=1ms",
   )
     .option("--out <file>", "write the model to this file (.ts), for compareWith or --model")
+    .option(
+      "--per-request",
+      "only the messages, bytes, and disk writes of each role, and the capacity, beside simulated values",
+    )
     .option("--diagram <file>", "draw one request with its critical path (.svg, .png, .pdf, or .html)")
     .option("--table <file>", "write the table of formulas to this file (.tex, .md, or .csv)");
   withScenario(command, choose, async () => (await import("./derive.ts")).derive);

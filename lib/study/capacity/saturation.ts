@@ -16,6 +16,7 @@ import { protocolNamed } from "../../protocols/index.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { MACHINE_RESOURCES, type ResourceUse } from "../../simulation/timed/load-watch.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
+import { replicationInterval } from "../../statistics/interval.ts";
 import { type MeasureReference, ownMetricsOf } from "../metrics/metrics.ts";
 import { startUpOf } from "../planning/plan.ts";
 import { capacityIn, runSaturated, type SaturatedRun, steadySystem } from "./saturated-run.ts";
@@ -25,6 +26,8 @@ export interface Saturation {
   readonly run: SaturatedRun;
   /** Successful requests per second. */
   readonly capacity: number;
+  /** Relative half-width of the 95% confidence interval of the capacity. Absent until other seeds have been run. */
+  readonly margin?: number;
   /** The resource that limits the capacity, or null if it is none that runs observe, as with a lock. */
   readonly limit: ResourceUse | null;
 }
@@ -273,7 +276,8 @@ function refined({ protocol, system }: Subject, found: Saturation): Saturation {
     events < MAX_EVENTS &&
     errorOf([found.capacity, ...values]) > target()
   );
-  return { ...found, capacity: mean(values) };
+  const { halfWidth } = replicationInterval([found.capacity, ...values], 0.95);
+  return { ...found, capacity: mean(values), margin: halfWidth / mean(values) };
 }
 
 /** Returns the relative error of the search itself, which more runs do not reduce. */
