@@ -4,6 +4,7 @@
  * A generated section lies between the comments `<!-- npm run docs: NAME -->` and `<!-- end -->`. Everything
  * else is written by hand.
  */
+
 import { readdirSync, readFileSync } from "node:fs";
 import { codePath } from "../../lib/files/package-paths.ts";
 import {
@@ -21,6 +22,7 @@ import { headlines } from "./headlines.ts";
 import { knownBugs } from "./known-bugs.ts";
 import { fieldsOf, membersOf, publicNames } from "./library.ts";
 import { measureTable } from "./measures.ts";
+import { modelGrid } from "./model-grid.ts";
 import { formulaTopics, modelList, modelSections, questionTable } from "./models.ts";
 import { dataTypes, limitTable } from "./options.ts";
 import { productSections } from "./products.ts";
@@ -46,6 +48,9 @@ const GENERATORS: Readonly<Record<string, () => string>> = {
   "reproduced tables": reproducedTables,
   "consensus accuracy": () => measuredTables(/^(bft_wan|pbft|tendermint)_/),
   "reproduced misses": reproducedMisses,
+  "default models": () => modelGrid("none"),
+  "default models on lan": () => modelGrid("lan"),
+  "default models on regions": () => modelGrid("regions"),
   coverage: coverageTable,
   "counted coverage": countedCoverageTable,
   speeds: speedTables,
