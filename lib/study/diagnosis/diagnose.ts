@@ -25,6 +25,7 @@ import {
   busiestOf,
   causeText,
   grows,
+  isBoundedByClients,
   isOverloaded,
   isSaturated,
   type MeasuredResource,
@@ -283,7 +284,7 @@ function tooShort(runs: Runs, resources: readonly MeasuredResource[]): Steadines
   const filling = resources.find(
     (one) =>
       !isOverloaded(one, runs.level) &&
-      ((isSaturated(one) && grows(one.backlogs, runs.level, 0)) ||
+      ((isSaturated(one) && grows(one.backlogs, runs.level, 0) && !isBoundedByClients(runs, one)) ||
         (mustIdle && one.isSoftware && neverRests(one))),
   );
   const cause =

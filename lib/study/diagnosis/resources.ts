@@ -46,6 +46,11 @@ const POSSIBLY_FULL = { mean: 0.8, high: 0.97 };
  */
 const CRITICAL_BACKLOG = 0.25;
 /**
+ * At capacity, Poisson arrivals make a backlog a reflected random walk, whose standard deviation after n requests
+ * is at least 0.6 √n. A backlog that varies by less than this constant times √n is held level, as by batching.
+ */
+const LEVEL_SPREAD = 0.1;
+/**
  * A backlog indicates overload if it grows by this fraction of its mid-run size during the second half of a
  * run. For comparison, a backlog that grows linearly from the start gives 0.71 with the default warm-up, and
  * 0.33 with a warm-up as long as the run.
@@ -162,6 +167,29 @@ export function grows(backlogs: readonly Backlog[], level: number, least = OVERL
 export const isOverloaded = (resource: MeasuredResource, level: number): boolean =>
   isSaturated(resource) && grows(resource.backlogs, level);
 
+/** Whether a resource's backlog is a number of jobs, rather than seconds of work. */
+const countsJobs = (system: Runs["system"], { resource, isSoftware }: MeasuredResource): boolean =>
+  isSoftware || (resource.startsWith("CPU") && nodeCores(system).some((cores) => cores > 1));
+
+/**
+ * Whether the number of requests in flight varies far less than it would at capacity. The check only spares a
+ * point longer runs, so it is skipped if the runs cannot be lengthened.
+ */
+function hasLevelLatency({
+  replications,
+  workload: { arrivals },
+  warmUp,
+  operations,
+  canLengthen,
+}: Runs): boolean {
+  if (!canLengthen || arrivals.process !== "poisson") return false;
+  const latencies = replications.flatMap(({ load }) => load?.byArrival.latency ?? []);
+  if (latencies.length < 2 || !latencies.every(Number.isFinite)) return false;
+  return (
+    Moments.of(latencies).standardDeviation * arrivals.rate < LEVEL_SPREAD * Math.sqrt(warmUp + operations)
+  );
+}
+
 /**
  * Finds a resource that is too close to capacity for the runs to show whether it is stable. At exactly 100%
  * utilization, the backlog after n requests is of order √n, so a backlog of that size may still be growing.
@@ -173,13 +201,25 @@ export function undecidedResource(
   const { system, workload, warmUp, operations } = runs;
   const { arrivals } = workload;
   if (arrivals.process === "closed") return undefined;
-  const hasCores = nodeCores(system).some((cores) => cores > 1);
-  return resources.find(({ resource, utilization, backlogs, isSoftware }) => {
+  return resources.find((one) => {
+    const { utilization, backlogs } = one;
     if (utilization.mean < POSSIBLY_FULL.mean || utilization.high < POSSIBLY_FULL.high) return false;
-    const isCounted = isSoftware || (hasCores && resource.startsWith("CPU"));
-    const requests = Moments.of(backlogs.map(([, , end]) => end)).mean * (isCounted ? 1 : arrivals.rate);
-    return requests >= CRITICAL_BACKLOG * Math.sqrt(warmUp + operations);
+    const scale = (countsJobs(system, one) ? 1 : arrivals.rate) / Math.sqrt(warmUp + operations);
+    if (Moments.of(backlogs.flat()).standardDeviation * scale < LEVEL_SPREAD && hasLevelLatency(runs))
+      return false;
+    return Moments.of(backlogs.map(([, , end]) => end)).mean * scale >= CRITICAL_BACKLOG;
   });
+}
+
+/** Whether closed-loop clients account for a resource's whole backlog, so that it cannot keep growing. */
+export function isBoundedByClients(
+  { workload: { arrivals }, system, replications }: Runs,
+  one: MeasuredResource,
+): boolean {
+  if (arrivals.process !== "closed") return false;
+  const latency = Moments.of(replications.map(({ latencies }) => latencies.clientLatency.moments.mean)).mean;
+  const backlog = Moments.of(one.backlogs.map(([, , end]) => end)).mean;
+  return backlog <= (countsJobs(system, one) ? arrivals.clients : latency);
 }
 
 export const backlogText = (queue: MeasuredResource, cause = queue): string =>
