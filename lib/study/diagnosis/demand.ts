@@ -13,6 +13,7 @@ import type { NodeId, SystemSpec, WorkloadSpec } from "../../core/spec/system.ts
 import { protocolNamed } from "../../protocols/index.ts";
 import type { Demand, OfferedLoad } from "../../simulation/capacity.ts";
 import { placeOf } from "../../simulation/timed/clients/clients.ts";
+import type { Replication } from "../estimation/task.ts";
 import { isPermanent, neverEnds } from "../planning/fault-cycles.ts";
 import { percent } from "./state.ts";
 
@@ -57,6 +58,16 @@ export function provenOverload(system: SystemSpec, workload: WorkloadSpec, durin
     (isEvenlySpaced && isConstant ? utilization > 1 + ROUNDING : utilization >= 1 - ROUNDING);
   return demandsOf(system, workload, during).find(overflows) ?? null;
 }
+
+/** Ratio of measured demand to capacity that the sampling noise of a default run, about 2%, cannot explain. */
+const CLEAR_EXCESS = 1.1;
+
+/**
+ * Whether a run's measured demand clearly exceeds the capacity of a resource. By the utilization law, the demand
+ * per request is the utilization divided by the throughput.
+ */
+export const exceedsCapacity = ({ load, scalars }: Replication, rate: number): boolean =>
+  (load?.resources ?? []).some(({ utilization }) => utilization * rate >= CLEAR_EXCESS * scalars.throughput);
 
 export const overloadText = ({ resource, utilization }: Demand): string =>
   `demand on the ${resource} is at least ${percent(utilization)} of its capacity, so the backlog grows without bound`;

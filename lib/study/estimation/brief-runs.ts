@@ -12,6 +12,13 @@ import { intervalOf, partsOf } from "./estimates.ts";
 import type { Replication } from "./task.ts";
 
 /**
+ * Short runs finish a point only if their confidence interval is at most this fraction of the requested
+ * width. With a wider interval, the comparison with a slightly biased model would stay undecided, and the
+ * requested precision might be met only by chance.
+ */
+export const BRIEF_PRECISION_FACTOR = 0.5;
+
+/**
  * Returns true if short runs can replace long ones: all metrics are means, the client load is constant, and
  * there are no faults.
  */

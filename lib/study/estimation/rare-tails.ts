@@ -240,6 +240,7 @@ function statisticOf(
  *
  * @param replications the point's runs so far, which give the magnitude of its latencies
  * @param precision the relative precision of the means
+ * @param onlyToSee whether the events only need to occur, and need not average out to that precision
  */
 export function operationsForTails(
   plan: Pick<PointPlan, "system" | "workload" | "operations">,
@@ -247,6 +248,7 @@ export function operationsForTails(
   measures: readonly MeasureReference[],
   precision: number,
   level: number,
+  onlyToSee = false,
 ): number {
   const { system, workload } = plan;
   const statistics = measures.flatMap((one) => statisticOf(replications, one, precision, level) ?? []);
@@ -257,7 +259,7 @@ export function operationsForTails(
   const delays = new Map<string, Delay>();
   for (const delay of [...delaysOf(system, workload, rate / queuesOf(system)), ...delaysByFaults(plan, rate)])
     if (delay.law.distribution !== "deterministic" || delay.chance < 1)
-      delays.set(canonicalJson(delay), delay);
+      delays.set(canonicalJson(delay), onlyToSee ? { ...delay, isExact: false } : delay);
   return Math.max(
     0,
     ...[...delays.values()].flatMap((delay) =>

@@ -16,17 +16,31 @@ import type { Interval } from "../../statistics/interval.ts";
 import { type PrecisionPlan, precisionPlan } from "../../statistics/sequential.ts";
 import { mser5 } from "../../statistics/warm-up.ts";
 import { saturationOf, wantsCapacity } from "../capacity/saturation.ts";
-import { floodOf } from "../diagnosis/demand.ts";
+import { exceedsCapacity, floodOf, provenOverload } from "../diagnosis/demand.ts";
 import { type Diagnosis, diagnose } from "../diagnosis/diagnose.ts";
 import { hasMeans, type Runs } from "../diagnosis/state.ts";
-import { briefLength, canBeBrief, cautiousInterval } from "../estimation/brief-runs.ts";
+import {
+  BRIEF_PRECISION_FACTOR,
+  briefLength,
+  canBeBrief,
+  cautiousInterval,
+} from "../estimation/brief-runs.ts";
 import { ControlVariates, PILOT_RUNS, supportsControlVariates } from "../estimation/control-variates.ts";
 import { intervalOf } from "../estimation/estimates.ts";
 import { operationsForTails } from "../estimation/rare-tails.ts";
+import {
+  coversRow,
+  hasOpenLengths,
+  isCalm,
+  mayBePrecise,
+  type ShortPlan,
+  shortPlan,
+  widestOf,
+} from "../estimation/short-runs.ts";
 import type { Pilot, Replication, ReplicationTask } from "../estimation/task.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
 import type { IdleMachines } from "../planning/idle-machines.ts";
-import type { RunSettings } from "../planning/options.ts";
+import { MIN_RUNS, type RunSettings } from "../planning/options.ts";
 import { built, type PointPlan, queuesOf, runTimeLimit } from "../planning/plan.ts";
 
 /** The study-wide state needed to run a point. */
@@ -55,6 +69,8 @@ export interface RunContext {
    * @param isWhole whether the runs are expected to include enough of the rare events that affect the metrics
    */
   readonly isSettled?: (soFar: PointOutcome & { readonly canLengthen: boolean }, isWhole: boolean) => boolean;
+  /** Returns whether short runs decide every comparison with a model. */
+  readonly isDecided?: (outcome: PointOutcome) => boolean;
   /**
    * The check that rejects machine settings that have no effect. Absent in searches, which try many systems.
    */
@@ -116,12 +132,16 @@ export async function runPoint(planned: PointPlan, context: RunContext): Promise
     const diagnosis = diagnose(runsOf(plan, context, [], warmUp, false));
     return { plan, warmUp, diagnosis, replications: [], precisionReached: false, control: null };
   }
-  const brief = await runBriefly(plan, context);
-  if (brief !== null) return brief;
+  const begun: Replication[] = [];
+  const early =
+    context.isSettled === undefined && hasOpenLengths(settings)
+      ? ((await runShort(plan, context)) ?? (await runOverloaded(plan, context, begun)))
+      : await runBriefly(plan, context);
+  if (early !== null) return early;
   let current = plan;
   for (let longer = 0; ; longer++) {
     const canLengthen = settings.operations === null && longer < maxLengthenings(plan);
-    const outcome = await runAtLength(current, context, LENGTHEN ** longer, canLengthen);
+    const outcome = await runAtLength(current, context, LENGTHEN ** longer, canLengthen, begun.splice(0));
     if (outcome !== null) return outcome;
     const warmUp =
       settings.warmUp === null && current.warmUp !== null ? current.warmUp * LENGTHEN : plan.warmUp;
@@ -140,12 +160,70 @@ export function runsOf(
   return { replications, system, workload, operations, warmUp, measures, precision, level, canLengthen };
 }
 
+/** Adds runs until there are `count` of them, and diagnoses them. */
+async function runUpTo(
+  count: number,
+  plan: ShortPlan,
+  context: RunContext,
+  replications: Replication[],
+): Promise<PointOutcome> {
+  const [{ warmUp }, first] = [plan, replications.length];
+  const limit = await runRound(plan, context, { first, count: count - first, warmUp }, replications);
+  const diagnosis = diagnose(runsOf(plan, context, replications, warmUp, true), limit);
+  return { plan, warmUp, replications, diagnosis, precisionReached: false, control: null };
+}
+
 /**
- * Short runs finish a point only if their confidence interval is at most this fraction of the requested
- * width. With a wider interval, the comparison with a slightly biased model would stay undecided, and the
- * requested precision might be met only by chance.
+ * Tries to finish a point with short runs. The first run shows whether the others are worth trying. Returns null
+ * if runs of the default length are needed.
  */
-const BRIEF_PRECISION_FACTOR = 0.5;
+async function runShort(plan: PointPlan, context: RunContext): Promise<PointOutcome | null> {
+  const { settings, measures } = context;
+  const { minReplications, precision, level } = settings;
+  const short = shortPlan(plan, measures, settings.quantiles);
+  if (short === null || provenOverload(plan.system, plan.workload) !== null) return null;
+  const runs: Replication[] = [];
+  await runRound(short, context, { first: 0, count: 1, warmUp: short.warmUp }, runs);
+  if (runs.length === 0 || !isCalm(runs[0], short) || !mayBePrecise(runs[0], settings)) return null;
+  const outcome = { ...(await runUpTo(minReplications, short, context, runs)), precisionReached: true };
+  if (outcome.diagnosis.state !== "steady" || !runs.every((run) => isCalm(run, short))) return null;
+  const relative = widestOf(runs, measures, level);
+  if (relative > BRIEF_PRECISION_FACTOR * precision || !coversRow(short, runs, settings)) return null;
+  if (context.isDecided?.(outcome) === false) return null;
+  context.looked(short, relative, minReplications);
+  await refuseIdle(plan, context, runs);
+  return outcome;
+}
+
+/** Number of runs after which a clear overload ends a point. Fewer give too wide an interval for its throughput. */
+const OVERLOAD_RUNS = 3;
+
+/**
+ * Ends a point after a few runs if its demand exceeds its capacity, and its throughput is precise. The runs have
+ * the default length, because a backlog may grow for a while before batching absorbs the load.
+ *
+ * @param runs receives the runs, so that they are not repeated if the result is null
+ */
+async function runOverloaded(
+  plan: PointPlan,
+  context: RunContext,
+  runs: Replication[],
+): Promise<PointOutcome | null> {
+  const { system, workload, warmUp } = plan;
+  const { minReplications, precision, level } = context.settings;
+  if (warmUp === null || minReplications > MIN_RUNS || (system.faults ?? []).length > 0) return null;
+  if (!hasClients(workload) || workload.arrivals.process !== "poisson") return null;
+  const { rate } = workload.arrivals;
+  const limit = await runRound(plan, context, { first: 0, count: OVERLOAD_RUNS, warmUp }, runs);
+  const isProven = provenOverload(system, workload) !== null;
+  if (limit === null && !isProven && !runs.every((run) => exceedsCapacity(run, rate))) return null;
+  const diagnosis = diagnose(runsOf(plan, context, runs, warmUp, true), limit);
+  const isClear = (): boolean =>
+    diagnosis.state === "unstable" &&
+    widestOf(runs, [{ measure: "throughput", statistic: "mean" }], level) <= precision;
+  if (limit === null && !isClear()) return null;
+  return { plan, warmUp, replications: runs, diagnosis, precisionReached: false, control: null };
+}
 
 /**
  * Tries to finish a point with a few short runs, if `minOperations` is set. Returns null if they are not
@@ -156,12 +234,11 @@ async function runBriefly(plan: PointPlan, context: RunContext): Promise<PointOu
   const { minReplications, precision, level, quantiles, minOperations } = settings;
   const { warmUp } = plan;
   if (minOperations === undefined || warmUp === null || !canBeBrief(plan, measures)) return null;
-  const brief = { ...plan, operations: briefLength(plan, minOperations, quantiles) };
+  const brief = { ...plan, warmUp, operations: briefLength(plan, minOperations, quantiles) };
   if (brief.operations >= plan.operations) return null;
   const replications: Replication[] = [];
-  const limit = await runRound(brief, context, { first: 0, count: minReplications, warmUp }, replications);
-  const diagnosis = diagnose(runsOf(brief, context, replications, warmUp, true), limit);
-  if (diagnosis.state !== "steady") return null;
+  const outcome = await runUpTo(minReplications, brief, context, replications);
+  if (outcome.diagnosis.state !== "steady") return null;
   if (replicationsForTails(brief, context, replications) > minReplications) return null;
   const stop = precisionPlan({
     precision: precision * BRIEF_PRECISION_FACTOR,
@@ -176,7 +253,7 @@ async function runBriefly(plan: PointPlan, context: RunContext): Promise<PointOu
   context.looked(plan, check.relative, minReplications);
   if (!check.reached) return null;
   await refuseIdle(plan, context, replications);
-  return { plan: brief, warmUp, replications, diagnosis, precisionReached: true, control: null };
+  return { ...outcome, precisionReached: true };
 }
 
 /** Returns the number of runs expected to include enough of the rare events that affect the metrics. */
@@ -192,12 +269,17 @@ function maxLengthenings({ system, operations }: PointPlan): number {
   return Math.max(LONGER_RUNS, Math.ceil(Math.log(factor) / Math.log(LENGTHEN)));
 }
 
-/** Runs a point at a fixed run length. Returns null if the runs are too short and may be lengthened. */
+/**
+ * Runs a point at a fixed run length. Returns null if the runs are too short and may be lengthened.
+ *
+ * @param replications the first runs of this length, if some are done already
+ */
 async function runAtLength(
   plan: PointPlan,
   context: RunContext,
   factor: number,
   canLengthen: boolean,
+  replications: Replication[],
 ): Promise<PointOutcome | null> {
   const { minReplications, maxReplications, precision, level } = context.settings;
   const stop = precisionPlan({
@@ -209,7 +291,6 @@ async function runAtLength(
     maxReplications: Math.max(minReplications, Math.ceil(maxReplications / factor)),
   });
   const warmUp = plan.warmUp ?? (await findWarmUp(plan, context));
-  const replications: Replication[] = [];
   let forTails = 0;
   const control =
     context.settings.controlVariate && supportsControlVariates(plan)
@@ -223,7 +304,7 @@ async function runAtLength(
     precisionReached,
     control,
   });
-  for (let next = minReplications; ; ) {
+  for (let next = minReplications - replications.length; ; ) {
     const round = { first: replications.length, count: next, warmUp };
     const limit = await runRound(plan, context, round, replications);
     const diagnosis = diagnose(runsOf(plan, context, replications, warmUp, canLengthen), limit);

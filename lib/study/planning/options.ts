@@ -39,7 +39,7 @@ export interface RunOptions {
   readonly level?: number;
   /**
    * Number of independent runs of each point before its precision is first checked. The default and minimum
-   * is 5.
+   * is 5. With the default, a clearly overloaded point ends after 3 runs.
    */
   readonly minRuns?: number;
   /**
@@ -52,8 +52,8 @@ export interface RunOptions {
   /** Alias of `maxRuns`. */
   readonly maxReplications?: number;
   /**
-   * Number of operations to measure per run. Defaults to 5000. The default is raised if needed to cover each
-   * of these:
+   * Number of operations to measure per run. Defaults to 5000, or to 1000 at a lightly loaded point where such
+   * short runs prove sufficient. The default is raised if needed to cover each of these:
    *
    * - five times the sum of the longest round trip and the service time
    * - 20 operations per closed-loop client
@@ -70,15 +70,15 @@ export interface RunOptions {
    * Number of operations in the short runs that are tried before full-length runs. A point is done if the
    * short runs estimate the means within half of `precision`. Otherwise, the point restarts with full-length
    * runs. Short runs save the most time when latency varies little. They make quantiles less precise, and
-   * they must be long enough for each quantile, such as 500 operations for p99. By default, no short runs are
-   * tried.
+   * they must be long enough for each quantile, such as 500 operations for p99. By default, short runs are
+   * chosen automatically, by stricter rules. Set it to 5000 to turn them off.
    */
   readonly minOperations?: number;
   /**
    * The initial part of each run, which is excluded from measurement. Defaults to 1000 operations, or more if
    * needed to cover three times the longest round trip plus service time, four operations per closed-loop
    * client, five bursts, filling the caches, or an autoscaler's reaction time. If a point's runs are
-   * lengthened, the default grows by the same factor.
+   * lengthened, the default grows by the same factor. Automatic short runs start from 200 operations.
    */
   readonly warmUp?: WarmUp;
   /**
@@ -218,6 +218,8 @@ const KEYS: readonly (keyof RunOptions)[] = [
   "maxPoints",
 ];
 const WHERE = "study";
+/** The default and the lowest value of `minRuns`. */
+export const MIN_RUNS = 5;
 export const DEFAULT_QUANTILES = [0.5, 0.9, 0.99];
 /** Minimum number of samples beyond a quantile in each run, as `sectionedQuantile` requires. */
 const MIN_TAIL_SAMPLES = 5;
@@ -281,8 +283,8 @@ export function readRunOptions(given: RunOptions): RunSettings {
 function readRuns(given: RunOptions): Pick<RunSettings, "minReplications" | "maxReplications"> {
   const minName = usedOptionName(given, "minRuns", "minReplications");
   const maxName = usedOptionName(given, "maxRuns", "maxReplications");
-  const rule = { integer: true, min: 5 } as const;
-  const minReplications = number(minName, given[minName] ?? 5, rule);
+  const rule = { integer: true, min: MIN_RUNS } as const;
+  const minReplications = number(minName, given[minName] ?? MIN_RUNS, rule);
   const maxReplications = number(maxName, given[maxName] ?? Math.max(200, minReplications), rule);
   if (minReplications > maxReplications)
     throw new DomainError(`${WHERE}: ${minName} ${minReplications} must be <= ${maxName} ${maxReplications}`);

@@ -251,19 +251,24 @@ export function readWarmUpText(text: string): WarmUp | null {
   return text.startsWith("MSER-5") ? { rule: "mser-5" } : null;
 }
 
+type RunLengths = Readonly<Record<"warmUp" | "operations", number>>;
+
 /**
  * Returns the default warm-up and run length, in operations.
  *
  * The warm-up must outlast the empty initial state. For example, at 20,000 requests per second and a round
  * trip of 200 ms, the first 4,000 requests arrive before any reply.
+ *
+ * @param least the lengths for a system without slow time scales
  */
 export function defaultLengths(
   system: SystemSpec,
   workload: WorkloadSpec,
   quantiles: readonly number[] = [],
-): { readonly warmUp: number; readonly operations: number } {
+  least: RunLengths = { warmUp: MIN_WARM_UP, operations: MIN_OPERATIONS },
+): RunLengths {
   const { arrivals } = workload;
-  let [warmUp, operations] = [MIN_WARM_UP, MIN_OPERATIONS];
+  let { warmUp, operations } = least;
   if (!hasClients(workload)) return { warmUp: 0, operations: system.network.placement.length };
   // Measure a recorded trace or a load schedule exactly once, in full.
   if (arrivals.process === "replay") return { warmUp: 0, operations: arrivals.instants.length };

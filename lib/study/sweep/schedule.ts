@@ -10,7 +10,7 @@ import { type Executor, NotDoneError, WorkerError } from "../../runs/executor.ts
 import type { Work } from "../../runs/task.ts";
 import type { CompareSpec, Prediction } from "../comparison/comparison.ts";
 import type { Pilot, Replication, ReplicationTask } from "../estimation/task.ts";
-import { type RunContext, runPoint } from "../execution/point-run.ts";
+import { type PointOutcome, type RunContext, runPoint } from "../execution/point-run.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
 import { IdleMachines, type IdlePart } from "../planning/idle-machines.ts";
 import type { RunOptions, RunSettings } from "../planning/options.ts";
@@ -59,6 +59,16 @@ const MAX_LOST_POINTS = 3;
  */
 const POINTS_PER_WORKER = 3;
 
+/** Returns a function that builds each outcome's row once. */
+function rowMaker({ predictions, compared, settings }: Schedule): (outcome: PointOutcome) => StudyRow {
+  const rows = new WeakMap<PointOutcome, StudyRow>();
+  return (outcome) => {
+    const row = rows.get(outcome) ?? makeRow(outcome, predictions[outcome.plan.index], compared, settings);
+    rows.set(outcome, row);
+    return row;
+  };
+}
+
 /**
  * Simulates the points and returns their rows. A worker failure drops only the affected point. Cancellation
  * returns the finished rows.
@@ -80,6 +90,7 @@ export async function runPlans(plans: readonly PointPlan[], schedule: Schedule):
     if (schedule.isAnnounced !== true) listener.update({ ...meter.report(), notice });
   };
   const ahead = forecast(schedule.executor, { name, announce, plans, settings });
+  const rowOf = rowMaker(schedule);
   const context: RunContext = {
     settings,
     measures: schedule.measures,
@@ -88,6 +99,7 @@ export async function runPlans(plans: readonly PointPlan[], schedule: Schedule):
     work: schedule.work,
     signal: stop.signal,
     idle: new IdleMachines(plans, schedule.defaultMachines),
+    isDecided: (outcome) => rowOf(outcome).comparisons.every(({ verdict }) => verdict !== "undecided"),
     finished: (_plan, operations, replications) => {
       meter.finished(operations, replications);
       listener.update(meter.report());
@@ -106,7 +118,7 @@ export async function runPlans(plans: readonly PointPlan[], schedule: Schedule):
     });
     ahead.ended(plan.key);
     if (outcome === undefined) return;
-    rows[plan.index] = makeRow(outcome, schedule.predictions[plan.index], schedule.compared, settings);
+    rows[plan.index] = rowOf(outcome);
     meter.ended(plan, outcome.replications.length);
   };
   let next = 0;
