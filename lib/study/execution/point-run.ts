@@ -133,8 +133,11 @@ export async function runPoint(planned: PointPlan, context: RunContext): Promise
     return { plan, warmUp, diagnosis, replications: [], precisionReached: false, control: null };
   }
   const begun: Replication[] = [];
+  // Searches have their own stopping rules, and runs that measure the capacity have their own length.
   const early =
-    context.isSettled === undefined && hasOpenLengths(settings)
+    hasOpenLengths(settings) &&
+    context.isSettled === undefined &&
+    !wantsCapacity(context.measures, plan.protocol)
       ? ((await runShort(plan, context)) ?? (await runOverloaded(plan, context, begun)))
       : await runBriefly(plan, context);
   if (early !== null) return early;
