@@ -8,6 +8,7 @@ import { sweepFairness } from "./diagnosis/fairness.ts";
 import { protocolsOf } from "./metrics/metrics.ts";
 import type { PointShape } from "./planning/points.ts";
 import { experimentSource } from "./plots/experiment-source.ts";
+import { loadOrRatePlot } from "./plots/rate-axis.ts";
 import {
   type BreakdownPlotOptions,
   breakdownPlot,
@@ -24,7 +25,6 @@ import {
 } from "./plots/standard-plots.ts";
 import { studyMetric, studyNotes, studySource } from "./plots/study-source.ts";
 import type { SweepPlotOptions } from "./plots/sweep-options.ts";
-import { sweepPlot } from "./plots/sweep-plot.ts";
 import { type TimelinePlotOptions, timelinePlot } from "./plots/timeline-plot.ts";
 import type { Result } from "./presentation/common.ts";
 import { StudyResult } from "./study-result.ts";
@@ -53,7 +53,7 @@ export class Overlay {
 
   /** Charts metrics over a parameter. By default, each named result is one series. */
   plot(options: SweepPlotOptions = {}): Chart {
-    return sweepPlot("overlay: plot", this.#source, options);
+    return loadOrRatePlot("overlay: plot", this.#source, options);
   }
 
   /** Charts latency against the achieved throughput. */

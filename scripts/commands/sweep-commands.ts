@@ -35,19 +35,23 @@ const MEASUREMENT_FLAGS = {
 const withTarget = (words: readonly string[], { design = [] }: SweepFlags): readonly string[] =>
   words.length === 0 || (design.length > 0 && words[0].includes("=")) ? ["", ...words] : words;
 
-function addSweep(add: Add, choose: Choose): void {
-  const command = add(
-    "sweep [target] [settings...]",
-    "simulate systems, such as raft,etcd,./mine.ts, over a range of settings, or run a study file",
-    'sweep raft --over nodes=3,5,7 --over "rate=log(100/s,20000/s,6)" --seed 7 --out report/raft',
-  )
+function addModelOptions(command: ReturnType<Add>): void {
+  command
     .option(
       "--model <model>",
       'a shipped model, a file, or an equation such as "commitLatency = rtt + k; k = ? us", where ? is fitted; SYSTEM=MODEL limits it to one system; repeatable',
       collect,
       [],
     )
-    .option("--tolerance <fraction>", "with --model: largest error that counts as agreement (default: 10%)")
+    .option("--tolerance <fraction>", "with --model: largest error that counts as agreement (default: 10%)");
+}
+
+function addSweep(add: Add, choose: Choose): void {
+  const command = add(
+    "sweep [target] [settings...]",
+    "simulate systems, such as raft,etcd,./mine.ts, over a range of settings, or run a study file",
+    'sweep raft --over nodes=3,5,7 --over "rate=log(100/s,20000/s,6)" --seed 7 --out report/raft',
+  )
     .option(
       "--over <key=values>",
       "a setting to sweep and its values: 3,5,7 or FROM:TO:STEP or log(FROM,TO,COUNT) or lin(FROM,TO,COUNT); repeatable",
@@ -75,6 +79,7 @@ function addSweep(add: Add, choose: Choose): void {
       "target half-width of each confidence interval, relative to its mean (default: 0.05)",
     )
     .option(...CONTROL_VARIATE_OPTION);
+  addModelOptions(command);
   for (const [flag, help] of Object.entries(MEASUREMENT_FLAGS))
     command.option(flag, `${help}; repeatable`, collect, []);
   command

@@ -106,6 +106,27 @@ function replaceModules(build: PluginBuild): void {
   replace(/spec[\\/]load-roles\.[jt]s$/, (source) =>
     source.replace(/^export function roleLoad\b.*?^\}/ms, stubModule),
   );
+  replaceUnusedSteps(replace);
+  replace(
+    /lib[\\/](?:scenario[\\/]names|(?:protocols|semantics|study[\\/]metrics)[\\/].+)\.[jt]s$/,
+    (source) => source,
+  );
+  replace(/lib[\\/]models[\\/].+\.[jt]s$/, (source) => {
+    const exported = [...source.matchAll(/^export const (\w+)/gm)].flatMap(
+      ([, name]) => modelIndex.get(name) ?? [],
+    );
+    return `${precompiled(exported)}${source}`;
+  });
+  replace(/formula[\\/]prepared-formulas\.[jt]s$/, () => preparedSource([]));
+  replace(
+    /formula[\\/]mathjs\.[jt]s$/,
+    () =>
+      'export const loadMathjs = () => { throw new Error("a page can use only the models that its file exports"); };',
+  );
+}
+
+/** Replaces the steps of a study that Explore passes through, but does not need. */
+function replaceUnusedSteps(replace: (filter: RegExp, contents: (source: string) => string) => void): void {
   // Explore's charts have no custom layout.
   replace(
     /layout-adjust\.[jt]s$/,
@@ -129,22 +150,6 @@ function replaceModules(build: PluginBuild): void {
   replace(
     /scenario[\\/]fixed-settings\.[jt]s$/,
     () => "export const fixedSettings = () => [], implementationNotes = () => [];",
-  );
-  replace(
-    /lib[\\/](?:scenario[\\/]names|(?:protocols|semantics|study[\\/]metrics)[\\/].+)\.[jt]s$/,
-    (source) => source,
-  );
-  replace(/lib[\\/]models[\\/].+\.[jt]s$/, (source) => {
-    const exported = [...source.matchAll(/^export const (\w+)/gm)].flatMap(
-      ([, name]) => modelIndex.get(name) ?? [],
-    );
-    return `${precompiled(exported)}${source}`;
-  });
-  replace(/formula[\\/]prepared-formulas\.[jt]s$/, () => preparedSource([]));
-  replace(
-    /formula[\\/]mathjs\.[jt]s$/,
-    () =>
-      'export const loadMathjs = () => { throw new Error("a page can use only the models that its file exports"); };',
   );
 }
 

@@ -14,12 +14,12 @@ import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
 import { attributionPlot, comparisonPlot } from "./comparison-figures.ts";
 import { listed } from "./figure-notes.ts";
 import { type FixedValues, parameterTitle, rowsAt, studyTitle, WORD_KEYS } from "./figure-text.ts";
+import { loadOrRatePlot } from "./rate-axis.ts";
 import { cdfPlot } from "./replayed-plots.ts";
 import { splitFor } from "./split-rows.ts";
 import { latencyThroughputPlot, mainLatency } from "./standard-plots.ts";
 import { studySource } from "./study-source.ts";
 import { chooseMetrics, type PlotOptions, type SweepPlotOptions } from "./sweep-options.ts";
-import { sweepPlot } from "./sweep-plot.ts";
 import { timelinePlot } from "./timeline-plot.ts";
 
 const MAX_FIGURES = 12;
@@ -113,7 +113,7 @@ function groupLayout(rows: readonly StudyRow[], grouping: string, x: string | un
 }
 
 const plot = (result: ResultData, options: SweepPlotOptions, warnings: readonly Warning[] = []): Chart =>
-  sweepPlot(
+  loadOrRatePlot(
     "study: plot",
     { ...studySource(result, { everyModel: true }), hasLegendHeading: true, warnings },
     options,

@@ -83,22 +83,6 @@ export function sweepPlot(
   options: SweepPlotOptions,
   derived?: DerivedAxis,
 ): Chart {
-  const isByRate =
-    options?.x === "rate" && source.rows.every(({ point, study }) => "load" in point && study?.row.rate);
-  return isByRate && source.rows.length > 0
-    ? chartOf(where, source, { ...options, x: "load" }, RATE_AXIS)
-    : chartOf(where, source, options, derived);
-}
-
-/** Shows a sweep of `load` over the rates that result from it. */
-const RATE_AXIS: DerivedAxis = {
-  axis: { name: parameterTitle("rate"), dimension: "rate" },
-  simulated: ({ study }) => study?.row.rate,
-  predicted: ({ point, study }, changes) =>
-    Number({ ...point, ...changes }.load) * (study?.row.workload.load?.capacity ?? 0),
-};
-
-function chartOf(where: string, source: PlotSource, options: SweepPlotOptions, derived?: DerivedAxis): Chart {
   const context = contextOf(where, source, options, derived);
   const { rows, x, metrics, categories, xScale } = context;
   const groups = groupRows([...rows, ...context.measured], context.panels);

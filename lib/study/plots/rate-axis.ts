@@ -1,0 +1,20 @@
+/** Shows a sweep of `load` over the rates that result from it. */
+import type { Chart } from "../../charts/chart.ts";
+import { parameterTitle } from "./figure-text.ts";
+import type { PlotSource } from "./source.ts";
+import type { SweepPlotOptions } from "./sweep-options.ts";
+import { type DerivedAxis, sweepPlot } from "./sweep-plot.ts";
+
+/** Like `sweepPlot`, but also accepts `x: "rate"` for rows that swept `load`. */
+export function loadOrRatePlot(where: string, source: PlotSource, options: SweepPlotOptions): Chart {
+  const isOfLoad =
+    source.rows.length > 0 && source.rows.every(({ point, study }) => "load" in point && study?.row.rate);
+  if (options?.x !== "rate" || !isOfLoad) return sweepPlot(where, source, options);
+  const rates: DerivedAxis = {
+    axis: { name: parameterTitle("rate"), dimension: "rate" },
+    simulated: ({ study }) => study?.row.rate,
+    predicted: ({ point, study }, changes) =>
+      Number({ ...point, ...changes }.load) * (study?.row.workload.load?.capacity ?? 0),
+  };
+  return sweepPlot(where, source, { ...options, x: "load" }, rates);
+}

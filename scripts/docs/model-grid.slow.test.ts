@@ -1,0 +1,29 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { productIndex } from "../../lib/products/index.ts";
+import { protocolIndex } from "../../lib/protocols/index.ts";
+import { readCells } from "./cells.ts";
+import { GRID_FILE, gridPoints, predictionAt } from "./model-grid.ts";
+
+const recorded = readCells(GRID_FILE);
+
+test("the recorded grid has every point of every system", () => {
+  const points = recorded.map(({ system, testbed, size, bandwidth, load }) => ({
+    system,
+    testbed,
+    size,
+    bandwidth,
+    load,
+  }));
+  assert.deepEqual(points, gridPoints());
+  assert.deepEqual(
+    new Set(points.map(({ system }) => system)),
+    new Set([...protocolIndex.keys(), ...productIndex.keys()]),
+  );
+});
+
+test("the default models still give the recorded predictions", () => {
+  // A stride of 5 meets every size, bandwidth, and load.
+  for (const cells of recorded.filter((_, i) => i % 5 === 0))
+    assert.deepEqual({ ...cells, ...predictionAt(cells) }, cells);
+});
