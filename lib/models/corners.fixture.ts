@@ -86,6 +86,8 @@ const OF_MODEL: Readonly<Record<string, Readonly<Record<string, readonly unknown
   closedMva: CLOSED,
   closedSchweitzer: CLOSED,
   closedClasses: CLASSES,
+  shardedLatency: { shares: [[0.5, 0.5], [1], [0, 1]] },
+  jobTime: { tasks: [[20, 10], [1]], taskTimes: [[1, 2], [0]] },
   jackson: { servers: [[1, 1], [1], [2, 5]] },
   primaryBackupLatency: { voters: [[], [1]] },
   logCommitLatency: { followerTrips: [[0, 0.01], [0]] },

@@ -6,6 +6,7 @@ import { blockPipeline } from "./applications/block-pipeline.ts";
 import { blockRecovery } from "./applications/block-recovery.ts";
 import { consumerCatchUp } from "./applications/consumer-catch-up.ts";
 import { freeSlots } from "./applications/free-slots.ts";
+import { jobTime } from "./applications/job-time.ts";
 import { logCommitLatency } from "./applications/log-commit-latency.ts";
 import { stageTime } from "./applications/stage-time.ts";
 import { balancedLatency } from "./balancing/balanced-latency.ts";
@@ -25,6 +26,7 @@ import { clockSkewLimit } from "./clocks/clock-skew-limit.ts";
 import { clockUncertainty } from "./clocks/clock-uncertainty.ts";
 import { commitWait } from "./clocks/commit-wait.ts";
 import { hybridClock } from "./clocks/hybrid-clock.ts";
+import { slowestSender } from "./clocks/slowest-sender.ts";
 import { batchedCommitLatency } from "./consensus/batched-commit-latency.ts";
 import { closedLoop } from "./consensus/closed-loop.ts";
 import { clusterAvailability } from "./consensus/cluster-availability.ts";
@@ -69,14 +71,17 @@ import { confirmationsNeeded, doubleSpend } from "./ledger/double-spend.ts";
 import { pbftCommitLatency } from "./ledger/pbft-commit-latency.ts";
 import { lostViews, rotatingLeaders } from "./ledger/rotating-leaders.ts";
 import { selfishMining } from "./ledger/selfish-mining.ts";
+import { stakeFinality } from "./ledger/stake-finality.ts";
 import { leaseTimes } from "./locks/lease-times.ts";
+import { lockLatency } from "./locks/lock-latency.ts";
 import { mutualExclusion } from "./locks/mutual-exclusion.ts";
 import { outageGrace } from "./locks/outage-grace.ts";
 import { failureDetectorQuality } from "./membership/failure-detector-quality.ts";
+import { rumorLifetime } from "./membership/rumor-lifetime.ts";
 import { rumourResidue } from "./membership/rumour-residue.ts";
 import { rumourRounds } from "./membership/rumour-rounds.ts";
 import { rumourSpread } from "./membership/rumour-spread.ts";
-import { swimDetection } from "./membership/swim-detection.ts";
+import { swimDetection, swimMistakes } from "./membership/swim-detection.ts";
 import { swimDissemination } from "./membership/swim-dissemination.ts";
 import { allenCunneen } from "./queueing/allen-cunneen.ts";
 import { closedBounds } from "./queueing/closed-bounds.ts";
@@ -134,6 +139,7 @@ import { multiRaftThroughput } from "./sharding/multi-raft-throughput.ts";
 import { resharding } from "./sharding/resharding.ts";
 import { ringHeirs } from "./sharding/ring-heirs.ts";
 import { scanFanOut } from "./sharding/scan-fan-out.ts";
+import { shardedLatency } from "./sharding/sharded-latency.ts";
 import { smallCache } from "./sharding/small-cache.ts";
 import { cpuBound, nicBound, parallelSends, treeFanOut } from "./textbook/delay-readings.ts";
 import { centralQueue, drainTime, randomSplit } from "./textbook/load-readings.ts";
@@ -149,6 +155,8 @@ import { lockHoldTime } from "./transactions/lock-hold-time.ts";
 import { optimisticControl, optimisticControlClosed } from "./transactions/optimistic-control.ts";
 import { replicationConflicts } from "./transactions/replication-conflicts.ts";
 import { saga } from "./transactions/saga.ts";
+import { transactionLatency } from "./transactions/transaction-latency.ts";
+import { twoPhaseCommitFlow } from "./transactions/two-phase-commit-flow.ts";
 import { twoPhaseCommitLatency } from "./transactions/two-phase-commit-latency.ts";
 import { twoPhaseLocking, twoPhaseLockingClosed } from "./transactions/two-phase-locking.ts";
 
@@ -183,6 +191,7 @@ export const models = {
   scalingDelay,
   rolloutLimit,
   stageTime,
+  jobTime,
   freeSlots,
   batchedAnswers,
   blockRecovery,
@@ -263,6 +272,7 @@ export const models = {
   ringHeirs,
   boundedLoad,
   hotShard,
+  shardedLatency,
   scanFanOut,
   smallCache,
   lruHitShare,
@@ -290,8 +300,10 @@ export const models = {
   craqCommitLatency,
   chainThroughput,
   twoPhaseCommitLatency,
+  twoPhaseCommitFlow,
   commitCosts,
   mutualExclusion,
+  lockLatency,
   leaseTimes,
   outageGrace,
   atomicCommitLatency,
@@ -303,21 +315,26 @@ export const models = {
   optimisticControl,
   optimisticControlClosed,
   deterministicOrder,
+  transactionLatency,
   replicationConflicts,
   saga,
   rumourSpread,
   rumourRounds,
   rumourResidue,
+  rumorLifetime,
   failureDetectorQuality,
   clockUncertainty,
   clockSkewLimit,
   commitWait,
   hybridClock,
+  slowestSender,
   swimDetection,
+  swimMistakes,
   swimDissemination,
   blockBandwidth,
   byzantineCosts,
   chainForks,
+  stakeFinality,
   lostViews,
   pbftCommitLatency,
   rotatingLeaders,

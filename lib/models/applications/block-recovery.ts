@@ -2,7 +2,10 @@
  * Lower bound on re-replication time after a data node fails. The bottleneck is the name node's scheduling
  * rate, the disks, or the replication streams.
  */
+
 import { defineModel, type NumberInput } from "../../formula/model.ts";
+import { numbersOf, requireSystem, requireThat } from "../readers/settings.ts";
+import { duration } from "../readers/traffic.ts";
 
 const count = (tex: string, fallback: number, meaning: string) =>
   ({ tex, dimension: "one", min: 1, default: fallback, meaning }) as const satisfies NumberInput;
@@ -70,6 +73,7 @@ export const blockRecovery = defineModel({
       dimension: "time",
       meaning: "minimum time from the crash until all blocks are copied",
     },
+    repairTime: duration("T_b", "mean time from the crash until a given block is copied"),
   },
   equations: [
     "bytes = blocks * blockBytes",
@@ -79,5 +83,35 @@ export const blockRecovery = defineModel({
     "streamTime = rebuiltFrom * bytes * bitsPerByte / (min(most, rebuiltFrom * blocks) * streamRate)",
     "copyTime = max(orderTime, max(diskTime, streamTime))",
     "allCopiedAfterCrash = deadAfter + copyTime",
+    "repairTime = deadAfter + copyTime / 2",
   ],
+  reads: ["block-store"],
+  fromSystem(system) {
+    requireSystem("blockRecovery", system, ["block-store"]);
+    const { placement, egress } = system.network;
+    const { streamRate, nodeStreams, clientNodes } = numbersOf(
+      system,
+      "streamRate",
+      "nodeStreams",
+      "clientNodes",
+    );
+    const crashes = (system.faults ?? []).filter(({ fault }) => fault === "crash").length;
+    requireThat("blockRecovery", crashes <= 1, `at most one node may crash, got ${crashes} crashes`);
+    return {
+      ...numbersOf(
+        system,
+        "blocks",
+        "blockBytes",
+        "rebuiltFrom",
+        "deadAfter",
+        "heartbeat",
+        "nodeOrders",
+        "streams",
+        "diskRate",
+      ),
+      nodeStreams,
+      liveNodes: placement.length - 2 - clientNodes,
+      streamRate: Math.min(streamRate, (egress ?? Infinity) / nodeStreams),
+    };
+  },
 });

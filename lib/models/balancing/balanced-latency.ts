@@ -16,8 +16,8 @@ import { allFeaturesBut } from "../../core/spec/features.ts";
 import { serviceOf } from "../../core/spec/service-distribution.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel, type StructuredInput } from "../../formula/model.ts";
-import { clientGroupAt } from "../flow/flow-inputs.ts";
 import { ARRIVAL_RATE, PROBABILITY, SERVERS, UTILISATION } from "../queueing/queue-symbols.ts";
+import { clientDelayOf } from "../readers/traffic.ts";
 import { BALANCING, type Balancing, waitAndServiceQuantile, waitDistribution } from "./balanced-wait.ts";
 
 const SERVICE: StructuredInput<Distribution, DistributionInput> = {
@@ -61,20 +61,6 @@ function meanOverhead({ network, cpu }: SystemSpec, { payload }: WorkloadSpec): 
   return roundTrip + work + payloadTime + 2 * (mean(cpu.receive) + mean(cpu.send) + mean(cpu.delay));
 }
 
-/**
- * Returns the mean latency that clients see in addition to the response time at the load balancer. This extra
- * latency is the clients' round trip to the load balancer plus the `requestDelay` setting.
- */
-function meanClientDelay(system: SystemSpec, { clients }: WorkloadSpec): number {
-  const { requestDelay } = system.cpu;
-  return clients
-    .map(({ at, share }) => clientGroupAt("balancedLatency", system, "any", at, share))
-    .reduce(
-      (sum, { share, roundTrip }) => sum + share * (roundTrip ?? 0),
-      requestDelay === undefined ? 0 : distributionFrom(requestDelay).mean,
-    );
-}
-
 function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
   const { arrivals } = workload;
   const { protocol, settings } = system;
@@ -89,7 +75,7 @@ function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
     policy: POLICY_CLASS[String(policy)] ?? "shortest",
     choices: Number(choices),
     overhead: meanOverhead(system, workload),
-    clientDelay: meanClientDelay(system, workload),
+    clientDelay: clientDelayOf("balancedLatency", system, workload),
   };
 }
 

@@ -1,33 +1,52 @@
 /** Spanner's commit wait: the latency that clock uncertainty adds to an externally consistent commit. */
-import { distributionFrom } from "../../core/distributions.ts";
-import { DomainError, show } from "../../core/errors.ts";
+
+import { meanOf } from "../../core/distributions.ts";
 import { allFeaturesBut } from "../../core/spec/features.ts";
-import { majority, type SystemSpec } from "../../core/spec/system.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
+import { numbersOf, requireSystem } from "../readers/settings.ts";
+import {
+  CLIENT_LATENCY,
+  clusterOf,
+  firstNodes,
+  LOAD_INPUTS,
+  loadOf,
+  MESSAGE_LOAD,
+  MESSAGE_WAIT,
+  TRAFFIC_FEATURES,
+  Traffic,
+} from "../readers/traffic.ts";
 
 /**
  * Derives the model's inputs from a `commitWait` system. The first node is the leader, and the last is the
  * time server. Log replication overlaps the commit wait.
  */
-function fromSystem({ protocol, settings, network, disk }: SystemSpec) {
-  if (protocol !== "commit-wait")
-    throw new DomainError(`commitWait: protocol must be commit-wait, got ${show(protocol)}`);
-  const { oneWay, placement } = network;
-  const meanDelay = (from: number, to: number): number =>
-    distributionFrom(oneWay[placement[from]][placement[to]]).mean;
-  const roundTrip = (other: number): number => meanDelay(0, other) + meanDelay(other, 0);
-  const replicas = Number(settings.replicas);
-  const others = Array.from({ length: replicas - 1 }, (_, i) => roundTrip(i + 1)).sort((a, b) => a - b);
-  const write = disk === null ? 0 : distributionFrom(disk.fsync).mean;
-  const logLatency = write + (others[majority(replicas) - 2] ?? 0);
+function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
+  const where = "commitWait";
+  requireSystem(where, system, ["commit-wait"]);
+  const { replicas, groups } = numbersOf(system, "replicas", "groups");
+  const traffic = new Traffic(clusterOf(where, system, workload, 0));
+  const logLatency = traffic.serve((_, share) =>
+    traffic.replicate(firstNodes(replicas), share / Math.min(groups, workload.keys), 1),
+  );
+  const clock = leaderClock(system, system.network.placement.length - 1);
+  return { ...loadOf(where, system, workload, traffic, 0), ...clock, logLatency, overlap: logLatency };
+}
+
+/** Returns the clock uncertainty that node 0 waits out, if it polls the node `server` for the time. */
+export function leaderClock(
+  { settings, network: { oneWay, placement } }: SystemSpec,
+  server: number,
+): Record<"uncertainty" | "swing", number> {
+  if (settings.wait !== true) return { uncertainty: 0, swing: 0 };
+  const [here, there] = [placement[0], placement[server]];
   const swing = Number(settings.maxDrift) * Number(settings.pollInterval);
-  const least = roundTrip(placement.length - 1) / 2 - Number(settings.leastDelay);
-  const clock = settings.wait === true ? { uncertainty: least + swing / 2, swing } : { uncertainty: 0 };
-  return { ...clock, logLatency, overlap: logLatency };
+  const least = (meanOf(oneWay[here][there]) + meanOf(oneWay[there][here])) / 2 - Number(settings.leastDelay);
+  return { uncertainty: least + swing / 2, swing };
 }
 
 /** Returns E[(2ε − time)⁺], where ε is uniform on an interval of width `swing` centered on `mean`. */
-function meanExcess(mean: number, swing: number, time: number): number {
+export function meanExcess(mean: number, swing: number, time: number): number {
   const excess = (uncertainty: number): number => Math.max(0, 2 * uncertainty - time);
   if (swing === 0) return excess(mean);
   return (excess(mean + swing / 2) ** 2 - excess(mean - swing / 2) ** 2) / (4 * swing);
@@ -51,7 +70,7 @@ export const commitWait = defineModel({
     "the leader timestamps a commit with the upper end of its uncertainty interval, and replies once that time has certainly passed",
     "the uncertainty is uniformly distributed between its minimum and maximum, as for a clock that drifts between polls",
   ],
-  ignores: allFeaturesBut("disk", "unequal links"),
+  ignores: allFeaturesBut(...TRAFFIC_FEATURES, "disk"),
   inputs: {
     uncertainty: time("\\bar\\varepsilon", "mean uncertainty of the leader's clock"),
     swing: {
@@ -63,10 +82,13 @@ export const commitWait = defineModel({
       ...time("o", "part of the replication time that elapses after the timestamp is chosen"),
       default: 0,
     },
+    ...LOAD_INPUTS,
   },
+  between: { messageLoad: MESSAGE_LOAD, queueing: time("W", "mean wait for that CPU or link") },
   outputs: {
     commitWait: { ...time("w", "mean additional wait after the commit record is replicated") },
     commitLatency: { ...time("t", "mean time until the commit is acknowledged") },
+    clientLatency: CLIENT_LATENCY,
   },
   functions: {
     meanExcess: {
@@ -79,9 +101,13 @@ export const commitWait = defineModel({
     },
   },
   equations: [
-    "commitWait = meanExcess(uncertainty, swing, overlap)",
-    "commitLatency = logLatency + commitWait",
+    "messageLoad = arrivalRate * messageTime",
+    `queueing = ${MESSAGE_WAIT}`,
+    "commitWait = meanExcess(uncertainty, swing, overlap + queueing)",
+    "commitLatency = logLatency + queueing + commitWait",
+    "clientLatency = commitLatency + clientDelay",
   ],
+  stable: ["messageLoad < 1"],
   reads: ["commit-wait"],
   fromSystem,
 });

@@ -1,5 +1,32 @@
 /** Fork rate and growth rate of a proof-of-work chain with block propagation delay. */
+
+import { meanOf } from "../../core/distributions.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
+import { dataOf, numbersOf, requireSystem, requireThat } from "../readers/settings.ts";
+import { duration } from "../readers/traffic.ts";
+
+/**
+ * Returns the mean time until a node has validated a new block, on a random graph of equal miners. The miner
+ * pushes a compact block to its peers. Every later hop takes an announcement, a request, and the full block.
+ */
+function floodingDelay(system: SystemSpec): number {
+  const { placement, oneWay, egress } = system.network;
+  const { links, blockBytes, checkTime } = numbersOf(system, "links", "blockBytes", "checkTime");
+  const others = placement.length - 1;
+  const hop = meanOf(oneWay[placement[0]][placement[0]]);
+  const transfer = (8 * blockBytes) / (egress ?? Infinity);
+  const linked = 1 - (1 - Math.min(1, links / others)) ** 2;
+  let [mean, senders, left] = [hop + checkTime, linked * others, (1 - linked) * others];
+  while (left > 1e-3 && senders > 1e-3) {
+    const missed = (1 - linked) ** senders;
+    // A node requests the block from its first announcer. Half of that sender's other requests come first.
+    const rivals = (left * linked * (1 + missed)) / (2 - linked);
+    mean += (left / others) * (3 * hop + checkTime + transfer * (1 + rivals / 2));
+    [senders, left] = [left * (1 - missed), left * missed];
+  }
+  return mean;
+}
 
 /**
  * Predicts the fork rate, the stale-block rate, and the growth rate of a proof-of-work chain.
@@ -43,10 +70,30 @@ export const chainForks = defineModel({
       meaning: "fraction of blocks that do not end up in the main chain",
     },
     blockRate: { tex: "g", dimension: "rate", meaning: "growth of the main chain, in blocks per second" },
+    propagationTime: duration("t_p", "mean time until another miner has validated a block"),
   },
   equations: [
     "forkShare = -expm1(-delay / interval)",
     "staleBlockShare = delay / (interval + delay)",
     "blockRate = 1 / (interval + delay)",
+    "propagationTime = delay",
   ],
+  reads: ["proof-of-work"],
+  fromSystem(system) {
+    const where = "chainForks";
+    requireSystem(where, system, ["proof-of-work"], {
+      attackerShare: 0,
+      minerLinks: 0,
+      betweenMiners: "short-blocks",
+    });
+    const { placement } = system.network;
+    requireThat(
+      where,
+      dataOf<unknown[]>(system, "miners").length === 0 &&
+        placement.length > 1 &&
+        new Set(placement).size === 1,
+      "there must be several miners, with equal hash power and at one site",
+    );
+    return { ...numbersOf(system, "interval"), delay: floodingDelay(system) };
+  },
 });

@@ -1,6 +1,8 @@
 /** Revenue of a miner that withholds blocks (Eyal and Sirer 2014). */
+
 import { DomainError, show } from "../../core/errors.ts";
 import { defineModel } from "../../formula/model.ts";
+import { requireThat } from "../readers/settings.ts";
 
 /**
  * Computes a selfish miner's fraction of the block rewards, and the hash power at which the attack becomes
@@ -60,6 +62,11 @@ export const selfishMining = defineModel({
   fromSystem({ protocol, settings }) {
     if (protocol !== "proof-of-work")
       throw new DomainError(`selfishMining: protocol must be proof-of-work, got ${show(protocol)}`);
+    requireThat(
+      "selfishMining",
+      settings.attack === "selfish",
+      `attack must be selfish, got ${show(settings.attack)}`,
+    );
     return { attackerShare: Number(settings.attackerShare), followers: Number(settings.tieSwitch) };
   },
 });

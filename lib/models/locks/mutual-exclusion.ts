@@ -8,11 +8,13 @@
  * §4; Suzuki and Kasami, TOCS 3(4), 1985; Raymond, TOCS 7(1), 1989, §4. Singhal, JPDC 18(1), 1993, compares
  * them.
  */
-import { DomainError, show } from "../../core/errors.ts";
+
 import { allFeaturesBut } from "../../core/spec/features.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
+import { requireSystem } from "../readers/settings.ts";
+import { CLIENT_LATENCY, clientDelayOf, LOAD_INPUTS, rateOf } from "../readers/traffic.ts";
 
 const ALGORITHMS = [
   "central",
@@ -95,18 +97,18 @@ function handoffHops(algorithm: Algorithm, n: number): number {
   return algorithm === "central" || algorithm === "raymond" ? (2 * (n - 1)) / n : 1;
 }
 
-function fromSystem({ protocol, settings, network }: SystemSpec, { arrivals }: WorkloadSpec) {
+function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
   const where = "mutualExclusion";
-  if (protocol !== "mutex") throw new DomainError(`${where}: protocol must be mutex, got ${show(protocol)}`);
-  if (arrivals.process === "closed")
-    throw new DomainError(`${where}: arrivals must be open-loop with a rate, got closed-loop clients`);
+  requireSystem(where, system, ["mutex"]);
+  const { settings, network } = system;
   return {
     algorithm: settings.algorithm as Algorithm,
     nodes: network.placement.length,
     oneWay: longestRtt(network, "nodes") / 2,
     hold: Number(settings.hold),
     branches: Number(settings.branches),
-    arrivalRate: arrivals.rate,
+    arrivalRate: rateOf(where, workload),
+    clientDelay: clientDelayOf(where, system, workload),
   };
 }
 
@@ -159,6 +161,7 @@ export const mutualExclusion = defineModel({
       meaning: "number of children per node in Raymond's tree",
     },
     arrivalRate: { tex: "\\lambda", dimension: "rate", above: 0, meaning: "lock requests per second" },
+    clientDelay: LOAD_INPUTS.clientDelay,
   },
   between: {
     ways: {
@@ -195,6 +198,7 @@ export const mutualExclusion = defineModel({
       dimension: "time",
       meaning: "mean time from requesting the lock until leaving the critical section",
     },
+    clientLatency: CLIENT_LATENCY,
   },
   functions: {
     alone: count("m", "messages per entry without contention", uncontendedMessages),
@@ -219,6 +223,7 @@ export const mutualExclusion = defineModel({
     "throughputMax = 1 / turn",
     "utilisation = arrivalRate * turn",
     "commitLatency = waysToEnter(algorithm, nodes, branches, ways) * oneWay + hold + utilisation / (2 * (1 - utilisation)) * turn",
+    "clientLatency = commitLatency + clientDelay",
   ],
   requires: ["turn > 0"],
   stable: ["utilisation < 1"],

@@ -1,11 +1,13 @@
 /** The quality-of-service metrics of Chen, Toueg, and Aguilera for four heartbeat failure detectors. */
+
 import type { Distribution } from "../../core/distributions.ts";
 import { distributionFrom } from "../../core/distributions.ts";
-import { DomainError, show } from "../../core/errors.ts";
+import { DomainError } from "../../core/errors.ts";
 import { normalQuantile } from "../../core/math/normal.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 import { delayInput } from "../consensus/elections/split-vote-variable.ts";
+import { deliveryOf, requireSystem } from "../readers/settings.ts";
 import {
   type ArrivalStatistics,
   arrivalStatistics,
@@ -23,18 +25,15 @@ const time = (tex: string, meaning: string) =>
  * Derives the model's inputs from a system whose nodes are all at one site. Only message loss that applies to
  * all links is counted.
  */
-function fromSystem({ protocol, settings, network, faults = [] }: SystemSpec) {
+function fromSystem(system: SystemSpec) {
   const where = "failureDetectorQuality";
-  if (protocol !== "failure-detector")
-    throw new DomainError(`${where}: protocol must be failure-detector, got ${show(protocol)}`);
+  requireSystem(where, system, ["failure-detector"]);
+  const { settings, network } = system;
   if (new Set(network.placement).size > 1)
     throw new DomainError(
       `${where}: all nodes must be at one site, got ${new Set(network.placement).size} sites`,
     );
   const site = network.placement[0];
-  let deliveryProbability = 1;
-  for (const spec of faults)
-    if (spec.fault === "loss" && spec.links === null) deliveryProbability *= 1 - spec.probability;
   return {
     detector: settings.detector as (typeof DETECTORS)[number],
     nodes: network.placement.length,
@@ -43,7 +42,7 @@ function fromSystem({ protocol, settings, network, faults = [] }: SystemSpec) {
     margin: Number(settings.margin),
     threshold: Number(settings.threshold),
     minDeviation: Number(settings.minDeviation),
-    loss: 1 - deliveryProbability,
+    loss: 1 - deliveryOf(system),
     delay: distributionFrom(network.oneWay[site][site]),
   };
 }
@@ -263,4 +262,11 @@ export const failureDetectorQuality = defineModel({
   ],
   reads: ["failure-detector"],
   fromSystem,
+  predicts: {
+    mistakeRate: "mistakeRate",
+    mistakeDuration: "mistakeDuration",
+    queryAccuracy: "queryAccuracy",
+    messageRate: "messageRate",
+    failureDetectedAfterCrash: "detectionTime",
+  },
 });

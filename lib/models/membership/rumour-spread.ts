@@ -1,18 +1,33 @@
 /** Spread of push gossip when the nodes' rounds are not synchronized. */
+
 import { DomainError, show } from "../../core/errors.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
+import { duration } from "../readers/traffic.ts";
 import { meanInformedFraction } from "./spread-distribution.ts";
+
+const EULER = 0.5772156649015329;
 
 /**
  * Returns the harmonic number 1 + 1/2 + … + 1/n. Above 1,000 terms, it uses the Euler–Maclaurin expansion,
  * which is accurate to machine precision.
  */
 export function harmonic(n: number): number {
-  if (n > 1000) return Math.log(n) + 0.5772156649015329 + 1 / (2 * n) - 1 / (12 * n * n);
+  if (n > 1000) return Math.log(n) + EULER + 1 / (2 * n) - 1 / (12 * n * n);
   let sum = 0;
   for (let i = n; i >= 1; i--) sum += 1 / i;
   return sum;
+}
+
+/**
+ * Returns the rounds by which periodic pushes beat Poisson pushes. Early on, W e^(ft) nodes are informed, so
+ * the epidemic lags by −E[ln W]/f. For Poisson pushes, −E[ln W] is Euler's constant. For periodic pushes, the
+ * first node's phase contributes exactly, and the later nodes' phases contribute half their variance.
+ */
+function periodicLead(fanout: number): number {
+  const x = fanout / 2;
+  const first = x + Math.log(-Math.expm1(-fanout) / fanout);
+  return (EULER - first - (1 - Math.tanh(x) / x) / 2) / fanout;
 }
 
 /** Derives the model's inputs from a push gossip system with unaligned rounds. */
@@ -79,6 +94,8 @@ export const rumourSpread = defineModel({
       dimension: "one",
       meaning: "mean fraction of nodes informed at time t",
     },
+    untilAllKnowPeriodic: duration("t_n'", "mean time until all nodes are informed, if pushes are periodic"),
+    untilHalfKnowPeriodic: duration("t_{n/2}'", "mean time until half are informed, if pushes are periodic"),
   },
   functions: {
     H: {
@@ -103,13 +120,27 @@ export const rumourSpread = defineModel({
         "mean fraction of informed nodes, computed from a birth process with rate i(n − i)/(n − 1) when i nodes are informed; for more than 300 nodes, the model uses the large-n limit, which is accurate to 1.5%",
       compute: meanInformedFraction,
     },
+    lead: {
+      tex: "\\ell",
+      arguments: ["one"],
+      result: "one",
+      meaning: "rounds by which periodic pushes beat Poisson pushes, from the early branching process",
+      compute: periodicLead,
+    },
   },
   equations: [
     "untilAllKnow = 2 * round / fanout * (nodes - 1) / nodes * H(nodes - 1)",
     "untilHalfKnow = round / fanout * (nodes - 1) / nodes * (H(half(nodes) - 1) + H(nodes - 1) - H(nodes - half(nodes)))",
     "messagesPerNode = (nodes - 1) / nodes * H(nodes - 1)",
     "shareThatKnows = known(nodes, fanout * after / round)",
+    "untilAllKnowPeriodic = untilAllKnow - lead(fanout) * round",
+    "untilHalfKnowPeriodic = nodes > 2 ? untilHalfKnow - lead(fanout) * round : untilHalfKnow",
   ],
   reads: ["gossip"],
   fromSystem,
+  predicts: {
+    untilAllKnow: "untilAllKnowPeriodic",
+    untilHalfKnow: "untilHalfKnowPeriodic",
+    messagesPerNode: "messagesPerNode",
+  },
 });

@@ -1,8 +1,40 @@
 /** Detection time, false positives, and message load of the SWIM failure detector. */
+
+import { longestRtt } from "../../core/spec/longest-rtt.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
 import { defineModel, type NumberInput } from "../../formula/model.ts";
+import { deliveryOf, numbersOf, requireSystem, requireThat } from "../readers/settings.ts";
 
 const probabilityInput = (tex: string, fallback: number, meaning: string) =>
   ({ tex, dimension: "one", min: 0, max: 1, default: fallback, meaning }) as const satisfies NumberInput;
+
+/** Reads a SWIM system without Lifeguard's adaptive timeouts. */
+function readSwim(
+  where: string,
+  system: SystemSpec,
+): Record<"period" | "indirectProbes" | "delivery" | "suspicion", number> {
+  requireSystem(where, system, ["swim"], { suspicionMaxMultiplier: 1, localHealthMax: 1 });
+  const { period, pingTimeout, indirectProbes, suspicionMultiplier } = numbersOf(
+    system,
+    "period",
+    "pingTimeout",
+    "indirectProbes",
+    "suspicionMultiplier",
+  );
+  const nodes = system.network.placement.length;
+  const deadline = Math.min(pingTimeout, (period - pingTimeout) / 2);
+  requireThat(
+    where,
+    longestRtt(system.network, "nodes") < deadline,
+    "acks must arrive before their probes time out",
+  );
+  return {
+    period,
+    indirectProbes: Math.min(indirectProbes, nodes - 2),
+    delivery: deliveryOf(system),
+    suspicion: suspicionMultiplier * Math.max(1, Math.log10(nodes)) * period,
+  };
+}
 
 /**
  * Predicts SWIM's detection time, false positive rate, and message load, including the effect of message
@@ -94,4 +126,49 @@ export const swimDetection = defineModel({
     "messageRate = (1 + nonFaulty * delivery + indirectProbes * ((1 - nonFaulty * delivery ^ 2) * (1 + nonFaulty * delivery) + nonFaulty ^ 2 * unanswered * (delivery ^ 2 + delivery ^ 3))) / period",
     "messageRateMax = (2 + 4 * indirectProbes * (1 - nonFaulty * delivery ^ 2)) / period",
   ],
+  reads: ["swim"],
+  predicts: {
+    failureDetectedAfterCrash: "detectionTimeApart",
+    failedProbes: "failedProbes",
+    messageRate: "messageRate",
+  },
+  fromSystem: (system) => readSwim("swimDetection", system),
+});
+
+/**
+ * Predicts how often a SWIM member wrongly marks a given live member as failed.
+ *
+ * @example
+ * models.swimMistakes({ period: 2, failedProbes: 0.01 }).mistakeRate; // => 0.005
+ */
+export const swimMistakes = defineModel({
+  id: "swimMistakes",
+  title: "SWIM's false positives without a suspicion phase",
+  cites: ["Das, Gupta, Motivala 2002, §3.1"],
+  assumes: [
+    "each member is probed once per period on average, and a failed probe reaches all members before its refutation",
+  ],
+  ignores: ["cpu", "egress bandwidth", "ingress bandwidth", "jitter"],
+  inputs: {
+    period: swimDetection.inputs.period,
+    failedProbes: probabilityInput("p", 0, "probability that a probe of a live member fails"),
+  },
+  outputs: {
+    mistakeRate: {
+      tex: "\\lambda_M",
+      dimension: "rate",
+      meaning: "false positives per pair of members per second",
+    },
+  },
+  equations: ["mistakeRate = failedProbes / period"],
+  reads: ["swim"],
+  fromSystem(system) {
+    const inputs = readSwim("swimMistakes", system);
+    requireThat(
+      "swimMistakes",
+      inputs.delivery === 1 || inputs.suspicion === 0,
+      "suspicionMultiplier must be 0 if messages are lost",
+    );
+    return { period: inputs.period, failedProbes: swimDetection(inputs).failedProbes };
+  },
 });

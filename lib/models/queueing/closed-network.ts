@@ -8,7 +8,12 @@
  * Source: Reiser and Lavenberg (JACM 27(2), 1980); Lazowska, Zahorjan, Graham, and Sevcik, Quantitative
  * System Performance (1984), ch. 5–7; Schweitzer (1979); Bard (1979).
  */
+
+import { meanOf } from "../../core/distributions.ts";
+import { allFeaturesBut } from "../../core/spec/features.ts";
 import { defineModel } from "../../formula/model.ts";
+import { requireThat } from "../readers/settings.ts";
+import { clientDelayOf } from "../readers/traffic.ts";
 import { exactWithServers } from "./closed-servers.ts";
 import {
   BUSIEST,
@@ -26,6 +31,7 @@ import {
 } from "./closed-symbols.ts";
 import { approximateMva, type ClosedSolution, exactMva } from "./mva.ts";
 import type { Numbers } from "./queue-symbols.ts";
+import { readStation } from "./station-inputs.ts";
 
 const ONE_CLASS = {
   inputs: { demands: DEMANDS, thinkTime: THINK, customers: CUSTOMERS },
@@ -102,6 +108,23 @@ export const closedMva = defineModel({
     "utilisation = throughput * busiest(demands, servers)",
     "longestQueue = fullest(solution)",
   ],
+  ignores: allFeaturesBut("reads", "in-order links", "cpu", "cores", "non-Poisson arrivals"),
+  reads: ["station"],
+  predicts: { commitLatency: "responseTime", clientLatency: "responseTime", throughput: "throughput" },
+  fromSystem(system, workload) {
+    const where = "closedMva";
+    const { serviceTime, serviceScv, servers } = readStation(where, system);
+    const { arrivals } = workload;
+    requireThat(where, arrivals.process === "closed", "arrivals must be closed-loop");
+    requireThat(where, Math.abs(serviceScv - 1) < 1e-9, "service times must be exponential");
+    requireThat(where, clientDelayOf(where, system, workload) === 0, "clients must be at the station");
+    return {
+      demands: [serviceTime],
+      servers: [servers],
+      customers: arrivals.clients,
+      thinkTime: meanOf(arrivals.think),
+    };
+  },
 });
 
 /**

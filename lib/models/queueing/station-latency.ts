@@ -1,14 +1,12 @@
 /** Mean response time of a single `station`, from the Allen–Cunneen formula for a G/G/c queue. */
-import { distributionFrom } from "../../core/distributions.ts";
-import { DomainError, show } from "../../core/errors.ts";
-import { allFeaturesBut } from "../../core/spec/features.ts";
-import { serviceOf } from "../../core/spec/service-distribution.ts";
-import { defineModel } from "../../formula/model.ts";
-import { ARRIVAL_RATE, SERVERS, UTILISATION } from "./queue-symbols.ts";
-import { erlangC } from "./station-wait.ts";
 
-/** The settings of a station with one unbounded first-come, first-served queue. */
-const PLAIN_QUEUE = { discipline: "fcfs", places: 0, readTime: 0, onward: 0 };
+import { allFeaturesBut } from "../../core/spec/features.ts";
+import { defineModel } from "../../formula/model.ts";
+import { requireThat } from "../readers/settings.ts";
+import { CLIENT_LATENCY, clientDelayOf, LOAD_INPUTS, rateOf } from "../readers/traffic.ts";
+import { ARRIVAL_RATE, SERVERS, UTILISATION } from "./queue-symbols.ts";
+import { cpuStation, readStation } from "./station-inputs.ts";
+import { erlangC } from "./station-wait.ts";
 
 /**
  * Predicts the mean response time of an M/G/c queue. It is exact for exponential service or a single server.
@@ -35,10 +33,12 @@ export const stationLatency = defineModel({
       meaning: "squared coefficient of variation of service times",
     },
     servers: SERVERS,
+    clientDelay: LOAD_INPUTS.clientDelay,
   },
   outputs: {
     utilisation: UTILISATION,
     commitLatency: { tex: "T", dimension: "time", meaning: "mean response time" },
+    clientLatency: CLIENT_LATENCY,
   },
   functions: {
     erlangC: {
@@ -52,29 +52,20 @@ export const stationLatency = defineModel({
   equations: [
     "utilisation = arrivalRate * serviceTime / servers",
     "commitLatency = serviceTime * (1 + erlangC(servers, arrivalRate * serviceTime) / (servers * (1 - utilisation)) * (1 + serviceScv) / 2)",
+    "clientLatency = commitLatency + clientDelay",
   ],
   stable: ["utilisation < 1"],
-  reads: ["station"],
-  fromSystem({ protocol, settings, network, cpu }, { arrivals }) {
-    // If the `serviceTime` setting is 0, use the CPU time to receive a request as the service time.
-    const usesCpu = settings.serviceTime === 0;
-    const [receive, reply] = [cpu.request ?? cpu.receive, cpu.reply ?? cpu.send].map(distributionFrom);
-    const cpuTime = reply.mean + cpu.perByte + (usesCpu ? 0 : receive.mean);
-    const actual: Record<string, unknown> = {
-      ...settings,
-      protocol,
-      nodes: network.placement.length,
-      cpuTime,
-    };
-    for (const [name, value] of Object.entries({ protocol: "station", nodes: 1, ...PLAIN_QUEUE, cpuTime: 0 }))
-      if (actual[name] !== value)
-        throw new DomainError(`stationLatency: ${name} must be ${value}, got ${show(actual[name])}`);
-    const service = usesCpu ? receive : serviceOf(settings);
+  reads: ["station", "clock-sync"],
+  fromSystem(system, workload) {
+    const where = "stationLatency";
+    // A node replies to a request for the time from its own clock.
+    const isClock = system.protocol === "clock-sync";
+    const station = isClock ? cpuStation(system) : readStation(where, system);
+    requireThat(where, !isClock || workload.clients.length === 1, "clients must use one node");
     return {
-      arrivalRate: "rate" in arrivals ? arrivals.rate : 0,
-      serviceTime: service.mean,
-      serviceScv: service.scv,
-      servers: usesCpu ? cpu.cores : Number(settings.servers),
+      ...station,
+      arrivalRate: rateOf(where, workload),
+      clientDelay: clientDelayOf(where, system, workload),
     };
   },
 });

@@ -7,6 +7,7 @@
  * §5.3.4). If every service does its work first and no worker blocks on a call, the system is a Jackson
  * network (1957), and the result is exact.
  */
+
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
 import type { Service, ServiceGraph } from "../../core/services/graph.ts";
@@ -16,6 +17,7 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, listInput, matrixInput, type Numbers, sameLength } from "../queueing/queue-symbols.ts";
 import { erlangC } from "../queueing/station-wait.ts";
+import { CLIENT_LATENCY, clientDelayOf, LOAD_INPUTS } from "../readers/traffic.ts";
 import { deploymentLayers, UNLIMITED_WORKERS } from "./deployment-layers.ts";
 
 /**
@@ -146,7 +148,8 @@ const hasOneLayerEach = ({ services }: ServiceGraph): boolean =>
       pools.size + sockets.size === 0,
   );
 
-function fromSystem(system: SystemSpec, { arrivals }: WorkloadSpec) {
+function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
+  const { arrivals } = workload;
   const { protocol, settings } = system;
   if (protocol !== "services")
     throw new DomainError(`layeredServices: protocol must be services, got ${show(protocol)}`);
@@ -154,7 +157,9 @@ function fromSystem(system: SystemSpec, { arrivals }: WorkloadSpec) {
   const { services } = graph;
   requireModeled("layeredServices", services);
   const arrivalRate = "rate" in arrivals ? arrivals.rate : 0;
-  if (!hasOneLayerEach(graph)) return { arrivalRate, ...deploymentLayers(graph, roundTripOf(system)).inputs };
+  const clientDelay = clientDelayOf("layeredServices", system, workload);
+  if (!hasOneLayerEach(graph))
+    return { arrivalRate, clientDelay, ...deploymentLayers(graph, roundTripOf(system)).inputs };
   const callsFrom = ({ steps }: Service): number[] =>
     services.map((_, to) =>
       steps.reduce(
@@ -164,6 +169,7 @@ function fromSystem(system: SystemSpec, { arrivals }: WorkloadSpec) {
     );
   return {
     arrivalRate,
+    clientDelay,
     workTimes: services.map(({ steps }) =>
       steps.reduce((sum, s) => sum + (s.kind === "work" ? s.time.mean : 0), 0),
     ),
@@ -264,6 +270,7 @@ export const layeredServices = defineModel({
       default: 0,
       meaning: "network round-trip time of a call",
     },
+    clientDelay: LOAD_INPUTS.clientDelay,
   },
   between: { layers: { tex: "\\Lambda", type: "layers", meaning: "steady-state metrics of every service" } },
   outputs: {
@@ -273,6 +280,7 @@ export const layeredServices = defineModel({
       meaning: "fraction of workers that are busy at the bottleneck service",
     },
     commitLatency: { tex: "T", dimension: "time", meaning: "mean response time" },
+    clientLatency: CLIENT_LATENCY,
   },
   functions: {
     solve: {
@@ -335,6 +343,7 @@ export const layeredServices = defineModel({
     "layers = solve(arrivalRate, workTimes, workers, servers, waits, callsFirst, overlaps, variabilities, populations, calls, roundTrip)",
     "busiest = busy(layers)",
     "commitLatency = first(layers) + roundTrip",
+    "clientLatency = commitLatency + clientDelay",
   ],
   stable: ["busiest < 1"],
   reads: ["services"],

@@ -35,14 +35,18 @@ const FORCED_WRITE: Action = { persist: HEADER };
  * Sends a message that makes node `to` run the actions in `does`. If `to` is the sender, runs the actions
  * without a message.
  */
-const send = (from: number, to: number, carried: Carried, does: readonly Action[]): readonly Action[] =>
-  from === to ? does : [{ send: carried, to, does }];
+export const send = (
+  from: number,
+  to: number,
+  carried: Carried,
+  does: readonly Action[],
+): readonly Action[] => (from === to ? does : [{ send: carried, to, does }]);
 
 /**
  * Calls `send` for each node in `to`. The sender's own actions come last, because handlers send before they
  * do local work.
  */
-const sendToAll = (
+export const sendToAll = (
   from: number,
   to: readonly number[],
   carried: Carried,

@@ -5,8 +5,23 @@
  * A saga executes either T₁ … Tₙ or T₁ … Tⱼ Cⱼ … C₁ (Garcia-Molina and Salem, "Sagas", SIGMOD 1987). Mean
  * times are computed by summing over the possible positions of the failing step.
  */
+
+import { allFeaturesBut } from "../../core/spec/features.ts";
 import { defineModel } from "../../formula/model.ts";
+import { SUMS } from "../queueing/closed-symbols.ts";
 import { listInput, type Numbers, sameLength } from "../queueing/queue-symbols.ts";
+import { numbersOf, requireSystem } from "../readers/settings.ts";
+import {
+  CLIENT_LATENCY,
+  clusterOf,
+  firstNodes,
+  LOAD_INPUTS,
+  loadOf,
+  MESSAGE_LOAD,
+  MESSAGE_WAIT,
+  TRAFFIC_FEATURES,
+  Traffic,
+} from "../readers/traffic.ts";
 
 /**
  * The probability that all steps succeed, and the mean times spent in steps (`forward`) and in compensations
@@ -70,6 +85,7 @@ export const saga = defineModel({
       min: 0,
       meaning: "mean duration of each step's compensation",
     }),
+    ...LOAD_INPUTS,
   },
   between: {
     run: {
@@ -77,12 +93,17 @@ export const saga = defineModel({
       type: "run",
       meaning: "success probability and mean times of one run of the saga",
     },
+    messageLoad: MESSAGE_LOAD,
   },
   outputs: {
     commitShare: { tex: "p_c", dimension: "one", meaning: "fraction of sagas in which all steps succeed" },
     sagaTime: time("T", "mean time until the saga has either completed or been fully compensated"),
     compensationTime: time("T_c", "mean time spent on compensation per saga"),
     timeToSuccess: time("T_s", "mean time until success, if a failed saga is retried from the start"),
+    compensatedShare: { tex: "p_a", dimension: "one", meaning: "fraction of sagas that are compensated" },
+    commitLatency: time("L", "mean latency of a saga that succeeds"),
+    clientLatency: CLIENT_LATENCY,
+    throughput: { tex: "X", dimension: "rate", meaning: "successful sagas per second" },
   },
   functions: {
     runOf: {
@@ -96,6 +117,7 @@ export const saga = defineModel({
     successOf: read("p_c", "one", "probability of success", ({ succeeds }) => succeeds),
     forwardOf: read("T_t", "time", "mean time spent in steps", ({ forward }) => forward),
     backOf: read("T_c", "time", "mean time spent in compensations", ({ back }) => back),
+    total: { ...SUMS.sum, meaning: "sum over the steps" },
   },
   equations: [
     "run = runOf(stepTimes, failureShares, compensationTimes)",
@@ -103,5 +125,38 @@ export const saga = defineModel({
     "compensationTime = backOf(run)",
     "sagaTime = forwardOf(run) + compensationTime",
     "timeToSuccess = sagaTime / commitShare",
+    "compensatedShare = 1 - commitShare",
+    "throughput = arrivalRate * commitShare",
+    "messageLoad = arrivalRate * messageTime",
+    `commitLatency = total(stepTimes) + ${MESSAGE_WAIT}`,
+    "clientLatency = commitLatency + clientDelay",
   ],
+  stable: ["messageLoad < 1"],
+  ignores: allFeaturesBut(...TRAFFIC_FEATURES, "disk", "reads"),
+  reads: ["saga"],
+  fromSystem(system, workload) {
+    requireSystem("saga", system, ["saga"]);
+    const { services, stepTime, compensationTime, failureShare } = numbersOf(
+      system,
+      "services",
+      "stepTime",
+      "compensationTime",
+      "failureShare",
+    );
+    const traffic = new Traffic(clusterOf("saga", system, workload));
+    const reaches = (step: number): number => (1 - failureShare) ** step;
+    const trips = firstNodes(services).map(() => traffic.cluster.fsync);
+    const coordination = traffic.serve((node, share) => {
+      // A service is called for its step, and again if a later step fails.
+      for (const i of trips.keys())
+        trips[i] += share * traffic.call(node, i, share * (reaches(i) + reaches(i + 1) - reaches(services)));
+      return 2 * traffic.cluster.fsync;
+    });
+    return {
+      ...loadOf("saga", system, workload, traffic),
+      stepTimes: trips.map((trip) => stepTime + trip + coordination / services),
+      compensationTimes: trips.map((trip) => compensationTime + trip),
+      failureShares: trips.map(() => failureShare),
+    };
+  },
 });

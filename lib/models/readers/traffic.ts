@@ -1,0 +1,236 @@
+/**
+ * Adds up the messages of an average request, and times them in an open network of M/G/c queues.
+ *
+ * Unlike a message flow, this takes fractional message counts and computes only means. That suits requests
+ * that visit random nodes, restart, or spend most of their time outside the network.
+ */
+import { meanOf } from "../../core/distributions.ts";
+import type { Feature } from "../../core/spec/features.ts";
+import { majority, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
+import type { ModelInputs } from "../../formula/model.ts";
+import { messageDelay, readMachines } from "../consensus/commit-inputs.ts";
+import { clientGroupAt, type Entry, FLOW_INPUTS } from "../flow/flow-inputs.ts";
+import { stationWait } from "../queueing/station-wait.ts";
+import { requireThat } from "./settings.ts";
+
+const { oneWay, clients, payload, headerBytes, egressPerByte, ingressPerByte } = FLOW_INPUTS;
+const { cpuReceive, cpuSend, cpuPerByte, cores } = FLOW_INPUTS;
+
+/** Declares a model's input or output that is a duration. */
+export const duration = (tex: string, meaning: string) =>
+  ({ tex, dimension: "time", min: 0, meaning }) as const;
+
+/** The inputs that describe a cluster and its clients. */
+export const CLUSTER_INPUTS = {
+  ...{ oneWay, clients, payload, headerBytes, egressPerByte, ingressPerByte },
+  ...{ cpuReceive, cpuSend, cpuPerByte, cores },
+  fsync: { ...duration("F", "mean time of a disk write"), default: 0 },
+} as const;
+export type Cluster = ModelInputs<typeof CLUSTER_INPUTS>;
+
+/** The features that `Traffic` accounts for. */
+export const TRAFFIC_FEATURES: readonly Feature[] = [
+  ...([
+    "client distance",
+    "unequal links",
+    "in-order links",
+    "egress bandwidth",
+    "ingress bandwidth",
+  ] as const),
+  ...(["payload size", "headers", "framing", "cpu", "cores", "delay of messages"] as const),
+];
+
+/** The inputs of a model that represents message handling by its bottleneck alone. */
+export const LOAD_INPUTS = {
+  arrivalRate: { tex: "\\lambda", dimension: "rate", min: 0, default: 0, meaning: "requests per second" },
+  messageTime: { ...duration("D_m", "time per request at the busiest CPU or network link"), default: 0 },
+  clientDelay: { ...duration("o_c", "round-trip time between a client and its node"), default: 0 },
+} as const;
+export const MESSAGE_LOAD = {
+  tex: "\\rho_m",
+  dimension: "one",
+  meaning: "utilization of the busiest CPU or network link",
+} as const;
+/** The M/D/1 wait at that bottleneck, as equation text. */
+export const MESSAGE_WAIT = "messageLoad * messageTime / (2 * (1 - messageLoad))";
+export const CLIENT_LATENCY = duration("T_{\\mathrm{client}}", "mean latency seen by the client");
+
+/** Returns the mean latency that clients see in addition to the response time at their node. */
+export function clientDelayOf(
+  where: string,
+  system: SystemSpec,
+  workload: WorkloadSpec,
+  entry: Entry = "any",
+): number {
+  const { requestDelay } = system.cpu;
+  return workload.clients
+    .map(({ at, share }) => clientGroupAt(where, system, entry, at, share))
+    .reduce(
+      (sum, { share, roundTrip }) => sum + share * (roundTrip ?? 0),
+      requestDelay === undefined ? 0 : meanOf(requestDelay),
+    );
+}
+
+/** Reads a system's cluster. The payload is the size of one value, whatever the fraction of reads. */
+export function clusterOf(
+  where: string,
+  system: SystemSpec,
+  workload: WorkloadSpec,
+  entry: Entry = "any",
+): Cluster {
+  const { placement, sites } = system.network;
+  const rows = sites.map((_, from) => placement.map((to) => messageDelay(system, from, to)));
+  const all: Record<string, unknown> = {
+    ...readMachines(system, { ...workload, reads: 0 }),
+    oneWay: placement.map((site) => rows[site]),
+    clients: workload.clients.map(({ at, share }) => clientGroupAt(where, system, entry, at, share)),
+    fsync: system.disk === null ? 0 : meanOf(system.disk.fsync),
+  };
+  return Object.fromEntries(Object.keys(CLUSTER_INPUTS).map((name) => [name, all[name]])) as Cluster;
+}
+
+/** Returns the rate of an open-loop workload. */
+export function rateOf(where: string, { arrivals }: WorkloadSpec): number {
+  requireThat(
+    where,
+    arrivals.process !== "closed",
+    "arrivals must be open-loop with a rate, got closed-loop clients",
+  );
+  return arrivals.rate;
+}
+
+/** A CPU or link: its jobs per request, the sums of their times and squared times, and its mean wait. */
+class Resource {
+  jobs = 0;
+  time = 0;
+  square = 0;
+  wait = 0;
+
+  /** Adds `count` jobs per request, and returns the response time of one. */
+  use(count: number, time: number): number {
+    this.jobs += count;
+    this.time += count * time;
+    this.square += count * time * time;
+    return this.wait + time;
+  }
+
+  settle(rate: number, servers: number): void {
+    const { jobs, time, square } = this;
+    this.wait = time === 0 ? 0 : stationWait("mg1", rate * jobs, time / jobs, square / jobs, 1, servers);
+    this.jobs = this.time = this.square = 0;
+  }
+}
+
+/**
+ * Each method records `count` events per request and returns the mean time of one. The times include no
+ * queueing until `settle` is called.
+ */
+export class Traffic {
+  readonly cluster: Cluster;
+  private readonly nodes: Record<"cpu" | "egress" | "ingress" | "disk", Resource>[];
+
+  constructor(cluster: Cluster) {
+    this.cluster = cluster;
+    this.nodes = cluster.oneWay.map(() => ({
+      cpu: new Resource(),
+      egress: new Resource(),
+      ingress: new Resource(),
+      disk: new Resource(),
+    }));
+  }
+
+  /** Sends a message that carries `values` payloads. A message to the sender itself is free. */
+  send(from: number, to: number, count: number, values = 0): number {
+    if (from === to) return 0;
+    const { cluster, nodes } = this;
+    const bytes = cluster.headerBytes + values * cluster.payload;
+    // A send is part of the CPU job that a received message started, so it does not queue again.
+    const sending = cluster.cpuSend + bytes * cluster.cpuPerByte;
+    nodes[from].cpu.time += count * sending;
+    return (
+      sending +
+      nodes[from].egress.use(count, bytes * cluster.egressPerByte) +
+      cluster.oneWay[from][to].mean +
+      nodes[to].ingress.use(count, bytes * cluster.ingressPerByte) +
+      nodes[to].cpu.use(count, cluster.cpuReceive + bytes * cluster.cpuPerByte)
+    );
+  }
+
+  /** Sends a request that carries `values` payloads, and an acknowledgment back. */
+  call(from: number, to: number, count: number, values = 0): number {
+    return this.send(from, to, count, values) + this.send(to, from, count);
+  }
+
+  /** Records bytes that a node sends in batches, at no cost per message. */
+  stream(node: number, bytes: number): void {
+    this.nodes[node].egress.use(1, bytes * this.cluster.egressPerByte);
+  }
+
+  persist(node: number, count: number): number {
+    return this.nodes[node].disk.use(count, this.cluster.fsync);
+  }
+
+  /** Commits a log entry at a majority of `members`, of which the first leads. */
+  replicate(members: readonly number[], count: number, values = 0): number {
+    const acks = members.map(
+      (node) => this.call(members[0], node, count, values) + this.persist(node, count),
+    );
+    return acks.sort((a, b) => a - b)[majority(members.length) - 1];
+  }
+
+  /** Receives the clients' requests and replies to them. `handle` returns the time in between. */
+  serve(handle: (node: number, share: number) => number): number {
+    const { cluster, nodes } = this;
+    return cluster.clients.reduce((sum, { replica, share, roundTrip }) => {
+      const { cpu, egress, ingress } = nodes[replica];
+      let time = cpu.use(share, cluster.cpuReceive + cluster.cpuSend);
+      if (roundTrip !== null) {
+        time += ingress.use(share, (cluster.headerBytes + cluster.payload) * cluster.ingressPerByte);
+        egress.use(share, cluster.headerBytes * cluster.egressPerByte);
+      }
+      return sum + share * (time + handle(replica, share));
+    }, 0);
+  }
+
+  /** The time per request at the busiest CPU or link. */
+  get messageTime(): number {
+    return this.nodes.reduce(
+      (most, { cpu, egress, ingress }) =>
+        Math.max(most, cpu.time / this.cluster.cores, egress.time, ingress.time),
+      0,
+    );
+  }
+
+  /** Computes the waits that the recorded events cause at `rate` requests per second, and clears the record. */
+  settle(rate: number): void {
+    for (const { cpu, egress, ingress, disk } of this.nodes) {
+      // All CPU jobs count as equally long.
+      cpu.square = cpu.time ** 2 / cpu.jobs;
+      cpu.settle(rate, this.cluster.cores);
+      egress.settle(rate, 1);
+      ingress.settle(rate, 1);
+      // With group commit, a record waits only for the rest of the write in progress.
+      const offered = rate * disk.time;
+      disk.wait = ((offered / (offered + Math.exp(-offered))) * this.cluster.fsync) / 2;
+      disk.time = 0;
+    }
+  }
+}
+
+/** Returns the values of `LOAD_INPUTS` after the messages of a request have been recorded. */
+export function loadOf(
+  where: string,
+  system: SystemSpec,
+  workload: WorkloadSpec,
+  { messageTime }: Traffic,
+  entry: Entry = "any",
+): ModelInputs<typeof LOAD_INPUTS> {
+  return {
+    arrivalRate: rateOf(where, workload),
+    messageTime,
+    clientDelay: clientDelayOf(where, system, workload, entry),
+  };
+}
+
+/** Returns the nodes 0 to `length` − 1. */
+export const firstNodes = (length: number): number[] => Array.from({ length }, (_, node) => node);
