@@ -17,8 +17,19 @@ import { serviceOf } from "../../core/spec/service-distribution.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel, type StructuredInput } from "../../formula/model.ts";
 import { ARRIVAL_RATE, PROBABILITY, SERVERS, UTILISATION } from "../queueing/queue-symbols.ts";
-import { clientDelayOf } from "../readers/traffic.ts";
+import { numbersOf } from "../readers/settings.ts";
+import {
+  clientDelayOf,
+  clusterOf,
+  duration,
+  firstNodes,
+  LOAD_INPUTS,
+  MESSAGE_LOAD,
+  MESSAGE_WAIT,
+  Traffic,
+} from "../readers/traffic.ts";
 import { BALANCING, type Balancing, waitAndServiceQuantile, waitDistribution } from "./balanced-wait.ts";
+import { supermarket } from "./supermarket.ts";
 
 const SERVICE: StructuredInput<Distribution, DistributionInput> = {
   kind: "structured",
@@ -56,9 +67,51 @@ function meanOverhead({ network, cpu }: SystemSpec, { payload }: WorkloadSpec): 
   const work = mean(cpu.request ?? cpu.receive) + mean(cpu.reply ?? cpu.send);
   // The payload travels in one direction only: in the request for a write, and in the reply for a read.
   const perByte = (port: number | null): number => (port === null ? 0 : 8 / port);
-  const linkTimePerByte = perByte(network.egress) + perByte(network.ingress);
+  const linkTimePerByte = Math.max(perByte(network.egress), perByte(network.ingress));
   const payloadTime = mean(payload) * (linkTimePerByte + 2 * cpu.perByte);
   return roundTrip + work + payloadTime + 2 * (mean(cpu.receive) + mean(cpu.send) + mean(cpu.delay));
+}
+
+/** Returns the time per request at the CPU or link of the busiest load balancer. */
+function dispatchTime(system: SystemSpec, workload: WorkloadSpec): number {
+  const traffic = new Traffic(clusterOf("balancedLatency", system, workload));
+  const { servers, dispatchers } = numbersOf(system, "servers", "dispatchers");
+  const { reads } = workload;
+  traffic.serve((node, share) =>
+    firstNodes(servers).reduce(
+      (sum, i) =>
+        sum +
+        traffic.send(node, dispatchers + i, share / servers, 1 - reads) +
+        traffic.send(dispatchers + i, node, share / servers, reads),
+      0,
+    ),
+  );
+  return traffic.messageTime;
+}
+
+/**
+ * Returns the wait under two choices with n single-worker servers, as a multiple of the wait with infinitely
+ * many. A balancer that learns of completions `lag` service times late mistakes some idle servers for busy
+ * ones. That adds ρ² × lag in light traffic, but is never worse than random dispatch.
+ */
+function twoChoicesFactor(
+  policy: string,
+  n: number,
+  workers: number,
+  load: number,
+  choices: number,
+  lag: number,
+): number {
+  if (policy !== "shortest of some" || workers > 1 || choices !== 2 || n < 2) return 1;
+  // Outside this range, the correction for few servers is inaccurate.
+  const rho = Math.min(0.95, Math.max(0.05, load));
+  const { waitingTime, limitResponseTime } = supermarket({
+    arrivalRate: n * rho,
+    serviceTime: 1,
+    servers: n,
+  });
+  const [gain, stale] = [rho / (1 - rho) - waitingTime, rho * rho * lag];
+  return (waitingTime + (gain * stale) / (gain + stale)) / (limitResponseTime - 1);
 }
 
 function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
@@ -74,6 +127,8 @@ function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
     workers: Number(workers),
     policy: POLICY_CLASS[String(policy)] ?? "shortest",
     choices: Number(choices),
+    messageTime: dispatchTime(system, workload),
+    feedbackDelay: settings.information === "own" ? meanOverhead(system, workload) : 0,
     overhead: meanOverhead(system, workload),
     clientDelay: clientDelayOf("balancedLatency", system, workload),
   };
@@ -92,7 +147,7 @@ export const balancedLatency = defineModel({
   assumes: [
     "arrivals are Poisson, servers are identical, each has one first-come, first-served queue, and the system is in steady state",
     "join-the-shortest-queue is modeled as one queue shared by all servers, which gives a close lower bound on the wait",
-    "the power of d choices is modeled in the limit of many servers",
+    "the power of d choices is modeled in the limit of many servers, except for two choices among single-worker servers",
     "non-exponential service scales the wait by (1 + C²)/2, which is exact for random dispatch to single-worker servers and approximate otherwise",
   ],
   inputs: {
@@ -132,14 +187,21 @@ export const balancedLatency = defineModel({
       default: 0,
       meaning: "round-trip delay between the client and the load balancer",
     },
+    messageTime: LOAD_INPUTS.messageTime,
+    feedbackDelay: {
+      ...duration("\\tau", "delay with which the load balancer learns of completions"),
+      default: 0,
+    },
   },
   between: {
     load: { tex: "a", dimension: "one", meaning: "mean number of busy workers per server" },
     variability: {
       tex: "v",
       dimension: "one",
-      meaning: "factor by which service-time variability scales the wait",
+      meaning: "factor by which service-time variability and imperfect choices scale the wait",
     },
+    messageLoad: MESSAGE_LOAD,
+    transit: duration("t_o", "overhead plus the wait for that CPU or link"),
   },
   outputs: {
     utilisation: UTILISATION,
@@ -202,19 +264,28 @@ export const balancedLatency = defineModel({
         p: number,
       ) => waitAndServiceQuantile(waitDistribution(policy as Balancing, n, w, a, d), service, unit, p),
     },
+    few: {
+      tex: "f",
+      arguments: ["choice", "one", "one", "one", "one", "one"],
+      result: "one",
+      meaning: "factor by which few servers and delayed feedback scale the wait under two choices",
+      compute: twoChoicesFactor,
+    },
   },
   equations: [
     "load = arrivalRate * mean(service) / servers",
     "utilisation = load / workers",
-    "variability = (1 + scv(service)) / 2",
+    "messageLoad = arrivalRate * messageTime",
+    `transit = overhead + ${MESSAGE_WAIT}`,
+    "variability = (1 + scv(service)) / 2 * few(policy, servers, workers, load, choices, feedbackDelay / mean(service))",
     "waitProbability = chance(policy, servers, workers, load, choices)",
     "waitingTime = wait(policy, servers, workers, load, choices) * variability * mean(service) / workers",
-    "commitLatency = waitingTime + mean(service) + overhead",
-    "commitLatencyQuantile = quantile(policy, servers, workers, load, choices, service, variability * mean(service) / workers, probability) + overhead",
+    "commitLatency = waitingTime + mean(service) + transit",
+    "commitLatencyQuantile = quantile(policy, servers, workers, load, choices, service, variability * mean(service) / workers, probability) + transit",
     "clientLatency = commitLatency + clientDelay",
     "clientLatencyQuantile = commitLatencyQuantile + clientDelay",
   ],
-  stable: ["utilisation < 1"],
+  stable: ["utilisation < 1", "messageLoad < 1"],
   reads: ["balancer"],
   ignores: allFeaturesBut(
     ...([

@@ -150,7 +150,9 @@ export class Traffic {
     return (
       sending +
       nodes[from].egress.use(count, bytes * cluster.egressPerByte) +
-      cluster.oneWay[from][to].mean +
+      cluster.oneWay[from][to].mean -
+      // The two links transmit at the same time.
+      bytes * Math.min(cluster.egressPerByte, cluster.ingressPerByte) +
       nodes[to].ingress.use(count, bytes * cluster.ingressPerByte) +
       nodes[to].cpu.use(count, cluster.cpuReceive + bytes * cluster.cpuPerByte)
     );
@@ -164,6 +166,11 @@ export class Traffic {
   /** Records bytes that a node sends in batches, at no cost per message. */
   stream(node: number, bytes: number): void {
     this.nodes[node].egress.use(1, bytes * this.cluster.egressPerByte);
+  }
+
+  /** Accounts for messages of uneven size or in bursts. `square` is their extra second moment, in payloads². */
+  vary(node: number, link: "egress" | "ingress", square: number): void {
+    this.nodes[node][link].square += square * (this.cluster.payload * this.cluster[`${link}PerByte`]) ** 2;
   }
 
   persist(node: number, count: number): number {

@@ -1,5 +1,6 @@
 /** Latency of a sharded store in which each server is an M/G/1 queue. */
 
+import { hottestShare } from "../../core/random/key-popularity.ts";
 import { allFeaturesBut } from "../../core/spec/features.ts";
 import { serviceOf } from "../../core/spec/service-distribution.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
@@ -30,10 +31,16 @@ function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
     "routers",
     "keySpace",
   );
-  const { keys, reads, popularity } = workload;
+  const { keys, reads, popularity = { kind: "uniform", keys } } = workload;
   requireThat(where, startServers === servers, `startServers must be ${servers}, got ${startServers}`);
-  requireThat(where, popularity === undefined, "all keys must be equally popular");
-  const below = (server: number): number => Math.min(1, Math.floor((server * keySpace) / servers) / keys);
+  requireThat(
+    where,
+    popularity.kind === "uniform" || popularity.kind === "zipf",
+    `popularity must be uniform or zipf, got ${popularity.kind}`,
+  );
+  // Keys are numbered in order of popularity.
+  const below = (server: number): number =>
+    hottestShare(popularity, Math.min(keys, Math.floor((server * keySpace) / servers)));
   const shares = firstNodes(servers).map((server) => below(server + 1) - below(server));
   const traffic = new Traffic(clusterOf(where, system, workload));
   const overhead = traffic.serve((node, share) =>

@@ -121,6 +121,7 @@ export const transactionLatency = defineModel({
     "arrivals are Poisson, and a transaction reads uniformly random keys, one at a time except in Calvin",
     "CPUs and links are independent queues, and each wait is replaced by its mean",
     "a conflict involves two transactions, so the model is optimistic near the point of thrashing",
+    "Calvin's batches never collide at a link or overlap the next epoch, so its latency is too low on busy links",
   ],
   ignores: allFeaturesBut(...TRAFFIC_FEATURES, "disk", "reads"),
   inputs: { ...INPUTS, clientDelay: LOAD_INPUTS.clientDelay },

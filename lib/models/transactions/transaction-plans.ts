@@ -99,7 +99,15 @@ class Steps {
       .map((leader) => this.traffic.call(this.node, leader, this.share * count * touched, each))
       .sort((a, b) => b - a);
     const avoids = (slowest: number): number => (1 - (fraction * slowest) / shards) ** size;
-    const remote = this.leaders.filter((leader) => leader !== this.node).length;
+    const others = this.leaders.filter((leader) => leader !== this.node);
+    const remote = others.length;
+    // The number of values for a set of shards is binomial, and all requests leave in one burst.
+    const extra = (receivers: number): number => {
+      const mean = (values * receivers) / shards;
+      return this.share * count * mean * (1 - mean / size + mean - each);
+    };
+    this.traffic.vary(this.node, "egress", extra(remote));
+    for (const leader of others) this.traffic.vary(leader, "ingress", extra(1));
     // The last request leaves after all the others.
     const ahead = remote * touched - (1 - avoids(remote));
     const sending = ahead * Math.max(cpuSend, (headerBytes + each * payload) * egressPerByte);

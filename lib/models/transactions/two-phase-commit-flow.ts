@@ -12,12 +12,13 @@ import {
   type Quorum,
   sendAll,
 } from "../flow/message-flow.ts";
-import { numbersOf, requireSystem } from "../readers/settings.ts";
+import { numbersOf, requireSystem, requireThat } from "../readers/settings.ts";
 import { firstNodes } from "../readers/traffic.ts";
 import { send, sendToAll } from "./atomic-commit-latency.ts";
+import { twoPhaseCommitLatency } from "./two-phase-commit-latency.ts";
 
-/** Returns the flow of a transaction that node `at` coordinates. */
-function flowAt(at: number, leaders: readonly number[], replicas: number): Flow {
+/** Returns the flow of a transaction that begins at node `origin` and is coordinated by node `at`. */
+function flowAt(origin: number, at: number, leaders: readonly number[], replicas: number): Flow {
   const [prepares, decisions]: Quorum[][] = [[], []];
   const log = (quorums: Quorum[], leader: number, entry: Carried, does: readonly Action[]): Action[] => {
     if (replicas === 1) return [{ persist: entry }, ...does];
@@ -27,19 +28,31 @@ function flowAt(at: number, leaders: readonly number[], replicas: number): Flow 
     const ack: Action[] = [{ persist: entry }, ...send(followers[0], leader, HEADER, [{ vote: name }])];
     return [...sendAll(followers, entry, () => ack), { persist: entry }, { vote: name }];
   };
-  const does = sendToAll(at, leaders, OPERATION, (one) =>
-    log(prepares, one, OPERATION, send(one, at, HEADER, [{ vote: "votes" }])),
-  );
-  const announce = sendToAll(at, leaders, HEADER, (one) =>
-    log(decisions, one, HEADER, send(one, at, HEADER, [])),
-  );
-  const votes: Quorum = {
+  const vote: Action = { vote: "votes" };
+  const reply = (node: number): Action[] => (node === origin ? [{ answer: true }] : []);
+  const ask = (some: readonly number[]): Action[] =>
+    sendToAll(at, some, OPERATION, (one) => log(prepares, one, OPERATION, send(one, at, HEADER, [vote])));
+  // A participant prepares before it contacts a dedicated coordinator.
+  const does =
+    origin === at
+      ? ask(leaders)
+      : log(
+          prepares,
+          origin,
+          OPERATION,
+          send(origin, at, OPERATION, [vote, ...ask(leaders.filter((one) => one !== origin))]),
+        );
+  const announce = sendToAll(at, leaders, HEADER, (one) => [
+    ...(one === at ? [] : reply(one)),
+    ...log(decisions, one, HEADER, send(one, at, HEADER, [])),
+  ]);
+  const votes = {
     name: "votes",
     at,
     needed: leaders.length,
-    does: [{ persist: HEADER }, { answer: true }, ...announce],
+    does: [{ persist: HEADER }, ...reply(at), ...announce],
   };
-  return { at, does, quorums: [...prepares, votes, ...decisions] };
+  return { at: origin, does, quorums: [...prepares, votes, ...decisions] };
 }
 
 /**
@@ -53,8 +66,8 @@ export const twoPhaseCommitFlow = defineFlowModel({
   title: "Latency of two-phase commit (2PC) under load",
   cites: ["Gray, Lamport 2006, §3"],
   assumes: [
-    "all nodes but the last form replica groups, and every group votes yes in every transaction",
-    "the node that receives a transaction coordinates it",
+    "all nodes but the last form replica groups, and every participant votes yes",
+    "a transaction involves the first group and a random run of consecutive other groups",
   ],
   ignores: ["reads"],
   own: {
@@ -66,19 +79,31 @@ export const twoPhaseCommitFlow = defineFlowModel({
       default: 1,
       meaning: "number of nodes per group",
     },
+    coordinator: { ...twoPhaseCommitLatency.inputs.coordinator, default: "site" },
+    participants: { ...twoPhaseCommitLatency.inputs.participants, min: 2, default: 2 },
   },
-  flows(nodes, { replicas }) {
-    const leaders = firstNodes(Math.floor((nodes - 1) / replicas)).map((group) => group * replicas);
-    return firstNodes(nodes).map((at) => flowAt(at, leaders, replicas));
+  flows(nodes, { replicas, participants, coordinator }) {
+    const others = Math.floor((nodes - 1) / replicas) - 1;
+    const runs = participants > others ? 1 : others;
+    return firstNodes(runs).flatMap((run) => {
+      const leaders = [0, ...firstNodes(participants - 1).map((i) => (1 + ((run + i) % others)) * replicas)];
+      const origins = coordinator === "site" ? firstNodes(nodes) : runs === 1 ? leaders : [0];
+      return origins.map((at) => ({
+        ...flowAt(at, coordinator === "site" ? at : nodes - 1, leaders, replicas),
+        share: 1 / runs,
+      }));
+    });
   },
-  requires: ["2 * replicas < size(oneWay)", "size(oneWay) <= 50"],
+  requires: ["participants * replicas < size(oneWay)", "size(oneWay) <= 50"],
   view: "0",
   reads: "two-phase-commit",
   fromSystem(system, workload) {
     const where = "twoPhaseCommitFlow";
-    const { replicas } = numbersOf(system, "replicas");
-    const participants = (system.network.placement.length - 1) / replicas;
-    requireSystem(where, system, ["two-phase-commit"], { coordinator: "site", log: "raft", participants });
-    return { ...readFlowInputs(where, "two-phase-commit", "any", system, workload), replicas };
+    requireSystem(where, system, ["two-phase-commit"]);
+    const own = numbersOf(system, "replicas", "participants");
+    const involvesAll = own.participants * own.replicas === system.network.placement.length - 1;
+    requireThat(where, involvesAll || workload.keys === 1, "keys must be 1 unless all groups participate");
+    const coordinator = system.settings.coordinator as "one" | "site";
+    return { ...readFlowInputs(where, "two-phase-commit", "any", system, workload), ...own, coordinator };
   },
 });

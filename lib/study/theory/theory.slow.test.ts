@@ -30,6 +30,19 @@ test("each model accepts the protocols that it declares, and rejects others with
     rumourResidue: [{ removal: "coin" }, load],
     logCommitLatency: [{}, workload.poisson(1, { clients: "node 3" })],
     stationLatency: [{ network: network.lan({ nodes: 1, rtt: 0 }) }, load],
+    closedMva: [
+      { network: network.lan({ nodes: 1, rtt: 0 }), cpu: cpu({ receive: exponential(0.001) }) },
+      workload.closed(2),
+    ],
+    jobTime: [{}, workload.closed(1)],
+    transactionLatency: [
+      {},
+      {
+        ...workload.poisson(1, { keys: 100, clients: [0, 1, 2, 3, 4].map((node) => `node ${node}`) }),
+        semantics: "transaction",
+        transactionSize: 4,
+      },
+    ],
     certifiedRounds: [{ noDelay: true }, load],
   };
   for (const model of modelIndex.values()) {
