@@ -85,6 +85,7 @@ export const blockRecovery = defineModel({
     "allCopiedAfterCrash = deadAfter + copyTime",
     "repairTime = deadAfter + copyTime / 2",
   ],
+  predicts: { repairTime: "repairTime" },
   reads: ["block-store"],
   fromSystem(system) {
     requireSystem("blockRecovery", system, ["block-store"]);

@@ -30,7 +30,8 @@ function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
     traffic.replicate(firstNodes(replicas), share / Math.min(groups, workload.keys), 1),
   );
   const clock = leaderClock(system, system.network.placement.length - 1);
-  return { ...loadOf(where, system, workload, traffic, 0), ...clock, logLatency, overlap: logLatency };
+  const load = workload.arrivals.process === "closed" ? {} : loadOf(where, system, workload, traffic, 0);
+  return { ...load, ...clock, logLatency, overlap: logLatency };
 }
 
 /** Returns the clock uncertainty that node 0 waits out, if it polls the node `server` for the time. */

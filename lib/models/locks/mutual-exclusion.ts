@@ -230,4 +230,11 @@ export const mutualExclusion = defineModel({
   reads: ["mutex"],
   ignores: allFeaturesBut("client distance"),
   fromSystem,
+  // The metric `synchronisationDelay` includes the time for which no node wants the lock.
+  predicts: {
+    commitLatency: "commitLatency",
+    clientLatency: "clientLatency",
+    messagesPerEntry: "messagesPerEntry",
+    capacity: "throughputMax",
+  },
 });

@@ -74,7 +74,7 @@ export const shardedLatency = defineModel({
     "arrivals are Poisson, each request accesses one key, and no shard moves",
     "each server has one first-come, first-served queue",
   ],
-  ignores: allFeaturesBut(...TRAFFIC_FEATURES, "reads"),
+  ignores: allFeaturesBut(...TRAFFIC_FEATURES, "reads", "uneven keys"),
   inputs: {
     ...LOAD_INPUTS,
     shares: listInput("shares", "p_{1 \\dots n}", "1", {

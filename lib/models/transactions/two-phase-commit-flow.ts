@@ -23,7 +23,8 @@ function flowAt(origin: number, at: number, leaders: readonly number[], replicas
   const log = (quorums: Quorum[], leader: number, entry: Carried, does: readonly Action[]): Action[] => {
     if (replicas === 1) return [{ persist: entry }, ...does];
     const name = `entry ${prepares.length + decisions.length}`;
-    quorums.push({ name, at: leader, needed: majority(replicas), does });
+    // An entry is built after the entries that it triggers, but its quorum must come first.
+    quorums.unshift({ name, at: leader, needed: majority(replicas), does });
     const followers = firstNodes(replicas - 1).map((i) => leader + 1 + i);
     const ack: Action[] = [{ persist: entry }, ...send(followers[0], leader, HEADER, [{ vote: name }])];
     return [...sendAll(followers, entry, () => ack), { persist: entry }, { vote: name }];
@@ -85,6 +86,7 @@ export const twoPhaseCommitFlow = defineFlowModel({
   flows(nodes, { replicas, participants, coordinator }) {
     const others = Math.floor((nodes - 1) / replicas) - 1;
     const runs = participants > others ? 1 : others;
+    requireThat("twoPhaseCommitFlow", runs < 16, "there must be at most 16 groups unless all participate");
     return firstNodes(runs).flatMap((run) => {
       const leaders = [0, ...firstNodes(participants - 1).map((i) => (1 + ((run + i) % others)) * replicas)];
       const origins = coordinator === "site" ? firstNodes(nodes) : runs === 1 ? leaders : [0];
