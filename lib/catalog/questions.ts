@@ -321,7 +321,7 @@ export const QUESTIONS: readonly Question[] = [
     asks: "How many confirmations does a payment need?",
     words:
       "blockchain bitcoin ethereum proof of work block blocks double spend spending fork forks reorg reorganisation orphan stale finality final attack attacker selfish mining miner interval",
-    models: ["confirmationsNeeded", "doubleSpend", "chainForks", "selfishMining"],
+    models: ["confirmationsNeeded", "doubleSpend", "chainForks", "selfishMining", "stakeFinality"],
     protocols: ["proof-of-work", "proof-of-stake"],
   },
 ];

@@ -47,7 +47,7 @@ for (const [system, model, text, fault] of CASES)
     const { rows } = await study(described).run({ workers: 1, progress: false, warn() {} });
     const own = rows[0].comparisons.filter((one) => one.model === model);
     assert.notEqual(own.length, 0);
-    for (const one of own) assert.ok(Math.abs(one.relativeError?.mean ?? 1) < 0.1, JSON.stringify(one));
+    for (const one of own) assert.ok(Math.abs(one.error ?? 1) < 0.1, JSON.stringify(one));
   });
 
 function predict(name: string, protocol: string, settings: string): Readonly<Record<string, number>> {
