@@ -43,8 +43,8 @@ const CASES: readonly (readonly [system: string, model: string, settings: string
 for (const [system, model, text, fault] of CASES)
   test(`${model} is the default for ${system} ${text}, and is within 10%`, async () => {
     const settings = Object.fromEntries(text.split(" ").map((pair) => pair.split("=")));
-    const described = scenario(system, { seed: 1, runs: 5, ...settings }, fault === undefined ? [] : [fault]);
-    const { rows } = await study(described).run({ workers: 1, progress: false, warn() {} });
+    const described = scenario(system, { runs: 5, ...settings }, fault === undefined ? [] : [fault]);
+    const { rows } = await study(described).run({ seed: 1, workers: 1, progress: false, warn() {} });
     const own = rows[0].comparisons.filter((one) => one.model === model);
     assert.notEqual(own.length, 0);
     for (const one of own) assert.ok(Math.abs(one.error ?? 1) < 0.1, JSON.stringify(one));

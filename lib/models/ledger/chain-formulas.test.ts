@@ -127,5 +127,10 @@ test("chain growth matches a simulation in which blocks mined during propagation
   const { blockRate, staleBlockShare } = chainForks({ interval, delay });
   near(height / time, blockRate, 0.002);
   near(1 - height / blocks, staleBlockShare, 0.005);
-  assert.deepEqual(chainForks({ interval, delay: 0 }), { forkShare: 0, staleBlockShare: 0, blockRate: 0.1 });
+  assert.deepEqual(chainForks({ interval, delay: 0 }), {
+    forkShare: 0,
+    staleBlockShare: 0,
+    blockRate: 0.1,
+    propagationTime: 0,
+  });
 });
