@@ -17,13 +17,13 @@ import type * as protocolCode from "./runs/code/protocol-code.ts";
 import { inThisThread } from "./runs/executor.ts";
 import type * as scenarioFiles from "./scenario/files.ts";
 import type * as modelFiles from "./study/comparison/model-file.ts";
+import type * as protocolFormulas from "./study/comparison/protocol-formulas.ts";
 import type * as prices from "./study/costs/prices.ts";
 import type * as references from "./study/export/references.ts";
 import type * as exporting from "./study/export/result-export.ts";
 import type * as rowExporting from "./study/export/row-export.ts";
 import type * as tableSaving from "./study/export/save-table.ts";
 import type * as forecasts from "./study/progress/forecast.ts";
-import type * as protocolFormulas from "./study/sizing/protocol-formulas.ts";
 
 const needsNode = (what: string) => (): never => {
   throw new UsageError(`${what}: not available in a browser; run it in Node`);

@@ -174,6 +174,7 @@ const OPTIONAL_FUNCTIONS = [
     "noticesCrash",
     "hardware",
     "stay",
+    "cycle",
     "cacheExpiries",
     "cachedEntries",
   ] as const),

@@ -11,9 +11,9 @@ import {
   predict,
 } from "../study/comparison/comparison.ts";
 import { predictedMetrics, withImpliedMetrics } from "../study/comparison/predicted-metrics.ts";
+import { formulasReading } from "../study/comparison/protocol-formulas.ts";
 import { LATENCY_NAMES, readMetric, referenceText } from "../study/metrics/metrics.ts";
 import type { PointPlan } from "../study/planning/plan.ts";
-import { formulasReading } from "../study/sizing/protocol-formulas.ts";
 import { defaultMetricsWithoutWorkload } from "../study/sweep/default-metrics.ts";
 
 type Case = Pick<PointPlan, "point" | "system" | "workload">;
@@ -109,7 +109,9 @@ function candidatesFor(metric: string, cases: readonly Case[]): ComparableModel[
     .filter((model) => metric in outputsOf(model))
     .map((model) => {
       const ignored = cases.flatMap(({ system, workload }) => unrepresented(model, system, workload));
-      const score = ignored.length + cases.filter((one) => lacksClosedLoop(model, one)).length;
+      const approximated = cases.filter((one) => lacksClosedLoop(model, one)).length;
+      const others = ignored.filter((name) => approximated === 0 || name !== "non-Poisson arrivals");
+      const score = others.length + approximated;
       return { model, ignored, score, gaps: MAIN_COSTS.filter((cost) => ignored.includes(cost)).length };
     });
   const fewest = Math.min(...scored.map(({ gaps }) => gaps));

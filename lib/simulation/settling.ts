@@ -19,6 +19,8 @@ export interface Settling<Settings> {
    * an empty system does not bias the results.
    */
   readonly stay?: (settings: Settings) => number;
+  /** Returns the period, in seconds, with which the latency varies, as it does between two clock synchronizations. */
+  readonly cycle?: (settings: Settings) => number;
   /**
    * Describes state that starts empty, such as caches. For each such piece of state, returns the number of
    * requests needed to fill it (`warmUp`) and the number of requests in one expiry cycle (`cycle`). Studies

@@ -13,7 +13,6 @@ import type { Executor } from "../runs/executor.ts";
 import type { Outcomes, Task } from "../runs/task.ts";
 import { atOnce } from "../runs/yielding.ts";
 import { StudyAnalyses } from "./analyses.ts";
-import { measureCapacities } from "./capacity/before-sweep.ts";
 import {
   type ComparableModel,
   type CompareOptions,
@@ -57,7 +56,8 @@ import type { Range } from "./sizing/candidates.ts";
 import type { SizingAnswer } from "./sizing/result.ts";
 import type { SizingOptions } from "./sizing/smallest.ts";
 import type { StudyResult } from "./study-result.ts";
-import { type Parts, SweepRun } from "./sweep/sweep-run.ts";
+import { measureCapacities } from "./sweep/measure-capacities.ts";
+import { type Parts, SweepRun } from "./sweep-run.ts";
 import type { CrossoverOptions } from "./validity/crossover.ts";
 import type { CrossoverResult } from "./validity/crossover-result.ts";
 import type { ValidityOptions } from "./validity/holds.ts";

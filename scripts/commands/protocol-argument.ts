@@ -7,9 +7,9 @@ import { productIndex } from "../../lib/products/index.ts";
 import type { OwnSystemBuilder } from "../../lib/protocols/define-protocol.ts";
 import { findProtocol } from "../../lib/protocols/index.ts";
 import { registerProtocol } from "../../lib/protocols/registry.ts";
+import { loadUserModule } from "../../lib/runs/code/user-module.ts";
 import { isDescriptionFile } from "../../lib/scenario/deployment.ts";
 import { protocolFiles } from "../../lib/scenario/source.ts";
-import { loadUserModule } from "../../lib/study/backends/study-file.ts";
 
 const allowedFiles = new AsyncLocalStorage<readonly string[]>();
 

@@ -29,7 +29,7 @@ export async function pagesWith(
 ): Promise<{ readonly names: readonly string[]; readonly build: () => Promise<Pages> }> {
   if (paths.length === 0) return { names: [], build: madePages };
   const { protocolArgument } = await import("./protocol-argument.ts");
-  const { loadUserModule } = await import("../../lib/study/backends/study-file.ts");
+  const { loadUserModule } = await import("../../lib/runs/code/user-module.ts");
   const { addOwnSystem, withOwnSystems } = await import("../../lib/lab/explore/own-system.ts");
   const own: ReturnType<typeof addOwnSystem>[] = [];
   for (const path of paths) {

@@ -7,16 +7,12 @@ import { readParameter } from "../../lib/core/settings/parameters.ts";
 import { readSettings } from "../../lib/core/settings/setting-texts.ts";
 import { productIndex } from "../../lib/products/index.ts";
 import { findProtocol } from "../../lib/protocols/index.ts";
+import { loadUserModule } from "../../lib/runs/code/user-module.ts";
 import { isDescriptionFile } from "../../lib/scenario/deployment.ts";
 import { readSeed } from "../../lib/scenario/input.ts";
 import { studyOf, withModels, withSettings } from "../../lib/scenario/sweep-plan.ts";
 import { initParts, journalOf } from "../../lib/study/backends/parts-folder.ts";
-import {
-  isStudy,
-  loadStudyFile,
-  loadUserModule,
-  type StudyFile,
-} from "../../lib/study/backends/study-file.ts";
+import { isStudy, loadStudyFile, type StudyFile } from "../../lib/study/backends/study-file.ts";
 import { readPart } from "../../lib/study/execution/part.ts";
 import type { RunOptions } from "../../lib/study/planning/options.ts";
 import { checkOutputFolder } from "./output-paths.ts";

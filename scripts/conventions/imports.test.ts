@@ -99,7 +99,7 @@ const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
 /** The folders of `lib/study` by layer, lowest first. A file may import from its own layer and from lower ones. */
 const STUDY_LAYERS: Readonly<Record<string, readonly string[]>> = {
   planning: ["planning", "metrics"],
-  estimation: ["estimation", "costs"],
+  estimation: ["estimation", "costs", "capacity"],
   diagnosis: ["diagnosis", "comparison"],
   execution: ["execution", "progress"],
   "result data": ["results"],

@@ -121,7 +121,7 @@ function missText(cells: Cells): string {
 export function modelGrid(testbed: string): string {
   const points = readCells(GRID_FILE).filter((cells) => cells.testbed === testbed);
   const systems = [...new Set(points.map(({ system }) => system))]
-    .sort()
+    .sort((a, b) => (a < b ? -1 : 1))
     .map((name) => points.filter(({ system }) => system === name));
   const hasModel = (own: readonly Cells[]): boolean => own.some(({ model }) => model !== "");
   const listed = (own: readonly Cells[], column: string): string =>

@@ -26,7 +26,7 @@ async function simulate(point: Cells): Promise<Cells> {
       progress: false,
       workers: 1,
       histories: false,
-      ...(point.load && { maxRuns: 20 }),
+      ...(point.load ? { maxRuns: 20 } : {}),
     };
     const { rows, mainMeasure } = await study(scenario(point.system, settingsAt(point))).run(options);
     const [{ rate = "", state }] = rows;

@@ -25,10 +25,10 @@ export const shortPath = (file: string): string => relative(ROOT, file).replaceA
 const UNUSED = [
   "checkers/.+",
   "study/analyses",
-  "study/comparison/(?:stated-model|fitted-constants|operational-laws)",
-  "study/capacity/(?:before-sweep|saturated-run)",
+  "study/comparison/(?:stated-model|operational-laws)",
+  "study/capacity/saturated-run",
   "study/(?:paired|day|derived|plots|sensitivity|validity)/.+",
-  "study/sweep/(?:capacity|replay)",
+  "study/sweep/(?:capacity|replay|fitted-constants|measure-capacities)",
   "study/results/(?:measurements|measurement-.+)",
   "study/tables/(?:text-table|estimate-tables|print-.+|study-table|latex-.+|table-lines)",
   "study/export/(?:latex-numbers|result-json)",

@@ -4,13 +4,13 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { loadUserModule } from "user-module.ts";
 import { disk } from "../../core/spec/machines.ts";
 import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { makeProtocol, type OwnSystemBuilder } from "../../protocols/define-protocol.ts";
 import { definedAt } from "../../protocols/defined-at.ts";
 import { ownProtocol } from "../../protocols/registry.ts";
-import { loadUserModule } from "../../study/backends/study-file.ts";
 import { study } from "../../study/study.ts";
 import { closeWorkers } from "../threads.ts";
 import { type ProtocolCode, protocolCode } from "./protocol-code.ts";

@@ -2,6 +2,7 @@
  * Tests elections, availability, and queues on worker threads: determinism, journals, cancellation, and
  * export.
  */
+
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -16,12 +17,12 @@ import { readDataFile } from "../../input/data-file.ts";
 import { raft } from "../../protocols/builders.ts";
 import type { OwnSystemBuilder } from "../../protocols/define-protocol.ts";
 import { protocolNamed } from "../../protocols/index.ts";
+import { loadUserModule } from "../../runs/code/user-module.ts";
 import { closeWorkers } from "../../runs/threads.ts";
 import { availability, runAvailability } from "../experiments/availability.ts";
 import { type ElectionOptions, elections, runElections } from "../experiments/elections.ts";
 import { type QueueGroup, runQueues, simulateQueues } from "../experiments/queues.ts";
 import type { JobProgress } from "../planning/job-options.ts";
-import { loadUserModule } from "./study-file.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-jobs-"));
 after(() => rmSync(folder, { recursive: true, force: true }));

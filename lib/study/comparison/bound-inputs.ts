@@ -7,7 +7,7 @@ import { type Dimension, formatQuantity } from "../../core/units.ts";
 import type { InputTable, ModelInput } from "../../formula/model-types.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import type { PointPlan } from "../planning/plan.ts";
-import { isShipped } from "../sizing/protocol-formulas.ts";
+import { isShipped } from "./protocol-formulas.ts";
 
 type Case = Pick<PointPlan, "point" | "system" | "workload">;
 

@@ -275,7 +275,7 @@ export function predict(
       ...(unread.length > 0 && given === null && { ignoredSettings: unread }),
       ...(wrong.length > 0 && { contradictions: wrong }),
     };
-    const gap = spec.protocols === undefined ? undefined : majorGap(known, workload);
+    const gap = spec.protocols === undefined ? undefined : majorGap(known, workload, result.stable);
     if (gap !== undefined) return { ...empty, inapplicable: `${model.id} does not model ${gap}` };
     if (!result.stable) return { ...known, unstable: result.reason };
     const { outputs } = result;
@@ -319,6 +319,19 @@ export function lacksClosedLoop(model: ComparableModel, { system, workload }: Ca
 const solvesClosedLoop = ({ protocols, model }: CompareSpec, one: Case): boolean =>
   protocols !== undefined && lacksClosedLoop(model, one);
 
+/** Returns NaN if the model stops applying before it saturates, or if it ignores the batches that would form. */
+function impliedCapacity(spec: CompareSpec, one: Case): number {
+  if (unrepresented(spec.model, one.system, one.workload).some(isBatching)) return Number.NaN;
+  try {
+    return stabilityLimit(openModel(spec, one));
+  } catch (error) {
+    if (error instanceof DomainError) return Number.NaN;
+    throw error;
+  }
+}
+
+const isBatching = (feature: string): boolean => /^batch(ing|es)/.test(feature);
+
 /** Evaluates a model, and adds the compared metrics that follow from its outputs. */
 function answerOf(spec: CompareSpec, one: Case): Answer {
   const { model, map, protocols } = spec;
@@ -345,7 +358,7 @@ function answerOf(spec: CompareSpec, one: Case): Answer {
   const served = 1 - (answer.outputs[names.failedShare] ?? 0);
   const implied = {
     ...(lacks("throughput") && "rate" in arrivals && { throughput: arrivals.rate * served }),
-    ...(lacks("capacity") && { capacity: stabilityLimit(openModel(spec, one)) }),
+    ...(lacks("capacity") && { capacity: impliedCapacity(spec, one) * served }),
   };
   return { stable: true, outputs: { ...answer.outputs, ...asOutputs(implied) } };
 }
@@ -469,8 +482,15 @@ function steadyVerdict(state: LoadState): Verdict {
  * feature, a model that was selected by default is not compared with the simulation. A model that the user
  * chose is always compared.
  */
-function majorGap(prediction: Prediction, { reads }: PointPlan["workload"]): string | undefined {
+function majorGap(
+  prediction: Prediction,
+  { reads }: PointPlan["workload"],
+  isStable: boolean,
+): string | undefined {
   const ignored = ignoredBy(prediction);
   if (ignored.includes("disk")) return "disk writes";
+  if (ignored.includes("forwarding")) return "forwarding to the leader";
+  if (ignored.includes("concurrent proposers")) return "collisions of concurrent proposers";
+  if (!isStable && ignored.some(isBatching)) return "the batches that form at this rate";
   return reads > 0 && ignored.some((name) => /^reads?\b/.test(name)) ? "these reads" : undefined;
 }

@@ -1,6 +1,7 @@
 /** Loads a user's model from a file. */
+
 import { UsageError } from "../../core/errors.ts";
-import { loadUserModule } from "../backends/study-file.ts";
+import { loadUserModule } from "../../runs/code/user-module.ts";
 import type { ComparableModel } from "./comparison.ts";
 
 const isModel = (value: unknown): value is ComparableModel => {

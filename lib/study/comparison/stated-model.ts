@@ -4,8 +4,8 @@ import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
 import type { Dimension } from "../../core/units.ts";
 import { equationModel, isEquation, type Vocabulary } from "../../formula/short-equations.ts";
 import { metricInfo, readMetric, referenceText } from "../metrics/metrics.ts";
-import { shippedModel } from "../sizing/protocol-formulas.ts";
 import type { ComparableModel } from "./comparison.ts";
+import { shippedModel } from "./protocol-formulas.ts";
 
 /** Whether a text is the path of a file that exports a model. */
 export const isModelFile = (text: string): boolean =>

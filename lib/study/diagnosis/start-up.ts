@@ -1,12 +1,24 @@
 /** Detects runs that end before a system's caches have filled or its autoscaler has settled. */
+
+import { formatQuantity } from "../../core/units.ts";
+import { protocolNamed } from "../../protocols/index.ts";
 import { startUpOf } from "../planning/plan.ts";
 import type { Runs } from "./state.ts";
 
 /** Describes a warm-up that is less than half as long as the system needs, or returns null. */
-export function shortWarmUp({ system, workload, warmUp }: Runs): string | null {
+export function shortWarmUp(runs: Runs): string | null {
+  const { system, workload, warmUp } = runs;
   const { caches, autoscaler } = startUpOf(system, workload);
   const needed = Math.ceil(Math.max(caches.warmUp, autoscaler));
-  if (warmUp >= needed / 2) return null;
+  if (warmUp >= needed / 2) return partOfCycle(runs);
   const slowest = autoscaler > caches.warmUp ? "the autoscaler to settle" : "the caches to fill";
   return `the warm-up of ${warmUp} requests is too short for ${slowest}; set warmUp to ${needed} to measure the steady state`;
+}
+
+/** Describes runs that see less than half of the cycle in which the system's latency varies, or returns null. */
+function partOfCycle({ system, workload: { arrivals }, operations }: Runs): string | null {
+  const seconds = protocolNamed(system.protocol).cycle?.(system.settings) ?? 0;
+  const needed = "rate" in arrivals ? Math.ceil(arrivals.rate * seconds) : 0;
+  if (operations >= needed / 2) return null;
+  return `the latency varies over a cycle of ${formatQuantity(seconds, "time")}, and the runs see only its start; set operations to ${needed} to measure the mean`;
 }

@@ -12,7 +12,6 @@ import { observedNames } from "../../simulation/observations.ts";
 import { readGroupMetric } from "../../simulation/request-groups.ts";
 import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
-import { withCapacity } from "../capacity/capacity-estimate.ts";
 import { type CompareSpec, type Comparison, compareAll, type Prediction } from "../comparison/comparison.ts";
 import type { Bottleneck } from "../diagnosis/diagnose.ts";
 import { hasMeans, type LoadState } from "../diagnosis/state.ts";
@@ -32,6 +31,7 @@ import type { PointOutcome } from "../execution/point-run.ts";
 import { type ByMeasure, LATENCY_NAMES, SCALAR_NAMES, SHARE_NAMES } from "../metrics/metrics.ts";
 import type { RunSettings } from "../planning/options.ts";
 import type { PointShape } from "../planning/points.ts";
+import { withCapacity } from "./capacity-estimate.ts";
 
 /** A point's latency, broken down into components. Times are means over all traced operations, in seconds. */
 export interface RowAttribution {

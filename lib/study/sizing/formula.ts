@@ -5,10 +5,10 @@
 import { unrepresented } from "../../core/spec/features.ts";
 import type { WorkloadSpec } from "../../core/spec/system.ts";
 import { type CompareSpec, inputsOf, predict } from "../comparison/comparison.ts";
+import { formulasReading } from "../comparison/protocol-formulas.ts";
 import { LATENCY_NAMES, quantileOfLabel } from "../metrics/metrics.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { type LoadLevel, loadLevels } from "./loads.ts";
-import { formulasReading } from "./protocol-formulas.ts";
 import type { Requirement } from "./requirements.ts";
 import { lowestGood } from "./search.ts";
 import type { TrialSystem } from "./trials.ts";

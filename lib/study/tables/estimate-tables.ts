@@ -11,7 +11,6 @@ import { readGroupMetric } from "../../simulation/request-groups.ts";
 import { PARTS } from "../../simulation/timed/tracer.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import type { Tolerance } from "../../statistics/verdict.ts";
-import { loadNotes } from "../capacity/load-notes.ts";
 import type { Comparison } from "../comparison/comparison.ts";
 import { ignoredBy } from "../comparison/comparison.ts";
 import { hasMeans } from "../diagnosis/state.ts";
@@ -31,6 +30,7 @@ import {
 } from "../metrics/metrics.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
+import { loadNotes } from "../results/load-notes.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { warningsOf } from "../results/row-warnings.ts";

@@ -6,7 +6,7 @@ import { packagePath } from "../../../files/package-paths.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import { scenario } from "../../../scenario/scenario.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
-import { formulasReading } from "../../sizing/protocol-formulas.ts";
+import { formulasReading } from "../../comparison/protocol-formulas.ts";
 
 type Settings = Readonly<Record<string, string | number | boolean>>;
 

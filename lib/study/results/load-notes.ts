@@ -1,6 +1,6 @@
 /** Explains how the load of a result's rows was set. */
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
-import type { StudyRow } from "../results/row.ts";
+import type { StudyRow } from "./row.ts";
 
 /** Round-trip time from which sites count as far apart, in seconds. */
 const FAR = 5e-3;

@@ -3,7 +3,7 @@
  * because each page bundles its own models.
  */
 import { modelIndex, modelNamed } from "../../models/index.ts";
-import type { ComparableModel } from "../comparison/comparison.ts";
+import type { ComparableModel } from "./comparison.ts";
 
 /** Returns every model that can derive its inputs from a system running this protocol. */
 export const formulasReading = (protocol: string): ComparableModel[] =>

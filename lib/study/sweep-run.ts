@@ -1,44 +1,44 @@
 /** Plans, simulates, and compares the points of a study whose defaults have been applied. */
 
-import type { Warning } from "../../core/warning.ts";
-import { openBackend } from "../../runs/backends.ts";
-import { protocolCodes } from "../../runs/code/protocol-code.ts";
-import { type Executor, inThisThread } from "../../runs/executor.ts";
-import { runYielding } from "../../runs/yielding.ts";
-import { type CompareOptions, type CompareSpec, refuseInapplicable } from "../comparison/comparison.ts";
-import { requirePointsToFit } from "../comparison/fitted-constants.ts";
-import { finishComparison } from "../comparison/model-notes.ts";
-import { sweepFairness } from "../diagnosis/fairness.ts";
-import { scaledParameterWarnings, withWarnings } from "../diagnosis/scaled-parameters.ts";
-import { longReplications, replications } from "../estimation/replication.ts";
-import { partOf, splitIntoParts } from "../execution/part.ts";
-import { type MeasureReference, momentsAmong, refuseForeign } from "../metrics/metrics.ts";
-import { withGroupings } from "../planning/groupings.ts";
-import type { IdlePart } from "../planning/idle-machines.ts";
-import { readJournal, readOn } from "../planning/job-options.ts";
-import { quantilesWith, type RunOptions, type RunSettings, readRunOptions } from "../planning/options.ts";
-import { checkRecoveryMetrics, type PointBuilder, type PointPlan } from "../planning/plan.ts";
-import { expandPoints, type GridFactor, gridSize, type PointShape } from "../planning/points.ts";
-import { checkGridSize, isLongStudy, minTotalOperations, ROUGH_SPEED } from "../planning/study-size.ts";
-import { measuredScope } from "../results/measurement-columns.ts";
+import type { Warning } from "../core/warning.ts";
+import { openBackend } from "../runs/backends.ts";
+import { protocolCodes } from "../runs/code/protocol-code.ts";
+import { type Executor, inThisThread } from "../runs/executor.ts";
+import { runYielding } from "../runs/yielding.ts";
+import { type CompareOptions, type CompareSpec, refuseInapplicable } from "./comparison/comparison.ts";
+import { sweepFairness } from "./diagnosis/fairness.ts";
+import { scaledParameterWarnings, withWarnings } from "./diagnosis/scaled-parameters.ts";
+import { longReplications, replications } from "./estimation/replication.ts";
+import { partOf, splitIntoParts } from "./execution/part.ts";
+import { type MeasureReference, momentsAmong, refuseForeign } from "./metrics/metrics.ts";
+import { withGroupings } from "./planning/groupings.ts";
+import type { IdlePart } from "./planning/idle-machines.ts";
+import { readJournal, readOn } from "./planning/job-options.ts";
+import { quantilesWith, type RunOptions, type RunSettings, readRunOptions } from "./planning/options.ts";
+import { checkRecoveryMetrics, type PointBuilder, type PointPlan } from "./planning/plan.ts";
+import { expandPoints, type GridFactor, gridSize, type PointShape } from "./planning/points.ts";
+import { checkGridSize, isLongStudy, minTotalOperations, ROUGH_SPEED } from "./planning/study-size.ts";
+import { measuredScope } from "./results/measurement-columns.ts";
 import {
   addMeasurements,
   type Measurement,
   type MeasurementOptions,
   type MeasurementSource,
-} from "../results/measurements.ts";
-import type { RunFacts } from "../results/result-data.ts";
-import type { StudyRow } from "../results/row.ts";
-import type { Study, StudyDefinition } from "../study.ts";
-import { StudyResult } from "../study-result.ts";
+} from "./results/measurements.ts";
+import type { RunFacts } from "./results/result-data.ts";
+import type { StudyRow } from "./results/row.ts";
+import type { Study, StudyDefinition } from "./study.ts";
+import { StudyResult } from "./study-result.ts";
 import {
   defaultMetricsWithoutWorkload,
   defaultMetricsWithWorkload,
   outageMetrics,
   withClientLatencies,
-} from "./default-metrics.ts";
-import { type Planned, planSweep } from "./plan-sweep.ts";
-import { runPlans } from "./schedule.ts";
+} from "./sweep/default-metrics.ts";
+import { requirePointsToFit } from "./sweep/fitted-constants.ts";
+import { finishComparison } from "./sweep/model-notes.ts";
+import { type Planned, planSweep } from "./sweep/plan-sweep.ts";
+import { runPlans } from "./sweep/schedule.ts";
 
 /** The state that a study's builder methods accumulate. */
 export interface Parts {

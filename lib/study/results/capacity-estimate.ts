@@ -1,10 +1,11 @@
 /** Completes the measured capacity of a row. */
+
+import { resolutionOf, saturationOf } from "../capacity/saturation.ts";
 import { type CompareSpec, compareAll } from "../comparison/comparison.ts";
 import { nodeText } from "../diagnosis/demand.ts";
 import type { Estimates } from "../estimation/estimates.ts";
 import { ownMetricsOf } from "../metrics/metrics.ts";
-import type { StudyRow } from "../results/row.ts";
-import { resolutionOf, saturationOf } from "./saturation.ts";
+import type { StudyRow } from "./row.ts";
 
 /**
  * Widens the capacity's interval by the resolution of the search, and names the resource that limits it. The

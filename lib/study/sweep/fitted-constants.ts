@@ -3,11 +3,11 @@ import { DomainError, UsageError } from "../../core/errors.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { fitConstants } from "../../formula/curve-fit.ts";
 import type { NumberInput } from "../../formula/model-types.ts";
+import { type CompareSpec, compare, inputsOf, type Prediction, predict } from "../comparison/comparison.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { type Estimates, pickEstimate } from "../estimation/estimates.ts";
 import { unservedShare } from "../estimation/requests.ts";
 import type { StudyRow } from "../results/row.ts";
-import { type CompareSpec, compare, inputsOf, type Prediction, predict } from "./comparison.ts";
 
 /** The rows and models of a sweep, and the notes on its models. */
 export interface Compared {

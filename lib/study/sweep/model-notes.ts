@@ -1,9 +1,12 @@
 /** Completes the comparison of a finished sweep: fits constants, prints equations, and explains missing models. */
+
+import type { CompareSpec } from "../comparison/comparison.ts";
 import { type MeasureReference, referenceText, shownReference } from "../metrics/metrics.ts";
-import type { StudyPresets } from "../presets.ts";
 import type { StudyRow } from "../results/row.ts";
-import type { CompareSpec } from "./comparison.ts";
 import { type Compared, withFit } from "./fitted-constants.ts";
+
+/** Says why no default model predicts a metric at a row. */
+type Explanation = (row: StudyRow, metric: string) => string;
 
 /** Matches a conversion to bits that the user may have written out, such as `8 * payload`. */
 const FACTOR_8 = /(?<![\w.])8\s*\*|[*/]\s*8(?![\w.]|\s+[a-z])/i;
@@ -24,7 +27,7 @@ function equationNotes({ model: { id, text, latex } }: CompareSpec): string[] {
 function missingNotes(
   rows: readonly StudyRow[],
   measures: readonly MeasureReference[],
-  why: NonNullable<StudyPresets["whyNoModel"]>,
+  why: Explanation,
 ): string[] {
   return [...new Set(rows.map(({ system }) => system.protocol))].flatMap((protocol) => {
     const own = rows.filter(({ system }) => system.protocol === protocol);
@@ -48,7 +51,7 @@ export function finishComparison(
   rows: readonly StudyRow[],
   compared: readonly CompareSpec[],
   measures: readonly MeasureReference[],
-  why: StudyPresets["whyNoModel"],
+  why: Explanation | undefined,
 ): Compared {
   const notes = [...compared.flatMap(equationNotes), ...(why ? missingNotes(rows, measures, why) : [])];
   return compared.reduce<Compared>(

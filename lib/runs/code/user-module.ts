@@ -1,0 +1,89 @@
+/** Imports a user's TypeScript or JavaScript file from any folder. */
+import { existsSync, statSync } from "node:fs";
+import { register } from "node:module";
+import { resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { DataError, show } from "../../core/errors.ts";
+import { modulePath } from "../../files/package-paths.ts";
+
+/**
+ * Module resolution hooks that let a user's file load from any folder.
+ *
+ * - Without a package.json that sets `"type": "module"`, a `.ts` or `.js` file would load as CommonJS, which
+ *   cannot import Protolab. The hooks load it as an ES module. `.cts` files are left alone.
+ * - Without a node_modules folder, the name "protolab" would not resolve. The hooks resolve it to this
+ *   package.
+ * - The user's file gets the copy of the library that is already loaded: the one in the single-file bundle
+ *   (`running`), or else the separate modules.
+ */
+const HOOKS = `
+  import { readFileSync } from "node:fs";
+  let entryPoint, running;
+  export const initialize = (data) => { ({ entryPoint, running } = data); };
+  const isLibrary = (url) => url === entryPoint || url === new URL("entry.js", entryPoint).href;
+  const imports = (url) => !url.includes("/node_modules/") && /^(import|export)\\b/m.test(readFileSync(new URL(url), "utf8"));
+  export async function resolve(specifier, context, next) {
+    const found = await next(specifier, context).catch((error) => {
+      if (specifier === "protolab") return next(entryPoint, context);
+      throw error;
+    });
+    // Strip the marker with which tsx would load this file's imports as CommonJS.
+    const url = found.url.replace(/(%3F|[?])tsx-commonjs.*/, "");
+    if (isLibrary(url)) return { url: running ?? entryPoint, format: "module", shortCircuit: true };
+    const [, ending] = /^file:.*[.]([tj]s)([?]|$)/.exec(url) ?? [];
+    const isModule = ending === "ts" || (ending === "js" && found.format === "commonjs" && imports(url));
+    return isModule ? { ...found, url, format: "module" } : found;
+  }`;
+let hooked = false;
+
+async function registerHooks(): Promise<void> {
+  if (hooked) return;
+  hooked = true;
+  const entryPoint = pathToFileURL(modulePath("lib/index")).href;
+  const running = await runningLibrary();
+  // When Protolab runs from source, a TypeScript loader is already registered. Otherwise, register a loader
+  // for the user's file.
+  if (entryPoint.endsWith(".js") || running !== undefined) (await import("tsx/esm/api")).register();
+  register(`data:text/javascript,${encodeURIComponent(HOOKS)}`, { data: { entryPoint, running } });
+}
+
+/**
+ * If Protolab is running as the single-file bundle `runs/code/program.cjs`, returns the URL of a module that
+ * re-exports the library in that bundle. Returns undefined otherwise.
+ */
+async function runningLibrary(): Promise<string | undefined> {
+  const key = "protolab.library";
+  const load = (globalThis as Record<symbol, unknown>)[Symbol.for(key)] as
+    | (() => Promise<object>)
+    | undefined;
+  if (load === undefined) return undefined;
+  const library = await load();
+  const text = `export const { ${Object.keys(library).join(", ")} } = await globalThis[Symbol.for("${key}")]();`;
+  return `data:text/javascript,${encodeURIComponent(text)}`;
+}
+
+/**
+ * Imports a user's module from any folder.
+ *
+ * @param check validates the file before it is executed
+ * @param copied returns the path of a copy to import instead of the file
+ * @throws DataError if the file is missing or fails to load
+ */
+export async function loadUserModule(
+  path: string,
+  check: (path: string, file: string) => void = () => {},
+  copied: (file: string) => Promise<string> = async (file) => file,
+): Promise<Readonly<Record<string, unknown>>> {
+  const file = resolve(path);
+  if (!existsSync(file)) throw new DataError(`${path}: cannot be read (ENOENT: no such file or directory)`);
+  if (statSync(file).isDirectory()) throw new DataError(`${path}: must be a file, got a folder`);
+  check(path, file);
+  const loaded = await copied(file);
+  await registerHooks();
+  try {
+    return (await import(pathToFileURL(loaded).href)) as Readonly<Record<string, unknown>>;
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : `it threw ${show(error)}`;
+    throw new DataError(`${path}: cannot be loaded (${reason})`, { cause: error });
+  }
+}
