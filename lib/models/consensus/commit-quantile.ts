@@ -8,6 +8,8 @@ import { gammaQuantile, waitShape } from "../queueing/gamma-wait.ts";
 import {
   type Atoms,
   addDelays,
+  atomsOf,
+  cachedDelay,
   condense,
   constantDelay,
   cutQuantile,
@@ -17,17 +19,27 @@ import {
 } from "./quorums/atoms.ts";
 import type { Round } from "./quorums/quorum-round.ts";
 
+/** Spacing of the tabulated gamma distributions, in the logarithm of their shape. */
+const SHAPE_STEP = 0.125;
+
+/** Returns a gamma distribution. Its quantiles are interpolated between the two nearest tabulated shapes. */
+function gammaDelay(shape: number, mean: number): Atoms {
+  const position = Math.log(shape) / SHAPE_STEP;
+  const below = Math.floor(position);
+  const [low, high] = [below, below + 1].map((step) =>
+    cachedDelay(`gamma ${step}`, () =>
+      cutQuantile((p) => gammaQuantile(Math.exp(step * SHAPE_STEP), p), 1, "diskWait"),
+    ),
+  );
+  const values = low.values.map((value, i) => mean * (value + (position - below) * (high.values[i] - value)));
+  return atomsOf(values, low.weights, "diskWait");
+}
+
 /** Returns the distribution of a queueing delay: gamma with probability `busy`, and 0 otherwise. */
 export function waitLaw(mean: number, busy: number, typicalJob: number): Atoms {
   const none = constantDelay(0, "diskWait");
   if (mean <= 0 || busy <= 0) return none;
-  const shape = waitShape(mean, busy, typicalJob);
-  const some = mean / busy;
-  return mixDelays(
-    none,
-    cutQuantile((p) => some * gammaQuantile(shape, p), some, "diskWait"),
-    busy,
-  );
+  return mixDelays(none, gammaDelay(waitShape(mean, busy, typicalJob), mean / busy), busy);
 }
 
 /**

@@ -176,7 +176,8 @@ export function kthVotes(voters: readonly Voter[]): readonly KthVote[] {
   const voteCount = new VoteCount(voters.map(() => 1));
   const times = timesOf(events);
   const votes = Array.from({ length: n }, () => emptyTally(n, times));
-  for (const [at, event] of events.entries()) {
+  for (let at = 0; at < events.length; at++) {
+    const event = events[at];
     const { voter } = event;
     const chances = voteCount.without(voter);
     const weight = voters[voter].delay.weights[event.atom];
@@ -212,7 +213,8 @@ export function decidingVote(voters: readonly Voter[], needed: number): KthVote 
   const weights = voters.map(({ weight = 1 }) => weight);
   const voteCount = new VoteCount(weights);
   const decided = emptyTally(voters.length, timesOf(events));
-  for (const [at, event] of events.entries()) {
+  for (let at = 0; at < events.length; at++) {
+    const event = events[at];
     const { voter } = event;
     const chances = voteCount.without(voter);
     let lacking = 0;

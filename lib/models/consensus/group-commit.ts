@@ -8,7 +8,15 @@
  * arrives while it is busy waits for the rest of the current write.
  */
 import type { Distribution } from "../../core/distributions.ts";
-import { type Atoms, addDelays, constantDelay, cutDelay, mixDelays, residualDelay } from "./quorums/atoms.ts";
+import {
+  type Atoms,
+  addDelays,
+  cachedDelay,
+  constantDelay,
+  cutDelay,
+  mixDelays,
+  residualDelay,
+} from "./quorums/atoms.ts";
 
 /** A node's disk, as the analytical models describe it. */
 export interface DiskLaw {
@@ -73,9 +81,13 @@ export function groupCommit(disk: DiskLaw, rate: number, bytes: number): GroupCo
   const secondMoment = disk.fsync.variance + mean * mean;
   const idle = laplaceTransform(write, rate);
   const busy = (rate * mean) / (rate * mean + idle);
-  const left = residualDelay(write, secondMoment / (2 * mean), "diskWait");
+  const key = `${each * batch} ${JSON.stringify(disk.fsync.spec)}`;
+  const left = cachedDelay(`rest of write ${key}`, () =>
+    residualDelay(write, secondMoment / (2 * mean), "diskWait"),
+  );
+  const queued = cachedDelay(`queued write ${key}`, () => addDelays(left, write));
   return {
-    delay: mixDelays(write, addDelays(left, write), busy),
+    delay: mixDelays(write, queued, busy),
     wait: mixDelays(none, left, busy),
     write,
     busy,

@@ -16,6 +16,7 @@ import {
   type DelayPart,
   meanDelay,
   mixDelays,
+  partsOf,
 } from "../consensus/quorums/atoms.ts";
 
 /** One random delay in a chain, linked to the delay before it. */
@@ -221,20 +222,20 @@ export function decidedAt({ fork, behind, moments }: Join, last: KthVote, lastBy
  * the same proportions as the mean.
  */
 function randomPartOf({ times, weights, parts, offset }: KthVote): Atoms {
-  const kept = [...times.keys()].filter((i) => weights[i] > 0);
-  const values = Float64Array.from(kept, (i) => times[i] - offset);
+  const all = times.map((time) => time - offset);
+  const { values, weights: merged } = condense({ values: all, weights, parts: partsOf(all) });
   const made = DELAY_PARTS.reduce((sum, part) => sum + parts[part], 0);
   const share = (part: number): Float64Array => values.map((value) => (made > 0 ? (value * part) / made : 0));
-  return condense({
+  return {
     values,
-    weights: Float64Array.from(kept, (i) => weights[i]),
+    weights: merged,
     parts: {
       propagation: share(parts.propagation),
       disk: share(parts.disk),
       diskWait: share(parts.diskWait),
       slotWait: share(parts.slotWait),
     },
-  });
+  };
 }
 
 /** Returns a time that equals one of the given times, each with equal probability. */

@@ -105,10 +105,24 @@ export function cutQuantile(quantile: (p: number) => number, mean: number, part:
   return atomsOf(values, weights, part);
 }
 
+const CACHE_SIZE = 512;
+const cache = new Map<string, Atoms>();
+
+/** Returns the distribution that `key` identifies, and computes it only if no recent call has. */
+export function cachedDelay(key: string, compute: () => Atoms): Atoms {
+  const id = `${cuts.length} ${key}`;
+  const delay = cache.get(id) ?? compute();
+  if (cache.size === CACHE_SIZE) cache.clear();
+  cache.set(id, delay);
+  return delay;
+}
+
 /** Approximates a distribution by a list of point masses (atoms). */
 export function cutDelay(distribution: Distribution, part: DelayPart): Atoms {
   if (distribution.variance === 0) return constantDelay(distribution.mean, part);
-  return cutQuantile((p) => distribution.quantile(p), distribution.mean, part);
+  return cachedDelay(`${part} ${JSON.stringify(distribution.spec)}`, () =>
+    cutQuantile((p) => distribution.quantile(p), distribution.mean, part),
+  );
 }
 
 /**
@@ -140,64 +154,61 @@ export function residualDelay(interval: Atoms, mean: number, part: DelayPart): A
   return cutQuantile(quantile, mean, part);
 }
 
+/** Returns `delay` plus a distribution that has a single value. */
+function addConstant(delay: Atoms, constant: Atoms): Atoms {
+  const plus = (of: Float64Array, by: number): Float64Array => (by === 0 ? of : of.map((x) => x + by));
+  const parts = { ...delay.parts };
+  for (const part of DELAY_PARTS) parts[part] = plus(parts[part], constant.parts[part][0]);
+  return { values: plus(delay.values, constant.values[0]), weights: delay.weights, parts };
+}
+
+const CELLS_PER_BIN = 16;
+/** A cell holds a probability, and the probability-weighted sums of the value and its four components. */
+const CELL = 6;
+const cells = new Float64Array(CELL * (CELLS_PER_BIN * FINE.length + 1));
+
 /**
- * Returns the distribution of the sum of two independent delays. For each value a_i of `a`, the sums a_i +
- * b_1, a_i + b_2, … with the values of `b` form a sorted row. A k-way merge of these rows lists all sums in
- * ascending order.
+ * Returns the distribution of the sum of two independent delays. The pairwise sums are collected in a fine
+ * histogram, which avoids sorting them. Half of its cells lie below the mean, and they widen toward the tail.
  */
 export function addDelays(a: Atoms, b: Atoms): Atoms {
-  const [n, m] = [a.values.length, b.values.length];
-  if (n === 1 && m > 1) return addDelays(b, a);
-  const builder = new AtomsBuilder(n > 1 && m > 1);
-  const { propagation, disk, diskWait, slotWait } = a.parts;
-  const other = b.parts;
-  const next = new Int32Array(n);
-  // Row i is the sorted list of sums a_i + b_1, a_i + b_2, …, and the heap orders the rows by their next
-  // unused sum. The first sums, a_i + b_1, ascend with i, so the initial order is already a min-heap.
-  const rows = new Int32Array(n);
-  const sums = new Float64Array(n + 1).fill(Number.POSITIVE_INFINITY);
-  for (let i = 0; i < n; i++) {
-    rows[i] = i;
-    sums[i] = a.values[i] + b.values[0];
-  }
-  for (let size = n; size > 0; ) {
-    const i = rows[0];
-    const j = next[i]++;
-    builder.add(
-      sums[0],
-      a.weights[i] * b.weights[j],
-      propagation[i] + other.propagation[j],
-      disk[i] + other.disk[j],
-      diskWait[i] + other.diskWait[j],
-      slotWait[i] + other.slotWait[j],
-    );
-    if (j + 1 < m) sums[0] = a.values[i] + b.values[j + 1];
-    else {
-      size--;
-      rows[0] = rows[size];
-      sums[0] = sums[size];
-      sums[size] = Number.POSITIVE_INFINITY;
-    }
-    siftDown(rows, sums, size);
-  }
+  if (b.values.length === 1) return addConstant(a, b);
+  if (a.values.length === 1) return addConstant(b, a);
+  const count = CELLS_PER_BIN * cuts.length;
+  const lowest = a.values[0] + b.values[0];
+  const scale = Math.abs(meanDelay(a) + meanDelay(b) - lowest) || 1;
+  cells.fill(0, 0, CELL * (count + 1));
+  for (let i = 0; i < a.values.length; i++) addRow(a, i, b, lowest, scale, count);
+  const builder = new AtomsBuilder(true);
+  for (let at = 0; at <= CELL * count; at += CELL) if (cells[at] > 0) builder.takeCell(at);
   return builder.done();
 }
 
-/** Moves the top entry of a min-heap down to its position. `sums[size]` must be infinite. */
-function siftDown(rows: Int32Array, sums: Float64Array, size: number): void {
-  const row = rows[0];
-  const sum = sums[0];
-  let at = 0;
-  for (let down = 1; down < size; down = 2 * at + 1) {
-    // Select the smaller child without a branch, because the CPU cannot predict this comparison.
-    down += +(sums[down + 1] < sums[down]);
-    if (sums[down] >= sum) break;
-    rows[at] = rows[down];
-    sums[at] = sums[down];
-    at = down;
+/** Adds the sums of the i-th value of `a` and every value of `b` to the histogram. */
+function addRow(a: Atoms, i: number, b: Atoms, lowest: number, scale: number, count: number): void {
+  const { values, weights } = b;
+  const { propagation, disk, diskWait, slotWait } = b.parts;
+  const own = {
+    value: a.values[i],
+    weight: a.weights[i],
+    propagation: a.parts.propagation[i],
+    disk: a.parts.disk[i],
+    diskWait: a.parts.diskWait[i],
+    slotWait: a.parts.slotWait[i],
+  };
+  const into = cells;
+  for (let j = 0; j < values.length; j++) {
+    const sum = own.value + values[j];
+    const weight = own.weight * weights[j];
+    const above = Math.abs(sum - lowest);
+    const at = CELL * (((count * above) / (above + scale)) | 0);
+    into[at] += weight;
+    into[at + 1] += weight * sum;
+    into[at + 2] += weight * (own.propagation + propagation[j]);
+    into[at + 3] += weight * (own.disk + disk[j]);
+    into[at + 4] += weight * (own.diskWait + diskWait[j]);
+    into[at + 5] += weight * (own.slotWait + slotWait[j]);
   }
-  rows[at] = row;
-  sums[at] = sum;
 }
 
 /** Shrinks a discrete delay distribution by merging the point masses that fall in the same quantile bin. */
@@ -248,25 +259,28 @@ class AtomsBuilder {
 
   /** Adds the i-th point mass of a delay distribution, with probability `weight`. */
   take({ values, parts }: Atoms, i: number, weight: number): void {
-    this.add(values[i], weight, parts.propagation[i], parts.disk[i], parts.diskWait[i], parts.slotWait[i]);
+    const { sums } = this;
+    sums.propagation += weight * parts.propagation[i];
+    sums.disk += weight * parts.disk[i];
+    sums.diskWait += weight * parts.diskWait[i];
+    sums.slotWait += weight * parts.slotWait[i];
+    this.value += weight * values[i];
+    this.advance(weight);
   }
 
-  /** Adds a point mass, given its value, its probability, and the components of its value. */
-  add(
-    value: number,
-    weight: number,
-    propagation: number,
-    disk: number,
-    diskWait: number,
-    slotWait: number,
-  ): void {
+  /** Adds the histogram cell that starts at index `at`. */
+  takeCell(at: number): void {
     const { sums } = this;
-    sums.propagation += weight * propagation;
-    sums.disk += weight * disk;
-    sums.diskWait += weight * diskWait;
-    sums.slotWait += weight * slotWait;
+    this.value += cells[at + 1];
+    sums.propagation += cells[at + 2];
+    sums.disk += cells[at + 3];
+    sums.diskWait += cells[at + 4];
+    sums.slotWait += cells[at + 5];
+    this.advance(cells[at]);
+  }
+
+  private advance(weight: number): void {
     this.weight += weight;
-    this.value += weight * value;
     this.total += weight;
     if (this.merge && (this.piece === cuts.length || this.total < cuts[this.piece])) return;
     this.flush();
