@@ -59,11 +59,14 @@ import {
 } from "./consensus/quorums/quorum-latency.ts";
 import { relay } from "./consensus/relay.ts";
 import { retransmission } from "./consensus/retransmission.ts";
+import { naturalBatchLatency } from "./consensus/routes/natural-batch-latency.ts";
+import { multiRaftLatency, routedCommitLatency } from "./consensus/routes/routed-commit-latency.ts";
 import { rttPlusFsync } from "./consensus/rtt-plus-fsync.ts";
 import { epaxosWanCommit } from "./consensus/wan/epaxos-wan-commit.ts";
 import { menciusWanCommit } from "./consensus/wan/mencius-wan-commit.ts";
 import { wanCommit } from "./consensus/wan/wan-commit.ts";
 import { zabCommitLatency } from "./consensus/zab-commit-latency.ts";
+import { hotstuffLatency, tendermintLatency } from "./ledger/block-latency.ts";
 import { blockBandwidth, byzantineCosts } from "./ledger/byzantine-costs.ts";
 import { certifiedRounds } from "./ledger/certified-rounds.ts";
 import { chainForks } from "./ledger/chain-forks.ts";
@@ -114,12 +117,14 @@ import { checkpointInterval } from "./replication/checkpoint-interval.ts";
 import { consistencyPrice } from "./replication/consistency-price.ts";
 import { copysetCount, copysetLoss } from "./replication/copysets.ts";
 import { kStaleness } from "./replication/k-staleness.ts";
+import { crdtLatency, sentinelLatency } from "./replication/local-write-latency.ts";
 import { partitionStaleness } from "./replication/partition-staleness.ts";
 import { partitionUnavailability } from "./replication/partition-unavailability.ts";
 import { primaryBackupLatency } from "./replication/primary-backup-latency.ts";
 import { primaryFailover } from "./replication/primary-failover.ts";
 import { quorumLoad } from "./replication/quorum-load.ts";
 import { quorumStaleness } from "./replication/quorum-staleness.ts";
+import { dynamoLatency, quorumStoreLatency } from "./replication/quorum-store-latency.ts";
 import { quorumSystemAvailability } from "./replication/quorum-system-availability.ts";
 import { recoveryTime } from "./replication/recovery-time.ts";
 import { independentLoss, simultaneousFailures } from "./replication/simultaneous-failures.ts";
@@ -281,6 +286,13 @@ export const models = {
   quorumStaleness,
   kStaleness,
   abdCommitLatency,
+  dynamoLatency,
+  quorumStoreLatency,
+  crdtLatency,
+  sentinelLatency,
+  multiRaftLatency,
+  routedCommitLatency,
+  naturalBatchLatency,
   primaryBackupLatency,
   primaryFailover,
   quorumLoad,
@@ -337,6 +349,8 @@ export const models = {
   stakeFinality,
   lostViews,
   pbftCommitLatency,
+  hotstuffLatency,
+  tendermintLatency,
   rotatingLeaders,
   certifiedRounds,
   doubleSpend,

@@ -110,6 +110,7 @@ function hasShortRoundTrips(
  */
 const FEATURE_TESTS = {
   "client distance": hasDistantClients,
+  forwarding: (s, w) => s.settings.forwarding === true && hasDistantClients(s, w),
   "payload size": (_s, w) => distributionFrom(w.payload).mean > 0,
   "payload spread": (_s, w) => distributionFrom(w.payload).variance > 0,
   "quantiles of mixed sizes": (_s, w) => isHighlyVariable(w.payload),

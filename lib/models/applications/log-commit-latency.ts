@@ -17,6 +17,8 @@ import { incompleteGammaQ } from "../../core/math/special.ts";
 import { allFeaturesBut } from "../../core/spec/features.ts";
 import { defineModel } from "../../formula/model.ts";
 import { gather } from "../consensus/batching.ts";
+import { timeInput } from "../flow/flow-inputs.ts";
+import { one, span } from "../flow/flow-model.ts";
 import { erlangBlocking } from "../queueing/erlang-b.ts";
 import { listInput } from "../queueing/queue-symbols.ts";
 import { fromSystem, WHERE } from "./log-inputs.ts";
@@ -53,7 +55,8 @@ export const logCommitLatency = defineModel({
   title: "Produce latency of a replicated log",
   cites: ["Kreps, Narkhede, Rao 2011, §3", "Kafka documentation, Replication"],
   assumes: [
-    "arrivals are Poisson, all requests have the same size, and a whole number of requests fills a batch; there is no queueing at CPUs, links, or disks",
+    "arrivals are Poisson, all requests have the same size, and a whole number of requests fills a batch",
+    "queueing counts only at the producer's CPU and at the links of the producer and the leader; every write takes the mean fsync time",
     "two waits are approximated: the wait for a follower's next fetch, and the wait when the producer has reached its limit on in-flight produce requests",
     "all in-sync replicas are up",
   ],
@@ -86,15 +89,34 @@ export const logCommitLatency = defineModel({
       meaning:
         "round-trip time from the leader to each replica that must acknowledge, with 0 for the leader itself",
     }),
+    recordTime: timeInput("x", "transmission time of one request's payload"),
+    cpuReceive: timeInput("t_i", "CPU time to receive a message or request"),
+    cpuSend: timeInput("t_o", "CPU time to send a message or reply"),
+    fsync: timeInput("d", "mean duration of a disk write that the acknowledgment waits for"),
+    brokers: count("N", 1, "number of brokers to which the producer sends"),
+    copies: { ...count("c", 0, "number of followers and consumers that fetch each record"), min: 0 },
   },
   between: {
+    brokerRate: { tex: "\\Lambda", dimension: "rate", meaning: "requests per second per broker" },
+    producerCpu: one("\\rho_c", "CPU utilization of the producer, without the work per batch"),
+    producerLink: one("\\rho_p", "utilization of the producer's link"),
+    leaderLink: one("\\rho_l", "utilization of the leader's link"),
+    copyTime: span("x_f", "time to transmit a record to all followers that must acknowledge"),
+    emptyFetch: span("R_0", "duration of a fetch round without records"),
+    peers: one("m^*", "mean size of the produce request that carries a given request"),
+    producerTime: span("T_p", "time at the producer's CPU and link"),
+    ackWait: span("W_a", "mean wait of the acknowledgment at the leader's link"),
     limit: {
       tex: "B_p",
       dimension: "one",
       meaning: "mean requests in all partitions when one batch is full",
     },
     carried: { tex: "m", dimension: "one", meaning: "mean requests that one produce request carries" },
-    fetchTrip: { tex: "R", dimension: "time", meaning: "round-trip time to the farthest follower" },
+    fetchTrip: {
+      tex: "R",
+      dimension: "time",
+      meaning: "mean duration of a fetch round of the farthest follower",
+    },
     utilisation: {
       tex: "\\rho",
       dimension: "one",
@@ -122,8 +144,16 @@ export const logCommitLatency = defineModel({
       dimension: "time",
       meaning: "mean time until the producer receives the acknowledgment",
     },
+    clientLatency: span("T_u", "mean latency seen by the client, which runs on the producer"),
   },
   functions: {
+    size: {
+      tex: "\\#",
+      arguments: ["times"],
+      result: "one",
+      meaning: "length of the list",
+      compute: (trips: readonly number[]) => trips.length,
+    },
     filled: {
       tex: "\\mathrm{E}[N]",
       arguments: ["one", "one"],
@@ -166,16 +196,38 @@ export const logCommitLatency = defineModel({
     "carried = gathered(partitions * arrivalRate, linger, limit)",
     "batch = carried / (1 + (partitions - 1) * (1 - exp((1 - carried) / partitions)))",
     "gathering = waited(partitions * arrivalRate, linger, limit)",
-    "fetchTrip = farthest(followerTrips)",
+    "brokerRate = partitions * arrivalRate",
+    "producerCpu = brokers * brokerRate * (cpuReceive + cpuSend)",
+    "producerLink = brokers * brokerRate * recordTime",
+    "leaderLink = max(copies, size(followerTrips) - 1) * brokerRate * recordTime",
+    "copyTime = (size(followerTrips) - 1) * recordTime",
+    "emptyFetch = farthest(followerTrips) + fsync",
+    // A fetch carries the records that arrived during the previous one.
+    "fetchTrip = max(emptyFetch + batch * copyTime, emptyFetch / (1 - arrivalRate * copyTime))",
     "utilisation = arrivalRate * (leaderTrip + fetchTrip) / (inFlight * batchLimit)",
     "idle = exp(-max(0, arrivalRate * fetchTrip - (batch - 1)))",
     "fetchWait = (inFlight > 1 ? 1 : 0) * max(0, 1 - batch * idle / (arrivalRate * fetchTrip + idle)) * fetchTrip / 2",
-    "trip = leaderTrip + fetchTrip + fetchWait",
+    "peers = min(limit, carried + 1 - 1 / carried)",
+    "ackWait = leaderLink * max(batch, arrivalRate * fetchTrip) * recordTime / 2",
+    "trip = leaderTrip + peers * recordTime + fetchWait + emptyFetch + (batch + 2 * arrivalRate * fetchWait) * copyTime + ackWait",
+    "producerTime = cpuReceive + cpuSend * (1 + peers) / 2 + brokers * brokerRate * ((cpuReceive^2 + peers * cpuSend^2) / (1 - producerCpu) + recordTime^2 / (2 * (1 - producerLink)))",
     "windowWait = full(inFlight, partitions * arrivalRate * trip / carried) * trip / ((inFlight + 1) * (1 - utilisation))",
-    "commitLatency = gathering + windowWait + trip",
+    "commitLatency = gathering + windowWait + trip + producerTime",
+    "clientLatency = commitLatency",
   ],
-  stable: ["utilisation < 1"],
+  stable: ["producerCpu < 1", "producerLink < 1", "leaderLink < 1", "utilisation < 1"],
   reads: ["log"],
-  ignores: allFeaturesBut("client distance", "payload size", "reads", "unequal links"),
+  ignores: allFeaturesBut(
+    "client distance",
+    "payload size",
+    "reads",
+    "unequal links",
+    "cpu",
+    "egress bandwidth",
+    "ingress bandwidth",
+    "framing",
+    "headers",
+    "disk",
+  ),
   fromSystem,
 });

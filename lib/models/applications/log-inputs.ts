@@ -2,6 +2,7 @@
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { readMachines } from "../consensus/commit-inputs.ts";
 
 export const WHERE = "logCommitLatency";
 
@@ -18,7 +19,8 @@ function roundTripTime({ oneWay, placement }: SystemSpec["network"], from: numbe
  *
  * @throws DomainError if the model does not apply to the system or the workload
  */
-export function fromSystem({ protocol, settings, network }: SystemSpec, workload: WorkloadSpec) {
+export function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
+  const { protocol, settings, network, disk } = system;
   if (protocol !== "log") throw new DomainError(`${WHERE}: protocol must be log, got ${show(protocol)}`);
   const { arrivals, clients, reads, payload, keys } = workload;
   const { partitions, brokers, replicas, acks, linger, batchSize, inFlight } = settings as Readonly<
@@ -36,13 +38,24 @@ export function fromSystem({ protocol, settings, network }: SystemSpec, workload
   const ackingReplicas = acks === "all" ? Number(replicas) : 1;
   const { mean } = distributionFrom(payload);
   const used = Math.min(Number(partitions), keys);
+  const { cpuReceive, cpuSend, headerBytes, egressPerByte, ingressPerByte } = readMachines(system, workload);
+  const perByte = Math.max(egressPerByte, ingressPerByte);
+  const { overhead = 0, payload: packet = 1 } = network.framing ?? {};
+  const trip = (from: number, to: number): number =>
+    from === to ? 0 : roundTripTime(network, from, to) + 2 * (cpuReceive + cpuSend + headerBytes * perByte);
   return {
+    cpuReceive,
+    cpuSend,
+    recordTime: acks === "none" ? 0 : mean * (1 + overhead / packet) * perByte,
+    fsync: disk === null || acks === "none" ? 0 : distributionFrom(disk.fsync).mean,
+    brokers: Math.min(used, Number(brokers)),
+    copies: Number(replicas) - 1 + Math.min(1, Number(settings.consumers)),
     arrivalRate: (arrivals.rate * (1 - reads)) / used,
     partitions: Math.ceil(used / Number(brokers)),
     inFlight: Number(inFlight),
     linger: Number(linger),
     batchLimit: mean > 0 ? Math.ceil(Number(batchSize) / mean) : 1e6,
-    leaderTrip: acks === "none" ? 0 : roundTripTime(network, Number(producer[1]), 0),
-    followerTrips: Array.from({ length: ackingReplicas }, (_, i) => roundTripTime(network, 0, i)),
+    leaderTrip: acks === "none" ? 0 : trip(Number(producer[1]), 0),
+    followerTrips: Array.from({ length: ackingReplicas }, (_, i) => trip(0, i)),
   };
 }

@@ -96,6 +96,7 @@ export const batchedCommitLatency = defineModel({
   represents: ["shared links", "TCP window"],
   ignores: [
     "batches of a busy leader",
+    "forwarding",
     "heartbeats",
     "changing load",
     "overload in bursts",

@@ -46,6 +46,7 @@ export const leaderCommitLatency = defineModel({
     "batching",
     "batch delay",
     "limited pipeline",
+    "forwarding",
     "heartbeats",
     "changing load",
     "overload in bursts",

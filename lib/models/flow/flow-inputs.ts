@@ -1,5 +1,5 @@
 /** The inputs that all message-flow models share, and how to read them from a system and its workload. */
-import type { Distribution, toDistribution } from "../../core/distributions.ts";
+import { type Distribution, meanOf, type toDistribution } from "../../core/distributions.ts";
 import { DomainError, refuseUnknown, show, unknownName } from "../../core/errors.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
@@ -78,6 +78,14 @@ const clients: StructuredInput<readonly ClientPlace[], readonly ClientPlace[]> =
 const { payload, payloadScv, replyPayload, headerBytes, egressPerByte, ingressPerByte } = COMMIT_INPUTS;
 const { cpuReceive, cpuReceiveScv, cpuSend, cpuSendScv, cpuPerByte, cores, storage, order } = COMMIT_INPUTS;
 
+/** Declares an optional input that is a duration. */
+export const timeInput = (tex: string, meaning: string, fallback = 0) =>
+  ({ tex, dimension: "time", min: 0, default: fallback, meaning }) as const;
+
+/** Declares an optional input that is a positive integer. */
+export const countInput = (tex: string, fallback: number, meaning: string) =>
+  ({ tex, dimension: "one", integer: true, min: 1, default: fallback, meaning }) as const;
+
 /** The inputs that every message-flow model takes: link delays, clients, arrival rate, and machine costs. */
 export const FLOW_INPUTS = {
   oneWay,
@@ -96,6 +104,16 @@ export const FLOW_INPUTS = {
   cpuSend,
   cpuSendScv,
   cpuPerByte,
+  requestMore: {
+    ...COMMIT_INPUTS.requestMore,
+    meaning: "extra CPU time to receive a request, compared with a peer's message",
+  },
+  replyMore: {
+    ...COMMIT_INPUTS.requestMore,
+    tex: "t_a",
+    meaning: "extra CPU time to send a reply, compared with a peer's message",
+  },
+  requestDelay: timeInput("D_r", "mean software delay of a request, which occupies no resource"),
   cores,
   storage,
   order,
@@ -161,11 +179,42 @@ export function readFlowInputs(
   if (system.protocol !== protocol)
     throw new DomainError(`${where}: protocol must be ${protocol}, got ${JSON.stringify(system.protocol)}`);
   requireModeledOptions(where, system);
+  return readCluster(where, entry, system, workload);
+}
+
+/** Like `readFlowInputs`, for a model that checks the protocol and its options itself. */
+export function readCluster(where: string, entry: Entry, system: SystemSpec, workload: WorkloadSpec) {
   const { placement } = system.network;
+  const {
+    receive,
+    send,
+    request = receive,
+    reply = send,
+    requestDelay,
+    readDelay = requestDelay,
+    loopback,
+  } = system.cpu;
+  const machines = readMachines(system, workload);
+  const clients = workload.clients.map(({ at, share }) => clientGroupAt(where, system, entry, at, share));
+  const loopbackBytes = loopback
+    ? (1 - remoteShareOf(clients)) * (machines.headerBytes + machines.payload)
+    : 0;
+  const [ofWrite, ofRead] = [requestDelay, readDelay].map((delay) => (delay ? meanOf(delay) : 0));
   return {
-    ...readMachines(system, workload),
+    ...machines,
+    requestMore: meanOf(request) - meanOf(receive) + loopbackBytes * machines.cpuPerByte,
+    replyMore: meanOf(reply) - meanOf(send),
+    requestDelay: ofWrite + workload.reads * (ofRead - ofWrite),
     oneWay: placement.map((from) => placement.map((to) => messageDelay(system, from, to))),
-    clients: workload.clients.map(({ at, share }) => clientGroupAt(where, system, entry, at, share)),
+    clients,
     arrivalRate: arrivalMoments(where, workload.arrivals).rate,
   };
 }
+
+/** Averages a value over all requests. */
+export const overClients = (places: readonly ClientPlace[], of: (place: ClientPlace) => number): number =>
+  places.reduce((sum, place) => sum + place.share * of(place), 0);
+
+/** Returns the fraction of requests that reach their node over the network. */
+export const remoteShareOf = (places: readonly ClientPlace[]): number =>
+  overClients(places, ({ roundTrip }) => (roundTrip === null ? 0 : 1));

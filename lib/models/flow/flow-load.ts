@@ -15,7 +15,9 @@ export interface FlowCosts {
   readonly replyPayload: number;
   readonly egressPerByte: number;
   readonly ingressPerByte: number;
-  /** See the inputs of the same names. Both default to 0. */
+  /** See the inputs of the same names. All default to 0. */
+  readonly requestMore?: number;
+  readonly replyMore?: number;
   readonly splitBytes?: number;
   readonly tcpWindow?: number;
   readonly diskPerByte: number;
@@ -82,6 +84,8 @@ export const receiveTime = (bytes: number, costs: FlowCosts): number =>
   costs.cpuReceive + bytes * costs.cpuPerByte;
 export const sendTime = (bytes: number, costs: FlowCosts): number => costs.cpuSend + bytes * costs.cpuPerByte;
 export const replyBytes = (costs: FlowCosts): number => costs.headerBytes + costs.replyPayload;
+export const replyTime = (costs: FlowCosts): number =>
+  sendTime(replyBytes(costs), costs) + (costs.replyMore ?? 0);
 export const requestBytes = (costs: FlowCosts): number => costs.headerBytes + costs.payload;
 
 class LoadWalk {
@@ -107,13 +111,15 @@ class LoadWalk {
     const { costs } = this;
     const load = this.nodes[flow.at];
     const meanRequestBytes = remoteShare * requestBytes(costs);
-    load.cpu += rate * receiveTime(meanRequestBytes, costs);
+    load.cpu += rate * (receiveTime(meanRequestBytes, costs) + (costs.requestMore ?? 0));
     load.ingress += rate * meanRequestBytes * costs.ingressPerByte;
     load.received.push({ sender: -1, rate: rate * remoteShare, bytes: requestBytes(costs) });
     const written = new Map<string, boolean>();
     this.act(flow.does, flow.at, rate, remoteShare, false, written);
-    for (const { name, at, chance = 1, does } of flow.quorums)
+    for (const { name, at, chance = 1, does, verifies } of flow.quorums) {
+      if (verifies) this.nodes[at].cpu += rate * chance * verifies.votes * verifies.each;
       this.act(does, at, rate * chance, remoteShare, written.get(name) ?? false, written);
+    }
   }
 
   /**
@@ -159,8 +165,10 @@ class LoadWalk {
         load.recordBytes += rate * bytesOf(action.persist, costs);
         afterWrite = true;
       } else if ("answer" in action) {
-        spend(sendTime(replyBytes(costs), costs));
+        spend(replyTime(costs));
         load.egress += rate * remoteShare * replyBytes(costs) * costs.egressPerByte;
+      } else if ("compute" in action) {
+        spend(action.compute);
       } else if ("oneOf" in action) {
         for (const branch of action.oneOf)
           this.act(branch, node, rate / action.oneOf.length, remoteShare, afterWrite, votes);

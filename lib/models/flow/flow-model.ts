@@ -18,8 +18,8 @@ import { classesOf, type FlowLatency, flowLatency } from "./flow-latency.ts";
 import { byteRate, type FlowCosts, type FlowLoad, flowLoad, type NodeLoad } from "./flow-load.ts";
 import { checkFlow, type Flow } from "./message-flow.ts";
 
-const one = (tex: string, meaning: string) => ({ tex, dimension: "one", meaning }) as const;
-const span = (tex: string, meaning: string) => ({ tex, dimension: "time", meaning }) as const;
+export const one = (tex: string, meaning: string) => ({ tex, dimension: "one", meaning }) as const;
+export const span = (tex: string, meaning: string) => ({ tex, dimension: "time", meaning }) as const;
 
 const OUTPUTS = {
   commitLatency: span(
@@ -35,7 +35,7 @@ const OUTPUTS = {
   busiestCpu: one("\\rho_c^+", "highest CPU utilization of any node"),
   busiestEgress: one("\\rho_x^+", "highest egress link utilization of any node"),
   busiestIngress: one("\\rho_y^+", "highest ingress link utilization of any node"),
-  clientPropagation: span("T_1", "mean round-trip time between client and node"),
+  clientPropagation: span("T_1", "mean round-trip time between client and node, including software delay"),
   propagation: span("T_2", "mean propagation delay of the messages on the critical path"),
   disk: span("T_3", "mean time in disk writes on the critical path"),
   diskWait: span("T_4", "mean time spent waiting for earlier disk writes"),
@@ -51,8 +51,6 @@ const ASSUMES = [
   "on a multicore node, the CPU work that follows a completed disk write is spread evenly over the cores",
 ];
 const IGNORES: readonly Feature[] = [
-  "cost of requests",
-  "delay of requests",
   "non-Poisson arrivals",
   "changing load",
   "overload in bursts",
@@ -78,7 +76,11 @@ export interface FlowDefinition<Own extends OwnInputs> {
   /** Inputs that the model takes in addition to `FLOW_INPUTS`. */
   readonly own: Own;
   /** Returns the flows of an operation, at least one for each node that can receive requests. */
-  flows(nodes: number, own: { readonly [K in keyof Own]: InputValue<Own[K]> }): readonly Flow[];
+  flows(
+    nodes: number,
+    own: { readonly [K in keyof Own]: InputValue<Own[K]> },
+    delays: Delays,
+  ): readonly Flow[];
   readonly requires: readonly string[];
   /**
    * The node whose utilizations the model reports. Give either a node index or the name of an input in `own`
@@ -90,7 +92,7 @@ export interface FlowDefinition<Own extends OwnInputs> {
    * from a system that runs this protocol. Omit both `reads` and `fromSystem` if the protocol has no
    * simulation.
    */
-  readonly reads?: string;
+  readonly reads?: string | readonly string[];
   fromSystem?(system: SystemSpec, workload: WorkloadSpec): ModelGiven<typeof FLOW_INPUTS & Own>;
 }
 
@@ -108,7 +110,7 @@ const FLOW_FIELDS = [
   "fromSystem",
 ];
 
-const COSTS = [
+export const COSTS = [
   ["headerBytes", "size"],
   ["payload", "size"],
   ["payloadScv", "one"],
@@ -121,6 +123,8 @@ const COSTS = [
   ["cpuSendScv", "one"],
   ["cpuPerByte", "timePerByte"],
   ["cores", "one"],
+  ["requestMore", "time"],
+  ["replyMore", "time"],
   ["splitBytes", "size"],
   ["tcpWindow", "size"],
 ] as const;
@@ -147,7 +151,7 @@ const ofPath = (tex: string, meaning: string, key: Exclude<keyof FlowLatency, "l
   compute: (path: FlowLatency) => path[key],
 });
 
-const FUNCTIONS = {
+export const FUNCTIONS = {
   size: {
     tex: "\\#",
     arguments: ["delays"],
@@ -245,7 +249,7 @@ const FUNCTIONS = {
   serviceOf: ofPath("t", "service time on CPUs and network links", "service"),
 } as const satisfies Record<string, ModelFunction>;
 
-const argumentOf = (input: ModelInput): string =>
+export const argumentOf = (input: ModelInput): string =>
   "choices" in input ? "choice" : "type" in input ? input.type : String(input.dimension);
 
 /** Intermediate values that all flow models share. */
@@ -313,7 +317,7 @@ export function defineFlowModel<const Own extends OwnInputs>(definition: FlowDef
           ...values: readonly unknown[]
         ): readonly Flow[] => {
           const given = Object.fromEntries(names.map((name, i) => [name, values[i]]));
-          const allFlows = flows(delays.length, given as Parameters<typeof flows>[1]);
+          const allFlows = flows(delays.length, given as Parameters<typeof flows>[1], delays);
           for (const flow of allFlows) checkFlow(id, delays.length, flow);
           const known = allFlows.map(({ at }) => at);
           for (const { replica } of places)
@@ -336,7 +340,7 @@ export function defineFlowModel<const Own extends OwnInputs>(definition: FlowDef
       "diskBytes = mostDisk(load, storage)",
       `path = pathOf(oneWay, flow, clients, storage, order, costs, arrivalRate, ${view})`,
       "diskUtilisation = diskBusyOf(path)",
-      "clientPropagation = clientPropagationOf(path)",
+      "clientPropagation = clientPropagationOf(path) + requestDelay",
       "propagation = propagationOf(path)",
       "disk = diskOf(path)",
       "diskWait = diskWaitOf(path)",
@@ -350,7 +354,7 @@ export function defineFlowModel<const Own extends OwnInputs>(definition: FlowDef
     ],
     requires: definition.requires,
     stable: STABLE,
-    ...(reads === undefined ? {} : { reads: [reads] }),
+    ...(reads === undefined ? {} : { reads: [reads].flat() }),
     ...(fromSystem === undefined ? {} : { fromSystem }),
   });
 }

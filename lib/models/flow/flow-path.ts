@@ -9,7 +9,15 @@
 
 import { decidingVote, kthInStep, kthTimes, type Voter } from "../consensus/decision.ts";
 import type { Atoms } from "../consensus/quorums/atoms.ts";
-import { bytesOf, type FlowCosts, receiveTime, replyBytes, requestBytes, sendTime } from "./flow-load.ts";
+import {
+  bytesOf,
+  type FlowCosts,
+  receiveTime,
+  replyBytes,
+  replyTime,
+  requestBytes,
+  sendTime,
+} from "./flow-load.ts";
 import type { Delay, Passed } from "./link-distribution.ts";
 import type { Action, Flow, Quorum } from "./message-flow.ts";
 import {
@@ -279,7 +287,7 @@ export class FlowPath {
   ): void {
     const { costs, stations } = this;
     const visit = visits[node] + 1;
-    const time = receiveTime(bytes, costs);
+    const time = receiveTime(bytes, costs) + (from === CLIENT ? (costs.requestMore ?? 0) : 0);
     const turn = this.newTurn(node, time, arrival.mean, visit, from, inBurst, branch);
     const { job } = this.turns[turn];
     job.mean += time;
@@ -313,12 +321,11 @@ export class FlowPath {
     // If a CPU job is shared by all branches of a `oneOf`, weight the work of each branch by that branch's
     // probability.
     const partOf = ({ branch: its }: Turn): number => (its === branch ? 1 : (branch?.chance ?? 1));
-    const addSendCost = (bytes: number, payloads: number): void => {
-      const time = sendTime(bytes, costs);
+    const spend = (time: number, payloads: number, scv = costs.cpuSendScv): void => {
       const part = partOf(this.turns[turn]);
       const { job } = this.turns[turn];
       job.mean += part * time;
-      job.variance += part * costs.cpuSendScv * costs.cpuSend ** 2;
+      job.variance += part * scv * costs.cpuSend ** 2;
       job.payloads += part * payloads;
       cpu += time;
     };
@@ -334,7 +341,7 @@ export class FlowPath {
       if ("send" in action) {
         const { send, to } = action;
         const bytes = bytesOf(send, costs);
-        addSendCost(bytes, send.operations);
+        spend(sendTime(bytes, costs), send.operations);
         transmit(bytes, send.operations, 1);
         const alone = port + sharing[i] + (turn === first ? (progress.shared ?? 0) : 0);
         const link = stations.link(node, to, at.alone, held, branch?.chance ?? 1);
@@ -350,10 +357,11 @@ export class FlowPath {
         at = queuedAt(behind, cpuQueue(node), stations.cpu(node));
         [cpu, port, held, early] = [0, 0, true, false];
       } else if ("answer" in action) {
-        addSendCost(replyBytes(costs), 0);
+        spend(replyTime(costs), 0);
         transmit(replyBytes(costs), 0, this.remoteShare);
         this.answer = { node, moment: afterWork(at, cpu, 0), egress: port - cpu };
-      } else if ("oneOf" in action) {
+      } else if ("compute" in action) spend(action.compute, 0, 0);
+      else if ("oneOf" in action) {
         const [choice, chance] = [this.choices++, 1 / action.oneOf.length];
         const before = { cpu, port, shared: sharing[i] };
         const ends = action.oneOf.map((one) =>
@@ -399,7 +407,7 @@ export class FlowPath {
 
   /** Finds the vote that completes a quorum, then runs the quorum's actions. */
   private decide(quorum: Quorum): void {
-    const { name, at: node, needed, among, cumulative, inStep, inOrder, does } = quorum;
+    const { name, at: node, needed, among, cumulative, inStep, inOrder, verifies, does } = quorum;
     const { turns, stations } = this;
     const all = this.mergeBranchVotes(this.votes.get(name) ?? []);
     const votes =
@@ -411,6 +419,11 @@ export class FlowPath {
     const last = lastOf(voters);
     const moment = decidedAt(mergeBranchVotes, last, byLinks === voters ? last : lastOf(byLinks));
     const place = this.placeVotes(all, needed, among === undefined ? null : moment.mean);
+    if (verifies) {
+      const early = all.map(({ turn }) => turns[turn]).filter(({ time }) => time <= turns[place].time);
+      const latest = new Set([turns[place], ...early.sort((a, b) => b.time - a.time)]);
+      for (const { job } of [...latest].slice(0, verifies.votes)) job.mean += verifies.each;
+    }
     for (const [v, share] of last.byVoter.entries())
       turns[votes[v].turn].decides.push({ share, ending: place });
     const byMessage = last.byVoter.reduce((sum, p, v) => sum + (votes[v].early ? p : 0), 0);
@@ -427,7 +440,16 @@ export class FlowPath {
     // follow the quorum then also run in bursts.
     const isWritten = all.every(({ turn }) => turns[turn].from === null || turns[turn].inBurst);
     const visits = votes[0].visits.map((_, i) => Math.max(...votes.map((vote) => vote.visits[i])));
-    this.act(does, node, place, afterWork(ordered, 0, behind), visits, turns[place].branch, isWritten, false);
+    this.act(
+      does,
+      node,
+      place,
+      afterWork(ordered, verifies?.each ?? 0, behind),
+      visits,
+      turns[place].branch,
+      isWritten,
+      false,
+    );
   }
 
   /**

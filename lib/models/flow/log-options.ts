@@ -25,8 +25,9 @@ const ASSUMED: Readonly<Record<string, Readonly<Record<string, unknown>> | undef
 export function requireModeledOptions(
   where: string,
   { protocol, settings }: Pick<SystemSpec, "protocol" | "settings">,
+  values = ASSUMED[protocol] ?? {},
 ): void {
-  for (const [name, assumed] of Object.entries(ASSUMED[protocol] ?? {}))
+  for (const [name, assumed] of Object.entries(values))
     if ((settings[name] ?? assumed) !== assumed)
       throw new DomainError(`${where}: ${name} must be ${assumed} for this model, got ${settings[name]}`);
 }

@@ -26,6 +26,8 @@ export type Action =
   | { readonly send: Carried; readonly to: number; readonly does: readonly Action[] }
   /** Writes a record to disk. Later steps wait until it is durable, then queue for the CPU again. */
   | { readonly persist: Carried }
+  /** Uses the CPU for this many seconds, such as to sign a message. */
+  | { readonly compute: number }
   /** Casts `weight` votes (default 1) in the named quorum. */
   | { readonly vote: string; readonly weight?: number }
   /** Replies to the client. */
@@ -55,6 +57,8 @@ export interface Quorum {
   readonly inStep?: boolean;
   /** Whether an operation must also wait until all earlier operations have reached this quorum. */
   readonly inOrder?: boolean;
+  /** CPU seconds that `each` of the first `votes` votes takes to verify. Later votes are not verified. */
+  readonly verifies?: { readonly votes: number; readonly each: number };
   readonly does: readonly Action[];
 }
 
@@ -87,6 +91,21 @@ export function sendAll(
 ): Action[] {
   return to.map((node) => ({ send: carried, to: node, does: does(node) }));
 }
+
+/** Returns actions that run `does` on node `to`. They send a message, unless they start on that node. */
+export const forwardTo = (
+  at: number,
+  to: number,
+  carried: Carried,
+  does: readonly Action[],
+): readonly Action[] => (at === to ? does : [{ send: carried, to, does }]);
+
+/** The actions that reply to the client. */
+export const ANSWER: readonly Action[] = [{ answer: true }];
+
+/** Lists `count` consecutive nodes on a ring, starting from `first`. */
+export const ringFrom = (first: number, count: number, nodes: number): number[] =>
+  Array.from({ length: count }, (_, i) => (first + i) % nodes);
 
 /**
  * Lists every node except `self` in ascending order, which is the order of a broadcast.

@@ -6,22 +6,29 @@
  *
  * Source: Castro and Liskov, "Practical Byzantine Fault Tolerance", OSDI 1999, §4.2.
  */
-import { readFlowInputs } from "../flow/flow-inputs.ts";
+import { DomainError } from "../../core/errors.ts";
+import type { ModelGiven } from "../../formula/model.ts";
+import type { FLOW_INPUTS } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
 import { quorumOf } from "./byzantine-costs.ts";
+import { readSignedInputs, SIGNATURES, type Signatures } from "./signed-messages.ts";
 
 /** Builds the message flow for a request that arrives at node `entry`. Node 0 is the primary. */
-function flowFrom(entry: number, nodes: number): Flow {
+function flowFrom(entry: number, nodes: number, { signTime, verifyTime }: Signatures): Flow {
   const needed = quorumOf(nodes);
   const all = Array.from({ length: nodes }, (_, node) => node);
+  const votes = (phase: string, from: number): Action[] =>
+    sendAll(allBut(from, nodes), HEADER, (to) => [{ vote: `${phase} ${to}` }]);
   // The pre-prepare counts as the primary's vote.
   const prepare = (node: number): readonly Action[] => [
+    { compute: 2 * verifyTime + signTime },
     { persist: OPERATION },
     { vote: `prepared ${node}`, weight: 2 },
-    ...sendAll(allBut(node, nodes), HEADER, (other) => [{ vote: `prepared ${other}` }]),
+    ...votes("prepared", node),
   ];
   const order: readonly Action[] = [
+    { compute: signTime },
     { persist: OPERATION },
     { vote: "prepared 0" },
     ...sendAll(allBut(0, nodes), OPERATION, prepare),
@@ -34,9 +41,11 @@ function flowFrom(entry: number, nodes: number): Flow {
         name: `prepared ${node}`,
         at: node,
         needed,
+        verifies: { votes: needed - (node === 0 ? 1 : 2), each: verifyTime },
         does: [
+          { compute: signTime },
           { persist: HEADER },
-          ...sendAll(allBut(node, nodes), HEADER, (other) => [{ vote: `committed ${other}` }]),
+          ...votes("committed", node),
           { vote: `committed ${node}` },
         ] as const,
       })),
@@ -44,6 +53,7 @@ function flowFrom(entry: number, nodes: number): Flow {
         name: `committed ${node}`,
         at: node,
         needed,
+        verifies: { votes: needed - 1, each: verifyTime },
         inOrder: true,
         does: node === entry ? ([{ answer: true }] as const) : [],
       })),
@@ -63,13 +73,23 @@ export const pbftCommitLatency = defineFlowModel({
   cites: ["Castro, Liskov 1999, §4.2"],
   assumes: ["node 0 is the primary, there are no view changes, and requests are not batched"],
   ignores: ["reads", "overtaken appends"],
-  own: {},
-  flows: (nodes) => Array.from({ length: nodes }, (_, entry) => flowFrom(entry, nodes)),
+  own: SIGNATURES,
+  flows: (nodes, own) => Array.from({ length: nodes }, (_, entry) => flowFrom(entry, nodes, own)),
   requires: ["size(oneWay) >= 4"],
   view: "0",
   reads: "pbft",
   fromSystem: (system, workload) => {
-    const read = readFlowInputs("pbftCommitLatency", "pbft", "any", system, workload);
-    return { ...read, cpuReceive: Number(read.cpuReceive) + Number(system.settings.verifyTime) };
+    const read = readSignedInputs("pbftCommitLatency", "pbft", system, workload);
+    if (fillsWindow(read, Number(system.settings.inFlight)))
+      throw new DomainError(
+        "pbftCommitLatency: at this rate the primary reaches its inFlight limit and batches requests, which the model does not cover",
+      );
+    return read;
   },
 });
+
+/** Whether the mean number of requests in flight exceeds half of the window, which is then often full. */
+function fillsWindow(given: ModelGiven<typeof FLOW_INPUTS>, window: number): boolean {
+  const answer = pbftCommitLatency.evaluate(given);
+  return !answer.stable || Number(given.arrivalRate) * answer.outputs.commitLatency > window / 2;
+}

@@ -8,28 +8,34 @@
  */
 import { majority } from "../../core/spec/system.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
-import { type Action, type Carried, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
-import { readRegisterInputs } from "./register-inputs.ts";
+import {
+  type Action,
+  type Carried,
+  type Flow,
+  HEADER,
+  OPERATION,
+  ringFrom,
+  sendAll,
+} from "../flow/message-flow.ts";
+import { READS, readRegisterInputs } from "./register-inputs.ts";
 
 /**
  * Returns the message flow of one quorum round. A request goes to every replica, and each replica runs the
  * actions in `before` and then replies.
  */
-function round(
+export function round(
   coordinator: number,
-  replicas: number,
+  replicas: readonly number[],
   request: Carried,
   reply: Carried,
   before: readonly Action[],
   vote: string,
 ): Action[] {
-  const others = Array.from({ length: replicas }, (_, replica) => replica).filter(
-    (one) => one !== coordinator,
-  );
+  const others = replicas.filter((one) => one !== coordinator);
   const onReplica = [...before, { send: reply, to: coordinator, does: [{ vote }] }];
   return [
     ...sendAll(others, request, () => onReplica),
-    ...(coordinator < replicas ? [...before, { vote }] : []),
+    ...(replicas.includes(coordinator) ? [...before, { vote }] : []),
   ];
 }
 
@@ -39,8 +45,9 @@ function round(
  */
 function flowAt(at: number, replicas: number, share: number, isRead: boolean, secondRound: boolean): Flow {
   const needed = majority(replicas);
-  const first = round(at, replicas, HEADER, isRead ? OPERATION : HEADER, [], "first");
-  const store = round(at, replicas, OPERATION, HEADER, isRead ? [] : [{ persist: OPERATION }], "second");
+  const all = ringFrom(0, replicas, replicas);
+  const first = round(at, all, HEADER, isRead ? OPERATION : HEADER, [], "first");
+  const store = round(at, all, OPERATION, HEADER, isRead ? [] : [{ persist: OPERATION }], "second");
   const answer: readonly Action[] = [{ answer: true }];
   return {
     at,
@@ -77,14 +84,7 @@ export const abdCommitLatency = defineFlowModel({
       default: 0,
       meaning: "number of nodes that store the data, starting from node 0; 0 means all",
     },
-    reads: {
-      tex: "\\rho",
-      dimension: "one",
-      min: 0,
-      max: 1,
-      default: 0,
-      meaning: "fraction of operations that are reads",
-    },
+    reads: READS,
     writeBack: {
       kind: "choice",
       choices: ["always", "if needed", "off"],

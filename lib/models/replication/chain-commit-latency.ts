@@ -11,15 +11,8 @@
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { NumberInput } from "../../formula/model.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
-import { type Action, type Carried, type Flow, HEADER, OPERATION } from "../flow/message-flow.ts";
+import { type Action, type Flow, forwardTo, HEADER, OPERATION, ringFrom } from "../flow/message-flow.ts";
 import { readRegisterInputs } from "./register-inputs.ts";
-
-/**
- * Returns a flow that runs the actions `does` on node `to`. If the request arrived at a different node
- * (`at`), the flow first forwards the request to `to`.
- */
-const forwardTo = (at: number, to: number, carried: Carried, does: readonly Action[]): readonly Action[] =>
-  at === to ? does : [{ send: carried, to, does }];
 
 /**
  * Returns the flow actions that pass an update from `member` to the end of the chain. The tail replies to the
@@ -47,7 +40,7 @@ function flowsOf(nodes: number, { replicas, chains, reads }: Layout, anyReads: b
   const flows: Flow[] = [];
   for (let at = 0; at < nodes; at++)
     for (let first = 0; first < chains; first++) {
-      const chain = Array.from({ length }, (_, i) => (first + i) % servers);
+      const chain = ringFrom(first, length, servers);
       const reader = !anyReads ? chain[length - 1] : chain.includes(at) ? at : chain[at % length];
       const update = forwardTo(at, chain[0], OPERATION, updateAt(chain, 0));
       const query = forwardTo(at, reader, HEADER, [{ answer: true }]);

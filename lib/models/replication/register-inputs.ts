@@ -1,6 +1,6 @@
 /** Reads the flow-model inputs of systems in which reads and writes follow different flows. */
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
-import { readFlowInputs } from "../flow/flow-inputs.ts";
+import { type Entry, readCluster, readFlowInputs } from "../flow/flow-inputs.ts";
 
 /**
  * Like `readFlowInputs`, but the payload is the size of a whole value rather than the mean over reads and
@@ -13,7 +13,32 @@ export function readRegisterInputs(
   protocol: string,
   system: SystemSpec,
   workload: WorkloadSpec,
+  entry: Entry = "any",
 ): ReturnType<typeof readFlowInputs> {
-  const { replyPayload } = readFlowInputs(where, protocol, "any", system, workload);
-  return { ...readFlowInputs(where, protocol, "any", system, { ...workload, reads: 0 }), replyPayload };
+  readFlowInputs(where, protocol, entry, system, workload);
+  return readWholeValues(where, entry, system, workload);
 }
+
+/** Like `readRegisterInputs`, for a model that checks the protocol and its options itself. */
+export function readWholeValues(
+  where: string,
+  entry: Entry,
+  system: SystemSpec,
+  workload: WorkloadSpec,
+): ReturnType<typeof readCluster> {
+  const { replyPayload, requestDelay } = readCluster(where, entry, system, workload);
+  return { ...readCluster(where, entry, system, { ...workload, reads: 0 }), replyPayload, requestDelay };
+}
+
+export const READS = {
+  tex: "\\rho",
+  dimension: "one",
+  min: 0,
+  max: 1,
+  default: 0,
+  meaning: "fraction of operations that are reads",
+} as const;
+
+/** Returns the fraction of uniformly chosen keys that equal each node's index, modulo the number of nodes. */
+export const ringShares = (keys: number, nodes: number): number[] =>
+  Array.from({ length: Math.min(keys, nodes) }, (_, node) => Math.ceil((keys - node) / nodes) / keys);

@@ -1,0 +1,217 @@
+/**
+ * Commit latency of a leader that batches without a timer, as etcd, NATS, and RabbitMQ do. Derived for Protolab.
+ *
+ * A batch stays open for the time X that its first request spends at the CPU, so it holds 1 + λX requests. When it
+ * closes, the CPU has the work U that arrived during X, plus the appends to send. The next request arrives after an
+ * exponential time. Until then, only votes add work, with utilization ρ. It therefore finds the transient workload of
+ * an M/G/1 queue, U − (1 − ρ)/λ + E[e^(−θU)]/θ, where θ is the root of the busy-period equation. That gives the next X.
+ */
+import { DomainError } from "../../../core/errors.ts";
+import { majority } from "../../../core/spec/system.ts";
+import {
+  type Cluster,
+  constantWait,
+  defineCycleModel,
+  fixedPoint,
+  shareAt,
+  type ValuesOf,
+} from "../../flow/cycle-model.ts";
+import {
+  countInput,
+  leaderInput,
+  leaderOf,
+  overClients,
+  quorumInput,
+  readCluster,
+  remoteShareOf,
+} from "../../flow/flow-inputs.ts";
+import { bytesOf, receiveTime, replyBytes, replyTime, requestBytes, sendTime } from "../../flow/flow-load.ts";
+import { one, span } from "../../flow/flow-model.ts";
+import { requireModeledOptions } from "../../flow/log-options.ts";
+import { allBut } from "../../flow/message-flow.ts";
+import { LEADER_PROTOCOLS } from "../commit-inputs.ts";
+import { type Links, longestTrip, quorumRound } from "../quorums/quorum-round.ts";
+import { entryOf } from "./routed-commit-latency.ts";
+
+const WHERE = "naturalBatchLatency";
+
+const OWN = {
+  leader: leaderInput(),
+  quorum: quorumInput("number of nodes that must store an entry, including the leader"),
+  batchMax: countInput("B", 1000, "maximum number of requests in a batch"),
+} as const;
+type Own = ValuesOf<typeof OWN>;
+
+/** CPU times in seconds, and utilizations, at a given batch size. */
+function workOf(cluster: Cluster, leader: number, batch: number) {
+  const { costs, rate, clients, delays } = cluster;
+  const followers = allBut(leader, delays.length);
+  const links: Links = followers.map((node) => ({ out: delays[leader][node], back: delays[node][leader] }));
+  const [direct, remote] = [shareAt(cluster, leader), remoteShareOf(clients)];
+  const bytes = bytesOf({ operations: batch }, costs);
+  const fromClient = receiveTime(remote * requestBytes(costs), costs) + (costs.requestMore ?? 0);
+  const request = direct * fromClient + (1 - direct) * receiveTime(requestBytes(costs), costs);
+  const reply = direct * replyTime(costs) + (1 - direct) * sendTime(replyBytes(costs), costs);
+  const [append, vote] = [sendTime(bytes, costs), receiveTime(costs.headerBytes, costs)];
+  const store = receiveTime(bytes, costs) + sendTime(costs.headerBytes, costs);
+  const relay =
+    fromClient +
+    sendTime(requestBytes(costs), costs) +
+    receiveTime(replyBytes(costs), costs) +
+    replyTime(costs);
+  const overLink = 1 - direct * (1 - remote);
+  return {
+    links,
+    bytes,
+    request,
+    reply,
+    append,
+    vote,
+    store,
+    relay,
+    cpu: rate * (request + reply + (links.length * (append + vote)) / batch),
+    egress: rate * ((links.length * bytes) / batch + overLink * replyBytes(costs)) * costs.egressPerByte,
+    relaying: rate * relay * Math.max(...followers.map((node) => shareAt(cluster, node))),
+  };
+}
+
+function saturation(cluster: Cluster, { leader, batchMax }: Own): number {
+  const { ingressPerByte, diskPerByte, tcpWindow } = cluster.costs;
+  const { cpu, egress, relaying, store, bytes, links } = workOf(cluster, leader, batchMax);
+  const batches = cluster.rate / batchMax;
+  const perByte = Math.max(ingressPerByte, diskPerByte, tcpWindow ? longestTrip(links) / tcpWindow : 0);
+  // Only a busy leader's CPU makes batches grow, so the other resources see the actual batch size.
+  const batch = cpu < 1 ? Math.min(batchMax, 1 + cluster.rate * openTime(cluster, leader)) : batchMax;
+  const actual = workOf(cluster, leader, batch);
+  return Math.max(
+    cpu,
+    egress,
+    actual.egress,
+    relaying + Math.max(batches * store, (cluster.rate * actual.store) / batch),
+    batches * bytes * perByte,
+  );
+}
+
+/** Returns the mean time X for which a batch stays open. */
+function openTime(cluster: Cluster, leader: number): number {
+  const { rate } = cluster;
+  return fixedPoint((open) => {
+    const batch = 1 + rate * open;
+    const { links, request, reply, append, vote, cpu } = workOf(cluster, leader, batch);
+    if (cpu >= 1) return Number.POSITIVE_INFINITY;
+    const votes = (links.length * rate) / batch;
+    const job = vote + (batch * reply) / links.length;
+    const theta = 1 / fixedPoint((time) => 1 / (rate - votes * Math.expm1(-job / time)));
+    const sends = links.length * append;
+    const left = sends + open * (rate * request + votes * job);
+    const exponent = -theta * sends + open * (rate * Math.expm1(-theta * request) + rate - theta);
+    return request + left - (1 - votes * job) / rate + Math.exp(exponent) / theta;
+  });
+}
+
+function solve(cluster: Cluster, { leader, quorum, batchMax }: Own): Record<keyof typeof TERMS, number> {
+  const { rate, costs, delays, clients, disk, order } = cluster;
+  const open = openTime(cluster, leader);
+  const batch = 1 + rate * open;
+  if (batch > (1 + batchMax) / 2)
+    throw new DomainError(
+      `${WHERE}: at this rate batches often reach batchMax, which the model does not cover`,
+    );
+  const { links, request, reply, append, vote, store, relay, relaying, cpu, egress } = workOf(
+    cluster,
+    leader,
+    batch,
+  );
+  // The size of the batch in which a given request travels.
+  const typical = batch + 1 - 1 / batch;
+  const own = workOf(cluster, leader, typical);
+  const arriving = cpu - (rate * links.length * append) / batch;
+  const untilClosed = (open * (1 + batch)) / (2 * batch);
+  const cpuWait = Math.max(0, (open - request + ((batch - 1) * open * (1 + arriving)) / 2) / batch);
+  const transmission = own.bytes * costs.egressPerByte;
+  const linkWait = Math.max(0, constantWait(egress, egress / rate) - cpuWait);
+  const relayWait = constantWait(relaying, relay / 2) / (1 - (rate * store) / batch);
+  const needed = quorum || majority(delays.length);
+  const round = quorumRound(links, disk, order !== "datagram", {
+    messageRate: rate / batch,
+    arrivalPeak: 1,
+    arrivalScv: 1,
+    quorum: needed,
+    slotWaits: [],
+    recordBytes: own.bytes,
+    send: own.append,
+    inOrderAnswers: true,
+    transmission,
+    overhead: linkWait + own.store + relayWait + costs.headerBytes * costs.egressPerByte,
+    tcp: { splitBytes: costs.splitBytes ?? 0, tcpWindow: 0, egressQueue: linkWait },
+  });
+  const voted = round.times.reduce((sum, time, i) => sum + time * round.weights[i], 0);
+  // Votes that return while the leader is still sending wait for it, and then for each other.
+  const counted = Math.max(voted + vote, links.length * own.append + (needed - 1) * vote);
+  const hop = requestBytes(costs) * costs.egressPerByte;
+  return {
+    batch,
+    cpuUtilisation: cpu,
+    egressUtilisation: egress,
+    forwarding: overClients(
+      clients,
+      ({ replica, roundTrip }) =>
+        (roundTrip === null ? 0 : hop) +
+        (replica === leader
+          ? 0
+          : delays[replica][leader].mean +
+            delays[leader][replica].mean +
+            relay +
+            hop +
+            2 * relayWait +
+            linkWait),
+    ),
+    batchWait: untilClosed + open * arriving + (1 - 1 / batch) * request,
+    replication: counted + cpuWait,
+    replies: (reply * (1 + typical + round.companions * batch)) / 2,
+  };
+}
+
+const TERMS = {
+  batch: one("m", "mean number of requests per batch"),
+  cpuUtilisation: one("\\rho_c", "CPU utilization of the leader"),
+  egressUtilisation: one("\\rho_x", "egress link utilization of the leader"),
+  forwarding: span("T_f", "mean time to pass a request to the leader and its reply back"),
+  batchWait: span("W_b", "mean time at the leader until it starts to send the request's batch"),
+  replication: span("T_q", "mean time from then until the leader has handled the deciding vote"),
+  replies: span("T_r", "mean time to send the replies up to the request's own"),
+} as const;
+
+/**
+ * Predicts the latency and batch size of a leader that batches the requests that are queued at its CPU.
+ *
+ * @example
+ * models.naturalBatchLatency({ oneWay: Array(4).fill(Array(4).fill("10 ms")), clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 1, leader: 1 }).commitLatency.toFixed(3); // => "0.040"
+ */
+export const naturalBatchLatency = defineCycleModel({
+  id: WHERE,
+  title: "Commit latency of a stable leader whose batches grow with the load",
+  cites: ["Bailey 1954 (bulk service)", "Ongaro 2014, §6.2 (forwarding)"],
+  assumes: ["every batch stays open for the mean time, and votes reach the leader as a Poisson process"],
+  ignores: ["batch delay", "limited pipeline", "overtaken appends", "bunched requests"],
+  own: OWN,
+  terms: TERMS,
+  latency: "forwarding + batchWait + replication + replies",
+  saturation,
+  solve,
+  requires: ["leader < size(oneWay)", "quorum <= size(oneWay)", "batchMax > 1"],
+  reads: LEADER_PROTOCOLS,
+  fromSystem(system, workload) {
+    const { settings } = system;
+    requireModeledOptions(WHERE, system);
+    if (workload.reads > 0) requireModeledOptions(WHERE, system, { reads: "log" });
+    if (system.cpu.cores > 1)
+      throw new DomainError(`${WHERE}: cores must be 1 for this model, got ${system.cpu.cores}`);
+    return {
+      ...readCluster(WHERE, entryOf(WHERE, system), system, workload),
+      leader: leaderOf(system),
+      quorum: Number(settings.quorum),
+      batchMax: Number(settings.batchMax),
+    };
+  },
+});

@@ -1,0 +1,288 @@
+/**
+ * Request latency of BFT protocols with rotating leaders. A node broadcasts each request that it receives, and a
+ * leader's block carries the requests that arrived since the previous block.
+ */
+import { mean } from "simple-statistics";
+import {
+  type Cluster,
+  constantWait,
+  defineCycleModel,
+  fixedPoint,
+  shareAt,
+  type ValuesOf,
+} from "../flow/cycle-model.ts";
+import { countInput, overClients, timeInput } from "../flow/flow-inputs.ts";
+import { receiveTime, replyTime, requestBytes, sendTime } from "../flow/flow-load.ts";
+import { span } from "../flow/flow-model.ts";
+import { requireModeledOptions } from "../flow/log-options.ts";
+import { isSplit } from "../flow/tcp-delays.ts";
+import { quorumOf } from "./byzantine-costs.ts";
+import { readSignedInputs, SIGNATURES, SIGNED_BYTES } from "./signed-messages.ts";
+
+/** Returns when a broadcast has been received by node `to`, if no other messages are queued. */
+export function broadcastTime({ costs, delays }: Cluster, from: number, to: number, bytes: number): number {
+  if (from === to) return 0;
+  const position = to < from ? to + 1 : to;
+  const [send, transmit] = [sendTime(bytes, costs), bytes * costs.egressPerByte];
+  const copies = isSplit(bytes, costs.splitBytes ?? 0) ? delays.length - 1 : position;
+  const flights = costs.tcpWindow ? Math.ceil(bytes / costs.tcpWindow) - 1 : 0;
+  const left = Math.max(
+    send + copies * transmit,
+    position * send + transmit,
+    flights * (delays[from][to].mean + delays[to][from].mean),
+  );
+  return left + delays[from][to].mean + receiveTime(bytes, costs);
+}
+
+export const writeTime = ({ disk }: Cluster, bytes: number): number =>
+  disk === null ? 0 : disk.fsync.mean + bytes * disk.perByte;
+
+/** Returns when `node` has verified a quorum of votes, one at a time. Its own vote needs no verification. */
+export function quorumTime(arrivals: readonly number[], node: number, verifyTime: number): number {
+  return [...arrivals.keys()]
+    .sort((a, b) => arrivals[a] - arrivals[b])
+    .slice(0, quorumOf(arrivals.length))
+    .reduce((free, voter) => Math.max(free, arrivals[voter]) + (voter === node ? 0 : verifyTime), 0);
+}
+
+/** Returns the utilizations that requests cause at a node, and the mean wait behind their broadcasts. */
+function loadAt(cluster: Cluster, node: number): Record<"cpu" | "gossip" | "link" | "wait", number> {
+  const { costs, delays, rate } = cluster;
+  const [peers, bytes, own] = [delays.length - 1, requestBytes(costs), rate * shareAt(cluster, node)];
+  const [sends, transmits] = [peers * sendTime(bytes, costs), peers * bytes * costs.egressPerByte];
+  const cpu = rate * receiveTime(bytes, costs) + own * (sends + replyTime(costs));
+  const gossip = own * transmits;
+  const link = gossip + (rate * peers * costs.payload * costs.egressPerByte) / delays.length;
+  return {
+    cpu,
+    gossip,
+    link,
+    wait: Math.max(constantWait(gossip, transmits), constantWait(cpu, sends) * shareAt(cluster, node)),
+  };
+}
+
+/** Returns the highest utilization of a CPU or link, or of the block limit if a full block takes `interval`. */
+function saturationAt(cluster: Cluster, blockLimit: number, interval: () => number): number {
+  const busiest = Math.max(
+    ...cluster.delays.map((_, node) => loadAt(cluster, node)).flatMap(({ cpu, link }) => [cpu, link]),
+  );
+  return busiest >= 1 ? busiest : Math.max(busiest, (cluster.rate * interval()) / blockLimit);
+}
+
+/** Averages a value over all leaders and over the nodes that receive requests. */
+const overPairs = ({ clients, delays }: Cluster, of: (leader: number, contact: number) => number): number =>
+  overClients(clients, ({ replica }) => mean(delays.map((_, leader) => of(leader, replica))));
+
+/** Returns the mean time until a request reaches the leader. Its broadcast may wait behind its node's own block. */
+function gossipTime(cluster: Cluster, interval: number, blockBytes: number): number {
+  const { costs, delays } = cluster;
+  const block = (delays.length - 1) * blockBytes * costs.egressPerByte;
+  return (
+    costs.cpuReceive +
+    overPairs(cluster, (leader, contact) => {
+      const { wait, gossip } = loadAt(cluster, contact);
+      const behindBlock = block ** 2 / (2 * delays.length * interval * (1 - gossip));
+      return leader === contact
+        ? 0
+        : wait + behindBlock + broadcastTime(cluster, contact, leader, requestBytes(costs));
+    })
+  );
+}
+
+/** Returns the mean time to send the replies of a block of `size` requests, up to a given request's own. */
+export const repliesTime = (cluster: Cluster, size: number): number =>
+  overClients(cluster.clients, ({ replica }) => 1 + (size * shareAt(cluster, replica)) / 2) *
+  replyTime(cluster.costs);
+
+export const BLOCKS = {
+  ...SIGNATURES,
+  blockLimit: countInput("B", 10_000, "maximum number of requests in a block"),
+} as const;
+const TERMS = {
+  gossip: span("T_g", "mean time until a request reaches the leader"),
+  blockWait: span("W_b", "mean wait for the next proposal"),
+} as const;
+const COMMON = {
+  assumes: [
+    "every link and disk has its mean delay, every block has the mean size, and leaders rotate in node order",
+  ],
+  ignores: ["jitter"],
+  requires: [],
+} as const;
+
+const HOTSTUFF = {
+  ...BLOCKS,
+  chain: countInput("k", 3, "number of consecutive views needed to commit a block"),
+  blockInterval: timeInput("T_0", "time that a leader waits before it proposes"),
+} as const;
+
+/** Returns the mean duration of a view with `size` requests, and the time until a client's node has its proposal. */
+function viewOf(
+  cluster: Cluster,
+  { signTime, verifyTime, blockInterval }: ValuesOf<typeof HOTSTUFF>,
+  size: number,
+): Record<"duration" | "received" | "bytes", number> {
+  const { costs, delays } = cluster;
+  const signatures = 1 + quorumOf(delays.length);
+  const bytes = costs.headerBytes + signatures * SIGNED_BYTES + size * costs.payload;
+  const waits = delays.map((_, node) => loadAt(cluster, node).wait);
+  const verified = (leader: number, node: number): number =>
+    signTime +
+    (leader === node
+      ? 0
+      : waits[leader] + broadcastTime(cluster, leader, node, bytes) + signatures * verifyTime);
+  const durations = delays.map((_, leader) => {
+    const next = (leader + 1) % delays.length;
+    const votes = delays.map((row, voter) => {
+      const signed =
+        verified(leader, voter) +
+        size * shareAt(cluster, voter) * replyTime(costs) +
+        writeTime(cluster, bytes) +
+        signTime;
+      if (voter === next) return signed;
+      // The leader's vote follows its block on the link.
+      const free = voter === leader ? (delays.length - 1) * bytes * costs.egressPerByte : 0;
+      return (
+        Math.max(signed, free) +
+        waits[voter] +
+        costs.cpuSend +
+        costs.headerBytes * costs.egressPerByte +
+        row[next].mean
+      );
+    });
+    const replies = size * shareAt(cluster, next) * replyTime(costs);
+    return Math.max(verified(leader, next), quorumTime(votes, next, costs.cpuReceive + verifyTime)) + replies;
+  });
+  return { duration: blockInterval + mean(durations), received: overPairs(cluster, verified), bytes };
+}
+
+/**
+ * Predicts the request latency of chained HotStuff under load.
+ *
+ * @example
+ * models.hotstuffLatency({ oneWay: Array(4).fill(Array(4).fill("10 ms")), clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 1 }).viewTime.toFixed(3); // => "0.020"
+ */
+export const hotstuffLatency = defineCycleModel({
+  ...COMMON,
+  id: "hotstuffLatency",
+  title: "Request latency of HotStuff",
+  cites: ["Yin et al. 2019, §5"],
+  own: HOTSTUFF,
+  terms: {
+    ...TERMS,
+    viewTime: span("V", "mean duration of the views that commit a request's block"),
+    delivery: span("T_d", "mean time from the last certificate until the client's node replies"),
+  },
+  latency: "gossip + blockWait + chain * viewTime + delivery",
+  saturation: (cluster, own) =>
+    saturationAt(cluster, own.blockLimit, () => viewOf(cluster, own, own.blockLimit).duration),
+  solve(cluster, own) {
+    const { rate } = cluster;
+    const interval = fixedPoint(
+      (time) => viewOf(cluster, own, Math.min(own.blockLimit, rate * time)).duration,
+    );
+    const size = rate * interval;
+    const { received, bytes } = viewOf(cluster, own, size);
+    // The chain pauses after chain + 1 views without a request, so a busy period is a wait for such a run.
+    const views = Math.expm1((own.chain + 1) * size) / -Math.expm1(-size);
+    const busy = 1 - 1 / (1 + size * views);
+    // The request's own block is larger than the mean by that request.
+    const extra = viewOf(cluster, own, size + 1).duration - interval;
+    return {
+      gossip: gossipTime(cluster, interval, bytes),
+      blockWait: (busy * interval) / 2,
+      viewTime: interval + extra / own.chain,
+      delivery: received + repliesTime(cluster, size),
+    };
+  },
+  reads: ["hotstuff"],
+  fromSystem(system, workload) {
+    const { chain, blockInterval, blockLimit } = system.settings;
+    requireModeledOptions("hotstuffLatency", system, { spread: "leader", batchDelay: 0, noDelay: true });
+    return {
+      ...readSignedInputs("hotstuffLatency", "hotstuff", system, workload),
+      chain: Number(chain),
+      blockInterval: Number(blockInterval),
+      blockLimit: Number(blockLimit),
+    };
+  },
+});
+
+const TENDERMINT = {
+  ...BLOCKS,
+  commitWait: timeInput("T_0", "time that a node waits after a decision before it starts the next height", 1),
+  checkTime: timeInput("t_c", "CPU time to check one request of a proposed block"),
+} as const;
+
+/** Returns the mean block interval with `size` requests, and the time from a proposal until a client's node decides. */
+function heightOf(
+  cluster: Cluster,
+  { signTime, verifyTime, checkTime, commitWait }: ValuesOf<typeof TENDERMINT>,
+  size: number,
+): Record<"duration" | "decided" | "bytes", number> {
+  const { costs, delays } = cluster;
+  const bytes = costs.headerBytes + size * costs.payload;
+  const sign = signTime + writeTime(cluster, costs.headerBytes);
+  const decisions = delays.map((_, leader) => {
+    const proposed = delays.map(
+      (_, node) => sign + broadcastTime(cluster, leader, node, bytes) + verifyTime + size * checkTime,
+    );
+    // The leader's votes follow its block on the link.
+    const free = (delays.length - 1) * bytes * costs.egressPerByte;
+    const phase = (ready: readonly number[]): number[] =>
+      ready.map((own, node) => {
+        const votes = ready.map(
+          (time, voter) =>
+            Math.max(time + sign, voter === leader && voter !== node ? free : 0) +
+            broadcastTime(cluster, voter, node, costs.headerBytes),
+        );
+        return Math.max(own, quorumTime(votes, node, verifyTime));
+      });
+    return phase(phase(proposed));
+  });
+  const untilNext = decisions.map((times, leader) => times[(leader + 1) % delays.length]);
+  return {
+    duration: commitWait + mean(untilNext),
+    decided: overPairs(cluster, (leader, node) => decisions[leader][node]),
+    bytes,
+  };
+}
+
+/**
+ * Predicts the request latency of Tendermint under load.
+ *
+ * @example
+ * models.tendermintLatency({ oneWay: Array(4).fill(Array(4).fill("10 ms")), clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 1 }).decision.toFixed(3); // => "0.030"
+ */
+export const tendermintLatency = defineCycleModel({
+  ...COMMON,
+  id: "tendermintLatency",
+  title: "Request latency of Tendermint",
+  cites: ["Buchman, Kwon, Milosevic 2018, Algorithm 1"],
+  own: TENDERMINT,
+  terms: { ...TERMS, decision: span("T_d", "mean time from the proposal until the client's node replies") },
+  latency: "gossip + blockWait + decision",
+  saturation: (cluster, own) =>
+    saturationAt(cluster, own.blockLimit, () => heightOf(cluster, own, own.blockLimit).duration),
+  solve(cluster, own) {
+    const { rate } = cluster;
+    const interval = fixedPoint(
+      (time) => heightOf(cluster, own, Math.min(own.blockLimit, rate * time)).duration,
+    );
+    const size = rate * interval;
+    const { decided, bytes } = heightOf(cluster, own, size + 1);
+    return {
+      gossip: gossipTime(cluster, interval, bytes),
+      // Without requests, no height starts.
+      blockWait: ((size / (size + Math.exp(-size))) * interval) / 2,
+      decision: decided + repliesTime(cluster, size),
+    };
+  },
+  reads: ["tendermint"],
+  fromSystem: (system, workload) => ({
+    ...readSignedInputs("tendermintLatency", "tendermint", system, workload),
+    commitWait: Number(system.settings.commitWait),
+    checkTime: Number(system.settings.checkTime),
+    blockLimit: Number(system.settings.blockLimit),
+  }),
+});
