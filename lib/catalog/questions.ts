@@ -323,6 +323,8 @@ export const QUESTIONS: readonly Question[] = [
       "pbftCommitLatency",
       "hotstuffLatency",
       "tendermintLatency",
+      "narwhalLatency",
+      "mysticetiLatency",
     ],
     protocols: ["pbft", "hotstuff", "tendermint"],
   },

@@ -70,6 +70,7 @@ import { hotstuffLatency, tendermintLatency } from "./ledger/block-latency.ts";
 import { blockBandwidth, byzantineCosts } from "./ledger/byzantine-costs.ts";
 import { certifiedRounds } from "./ledger/certified-rounds.ts";
 import { chainForks } from "./ledger/chain-forks.ts";
+import { mysticetiLatency, narwhalLatency } from "./ledger/dag-latency.ts";
 import { confirmationsNeeded, doubleSpend } from "./ledger/double-spend.ts";
 import { pbftCommitLatency } from "./ledger/pbft-commit-latency.ts";
 import { lostViews, rotatingLeaders } from "./ledger/rotating-leaders.ts";
@@ -351,6 +352,8 @@ export const models = {
   pbftCommitLatency,
   hotstuffLatency,
   tendermintLatency,
+  narwhalLatency,
+  mysticetiLatency,
   rotatingLeaders,
   certifiedRounds,
   doubleSpend,

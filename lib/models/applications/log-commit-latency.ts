@@ -8,15 +8,16 @@
  *
  * Two more delays appear under load. A follower that is in the middle of a round trip fetches the batch half
  * a round trip later, on average. A batch also waits while the producer has `inFlight` requests outstanding,
- * which is approximated with Erlang's loss formula.
+ * which is approximated with Erlang's loss formula. One fetch acknowledges several batches, so their slots become
+ * free together, and a batch that finds none waits for at least half a fetch round.
  *
  * A produce request carries a batch of each partition on its broker, so their records gather together.
  */
 
-import { incompleteGammaQ } from "../../core/math/special.ts";
+import { incompleteGammaP, incompleteGammaQ } from "../../core/math/special.ts";
 import { allFeaturesBut } from "../../core/spec/features.ts";
 import { defineModel } from "../../formula/model.ts";
-import { gather } from "../consensus/batching.ts";
+import { backlog, gather } from "../consensus/batching.ts";
 import { timeInput } from "../flow/flow-inputs.ts";
 import { one, span } from "../flow/flow-model.ts";
 import { erlangBlocking } from "../queueing/erlang-b.ts";
@@ -103,6 +104,7 @@ export const logCommitLatency = defineModel({
     leaderLink: one("\\rho_l", "utilization of the leader's link"),
     copyTime: span("x_f", "time to transmit a record to all followers that must acknowledge"),
     emptyFetch: span("R_0", "duration of a fetch round without records"),
+    offered: one("a", "mean number of produce requests that would be in flight without a limit"),
     peers: one("m^*", "mean size of the produce request that carries a given request"),
     producerTime: span("T_p", "time at the producer's CPU and link"),
     ackWait: span("W_a", "mean wait of the acknowledgment at the leader's link"),
@@ -183,6 +185,20 @@ export const logCommitLatency = defineModel({
       meaning: "probability that all k slots are busy at a given offered load (Erlang B)",
       compute: erlangBlocking,
     },
+    atLeast: {
+      tex: "P",
+      arguments: ["one", "one"],
+      result: "one",
+      meaning: "probability that a Poisson count with mean a is at least k",
+      compute: incompleteGammaP,
+    },
+    leftOver: {
+      tex: "Q",
+      arguments: ["one", "one"],
+      result: "one",
+      meaning: "mean number of requests that full batches leave behind (batching.ts)",
+      compute: backlog,
+    },
     farthest: {
       tex: "\\max",
       arguments: ["times"],
@@ -210,8 +226,9 @@ export const logCommitLatency = defineModel({
     "peers = min(limit, carried + 1 - 1 / carried)",
     "ackWait = leaderLink * max(batch, arrivalRate * fetchTrip) * recordTime / 2",
     "trip = leaderTrip + peers * recordTime + fetchWait + emptyFetch + (batch + 2 * arrivalRate * fetchWait) * copyTime + ackWait",
-    "producerTime = cpuReceive + cpuSend * (1 + peers) / 2 + brokers * brokerRate * ((cpuReceive^2 + peers * cpuSend^2) / (1 - producerCpu) + recordTime^2 / (2 * (1 - producerLink)))",
-    "windowWait = full(inFlight, partitions * arrivalRate * trip / carried) * trip / ((inFlight + 1) * (1 - utilisation))",
+    "producerTime = cpuReceive + cpuSend * (1 + peers) / 2 + brokers * brokerRate * ((cpuReceive^2 + peers * cpuSend^2 / 2) / (1 - producerCpu) + recordTime^2 / (2 * (1 - producerLink)))",
+    "offered = brokerRate * trip / carried",
+    "windowWait = max(full(inFlight, offered) * trip / (inFlight + 1), (inFlight > 1 ? 1 : 0) * atLeast(inFlight, offered) * fetchTrip / (2 * partitions)) + leftOver(utilisation * batchLimit, batchLimit) / arrivalRate",
     "commitLatency = gathering + windowWait + trip + producerTime",
     "clientLatency = commitLatency",
   ],

@@ -87,7 +87,7 @@ export function groupCommit(disk: DiskLaw, rate: number, bytes: number): GroupCo
   );
   const queued = cachedDelay(`queued write ${key}`, () => addDelays(left, write));
   return {
-    delay: mixDelays(write, queued, busy),
+    delay: cachedDelay(`durable ${busy} ${key}`, () => mixDelays(write, queued, busy)),
     wait: mixDelays(none, left, busy),
     write,
     busy,

@@ -1,6 +1,6 @@
 /**
- * Commit latency of Mencius under open-loop load, with one server proposing at a time. For concurrent
- * proposers, see `mencius-wan-commit.ts`.
+ * Commit latency of Mencius under open-loop load. The wait for concurrent proposers comes from
+ * `mencius-wan-commit.ts`.
  *
  * See Mao, Junqueira, and Marzullo, "Mencius: Building Efficient Replicated State Machines for WANs", OSDI
  * 2008, §4. A server proposes a request in its own next slot. A majority chooses it, but it can execute only
@@ -8,11 +8,18 @@
  * takes the longest round trip.
  */
 import { majority } from "../../core/spec/system.ts";
-import { quorumInput, readFlowInputs } from "../flow/flow-inputs.ts";
+import { quorumInput, readFlowInputs, timeInput } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
+import { menciusWanCommit } from "./wan/mencius-wan-commit.ts";
 
-function suggestedBy(server: number, servers: number, quorum: number, ownWrite: string): Flow {
+function suggestedBy(
+  server: number,
+  servers: number,
+  quorum: number,
+  ownWrite: string,
+  slotWait: number,
+): Flow {
   const others = allBut(server, servers);
   const heard: readonly Action[] = [{ vote: "chosen" }, { vote: "skipped" }];
   const accept: readonly Action[] = [{ persist: OPERATION }, { send: HEADER, to: server, does: heard }];
@@ -31,13 +38,13 @@ function suggestedBy(server: number, servers: number, quorum: number, ownWrite: 
         does: [{ vote: "ready" }, ...sendAll(others, HEADER, () => [])],
       },
       { name: "skipped", at: server, needed: servers, cumulative: true, does: [{ vote: "ready" }] },
-      { name: "ready", at: server, needed: 2, inStep: true, does: [{ answer: true }] },
+      { name: "ready", at: server, needed: 2, inStep: true, does: [{ wait: slotWait }, { answer: true }] },
     ],
   };
 }
 
 /**
- * Predicts the commit latency, client latency, and latency breakdown of Mencius with one proposer at a time.
+ * Predicts the commit latency, client latency, and latency breakdown of Mencius.
  *
  * @example
  * models.menciusCommitLatency({ oneWay: [[0, "10 ms", "20 ms"], ["10 ms", 0, "20 ms"], ["20 ms", "20 ms", 0]], clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 1 }).commitLatency; // => 0.04
@@ -47,11 +54,12 @@ export const menciusCommitLatency = defineFlowModel({
   title: "Commit latency with rotating slot ownership (Mencius)",
   cites: ["Mao, Junqueira, Marzullo 2008, §4"],
   assumes: [
-    "no other server has a proposal in flight in an earlier slot, so the proposer only needs to learn that the other servers have skipped their earlier slots",
+    "the wait for other servers' proposals in earlier slots is constant, and as long as with propagation delays alone",
   ],
-  ignores: ["concurrent proposers"],
+  ignores: [],
   own: {
     quorum: quorumInput("quorum size, including the proposer"),
+    slotWait: timeInput("W_s", "mean wait for concurrent proposals in earlier slots (see menciusWanCommit)"),
     ownWrite: {
       kind: "choice",
       tex: "w",
@@ -61,16 +69,26 @@ export const menciusCommitLatency = defineFlowModel({
         'whether a server persists its proposal while sending the proposal ("beside") or before sending it ("first")',
     },
   },
-  flows: (servers, { quorum, ownWrite }) =>
+  flows: (servers, { quorum, ownWrite, slotWait }) =>
     Array.from({ length: servers }, (_, server) =>
-      suggestedBy(server, servers, quorum || majority(servers), ownWrite),
+      suggestedBy(server, servers, quorum || majority(servers), ownWrite, slotWait),
     ),
   requires: ["quorum <= size(oneWay)"],
   view: "0",
   reads: "mencius",
-  fromSystem: (system, workload) => ({
-    ...readFlowInputs("menciusCommitLatency", "mencius", "any", system, workload),
-    quorum: Number(system.settings.quorum),
-    ownWrite: system.settings.writeFirst === true ? ("first" as const) : ("beside" as const),
-  }),
+  fromSystem(system, workload) {
+    const { settings } = system;
+    const read = readFlowInputs("menciusCommitLatency", "mencius", "any", system, workload);
+    const { oneWay, clients, arrivalRate } = read;
+    const quorum = Number(settings.quorum);
+    const wan = clients.some(({ replica }) => replica !== clients[0].replica)
+      ? menciusWanCommit({ oneWay, clients, arrivalRate, quorum, skipDelay: Number(settings.skipDelay) })
+      : null;
+    return {
+      ...read,
+      quorum,
+      slotWait: wan === null ? 0 : Math.max(0, wan.commitLatency - wan.aloneLatency),
+      ownWrite: settings.writeFirst === true ? ("first" as const) : ("beside" as const),
+    };
+  },
 });

@@ -46,11 +46,14 @@ export class Bursts {
     return Math.max(0, work - this.drainRate(source) * lasts);
   }
 
-  wait(): number {
-    return this.all.reduce(
-      (sum, { source, load, work, lasts }) =>
-        sum + (load * this.peakBacklog(source, work, lasts)) / (2 * this.drainRate(source)),
-      0,
-    );
+  /** Returns the mean wait behind bursts, or only behind those from the disk of node `only`. */
+  wait(only?: number): number {
+    return this.all
+      .filter(({ source }) => source === (only ?? source))
+      .reduce(
+        (sum, { source, load, work, lasts }) =>
+          sum + (load * this.peakBacklog(source, work, lasts)) / (2 * this.drainRate(source)),
+        0,
+      );
   }
 }

@@ -69,6 +69,8 @@ export interface NodeLoad {
   recordBytes: number;
   /** CPU seconds per second spent on work that runs when a disk write completes. */
   releasedCpu: number;
+  /** Like `releasedCpu`, for the egress link. */
+  releasedEgress: number;
   readonly received: Received[];
 }
 
@@ -102,6 +104,7 @@ class LoadWalk {
       records: 0,
       recordBytes: 0,
       releasedCpu: 0,
+      releasedEgress: 0,
       received: [],
     }));
     this.links = this.nodes.map(() => this.nodes.map(() => ({ rate: 0, written: 0 })));
@@ -152,6 +155,7 @@ class LoadWalk {
         const receiver = this.nodes[action.to];
         spend(sendTime(bytes, costs));
         load.egress += rate * bytes * costs.egressPerByte;
+        if (afterWrite) load.releasedEgress += rate * bytes * costs.egressPerByte;
         receiver.ingress += rate * bytes * costs.ingressPerByte;
         receiver.cpu += rate * receiveTime(bytes, costs);
         receiver.received.push({ sender: node, rate, bytes });
@@ -172,7 +176,7 @@ class LoadWalk {
       } else if ("oneOf" in action) {
         for (const branch of action.oneOf)
           this.act(branch, node, rate / action.oneOf.length, remoteShare, afterWrite, votes);
-      } else {
+      } else if ("vote" in action) {
         votes.set(action.vote, (afterWrite || inBurst) && (votes.get(action.vote) ?? true));
       }
     }

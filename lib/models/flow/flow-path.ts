@@ -128,6 +128,10 @@ export interface Stations {
    * behind the others.
    */
   burst(node: number): number;
+  /** Further time that a message of such a job waits behind the others, if the link is slower than the CPU. */
+  egressBurst(node: number): number;
+  /** Whether the voters' disks see the same arrivals and write times, so that their waits are equal. */
+  readonly inLockstep: boolean;
   /**
    * Shortens a vote's delay to account for cumulative acks. A later message can overtake the message that
    * carries this vote and acknowledge the same operation sooner.
@@ -355,12 +359,13 @@ export class FlowPath {
         turn = this.newTurn(node, 0, ended.mean, visits[node], null, false, branch);
         const behind = afterWork(ended, 0, stations.burst(node) + stations.own(turn));
         at = queuedAt(behind, cpuQueue(node), stations.cpu(node));
-        [cpu, port, held, early] = [0, 0, true, false];
+        [cpu, port, held, early] = [0, stations.egressBurst(node), true, false];
       } else if ("answer" in action) {
         spend(replyTime(costs), 0);
         transmit(replyBytes(costs), 0, this.remoteShare);
         this.answer = { node, moment: afterWork(at, cpu, 0), egress: port - cpu };
       } else if ("compute" in action) spend(action.compute, 0, 0);
+      else if ("wait" in action) at = afterWork(at, 0, action.wait);
       else if ("oneOf" in action) {
         const [choice, chance] = [this.choices++, 1 / action.oneOf.length];
         const before = { cpu, port, shared: sharing[i] };
@@ -415,7 +420,9 @@ export class FlowPath {
     const mergeBranchVotes = joinOf(votes, cumulative === true ? stations.overtaken : undefined);
     const { voters, byLinks } = mergeBranchVotes;
     const lastOf = (of: readonly Voter[]) =>
-      inStep === true ? kthInStep(of, needed) : decidingVote(of, needed);
+      inStep === true || (stations.inLockstep && votes.every(({ weight }) => weight === 1))
+        ? kthInStep(of, needed)
+        : decidingVote(of, needed);
     const last = lastOf(voters);
     const moment = decidedAt(mergeBranchVotes, last, byLinks === voters ? last : lastOf(byLinks));
     const place = this.placeVotes(all, needed, among === undefined ? null : moment.mean);

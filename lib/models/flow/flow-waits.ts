@@ -74,6 +74,7 @@ export class FlowWaits {
   private readonly ordered: boolean;
   private readonly storages: readonly (Storage | null)[];
   private readonly links: readonly (readonly LinkLaw[])[];
+  private readonly inLockstep: boolean;
   private waits: Waits;
 
   constructor(
@@ -88,6 +89,12 @@ export class FlowWaits {
     this.classes = classes;
     this.costs = costs;
     this.ordered = order !== "datagram";
+    // A disk sees the same arrivals as the others if one node sends all records, or if all nodes write one log.
+    const used = classes.flatMap(({ rate, flow }) => (rate > 0 ? flow.quorums : []));
+    this.inLockstep =
+      disk?.fsync.variance === 0 &&
+      (used.every(({ at }) => at === used[0].at) || used.some(({ cumulative }) => cumulative)) &&
+      delays.flat().every(({ variance }) => variance === 0);
     this.load = flowLoad(nodes, classes, costs);
     this.storages = this.load.nodes.map(({ records, recordBytes, releasedCpu }) => {
       if (disk === null || records === 0) return null;
@@ -177,12 +184,16 @@ export class FlowWaits {
       window: (from, to, bytes) => this.waitForWindow(from, to, bytes),
       ingress: (node, from) => this.ingressWait(node, from),
       burstWait: (from, to, time) =>
-        (waits.bursts[to]?.peakBacklog(from, ...this.burstOf(from, to, time)) ?? 0) / 2,
+        (waits.bursts[to]?.peakBacklog(from, ...this.burstOf(from, to, time)) ?? 0) / 2 -
+        (waits.bursts[to]?.wait(from) ?? 0),
       job: (turn) => waits.jobs[c][turn] ?? 0,
       link: (from, to, alone, held, chance) =>
         this.pass(from, to, alone, held, chance * this.classes[c].rate),
       disk: (node) => this.storages[node],
-      burst: (node) => this.companionWork(node) / 2,
+      // The CPU wait includes the bursts of this disk, but a job does not also wait for the burst that it is part of.
+      burst: (node) => this.companionWork(node) / 2 - (waits.bursts[node]?.wait(node) ?? 0),
+      egressBurst: (node) => this.egressBurst(node),
+      inLockstep: this.inLockstep,
       overtaken: (delay, links) => this.overtakenBy(delay, links, this.classes[c].rate),
       inOrder: (delay, links, elsewhere, written) => this.inOrder(delay, links, elsewhere, written),
     };
@@ -195,6 +206,13 @@ export class FlowWaits {
   private companionWork(node: number): number {
     const storage = this.storages[node];
     return storage === null ? 0 : storage.commit.companions * storage.releasedCpu;
+  }
+
+  private egressBurst(node: number): number {
+    const storage = this.storages[node];
+    if (storage === null) return 0;
+    const perRecord = this.load.nodes[node].releasedEgress / storage.records;
+    return (storage.commit.companions * Math.max(0, perRecord - storage.releasedCpu)) / 2;
   }
 
   /**

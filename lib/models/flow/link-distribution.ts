@@ -7,7 +7,7 @@
  * the link, and the next pass uses the delays that this traffic causes.
  */
 import type { Distribution } from "../../core/distributions.ts";
-import { type Atoms, constantDelay, cutDelay, meanDelay } from "../consensus/quorums/atoms.ts";
+import { type Atoms, cachedDelay, constantDelay, cutDelay, meanDelay } from "../consensus/quorums/atoms.ts";
 import { type BurstStream, inOrderAmong, notHeldBack } from "../consensus/quorums/link-order.ts";
 
 /**
@@ -40,6 +40,7 @@ export class LinkLaw {
    */
   private readonly own: Atoms;
   private readonly mean: Atoms;
+  private readonly spec: Distribution["spec"];
   private readonly ordered: boolean;
   private kinds: readonly BurstStream[] = [];
   /** Messages per second counted in this pass, keyed by the probability of being first in a burst. */
@@ -54,6 +55,7 @@ export class LinkLaw {
   constructor(delay: Distribution, ordered: boolean) {
     this.own = cutDelay(delay, "propagation");
     this.mean = constantDelay(meanDelay(this.own), "propagation");
+    this.spec = delay.spec;
     this.ordered = ordered;
   }
 
@@ -75,7 +77,13 @@ export class LinkLaw {
 
   private behindOthers(chance: number): Atoms {
     if (this.kinds.length === 0) return this.mean;
-    const delay = this.delays.get(chance) ?? inOrderAmong(this.own, this.kinds, chance);
+    if (this.own.values.length === 1) return this.own;
+    // Equal links share one object, so that sums with their delay are computed once.
+    const delay =
+      this.delays.get(chance) ??
+      cachedDelay(JSON.stringify([this.spec, this.kinds, chance]), () =>
+        inOrderAmong(this.own, this.kinds, chance),
+      );
     this.delays.set(chance, delay);
     return delay;
   }

@@ -80,11 +80,11 @@ function gossipTime(cluster: Cluster, interval: number, blockBytes: number): num
   return (
     costs.cpuReceive +
     overPairs(cluster, (leader, contact) => {
-      const { wait, gossip } = loadAt(cluster, contact);
-      const behindBlock = block ** 2 / (2 * delays.length * interval * (1 - gossip));
-      return leader === contact
-        ? 0
-        : wait + behindBlock + broadcastTime(cluster, contact, leader, requestBytes(costs));
+      const { wait, gossip, link } = loadAt(cluster, contact);
+      const behindBlock = block ** 2 / (2 * delays.length * interval);
+      // Requests and blocks share one M/G/1 queue.
+      const queued = (wait * (1 - gossip) + behindBlock) / (1 - link);
+      return leader === contact ? 0 : queued + broadcastTime(cluster, contact, leader, requestBytes(costs));
     })
   );
 }
@@ -186,12 +186,20 @@ export const hotstuffLatency = defineCycleModel({
     // The chain pauses after chain + 1 views without a request, so a busy period is a wait for such a run.
     const views = Math.expm1((own.chain + 1) * size) / -Math.expm1(-size);
     const busy = 1 - 1 / (1 + size * views);
-    // The request's own block is larger than the mean by that request.
-    const extra = viewOf(cluster, own, size + 1).duration - interval;
+    // Views vary with their Poisson block sizes, and a request is more likely to arrive during a long one. Its block
+    // is then larger too, and each later view inherits the fraction `growth` of the excess.
+    const perRequest = viewOf(cluster, own, size + 1).duration - interval;
+    const growth = Math.min(rate * perRequest, 1 - 1 / own.blockLimit);
+    const bias = (growth * perRequest) / (1 - growth ** 2);
+    const excess = ((perRequest + growth * bias) * (1 - growth ** own.chain)) / (1 - growth);
+    // A request waits for its node to verify proposals, and misses a block if it arrives behind the votes.
+    const quorum = quorumOf(cluster.delays.length);
+    const perView = (1 + quorum) * own.verifyTime + 2 * repliesTime(cluster, size);
+    const verifying = perView ** 2 / (2 * interval) + (quorum - 1) * own.verifyTime;
     return {
-      gossip: gossipTime(cluster, interval, bytes),
-      blockWait: (busy * interval) / 2,
-      viewTime: interval + extra / own.chain,
+      gossip: gossipTime(cluster, interval, bytes) + busy * verifying,
+      blockWait: (busy * (interval + bias)) / 2,
+      viewTime: interval + excess / own.chain,
       delivery: received + repliesTime(cluster, size),
     };
   },

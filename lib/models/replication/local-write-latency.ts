@@ -1,5 +1,6 @@
 /** Latency of stores in which one node replies to a write without waiting for any other. */
-import { countInput } from "../flow/flow-inputs.ts";
+import { DomainError } from "../../core/errors.ts";
+import { countInput, remoteShareOf } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import {
   type Action,
@@ -13,6 +14,9 @@ import {
 import { READS, readRegisterInputs } from "./register-inputs.ts";
 
 const PERSIST: Action = { persist: OPERATION };
+
+/** Largest fraction of a link's time that gossip may take and still be left out. */
+const NEGLIGIBLE_GOSSIP = 0.01;
 
 const servedAt = (at: number, reads: number, write: readonly Action[]): Flow[] => [
   { at, share: 1 - reads, does: write, quorums: [] },
@@ -37,10 +41,17 @@ export const crdtLatency = defineFlowModel({
   requires: [],
   view: "0",
   reads: "crdt",
-  fromSystem: (system, workload) => ({
-    ...readRegisterInputs("crdtLatency", "crdt", system, workload),
-    reads: workload.reads,
-  }),
+  fromSystem(system, workload) {
+    const read = readRegisterInputs("crdtLatency", "crdt", system, workload);
+    const interval = Number(system.settings.gossip);
+    const changed = system.settings.deltas ? read.arrivalRate * interval * read.oneWay.length : workload.keys;
+    const transmission = Math.min(workload.keys, changed) * read.payload * read.egressPerByte;
+    if (remoteShareOf(read.clients) > 0 && transmission > NEGLIGIBLE_GOSSIP * interval)
+      throw new DomainError(
+        `crdtLatency: gossip about ${workload.keys} keys delays the clients' messages, which the model does not cover`,
+      );
+    return { ...read, reads: workload.reads };
+  },
 });
 
 /**

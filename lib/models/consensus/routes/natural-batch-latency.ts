@@ -29,6 +29,7 @@ import { bytesOf, receiveTime, replyBytes, replyTime, requestBytes, sendTime } f
 import { one, span } from "../../flow/flow-model.ts";
 import { requireModeledOptions } from "../../flow/log-options.ts";
 import { allBut } from "../../flow/message-flow.ts";
+import { residualFraction } from "../../queueing/cluster-wait.ts";
 import { LEADER_PROTOCOLS } from "../commit-inputs.ts";
 import { type Links, longestTrip, quorumRound } from "../quorums/quorum-round.ts";
 import { entryOf } from "./routed-commit-latency.ts";
@@ -109,8 +110,17 @@ function openTime(cluster: Cluster, leader: number): number {
   });
 }
 
+/** Returns the mean time to pass a request to the leader and its reply back. `work` is spent at CPUs and in queues. */
+function forwardingTime({ clients, costs, delays }: Cluster, leader: number, work: number): number {
+  const hop = requestBytes(costs) * costs.egressPerByte;
+  return overClients(clients, ({ replica, roundTrip }) => {
+    const trip = delays[replica][leader].mean + delays[leader][replica].mean;
+    return (roundTrip === null ? 0 : hop) + (replica === leader ? 0 : trip + hop + work);
+  });
+}
+
 function solve(cluster: Cluster, { leader, quorum, batchMax }: Own): Record<keyof typeof TERMS, number> {
-  const { rate, costs, delays, clients, disk, order } = cluster;
+  const { rate, costs, delays, disk, order } = cluster;
   const open = openTime(cluster, leader);
   const batch = 1 + rate * open;
   if (batch > (1 + batchMax) / 2)
@@ -122,12 +132,15 @@ function solve(cluster: Cluster, { leader, quorum, batchMax }: Own): Record<keyo
     leader,
     batch,
   );
-  // The size of the batch in which a given request travels.
-  const typical = batch + 1 - 1 / batch;
+  // A request is more likely to join a batch that stays open for longer than the mean.
+  const perRequest = request + reply + links.length * costs.payload * costs.cpuPerByte;
+  const joined = open + (rate * perRequest ** 2) / (1 - (rate * perRequest) ** 2);
+  const seen = (open + (batch - 1) * joined) / batch;
+  const typical = 2 + rate * seen - 1 / batch;
   const own = workOf(cluster, leader, typical);
   const arriving = cpu - (rate * links.length * append) / batch;
-  const untilClosed = (open * (1 + batch)) / (2 * batch);
-  const cpuWait = Math.max(0, (open - request + ((batch - 1) * open * (1 + arriving)) / 2) / batch);
+  const untilClosed = (open / batch + seen) / 2;
+  const cpuWait = Math.max(0, (open - request + ((batch - 1) * joined * (1 + arriving)) / 2) / batch);
   const transmission = own.bytes * costs.egressPerByte;
   const linkWait = Math.max(0, constantWait(egress, egress / rate) - cpuWait);
   const relayWait = constantWait(relaying, relay / 2) / (1 - (rate * store) / batch);
@@ -146,28 +159,21 @@ function solve(cluster: Cluster, { leader, quorum, batchMax }: Own): Record<keyo
     tcp: { splitBytes: costs.splitBytes ?? 0, tcpWindow: 0, egressQueue: linkWait },
   });
   const voted = round.times.reduce((sum, time, i) => sum + time * round.weights[i], 0);
+  const earlier = round.votes
+    .slice(0, Math.max(0, needed - 2))
+    .reduce((sum, time) => sum + residualFraction(round.votes[needed - 2] - time, vote, cpu, cpuWait), 0);
   // Votes that return while the leader is still sending wait for it, and then for each other.
-  const counted = Math.max(voted + vote, links.length * own.append + (needed - 1) * vote);
-  const hop = requestBytes(costs) * costs.egressPerByte;
+  const counted = Math.max(
+    voted + cpuWait + (1 + earlier) * vote,
+    links.length * own.append + (needed - 1) * vote,
+  );
   return {
     batch,
     cpuUtilisation: cpu,
     egressUtilisation: egress,
-    forwarding: overClients(
-      clients,
-      ({ replica, roundTrip }) =>
-        (roundTrip === null ? 0 : hop) +
-        (replica === leader
-          ? 0
-          : delays[replica][leader].mean +
-            delays[leader][replica].mean +
-            relay +
-            hop +
-            2 * relayWait +
-            linkWait),
-    ),
-    batchWait: untilClosed + open * arriving + (1 - 1 / batch) * request,
-    replication: counted + cpuWait,
+    forwarding: forwardingTime(cluster, leader, relay + 2 * relayWait + linkWait),
+    batchWait: untilClosed + seen * arriving + (1 - 1 / batch) * request,
+    replication: counted,
     replies: (reply * (1 + typical + round.companions * batch)) / 2,
   };
 }

@@ -1,0 +1,151 @@
+/** Request latency of DAG-based BFT protocols, in which every node broadcasts the requests of its own clients. */
+import { DomainError } from "../../core/errors.ts";
+import { type Cluster, defineCycleModel, shareAt } from "../flow/cycle-model.ts";
+import { countInput, overClients, timeInput } from "../flow/flow-inputs.ts";
+import { replyTime } from "../flow/flow-load.ts";
+import { span } from "../flow/flow-model.ts";
+import { BLOCKS, broadcastTime, quorumTime, repliesTime, writeTime } from "./block-latency.ts";
+import { orderTime, type Rule, roundTime } from "./certificate-graph.ts";
+import { certifiedRounds } from "./certified-rounds.ts";
+import { DIGEST_BYTES, readSignedInputs } from "./signed-messages.ts";
+
+const COMMON = { ignores: ["jitter"], requires: [] } as const;
+const MEAN_DELAYS = "every link and disk has its mean delay";
+
+/** Returns the highest utilization of any node's CPU or link, or of a limit that takes `perRequest` seconds. */
+function busiestNode(cluster: Cluster, perRequest = 0): number {
+  const { costs, delays, rate } = cluster;
+  const sent = (delays.length - 1) * costs.payload;
+  const cpu = costs.cpuReceive + replyTime(costs) + sent * costs.cpuPerByte;
+  const share = Math.max(...delays.map((_, node) => shareAt(cluster, node)));
+  return rate * share * Math.max(cpu, sent * costs.egressPerByte, perRequest);
+}
+
+const MYSTICETI = {
+  ...BLOCKS,
+  leaders: countInput("\\ell", 2, "number of leaders per round"),
+  roundDelay: timeInput("T_0", "minimum time between a node's blocks", 0.05),
+} as const;
+
+/**
+ * Predicts the request latency of Mysticeti. A request waits half a round for its block. A leader's block commits with
+ * a quorum of the blocks two rounds later, and any other block takes one round more.
+ *
+ * @example
+ * models.mysticetiLatency({ oneWay: Array(4).fill(Array(4).fill("10 ms")), clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 1 }).commitLatency.toFixed(3); // => "0.160"
+ */
+export const mysticetiLatency = defineCycleModel({
+  ...COMMON,
+  id: "mysticetiLatency",
+  title: "Request latency of Mysticeti",
+  cites: ["Babel et al. 2023 (Mysticeti-C)"],
+  assumes: [MEAN_DELAYS, "every block arrives within roundDelay, which therefore paces the rounds"],
+  own: MYSTICETI,
+  terms: {
+    delivery: span("T_d", "mean time from the start of the deciding round until the client's node replies"),
+  },
+  latency: "(3.5 - leaders / size(oneWay)) * roundDelay + delivery",
+  requires: ["leaders <= size(oneWay)"],
+  saturation: (cluster, own) => busiestNode(cluster, own.roundDelay / own.blockLimit),
+  solve(cluster, { signTime, verifyTime, roundDelay }) {
+    const { costs, delays, rate, clients } = cluster;
+    const arrivals = delays.map((_, node) =>
+      delays.map((_, author) => {
+        const bytes = costs.headerBytes + rate * roundDelay * shareAt(cluster, author) * costs.payload;
+        return signTime + writeTime(cluster, bytes) + broadcastTime(cluster, author, node, bytes);
+      }),
+    );
+    if (arrivals.flat().some((time) => time > roundDelay))
+      throw new DomainError(
+        "mysticetiLatency: some blocks take longer than roundDelay to arrive, which the model does not cover",
+      );
+    const quorum = overClients(clients, ({ replica }) => quorumTime(arrivals[replica], replica, verifyTime));
+    return { delivery: quorum + repliesTime(cluster, rate * roundDelay) };
+  },
+  reads: ["mysticeti"],
+  fromSystem: (system, workload) => ({
+    ...readSignedInputs("mysticetiLatency", "mysticeti", system, workload),
+    leaders: Number(system.settings.leaders),
+    roundDelay: Number(system.settings.roundDelay),
+    blockLimit: Number(system.settings.blockLimit),
+  }),
+});
+
+const size = (tex: string, fallback: number, meaning: string) =>
+  ({ tex, dimension: "size", min: 0, default: fallback, meaning }) as const;
+
+/**
+ * Predicts the request latency of Narwhal with Tusk or Bullshark. The ordering time is that of `certifiedRounds`.
+ *
+ * @example
+ * models.narwhalLatency({ oneWay: Array(4).fill(Array(4).fill("10 ms")), clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 1 }).batchWait; // => 0.1
+ */
+export const narwhalLatency = defineCycleModel({
+  ...COMMON,
+  id: "narwhalLatency",
+  title: "Request latency of Narwhal",
+  cites: certifiedRounds.cites,
+  assumes: [
+    MEAN_DELAYS,
+    "batches and headers are independent in time, and ordering takes only propagation delays",
+  ],
+  own: {
+    rule: certifiedRounds.inputs.rule,
+    batchSize: size("S_b", 500_000, "size at which a batch is sent"),
+    batchDelay: timeInput("T_b", "time after which a batch is sent even if it is not full", 0.2),
+    headerSize: size("S_h", 1000, "size of the batch digests that fill a header"),
+    headerDelay: timeInput("h", "time after which a header is proposed even if it is not full", 0.2),
+  },
+  terms: {
+    batchWait: span("W_b", "mean wait until the request's batch is sent"),
+    dissemination: span("T_q", "mean time until a quorum has acknowledged the batch"),
+    headerWait: span("W_h", "mean wait for the next header"),
+    ordering: span("T_o", "mean time from proposing the header until the reply"),
+  },
+  latency: "batchWait + dissemination + headerWait + ordering",
+  saturation: (cluster) => busiestNode(cluster),
+  solve(cluster, { rule, batchSize, batchDelay, headerSize, headerDelay }) {
+    const { costs, delays, rate, clients } = cluster;
+    const byteRate = (node: number): number => rate * shareAt(cluster, node) * costs.payload;
+    const open = (node: number): number =>
+      byteRate(node) * batchDelay > batchSize ? batchSize / byteRate(node) : batchDelay;
+    // A round needs the headers of a quorum, so the nodes with few requests set the pace.
+    const filled = delays.map((_, node) =>
+      shareAt(cluster, node) > 0 || headerSize === 0
+        ? Math.ceil(headerSize / DIGEST_BYTES) * open(node)
+        : headerDelay,
+    );
+    const pace = Math.min(headerDelay, quorumTime(filled, 0, 0));
+    const round = roundTime(rule, delays, pace);
+    return {
+      batchWait: overClients(clients, ({ replica }) => open(replica) / 2),
+      dissemination: overClients(clients, ({ replica }) => {
+        const bytes = costs.headerBytes + byteRate(replica) * open(replica);
+        const acks = delays.map(
+          (row, node) => broadcastTime(cluster, replica, node, bytes) + row[replica].mean,
+        );
+        return quorumTime(acks, replica, 0) + writeTime(cluster, bytes);
+      }),
+      headerWait: round / 2,
+      // Every second round has a leader, whose commit releases the replies.
+      ordering: orderTime(rule, delays, pace) + repliesTime(cluster, 2 * rate * round),
+    };
+  },
+  reads: ["narwhal"],
+  fromSystem(system, workload) {
+    const { rule, batchSize, batchDelay, headerSize, headerDelay } = system.settings;
+    const {
+      signTime: _,
+      verifyTime: __,
+      ...read
+    } = readSignedInputs("narwhalLatency", "narwhal", system, workload);
+    return {
+      ...read,
+      rule: rule as Rule,
+      batchSize: Number(batchSize),
+      batchDelay: Number(batchDelay),
+      headerSize: Number(headerSize),
+      headerDelay: Number(headerDelay),
+    };
+  },
+});
