@@ -220,7 +220,7 @@ export const logCommitLatency = defineModel({
     "emptyFetch = farthest(followerTrips) + fsync",
     // A fetch carries the records that arrived during the previous one.
     "fetchTrip = max(emptyFetch + batch * copyTime, emptyFetch / (1 - arrivalRate * copyTime))",
-    "utilisation = arrivalRate * (leaderTrip + fetchTrip) / (inFlight * batchLimit)",
+    "utilisation = arrivalRate * (leaderTrip + fetchTrip + batchLimit * (recordTime + cpuSend)) / (inFlight * batchLimit)",
     "idle = exp(-max(0, arrivalRate * fetchTrip - (batch - 1)))",
     "fetchWait = (inFlight > 1 ? 1 : 0) * max(0, 1 - batch * idle / (arrivalRate * fetchTrip + idle)) * fetchTrip / 2",
     "peers = min(limit, carried + 1 - 1 / carried)",

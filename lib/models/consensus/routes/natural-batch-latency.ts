@@ -82,7 +82,8 @@ function saturation(cluster: Cluster, { leader, batchMax }: Own): number {
   const batches = cluster.rate / batchMax;
   const perByte = Math.max(ingressPerByte, diskPerByte, tcpWindow ? longestTrip(links) / tcpWindow : 0);
   // Only a busy leader's CPU makes batches grow, so the other resources see the actual batch size.
-  const batch = cpu < 1 ? Math.min(batchMax, 1 + cluster.rate * openTime(cluster, leader)) : batchMax;
+  const batch =
+    cpu < 1 ? Math.min(batchMax, 1 + cluster.rate * openTime(cluster, leader, batchMax)) : batchMax;
   const actual = workOf(cluster, leader, batch);
   return Math.max(
     cpu,
@@ -94,16 +95,16 @@ function saturation(cluster: Cluster, { leader, batchMax }: Own): number {
 }
 
 /** Returns the mean time X for which a batch stays open. */
-function openTime(cluster: Cluster, leader: number): number {
+function openTime(cluster: Cluster, leader: number, batchMax: number): number {
   const { rate } = cluster;
   return fixedPoint((open) => {
-    const batch = 1 + rate * open;
+    const batch = Math.min(batchMax, 1 + rate * open);
     const { links, request, reply, append, vote, cpu } = workOf(cluster, leader, batch);
     if (cpu >= 1) return Number.POSITIVE_INFINITY;
     const votes = (links.length * rate) / batch;
     const job = vote + (batch * reply) / links.length;
     const theta = 1 / fixedPoint((time) => 1 / (rate - votes * Math.expm1(-job / time)));
-    const sends = links.length * append;
+    const sends = (links.length * append * (1 + rate * open)) / batch;
     const left = sends + open * (rate * request + votes * job);
     const exponent = -theta * sends + open * (rate * Math.expm1(-theta * request) + rate - theta);
     return request + left - (1 - votes * job) / rate + Math.exp(exponent) / theta;
@@ -121,22 +122,18 @@ function forwardingTime({ clients, costs, delays }: Cluster, leader: number, wor
 
 function solve(cluster: Cluster, { leader, quorum, batchMax }: Own): Record<keyof typeof TERMS, number> {
   const { rate, costs, delays, disk, order } = cluster;
-  const open = openTime(cluster, leader);
-  const batch = 1 + rate * open;
-  if (batch > (1 + batchMax) / 2)
-    throw new DomainError(
-      `${WHERE}: at this rate batches often reach batchMax, which the model does not cover`,
-    );
+  const open = openTime(cluster, leader, batchMax);
+  const batch = Math.min(batchMax, 1 + rate * open);
   const { links, request, reply, append, vote, store, relay, relaying, cpu, egress } = workOf(
     cluster,
     leader,
     batch,
   );
   // A request is more likely to join a batch that stays open for longer than the mean.
-  const perRequest = request + reply + links.length * costs.payload * costs.cpuPerByte;
+  const perRequest = workOf(cluster, leader, batchMax).cpu / rate;
   const joined = open + (rate * perRequest ** 2) / (1 - (rate * perRequest) ** 2);
   const seen = (open + (batch - 1) * joined) / batch;
-  const typical = 2 + rate * seen - 1 / batch;
+  const typical = Math.min(batchMax, 2 + rate * seen - 1 / batch);
   const own = workOf(cluster, leader, typical);
   const arriving = cpu - (rate * links.length * append) / batch;
   const untilClosed = (open / batch + seen) / 2;
