@@ -47,6 +47,19 @@ const IGNORES: readonly Feature[] = [
   "heartbeats",
 ];
 
+/** Returns one accessor function per term, such as `batchOf(cycle)`. */
+const readersOf = (terms: Readonly<Record<string, Quantity>>): [string, ModelFunction][] =>
+  Object.entries(terms).map(([name, { tex, dimension, meaning }]): [string, ModelFunction] => [
+    `${name}Of`,
+    {
+      tex,
+      arguments: ["cycle"],
+      result: dimension,
+      meaning,
+      compute: (cycle: Record<string, number>) => cycle[name],
+    },
+  ]);
+
 export function defineCycleModel<const Own extends Inputs, Term extends string>({
   own,
   terms,
@@ -81,18 +94,6 @@ export function defineCycleModel<const Own extends Inputs, Term extends string>(
         Object.fromEntries(names.map((name, i) => [name, values[i]])) as ValuesOf<Own>,
       ),
   });
-  const readers = Object.entries<Quantity>(terms).map(
-    ([name, { tex, dimension, meaning }]): [string, ModelFunction] => [
-      `${name}Of`,
-      {
-        tex,
-        arguments: ["cycle"],
-        result: dimension,
-        meaning,
-        compute: (cycle: Record<string, number>) => cycle[name],
-      },
-    ],
-  );
   const inputs: typeof FLOW_INPUTS & Own = { ...FLOW_INPUTS, ...own };
   return defineModel({
     ...about,
@@ -105,7 +106,7 @@ export function defineCycleModel<const Own extends Inputs, Term extends string>(
       ...SHARED_FUNCTIONS,
       saturationOf: ofCluster("\\mathrm{Load}", "one", OUTPUTS.saturation.meaning, saturation),
       cycleOf: ofCluster("\\mathrm{Cycle}", "cycle", BETWEEN.cycle.meaning, solve),
-      ...Object.fromEntries(readers),
+      ...Object.fromEntries(readersOf(terms)),
     },
     equations: [
       `costs = costsOf(storage, ${COSTS.map(([name]) => name).join(", ")})`,

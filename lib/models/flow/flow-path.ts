@@ -32,7 +32,8 @@ import {
   sent,
   startOfPath,
 } from "./random-time.ts";
-import { isSplit, lastFlight, sharedEnds, type Transfer } from "./tcp-delays.ts";
+import { sharingDelays } from "./shared-link.ts";
+import { lastFlight } from "./tcp-delays.ts";
 
 /**
  * The service time of a job. `variance` excludes the effect of varying payload sizes. `payloads` is the
@@ -196,34 +197,6 @@ const WRAP_OFFSET = 1e6;
 const withVisit = (visits: readonly number[], node: number): number[] =>
   visits.map((visit, i) => (i === node ? visit + 1 : visit));
 
-/**
- * Returns, for each action of a handler, how much later its message leaves a shared link than a FIFO link. The
- * large messages between two disk writes share the link.
- */
-function sharingDelays(actions: readonly Action[], costs: FlowCosts): number[] {
-  const groups: (Transfer & { readonly index: number; readonly fifo: number })[][] = [[]];
-  let [start, fifo] = [0, 0];
-  for (const [index, action] of actions.entries()) {
-    if ("persist" in action && costs.durable) {
-      groups.push([]);
-      [start, fifo] = [0, 0];
-    }
-    // The branches of a `oneOf` are taken to send messages of the same sizes.
-    for (const one of "oneOf" in action ? action.oneOf[0] : [action]) {
-      const bytes = "send" in one ? bytesOf(one.send, costs) : 0;
-      if (!isSplit(bytes, costs.splitBytes ?? 0)) continue;
-      const seconds = bytes * costs.egressPerByte;
-      start += sendTime(bytes, costs);
-      fifo = Math.max(fifo, start) + seconds;
-      groups[groups.length - 1].push({ index, start, seconds, fifo });
-    }
-  }
-  const delays = actions.map(() => 0);
-  for (const group of groups)
-    for (const [i, end] of sharedEnds(group).entries()) delays[group[i].index] = end - group[i].fifo;
-  return delays;
-}
-
 /** Traces one operation through a message flow, using the current estimates of the delay at each resource. */
 export class FlowPath {
   readonly turns: Turn[] = [];
@@ -326,8 +299,7 @@ export class FlowPath {
     // probability.
     const partOf = ({ branch: its }: Turn): number => (its === branch ? 1 : (branch?.chance ?? 1));
     const spend = (time: number, payloads: number, scv = costs.cpuSendScv): void => {
-      const part = partOf(this.turns[turn]);
-      const { job } = this.turns[turn];
+      const [part, { job }] = [partOf(this.turns[turn]), this.turns[turn]];
       job.mean += part * time;
       job.variance += part * scv * costs.cpuSend ** 2;
       job.payloads += part * payloads;

@@ -86,11 +86,15 @@ export interface Flow {
  *
  * @example sendAll([1, 2], HEADER, () => []).length; // => 2
  */
-export function sendAll(
+export function sendAll<Step extends Action>(
   to: readonly number[],
   carried: Carried,
-  does: (node: number) => readonly Action[],
-): Action[] {
+  does: (node: number) => readonly Step[],
+): (
+  | Step
+  | Extract<Action, { persist: Carried } | { vote: string } | { answer: true }>
+  | { readonly send: Carried; readonly to: number; readonly does: readonly Step[] }
+)[] {
   return to.map((node) => ({ send: carried, to: node, does: does(node) }));
 }
 
