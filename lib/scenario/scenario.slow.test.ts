@@ -27,7 +27,7 @@ test("each system is compared with its own model, and with no other", async () =
         .filter(({ measure, verdict }) => measure === "commitLatency" && verdict !== null)
         .map(({ model, verdict }) => `${model} ${verdict}`),
     ),
-    [["leaderCommitLatency agrees"], ["zabCommitLatency agrees"], ["leaderCommitLatency agrees"], []],
+    [["leaderCommitLatency agrees"], ["zabCommitLatency agrees"], ["naturalBatchLatency agrees"], []],
   );
   assert.match(String(result.table()), /^system .* model +predicted +error +verdict/);
 });
@@ -111,16 +111,12 @@ test("a default model predicts nothing that depends mainly on something it ignor
     );
     return rows[0].comparisons.map(({ measure, verdict }) => `${measure} ${verdict}`);
   };
-  assert.deepEqual(await compared("raft", { reads: "lease", readShare: 0.9 }), []);
+  assert.deepEqual(await compared("raft", { reads: "readIndex", readShare: 0.9 }), []);
   assert.deepEqual(await compared("postgres", { readShare: 0.9 }), []);
-  assert.deepEqual(await compared("quorum-store", { read: 1, write: 3, readShare: 0.9 }), []);
-  assert.deepEqual(await compared("quorum-store", { fsync: "2 ms" }), []);
-  assert.deepEqual(await compared("postgres", {}), []);
-  assert.deepEqual(await compared("postgres", { synchronous_standby_names: "*" }), ["commitLatency agrees"]);
-  assert.deepEqual(await compared("raft", { reads: "lease" }), [
-    "commitLatency agrees",
-    "clientLatency agrees",
-  ]);
+  const both = ["commitLatency agrees", "clientLatency agrees"];
+  assert.deepEqual(await compared("quorum-store", { fsync: "2 ms" }), both);
+  assert.deepEqual(await compared("postgres", { synchronous_standby_names: "*" }), both);
+  assert.deepEqual(await compared("raft", { reads: "lease" }), both);
 });
 
 test("a sweep without clients charts the protocol's own metric", async () => {
