@@ -1,8 +1,9 @@
 /** Evaluates a model between the swept points, so that a chart shows a smooth curve and its saturation point. */
 import type { ModelPoint } from "../../charts/figures/series-input.ts";
+import { Memo } from "../../core/collections/memo.ts";
 import type { Dimension } from "../../core/units.ts";
 import { type CompareSpec, type Prediction, predict } from "../comparison/comparison.ts";
-import type { PointShape } from "../planning/points.ts";
+import { type PointShape, pointKey } from "../planning/points.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 
@@ -20,8 +21,17 @@ export interface CurveAxis {
   readonly reach: readonly number[];
 }
 
-/** Number of steps in each stable stretch of a curve. */
+/** Number of steps in a stable stretch of a curve that bends everywhere. */
 const STEPS = 48;
+/** Number of those steps that are first tested for straightness together. */
+const WIDEST_STEP = 8;
+/**
+ * Largest distance of a midpoint from its chord, as a fraction of its height and of the curve's range. The line
+ * passes through the midpoint, so its error is about a quarter of this.
+ */
+const MAX_BEND = 0.01;
+/** Number of predictions that are kept per model. */
+const KEPT_PREDICTIONS = 2000;
 /** Number of times that the last step before a saturation point is halved, where the curve is steepest. */
 const HALVINGS = 5;
 /** Relative precision of a saturation point. */
@@ -37,12 +47,17 @@ const kindOf = ({ prediction }: Sample): string =>
 const sorted = (samples: readonly Sample[]): Sample[] =>
   [...new Map(samples.map((sample) => [sample.x, sample])).values()].sort((a, b) => a.x - b.x);
 
+type Predictions = Memo<readonly [Prediction | undefined]>;
+
+/** Predictions between the swept points, which all charts of a result share. Its settings identify the result. */
+const predictionsOfRuns = new WeakMap<object, Map<CompareSpec, Predictions>>();
+
 /**
  * Returns a function that evaluates a compared model at any point. It returns undefined if the system cannot be
  * built there, or if the study no longer reproduces the rows' predictions, as with a result read from a file.
  */
 export function evaluatorOf(
-  { study, rows }: ResultData,
+  { study, rows, facts }: ResultData,
   spec: CompareSpec,
 ): (point: PointShape) => Prediction | undefined {
   const evaluate = (point: PointShape): Prediction | undefined => {
@@ -57,7 +72,11 @@ export function evaluatorOf(
     row.predictions.find(({ model, inapplicable }) => model === spec.model.id && inapplicable === null);
   const outcomeOf = (one?: Prediction): string => JSON.stringify([one?.outputs, one?.unstable]);
   const probe = rows.find(stored);
-  return probe && outcomeOf(evaluate(probe.point)) === outcomeOf(stored(probe)) ? evaluate : () => undefined;
+  if (!probe || outcomeOf(evaluate(probe.point)) !== outcomeOf(stored(probe))) return () => undefined;
+  const byModel = predictionsOfRuns.get(facts.settings) ?? new Map<CompareSpec, Predictions>();
+  const kept: Predictions = byModel.get(spec) ?? new Memo(KEPT_PREDICTIONS);
+  predictionsOfRuns.set(facts.settings, byModel.set(spec, kept));
+  return (point) => kept.get(pointKey(point), () => [evaluate(point)])[0];
 }
 
 /**
@@ -77,11 +96,13 @@ export function denseSamples(
     const x = log && from > 0 ? from * (to / from) ** fraction : from + (to - from) * fraction;
     return isWhole ? Math.round(x) : x;
   };
-  const sampler = { evaluate, between };
+  const sampler = { evaluate, between, isSmooth: !(isWhole && dimension === "one") };
   return withEdges(filled(withEdges(known, sampler), sampler), sampler);
 }
 
 interface Sampler {
+  /** False for counts, over which a model may zigzag, as quorum sizes do. */
+  readonly isSmooth: boolean;
   /** Returns the sample at a value, or none if the system cannot be built there. */
   evaluate(x: number): Sample[];
   /** Returns the valid value at a fraction of the way from one value to another. */
@@ -105,23 +126,52 @@ function withEdges(samples: readonly Sample[], { evaluate, between }: Sampler): 
   return sorted([...samples, ...edges]);
 }
 
-/** Adds evenly spaced samples to each stable stretch, and closer ones toward a saturation point. */
-function filled(samples: readonly Sample[], { evaluate, between }: Sampler): Sample[] {
-  const wanted = new Set<number>();
+/** Adds samples to each stable stretch. */
+function filled(samples: readonly Sample[], sampler: Sampler): Sample[] {
   const near = Array.from({ length: HALVINGS }, (_, i) => 0.5 ** (i + 1) / STEPS);
   const isUnstable = (i: number): boolean => i in samples && kindOf(samples[i]) === "unstable";
+  const known = new Map<number, Sample | undefined>(samples.map((sample) => [sample.x, sample]));
   for (let first = 0, last = 0; first < samples.length; first = ++last) {
     if (kindOf(samples[first]) !== "stable") continue;
     while (last + 1 < samples.length && kindOf(samples[last + 1]) === "stable") last++;
-    const fractions = [
-      ...(last - first < STEPS ? Array.from({ length: STEPS - 1 }, (_, i) => (i + 1) / STEPS) : []),
-      ...(isUnstable(first - 1) ? near : []),
-      ...(isUnstable(last + 1) ? near.map((fraction) => 1 - fraction) : []),
-    ];
-    for (const fraction of fractions) wanted.add(between(samples[first].x, samples[last].x, fraction));
+    const heightAt = (fraction: number): number => {
+      const x =
+        fraction === 1 ? samples[last].x : sampler.between(samples[first].x, samples[last].x, fraction);
+      if (!known.has(x)) known.set(x, sampler.evaluate(x)[0]);
+      return known.get(x)?.prediction.outputs?.y ?? Number.NaN;
+    };
+    if (last - first < STEPS) refine(heightAt, sampler.isSmooth);
+    if (isUnstable(first - 1)) for (const fraction of near) heightAt(fraction);
+    if (isUnstable(last + 1)) for (const fraction of near) heightAt(1 - fraction);
   }
-  for (const { x } of samples) wanted.delete(x);
-  return sorted([...samples, ...[...wanted].flatMap(evaluate)]);
+  return sorted([...known.values()].flatMap((sample) => sample ?? []));
+}
+
+/**
+ * Samples a stretch coarsely, and halves each step until the curve is straight there.
+ *
+ * @param heightAt samples the curve at a fraction of the stretch
+ */
+function refine(heightAt: (fraction: number) => number, isSmooth: boolean): void {
+  const starts = Array.from({ length: STEPS / WIDEST_STEP }, (_, i) => i * WIDEST_STEP);
+  // Leave out the ends, which may be next to a saturation point.
+  const heights = starts.map((step) => heightAt((step + WIDEST_STEP / 2) / STEPS));
+  const range = Math.max(...heights) - Math.min(...heights);
+  const halve = (start: number, width: number): void => {
+    if (width === 1) return;
+    const [left, middle, right] = [0, width / 2, width].map((step) => heightAt((start + step) / STEPS));
+    // A logarithmic axis bends a straight line, so check the geometric mean too.
+    const onLogAxis = left > 0 && right > 0 ? Math.sqrt(left) * Math.sqrt(right) : middle;
+    const bend = Math.max(Math.abs(middle - (left + right) / 2), Math.abs(middle - onLogAxis));
+    if (
+      isSmooth &&
+      (bend <= MAX_BEND * Math.min(range, Math.abs(middle)) || (left === middle && middle === right))
+    )
+      return;
+    halve(start, width / 2);
+    halve(start + width / 2, width / 2);
+  };
+  for (const start of starts) halve(start, WIDEST_STEP);
 }
 
 /** Converts samples to a chart's points for one of the model's outputs. */
