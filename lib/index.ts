@@ -5,6 +5,8 @@
  */
 import { useNotebookCheck } from "./formula/model-outputs.ts";
 import { cellSignal, studyProgress } from "./notebook/display.ts";
+import { notebookPreview } from "./notebook/live-chart.ts";
+import { usePreviews } from "./study/progress/preview.ts";
 import { useProgressLines } from "./study/progress/progress-line.ts";
 import { useStopSignal } from "./study/progress/stop-signal.ts";
 
@@ -16,5 +18,6 @@ export * from "./api/systems.ts";
 
 // Studies and models cannot import the notebook code, so it is connected to them here.
 useProgressLines(studyProgress);
+usePreviews(notebookPreview);
 useStopSignal(cellSignal);
 useNotebookCheck(() => "__tslab__" in globalThis);

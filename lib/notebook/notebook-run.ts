@@ -226,7 +226,7 @@ class Run {
     const { environment } = this.#options;
     const kernel = await KernelClient.start({
       folder: this.#folder,
-      ...(environment === undefined ? {} : { environment }),
+      environment: { PROTOLAB_LIVE_CHARTS: "off", ...environment },
     });
     kernel.onMessage = this.#collector.take;
     try {

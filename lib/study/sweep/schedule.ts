@@ -16,13 +16,17 @@ import { IdleMachines, type IdlePart } from "../planning/idle-machines.ts";
 import type { RunOptions, RunSettings } from "../planning/options.ts";
 import { costOf, type PointPlan } from "../planning/plan.ts";
 import { forecast } from "../progress/forecast.ts";
+import { type Preview, previewOf } from "../progress/preview.ts";
 import { ProgressMeter, progressListener } from "../progress/progress.ts";
 import { stopSignal } from "../progress/stop-signal.ts";
+import type { StudyDescription } from "../results/result-data.ts";
 import { makeRow, type StudyRow } from "../results/row.ts";
 
 /** The inputs of `runPlans`. */
 export interface Schedule {
   readonly name: string;
+  /** The study to preview while it runs. */
+  readonly study?: StudyDescription;
   readonly settings: RunSettings;
   readonly measures: readonly MeasureReference[];
   readonly compared: readonly CompareSpec[];
@@ -75,7 +79,18 @@ function rowMaker({ predictions, compared, settings }: Schedule): (outcome: Poin
  *
  * @throws the first error of any other kind
  */
-export async function runPlans(plans: readonly PointPlan[], schedule: Schedule): Promise<Scheduled> {
+export function runPlans(plans: readonly PointPlan[], schedule: Schedule): Promise<Scheduled> {
+  const { study, options } = schedule;
+  const isShown = study !== undefined && options.progress !== false && options.onProgress === undefined;
+  const preview = isShown ? previewOf({ ...schedule, study, plans }) : undefined;
+  return runAllPoints(plans, schedule, preview).finally(() => preview?.end());
+}
+
+async function runAllPoints(
+  plans: readonly PointPlan[],
+  schedule: Schedule,
+  preview?: Preview,
+): Promise<Scheduled> {
   const { name, settings } = schedule;
   const signal = stopSignal(schedule.options.signal);
   const stop = new AbortController();
@@ -119,19 +134,19 @@ export async function runPlans(plans: readonly PointPlan[], schedule: Schedule):
     ahead.ended(plan.key);
     if (outcome === undefined) return;
     rows[plan.index] = rowOf(outcome);
+    preview?.add(rowOf(outcome));
     meter.ended(plan, outcome.replications.length);
+  };
+  const fail = (error: unknown): never => {
+    stop.abort(error);
+    throw error;
   };
   let next = 0;
   try {
     await runConcurrently(
       () => schedule.executor.workers * POINTS_PER_WORKER,
       () =>
-        next === queue.length || lost.length >= MAX_LOST_POINTS
-          ? undefined
-          : run(queue[next++]).catch((error: unknown) => {
-              stop.abort(error);
-              throw error;
-            }),
+        next < queue.length && lost.length < MAX_LOST_POINTS ? run(queue[next++]).catch(fail) : undefined,
     );
   } catch (error) {
     if (!signal?.aborted) throw error;
