@@ -111,6 +111,7 @@ export class SweepRun<P extends PointShape> {
     try {
       this.checkModels(planned);
       const { rows, complete, lost } = await runPlans(plans, {
+        study: this.study,
         name: this.study.name,
         settings: facts.settings,
         measures: facts.measures,
