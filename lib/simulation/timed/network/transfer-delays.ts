@@ -46,13 +46,25 @@ export class TransferDelays {
   of(node: number, window: number, now: number): number {
     const seen = (this.fadedAt[node] - now) / MEMORY;
     if (seen <= 0) return 0;
-    const recent = this.longest.find(({ end }) => end > now - window);
+    const recent = this.firstEndingAfter(now - window);
     if (recent === undefined) return 0;
     if (lengthenedTimeout(window, recent.delay) === window) return Math.min(seen, recent.delay);
     // A slow transfer may be the second stage of a longer transfer, as when a message waits at the receiver's
     // link after waiting at the sender's link.
     const began = recent.end - recent.delay;
-    return Math.min(seen, (this.longest.find(({ end }) => end > began - window) ?? recent).delay);
+    return Math.min(seen, (this.firstEndingAfter(began - window) ?? recent).delay);
+  }
+
+  /** Finds a transfer by bisection, because the queue keeps growing in a long run. */
+  private firstEndingAfter(time: number): { readonly delay: number; readonly end: number } | undefined {
+    const { longest } = this;
+    let low = 0;
+    for (let high = longest.length; low < high; ) {
+      const middle = (low + high) >>> 1;
+      if (longest[middle].end > time) high = middle;
+      else low = middle + 1;
+    }
+    return longest.at(low);
   }
 
   /** Records that a message spends `delay` seconds in a queue and in transmission. */
