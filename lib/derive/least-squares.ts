@@ -1,10 +1,14 @@
 /** Least squares for a few unknowns, fast enough to try thousands of sets of terms. */
+import { Memo } from "../core/collections/memo.ts";
 
 export interface Fit {
   readonly factors: readonly number[];
   /** Sum of the squared, weighted residuals. */
   readonly error: number;
 }
+
+/** The augmented matrix of the normal equations, row by row. All fits reuse it. */
+let rows = new Float64Array(0);
 
 /** Fits subsets of fixed columns to one list of values. Inner products are computed once. */
 export class SubsetFits {
@@ -28,26 +32,41 @@ export class SubsetFits {
   /** Solves the normal equations for the chosen columns. Returns null if they are linearly dependent. */
   fit(chosen: readonly number[]): Fit | null {
     const size = chosen.length;
-    const rows = chosen.map((i) => [...chosen.map((j) => this.gram[i][j]), this.moments[i]]);
+    const width = size + 1;
+    if (rows.length < size * width) rows = new Float64Array(size * width);
+    for (let row = 0; row < size; row++) {
+      for (let at = 0; at < size; at++) rows[row * width + at] = this.gram[chosen[row]][chosen[at]];
+      rows[row * width + size] = this.moments[chosen[row]];
+    }
     for (let pivot = 0; pivot < size; pivot++) {
-      const lead = rows[pivot][pivot];
+      const lead = rows[pivot * width + pivot];
       if (!(lead > 1e-11 * this.gram[chosen[pivot]][chosen[pivot]])) return null;
       for (let row = 0; row < size; row++) {
         if (row === pivot) continue;
-        const ratio = rows[row][pivot] / lead;
-        for (let at = pivot; at <= size; at++) rows[row][at] -= ratio * rows[pivot][at];
+        const ratio = rows[row * width + pivot] / lead;
+        for (let at = pivot; at <= size; at++) rows[row * width + at] -= ratio * rows[pivot * width + at];
       }
     }
-    const factors = rows.map((row, i) => row[size] / row[i]);
-    const explained = factors.reduce((sum, factor, i) => sum + factor * this.moments[chosen[i]], 0);
+    const factors: number[] = [];
+    let explained = 0;
+    for (let row = 0; row < size; row++) {
+      factors.push(rows[row * width + size] / rows[row * width + row]);
+      explained += factors[row] * this.moments[chosen[row]];
+    }
     return { factors, error: Math.max(0, this.total - explained) };
   }
 }
 
-/** Yields every set of `size` indexes below `count`, in ascending order. */
-export function* subsets(count: number, size: number, from = 0): Generator<number[]> {
-  if (size === 0) yield [];
-  else
-    for (let first = from; first <= count - size; first++)
-      for (const rest of subsets(count, size - 1, first + 1)) yield [first, ...rest];
+type Subsets = readonly (readonly number[])[];
+const knownSubsets = new Memo<Subsets>(16);
+
+/** Lists every set of `size` indexes below `count`, in ascending order. */
+export function subsets(count: number, size: number): Subsets {
+  if (size === 0) return [[]];
+  return knownSubsets.get(`${count} ${size}`, () =>
+    subsets(count, size - 1).flatMap((start) => {
+      const next = (start.at(-1) ?? -1) + 1;
+      return Array.from({ length: count - next }, (_, i) => [...start, next + i]);
+    }),
+  );
 }

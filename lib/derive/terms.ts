@@ -106,5 +106,5 @@ const compiled = new Map<string, { evaluate(scope: object): unknown }>();
 export function evaluated(text: string, scope: Readonly<Record<string, number>>): number {
   const code = compiled.get(text) ?? loadMathjs().compile(text);
   compiled.set(text, code);
-  return Number(code.evaluate({ ...scope }));
+  return Number(code.evaluate(scope));
 }

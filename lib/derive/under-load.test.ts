@@ -3,7 +3,15 @@ import { test } from "node:test";
 import { near } from "../models/queueing/checks.fixture.ts";
 import { LOCAL, rounds, scripted } from "./behaviors.fixture.ts";
 import { BATCHED, MACHINES, screenedFor, structureFor, subjectFor } from "./structures.fixture.ts";
-import { batchesOf, capacityOf, controlled, idealWaits, meanLatency, requestsFor } from "./under-load.ts";
+import {
+  batchesOf,
+  capacityOf,
+  controlled,
+  idealWaits,
+  meanLatency,
+  requestsFor,
+  withoutIdleTime,
+} from "./under-load.ts";
 
 const EXPECTED = { idleLatency: 30e-6, capacity: 1 / 30e-6, fullRate: 1 / 30e-6, messages: 0 };
 
@@ -105,4 +113,14 @@ test("no run is added once the events exceed the budget", () => {
     )?.n,
     8,
   );
+});
+
+test("skipping idle time shortens only the gaps in which the queue has drained", () => {
+  const gaps = [0.5, 0.1, 0.1, 5, 300.01, 0.2];
+  const shorter = withoutIdleTime(gaps, { idleLatency: 0.5, capacity: 1, fullRate: 1, messages: 4 });
+  assert.deepEqual(
+    shorter.map((gap) => Number(gap.toFixed(6))),
+    [0.5, 0.1, 0.1, 5, 3.01, 0.2],
+  );
+  assert.deepEqual(idealWaits(shorter, 1), idealWaits(gaps, 1));
 });

@@ -35,6 +35,21 @@ export function idealWaits(gaps: readonly number[], service: number): number[] {
   });
 }
 
+/** Gaps of up to this many seconds are never shortened, because few timers fire in them. */
+const CHEAP_GAP = 0.05;
+
+/**
+ * Shortens the gaps in which the system has long been idle, so that a run does not consist of heartbeats. The
+ * next request still finds every queue empty, and still arrives at a random phase of the timers.
+ */
+export function withoutIdleTime(gaps: readonly number[], { idleLatency, fullRate }: Expected): number[] {
+  const waits = idealWaits(gaps, 1 / fullRate);
+  return gaps.map((gap, i) => {
+    const drained = 2 * ((waits[i - 1] ?? 0) + 1 / fullRate + idleLatency);
+    return gap <= drained + CHEAP_GAP ? gap : drained + ((gap - drained) % CHEAP_GAP);
+  });
+}
+
 /**
  * Estimates the mean of `ys`, using `xs` as a control variate with mean `known`. The standard error includes the
  * uncertainty of the slope.
@@ -86,7 +101,7 @@ export function batchesOf(
  * @returns null if most requests failed or got no reply
  */
 export function meanLatency(
-  { subject, behavior }: Screened,
+  { subject, behavior, hasRareWork }: Screened,
   point: Point,
   rate: number,
   expected: Expected,
@@ -102,7 +117,8 @@ export function meanLatency(
   for (let again = 0; again < MAX_RUNS && (events < EVENT_BUDGET || interval === null); again++) {
     const random = randomStreams(subject.seed).child(run).child(again).stream("arrivals");
     // The first two batches warm the system up. The last one keeps the load on until the others have ended.
-    const gaps = Array.from({ length: (BATCHES + 3) * size }, () => random.exponential() / rate);
+    const drawn = Array.from({ length: (BATCHES + 3) * size }, () => random.exponential() / rate);
+    const gaps = behavior === "same" && !hasRareWork ? withoutIdleTime(drawn, expected) : drawn;
     const probed = ifAllowed(() =>
       probe(subject, point, { gaps, latency: expected.idleLatency + service, run: run * MAX_RUNS + again }),
     );
