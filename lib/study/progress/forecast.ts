@@ -13,7 +13,7 @@ import { reuseFolder } from "../../runs/reuse.ts";
 import { type ProgressReport, withRunProgress } from "../../runs/run-progress.ts";
 import type { Task } from "../../runs/task.ts";
 import type { RunSettings } from "../planning/options.ts";
-import type { PointPlan } from "../planning/plan.ts";
+import { MIN_OPERATIONS, type PointPlan } from "../planning/plan.ts";
 import { ROUGH_SPEED } from "../planning/study-size.ts";
 import { isWorthNotice, longJobNotice, SETTLING_SECONDS } from "./progress.ts";
 import {
@@ -33,6 +33,8 @@ export interface Outlook {
   announce(notice: string): void;
   /** The points of a sweep. */
   readonly plans?: readonly PointPlan[];
+  /** Returns a point with the shortest runs that may suffice for it. */
+  readonly shortest?: (plan: PointPlan) => PointPlan;
   /** The limits on the number of runs per point. Absent if a search decides that number. */
   readonly settings?: Pick<RunSettings, "minReplications" | "maxReplications"> & {
     readonly precision?: number;
@@ -61,7 +63,7 @@ export interface Forecast {
 /** A point that has started. `submitted` and `expected` are numbers of runs. */
 interface Point {
   shape: RunShape;
-  /** Length of the first run. Longer runs lower the limit on their number in proportion. */
+  /** Length of the first run that was not a short one. Longer runs lower the limit on their number. */
   readonly firstLength: number;
   submitted: number;
   expected: number;
@@ -182,7 +184,8 @@ class Forecaster implements Forecast {
     const expected = task.first === 0 ? undefined : before?.expected;
     this.points.set(task.point, {
       shape: task,
-      firstLength: before?.firstLength ?? one.length,
+      firstLength:
+        before === undefined || before.firstLength < MIN_OPERATIONS ? one.length : before.firstLength,
       submitted,
       expected: expected ?? this.outlook.settings?.minReplications ?? 0,
     });
@@ -225,7 +228,7 @@ class Forecaster implements Forecast {
 
   private estimate(current: Pending, pulse: ProgressReport | null, speed: number, elapsed: number): void {
     const { task, length, executor } = current;
-    const { name, plans = [], settings, later, isDerivation } = this.outlook;
+    const { name, plans = [], settings, later, isDerivation, shortest = (plan) => plan } = this.outlook;
     const costOf = (shape: RunShape): number => relativeCost(shape, task, this.latest?.idle ?? 0);
     const runs = Math.max(settings?.minReplications ?? 0, this.points.get(task.point)?.expected ?? 0);
     let left = this.laterWork(current, runs);
@@ -234,7 +237,7 @@ class Forecaster implements Forecast {
     for (const point of this.points.values()) left += costOf(point.shape) * unsubmitted(point);
     // Copy the sampled plans, because a plan rebuilds its system on every access.
     const stride = Math.ceil(plans.length / SAMPLED_POINTS);
-    this.sample ??= plans.filter((_, i) => i % stride === 0).map((plan) => ({ ...plan }));
+    this.sample ??= plans.filter((_, i) => i % stride === 0).map((plan) => shortest({ ...plan }));
     const unstarted = this.sample.filter(({ key }) => !this.started.has(key));
     const each = this.recentRuns.size === 0 ? runs : Math.min(...this.recentRuns.values());
     const weight = Math.max(0, plans.length - this.started.size) / unstarted.length;

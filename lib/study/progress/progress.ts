@@ -54,7 +54,8 @@ const lengthOf = (plan: PointPlan): number => plan.operations + (plan.warmUp ?? 
 /** Counts finished work and estimates the remaining time of a study. */
 export class ProgressMeter {
   private readonly started = performance.now();
-  private readonly expected = new Map<number, number>();
+  private readonly expected = new Map<number, { readonly runs: number; readonly work: number }>();
+  private readonly plannedLengths: ReadonlyMap<number, number>;
   private readonly points: number;
   /**
    * Expected number of runs, summed over the points whose precision has been checked. `knownWork` is the
@@ -73,6 +74,7 @@ export class ProgressMeter {
 
   constructor(plans: readonly PointPlan[], minReplications: number, measure: MeasureReference) {
     this.points = plans.length;
+    this.plannedLengths = new Map(plans.map((plan) => [plan.index, lengthOf(plan)]));
     this.restWork = plans.reduce((sum, plan) => sum + lengthOf(plan), 0);
     const protocols = [...new Set(plans.map((plan) => plan.protocol))];
     this.minRuns = minReplications;
@@ -94,12 +96,14 @@ export class ProgressMeter {
     this.expect(plan, replications);
   }
 
+  /** @param plan the point with the run length that it uses, which may differ from the planned one */
   private expect(plan: PointPlan, replications: number): void {
     const before = this.expected.get(plan.index);
-    if (before === undefined) this.restWork -= lengthOf(plan);
-    this.known += replications - (before ?? 0);
-    this.knownWork += (replications - (before ?? 0)) * lengthOf(plan);
-    this.expected.set(plan.index, replications);
+    if (before === undefined) this.restWork -= this.plannedLengths.get(plan.index) ?? 0;
+    const work = replications * lengthOf(plan);
+    this.known += replications - (before?.runs ?? 0);
+    this.knownWork += work - (before?.work ?? 0);
+    this.expected.set(plan.index, { runs: replications, work });
   }
 
   /**

@@ -9,6 +9,7 @@ import { runConcurrently } from "../../runs/concurrency.ts";
 import { type Executor, NotDoneError, WorkerError } from "../../runs/executor.ts";
 import type { Work } from "../../runs/task.ts";
 import type { CompareSpec, Prediction } from "../comparison/comparison.ts";
+import { hasOpenLengths, shortPlan } from "../estimation/short-runs.ts";
 import type { Pilot, Replication, ReplicationTask } from "../estimation/task.ts";
 import { type PointOutcome, type RunContext, runPoint } from "../execution/point-run.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
@@ -63,6 +64,11 @@ const MAX_LOST_POINTS = 3;
  */
 const POINTS_PER_WORKER = 3;
 
+const shortestOf =
+  ({ settings, measures }: Schedule) =>
+  (plan: PointPlan): PointPlan =>
+    (hasOpenLengths(settings) ? shortPlan(plan, measures, settings.quantiles) : null) ?? plan;
+
 /** Returns a function that builds each outcome's row once. */
 function rowMaker({ predictions, compared, settings }: Schedule): (outcome: PointOutcome) => StudyRow {
   const rows = new WeakMap<PointOutcome, StudyRow>();
@@ -104,7 +110,13 @@ async function runAllPoints(
   const announce = (notice: string): void => {
     if (schedule.isAnnounced !== true) listener.update({ ...meter.report(), notice });
   };
-  const ahead = forecast(schedule.executor, { name, announce, plans, settings });
+  const ahead = forecast(schedule.executor, {
+    name,
+    announce,
+    plans,
+    settings,
+    shortest: shortestOf(schedule),
+  });
   const rowOf = rowMaker(schedule);
   const context: RunContext = {
     settings,
@@ -135,7 +147,7 @@ async function runAllPoints(
     if (outcome === undefined) return;
     rows[plan.index] = rowOf(outcome);
     preview?.add(rowOf(outcome));
-    meter.ended(plan, outcome.replications.length);
+    meter.ended(outcome.plan, outcome.replications.length);
   };
   const fail = (error: unknown): never => {
     stop.abort(error);
