@@ -102,7 +102,7 @@ async function asStudy(): Promise<number> {
 const VARIANTS: Readonly<Record<string, () => number | Promise<number>>> = {
   plain: () => loadedRaft(false),
   controlled: () => loadedRaft(true),
-  full: () => distantRaft({}),
+  full: () => distantRaft({ minOperations: 5000 }),
   brief: () => distantRaft({ minOperations: 500 }),
   alone: simulatedAlone,
   points: asStudy,
