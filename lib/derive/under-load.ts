@@ -50,6 +50,20 @@ export function withoutIdleTime(gaps: readonly number[], { idleLatency, fullRate
   });
 }
 
+/** Whether every earlier request had its reply by the end of each shortened gap, as the formula expected. */
+function skippedOnlyIdleTime(
+  gaps: readonly number[],
+  shorter: readonly number[],
+  latencies: readonly number[],
+): boolean {
+  let busy = 0;
+  return shorter.every((gap, i) => {
+    const isSafe = gap === gaps[i] || busy <= gap;
+    busy = Math.max(busy - gap, latencies[i]);
+    return isSafe;
+  });
+}
+
 /**
  * Estimates the mean of `ys`, using `xs` as a control variate with mean `known`. The standard error includes the
  * uncertainty of the slope.
@@ -117,11 +131,15 @@ export function meanLatency(
   for (let again = 0; again < MAX_RUNS && (events < EVENT_BUDGET || interval === null); again++) {
     const random = randomStreams(subject.seed).child(run).child(again).stream("arrivals");
     // The first two batches warm the system up. The last one keeps the load on until the others have ended.
-    const drawn = Array.from({ length: (BATCHES + 3) * size }, () => random.exponential() / rate);
-    const gaps = behavior === "same" && !hasRareWork ? withoutIdleTime(drawn, expected) : drawn;
-    const probed = ifAllowed(() =>
-      probe(subject, point, { gaps, latency: expected.idleLatency + service, run: run * MAX_RUNS + again }),
-    );
+    const gaps = Array.from({ length: (BATCHES + 3) * size }, () => random.exponential() / rate);
+    const plan = { latency: expected.idleLatency + service, run: run * MAX_RUNS + again };
+    const probed = ifAllowed(() => {
+      const shorter = behavior === "same" && !hasRareWork ? withoutIdleTime(gaps, expected) : gaps;
+      const quick = probe(subject, point, { ...plan, gaps: shorter });
+      return skippedOnlyIdleTime(gaps, shorter, quick.latencies)
+        ? quick
+        : probe(subject, point, { ...plan, gaps });
+    });
     if (probed === null) return null;
     const waits = idealWaits(gaps, service);
     if (probed.latencies.filter(Number.isFinite).length < gaps.length / 2) return null;
