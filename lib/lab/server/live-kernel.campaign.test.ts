@@ -53,3 +53,22 @@ test("the kernel provides completions and help, and runs queued cells after a fa
     await live.end();
   }
 });
+
+test("a sweep shows a live chart until it ends", { timeout: 300_000 }, async () => {
+  const file = join(folder, "live.ipynb");
+  copyFileSync(notebooksIn(SHIPPED ?? "")[0], file);
+  const shown: string[] = [];
+  const live = new LiveNotebook(file, (event) => {
+    if ("html" in event) shown.push(String(event.html));
+  });
+  const code = `import { scenario, study } from "protolab";
+    const result = await study(scenario("raft")).sweep({ rate: [100, 2000, 9000, 25000, 28000] }).run({ seed: 1, workers: 1 });`;
+  try {
+    assert.ok(await live.run("sweep", code), shown.at(-1));
+    const counts = shown.flatMap((html) => /<img[^>]*(\d) of 5 points/.exec(html)?.[1] ?? []);
+    assert.ok(counts[0] === "0" && counts.at(-1) !== "0", `${counts}`);
+    assert.doesNotMatch(String(shown.at(-1)), /<img/);
+  } finally {
+    await live.end();
+  }
+});
