@@ -178,6 +178,7 @@ export function limitsOf(model: readonly ModelPoint[]): number[] {
 export function valuesOf(
   panels: readonly { lines: readonly SeriesLine[]; input: PanelInput }[],
   y: AxisInput,
+  xScale?: AxisInput["scale"],
 ): { xs: number[]; ys: number[] } {
   const [xs, ys]: [number[], number[]] = [[], []];
   for (const { lines, input } of panels) {
@@ -186,7 +187,8 @@ export function valuesOf(
     for (const { x } of [...points, ...lines.flatMap((line) => line.model)]) xs.push(x);
     for (const x of lines.flatMap((line) => line.overloaded)) xs.push(x);
     for (const value of observed) ys.push(value);
-    for (const { model } of lines) for (const value of predictionsToShow(model, observed, y)) ys.push(value);
+    for (const { model } of lines)
+      for (const value of predictionsToShow(evenlyWeighted(model, xScale), observed, y)) ys.push(value);
     for (const knee of input.knees ?? []) xs.push(knee.x);
     if (input.target !== undefined) ys.push(input.target.y);
   }
@@ -195,6 +197,21 @@ export function valuesOf(
 
 /** Minimum number of points from which the shape of a curve reveals an asymptote. */
 const DENSE = 30;
+/** Numbers of steps in a sampled curve that is straight, and in one that bends everywhere. */
+const [COARSE_STEPS, FINE_STEPS] = [12, 48];
+
+/** Repeats the points of a curve's coarse parts, so that its quantiles do not depend on where it was refined. */
+function evenlyWeighted(model: readonly ModelPoint[], scale: AxisInput["scale"]): readonly ModelPoint[] {
+  const stable = model.filter((point) => "y" in point);
+  if (stable.length <= COARSE_STEPS) return model;
+  const position = ({ x }: ModelPoint): number => (scale === "log" ? Math.log(x) : x);
+  const [from, to] = extent(stable.map(position));
+  return model.flatMap((point, i) => {
+    const next = model[i + 1] ?? point;
+    const width = "y" in point && "y" in next ? Math.abs(position(next) - position(point)) : 0;
+    return new Array<ModelPoint>(Math.round((FINE_STEPS * width) / (to - from)) || 1).fill(point);
+  });
+}
 
 /**
  * Returns the predictions that the axis must cover. A curve that diverges leaves the plot a little above the

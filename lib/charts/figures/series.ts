@@ -44,7 +44,7 @@ function draw(where: string, input: Framed<SeriesFigureInput>): Figure {
   const level = checkLevel(where, input.level);
   const points = checkPoints(where, input.points);
   const lines = readLines(where, input);
-  const { xs, ys } = valuesOf([{ lines, input }], input.y);
+  const { xs, ys } = valuesOf([{ lines, input }], input.y, input.x.scale);
   const x = makeAxis(`${where}: x`, input.x, xs);
   const y = makeAxis(`${where}: y`, input.y, ys, { fromZero: true });
   const styling = styleLines(where, lines);

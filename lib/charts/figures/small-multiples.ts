@@ -83,7 +83,7 @@ function draw(where: string, input: Framed<SmallMultiplesInput>): Figure {
   const level = checkLevel(where, input.level);
   const points = checkPoints(where, input.points);
   const panels = readPanels(where, input);
-  const values = panels.map((panel) => valuesOf([panel], input.y));
+  const values = panels.map((panel) => valuesOf([panel], input.y, input.x.scale));
   const x = axesOf(
     `${where}: x`,
     input.x,

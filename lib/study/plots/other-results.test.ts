@@ -9,14 +9,14 @@ import { simulateQueues } from "../experiments/queues.ts";
 import { overlay } from "../overlay.ts";
 import { raftSystem } from "../study.fixture.ts";
 import { sweepModel } from "./model-sweep.ts";
-import { assertClose, tracesNamed } from "./plots.fixture.ts";
+import { assertClose, assertSmooth, tracesNamed } from "./plots.fixture.ts";
 
 test("a model sweep is a smooth curve for each series", () => {
   const chart = sweepModel(mm1, { arrivalRate: [100, 200, 400], serviceTime: [0.001, 0.002] }).plot({
     y: "responseTime",
   });
   const [curve] = tracesNamed(chart, "service time = 2 ms · model");
-  assert.ok(curve.x.length > 40);
+  assertSmooth(curve.x, (rate) => 1 / (500 - rate));
   assertClose(
     curve.y,
     curve.x.map((rate) => 1e3 / (500 - rate)),

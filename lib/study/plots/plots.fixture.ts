@@ -22,3 +22,14 @@ export function assertClose(actual: readonly number[], expected: readonly number
   for (const [i, value] of expected.entries())
     assert.ok(Math.abs(actual[i] - value) <= relative * Math.abs(value), `${actual[i]} is not ${value}`);
 }
+
+/** Asserts that straight lines between the sampled values stay within 0.5% of a curve. */
+export function assertSmooth(xs: readonly number[], curve: (x: number) => number): void {
+  assert.ok(xs.length > 10);
+  const steps = xs.slice(1).map((x, i) => [xs[i], x]);
+  assertClose(
+    steps.map(([a, b]) => (curve(a) + curve(b)) / 2),
+    steps.map(([a, b]) => curve((a + b) / 2)),
+    0.005,
+  );
+}

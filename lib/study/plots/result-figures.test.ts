@@ -14,6 +14,7 @@ import { readStoredResult } from "../stored-result.ts";
 import { server } from "../study.fixture.ts";
 import { study } from "../study.ts";
 import { bannerOf, pointLabel } from "./figure-text.ts";
+import { assertSmooth } from "./plots.fixture.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-figures-"));
 after(() => rmSync(folder, { recursive: true }));
@@ -45,7 +46,10 @@ const legendOf = (figure: Figure): string[] =>
 
 test("a model is a dense curve that ends at its saturation point, without flattening the points", () => {
   const { x, y } = named(chart, "Slow · model") as Trace;
-  assert.ok(x.length > 48);
+  assertSmooth(
+    x.filter((rate) => rate < 400),
+    (rate) => 1 / (500 - rate),
+  );
   for (const [i, rate] of x.entries())
     if (rate < 499.9) assert.ok(Math.abs((Number(y[i]) * (500 - rate)) / 1000 - 1) < 1e-9, `${rate}`);
   const limit = chart.layout.shapes?.find((shape) => shape.name === "saturation");

@@ -9,7 +9,7 @@ import { mm1 } from "../../models/queueing/mm1.ts";
 import { overlay } from "../overlay.ts";
 import { mm1Study, raftSystem, server } from "../study.fixture.ts";
 import { study } from "../study.ts";
-import { assertClose, tracesNamed } from "./plots.fixture.ts";
+import { assertClose, assertSmooth, tracesNamed } from "./plots.fixture.ts";
 import { binned } from "./timeline-plot.ts";
 
 const RUN = {
@@ -37,7 +37,10 @@ test("latency is drawn against the achieved throughput, and the model up to its 
   );
   const [model] = tracesNamed(chart, "model");
   const stable = model.x.filter((rate) => rate < 999.9);
-  assert.ok(stable.length > 48);
+  assertSmooth(
+    stable.filter((rate) => rate < 800),
+    (rate) => 1 / (1000 - rate),
+  );
   assertClose(
     model.y.slice(0, stable.length),
     stable.map((rate) => 1e3 / (1000 - rate)),
@@ -69,7 +72,8 @@ test("the tail plot has a point for each percentile, and a curve for the model",
     Object.values(steady[1].measures.clientLatency?.quantiles ?? {}).map(({ mean }) => 1e3 * mean),
   );
   const [model] = tracesNamed(chart, "model");
-  assert.ok(model.x.length > 20);
+  // The curve is straight on the logarithmic axis, so it needs only the coarse samples.
+  assert.ok(model.x.length > 12);
   assertClose(
     model.y,
     model.x.map((oneIn) => 2 * Math.log(oneIn)),
