@@ -52,6 +52,7 @@ function testCoverage(name: string, system: SystemSpec, rate: number, seeds: num
 
 for (const [rate, seeds] of [
   [200, 400],
+  [400, 400],
   [500, 400],
   [900, 100],
   [950, 50],

@@ -21,8 +21,8 @@ import type { Replication } from "./task.ts";
 const SHORT = { warmUp: 200, operations: 1000 };
 /** Minimum number of samples beyond each quantile in a short run. */
 const TAIL_SAMPLES = 10;
-/** Highest utilization at which a queue forgets its empty start well within a short warm-up. */
-const LIGHT_LOAD = 0.6;
+/** Highest utilization for short runs. Above it, too few busy periods reach p99, and its interval is too narrow. */
+const LIGHT_LOAD = 0.45;
 /** A short warm-up must last this many mean latencies. */
 const WARM_UP_LATENCIES = 3;
 /** Events that short runs rarely see may shift a mean by at most this fraction of its interval's half-width. */
