@@ -30,10 +30,19 @@ const CLASSES: readonly (readonly [RegExp, number])[] = [
  */
 const WIDEST = { plain: 1.17, bold: 1.33 } as const;
 
+const advances = new Map<string, number>();
+
+/** Finds and stores a letter's advance width. Wrapping measures the same letters many times. */
+function measure(letter: string): number {
+  const advance = CLASSES.find(([letters]) => letters.test(letter))?.[1] ?? 600;
+  advances.set(letter, advance);
+  return advance;
+}
+
 /** Estimates the width of one line in pixels, assuming the widest fallback font. */
 export function textWidth(text: string, size: number, bold = false): number {
   let sum = 0;
-  for (const letter of text) sum += CLASSES.find(([letters]) => letters.test(letter))?.[1] ?? 600;
+  for (const letter of text) sum += advances.get(letter) ?? measure(letter);
   return (sum / 1000) * size * (bold ? WIDEST.bold : WIDEST.plain);
 }
 
