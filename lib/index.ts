@@ -6,9 +6,9 @@
 import { useNotebookCheck } from "./formula/model-outputs.ts";
 import { cellSignal, studyProgress } from "./notebook/display.ts";
 import { notebookPreview } from "./notebook/live-chart.ts";
-import { usePreviews } from "./study/progress/preview.ts";
 import { useProgressLines } from "./study/progress/progress-line.ts";
 import { useStopSignal } from "./study/progress/stop-signal.ts";
+import { usePreviews } from "./study/results/preview.ts";
 
 export * from "./api/charts.ts";
 export * from "./api/checkers.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
-import { type PlannedSweep, usePreviews } from "../study/progress/preview.ts";
+import { type PlannedSweep, usePreviews } from "../study/results/preview.ts";
 import type { StudyRow } from "../study/results/row.ts";
 import { QUICK, withFastModel } from "../study/results/two-systems.fixture.ts";
 import { liveChart, notebookPreview } from "./live-chart.ts";

@@ -3,7 +3,7 @@ import type { Chart } from "../../charts/chart.ts";
 import { UNDIAGNOSED } from "../diagnosis/diagnose.ts";
 import { referenceText } from "../metrics/metrics.ts";
 import { built } from "../planning/plan.ts";
-import type { PlannedSweep } from "../progress/preview.ts";
+import type { PlannedSweep } from "../results/preview.ts";
 import type { ResultData } from "../results/result-data.ts";
 import { makeRow, type StudyRow } from "../results/row.ts";
 import { countValues, isNumeric, type PlotRow, varyingIn } from "./source.ts";

@@ -16,10 +16,10 @@ import type { MeasureReference } from "../metrics/metrics.ts";
 import { IdleMachines, type IdlePart } from "../planning/idle-machines.ts";
 import type { RunOptions, RunSettings } from "../planning/options.ts";
 import { costOf, type PointPlan } from "../planning/plan.ts";
-import { forecast } from "../progress/forecast.ts";
-import { type Preview, previewOf } from "../progress/preview.ts";
+import { type Forecast, forecast } from "../progress/forecast.ts";
 import { ProgressMeter, progressListener } from "../progress/progress.ts";
 import { stopSignal } from "../progress/stop-signal.ts";
+import { type Preview, previewOf } from "../results/preview.ts";
 import type { StudyDescription } from "../results/result-data.ts";
 import { makeRow, type StudyRow } from "../results/row.ts";
 
@@ -64,10 +64,22 @@ const MAX_LOST_POINTS = 3;
  */
 const POINTS_PER_WORKER = 3;
 
-const shortestOf =
-  ({ settings, measures }: Schedule) =>
-  (plan: PointPlan): PointPlan =>
+/** Sets up the progress reports and the notice of a long study. */
+function progressOf(
+  plans: readonly PointPlan[],
+  schedule: Schedule,
+): { meter: ProgressMeter; listener: ReturnType<typeof progressListener>; ahead: Forecast } {
+  const { name, settings, measures } = schedule;
+  const meter = new ProgressMeter(plans, settings.minReplications, measures[0]);
+  const listener = progressListener(name, schedule.options);
+  const announce = (notice: string): void => {
+    if (schedule.isAnnounced !== true) listener.update({ ...meter.report(), notice });
+  };
+  const shortest = (plan: PointPlan): PointPlan =>
     (hasOpenLengths(settings) ? shortPlan(plan, measures, settings.quantiles) : null) ?? plan;
+  const ahead = forecast(schedule.executor, { name, announce, plans, settings, shortest });
+  return { meter, listener, ahead };
+}
 
 /** Returns a function that builds each outcome's row once. */
 function rowMaker({ predictions, compared, settings }: Schedule): (outcome: PointOutcome) => StudyRow {
@@ -105,18 +117,7 @@ async function runAllPoints(
   if (signal?.aborted) abort();
   signal?.addEventListener("abort", abort, { once: true });
   const rows = new Array<StudyRow | undefined>(plans.length);
-  const meter = new ProgressMeter(plans, settings.minReplications, schedule.measures[0]);
-  const listener = progressListener(name, schedule.options);
-  const announce = (notice: string): void => {
-    if (schedule.isAnnounced !== true) listener.update({ ...meter.report(), notice });
-  };
-  const ahead = forecast(schedule.executor, {
-    name,
-    announce,
-    plans,
-    settings,
-    shortest: shortestOf(schedule),
-  });
+  const { meter, listener, ahead } = progressOf(plans, schedule);
   const rowOf = rowMaker(schedule);
   const context: RunContext = {
     settings,

@@ -1,8 +1,8 @@
 /** Connects a running sweep to a display of its results so far, such as a notebook's live chart. */
 import type { Prediction } from "../comparison/comparison.ts";
 import type { PointPlan } from "../planning/plan.ts";
-import type { RunFacts, StudyDescription } from "../results/result-data.ts";
-import type { StudyRow } from "../results/row.ts";
+import type { RunFacts, StudyDescription } from "./result-data.ts";
+import type { StudyRow } from "./row.ts";
 
 /** A sweep that is planned, and whose models have been evaluated. */
 export interface PlannedSweep extends Pick<RunFacts, "settings" | "measures"> {
