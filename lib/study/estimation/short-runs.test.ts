@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { mixture } from "../../core/distributions.ts";
 import { cpu } from "../../core/spec/machines.ts";
 import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
@@ -37,6 +38,16 @@ test("high load, rare delays, and retries give the same rows as without short ru
     [MM1, workload.poisson(200, { retry: 0.1 })],
   ] as const)
     assert.deepEqual(await rowOf(system, load), await rowOf(system, load, FULL));
+});
+
+test("short runs that miss a rare delay are not accepted", async () => {
+  const system = queue(
+    mixture([
+      { weight: 0.99998, of: ms(1) },
+      { weight: 0.00002, of: ms(100) },
+    ]),
+  );
+  assert.equal((await rowOf(system, LIGHT)).operations, 5000);
 });
 
 test("runs last long enough for a setting to take effect", async () => {
