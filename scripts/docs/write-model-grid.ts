@@ -55,6 +55,6 @@ for (const point of points) {
   const judged = { ...cells, ...predictionAt(cells) };
   known.set(key, judged);
   console.log(lineOf(judged));
-  const lines = points.flatMap((one) => known.get(lineOf(one, KEY)) ?? []).map((one) => lineOf(one));
+  const lines = points.flatMap<Cells>((one) => known.get(lineOf(one, KEY)) ?? []).map((one) => lineOf(one));
   writeFileSync(GRID_FILE, `${[...HEADER, ...lines].join("\n")}\n`);
 }

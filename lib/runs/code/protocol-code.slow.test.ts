@@ -4,7 +4,6 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { loadUserModule } from "user-module.ts";
 import { disk } from "../../core/spec/machines.ts";
 import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
@@ -14,6 +13,7 @@ import { ownProtocol } from "../../protocols/registry.ts";
 import { study } from "../../study/study.ts";
 import { closeWorkers } from "../threads.ts";
 import { type ProtocolCode, protocolCode } from "./protocol-code.ts";
+import { loadUserModule } from "./user-module.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-own-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
