@@ -165,7 +165,7 @@ export function protocolAt({ protocol, handler }: Subject, { costs }: Point): An
 
 /** Whether every node has its own remote clients, as in a leaderless protocol on a testbed. */
 function entersEverywhere({ protocol, system, workload: { clients } }: Subject): boolean {
-  if (clients.length < 2) return false;
+  if (clients.length < 2 || system.network.sites.length < 2) return false;
   const remote = clients
     .map(({ at }) => placeOf(system, at, protocol.entry))
     .filter(({ colocated }) => colocated < 0);

@@ -53,7 +53,11 @@ export function defaultModels(cases: readonly Case[], measures: readonly string[
 export function whyNoModel(one: Case, metric: string): string {
   const { protocol } = one.system;
   const [best] = candidatesFor(metric, [one]);
-  if (best === undefined) return "none is shipped; state your own with --model or compareWith";
+  if (best === undefined) {
+    const related = metric.replace(/^clientLatency/, "commitLatency");
+    if (candidatesFor(related, [one]).length > 0) return `its models predict ${related} instead`;
+    return "none is built in; search with protolab models, or state your own with --model or compareWith";
+  }
   const { inapplicable } = predict(specOf(best, [protocol], [metric]), one);
   return inapplicable ?? `${best.id} does not predict it with these settings`;
 }

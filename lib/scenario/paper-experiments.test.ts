@@ -49,7 +49,11 @@ test("latencies are split by site and kind, and the pooled numbers stay the same
   assert.match(String(result.table()), /site 2 writes \[ms\]/);
   assert.deepEqual(xsOf(result.cdfPlot({ xScale: "linear" }), /site 2, writes/), [80]);
   assert.deepEqual(xsOf(result.cdfPlot({ split: false }), /site/), []);
-  assert.deepEqual(Object.keys(defaultFigures(result)), ["clientLatency-by-site-kind", "cdf-by-site-kind"]);
+  assert.deepEqual(Object.keys(defaultFigures(result)), [
+    "clientLatency-by-site-kind",
+    "cdf-by-site-kind",
+    "comparison-routedCommitLatency",
+  ]);
 });
 
 test("a role has a distribution, and a split that cannot apply is rejected", async () => {

@@ -79,7 +79,7 @@ export function scenario(
     presets: {
       axes: names.length > 1 || designs !== undefined ? { [SYSTEM]: labels } : {},
       ...(settings.seed === undefined ? {} : { seed: readSeed("scenario", String(settings.seed)) as number }),
-      at(points, { seed, measure } = {}) {
+      at(points, seed, measure) {
         register();
         const cases = sampleOf(points).map((point) => ({ ...inputAt(point), point }));
         const runOf = (input: SimulateInput): Partial<RunOptions> =>

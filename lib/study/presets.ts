@@ -41,7 +41,8 @@ export interface StudyPresets {
   /** Returns the defaults for a sweep over these points. */
   at(
     points: readonly PointShape[],
-    options?: Partial<Pick<RunOptions, "seed" | "measure">>,
+    seed?: number,
+    measure?: RunOptions["measure"],
   ): {
     readonly run: Partial<RunOptions>;
     readonly compared: readonly CompareSpec[];

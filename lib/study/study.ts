@@ -297,7 +297,7 @@ export class Study<P extends PointShape = NumericPoint> {
           { ...options, seed: options.seed ?? this.statedSeed },
           given,
         );
-      const defaults = presets.at(points, options ?? {});
+      const defaults = presets.at(points, options?.seed, options?.measure);
       const preset = this.with({
         defaultMachines: defaults.machines,
         hasDefaultModels: compared.length === 0,

@@ -38,7 +38,7 @@ const ONLY_IN_NODE =
   /^(?:node:.*|esbuild|katex|marked|mathjs|piscina|playwright-core|tslab|tsx|typescript|ws)(?:\/.*)?$/;
 
 /**
- * Modules that the core calls only for service graphs, for products, or for the tools. They load with those
+ * Modules that the core calls only for service graphs, products, faults, or the tools. They load with those
  * parts, and the core has functions that forward to them.
  */
 const FOR_SERVICES = [
@@ -48,7 +48,8 @@ const FOR_SERVICES = [
   "protocols/conditions/service-options",
 ];
 const FOR_PRODUCTS = ["products/origin"];
-const FOR_TOOLS = ["simulation/recorder", "study/estimation/control-variates"];
+const FOR_FAULTS = ["simulation/timed/faults/fault-engine"];
+const FOR_TOOLS = [...FOR_FAULTS, "simulation/recorder", "study/estimation/control-variates"];
 const LOADED_LATE = [...FOR_SERVICES, ...FOR_PRODUCTS, ...FOR_TOOLS];
 
 const from = (name: string): string => JSON.stringify(libraryFile(name));
@@ -88,6 +89,16 @@ async function indexed(index: string): Promise<Indexed[]> {
   return found;
 }
 
+/** Whether a system's sweeps can have faults or retries. Products and protocols may turn retries on by default. */
+function mayFail(system: ExploredSystem): boolean {
+  const { name, defaults = {} } = protocolOf(system.scenario);
+  return (
+    name !== system.scenario ||
+    typeof defaults === "function" ||
+    /"(?:faults|retry)"/.test(JSON.stringify([system, defaults]))
+  );
+}
+
 /** Returns the source of each shipped system's part, which adds its protocol, conditions, product, and model. */
 async function shippedParts(systems: readonly ExploredSystem[]): Promise<[string, string][]> {
   const protocols = await indexed("protocols/index");
@@ -113,6 +124,7 @@ async function shippedParts(systems: readonly ExploredSystem[]): Promise<[string
       "if (product !== undefined) productIndex.set(product.name, product);",
       ...[
         ...(name === "services" ? FOR_SERVICES : []),
+        ...(mayFail(system) ? FOR_FAULTS : []),
         ...(name === system.scenario ? [] : FOR_PRODUCTS),
       ].map(lateImport),
       "addProtocol(protocol);",
@@ -138,6 +150,7 @@ function ownParts({ system, file, models }: OwnSystem): [string, string][] {
     `import { ${names.join(", ")} } from ${JSON.stringify(file)};`,
     `import { addSystem } from ${from("lab/explore/page-catalog")};`,
     `import { registerProtocol } from ${from("protocols/registry")};`,
+    ...FOR_FAULTS.map(lateImport),
     "registerProtocol(protocol);",
     `addSystem(${JSON.stringify(withoutHelp(system))}${model == null ? "" : ", model"});`,
   ];
@@ -203,20 +216,27 @@ function linkToCore(
   });
 }
 
+const forwarder = (kind: string, name: string, module: string): string =>
+  kind === "class"
+    ? `export class ${name} { constructor(...all) { return new ${module}.${name}(...all); }
+       static [Symbol.hasInstance](one) { return ${module} !== undefined && one instanceof ${module}.${name}; } }`
+    : `export function ${name}(...all) { return ${module}.${name}(...all); }`;
+
 /** Replaces the core's imports of `LOADED_LATE` with forwarding functions. Numbers are copied. */
 function forwardLateModules(build: PluginBuild): void {
-  build.onResolve({ filter: /^\.\.?\/.*(?:service|products|recorder|variates)/ }, ({ path, resolveDir }) => {
-    const module = LOADED_LATE.find((name) => libraryFile(name) === join(resolveDir, path));
-    return module === undefined ? undefined : { path: module, namespace: "late" };
-  });
+  build.onResolve(
+    { filter: /^\.\.?\/.*(?:service|products|recorder|variates|fault-engine)/ },
+    ({ path, resolveDir }) => {
+      const module = LOADED_LATE.find((name) => libraryFile(name) === join(resolveDir, path));
+      return module === undefined ? undefined : { path: module, namespace: "late" };
+    },
+  );
   build.onLoad({ filter: /.*/, namespace: "late" }, ({ path }) => {
     const names = readFileSync(libraryFile(path), "utf8").matchAll(
       /^export (function|const|class) (\w+)( = [\d.]+;)?/gm,
     );
     const lines = [...names].map(([line, kind, name, number]) =>
-      number !== undefined
-        ? line
-        : `export function ${name}(...all) { return ${kind === "class" ? "new " : ""}${TABLE}["late ${path}"].${name}(...all); }`,
+      number !== undefined ? line : forwarder(kind, name, `${TABLE}["late ${path}"]`),
     );
     return { contents: lines.join("\n") };
   });

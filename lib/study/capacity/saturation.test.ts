@@ -58,7 +58,10 @@ test("load is a fraction of the capacity of a protocol without a model", async (
   assert.deepEqual(rates, [100, 300, 50, 150]);
   for (const { point, measures } of result.rows)
     assert.ok(Math.abs(Number(measures.cpuUtilisation?.mean) / Number(point.load) - 1) < 0.05);
-  assert.match(String(result.table()), /rate \[1\/s\].*No model of commitLatency for echo: none is shipped/s);
+  assert.match(
+    String(result.table()),
+    /rate \[1\/s\].*No model of commitLatency for echo: none is built in/s,
+  );
   assert.match(JSON.stringify(result.plot({ x: "rate" }).data), /"x":\[50,150\]/);
   assert.match(JSON.stringify(result.plot().data), /"x":\[0.2,0.6\]/);
 });

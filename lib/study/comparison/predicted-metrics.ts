@@ -19,11 +19,11 @@ const METRIC_OF: Readonly<Record<string, string>> = {
 export function predictedMetrics({ outputs, predicts }: Predicting): Readonly<Record<string, string>> {
   if (predicts !== undefined) return predicts;
   const names = metricNames();
-  const pairs = Object.entries(outputs).flatMap(([output, { dimension }]) => {
+  const pairs = Object.keys(outputs).flatMap((output) => {
     const text = names.includes(output) ? output : (METRIC_OF[output] ?? output.replace(/P(\d\d)$/, ".p$1"));
     const isMetric = names.includes(metricIn(text)) || readRecoveryMetric(metricIn(text)) !== undefined;
     // In some models, `capacity` is a number of slots.
-    return isMetric && (text !== "capacity" || dimension === "rate") ? [[text, output]] : [];
+    return isMetric && (text !== "capacity" || outputs[output].dimension === "rate") ? [[text, output]] : [];
   });
   return Object.fromEntries(pairs);
 }

@@ -31,8 +31,11 @@ test("an equation reads stated and default settings, and converts bytes to bits"
 
 test("an equation has intermediate values, percentiles, and a condition for stability", () => {
   const text = "load = rate * serviceTime; load < 1; responseTime.p99 = log(100) * serviceTime / (1 - load)";
-  near(predicted(text, { rate: 500 }, "station").outputs?.responseTimeP99, Math.log(100) * 2e-3);
-  assert.match(String(predicted(text, { rate: 1500 }, "station").unstable), /load/);
+  near(
+    predicted(text, { rate: 500, serviceTime: "1 ms" }, "station").outputs?.responseTimeP99,
+    Math.log(100) * 2e-3,
+  );
+  assert.match(String(predicted(text, { rate: 1500, serviceTime: "1 ms" }, "station").unstable), /load/);
 });
 
 test("a faulty equation is rejected with its cause", () => {
@@ -50,7 +53,7 @@ test("a faulty equation is rejected with its cause", () => {
 });
 
 test("a shipped model without a reader takes the settings of the same names", () => {
-  near(predicted("mm1", { rate: 750 }, "station").outputs?.responseTime, 4e-3);
+  near(predicted("mm1", { rate: 750, serviceTime: "1 ms" }, "station").outputs?.responseTime, 4e-3);
 });
 
 test("N8: an input that contradicts the point gets a warning, and the other inputs bind", async () => {

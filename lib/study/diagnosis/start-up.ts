@@ -1,4 +1,4 @@
-/** Detects runs that end before a system's caches have filled or its autoscaler has settled. */
+/** Detects runs that are too short for a system's caches, autoscaler, clock cycle, or stalls. */
 
 import { formatQuantity } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
@@ -10,7 +10,7 @@ export function shortWarmUp(runs: Runs): string | null {
   const { system, workload, warmUp } = runs;
   const { caches, autoscaler } = startUpOf(system, workload);
   const needed = Math.ceil(Math.max(caches.warmUp, autoscaler));
-  if (warmUp >= needed / 2) return partOfCycle(runs);
+  if (warmUp >= needed / 2) return partOfCycle(runs) ?? unseenStalls(runs);
   const slowest = autoscaler > caches.warmUp ? "the autoscaler to settle" : "the caches to fill";
   return `the warm-up of ${warmUp} requests is too short for ${slowest}; set warmUp to ${needed} to measure the steady state`;
 }
@@ -21,4 +21,13 @@ function partOfCycle({ system, workload: { arrivals }, operations }: Runs): stri
   const needed = "rate" in arrivals ? Math.ceil(arrivals.rate * seconds) : 0;
   if (operations >= needed / 2) return null;
   return `the latency varies over a cycle of ${formatQuantity(seconds, "time")}, and the runs see only its start; set operations to ${needed} to measure the mean`;
+}
+
+/** Describes stalls that are too rare for all runs together to meet one, or returns null. */
+function unseenStalls({ system, replications, operations }: Runs): string | null {
+  const every = system.cpu.stalls?.every ?? 0;
+  const seconds = replications.reduce((sum, run) => sum + (run.seconds ?? every), 0);
+  if (seconds >= every) return null;
+  const needed = Number(((operations * replications.length * every) / seconds).toPrecision(1));
+  return `a node stalls every ${formatQuantity(every, "time")}, but all runs last ${formatQuantity(seconds, "time")}, so the latencies may omit the stalls; set operations to ${needed} to include them`;
 }

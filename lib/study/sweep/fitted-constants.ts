@@ -108,7 +108,8 @@ export function withFit({ rows, compared, notes }: Compared, index: number): Com
     };
   });
   const values = all?.map((value, k) => {
-    const text = (one: number): string => formatQuantity(one, declared[k].dimension).replace(" 1/s", "/s");
+    const text = (one: number): string =>
+      formatQuantity(Number(one.toPrecision(3)), declared[k].dimension).replace(" 1/s", "/s");
     const others = [value, ...folds.flatMap((fold) => fold?.[k] ?? [])];
     return `${unknowns[k]} = ${text(value)} (${text(Math.min(...others))} to ${text(Math.max(...others))})`;
   });

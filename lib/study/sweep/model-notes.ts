@@ -46,6 +46,16 @@ function missingNotes(
   });
 }
 
+/** Names each of the user's models that predicts none of the main metrics. */
+function unusedNotes(compared: readonly CompareSpec[], measures: readonly MeasureReference[]): string[] {
+  const wanted = measures.map(referenceText);
+  return compared.flatMap(({ model, map, mapsByName }) => {
+    const own = map.map(({ reference }) => referenceText(reference));
+    if (!mapsByName || own.some((name) => wanted.includes(name))) return [];
+    return `${model.id} predicts ${own.join(", ")}, not ${wanted.join(", ")}; the map option of compareWith pairs other outputs`;
+  });
+}
+
 /** @param why explains a missing default model. It is absent if the user chose the models. */
 export function finishComparison(
   rows: readonly StudyRow[],
@@ -53,7 +63,10 @@ export function finishComparison(
   measures: readonly MeasureReference[],
   why: Explanation | undefined,
 ): Compared {
-  const notes = [...compared.flatMap(equationNotes), ...(why ? missingNotes(rows, measures, why) : [])];
+  const notes = [
+    ...compared.flatMap(equationNotes),
+    ...(why ? missingNotes(rows, measures, why) : unusedNotes(compared, measures)),
+  ];
   return compared.reduce<Compared>(
     (soFar, { model }, index) => (model.unknowns?.length ? withFit(soFar, index) : soFar),
     { rows, compared, notes },
