@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { productIndex } from "../../lib/products/index.ts";
 import { protocolIndex } from "../../lib/protocols/index.ts";
-import { readCells } from "./cells.ts";
+import { type Cells, readCells } from "./cells.ts";
 import { GRID_FILE, gridPoints, predictionAt } from "./model-grid.ts";
 
 const recorded = readCells(GRID_FILE);
 
-test("the recorded grid has every point of every system", () => {
+test("the recorded grid has every point of every system on the default machines", () => {
   const points = recorded.map(({ system, testbed, size, bandwidth, load }) => ({
     system,
     testbed,
@@ -15,7 +15,8 @@ test("the recorded grid has every point of every system", () => {
     bandwidth,
     load,
   }));
-  assert.deepEqual(points, gridPoints());
+  const isDefault = ({ testbed }: Cells): boolean => testbed === "none";
+  assert.deepEqual(points.filter(isDefault), gridPoints().filter(isDefault));
   assert.deepEqual(
     new Set(points.map(({ system }) => system)),
     new Set([...protocolIndex.keys(), ...productIndex.keys()]),

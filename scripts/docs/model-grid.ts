@@ -94,10 +94,10 @@ export function predictionAt(cells: Cells): { readonly model: string; readonly p
   return { model: "", predicted: "" };
 }
 
-/** Returns the error of the simulated mean relative to the prediction, or NaN if either is missing. */
+/** Returns the error of the simulated mean relative to the prediction, or NaN if either is missing or both are 0. */
 function errorAt({ simulated, predicted }: Cells): number {
   const [seen, expected] = [Number.parseFloat(simulated), Number.parseFloat(predicted)];
-  return seen === expected ? 0 : seen / expected - 1;
+  return seen / expected - 1;
 }
 
 const agrees = (cells: Cells): boolean => Math.abs(errorAt(cells)) <= DEFAULT_TOLERANCE;
@@ -105,6 +105,7 @@ const agrees = (cells: Cells): boolean => Math.abs(errorAt(cells)) <= DEFAULT_TO
 function missText(cells: Cells): string {
   const { size, bandwidth, load, simulated, predicted, state } = cells;
   const error = errorAt(cells);
+  const zero = Number(simulated) === 0 ? "both are 0" : "model gives 0";
   const percent = `${error > 0 ? "+" : "−"}${Math.abs(100 * error).toFixed(0)}%`;
   const ofModel =
     predicted === ""
@@ -113,8 +114,8 @@ function missText(cells: Cells): string {
         ? "model unstable"
         : Number.isFinite(error)
           ? percent
-          : "model gives 0";
-  return `${[size.split("=")[1], bandwidth.replace(/ (.)bit\/s/, "$1"), load].filter(Boolean).join("/")}: ${simulated === "" ? `simulation ${state}` : ofModel}`;
+          : zero;
+  return `${[size.split("=")[1], bandwidth.replace(/ (.)bit\/s/, "$1"), load].filter(Boolean).join("/")}: ${simulated === "" ? `simulation: ${state === "steady" ? "no event" : state}` : ofModel}`;
 }
 
 /** Tabulates the recorded results on one testbed, with every miss. */
@@ -136,8 +137,15 @@ export function modelGrid(testbed: string): string {
           .join("; ")
       : "no model",
   ]);
-  const whole = systems.filter((own) => own.every(agrees));
+  const planned = gridPoints().filter((cells) => cells.testbed === testbed);
+  const count = (all: readonly Cells[], name: string): number =>
+    all.filter(({ system }) => system === name).length;
+  const open = planned.filter(({ system }) => count(points, system) < count(planned, system));
+  const missing = open.length === 0 ? [] : [`Not fully measured: ${listed(open, "system")}.`];
+  const whole = systems.filter((own) => own.filter(agrees).length === count(planned, own[0].system));
+  if (points.length === 0) return missing.join();
   return [
+    ...missing,
     `Of ${systems.length} systems, ${systems.filter(hasModel).length} show a model, and ${whole.length} agree at every point. In all, ${points.filter(agrees).length} of ${points.length} points agree.`,
     table(["system", "metric", "model", ">agree", "misses"], rows),
   ].join("\n\n");

@@ -148,14 +148,9 @@ test("compareWith rejects incomplete or invalid options", () => {
   const map = { clientLatency: "responseTime" };
   const cases: [() => unknown, string, string | RegExp][] = [
     [
-      () => base.compareWith(mm1, undefined as never),
+      () => base.compareWith(mm1, 0.05 as never),
       "UsageError",
-      "study: compareWith mm1: tolerance is required, for example { tolerance: 0.05 }",
-    ],
-    [
-      () => base.compareWith(mm1, { map, inputs } as never),
-      "UsageError",
-      "study: compareWith mm1: tolerance is required, for example { tolerance: 0.05 }",
+      "study: compareWith mm1: options must be an object such as { tolerance: 0.05 }, got 0.05",
     ],
     [
       () => base.compareWith(mm1, { tolerance: -1, map, inputs }),
@@ -163,12 +158,12 @@ test("compareWith rejects incomplete or invalid options", () => {
       "verdict: tolerance must be finite and >= 0, got -1",
     ],
     [
-      () => base.compareWith(mm1, { tolerance: 0.05, map }),
+      () => base.compareWith({ ...mm1, inputs: undefined } as never, { tolerance: 0.05, map }),
       "UsageError",
       "study: compareWith mm1: the inputs option is required, because this model cannot derive its inputs from a system. Pass { inputs: (p) => ({ … }) }",
     ],
     [
-      () => base.compareWith(mm1, { tolerance: 0.05, inputs }),
+      () => base.compareWith({ ...mm1, predicts: {} }, { tolerance: 0.05, inputs }),
       "UsageError",
       /^study: compareWith mm1: the map option must say which output predicts which metric \(metrics: commitLatency, .*; outputs: utilisation, .*\)$/,
     ],

@@ -193,6 +193,7 @@ export const saga: Protocol<typeof parameters, SagaNode, SagaMessage, SagaLog, S
     committed: (nodes) => nodes.some(({ committed }) => committed > 0),
     compensated: (nodes) => nodes.some(({ compensated }) => compensated > 0),
   },
+  stay: ({ services, stepTime }) => services * stepTime,
   describe: ({ running, working }) =>
     [
       ...[...running].map(
