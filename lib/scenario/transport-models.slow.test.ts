@@ -14,7 +14,11 @@ import { specsOf } from "./specs.fixture.ts";
 
 function predicted(model: CompareSpec["model"], name: string, settings: ScenarioSettings) {
   const [system, workload] = specsOf(name, { transport: "tcp", ...settings });
-  return { system, workload, ...predict({ model } as CompareSpec, { point: {}, system, workload }) };
+  return {
+    system,
+    workload,
+    ...predict({ model, map: [], tolerance: 0, inputs: null }, { point: {}, system, workload }),
+  };
 }
 
 function assertAgrees(model: CompareSpec["model"], name: string, settings: ScenarioSettings): void {

@@ -29,7 +29,9 @@ export interface OwnSystem {
 
 const TABLE = "protolabParts";
 /** Matches an import of the core or of another chunk in esbuild's minified output. */
-const IMPORT = /import(?:\{([^}]*)\}from)?"(core:[^"]+|\.\/[\w.-]+\.js)";/g;
+const IMPORT = /import(?:\{([^}]*)\}from|\*as ([\w$]+) from)?"(core:[^"]+|\.\/[\w.-]+\.js)";/g;
+/** The name under which the table holds a whole module, for `import * as`. */
+const WHOLE = "$module";
 const EXPORT = /export\{([^}]*)\};(?=\n)/;
 /** Marks nested `resolve` calls, so that the plugin does not recurse. */
 const RESOLVED = Symbol("resolved");
@@ -250,9 +252,9 @@ const pairsIn = (list = ""): string[][] =>
     .map((item) => [item.split(" as ")[0], item.split(" as ").at(-1) as string]);
 
 const importsOf = ({ code }: Bundled): { readonly module: string; readonly names: string[][] }[] =>
-  [...code.matchAll(IMPORT)].map(([, list, path]) => ({
+  [...code.matchAll(IMPORT)].map(([, list, whole, path]) => ({
     module: path.replace(/^\.\//, ""),
-    names: pairsIn(list),
+    names: whole === undefined ? pairsIn(list) : [[WHOLE, whole]],
   }));
 
 /** Converts a chunk from a module to a script that reads its imports from the table and adds its exports. */
@@ -276,7 +278,7 @@ function coreEntry(chunks: readonly Bundled[]): string {
       wanted.set(module, new Set([...(wanted.get(module) ?? []), ...names.map(([name]) => name)]));
   const modules = [...wanted].map(([module, names], i) => ({
     line: `import * as m${i} from ${JSON.stringify(join(ROOT, module.slice("core:".length)))};`,
-    entry: `${JSON.stringify(module)}: { ${[...names].map((name) => `${name}: m${i}.${name}`).join(", ")} }`,
+    entry: `${JSON.stringify(module)}: { ${[...names].map((name) => `${name}: m${i}${name === WHOLE ? "" : `.${name}`}`).join(", ")} }`,
   }));
   return [
     `import ${from("lab/explore/worker")};`,

@@ -154,7 +154,7 @@ test("bad input is rejected before any simulation", async () => {
     [queue(), { over: { rat: [10, 20] } }, /unknown setting "rat"/],
     [queue(), { over, tolerence: 0.1 }, /did you mean tolerance/],
     [queue(), { over, tolerance: -1 }, /tolerance must be finite and >= 0/],
-    [queue(), { over, model: "mm1" }, /mm1 cannot derive its inputs/],
+    [queue(), { over, model: "commitLatency = k; k = ? ms" }, /only a sweep fits constants/],
     [queue(), { over, model: "zabCommitLatency" }, /must apply somewhere in the range/],
     [queue(), { over, measure: "commitLatency.p99" }, /stationLatency must predict commitLatency.p99/],
     [queue().sweep({ servers: [1, 2] }), { over }, /servers must have one value or be listed in over/],

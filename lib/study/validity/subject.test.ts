@@ -41,5 +41,8 @@ test("a parameter is an integer if the system rejects a fraction, and must have 
 test("a model must be able to read its inputs from a system", () => {
   for (const given of [{ id: "x" }, { evaluate: MM1.evaluate }])
     assert.throws(() => specOf("test", given as never), /must be a model/);
-  assert.throws(() => specOf("test", "mm1"), /cannot derive its inputs/);
+  assert.throws(
+    () => specOf("test", { id: "x", evaluate: MM1.evaluate } as never),
+    /cannot derive its inputs/,
+  );
 });

@@ -20,7 +20,7 @@ const EXACT: readonly (readonly [
   ["the leader's link", "multi-paxos", { bandwidth: "100 Mbit/s" }, 1e8 / 8 / (2 * (1024 + HEADER))],
   ["every link", "chain", { nodes: 4, payload: "100 kB" }, 1e9 / 8 / (1e5 + HEADER)],
   ["a disk", "primary-backup", { payload: "50 kB", fsync: "0.1 ms", diskBandwidth: "10 MB/s" }, 1e7 / 5e4],
-  ["a lock", "mutex", { ...FREE, rtt: "1 us" }, 1 / 0.01],
+  ["a lock", "mutex", { ...FREE, rtt: "0.1 ms" }, 1 / 0.01],
   ["a window of entries", "flexible-paxos", { ...FREE, rtt: "10 ms", pipeline: 8 }, 8 / 0.01],
   [
     "TCP's window",
