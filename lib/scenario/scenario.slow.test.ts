@@ -27,7 +27,12 @@ test("each system is compared with its own model, and with no other", async () =
         .filter(({ measure, verdict }) => measure === "commitLatency" && verdict !== null)
         .map(({ model, verdict }) => `${model} ${verdict}`),
     ),
-    [["leaderCommitLatency agrees"], ["zabCommitLatency agrees"], ["naturalBatchLatency agrees"], []],
+    [
+      ["leaderCommitLatency agrees"],
+      ["zabCommitLatency agrees"],
+      ["naturalBatchLatency agrees"],
+      ["saga agrees"],
+    ],
   );
   assert.match(String(result.table()), /^system .* model +predicted +error +verdict/);
 });
@@ -83,7 +88,7 @@ test("default models agree at the clients of a chain, a load balancer with a req
   ];
   for (const described of cases) {
     const [{ comparisons }] = (await study(described).run({ ...QUICK, operations: 2000 })).rows;
-    assert.equal(comparisons.length, described.name === "station" ? 1 : 2, described.name);
+    assert.equal(comparisons.length, 2, described.name);
     for (const { verdict, measure } of comparisons)
       assert.equal(verdict, "agrees", `${described.name} ${measure}`);
   }

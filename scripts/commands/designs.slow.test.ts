@@ -48,7 +48,7 @@ test("crossover compares designs, and searches the simulation if one has no mode
   const text = await run(
     "crossover",
     "ABD: abd",
-    "Slow: dynamo-store requestDelay=10ms",
+    "Slow: zab batchMax=2 requestDelay=10ms",
     "--over",
     "rtt=2ms:40ms",
     "warmUp=5",

@@ -206,9 +206,10 @@ export const hotstuffLatency = defineCycleModel({
   reads: ["hotstuff"],
   fromSystem(system, workload) {
     const { chain, blockInterval, blockLimit } = system.settings;
+    const given = readSignedInputs("hotstuffLatency", "hotstuff", system, workload);
     requireModeledOptions("hotstuffLatency", system, { spread: "leader", batchDelay: 0, noDelay: true });
     return {
-      ...readSignedInputs("hotstuffLatency", "hotstuff", system, workload),
+      ...given,
       chain: Number(chain),
       blockInterval: Number(blockInterval),
       blockLimit: Number(blockLimit),

@@ -34,6 +34,7 @@ test("each model accepts the protocols that it declares, and rejects others with
       { network: network.lan({ nodes: 1, rtt: 0 }), cpu: cpu({ receive: exponential(0.001) }) },
       workload.closed(2),
     ],
+    naturalBatchLatency: [{ batchMax: 8 }, load],
     jobTime: [{}, workload.closed(1)],
     transactionLatency: [
       {},

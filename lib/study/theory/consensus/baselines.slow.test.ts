@@ -191,8 +191,9 @@ test("no model predicts a capacity for options that it does not cover", () => {
   ];
   for (const [name, settings] of uncovered) {
     const { system, workload } = setupOf(name, settings);
-    // This model has only service times, which batching does not change.
-    const models = formulasReading(name).filter(({ id }) => id !== "chainThroughput");
+    // The first has only service times, which batching does not change. The second covers these routes.
+    const covering = ["chainThroughput", "routedCommitLatency"];
+    const models = formulasReading(name).filter(({ id }) => !covering.includes(id));
     for (const model of models)
       assert.throws(() => model.fromSystem?.(system, workload), /for this model, got/, model.id);
   }
