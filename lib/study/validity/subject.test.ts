@@ -39,6 +39,7 @@ test("a parameter is an integer if the system rejects a fraction, and must have 
 });
 
 test("a model must be able to read its inputs from a system", () => {
+  assert.equal(specOf("test", "mm1").map[0].output, "responseTime");
   for (const given of [{ id: "x" }, { evaluate: MM1.evaluate }])
     assert.throws(() => specOf("test", given as never), /must be a model/);
   assert.throws(

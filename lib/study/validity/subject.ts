@@ -3,7 +3,7 @@ import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
-import type { ComparableModel, CompareSpec } from "../comparison/comparison.ts";
+import { type ComparableModel, type CompareSpec, readCompare } from "../comparison/comparison.ts";
 import { statedModel } from "../comparison/stated-model.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
 import type { PairedSystems } from "../paired/session.ts";
@@ -92,7 +92,8 @@ export function specOf(
     );
   if (model.unknowns?.length)
     throw new UsageError(`${where}: only a sweep fits constants; give ${model.unknowns.join(", ")} a value`);
-  return { model, tolerance: 0, map: [], inputs: null };
+  const map = model.fromSystem === undefined ? readCompare(model, {}).map : [];
+  return { model, tolerance: 0, map, inputs: null };
 }
 
 /** A model, and the name of its output that predicts a metric. */

@@ -206,12 +206,13 @@ export const naturalBatchLatency = defineCycleModel({
   reads: LEADER_PROTOCOLS,
   fromSystem(system, workload) {
     const { settings } = system;
+    const entry = entryOf(WHERE, system);
     requireModeledOptions(WHERE, system);
     if (workload.reads > 0) requireModeledOptions(WHERE, system, { reads: "log" });
     if (system.cpu.cores > 1)
       throw new DomainError(`${WHERE}: cores must be 1 for this model, got ${system.cpu.cores}`);
     return {
-      ...readCluster(WHERE, entryOf(WHERE, system), system, workload),
+      ...readCluster(WHERE, entry, system, workload),
       leader: leaderOf(system),
       quorum: Number(settings.quorum),
       batchMax: Number(settings.batchMax),
