@@ -58,7 +58,7 @@ test("unknown and duplicate names are rejected", async () => {
     [
       simulate("raft", "quorom=2"),
       2,
-      `simulate raft: unknown setting "quorom" (known: quorum, cores, nodes, rtt, window, order, users, on and ${settings - 8} more; did you mean quorum?)`,
+      `simulate raft: unknown setting "quorom" (known: quorum, cores, nodes, rtt, window, order, load, users and ${settings - 8} more; did you mean quorum?)`,
     ],
     [
       simulate("raft", "order=streem"),

@@ -32,9 +32,10 @@ before(() => {
     file,
   ]);
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
-  // Provide only yalps, the one package that the precompiled models need.
+  // Provide only the packages that the precompiled models need.
   mkdirSync(join(folder, "lib", "node_modules"));
-  symlinkSync(resolve("node_modules/yalps"), join(folder, "lib", "node_modules", "yalps"), "junction");
+  for (const name of ["yalps", "simple-statistics"])
+    symlinkSync(resolve("node_modules", name), join(folder, "lib", "node_modules", name), "junction");
   writeFormulas(folder);
 });
 
