@@ -28,8 +28,8 @@ const MAX_LOAD = 4;
 /** Returns the defaults that other workload settings imply. A skewed choice of keys needs many keys. */
 export function impliedLoad(where: string, given: Settings): Settings {
   // The default rate may overload the system, which would distract from its capacity.
-  const load = given.measure?.split(",").includes("capacity") ? { load: "10%" } : {};
-  const length = given.measure === "capacity" ? { operations: "1000" } : {};
+  const load: Settings = given.measure?.split(",").includes("capacity") ? { load: "10%" } : {};
+  const length: Settings = given.measure === "capacity" ? { operations: "1000" } : {};
   return { ...load, ...length, ...impliedKeys(where, given) };
 }
 

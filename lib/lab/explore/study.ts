@@ -47,6 +47,7 @@ export class Explored {
   readonly inapplicable: string | null = null;
   readonly #modeled: ModeledSystem;
   readonly #comparison: Comparison | null;
+  readonly #saturation: number = Number.POSITIVE_INFINITY;
   readonly #seed: number;
   readonly #minNodes: number;
   readonly #axis: "rate" | "nodes";
@@ -62,7 +63,9 @@ export class Explored {
     this.measure = metricOf(values);
     this.#comparison = this.#modeled.comparison;
     try {
-      coarsely(() => this.predict(LIGHT_RATE));
+      // The page draws a model up to its saturation, so the model must apply that far. Stability depends only on
+      // mean times, so coarse approximations of the distributions are enough.
+      if (this.hasModel) this.#saturation = coarsely(() => this.#limit());
     } catch (error) {
       if (!(error instanceof DomainError)) throw error;
       this.inapplicable = error.message;
@@ -147,9 +150,7 @@ export class Explored {
 
   /** Returns the rate above which the model has no steady state, or Infinity if no model predicts one. */
   limit(): number {
-    if (!this.hasModel) return Number.POSITIVE_INFINITY;
-    // Stability depends only on mean times, so the model can use coarse approximations of its distributions.
-    return coarsely(() => this.#limit());
+    return this.#saturation;
   }
 
   #limit(): number {

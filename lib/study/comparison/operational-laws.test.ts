@@ -67,3 +67,15 @@ test("N7: utilizations, percentiles, and the capacity are predicted", async () =
   near(of(rows[0], "capacity")?.prediction, 1 / 30e-6);
   assert.equal(of(rows[0], "commitLatency.p99")?.verdict, "agrees");
 });
+
+test("a chart draws only the default model that each point is judged by", async () => {
+  const result = await study(scenario("raft", { users: 200, measure: "throughput" }))
+    .sweep({ batchMax: [1, 8] })
+    .run(RUN);
+  assert.ok(result.study.compared.length > 1);
+  const atEight = result.plot().data.flatMap((trace) => {
+    const { x = [], y = [] } = trace as { x?: number[]; y?: number[] };
+    return y.filter((_, i) => x[i] === 8);
+  });
+  assert.ok(atEight.length > 1 && atEight.every((rate) => rate > 40_000), String(atEight));
+});

@@ -34,6 +34,8 @@ export const OFFERED_RATE = "offered rate";
 
 /** @param options.everyModel whether to draw all models that predict a metric, instead of the first */
 export function studySource(result: ResultData, { everyModel = false } = {}): PlotSource {
+  // Default models take turns, so a point never has more than one of them.
+  const hasRivals = everyModel && result.study.compared.every(({ protocols }) => protocols === undefined);
   const evaluators = new Map<CompareSpec, ReturnType<typeof evaluatorOf>>();
   const evaluate: Evaluate = (spec, point) => {
     if (!evaluators.has(spec)) evaluators.set(spec, evaluatorOf(result, spec));
@@ -51,7 +53,7 @@ export function studySource(result: ResultData, { everyModel = false } = {}): Pl
     rows: result.rows.map((row) => ({
       ...plotRow({ result, row }),
       warnings: rowWarnings(result, row),
-      ...(everyModel && { byModel: result.study.compared.map((only) => plotRow({ result, row, only })) }),
+      ...(hasRivals && { byModel: result.study.compared.map((only) => plotRow({ result, row, only })) }),
     })),
     measured: measuredRows(result),
     mainMetric: referenceText({ ...result.mainMeasure, statistic: "mean" }),

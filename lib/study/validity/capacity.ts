@@ -3,7 +3,7 @@
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { type CompareSpec, predict } from "../comparison/comparison.ts";
-import { stabilityLimit, UNLIMITED } from "../comparison/operational-laws.ts";
+import { type Metrics, stabilityLimit, UNLIMITED } from "../comparison/operational-laws.ts";
 import { demandsOf, offeredLoad } from "../diagnosis/demand.ts";
 import type { Replication } from "../estimation/task.ts";
 import type { PairedSystems } from "../paired/session.ts";
@@ -112,10 +112,12 @@ export async function simulatedCapacity(
 export function modeledCapacity(spec: CompareSpec, from: PairedSystems, point: PointShape): number | string {
   const output = CAPACITY_OUTPUTS.find((name) => Object.hasOwn(spec.model.outputs, name));
   try {
-    return stabilityLimit((rate) => {
+    return stabilityLimit((rate): Metrics | null => {
       const { outputs, inapplicable } = predict(spec, caseAt(withRate(from), { ...point, rate }));
       if (inapplicable !== null) throw new DomainError(inapplicable);
-      return outputs && (output === undefined ? {} : { capacity: outputs[output] });
+      if (outputs === null) return null;
+      if (output === undefined) return {};
+      return { capacity: outputs[output] };
     });
   } catch (error) {
     if (error instanceof DomainError) return error.message;
