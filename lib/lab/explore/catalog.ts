@@ -2,8 +2,10 @@
  * Lists the systems that Explore offers, which are all protocols and products, and describes each one. In a
  * browser, `page-catalog.ts` replaces this module and holds only the systems that the page has loaded.
  */
-import { unknownName } from "../../core/errors.ts";
+
+import { DomainError, unknownName } from "../../core/errors.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
+import { coarsely } from "../../models/consensus/quorums/atoms.ts";
 import { modelNamed as shippedModel } from "../../models/index.ts";
 import { productIndex } from "../../products/index.ts";
 import { protocolIndex } from "../../protocols/index.ts";
@@ -11,6 +13,7 @@ import { defaultModels } from "../../scenario/default-models.ts";
 import type { SimulateInput } from "../../scenario/input.ts";
 import { readSystem } from "../../scenario/systems.ts";
 import type { ComparableModel } from "../../study/comparison/comparison.ts";
+import { stabilityLimit } from "../../study/comparison/operational-laws.ts";
 import { metricTitle } from "../../study/metrics/metrics.ts";
 import { defaultMetricsWithoutWorkload } from "../../study/sweep/default-metrics.ts";
 import { productKnobs, protocolKnobs, sharedKnobs } from "./derived-knobs.ts";
@@ -51,7 +54,27 @@ export const modelNamed = (id: string): ComparableModel =>
 function defaultModel({ system, workload }: SimulateInput): ExploredModel | null {
   const [spec] = defaultModels([{ system, workload, point: {} }]);
   const output = spec?.map.find(({ reference }) => reference.measure === "commitLatency")?.output;
-  return output === undefined ? null : { id: spec.model.id, output, inputs: null };
+  return output === undefined || !appliesUnderLoad(spec.model, { system, workload })
+    ? null
+    : { id: spec.model.id, output, inputs: null };
+}
+
+/** Whether a model applies at rising rates until it saturates. The page draws it over that whole range. */
+function appliesUnderLoad(
+  model: ComparableModel,
+  { system, workload }: Pick<SimulateInput, "system" | "workload">,
+): boolean {
+  const { arrivals } = workload;
+  if (arrivals.process !== "poisson") return true;
+  try {
+    const inputsAt = (rate: number) =>
+      model.fromSystem?.(system, { ...workload, arrivals: { ...arrivals, rate } });
+    coarsely(() => stabilityLimit((rate) => (model.evaluate(inputsAt(rate) as never).stable ? {} : null)));
+    return true;
+  } catch (error) {
+    if (error instanceof DomainError) return false;
+    throw error;
+  }
 }
 
 /** Returns the drop-down list of metrics for a system without clients, or nothing if it has no metrics. */
