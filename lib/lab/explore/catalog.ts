@@ -69,7 +69,9 @@ function appliesUnderLoad(
   try {
     const inputsAt = (rate: number) =>
       model.fromSystem?.(system, { ...workload, arrivals: { ...arrivals, rate } });
-    coarsely(() => stabilityLimit((rate) => (model.evaluate(inputsAt(rate) as never).stable ? {} : null)));
+    coarsely(() =>
+      stabilityLimit((rate) => (model.evaluate(inputsAt(rate) as never).stable ? {} : null), 0.005),
+    );
     return true;
   } catch (error) {
     if (error instanceof DomainError) return false;

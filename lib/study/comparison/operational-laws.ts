@@ -19,9 +19,9 @@ export const UNLIMITED = 1e9;
 const PRECISION = 1e-4;
 
 /** Returns the model's own capacity, or else the rate at which it becomes unstable, which may be Infinity. */
-export function stabilityLimit(open: OpenModel): number {
+export function stabilityLimit(open: OpenModel, precision = PRECISION): number {
   let [low, high] = [0, Number.POSITIVE_INFINITY];
-  for (let rate = 100; high / low > 1 + PRECISION; ) {
+  for (let rate = 100; high / low > 1 + precision; ) {
     const metrics = open(rate);
     if (metrics?.capacity !== undefined) return metrics.capacity;
     if (metrics === null) high = rate;
