@@ -18,7 +18,7 @@ import { defaultMetricsWithoutWorkload } from "../study/sweep/default-metrics.ts
 
 type Case = Pick<PointPlan, "point" | "system" | "workload">;
 
-/** A model that ignores one of these costs is a rule of thumb. It never stands in for a model that has the cost. */
+/** A model that ignores one of these costs is a rule of thumb. It never replaces a model that has the cost. */
 const MAIN_COSTS: readonly Feature[] = ["cpu", "egress bandwidth"];
 
 /**

@@ -401,7 +401,7 @@ export class Study<P extends PointShape = NumericPoint> {
 
   /**
    * Shows the messages, bytes, and disk writes per request at each role, and the capacity that follows. Each derived
-   * formula stands beside its simulated value at the study's first point.
+   * formula is compared with its simulated value at the study's first point.
    *
    * @throws DomainError if the system has no steady stream of requests
    */

@@ -3,7 +3,7 @@ import { meanOf } from "../distributions.ts";
 import type { Dimension } from "../units.ts";
 import type { SystemSpec, WorkloadSpec } from "./system.ts";
 
-/** Stands for an unlimited bandwidth, because models accept only finite numbers. */
+/** Represents an unlimited bandwidth, because models accept only finite numbers. */
 const UNLIMITED = 1e30;
 
 /** Returns the mean round-trip time between nodes, if it is the same for all pairs. */
