@@ -205,7 +205,8 @@ function loadState(
   // rate.
   const isSwamped = isBacklogged || losses > 0 || (isFull && !isCapped(runs));
   const growth = (isSwamped ? latency.manyTimeouts(runs) : null) ?? latency.growingLatency(runs);
-  if (growth !== null && runs.canLengthen && isCapped(runs)) return unsettled(growth);
+  if (growth !== null && runs.canLengthen && (isCapped(runs) || (!isFull && latency.oscillates(runs))))
+    return unsettled(growth);
   const backlog = isBacklogged && busiest.isSoftware ? backlogText(busiest, cause) : null;
   return (
     overload(growth ?? latency.starvation(runs)) ??

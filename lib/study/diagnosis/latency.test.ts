@@ -15,6 +15,7 @@ import {
   latencyDrift,
   lossDrift,
   manyTimeouts,
+  oscillates,
   risingLatency,
   starvation,
   stillFilling,
@@ -206,4 +207,10 @@ test("a system is still filling if the requests in flight exceed the warm-up and
   startsAt(10, (latency) => filling(latency, 50));
   assert.deepEqual([filling(30, 3000), filling(10, 50)], [null, null]);
   assert.match(String(filling(20, 50)), /^about 2000 requests .* of 50$/);
+});
+
+test("latency oscillates if it falls by more than the precision in all runs", () => {
+  const withDip = (dip: number): RunParts => ({ trend: [1, 2, 3, 4, 4 * (1 - dip), 6, 7, 8] });
+  startsAt(0.05, (dip) => oscillates(runs(withDip(dip), { precision: 0.05 })));
+  assert.equal(oscillates(runs([withDip(0.5), withDip(0)])), false);
 });

@@ -102,6 +102,20 @@ export function growingLatency(runs: Runs): string | null {
 }
 
 /**
+ * Whether latency falls clearly at some point of the runs. A periodic latency, as with a block interval, can then
+ * look like growth, because all runs start in the same phase.
+ */
+export function oscillates(runs: Runs): boolean {
+  if (!runs.replications.every(eighthsOf)) return false;
+  const stepAt = (at: number): Interval =>
+    intervalOverRuns(runs, (run) => {
+      const means = eighthsOf(run) as readonly number[];
+      return means[at] / means[at - 1] - 1;
+    });
+  return [1, 2, 3, 4, 5, 6, 7].some((at) => stepAt(at).high < -runs.precision);
+}
+
+/**
  * Checks whether latency rises in nearly all runs, and rises as fast as it would at 100% utilization. The
  * rise need not be statistically significant, because failing to prove an overload does not rule one out.
  */
