@@ -173,3 +173,8 @@ test("free conflicts, a slow replica, and Byzantine tolerance are named", async 
   assert.doesNotMatch(await tableOf("raft", { ...slow, users: 3 }), /CPU of node|is slower/);
   assert.match(warned("raft nodes=4", "pbft"), /crashes in raft, against Byzantine nodes in pbft/);
 });
+
+test("acknowledgment modes are not compared silently without replicas", () => {
+  assert.match(warned("kafka acks=1", "kafka acks=all"), /only one copy/);
+  assert.equal(warned("kafka acks=1 replicas=3", "kafka acks=all replicas=3"), "");
+});

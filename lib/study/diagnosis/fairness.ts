@@ -44,6 +44,8 @@ const HANDICAPS: readonly (readonly [
   ],
 ];
 
+const ONE_COPY = "each value has only one copy, so waiting for replication costs nothing; set replicas=3";
+
 const READS: Partial<Record<Answers, string>> = {
   register: "linearizable",
   sessions: "consistent within a session",
@@ -177,6 +179,9 @@ function difference({ name, of, remedy }: Guarantee, contenders: readonly Conten
  */
 export function fairnessWarnings(points: readonly (readonly Contender[])[]): Warning[] {
   const all = points.flat().filter(({ workload }) => hasClients(workload));
+  const single = all.filter((one) => traitsOf(one).copies === 1);
+  if (single.length === all.length && new Set(single.map((one) => !traitsOf(one).isAsynchronous)).size > 1)
+    return [{ kind: "unfair", message: ONE_COPY }];
   if (new Set(all.map((one) => `${one.name} ${nodesOf(one)}`)).size < 2) return [];
   const handicaps = HANDICAPS.flatMap(([affects, message]) =>
     all.some(affects) ? message(namesOf(all.filter(affects))) : [],
