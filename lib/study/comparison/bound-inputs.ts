@@ -23,6 +23,8 @@ const SETTING_OF: Readonly<Record<string, string>> = { arrivalRate: "rate", thin
 const AMBIGUOUS: readonly string[] = ["load", "capacity"];
 /** Relative difference up to which an input counts as a rounded setting. */
 const ROUNDING = 0.005;
+/** Matches the description of a setting whose value 0 selects another value, such as a majority. */
+const AUTOMATIC = /\b0 (uses|derives|selects|means(?! instant| none| no (?!limit|timeout)))\b/;
 
 function numberIn(given: unknown, dimension: Dimension): number | undefined {
   if (typeof given !== "string") return typeof given === "number" ? given : undefined;
@@ -43,6 +45,7 @@ function settingAt(
   const key = storedKey(parameters, name);
   if (Object.hasOwn(parameters, key)) {
     const own = parameters[key];
+    if (system.settings[key] === 0 && AUTOMATIC.test(own.meaning)) return undefined;
     return "dimension" in own && own.dimension === dimension
       ? numberIn(system.settings[key], dimension)
       : undefined;
@@ -79,7 +82,7 @@ export function boundInputs(model: Bindable, at: Case, given: object | null): ob
   const missing = lacking(all);
   if (missing.length === 0) return all;
   throw new DomainError(
-    `${model.id}: no setting of ${at.system.protocol} gives a single value to ${missing.join(", ")}; ${"text" in model ? "write a number in its place" : "pass it in the inputs option of compareWith"}`,
+    `${model.id}: no setting of ${at.system.protocol} gives a single value to ${missing.join(", ")}; ${"text" in model ? "set it, or write a number in its place" : "pass it in the inputs option of compareWith"}`,
   );
 }
 

@@ -99,3 +99,16 @@ test("a fit finds a constant behind a pole, and rejects constants that it cannot
     null,
   );
 });
+
+test("a setting whose 0 selects an automatic value is not read as zero", () => {
+  assert.match(
+    String(predicted("commitLatency = serviceTime", {}, "station").inapplicable),
+    /serviceTime; set it/,
+  );
+  assert.match(String(predicted("commitLatency = pipeline * rtt").inapplicable), /pipeline; set it/);
+  near(
+    predicted("commitLatency = serviceTime", { serviceTime: "2 ms" }, "station").outputs?.commitLatency,
+    2e-3,
+  );
+  near(predicted("commitLatency = rtt + batchDelay").outputs?.commitLatency, 5e-4);
+});
