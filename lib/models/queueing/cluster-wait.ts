@@ -149,6 +149,7 @@ export function mixedClusterWaits(
   let others = 0;
   let own: number[][] = alone;
   let typicalJob = 0;
+  let previous = { guess: 0, next: 0 };
   for (let round = 0; round < 100; round++) {
     let square = 0;
     own = clusters.map(({ rate, jobs }, c) =>
@@ -169,7 +170,10 @@ export function mixedClusterWaits(
         ? stationWait(waiting, rounded * count, work / count, square / count, arrivalScv, servers, peak)
         : 0;
     const done = Math.abs(next - others) <= 1e-10 * next;
-    others = next;
+    // Where the iteration contracts, a secant step skips most of its geometric approach.
+    const slope = (next - previous.next) / (others - previous.guess);
+    previous = { guess: others, next };
+    others = slope > 0 && slope < 0.8 ? Math.max(next / 2, others + (next - others) / (1 - slope)) : next;
     if (done) break;
   }
   return { others, own, typicalJob };

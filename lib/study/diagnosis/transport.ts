@@ -64,7 +64,7 @@ function clientWindows({ system, workload }: Runs): Warning[] {
 }
 
 /** Returns the number of operations for a trial run, or 0 if the runs show that links hardly matter. */
-function trialLength({ system, workload, replications: [run], operations }: Runs): number {
+function trialLength({ system, workload, replications: [run], operations, warmUp }: Runs): number {
   if (!run?.load) return 0;
   const { resources, byArrival } = run.load;
   const busy = resources.find(({ name }) => name.endsWith("ing link"))?.utilization ?? 0;
@@ -75,7 +75,9 @@ function trialLength({ system, workload, replications: [run], operations }: Runs
   const linksMatter = busy > BUSY_LINK || busy / (1 - busy) / inFlight > NOTABLE;
   if (!linksMatter && !mayFillWindow(system, workload, DEFAULT_WINDOW)) return 0;
   // A backlog needs several round trips to build up.
-  return Math.min(operations, Math.max(TRIAL.operations, Math.ceil(10 * inFlight)));
+  const length = Math.min(operations, Math.max(TRIAL.operations, Math.ceil(10 * inFlight)));
+  // A trial that reaches its limit on events shows nothing.
+  return (length * run.events) / (operations + warmUp) > 2 * TRIAL.maxEvents ? 0 : length;
 }
 
 /** Names the part of TCP that changes the latency most. Returns null if TCP as a whole changes it little. */

@@ -36,6 +36,8 @@ const KEPT_PREDICTIONS = 2000;
 const HALVINGS = 5;
 /** Relative precision of a saturation point. */
 const PRECISION = 1e-5;
+/** Relative precision of the point where a model stops applying, which a chart does not label. */
+const GAP_PRECISION = 0.01;
 /** Limit on bisection steps, because an edge at 0 never reaches a relative precision. */
 const MAX_BISECTIONS = 40;
 /** Small counts, such as cluster sizes, are not interpolated, because a sweep skips even sizes on purpose. */
@@ -114,7 +116,9 @@ function withEdges(samples: readonly Sample[], { evaluate, between }: Sampler): 
   const edges = samples.slice(1).flatMap((next, i) => {
     let [low, high] = [samples[i], next];
     if (kindOf(low) === kindOf(high)) return [];
-    for (let step = 0; step < MAX_BISECTIONS && high.x - low.x > PRECISION * Math.abs(high.x); step++) {
+    for (let step = 0; step < MAX_BISECTIONS; step++) {
+      const precision = [low, high].map(kindOf).includes("unstable") ? PRECISION : GAP_PRECISION;
+      if (high.x - low.x <= precision * Math.abs(high.x)) break;
       const x = between(low.x, high.x, 0.5);
       const [middle] = x > low.x && x < high.x ? evaluate(x) : [];
       if (middle === undefined) break;
