@@ -9,7 +9,7 @@ import { DomainError, show } from "../../core/errors.ts";
 import { type Dimension, SI_UNIT } from "../../core/units.ts";
 import { PARTS } from "../../simulation/timed/tracer.ts";
 import type { Interval } from "../../statistics/interval.ts";
-import type { Comparison, Prediction } from "../comparison/comparison.ts";
+import type { CompareSpec, Comparison, Prediction } from "../comparison/comparison.ts";
 import { ignoredBy } from "../comparison/comparison.ts";
 import {
   GENERAL_NAMES,
@@ -25,6 +25,7 @@ import { faultText } from "../results/fault-text.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { parameterNames } from "../tables/estimate-tables.ts";
+import { withReleasedModels } from "./released-models.ts";
 
 export type CellValue = number | string | boolean | null;
 
@@ -95,7 +96,7 @@ export function columnsOf(result: ResultData): DataColumn[] {
     ...loadColumns(rows),
     ...stateColumns(rows),
     ...measureColumns(result, rows),
-    ...comparisonColumns(result, rows),
+    ...comparisonColumns(...withReleasedModels(result.study.compared, rows)),
     ...attributionColumns(rows),
     ...unadjustedColumns(rows),
   ];
@@ -312,8 +313,8 @@ function unadjustedColumns(rows: readonly StudyRow[]): DataColumn[] {
   });
 }
 
-function comparisonColumns(result: ResultData, rows: readonly StudyRow[]): DataColumn[] {
-  return result.study.compared.flatMap(({ model, map }) => {
+function comparisonColumns(compared: readonly CompareSpec[], rows: readonly StudyRow[]): DataColumn[] {
+  return compared.flatMap(({ model, map }) => {
     const measures = map.map(({ reference }) => reference);
     const own = measures.flatMap((reference): DataColumn[] => {
       const text =
