@@ -22,6 +22,7 @@ const BY_TYPE: Readonly<Record<string, readonly unknown[]>> = {
   way: [null, ...WAYS],
   distributions: [["10 ms", "20 ms"], ["0 s"], [WAYS[2], WAYS[2], "1 ms"]],
   delays: [square(3, "5 ms"), square(2, "0 s"), square(3, "exponential(mean=5 ms)")],
+  trips: [[0], [0, 0.01]].map((all) => all.map((roundTrip) => ({ share: 1 / all.length, roundTrip }))),
   places: [
     [{ replica: 0, share: 1, roundTrip: null }],
     [

@@ -1,5 +1,6 @@
 /** Chooses the analytical models that a scenario is compared with, for each point and metric. */
 
+import { distributionFrom } from "../core/distributions.ts";
 import { type Feature, unrepresented } from "../core/spec/features.ts";
 import { hasClients } from "../core/spec/no-clients.ts";
 import {
@@ -107,8 +108,15 @@ const hasValue = ({ outputs, unstable }: Prediction, metric: string, output: str
   unstable !== null ||
   (outputs?.[output] !== undefined && !(outputs[output] === 0 && /Latency/.test(metric)));
 
+/** Whether the way between clients and nodes may take a random time. The models' quantiles assume a constant. */
+function hasRandomTrips({ system: { network, cpu }, workload }: Case): boolean {
+  const links = workload.clients.every(({ at }) => at === "leader") ? [] : network.oneWay.flat();
+  return [cpu.requestDelay, ...links].some((delay) => delay && distributionFrom(delay).variance > 0);
+}
+
 /** Lists the models of a metric, starting with the one that ignores the fewest features of the cases. */
 function candidatesFor(metric: string, cases: readonly Case[]): ComparableModel[] {
+  if (metric.startsWith("clientLatency.") && cases.some(hasRandomTrips)) return [];
   const scored = formulasReading(cases[0].system.protocol)
     .filter((model) => metric in outputsOf(model))
     .map((model) => {

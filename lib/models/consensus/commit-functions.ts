@@ -1,9 +1,13 @@
 /** The functions that the equations of the commit-latency models call. */
+
 import type { ModelFunction } from "../../formula/model.ts";
 import { stationWait } from "../queueing/station-wait.ts";
+import { clientQuantile } from "./client-quantile.ts";
 import { commitLaw, quantileOf } from "./commit-quantile.ts";
+import type { ClientTrip } from "./commit-symbols.ts";
 import type { DiskLaw } from "./group-commit.ts";
 import { type CpuWaits, leaderCpu } from "./leader-cpu.ts";
+import type { Atoms } from "./quorums/atoms.ts";
 import { type Links, longestTrip, quorumRound, type Round, type SlotWait } from "./quorums/quorum-round.ts";
 
 const fromRound = (
@@ -209,6 +213,18 @@ export const COMMIT_FUNCTIONS = {
     meaning:
       "distribution of the commit latency, modeled as the time to reach a quorum plus independent queueing delays. Each delay is either 0 or gamma-distributed (commit-quantile.ts)",
     compute: commitLaw,
+  },
+  spreadQuantile: {
+    tex: "Q_\\mathcal{C}",
+    arguments: ["law", "trips", "one"],
+    result: "time",
+    meaning: "quantile of the commit latency plus the deviation of a client's round-trip time from the mean",
+    compute(commit: Atoms, trips: readonly ClientTrip[], p: number): number {
+      const total = trips.reduce((sum, { share }) => sum + share, 0);
+      const mean = trips.reduce((sum, { share, roundTrip }) => sum + share * roundTrip, 0) / total;
+      const groups = trips.map(({ share, roundTrip }) => ({ share, commit, delay: roundTrip - mean }));
+      return clientQuantile(groups, p);
+    },
   },
   quantile: {
     tex: "Q",

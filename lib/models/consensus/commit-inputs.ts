@@ -1,9 +1,11 @@
 /** Derives the inputs of the leader-based models from a system and its workload. */
+
 import { type Distribution, distributionFrom, lognormal, shifted } from "../../core/distributions.ts";
 import { DomainError, unknownName } from "../../core/errors.ts";
 import { type ArrivalSpec, majority, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
 import { unsplitBytes, windowOf } from "../../core/spec/tcp.ts";
 import { requireModeledOptions } from "../flow/log-options.ts";
+import type { ClientTrip } from "./commit-symbols.ts";
 import type { Links } from "./quorums/quorum-round.ts";
 
 /** Protocols that have one stable leader in steady state. */
@@ -21,6 +23,7 @@ export interface LeaderView {
   readonly remoteShare: number;
   /** Mean round-trip time between client and leader, over all operations. */
   readonly clientRoundTrip: number;
+  readonly clientTrips: readonly ClientTrip[];
 }
 
 /** Returns the one-way network delay between two sites. */
@@ -70,13 +73,14 @@ export function leaderView(where: string, system: SystemSpec, workload: Workload
   let remoteShare = 0;
   let clientRoundTrip =
     system.cpu.requestDelay === undefined ? 0 : distributionFrom(system.cpu.requestDelay).mean;
-  for (const { at, share } of workload.clients) {
+  const clientTrips = workload.clients.map(({ at, share }) => {
     const from = clientSite(where, system, at, leader);
-    if (from === null) continue;
+    if (from === null) return { share, roundTrip: 0 };
+    const roundTrip = delayBetween(system, from, site).mean + delayBetween(system, site, from).mean;
     remoteShare += share;
-    clientRoundTrip +=
-      share * (delayBetween(system, from, site).mean + delayBetween(system, site, from).mean);
-  }
+    clientRoundTrip += share * roundTrip;
+    return { share, roundTrip };
+  });
   return {
     nodes: members,
     leader,
@@ -84,6 +88,7 @@ export function leaderView(where: string, system: SystemSpec, workload: Workload
     links,
     remoteShare: Math.min(1, remoteShare),
     clientRoundTrip,
+    clientTrips,
   };
 }
 
@@ -224,5 +229,6 @@ export function readCommitInputs(system: SystemSpec, workload: WorkloadSpec) {
     waiting: scv === 1 ? ("mg1" as const) : ("gg1" as const),
     remoteShare: view.remoteShare,
     clientRoundTrip: view.clientRoundTrip,
+    ...(view.clientTrips.length > 1 ? { clientTrips: view.clientTrips } : {}),
   };
 }

@@ -59,6 +59,28 @@ const linksInput: StructuredInput<Links, readonly LinkGiven[]> = {
   },
 };
 
+/** A fraction of the requests, and its round-trip time to the leader in seconds. */
+export type ClientTrip = Readonly<Record<"share" | "roundTrip", number>>;
+type Trips = readonly ClientTrip[];
+
+const tripsInput: StructuredInput<Trips, Trips> & { readonly default: Trips } = {
+  kind: "structured",
+  type: "trips",
+  tex: "\\mathcal{C}",
+  meaning:
+    "each client group's fraction of requests and round-trip time, which spread the client latency around its mean",
+  unit: "1, s",
+  default: [{ share: 1, roundTrip: 0 }],
+  read(where, given) {
+    if (!Array.isArray(given) || !given.some((trip) => trip?.share > 0))
+      throw new DomainError(`${where} must be a list of { share, roundTrip }, got ${show(given)}`);
+    return given.map((trip: ClientTrip, i) => ({
+      share: checkNumber(`${where}[${i}]`, "share", trip.share, { dimension: "one", min: 0, meaning: "" }),
+      roundTrip: checkNumber(`${where}[${i}]`, "roundTrip", trip.roundTrip, time("", "")),
+    }));
+  },
+};
+
 const diskInput: StructuredInput<DiskLaw | null, DiskSpec | null> & { readonly default: null } = {
   kind: "structured",
   type: "disk",
@@ -247,6 +269,7 @@ export const COMMIT_INPUTS = {
     meaning: "fraction of operations whose client is not colocated with the leader",
   },
   clientRoundTrip: time("D_L", "mean round-trip time between client and leader, over all operations"),
+  clientTrips: tripsInput,
 } as const satisfies Record<string, NumberInput | ChoiceInput | StructuredInput<unknown, never>>;
 
 const one = (tex: string, meaning: string): Quantity => ({ tex, dimension: "one", meaning });
@@ -349,6 +372,8 @@ export const COMMIT_OUTPUTS = {
   clientLatency: span("T", "mean latency seen by the client"),
   commitLatencyP50: span("T_c^{(50)}", "median commit latency"),
   commitLatencyP99: span("T_c^{(99)}", "99th percentile of the commit latency"),
+  clientLatencyP50: span("T^{(50)}", "median client latency"),
+  clientLatencyP99: span("T^{(99)}", "99th percentile of the client latency"),
   leaderUtilisation: one("\\rho", "utilization of the leader's bottleneck resource"),
   cpuUtilisation: one("\\rho_c", "utilization of the leader's CPU"),
   egressUtilisation: one("\\rho_x", "utilization of the leader's egress link"),

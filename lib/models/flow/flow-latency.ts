@@ -2,7 +2,9 @@
  * Averages the latency components of a protocol's message flows over all operations. These averages are the
  * outputs of the message-flow models.
  */
+
 import { DomainError } from "../../core/errors.ts";
+import type { ClientGroup } from "../consensus/client-quantile.ts";
 import type { DiskLaw } from "../consensus/group-commit.ts";
 import { type Atoms, condense, mixDelays } from "../consensus/quorums/atoms.ts";
 import type { ClientPlace, Delays } from "./flow-inputs.ts";
@@ -26,6 +28,7 @@ export interface FlowLatency {
   readonly service: number;
   /** Distribution of the commit latency. */
   readonly law: Atoms;
+  readonly clients: readonly ClientGroup[];
   /** Disk utilization of the node whose utilizations the model reports. */
   readonly diskBusy: number;
 }
@@ -71,6 +74,7 @@ export function flowLatency(
     service: 0,
   };
   for (const { share, roundTrip } of places) total.clientPropagation += share * (roundTrip ?? 0);
+  const clients: ClientGroup[] = [];
   let [law, counted]: [Atoms | null, number] = [null, 0];
   for (const [c, path] of waits.paths.entries()) {
     if (path === null || path.answer === null) continue;
@@ -97,8 +101,11 @@ export function flowLatency(
     for (const place of places.filter(({ replica }) => replica === flow.at)) {
       const detour = delays[node][flow.at].mean - (place.roundTrip ?? 0) / 2;
       total.clientPropagation += place.share * (flow.share ?? 1) * Math.max(0, detour);
+      const isLocal = node === flow.at && place.roundTrip === null;
+      const delay = (place.roundTrip ?? 0) + Math.max(0, detour) + (isLocal ? 0 : egress);
+      clients.push({ share: place.share * (flow.share ?? 1), commit: own, delay });
     }
   }
   if (law === null) throw new DomainError("flow: at least one flow must receive client requests");
-  return { ...total, law: condense(law), diskBusy: waits.diskBusy(view) };
+  return { ...total, law: condense(law), clients, diskBusy: waits.diskBusy(view) };
 }

@@ -6,11 +6,13 @@
  * decomposition is applied to every message at every node. To add a model, write its flow in a file like
  * `zab-commit-latency.ts`.
  */
+
 import { DomainError, refuseMisplaced } from "../../core/errors.ts";
 import type { Feature } from "../../core/spec/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import type { InputValue, ModelFunction, ModelGiven, ModelInput } from "../../formula/model-types.ts";
+import { clientQuantile } from "../consensus/client-quantile.ts";
 import { COMMIT_FUNCTIONS } from "../consensus/commit-functions.ts";
 import type { DiskLaw } from "../consensus/group-commit.ts";
 import { type ClientPlace, type Delays, FLOW_INPUTS } from "./flow-inputs.ts";
@@ -29,6 +31,8 @@ const OUTPUTS = {
   commitLatencyP50: span("T_{c,50}", "median commit latency"),
   commitLatencyP99: span("T_{c,99}", "99th percentile of the commit latency"),
   clientLatency: span("T", "mean latency seen by the client"),
+  clientLatencyP50: span("T_{50}", "median client latency"),
+  clientLatencyP99: span("T_{99}", "99th percentile of the client latency"),
   cpuUtilisation: one("\\rho_c", "CPU utilization of the node that a study measures"),
   egressUtilisation: one("\\rho_x", "egress link utilization of the node that a study measures"),
   diskUtilisation: one("\\rho_d", "disk utilization of the node that a study measures"),
@@ -143,7 +147,11 @@ const most = (tex: string, meaning: string, of: (node: NodeLoad) => number): Mod
   meaning: `highest ${meaning} per second at any node`,
   compute: ({ nodes }: FlowLoad) => Math.max(...nodes.map(of)),
 });
-const ofPath = (tex: string, meaning: string, key: Exclude<keyof FlowLatency, "law">): ModelFunction => ({
+const ofPath = (
+  tex: string,
+  meaning: string,
+  key: Exclude<keyof FlowLatency, "law" | "clients">,
+): ModelFunction => ({
   tex,
   arguments: ["path"],
   result: key === "diskBusy" ? "one" : "time",
@@ -240,6 +248,13 @@ export const FUNCTIONS = {
     compute: (path: FlowLatency) => path.law,
   },
   quantile: COMMIT_FUNCTIONS.quantile,
+  clientQuantile: {
+    tex: "Q_\\mathcal{C}",
+    arguments: ["path", "one"],
+    result: "time",
+    meaning: "quantile of the commit latency plus each client's mean round-trip time",
+    compute: ({ clients }: FlowLatency, p: number) => clientQuantile(clients, p),
+  },
   clientPropagationOf: ofPath("D_L", "mean round-trip time between client and node", "clientPropagation"),
   replyEgressOf: ofPath("W_a", "time for the reply to leave the NIC", "replyEgress"),
   propagationOf: ofPath("D_Q", "propagation delay of the messages on the critical path", "propagation"),
@@ -351,6 +366,8 @@ export function defineFlowModel<const Own extends OwnInputs>(definition: FlowDef
       "commitLatencyP50 = quantile(law, 0.5)",
       "commitLatencyP99 = quantile(law, 0.99)",
       "clientLatency = commitLatency + clientPropagation + replyEgressOf(path)",
+      "clientLatencyP50 = clientQuantile(path, 0.5) + requestDelay",
+      "clientLatencyP99 = clientQuantile(path, 0.99) + requestDelay",
     ],
     requires: definition.requires,
     stable: STABLE,

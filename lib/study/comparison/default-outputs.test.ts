@@ -1,0 +1,39 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { scenario } from "../../scenario/scenario.ts";
+import { columnsOf } from "../export/columns.ts";
+import { study } from "../study.ts";
+
+const RUN = { seed: 1, workers: 1, progress: false, operations: 1000, maxRuns: 5 } as const;
+
+for (const system of ["raft", "epaxos", "chain"])
+  test(`the client percentiles of ${system} across regions are predicted within 1%`, async () => {
+    const settings = { testbed: "regions", rate: "50/s", measure: "clientLatency.p50,clientLatency.p99" };
+    const { rows } = await study(scenario(system, settings)).run(RUN);
+    const close = rows[0].comparisons.filter(
+      ({ measure, error }) => measure.includes(".") && Math.abs(error ?? 1) < 0.01,
+    );
+    assert.equal(close.length, 2);
+  });
+
+test("client percentiles are not predicted if the clients' links have jitter", async () => {
+  const settings = { clients: "node 1", rtt: "exponential(mean=1 ms)", measure: "clientLatency.p99" };
+  const { facts } = await study(scenario("raft", settings)).run(RUN);
+  assert.match(String(facts.modelNotes), /predict commitLatency.p99 instead/);
+});
+
+for (const [system, model] of [
+  ["etcd", "leaderCommitLatency"],
+  ["quorum-store", "consistencyPrice"],
+  ["two-phase-commit", "twoPhaseCommitLatency"],
+])
+  test(`exports of ${system} keep the columns of ${model}`, async () => {
+    const subject = study(scenario(system));
+    const cellsOf = async (one: typeof subject) =>
+      columnsOf(await one.run(RUN))
+        .filter(({ name }) => name.startsWith(`${model}_commitLatency`))
+        .map(({ values }) => values.slice());
+    const cells = await cellsOf(subject);
+    assert.equal(cells.length, 3);
+    assert.deepEqual(cells, await cellsOf(subject.compareWith(model)));
+  });
