@@ -3,15 +3,20 @@
  * options. A setting may be written as an option (`simulate raft --seed 7 --nodes 5`), and an option as a
  * setting (`sweep FILE.ts seed=7`).
  */
+
 import type { Command } from "commander";
 import { nearest, UsageError } from "../lib/core/errors.ts";
 import { SHARED_KEYS } from "../lib/scenario/names.ts";
+import { meansOut } from "./commands/command-errors.ts";
 
 /** Options that take a `key=value` setting as their argument. */
 const SETTING_OPTIONS = ["--set", "--parameter"];
 
 /** Returns the command-line arguments with every setting and option in the form that the command expects. */
 export function asMeant(program: Command, words: readonly string[]): string[] {
+  if (words[0] === "help" || words[0] === "-h") return [...words.slice(1), "--help"];
+  if (words[0] === "version" || words[0] === "-v") return ["--version"];
+  if (words[1] === "-h") return [words[0], "--help"];
   const command = program.commands.find((known) => known.name() === words[0]);
   if (command === undefined) return [...words];
   const options = new Map(command.options.map((option) => [option.long ?? option.flags, option]));
@@ -33,6 +38,8 @@ export function asMeant(program: Command, words: readonly string[]): string[] {
       if (takesNext && next !== undefined) normalized.push(words[++i]);
     } else if (settingOption === undefined || !isSetting(name, [...options.keys(), "--help"]))
       normalized.push(word);
+    else if (/^--metrics?$/.test(name) && settingOption === "--set" && (value ?? next) !== undefined)
+      normalized.push(settingOption, `measure=${value ?? words[++i]}`);
     else if (value !== undefined) normalized.push(settingOption, `${keyOf(name)}=${value}`);
     else if (next !== undefined && !next.startsWith("--"))
       normalized.push(settingOption, `${keyOf(name)}=${words[++i]}`);
@@ -51,6 +58,8 @@ const keyOf = (name: string): string =>
  */
 function isSetting(name: string, options: readonly string[]): boolean {
   if (name === "--help") return false;
+  // A notebook may give its parameters any name.
+  if (options.includes("--set") && meansOut(name, options)) return false;
   return (SHARED_KEYS as readonly string[]).includes(keyOf(name)) || nearest(name, options) === undefined;
 }
 

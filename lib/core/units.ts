@@ -156,10 +156,16 @@ export function parseQuantity(where: string, value: unknown, dimension: Dimensio
   const number = Number(match[1].replaceAll("_", ""));
   const written = match[2] ?? match[3] ?? "";
   const unit = Object.hasOwn(SPELLINGS, written) ? SPELLINGS[written] : written;
-  const factor = Object.hasOwn(UNITS[dimension], unit) ? UNITS[dimension][unit] : undefined;
+  const factor = Object.hasOwn(UNITS[dimension], unit) ? UNITS[dimension][unit] : multipleOf(unit, dimension);
   if (factor === undefined) throw unitError(where, value, unit, dimension);
   if (!Number.isFinite(number)) throw new DomainError(`${where} must be finite, got ${show(value)}`);
   return number * factor;
+}
+
+/** Returns the factor of a count or rate such as `5k` or `2M/s`. A size or bandwidth needs its full unit. */
+function multipleOf(unit: string, dimension: Dimension): number | undefined {
+  const prefix = dimension === "rate" ? unit.replace(/\/s$/, "") : dimension === "one" ? unit : "";
+  return /^k$/i.test(prefix) ? 1e3 : prefix === "M" ? 1e6 : undefined;
 }
 
 function exampleOf(dimension: Dimension): string {
@@ -177,6 +183,10 @@ function unitError(where: string, value: unknown, unit: string, dimension: Dimen
   const known = Object.keys(UNITS[dimension]).filter((u) => u !== "");
   if (unit === "")
     return new UsageError(`${where} needs a unit (${known.slice(0, 6).join(", ")}), got ${show(value)}`);
+  if (/(?:,|^\.+)\d/.test(unit))
+    return new UsageError(
+      `${where} must be one value, got ${show(value)}; to sweep it, give it its own --over`,
+    );
   const other = (Object.keys(UNITS) as Dimension[]).find(
     (d) => d !== dimension && Object.hasOwn(UNITS[d], unit),
   );

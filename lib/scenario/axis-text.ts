@@ -1,4 +1,4 @@
-/** Reads the values of one swept setting from text: `3,5,7`, `2:10:2`, `log(100/s,20000/s,8)`, or `lin(0,1,5)`. */
+/** Reads the values of one swept setting from text: `3,5,7`, `3..9`, `2:10:2`, or `log(1k,20k,8)`. */
 import { DomainError, show, UsageError } from "../core/errors.ts";
 import { type Dimension, parseQuantity } from "../core/units.ts";
 import type { PointValue } from "../study/planning/points.ts";
@@ -37,7 +37,7 @@ export function readAxis(
     const values = spaced(where, spacing === "log", parts.slice(0, 2).map(quantity), Number(parts[2]));
     return [...new Set(isInteger ? values.map(Math.round) : values)];
   }
-  const ends = text.split(":").map((end) => end.trim());
+  const ends = text.split(/:|\.{2,3}/).map((end) => end.trim());
   if (ends.length > 1 && ends.every(isQuantity)) return stepped(where, text, ends.map(quantity), dimension);
   const items = itemsOf(text);
   if (items.includes("")) throw new UsageError(`${where} must list values, such as 3,5,7, got ${show(text)}`);

@@ -60,6 +60,9 @@ export async function runStudy(terminal: Terminal, progress: Progress, run: Stud
   if (json) terminal.out(`${JSON.stringify({ ...result.toJSON(), ...filesJson(exported) }, null, 2)}\n`);
   else if (exported === null) terminal.out(result.rows.length > 0 ? `\n${run.hint}\n` : "");
   else if (exported.files.length > 0) terminal.out(`\n${fileLines(exported.files).join("\n")}\n`);
+  const csv = exported?.files.find((path) => path.endsWith("rows.csv"));
+  if (!json && csv !== undefined && /\.csv$/i.test(run.out ?? ""))
+    terminal.out(`\n${run.out} is a folder. The CSV file is ${csv}.\n`);
   if ((lost ?? exported?.error) !== undefined) throw lost ?? exported?.error;
 }
 

@@ -54,7 +54,7 @@ function addSweep(add: Add, choose: Choose): void {
   )
     .option(
       "--over <key=values>",
-      "a setting to sweep and its values: 3,5,7 or FROM:TO:STEP or log(FROM,TO,COUNT) or lin(FROM,TO,COUNT); repeatable",
+      "a setting to sweep and its values: 3,5,7 or 3..9 or FROM:TO:STEP or log(FROM,TO,COUNT) or lin(FROM,TO,COUNT); repeatable",
       collect,
       [],
     )
