@@ -66,8 +66,9 @@ export function chart<Input extends FigureText>(
   const text = frameText(where, withoutDefaultTitle(where, input));
   const { title, subtitle, note, warning, xLabel, yLabel, width, height, layout = {}, ...own } = input;
   checkLayout(where, layout);
+  const colorway = Array.isArray(layout.colorway) && { colors: layout.colorway };
   const figure = drawAdjusted(where, text, layout, (frame) =>
-    withAxisLabels(draw(where, { ...own, ...frame } as Framed<Input>), xLabel, yLabel),
+    withAxisLabels(draw(where, { ...own, ...frame, ...colorway } as Framed<Input>), xLabel, yLabel),
   );
   const redraw = (changes: FigureText): Chart => chart(where, keys, withOverrides(input, changes), draw);
   const isEdited = (): boolean => JSON.stringify(redraw({})) !== JSON.stringify(figure);

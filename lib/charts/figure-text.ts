@@ -1,9 +1,11 @@
 /** Text and size options shared by all figures, and their validation. */
+
 import { DomainError, refuseUnknown, show } from "../core/errors.ts";
 import { sentences } from "./caption.ts";
 import { type LayoutChanges, mergeLayout } from "./layout-changes.ts";
 import { isNarrow } from "./narrow.ts";
 import { type FigureWidth, pixelsOf } from "./page-width.ts";
+import type { SeriesColors } from "./series-colors.ts";
 
 /** Text and size options accepted by every figure builder. */
 export interface FigureText {
@@ -28,6 +30,8 @@ export interface FigureText {
   readonly width?: FigureWidth;
   /** Height in pixels. Defaults to 500. For a narrow figure, the default depends on the width. */
   readonly height?: number;
+  /** The colors of the series, as a list or by name: `{ raft: "#c83d7d" }`. Names that are not drawn are skipped. */
+  readonly colors?: SeriesColors;
   /** Changes to the Plotly layout, such as `{ yaxis: { range: [0, 20] } }`. See `Chart.withLayout`. */
   readonly layout?: LayoutChanges;
 }
@@ -63,6 +67,7 @@ export interface FrameText {
   readonly warning?: string | readonly string[];
   readonly width?: number;
   readonly height?: number;
+  readonly colors?: SeriesColors;
   /** True if the user hides or positions the legend, so that the margins reserve no space for it. */
   readonly floatingLegend?: boolean;
 }

@@ -49,7 +49,7 @@ export function checkLayout(where: string, changes: unknown): void {
 /** The attributes that `staticSvg` draws. */
 const STATIC_PATH = new RegExp(
   `^(?:${[
-    "showlegend|font\\.size|margin\\.[lrtb]|(?:paper|plot)_bgcolor|title\\.font\\.(?:size|color)",
+    "colorway|showlegend|font\\.size|margin\\.[lrtb]|(?:paper|plot)_bgcolor|title\\.font\\.(?:size|color)",
     "legend\\.(?:[xy]|[xy]anchor|orientation|bgcolor|font\\.size)",
     "[xy]axis\\d*\\.(?:range|type|title(?:\\.text|\\.font\\.size)?|tickfont\\.size|tickvals|ticktext|showgrid|showticklabels)",
   ].join("|")})$`,

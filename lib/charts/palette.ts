@@ -50,7 +50,7 @@ const DASHES = [
 ];
 
 /** Order in which colors are picked for fewer than eight series. The most distinct colors come first. */
-const PRIORITY = [3, 7, 1, 5, 2, 6, 0, 4];
+export const PRIORITY: readonly number[] = [3, 7, 1, 5, 2, 6, 0, 4];
 
 /**
  * Returns a distinct style for each series. Colors run from dark to light, and markers from large to small.

@@ -1,4 +1,5 @@
 /** CDF plots. The empirical CDF is a step function, and the model's CDF is a dashed line. */
+
 import type { Dash, Data } from "plotly.js";
 import { DomainError, refuseStray, refuseUnknown, show, UsageError } from "../../core/errors.ts";
 import { type Axis, type AxisInput, axesIn, fractionAt, makeAxis, tickWidth } from "../axis.ts";
@@ -8,7 +9,8 @@ import { withOpacity } from "../color.ts";
 import { areaOf, baseLayout, CONFIG, type Figure, legendName } from "../figure.ts";
 import type { FigureText, Framed } from "../figure-text.ts";
 import { withEntries } from "../narrow.ts";
-import { INK, type SeriesStyle, seriesStyles } from "../palette.ts";
+import { INK, type SeriesStyle } from "../palette.ts";
+import { namedStyles } from "../series-colors.ts";
 import { escapeText } from "../text.ts";
 import { checkLevel } from "./series.ts";
 
@@ -43,7 +45,7 @@ export interface CdfFigureInput extends FigureText {
   readonly band?: number;
 }
 
-const KEYS = ["x", "series", "complementary", "band"];
+const KEYS = ["x", "series", "complementary", "band", "colors"];
 /** Maximum number of steps drawn per CDF. Half are spaced evenly, and half are concentrated in the tail. */
 const MAX_STEPS = 400;
 
@@ -73,7 +75,11 @@ function draw(where: string, input: Framed<CdfFigureInput>): Figure {
   const ps = series.flatMap((s) => [...s.stairs, ...s.model, ...s.measured].map(([, p]) => p));
   const x = makeAxis(`${where}: x`, input.x, xs);
   const y = probabilityAxis(where, input, ps);
-  const styles = seriesStyles(series.length, where);
+  const styles = namedStyles(
+    where,
+    series.map(({ name }) => name),
+    input.colors,
+  );
   const traces: Data[] = [
     ...series.flatMap((s, i) => bandTrace(s, x, y, styles[i])),
     ...series.flatMap((s, i) => lineTraces(s, x, styles[i], y, series.length > 1)),

@@ -5,6 +5,7 @@ import { DomainError, show } from "../../core/errors.ts";
 import { type Axis, type AxisInput, axesIn, makeAxis, tickWidth, valueText, withTicks } from "../axis.ts";
 import { type Chart, chart } from "../chart.ts";
 import { nonEmpty } from "../checks.ts";
+import { withOpacity } from "../color.ts";
 import { areaOf, baseLayout, CONFIG, type Figure } from "../figure.ts";
 import type { FigureText, Framed } from "../figure-text.ts";
 import { withEntries } from "../narrow.ts";
@@ -27,11 +28,13 @@ export interface DotsFigureInput extends FigureText {
   /** The series to plot. In each point, `x` is an index into `names`, and `y` is the metric's value. */
   readonly series: readonly SeriesInput[];
   readonly seriesName?: string;
+  /** Whether to draw a bar from zero to each dot. */
+  readonly bars?: boolean;
   /** Confidence level of the intervals, in percent. Defaults to 95. */
   readonly level?: number;
 }
 
-const KEYS = ["name", "names", "x", "series", "seriesName", "level"];
+const KEYS = ["name", "names", "x", "series", "seriesName", "level", "colors", "bars"];
 /** Fraction of a row's height over which its dots are spread. */
 const SPREAD = 0.6;
 const ROW = 22;
@@ -68,13 +71,15 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
       `${where}: x must be an index into names, 0 to ${names.length - 1}, got ${show(invalid)}`,
     );
   const { ys } = valuesOf([{ lines, input: { series: input.series } }], input.x);
-  const x = makeAxis(`${where}: x`, input.x, ys, { fromZero: true });
+  const x = makeAxis(`${where}: x`, input.x, input.bars && input.x.scale !== "log" ? [0, ...ys] : ys, {
+    fromZero: true,
+  });
   // Negate the positions so that the first name is at the top.
   const rows = withTicks(
     makeAxis(`${where}: name`, { name: input.name, range: [0.5 - names.length, 0.5] }, []),
     names.map((text, i) => ({ at: -i, text })),
   );
-  const styling = styleLines(where, lines);
+  const styling = styleLines(where, lines, input.colors);
   const keys = keysOf(lines, styling, { series: input.seriesName ?? "", level, points: "simulated" });
   // Measurements get a position of their own within each row.
   const marks = lines.flatMap((line) => [
@@ -85,13 +90,17 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
   ]);
   const data = [
     ...withEntries(keys, input.width),
+    ...(input.bars ? marks : []).flatMap(({ line }, i) =>
+      barsOf(line, i, marks.length, { x, names, styling }),
+    ),
     ...marks.flatMap(({ line, isMeasured }, i) =>
       tracesOf(line, (i + 0.5) / marks.length - 0.5, { x, names, styling }, isMeasured),
     ),
   ];
   const needs = { tickWidth: tickWidth(rows, 12), shape: 0.2 + 0.06 * names.length };
   const guess = areaOf(input, data, needs);
-  const height = guess.top + guess.bottom + ROW * names.length * Math.max(1, marks.length / 2);
+  const height =
+    guess.top + guess.bottom + ROW * names.length * Math.max(1, marks.length / (input.bars ? 0.8 : 2));
   const text = input.height === undefined && height > guess.height ? { ...input, height } : input;
   const area = areaOf(text, data, needs);
   return {
@@ -221,6 +230,26 @@ function tracesOf(
     },
   ].filter((trace) => (trace as { x: unknown[] }).x.length > 0) as Data[];
 }
+
+/** Draws the bars of the series that has position `index` of `count` in each row. */
+function barsOf(line: SeriesLine, index: number, count: number, { x, styling }: Rows): Data[] {
+  const { style, fill } = styleOf(styling, line);
+  const start = Math.max(0, x.range[0]);
+  return line.simulated.map(({ x: row, y }) => {
+    const [top, bottom] = [0.05, 0.95].map((edge) => -row - ((index + edge) / count - 0.5) * SPREAD);
+    return rectangle([start, y / x.factor], [top, bottom], withOpacity(style.color, fill === "" ? 0.6 : 0.3));
+  });
+}
+
+/** Draws a filled rectangle between two x values and two y values. */
+export const rectangle = (
+  [x0, x1]: readonly number[],
+  [y0, y1]: readonly number[],
+  fillcolor: string,
+): Data => ({
+  ...{ type: "scatter", mode: "lines", line: { width: 0 }, showlegend: false, hoverinfo: "skip" },
+  ...{ x: [x0, x1, x1, x0], y: [y0, y0, y1, y1], fill: "toself", fillcolor },
+});
 
 /** Draws the range of single runs as a pale bar, if there is one. */
 function rangeBar(

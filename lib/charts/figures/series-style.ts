@@ -1,6 +1,7 @@
 /** Assigns colors, markers, and dash patterns to the lines of a chart. */
 import { DomainError, show } from "../../core/errors.ts";
-import { type SeriesStyle, seriesStyles } from "../palette.ts";
+import type { SeriesStyle } from "../palette.ts";
+import { namedStyles, type SeriesColors } from "../series-colors.ts";
 import { hasPrediction, type SeriesLine } from "./series-input.ts";
 
 /**
@@ -32,7 +33,7 @@ export const EXTRA_DASHES = ["1.5px,3px", "10px,3px,1.5px,3px", "1.5px,6px"];
  *
  * @throws DomainError if there are more than 8 series, or several series with more than 3 metrics
  */
-export function styleLines(where: string, lines: readonly SeriesLine[]): Styling {
+export function styleLines(where: string, lines: readonly SeriesLine[], colors?: SeriesColors): Styling {
   const series = [...new Set(lines.map((line) => line.series))];
   const measures = [...new Set(lines.map((line) => line.measure))];
   const simulated = measures.filter((measure) =>
@@ -58,7 +59,7 @@ export function styleLines(where: string, lines: readonly SeriesLine[]): Styling
         `${where}: a chart with several series can show at most ${most} metrics, got ${show(list)}`,
       );
   const named = bySeries ? series : measures;
-  const styles = seriesStyles(named.length, where);
+  const styles = namedStyles(where, named, colors);
   const fills = bySeries ? filled : [""];
   return {
     bySeries,

@@ -22,7 +22,7 @@ export interface SeriesFigureInput extends FigureText, PanelInput {
   readonly points?: PointWord;
 }
 
-const KEYS = ["x", "y", "series", "seriesName", "level", "points", "knees", "target"];
+const KEYS = ["x", "y", "series", "seriesName", "level", "points", "knees", "target", "colors"];
 
 /**
  * Draws a line chart of simulated points, measurements, and model predictions. Each series has its own color,
@@ -47,7 +47,7 @@ function draw(where: string, input: Framed<SeriesFigureInput>): Figure {
   const { xs, ys } = valuesOf([{ lines, input }], input.y, input.x.scale);
   const x = makeAxis(`${where}: x`, input.x, xs);
   const y = makeAxis(`${where}: y`, input.y, ys, { fromZero: true });
-  const styling = styleLines(where, lines);
+  const styling = styleLines(where, lines, input.colors);
   const axes = { x, y, xref: "x", yref: "y", domain: [0, 1] as const, level, points };
   const panel = drawPanel(lines, input, axes, styling);
   const keys = legendTraces(lines, styling, {

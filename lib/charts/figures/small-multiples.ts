@@ -50,7 +50,7 @@ export interface SmallMultiplesInput extends FigureText {
   readonly points?: PointWord;
 }
 
-const KEYS = ["x", "y", "panels", "columns", "seriesName", "level", "points"];
+const KEYS = ["x", "y", "panels", "columns", "seriesName", "level", "points", "colors"];
 const PANEL_KEYS = ["title", "series", "knees", "target"];
 const HEADING = 20;
 const GAP = 22;
@@ -97,7 +97,7 @@ function draw(where: string, input: Framed<SmallMultiplesInput>): Figure {
     true,
   );
   const all = panels.flatMap((panel) => panel.lines);
-  const styling = styleLines(where, all);
+  const styling = styleLines(where, all, input.colors);
   const draw = (domains: readonly (readonly [number, number])[]) =>
     panels.map((panel, i) =>
       drawPanel(

@@ -1,4 +1,5 @@
 /** Timelines: stacked panels that share a time axis, with an event marked across all of them. */
+
 import type { Dash, Data, Layout, Shape } from "plotly.js";
 import { type Axis, type AxisInput, fractionAt, makeAxis, plotlyAxis, tickWidth } from "../axis.ts";
 import { type Chart, chart } from "../chart.ts";
@@ -14,7 +15,8 @@ import {
 } from "../figure.ts";
 import type { FigureText, Framed } from "../figure-text.ts";
 import { withEntries } from "../narrow.ts";
-import { INK, type SeriesStyle, seriesStyles } from "../palette.ts";
+import { INK, type SeriesStyle } from "../palette.ts";
+import { namedStyles } from "../series-colors.ts";
 import type { EstimatePoint } from "./series-input.ts";
 
 /** The points of one line in time order. A null interrupts the line. */
@@ -36,7 +38,7 @@ const GAP = 0.06;
 
 /** Draws several metrics over time, each in a panel with its own y axis. */
 export function timelineFigure(input: TimelineFigureInput): Chart {
-  return chart("timelineFigure", ["x", "names", "panels", "event"], input, draw);
+  return chart("timelineFigure", ["x", "names", "panels", "event", "colors"], input, draw);
 }
 
 const pointsOf = (lines: readonly Course[]): EstimatePoint[] =>
@@ -56,7 +58,7 @@ function draw(where: string, input: Framed<TimelineFigureInput>): Figure {
       { fromZero: true, pad: 0.08 },
     ),
   );
-  const styles = seriesStyles(names.length, where);
+  const styles = namedStyles(where, names, input.colors);
   const traces = panels.flatMap(({ lines }, panel) => {
     const refs = { xaxis: `x${suffix(panel)}`, yaxis: `y${suffix(panel)}` };
     const bands = lines.flatMap((line, i) => bandsOf(line, x, ys[panel], styles[i]));

@@ -1,0 +1,88 @@
+/** Lays out simple hand-written Plotly figures for the static renderer, so that viewers without Plotly show them. */
+import type { Data } from "plotly.js";
+import { axesIn, makeAxis, tickWidth, withTicks } from "../axis.ts";
+import { areaOf, baseLayout, CONFIG, type Figure } from "../figure.ts";
+import { isFields } from "../layout-changes.ts";
+import { seriesStyles } from "../palette.ts";
+import { rectangle } from "./dots.ts";
+
+interface Trace {
+  readonly type?: string;
+  readonly mode?: string;
+  readonly name?: string;
+  readonly x: readonly (number | string)[];
+  readonly y: readonly number[];
+}
+interface Titled {
+  readonly title?: string | { readonly text?: string };
+}
+
+const titleOf = ({ title }: Titled = {}): string => (typeof title === "string" ? title : (title?.text ?? ""));
+
+const hasOnly = (given: object, paths: RegExp, prefix = ""): boolean =>
+  Object.entries(given).every(([key, value]) =>
+    isFields(value) ? hasOnly(value, paths, `${prefix}${key}.`) : paths.test(prefix + key),
+  );
+
+/** Whether a trace is bars over names, or points over numbers. Plotly reads text with a leading digit as numbers or dates. */
+function isSimple(trace: Trace, isBar: boolean): boolean {
+  const { type = "scatter", x, y } = trace;
+  const isName = (one: unknown, i: number): boolean => /^[a-z]/i.test(`${one}`) && x.indexOf(`${one}`) === i;
+  return (
+    hasOnly(trace, /^(?:type|mode|name|x|y)$/) &&
+    type === (isBar ? "bar" : "scatter") &&
+    Array.isArray(x) &&
+    Array.isArray(y) &&
+    x.length === y.length &&
+    x.every(isBar ? isName : Number.isFinite) &&
+    y.every(Number.isFinite)
+  );
+}
+
+/** Returns the figure with a complete layout, or undefined if it has any attribute that only Plotly can draw. */
+export function laidOut(
+  given: readonly object[],
+  layout: Titled & { xaxis?: Titled; yaxis?: Titled } = {},
+): Figure | undefined {
+  const traces = given as readonly Trace[];
+  const isBar = traces[0]?.type === "bar";
+  if (!hasOnly(layout, /^(?:[xy]axis\.)?title(?:\.text)?$/) || !traces.every((one) => isSimple(one, isBar)))
+    return undefined;
+  const styles = seriesStyles(traces.length);
+  const xs = [...new Set(traces.flatMap((one) => one.x))];
+  const [xName, yName] = [titleOf(layout.xaxis) || "x", titleOf(layout.yaxis) || "y"];
+  const x = isBar
+    ? withTicks(
+        makeAxis("x", { name: xName, range: [-0.5, xs.length - 0.5] }, []),
+        xs.map((text, at) => ({ at, text: `${text}` })),
+      )
+    : makeAxis("x", { name: xName }, xs as number[]);
+  const y = makeAxis(
+    "y",
+    { name: yName },
+    traces.flatMap((one) => (isBar ? [0, ...one.y] : one.y)),
+    { fromZero: isBar },
+  );
+  const data = traces.flatMap((trace, i): object[] => {
+    const { color } = styles[i];
+    const key = { name: trace.name ?? `trace ${i}`, showlegend: traces.length > 1 };
+    if (!isBar)
+      return [
+        {
+          type: "scatter",
+          mode: "lines+markers",
+          ...trace,
+          ...key,
+          line: { color },
+          marker: { color, size: 7 },
+        },
+      ];
+    return trace.x.map((name, j) => {
+      const sides = [i, i + 1].map((edge) => xs.indexOf(name) + 0.8 * (edge / traces.length - 0.5));
+      return { ...rectangle(sides, [0, trace.y[j]], color), ...(j === 0 && key) };
+    });
+  }) as Data[];
+  const [text, needs] = [{ title: titleOf(layout) }, { tickWidth: tickWidth(y, 12) }];
+  const area = areaOf(text, data, needs);
+  return { data, layout: { ...baseLayout(text, data, area, needs), ...axesIn(area, x, y) }, config: CONFIG };
+}

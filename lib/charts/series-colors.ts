@@ -1,0 +1,51 @@
+/** Chooses each series' color by its name, so that it stays the same from figure to figure. */
+import { DomainError, show } from "../core/errors.ts";
+import { PRIORITY, SERIES_COLOURS, type SeriesStyle, seriesStyles } from "./palette.ts";
+
+/** Colors in the order of the series, or by series, as in `{ raft: "#c83d7d", 5: "black" }`. */
+export type SeriesColors = readonly string[] | Readonly<Record<string, string>>;
+
+/** Systems that take the palette's colors in turn. Those that are often compared get different colors. */
+const SYSTEMS =
+  "raft epaxos multi-paxos mencius chain zab flexible-paxos pig-paxos etcd pbft hotstuff tendermint narwhal mysticeti fast-paxos primary-backup";
+
+const CSS_COLORS: Readonly<Record<string, string>> = {
+  black: "#000000",
+  gray: "#808080",
+  red: "#ff0000",
+  orange: "#ffa500",
+  green: "#008000",
+  teal: "#008080",
+  blue: "#0000ff",
+  purple: "#800080",
+};
+
+/** Reduces a label such as `n = 3` or `Multi-Paxos` to its value, regardless of spelling. */
+const keyOf = (label: string): string => label.toLowerCase().replace(/[^,]* = |(?<=[a-z])-| /g, "");
+
+function readColor(where: string, color: string): string {
+  const hex = CSS_COLORS[color] ?? color;
+  if (/^#[\da-f]{6}$/i.test(hex)) return hex;
+  throw new DomainError(
+    `${where}: a color must be #rrggbb or one of ${Object.keys(CSS_COLORS).join(", ")}, got ${show(color)}`,
+  );
+}
+
+/** Styles the named series. A chosen color comes first, then a system's own color, and then any unused one. */
+export function namedStyles(
+  where: string,
+  names: readonly string[],
+  colors: SeriesColors = {},
+): SeriesStyle[] {
+  const styles = seriesStyles(names.length, where);
+  const chosen = new Map(Object.entries(colors).map(([key, color]) => [keyOf(key), readColor(where, color)]));
+  const taken = names.map((name, i) => chosen.get(Array.isArray(colors) ? `${i}` : keyOf(name)));
+  const offer = (i: number, color: string): void => {
+    if (i >= 0 && !taken.includes(color)) taken[i] ??= color;
+  };
+  for (const [rank, system] of SYSTEMS.split(" ").entries())
+    offer(names.map(keyOf).indexOf(keyOf(system)), SERIES_COLOURS[PRIORITY[rank % PRIORITY.length]]);
+  for (const [i, { color }] of styles.entries()) offer(i, color);
+  for (const i of names.keys()) for (const { color } of styles) offer(i, color);
+  return styles.map((style, i) => ({ ...style, color: taken[i] ?? style.color }));
+}
