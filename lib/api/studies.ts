@@ -12,6 +12,7 @@ export { type ReproduceOptions, reproducePublished } from "../evidence/published
 export { type PlottableTable, publishedTable } from "../evidence/published/table-plot.ts";
 export type { DeploymentFacts, ServiceFacts } from "../input/traces/facts.ts";
 export type { TracedCall } from "../input/traces/read-traces.ts";
+export { claim } from "../notebook/claim.ts";
 export {
   type ImportedEndpoint,
   importTraces,
@@ -92,6 +93,7 @@ export {
 export { bibtex } from "../study/export/references.ts";
 export type { ExportedFiles, ExportOptions as StudyExportOptions } from "../study/export/result-export.ts";
 export type { RowExportOptions } from "../study/export/row-export.ts";
+export type { MetricName } from "../study/metrics/metrics.ts";
 export {
   type MeasureName,
   type MeasureReference,
@@ -121,7 +123,6 @@ export type { BreakdownPlotOptions, CdfPlotOptions } from "../study/plots/replay
 export type { LatencyThroughputOptions, TailPlotOptions } from "../study/plots/standard-plots.ts";
 export type { PlotOptions, SweepPlotOptions } from "../study/plots/sweep-options.ts";
 export type { TimelinePlotOptions } from "../study/plots/timeline-plot.ts";
-export { claim } from "../study/presentation/claim.ts";
 export type { Result } from "../study/presentation/common.ts";
 export { type ProgressLine, useProgressLines } from "../study/progress/progress-line.ts";
 export { faultText } from "../study/results/fault-text.ts";
@@ -138,11 +139,14 @@ export type { FormulaAnswer } from "../study/sizing/formula.ts";
 export type { Targets } from "../study/sizing/requirements.ts";
 export type { SizingAnswer, SizingCost, SizingScenario, TriedCandidate } from "../study/sizing/result.ts";
 export type { Price, SizingOptions } from "../study/sizing/smallest.ts";
+export type { ScenarioDefinition, ScenarioStudy, SettingAxes, SweptPoint } from "../study/study.ts";
 export { Study, type StudyDefinition, study } from "../study/study.ts";
 export { StudyResult } from "../study/study-result.ts";
 export type { KneeRequest, KneeRow, ModelledKnee } from "../study/sweep/capacity.ts";
 export { PointResult, Replay, type ReplayOptions } from "../study/sweep/replay.ts";
 export { type DataCell, dataTable } from "../study/tables/data-table.ts";
+export { format } from "../study/tables/format.ts";
+export type { RecordOptions, ResultRecord } from "../study/tables/records.ts";
 export type { TableOptions } from "../study/tables/study-table.ts";
 export type { TableColumn, TableFileOptions, TextTable } from "../study/tables/text-table.ts";
 export type { Agreement, ValidityRow } from "../study/validity/agreement.ts";

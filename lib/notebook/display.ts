@@ -66,7 +66,7 @@ export function displayBundle(data: MimeBundle): MimeBundle {
 
 /**
  * Displays a Plotly figure in a notebook. Viewers without Plotly show the static image from `pictures` if
- * there is one, and otherwise a line of text.
+ * there is one. Otherwise, they show an image of simple bars and lines, or a page that includes Plotly.
  *
  * @returns the displayed bundle
  */

@@ -4,6 +4,7 @@ import { withFootnote } from "../charts/caption.ts";
 import { RICH_DISPLAY } from "../charts/display-symbols.ts";
 import { figureBundle as chartBundle } from "../charts/export/mime.ts";
 import type { Figure } from "../charts/figure.ts";
+import { laidOut } from "../charts/figures/plain-plotly.ts";
 import { DomainError, UsageError } from "../core/errors.ts";
 
 /** One output in several formats, keyed by MIME type. A viewer shows the richest format that it supports. */
@@ -63,7 +64,7 @@ function figureText({ data, layout }: PlotlyFigure): string {
  * Returns true if the layout has the fields that the static renderer needs. Plotly itself does not require
  * them.
  */
-function isBuilderFigure({ layout }: PlotlyFigure): boolean {
+export function isBuilderFigure({ layout }: PlotlyFigure): boolean {
   const { width, height, margin, annotations, shapes } = (layout ?? {}) as Record<string, unknown>;
   const sides = (margin ?? {}) as Record<string, unknown>;
   const numbers = [width, height, sides["l"], sides["r"], sides["t"], sides["b"]];
@@ -72,9 +73,10 @@ function isBuilderFigure({ layout }: PlotlyFigure): boolean {
 
 /** Returns a bundle with a static image, or an empty bundle if the static renderer cannot draw the figure. */
 function staticBundle(figure: PlotlyFigure): MimeBundle {
-  if (!isBuilderFigure(figure)) return {};
   try {
-    return chartBundle(figure as Figure);
+    if (isBuilderFigure(figure)) return chartBundle(figure as Figure);
+    const simple = laidOut(figure.data, figure.layout);
+    return simple === undefined ? {} : { ...chartBundle(simple), "text/plain": figureText(figure) };
   } catch (error) {
     if (error instanceof DomainError || error instanceof UsageError) return {};
     throw error;

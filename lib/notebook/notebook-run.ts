@@ -31,6 +31,7 @@ import {
 import { injectParameters, type ParameterValue, resultNames } from "./notebook-parameters.ts";
 import { withFiles, withMark } from "./out-of-date.ts";
 import { projectRoot } from "./project-root.ts";
+import { FALSE_CLAIM } from "./summary-outputs.ts";
 
 export interface NotebookProgress {
   /** 1-based index among the non-empty code cells, as in `In [1]`. */
@@ -93,7 +94,10 @@ export interface CellRun {
   readonly seconds: number;
 }
 
-/** The cell at which a run failed. `ename` is the error's name, `Timeout`, `KernelDied`, or `Interrupted`. */
+/**
+ * The cell at which a run failed. `ename` is the error's name, `Timeout`, `KernelDied`, `Interrupted`, or
+ * `FalseClaim`.
+ */
 export interface FailedCell {
   readonly index: number;
   readonly id: string;
@@ -239,10 +243,22 @@ class Run {
       }
       if (this.#resultVariables.length > 0) this.results = await readResults(kernel, this.#resultVariables);
       await this.#settle(kernel);
-      return this.#lateFailure();
+      return this.#lateFailure() ?? this.#falseClaims();
     } finally {
       await kernel.shutdown();
     }
+  }
+
+  /** Returns one failure that lists all false claims, at the cell of the first. */
+  #falseClaims(): FailedCell | undefined {
+    const all = [...this.#done].flatMap(([id, { index, outputs }]) =>
+      printedBy(outputs.outputs)
+        .split("\n")
+        .flatMap((line) => (line.startsWith(FALSE_CLAIM) ? [{ index, id, line }] : [])),
+    );
+    if (all.length === 0) return undefined;
+    const evalue = `all cells ran, but ${all.length === 1 ? "this claim does" : "these claims do"} not hold: ${all.map(({ line }) => line.slice(FALSE_CLAIM.length)).join("; ")}`;
+    return { index: all[0].index, id: all[0].id, ename: "FalseClaim", evalue, traceback: [] };
   }
 
   /** Type-checks all cells, and returns the first one with an error. */

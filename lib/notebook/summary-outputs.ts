@@ -4,6 +4,9 @@ import { joined, type MultilineText, type Notebook, type Output } from "./notebo
 /** The MIME type that marks an output as part of the summary. Other viewers ignore it. */
 export const SUMMARY_MIME = "application/vnd.protolab.summary+json";
 
+/** The start of the line that a false claim prints. */
+export const FALSE_CLAIM = "does not hold: ";
+
 /** The value stored under `SUMMARY_MIME`. */
 export interface SummaryPart {
   readonly part: "chart" | "findings" | "equation";

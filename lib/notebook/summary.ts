@@ -4,10 +4,12 @@
  * The results exist only after the last cell has run. The first cell therefore reserves three outputs, and a
  * later cell fills them in with Jupyter's `update_display_data` message.
  */
+
 import { isAsBuilt, REDRAW } from "../charts/drawing.ts";
 import type { Figure } from "../charts/figure.ts";
 import { staticSvg } from "../charts/svg/svg.ts";
 import { DomainError, refuseMisplaced, show } from "../core/errors.ts";
+import { watchClaims } from "./claim.ts";
 import { updatableDisplay } from "./display.ts";
 import { type EquationSource, mainEquation } from "./main-equation.ts";
 import { figureBundle, isPlotlyFigure, type MimeBundle, type PlotlyFigure } from "./mime.ts";
@@ -54,15 +56,25 @@ export function summaryDisplay(): SummaryDisplay {
   showChart({ "text/plain": PENDING });
   showFindings({ "text/plain": "" });
   showEquation({ "text/plain": "" });
+  let [stated, refuted]: (readonly string[])[] = [[], []];
+  const listFindings = (): void => {
+    const findings = [...refuted.map((text) => `No longer holds: ${text}.`), ...stated];
+    const list = findingsBundle(findings);
+    if (!showFindings(asPart({ part: "findings", findings }, list))) console.log(list["text/plain"]);
+  };
+  watchClaims((claims) => {
+    refuted = claims;
+    listFindings();
+  });
   return {
     show(summary) {
       checkSummary(summary);
       const { chart, findings, equation } = summary;
       const typeset = equation === undefined ? { "text/plain": "" } : mainEquation(equation);
-      const list = findingsBundle(findings);
       showChart(asPart({ part: "chart", ...narrowChart(chart) }, figureBundle(chart)));
       showEquation(asPart({ part: "equation" }, typeset));
-      if (!showFindings(asPart({ part: "findings", findings }, list))) console.log(list["text/plain"]);
+      stated = findings;
+      listFindings();
     },
   };
 }

@@ -7,10 +7,11 @@ import { type Dimension, formatQuantity, SI_UNIT } from "../core/units.ts";
 import { withFileNotes } from "../input/file-notes.ts";
 import type { OwnSystemBuilder } from "../protocols/define-protocol.ts";
 import { registerProtocol } from "../protocols/registry.ts";
+import type { SharedSettings, SystemSettings } from "../protocols/settings/names.ts";
 import type { RunOptions } from "../study/planning/options.ts";
 import type { PointShape, PointValue } from "../study/planning/points.ts";
 import { type FixedSetting, mergeSetups } from "../study/results/setup.ts";
-import type { StudyDefinition } from "../study/study.ts";
+import type { ScenarioDefinition } from "../study/study.ts";
 import { defaultModels, whyNoModel } from "./default-models.ts";
 import { splitDesign, systemsOf } from "./designs.ts";
 import { fixedSettings, implementationNotes } from "./fixed-settings.ts";
@@ -27,6 +28,16 @@ import { checkSettingNames, dimensionsOf, hasSetting, protocolOf, readSystem, SY
  * include a unit.
  */
 export type ScenarioSettings = Readonly<Record<string, PointValue>>;
+
+/** Any string. The first member infers `Name`, and the second, which inference skips, lists the completions. */
+type SystemName<Name> =
+  | (Name extends keyof SystemSettings ? Name : never)
+  | ([Name] extends [unknown] ? keyof SystemSettings : never)
+  | (string & {});
+
+/** The documented settings of the named systems, which editors complete. */
+export type NamedSettings<Name> = SharedSettings &
+  (Name extends keyof SystemSettings ? SystemSettings[Name] : unknown);
 
 /** The name of a protocol or product, a `.json` file of services, or a protocol created with `defineProtocol`. */
 export type ScenarioSystem = string | OwnSystemBuilder;
@@ -57,11 +68,15 @@ const CACHE_SIZE = 64;
  * @example
  * study(scenario("etcd", { nodes: 5, rtt: "10 ms" })).sweep({ rate: [500, 1000] }).points(); // => [{ rate: 500 }, { rate: 1000 }]
  */
-export function scenario(
-  systems: ScenarioSystem | readonly ScenarioSystem[] | ScenarioDesigns,
-  settings: ScenarioSettings = {},
+export function scenario<Name extends string = string>(
+  systems:
+    | SystemName<Name>
+    | OwnSystemBuilder
+    | readonly (SystemName<Name> | OwnSystemBuilder)[]
+    | ScenarioDesigns,
+  settings: (ScenarioSettings & NamedSettings<Name>) | ScenarioSettings = {},
   faults: readonly string[] = [],
-): StudyDefinition<PointShape> {
+): ScenarioDefinition<NamedSettings<Name>> {
   const described = { ...contendersOf(systems), settings, faults };
   checkArguments(described);
   const { systems: names, designs } = described;

@@ -6,8 +6,9 @@ import type { Warning } from "../core/warning.ts";
 import { fileNotes } from "../input/file-notes.ts";
 import { type ExportedFiles, type ExportOptions, exportResult } from "./export/result-export.ts";
 import { resultJson } from "./export/result-json.ts";
-import type { MeasureReference } from "./metrics/metrics.ts";
+import type { MeasureReference, MetricName } from "./metrics/metrics.ts";
 import { warmUpText } from "./planning/plan.ts";
+import { readSelector } from "./planning/point-selector.ts";
 import { type PointShape, pointKey } from "./planning/points.ts";
 import {
   type AttributionPlotOptions,
@@ -53,6 +54,7 @@ import { capacitiesOf, type KneeRequest, type KneeRow } from "./sweep/capacity.t
 import { capacityTable } from "./sweep/capacity-table.ts";
 import { PointResult } from "./sweep/replay.ts";
 import { attributionTable, comparisonTable } from "./tables/estimate-tables.ts";
+import { longRecords, type RecordOptions, type ResultRecord, recordOf } from "./tables/records.ts";
 import { studyTable, type TableOptions } from "./tables/study-table.ts";
 import { shownAs, type TextTable } from "./tables/text-table.ts";
 
@@ -110,17 +112,40 @@ export class StudyResult<P extends PointShape = PointShape>
   }
 
   /**
-   * Returns the row that matches the given parameter values.
+   * Returns the row that matches the given parameter values. They may have units, such as `"1 Gbit/s"`.
    *
    * @throws UsageError unless exactly one row matches
    */
   at(point: Partial<P>): StudyRow<P> {
     const wanted = Object.entries(point);
     const found = this.rows.filter((row) => wanted.every(([name, value]) => row.point[name] === value));
+    if (found.length === 0 && wanted.every(([name]) => name in (this.rows[0]?.point ?? {}))) {
+      const matches = readSelector("study: point", point as PointShape, (name) => this.study.unitOf(name));
+      found.push(...this.rows.filter((row) => matches(row.point)));
+    }
     if (found.length === 1) return found[0];
     throw new UsageError(
       `study: point must match exactly one row, got ${found.length} for ${pointKey(point as PointShape)}`,
     );
+  }
+
+  /** Returns a flat record for each point and metric, with the settings, estimate, interval, and prediction. */
+  records(options: RecordOptions<P> = {}): (P & ResultRecord)[] {
+    return longRecords(this, options) as (P & ResultRecord)[];
+  }
+
+  /**
+   * Returns the record of one point, by default for the main metric. In a template string, it prints with its unit.
+   *
+   * @throws UsageError unless exactly one row matches
+   */
+  record(point: Partial<P> = {}, metric?: MetricName): P & ResultRecord {
+    return recordOf(this, this.at(point), metric) as P & ResultRecord;
+  }
+
+  /** Returns the largest magnitude of a model's relative error. It is NaN if a selected point has no error. */
+  largestError(options: RecordOptions<P> = {}): number {
+    return this.records(options).reduce((most, { error }) => Math.max(most, Math.abs(error)), 0);
   }
 
   /**

@@ -4,7 +4,7 @@ import { inspect } from "node:util";
 import { few } from "../cases.fixture.ts";
 import { workload } from "../core/spec/workloads.ts";
 import { ms } from "../core/units.ts";
-import { claim } from "./presentation/claim.ts";
+import { claim } from "../notebook/claim.ts";
 import { mm1Study, raftSystem, server } from "./study.fixture.ts";
 import { study } from "./study.ts";
 

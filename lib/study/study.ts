@@ -45,7 +45,9 @@ import {
   zipFactor,
 } from "./planning/points.ts";
 import { checkGridSize } from "./planning/study-size.ts";
+import { warnOfTextComparisons } from "./planning/text-comparisons.ts";
 import { unitByName } from "./planning/units-by-name.ts";
+import type { AnyPoint } from "./plots/sweep-options.ts";
 import type { StudyPresets } from "./presets.ts";
 import type { MeasurementOptions, MeasurementSource } from "./results/measurements.ts";
 import { withSource } from "./results/origin.ts";
@@ -83,6 +85,39 @@ export interface StudyDefinition<P extends PointShape> {
   /** Default options, models, and axes. `scenario` sets this field. */
   readonly presets?: StudyPresets;
 }
+
+/** The definition that `scenario` returns. */
+export interface ScenarioDefinition<Settings> extends StudyDefinition<PointShape> {
+  /** Carries the type of the settings to `study`. It has no value. */
+  readonly settingTypes?: Settings;
+}
+
+/** A point of a scenario. Quantities are numbers in SI units, even if the sweep wrote them with a unit. */
+export type SweptPoint<Name extends string> = AnyPoint & { readonly [Key in Name]?: AnyPoint[string] };
+
+/** The values to sweep for each setting. `Name` captures the names. */
+export type SettingAxes<Settings, Name extends string> = Axes<PointShape> & {
+  readonly [Key in keyof Settings]?: readonly Settings[Key][] | undefined;
+} & { readonly [Key in Name]?: unknown };
+
+/** The study of a scenario. Editors complete its settings, and the swept names in its points. */
+export interface ScenarioStudy<Settings, Swept extends string = never> extends Study<SweptPoint<Swept>> {
+  sweep<Name extends keyof Settings & string>(
+    axes: SettingAxes<Settings, Name>,
+  ): ScenarioStudy<Settings, Swept | Name>;
+  sweep(axes: Axes<AnyPoint>): ScenarioStudy<Settings, Swept>;
+  zip<Name extends keyof Settings & string>(
+    axes: SettingAxes<Settings, Name>,
+  ): ScenarioStudy<Settings, Swept | Name>;
+  zip(axes: Axes<AnyPoint>): ScenarioStudy<Settings, Swept>;
+  compareWith(
+    given: ComparableModel | string,
+    options?: CompareOptions<SweptPoint<Swept>>,
+  ): ScenarioStudy<Settings, Swept>;
+}
+
+/** Like `NoInfer`, which the kernel's compiler lacks. */
+type Uninferred<Type> = [Type][Type extends unknown ? 0 : never];
 
 /** A custom backend that runs up to `workers` tasks at a time. */
 export interface ReplicationRunner {
@@ -159,6 +194,10 @@ export class Study<P extends PointShape = NumericPoint> {
   filter(keep: (point: P) => boolean): Study<P> {
     if (typeof keep !== "function")
       throw new UsageError(`study: filter needs a function such as (p) => p.rate < 200, got ${show(keep)}`);
+    const numeric = this.parts.factors.flatMap(({ names, values }) =>
+      names.filter((_, i) => values[i].every((value) => typeof value === "number")),
+    );
+    warnOfTextComparisons(String(keep), (name) => numeric.includes(name));
     return this.with({ filters: [...this.parts.filters, keep as (point: PointShape) => boolean] });
   }
 
@@ -432,7 +471,10 @@ export class Study<P extends PointShape = NumericPoint> {
 export function study<
   // biome-ignore lint/suspicious/noExplicitAny: the sweep comes later, and no other type allows both `p.n * 2` and `p.name === "Zab"`
   P extends PointShape = Readonly<Record<string, any>>,
->(definition: StudyDefinition<P>): Study<P> {
+  Settings = unknown,
+>(
+  definition: StudyDefinition<P> & { readonly settingTypes?: Settings },
+): keyof Settings extends never ? Study<P> : ScenarioStudy<Uninferred<Settings>> {
   checkDefinition(definition);
-  return new Study(definition);
+  return new Study(definition) as never;
 }

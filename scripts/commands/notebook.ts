@@ -56,6 +56,8 @@ interface Executed {
   readonly error: string | null;
   readonly seconds: number;
   readonly findings: readonly string[];
+  /** The findings of the summary, which are printed last. */
+  readonly summary: readonly string[];
   readonly results: NotebookRun["results"];
   readonly files: readonly string[];
 }
@@ -90,6 +92,7 @@ export async function notebook(
       const executed = await runOne(terminal, file, { ...flags, ...own, folder, cellTimeout, parameters });
       if (executed.error !== null) terminal.err(`protolab: ${executed.error}\n`);
       if (!flags.json && !batch) printExecuted(terminal, executed, flags);
+      else if (!flags.json) printSummary(terminal, executed.summary);
       done.push(executed);
       rows.push({ ...executed, parameters });
     }
@@ -101,7 +104,7 @@ export async function notebook(
   if (flags.json)
     terminal.out(
       `${JSON.stringify(
-        done.map(({ code: _, results, ...shown }) => (batch ? { ...shown, results } : shown)),
+        done.map(({ code: _, summary: __, results, ...shown }) => (batch ? { ...shown, results } : shown)),
         null,
         2,
       )}\n`,
@@ -176,7 +179,6 @@ async function runOne(terminal: Terminal, file: string, flags: RunFlags): Promis
         : `${file}: cell ${failedCell.index} (${failedCell.id})${lineOf(failedCell)}: ${failedCell.ename}: ${oneLine(failedCell.evalue)}`;
     const summary = summaryLines(run.notebook);
     progress.end();
-    if (!flags.json && summary.length > 0) terminal.out(`\n${summary.join("\n")}\n\n`);
     const findings = [...printedFindings(run.notebook), ...summary];
     return {
       notebook: file,
@@ -185,6 +187,7 @@ async function runOne(terminal: Terminal, file: string, flags: RunFlags): Promis
       error,
       seconds: run.seconds,
       findings,
+      summary,
       results: run.results,
       files,
     };
@@ -201,6 +204,7 @@ async function runOne(terminal: Terminal, file: string, flags: RunFlags): Promis
       error: describeError(error).message,
       seconds,
       findings: [],
+      summary: [],
       results: {},
       files: [],
     };
@@ -312,7 +316,7 @@ const oneLine = (text: string): string => text.trim().replace(/\s*\n\s*/g, "; ")
 
 /** Extracts the lines that report findings (`Finding 1: …`) and verified claims (`holds: …`). */
 const findingsIn = (text: string): string[] =>
-  text.split("\n").filter((line) => /^(Finding\b|holds: )/.test(line));
+  text.split("\n").filter((line) => /^(Finding\b|holds: |does not hold: )/.test(line));
 
 /** Returns a line for each finding in a notebook's summary. */
 const summaryLines = (executed: Notebook): string[] =>
@@ -347,19 +351,24 @@ function announce(terminal: Terminal, file: string, { cells, metadata }: Noteboo
 const NOT_SAVED_HINT =
   "Outputs were not saved. Use --in-place to update the notebook, --out FILE for a copy, or --report FOLDER for an HTML report.";
 
+function printSummary(terminal: Terminal, lines: readonly string[]): void {
+  if (lines.length > 0) terminal.out(`\n${lines.join("\n")}\n`);
+}
+
 function printExecuted(
   terminal: Terminal,
-  { notebook: file, ok, seconds, files }: Executed,
+  { notebook: file, ok, seconds, files, summary }: Executed,
   flags: NotebookFlags,
 ): void {
-  if (!ok && files.length === 0) return;
+  if (!ok && files.length + summary.length === 0) return;
   terminal.out(`${file}: ${ok ? "finished" : "failed"} after ${seconds.toFixed(1)} s\n`);
   if (files.length > 0) terminal.out(`\n${fileLines(files).join("\n")}\n`);
+  printSummary(terminal, summary);
   const destination = flags.out ?? flags.report ?? flags.inPlace;
   if (destination === undefined) terminal.out(`\n${NOT_SAVED_HINT}\n`);
   const page =
     flags.report === undefined ? undefined : files.find((path) => path.endsWith(`${nameOf(file)}.html`));
   if (!ok || page === undefined) return;
-  terminal.out(`\nOpen ${page} in a browser to read the report.\n`);
-  terminal.out("To edit the notebook and use its sliders, run: npx protolab lab\n");
+  terminal.out("\nTo edit the notebook and use its sliders, run: npx protolab lab\n");
+  terminal.out(`Open ${page} in a browser to read the report.\n`);
 }

@@ -7,10 +7,15 @@ import {
   type MessageShape,
   type NumberParameter,
   type ParameterTable,
+  type PointShape,
+  type PointValue,
   type Protocol,
   protocolNamed,
   readParameters,
+  type Study,
   type SystemBuilder,
+  scenario,
+  study,
   systemBuilder,
 } from "../../lib/index.ts";
 
@@ -38,4 +43,15 @@ test("readParameters, erased, and systemBuilder keep their types for numbers, sw
   assert.deepEqual(valuesOf(table), typed);
   assert.equal(numberOf({ wait: table.wait }, "wait"), 2);
   assert.equal(both(protocolNamed("raft"))[0].name, "raft");
+});
+
+test("the study of a scenario still fits the released types", () => {
+  const settings: Record<string, PointValue> = { nodes: 3 };
+  const axes: Record<string, PointValue[]> = { rtt: ["1 ms"] };
+  const plain: Study<PointShape> = study(scenario(String("raft"), settings)).sweep(axes);
+  let changing = study(scenario("raft")).sweep({ rate: [100] });
+  changing = changing.filter(({ rate }) => rate !== "none");
+  changing = changing.resweep({ rate: [200] });
+  changing = plain;
+  assert.deepEqual(changing.points(), [{ rtt: 0.001 }]);
 });

@@ -90,5 +90,5 @@ test("notebook: a report ends with how to open it", async () => {
   mkdirSync(report);
   const { code, out } = await run("notebook", drawn, "--report", report);
   assert.equal(code, 0);
-  assert.match(out, /\nOpen .*drawn\.html in a browser .*\nTo edit the notebook .*: npx protolab lab\n$/);
+  assert.match(out, /\nTo edit the notebook .*: npx protolab lab\nOpen .*drawn\.html in a browser .*\n$/);
 });

@@ -1,17 +1,21 @@
 /** Runs cells on tslab's executor and captures their output, displays, result, and errors. */
+
 import { AsyncLocalStorage } from "node:async_hooks";
 import { format } from "node:util";
+import { warnOfTextComparisons } from "../../study/planning/text-comparisons.ts";
 import { CellCompiler, type Compilation } from "../compiler/cell-compiler.ts";
 import type { PreparedCell } from "../compiler/cell-source.ts";
 import { ImportedFiles } from "../compiler/imported-files.ts";
 import { loadTslab, type TslabParts } from "../compiler/tslab-parts.ts";
 import { shareVariables } from "../compiler/variables.ts";
 import { asMimeBundle, type MimeBundle } from "../mime.ts";
+import { withPlotlyPage } from "../report/figures.ts";
 import { type CellFailure, describeThrown, readableStack } from "./cell-failure.ts";
 import { type CellContext, CellStreams } from "./cell-streams.ts";
 import { SHARED } from "./control.ts";
 import type { WireContent } from "./jupyter-wire.ts";
 import { charactersBefore, unitsBefore } from "./positions.ts";
+import { documentedAt, withinQuotes } from "./quoted-names.ts";
 import { fileState, statesOf, watchReads } from "./read-files.ts";
 import { Interrupted, interruptHelpers, type OwningCell, stopControl } from "./stop.ts";
 
@@ -144,7 +148,11 @@ export class CellRunner {
     this.#tslab.jupyter.lastWriteDisplayData = (display, update) => {
       streams.flush();
       const { data, metadata = {}, transient = {} } = display;
-      context.publish(update ? "update_display_data" : "display_data", { data, metadata, transient });
+      context.publish(update ? "update_display_data" : "display_data", {
+        data: withPlotlyPage(data),
+        metadata,
+        transient,
+      });
     };
     const { cells = [] } = cellScope();
     // Evict the previous cell's JSON imports, so that they are read from disk again.
@@ -159,6 +167,8 @@ export class CellRunner {
       // A cell that is rerun moves to the end of the list. See `runs/code/notebook-cells.ts`.
       const ran = { name: `cell ${context.count}`, code: cell.code };
       cellScope().cells = [...cells.filter((other) => other.code !== ran.code), ran];
+      if ([...cells, ran].some((one) => one.code.includes("scenario(")))
+        warnOfTextComparisons(code, (_, isOfPoint) => isOfPoint);
       earlier = cell.disposables.map((name) => cellScope().exports[name]);
       const started = { context, signal: stop.signal, files: this.#files, imports: this.#imports };
       ok = await this.#owningCell.run(started, () => this.#execute(stop.signal));
@@ -294,14 +304,17 @@ export class CellRunner {
    * @param cursor offset in Unicode code points, as in all Jupyter messages, rather than in UTF-16 code units
    */
   inspect(code: string, cursor: number): WireContent {
-    const info: unknown = this.#executor.inspect(code, unitsBefore(code, cursor));
+    const at = unitsBefore(code, cursor);
+    const info: unknown =
+      this.#executor.inspect(code, at) ?? this.#executor.inspect(...documentedAt(code, at));
     const found = info !== undefined && info !== null;
     const data = found ? { "text/plain": this.#tslab.inspect.printQuickInfo(info) } : {};
     return { status: "ok", found, data, metadata: {} };
   }
 
   complete(code: string, cursor: number): WireContent {
-    const { start, end, candidates } = this.#executor.complete(code, unitsBefore(code, cursor));
+    const position = unitsBefore(code, cursor);
+    const { start, end, candidates } = withinQuotes(code, position, this.#executor.complete(code, position));
     const [cursor_start, cursor_end] = [start, end].map((at) => charactersBefore(code, at));
     return { status: "ok", cursor_start, cursor_end, matches: candidates, metadata: {} };
   }
@@ -315,7 +328,11 @@ export class CellRunner {
     if (context === undefined || this.#compiled.cell.endsInAssignment) return;
     const publish = (data: MimeBundle): void => {
       this.#streams?.flush();
-      context.publish("execute_result", { execution_count: context.count, data, metadata: {} });
+      context.publish("execute_result", {
+        execution_count: context.count,
+        data: withPlotlyPage(data),
+        metadata: {},
+      });
     };
     const bundle = asMimeBundle(value);
     if (bundle === undefined) publish({ "text/plain": format(value) });

@@ -354,7 +354,9 @@ describe("a kernel", { timeout: 600_000 }, () => {
       "image/png": "AQI=",
     });
     await run(`(${figure})`);
-    assert.deepEqual(result(), {
+    const { "text/html": page, ...others } = result() as Record<string, unknown>;
+    assert.ok(String(page).startsWith("<iframe sandbox"));
+    assert.deepEqual(others, {
       "application/vnd.plotly.v1+json": { data: [{ type: "bar", y: [1] }], layout: { title: { text: "T" } } },
       "text/plain": "Figure: T",
     });

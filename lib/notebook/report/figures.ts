@@ -1,7 +1,8 @@
 import { runInNewContext } from "node:vm";
 import { plotlyFile } from "../../charts/export/plotly-file.ts";
-import type { PlotlyFigure } from "../mime.ts";
+import { isPlotlyFigure, type MimeBundle, PLOTLY_MIME, type PlotlyFigure } from "../mime.ts";
 import { upgradeFigure } from "./older-figures.ts";
+import { escapeHtml } from "./sanitize-html.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -56,4 +57,37 @@ function outlinesOf({ data, layout = {} }: PlotlyFigure): string[] {
     const { scope = "world", resolution = 110 } = { ...template?.layout?.geo, ...(map as Fields) };
     return `${String(scope).replaceAll(" ", "-")}_${String(resolution)}m`;
   });
+}
+
+/** Trace types in Plotly's cartesian bundle (1.4 MB). Any other type needs the full bundle (5.2 MB). */
+const CARTESIAN = new Set(
+  "bar box contour heatmap histogram histogram2d histogram2dcontour image pie scatter scatterternary violin".split(
+    " ",
+  ),
+);
+
+/** Returns the smallest Plotly bundle that draws the figures, for a script element. */
+export function plotlySource(figures: readonly PlotlyFigure[]): string {
+  const types = figures.flatMap(({ data }) =>
+    data.map((trace) => (trace as { type?: string }).type ?? "scatter"),
+  );
+  const file = types.every((type) => CARTESIAN.has(type))
+    ? "plotly-cartesian.min.js"
+    : "plotly-strict.min.js";
+  // `</script` and `<!--` would break the script element. In strings and regular expressions, \x3c equals
+  // `<`.
+  return plotlyFile(file).replace(/<(?=\/script|!--)/gi, "\\x3c");
+}
+
+/** Adds a sandboxed page with Plotly to a figure that has no image, because plain JupyterLab lacks Plotly. */
+export function withPlotlyPage(bundle: MimeBundle): MimeBundle {
+  const given = bundle[PLOTLY_MIME];
+  if (!isPlotlyFigure(given) || Object.keys(bundle).some((mime) => /^image|html$/.test(mime))) return bundle;
+  const figure = pageFigure(given);
+  const draw = `Plotly.newPlot("figure", ${JSON.stringify(figure).replaceAll("<", "\\u003c")})`;
+  const scripts = [plotlySource([figure]), mapOutlines([figure]) ?? "", draw];
+  const page = `<body style="margin:0"><div id="figure"></div><script>${scripts.join("</script><script>")}</script>`;
+  const style = `border:0;width:100%;height:${Number((figure.layout as Fields)["height"]) || 450}px`;
+  const html = `<iframe sandbox="allow-scripts allow-downloads" style="${style}" srcdoc="${escapeHtml(page)}"></iframe>`;
+  return { ...bundle, "text/html": html };
 }

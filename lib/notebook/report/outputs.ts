@@ -1,8 +1,10 @@
 /** Renders cell outputs as HTML, using the richest MIME type that works offline. */
+
 import { stripVTControlCharacters } from "node:util";
 import { captionOf, withoutFootnote } from "../../charts/caption.ts";
 import { isPlotlyFigure, type MimeBundle, PLOTLY_MIME, type PlotlyFigure } from "../mime.ts";
 import { joined, type MultilineText, type Output } from "../notebook-file.ts";
+import { FALSE_CLAIM } from "../summary-outputs.ts";
 import { pageFigure } from "./figures.ts";
 import { typeset } from "./formulas.ts";
 import type { MarkdownRenderer } from "./markdown.ts";
@@ -97,12 +99,16 @@ const CLAIM = "holds: ";
 /** Renders printed text. Consecutive lines that `claim` printed become a list of checked statements. */
 function streamHtml(name: string, text: string): string {
   return text
-    .split(new RegExp(`((?:^${CLAIM}.*\\n?)+)`, "m"))
+    .split(new RegExp(`((?:^(?:${CLAIM}|${FALSE_CLAIM}).*\\n?)+)`, "m"))
     .map((part, i) => {
       if (i % 2 === 0)
         return part.trim() === "" ? "" : `<pre class="${name}">${escapeHtml(part.trimEnd())}</pre>\n`;
       const claims = part.trimEnd().split("\n");
-      const items = claims.map((line) => `<li><b>Checked:</b> ${escapeHtml(line.slice(CLAIM.length))}</li>`);
+      const items = claims.map((line) =>
+        line.startsWith(FALSE_CLAIM)
+          ? `<li><mark>Does not hold:</mark> ${escapeHtml(line.slice(FALSE_CLAIM.length))}</li>`
+          : `<li><b>Checked:</b> ${escapeHtml(line.slice(CLAIM.length))}</li>`,
+      );
       return `<ul class="claims">${items.join("")}</ul>\n`;
     })
     .join("");
@@ -112,7 +118,7 @@ function stillFigure(figure: PlotlyFigure, data: MimeBundle): string {
   const still = imageOf(data);
   const title = escapeHtml(titleOf(figure) ?? "Figure");
   return still === undefined
-    ? `<p class="html">${title}: open the report to see this interactive chart.</p>\n`
+    ? `<div class="html" data-plotly="${escapeHtml(JSON.stringify(pageFigure(figure)))}">${title}: open the report to see this interactive chart.</div>\n`
     : `<figure class="picture">${still}${figcaption(figure)}</figure>\n`;
 }
 

@@ -6,7 +6,6 @@
  */
 
 import { createHash } from "node:crypto";
-import { plotlyFile } from "../../charts/export/plotly-file.ts";
 import { refuseMisplaced } from "../../core/errors.ts";
 import { withoutProgress } from "../cell-outputs.ts";
 import {
@@ -22,7 +21,7 @@ import { hasOldOutputs, isOutOfDate, withChangedFiles } from "../out-of-date.ts"
 import { projectRoot } from "../project-root.ts";
 import { summaryPartOf } from "../summary-outputs.ts";
 import { highlight } from "./code.ts";
-import { mapOutlines } from "./figures.ts";
+import { mapOutlines, plotlySource } from "./figures.ts";
 import { formulaStyle } from "./formulas.ts";
 import { type Heading, MarkdownRenderer } from "./markdown.ts";
 import { OutputRenderer } from "./outputs.ts";
@@ -318,23 +317,4 @@ ${scripts.map((script) => `<script>${script}</script>`).join("\n")}
 </body>
 </html>
 `;
-}
-
-/** Trace types in Plotly's cartesian bundle (1.4 MB). Any other type needs the full bundle (5.2 MB). */
-const CARTESIAN = new Set(
-  "bar box contour heatmap histogram histogram2d histogram2dcontour image pie scatter scatterternary violin".split(
-    " ",
-  ),
-);
-
-function plotlySource(figures: readonly PlotlyFigure[]): string {
-  const types = figures.flatMap(({ data }) =>
-    data.map((trace) => (trace as { type?: string }).type ?? "scatter"),
-  );
-  const file = types.every((type) => CARTESIAN.has(type))
-    ? "plotly-cartesian.min.js"
-    : "plotly-strict.min.js";
-  // `</script` and `<!--` would break the script element. In strings and regular expressions, \x3c equals
-  // `<`.
-  return plotlyFile(file).replace(/<(?=\/script|!--)/gi, "\\x3c");
 }

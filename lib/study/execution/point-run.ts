@@ -399,12 +399,23 @@ export async function runRound(
   return null;
 }
 
-function seedOf(plan: PointPlan, context: RunContext, replication: number, purpose: SeedPurpose): number {
+function seedOf(
+  plan: PointPlan,
+  context: Pick<RunContext, "settings">,
+  replication: number,
+  purpose: SeedPurpose,
+): number {
   const { seed, commonRandomNumbers } = context.settings;
   return replicationSeed(seed, commonRandomNumbers ? "" : plan.key, replication, purpose);
 }
 
-function taskOf(plan: PointPlan, context: RunContext, round: Round, purpose: SeedPurpose): ReplicationTask {
+/** Describes some runs of a point for a worker. */
+export function taskOf(
+  plan: PointPlan,
+  context: Pick<RunContext, "settings" | "codes" | "measures">,
+  round: Round,
+  purpose: SeedPurpose,
+): ReplicationTask {
   const { settings } = context;
   const code = context.codes.get(plan.protocol)?.text;
   return {

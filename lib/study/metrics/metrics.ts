@@ -9,6 +9,7 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import { findProtocol, protocolIndex } from "../../protocols/index.ts";
 import { ownProtocols } from "../../protocols/registry.ts";
+import type { MetricSuffixes } from "../../protocols/settings/names.ts";
 import type { OwnMeasure, TalliedMeasure } from "../../simulation/custom-metrics.ts";
 import { deploymentInfo, endpointLatency, endpointOfMeasure } from "../../simulation/deployment.ts";
 import { observedNames } from "../../simulation/observations.ts";
@@ -128,6 +129,10 @@ export type LatencyName = keyof typeof LATENCIES;
 export type ScalarName = keyof typeof SCALARS;
 export type ShareName = keyof typeof SHARES;
 export type MeasureName = LatencyName | ScalarName | ShareName;
+/** A metric or one of its percentiles, such as `commitLatency.p99`. Editors complete the built-in names. */
+export type MetricName =
+  | { [Name in keyof MetricSuffixes]: `${Name}${MetricSuffixes[Name]}` }[keyof MetricSuffixes]
+  | (string & {});
 
 export const LATENCY_NAMES = Object.keys(LATENCIES) as LatencyName[];
 export const SCALAR_NAMES = Object.keys(SCALARS) as ScalarName[];
@@ -388,7 +393,8 @@ export function metricIn(reference: string): string {
 
 /**
  * Parses a reference such as `commitLatency`, `commitLatency.mean`, or `commitLatency.p99`. `responseTime` is
- * an alias of `commitLatency`, and `GET /cart p99` is short for `latency(GET /cart).p99`.
+ * an alias of `commitLatency`. `p99` is short for `commitLatency.p99`, and `GET /cart p99` for
+ * `latency(GET /cart).p99`.
  * @throws UsageError if the metric is unknown
  * @throws DomainError if the argument is not a string or the metric has no such statistic
  */
@@ -399,6 +405,7 @@ export function readMetric(where: string, text: unknown): MeasureReference {
     );
   const [, endpoint, ofEndpoint] = /^(?!\w+\()(.*\S)\s+(mean|p[\d.]+)$/.exec(text) ?? [];
   if (endpoint !== undefined) return readMetric(where, `${endpointLatency(endpoint)}.${ofEndpoint}`);
+  if (quantileOfLabel(text) !== undefined) return readMetric(where, `commitLatency.${text}`);
   const written = metricIn(text);
   const names = metricNames();
   const key = names.includes(written) ? written : storedKey(PROTOCOL_METRICS, written);

@@ -12,7 +12,7 @@ import { checkNumber, type NumberParameter } from "../../core/settings/parameter
 import type { Grouping } from "../../core/spec/system.ts";
 import { parseQuantity, type TimeInput } from "../../core/units.ts";
 import { checkSeed } from "../../runs/seeds.ts";
-import type { MeasureReference } from "../metrics/metrics.ts";
+import type { MeasureReference, MetricName } from "../metrics/metrics.ts";
 import { hasQuantiles, quantileLabel, readMetric, referenceText } from "../metrics/metrics.ts";
 import { readGroupings } from "./groupings.ts";
 import type { ProgressReport } from "./job-options.ts";
@@ -136,7 +136,7 @@ export interface RunOptions {
    * `everyoneServedAfterPartitionEnd`. Defaults to `commitLatency`, preceded by `clientLatency` if clients
    * are remote from the node that serves them, if protocols are compared, or if a fault is injected.
    */
-  readonly measure?: string | readonly string[];
+  readonly measure?: MetricName | readonly MetricName[];
   /**
    * Splits the latencies by the clients' `site`, the `kind` of operation, the clients' `role`, or several of
    * these. Tables and charts then show each group, and rows get metrics such as `clientLatency(Tokyo)`.

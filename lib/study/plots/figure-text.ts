@@ -12,6 +12,8 @@ import { findProtocol } from "../../protocols/index.ts";
 import { isAboutStalls } from "../diagnosis/caveats.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { type Labeled, mergeWarnings, warningMessages } from "../diagnosis/warning-text.ts";
+import { isRequestLoss } from "../estimation/requests.ts";
+import { readSelector } from "../planning/point-selector.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { unsafeNotes } from "../results/fault-text.ts";
 import type { ResultData } from "../results/result-data.ts";
@@ -26,7 +28,7 @@ export { pointText, valueText };
 export type FigureWords = Omit<FigureText, "warning">;
 
 /** The keys of `FigureWords`. They exclude `warning`, so that a caller cannot hide a warning. */
-export const WORD_KEYS: readonly string[] = TEXT_KEYS.filter((key) => key !== "warning");
+export const WORD_KEYS: readonly string[] = [...TEXT_KEYS.filter((key) => key !== "warning"), "colors"];
 
 /** Selects points by parameter. A single value fixes a parameter, and a list keeps several of its values. */
 export type FixedValues = Readonly<Record<string, PointValue | readonly PointValue[]>>;
@@ -52,9 +54,8 @@ export function requireNumbers(where: string, rows: readonly StudyRow[], name: u
 /** Returns the rows that match `at`. Throws if there are none. */
 export function rowsAt(where: string, result: ResultData, at: FixedValues = {}): StudyRow[] {
   for (const name of Object.keys(at)) requireParameter(where, result.rows, name);
-  const rows = result.rows.filter((row) =>
-    Object.entries(at).every(([name, kept]) => [kept].flat().includes(row.point[name])),
-  );
+  const matches = readSelector(where, at, (name) => result.study.unitOf(name));
+  const rows = result.rows.filter(({ point }) => matches(point));
   if (rows.length === 0)
     throw new UsageError(
       `${where}: the "at" option must match at least 1 finished point, got 0 for ${show(canonicalJson(at))}`,
@@ -101,20 +102,42 @@ const MAX_WARNINGS_PER_KIND = 2;
  * Returns the warnings for the points whose values the chart shows. The remaining points need no warning,
  * because the chart marks them as having no steady state.
  */
-function drawnWarnings(result: ResultData): string[] {
+function drawnWarnings(result: ResultData): Labeled[] {
   const rows = result.rows.filter(({ state }) => hasMeans(state));
   const varying = parameterNames(rows).filter((name) =>
     rows.some(({ point }) => point[name] !== rows[0].point[name]),
   );
-  return bannerOf(
-    rows.map(({ point, warnings = [] }) => ({ label: pointLabel(result.study, point, varying), warnings })),
-  );
+  return rows.map(({ point, warnings = [] }) => ({
+    label: pointLabel(result.study, point, varying),
+    warnings,
+  }));
 }
 
+/** Whether a warning concerns only latencies. */
+export const isAboutLatency = ({ message }: Warning): boolean =>
+  isRequestLoss(message) ||
+  /^(?:latencies under|client latency is|the latency varies)|so the latencies may/.test(message);
+
+/** Whether a warning belongs in the caption: less than 1% of requests were lost, or an input is within 10%. */
+export const isMinor = ({ message }: Warning): boolean =>
+  isRequestLoss(message)
+    ? (message.match(/[\d.]+(?=%)/g) ?? []).reduce((sum, share) => sum + Number(share), 0) < 1
+    : / is uncertain by ±\d(?:\.\d+)?%/.test(message);
+
+/** Words the minor warnings for a caption. */
+export const minorNotes = (points: readonly Labeled[], general: readonly Warning[] = []): string[] =>
+  bannerOf(points, general, true).map(capitalized);
+
 /** Words the warnings of several points for a chart. The names of settings are spelled as words. */
-export const bannerOf = (points: readonly Labeled[], general: readonly Warning[] = []): string[] =>
+export const bannerOf = (
+  points: readonly Labeled[],
+  general: readonly Warning[] = [],
+  minor = false,
+): string[] =>
   warningMessages(
-    [...general, ...mergeWarnings(points)].filter((warning) => !isAboutStalls(warning)),
+    [...general, ...mergeWarnings(points)].filter(
+      (warning) => !isAboutStalls(warning) && isMinor(warning) === minor,
+    ),
     MAX_WARNINGS_PER_KIND,
   ).map((message) =>
     message.replace(/\b[a-z]{2,}(?:[A-Z][a-z]+)+\b/g, parameterTitle).replace(/(?<=\d) 1\/s/g, "/s"),
@@ -141,7 +164,7 @@ export function chartText(
   const warnings = [
     ...(result.complete ? [] : [`stopped after ${result.rows.length} of ${result.facts.points} points`]),
     ...unsafeNotes(result.rows),
-    ...drawnWarnings(result),
+    ...bannerOf(drawnWarnings(result)),
   ];
   return generatedText(given, {
     title: fallback,
@@ -150,6 +173,7 @@ export function chartText(
       ...downsamplingNotes(result),
       ...notes,
       ...stallNotes(result.rows),
+      ...minorNotes(drawnWarnings(result)),
       ...methodNotes(result, model),
       ...setupNotes(result.facts.setup),
     ],

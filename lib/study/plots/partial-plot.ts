@@ -10,10 +10,10 @@ import { countValues, isNumeric, type PlotRow, varyingIn } from "./source.ts";
 import { studySource } from "./study-source.ts";
 import { sweepPlot } from "./sweep-plot.ts";
 
-/** Chooses the rate as the x axis, or else the parameter with the most values, preferably a numeric one. */
+/** Chooses the rate or load as the x axis, or else the parameter with the most values, preferably numeric. */
 function axisOf(rows: readonly PlotRow[]): string {
   const names = varyingIn(rows).sort((a, b) => countValues(rows, b) - countValues(rows, a));
-  return names.includes("rate") ? "rate" : (names.find((name) => isNumeric(rows, name)) ?? names[0]);
+  return ["rate", "load", ...names].find((name) => names.includes(name) && isNumeric(rows, name)) ?? names[0];
 }
 
 /** Returns a function that draws the finished rows, given by key. It throws if there is nothing to draw yet. */

@@ -1,24 +1,32 @@
 /** Chooses the default charts for a result, based on its swept parameters. */
 
+import { chooseUnit } from "../../charts/axis.ts";
 import type { Chart } from "../../charts/chart.ts";
 import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
 import { hasQuantiles, metricIn } from "../metrics/metrics.ts";
-import type { PointValue } from "../planning/points.ts";
+import type { PointShape, PointValue } from "../planning/points.ts";
 import { plotEstimates } from "../presentation/common.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
 import { attributionPlot, comparisonPlot } from "./comparison-figures.ts";
 import { listed } from "./figure-notes.ts";
-import { type FixedValues, parameterTitle, rowsAt, studyTitle, WORD_KEYS } from "./figure-text.ts";
+import {
+  type FixedValues,
+  parameterTitle,
+  pointLabel,
+  rowsAt,
+  studyTitle,
+  WORD_KEYS,
+} from "./figure-text.ts";
 import { loadOrRatePlot } from "./rate-axis.ts";
 import { cdfPlot } from "./replayed-plots.ts";
 import { splitFor } from "./split-rows.ts";
 import { latencyThroughputPlot, mainLatency } from "./standard-plots.ts";
-import { studySource } from "./study-source.ts";
+import { studyMetric, studySource } from "./study-source.ts";
 import { chooseMetrics, type PlotOptions, type SweepPlotOptions } from "./sweep-options.ts";
 import { timelinePlot } from "./timeline-plot.ts";
 
@@ -35,7 +43,7 @@ type Suggestion = readonly [name: string, draw: () => Chart | null];
  * Draws the default charts of a result:
  *
  * - The main metric over one parameter, with a second parameter as the series. Each combination of the
- *   remaining parameters gets its own chart.
+ *   remaining parameters gets its own chart, and a panel in a chart of the whole sweep.
  * - The latency of each group and its distribution, if latencies are split.
  * - The throughput of a scenario's closed loop, and the timeline around its fault.
  * - Latency against throughput, if the users were swept, or if both were measured and the load was swept.
@@ -74,7 +82,16 @@ export function defaultFigures(
 /** Options that assign the swept parameters to axes, series, and panels. */
 const LAYOUT_KEYS = ["x", "series", "panels", "at"] as const;
 /** Options that select or convert the plotted values. */
-const VALUE_KEYS = ["y", "quantiles", "model", "curves", "transform", "yDimension"] as const;
+const VALUE_KEYS = [
+  "y",
+  "quantiles",
+  "model",
+  "curves",
+  "transform",
+  "yDimension",
+  "bars",
+  "baseline",
+] as const;
 
 /**
  * Implements `StudyResult.plot`. Options for text and style keep the default chart's data. With options that
@@ -161,16 +178,38 @@ function wholeSweep(result: ResultData, parts: readonly PlotOptions[], given: Sw
   const first = { ...parts[0], ...given, x: parts[0].x };
   if (parts.length === 1) return plot(result, first);
   const { rows } = result;
-  const { at = {}, ...options } = first;
-  const { x, y = "", series } = options;
-  const split = Object.keys(at).filter((name) => [at[name]].flat().length < valuesOf(rows, name).length);
-  const isNumeric = rows.every(({ point }) => typeof point[x] === "number");
-  if (isNumeric && split.length === 1 && split[0] !== series && parts.length <= MAX_PANELS)
-    return plot(result, { ...options, panels: split[0] });
+  const { at = {}, x, y = "" } = first;
+  const panels = given.bars ? undefined : panelLayout(rows, parts);
+  if (panels !== undefined) return plot(result, { ...panels, ...given });
   if (fitsPalette(rows, x)) return plot(result, { x, y, ...given });
   const count = rowsAt("study: plot", result, at).length;
-  const message = `only ${count} of ${rows.length} points are shown; other values of ${listed(split.map(parameterTitle))} are left out`;
+  const message = `only ${count} of ${rows.length} points are shown; other values of ${listed(splitBy(rows, at).map(parameterTitle))} are left out`;
   return plot(result, first, [{ kind: "assumption", message }]);
+}
+
+/** Lists the parameters of which `at` leaves out some values. */
+const splitBy = (rows: readonly StudyRow[], at: FixedValues): string[] =>
+  Object.keys(at).filter((name) => [at[name]].flat().length < valuesOf(rows, name).length);
+
+/** Returns the options that draw all parts of a sweep as panels, or undefined if they do not fit. */
+function panelLayout(rows: readonly StudyRow[], parts: readonly PlotOptions[]): SweepPlotOptions | undefined {
+  const [{ at = {}, ...options }] = parts;
+  const { x, series = "" } = options;
+  const [panels, ...more] = splitBy(rows, at);
+  const isNumeric = (name: string): boolean =>
+    rows.every(
+      ({ point, rate }) => typeof (name === "rate" ? (rate ?? point.rate) : point[name]) === "number",
+    );
+  if (!isNumeric(x) || more.length > 0 || panels === series || parts.length > MAX_PANELS) return undefined;
+  // Each line has its own capacity, which only an axis of rates shows.
+  const overRates = x === "load" && rows.every(({ rate }) => rate !== undefined);
+  const swaps = isNumeric(series) && valuesOf(rows, series).length < parts.length;
+  return {
+    ...options,
+    ...(swaps ? { series: panels, panels: series } : { panels }),
+    ...(overRates && { x: "rate" }),
+    ...(overRates && options.quantiles && { quantiles: ["mean"] }),
+  };
 }
 
 /** Whether every line along `x` can have its own color. */
@@ -203,9 +242,20 @@ function downsample(result: ResultData): ResultData {
 function alongParameters(result: ResultData): Suggestion[] {
   const parts = sweepParts(result);
   const { measure } = result.mainMeasure;
-  return parts
-    .slice(0, MAX_FIGURES)
-    .map((part, i) => [parts.length === 1 ? measure : `${measure}-${i + 1}`, () => plot(result, part)]);
+  if (parts.length < 2) return parts.map((part) => [measure, () => plot(result, part)]);
+  const { rows } = result;
+  const means = rows.flatMap(({ measures }) => measures[measure]?.mean ?? []);
+  const yUnit = chooseUnit(means, studyMetric("study: plot", measure, rows).dimension);
+  const labeled = ({ at = {}, ...part }: PlotOptions): Chart => {
+    const fixed = Object.keys(at).filter((name) => name !== part.series);
+    const title = pointLabel(result.study, at as PointShape, fixed);
+    return plot(result, { ...part, at, yUnit, ...(title && { title, subtitle: false }) });
+  };
+  const panels = panelLayout(rows, parts);
+  return [
+    [measure, () => (panels ? plot(result, { ...panels, x: parts[0].x, yUnit }) : null)],
+    ...parts.slice(0, MAX_FIGURES).map((part, i): Suggestion => [`${measure}-${i + 1}`, () => labeled(part)]),
+  ];
 }
 
 /** Splits a sweep into charts of the main metric, each with one parameter for x and one for the series. */

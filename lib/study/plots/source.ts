@@ -1,10 +1,12 @@
 /** The form in which every kind of result hands its numbers to the charts: points with estimates of metrics. */
+
 import type { FigureText } from "../../charts/figure-text.ts";
 import { show, UsageError, unknownName } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { CompareSpec } from "../comparison/comparison.ts";
+import { readSelector } from "../planning/point-selector.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
@@ -14,6 +16,8 @@ import {
   type FigureWords,
   type FixedValues,
   generatedText,
+  isAboutLatency,
+  minorNotes,
   pointLabel,
   stallNotes,
 } from "./figure-text.ts";
@@ -136,14 +140,19 @@ export function checkParameter(where: string, rows: readonly PlotRow[], name: st
 }
 
 /** Returns the rows that match `at`. Throws if there are none. */
-export function selectRows(where: string, { rows }: PlotSource, at: FixedValues = {}): PlotRow[] {
+export function selectRows(
+  where: string,
+  source: PlotSource,
+  at: FixedValues = {},
+  option = "at",
+): PlotRow[] {
+  const { rows } = source;
   for (const name of Object.keys(at)) checkParameter(where, rows, name);
-  const kept = rows.filter(({ point }) =>
-    Object.entries(at).every(([name, values]) => [values].flat().includes(point[name])),
-  );
+  const matches = readSelector(where, at, (name) => source.unitOf(name));
+  const kept = rows.filter(({ point }) => Object.keys(at).every((name) => name in point) && matches(point));
   if (kept.length === 0)
     throw new UsageError(
-      `${where}: the "at" option must match at least 1 finished point, got 0 for ${show(canonicalJson(at))}`,
+      `${where}: the "${option}" option must match at least 1 finished point, got 0 for ${show(canonicalJson(at))}`,
     );
   return kept;
 }
@@ -157,7 +166,7 @@ export function selectMeasured(
 ): PlotRow[] {
   const matches = ([name, value]: [string, PointValue]): boolean =>
     name in at
-      ? [at[name]].flat().includes(value)
+      ? [at[name]].flat().includes(value) || rows.some(({ point }) => point[name] === value)
       : free.includes(name) || rows.some(({ point }) => point[name] === value);
   return measured.filter(({ point }) => Object.entries(point).every(matches));
 }
@@ -180,6 +189,8 @@ export interface Shown {
   readonly notes: readonly string[];
   /** The parameters to name in the subtitle if they are fixed. Defaults to those that vary in the source. */
   readonly parameters?: readonly string[];
+  /** Whether the chart shows no duration, so that warnings about latencies do not apply. */
+  readonly omitsLatency?: boolean;
   /** Warnings about the chart itself. */
   readonly warnings?: readonly string[];
 }
@@ -191,14 +202,18 @@ export function textOf(source: PlotSource, given: FigureWords, shown: Shown): Fi
   const varying = varyingIn(rows);
   const labeled = rows.map(({ point, warnings = [] }) => ({
     label: pointLabel(source, point, varying),
-    warnings,
+    warnings: warnings.filter((warning) => !(shown.omitsLatency && isAboutLatency(warning))),
   }));
   // The caller's label keeps its spelling, as in `etcd latency`.
   const alone = given.yLabel && quantity.startsWith(given.yLabel) ? quantity : capitalized(quantity);
   return generatedText(given, {
     title: source.title === "" ? alone : `${source.title}: ${quantity}`,
     fixed: pointLabel(source, rows[0].point, fixed),
-    notes: [...notes.map(capitalized), ...stallNotes([source, ...rows])],
+    notes: [
+      ...notes.map(capitalized),
+      ...stallNotes([source, ...rows]),
+      ...minorNotes(labeled, source.warnings),
+    ],
     warnings: [...bannerOf(labeled, source.warnings), ...(shown.warnings ?? [])],
   });
 }

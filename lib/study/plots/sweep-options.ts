@@ -4,7 +4,9 @@ import type { KneeInput, TargetInput } from "../../charts/figures/series-input.t
 import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { refuseUnknown, show, UsageError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
+import type { MetricName } from "../metrics/metrics.ts";
 import { metricIn } from "../metrics/metrics.ts";
+import type { PointShape } from "../planning/points.ts";
 import { listed } from "./figure-notes.ts";
 import { atExample, type FigureWords, type FixedValues, WORD_KEYS } from "./figure-text.ts";
 import {
@@ -31,7 +33,7 @@ export interface SweepPlotOptions extends FigureWords {
    */
   readonly x?: string;
   /** The metric, or several metrics of the same dimension. Defaults to the main metric. */
-  readonly y?: string | readonly string[];
+  readonly y?: MetricName | readonly MetricName[];
   /** The statistics to plot, such as `mean`, `p50`, and `p99`. */
   readonly quantiles?: readonly string[];
   /** The parameter that distinguishes the series. Defaults to those needed to tell points apart. */
@@ -44,6 +46,12 @@ export interface SweepPlotOptions extends FigureWords {
   readonly at?: FixedValues;
   readonly xScale?: "linear" | "log";
   readonly yScale?: "linear" | "log";
+  /** The unit of the metric's axis, such as `ms`. By default, it is chosen from the values. */
+  readonly yUnit?: string;
+  /** Whether to draw horizontal bars, with one group for each value of `x`. */
+  readonly bars?: boolean;
+  /** Divides each value by that of the same point with these parameters, such as `{ system: "raft" }`. */
+  readonly baseline?: PointShape;
   readonly knees?: readonly KneeInput[];
   readonly target?: TargetInput;
   /** Set to false to hide the compared models. */
@@ -80,12 +88,23 @@ export interface PlotOptions
     "panels" | "columns" | "model" | "curves" | "along" | "transform" | "yDimension"
   > {
   readonly x: string;
-  readonly y?: string;
+  readonly y?: MetricName;
 }
 
 const KEYS = [
   ...["x", "y", "quantiles", "series", "panels", "columns", "at", "xScale", "yScale", "knees", "target"],
-  ...["models", "model", "curves", "along", "transform", "yDimension", "transient"],
+  ...[
+    "models",
+    "model",
+    "curves",
+    "along",
+    "transform",
+    "yDimension",
+    "transient",
+    "yUnit",
+    "bars",
+    "baseline",
+  ],
 ];
 
 /** The rows, parameters, and metrics of a chart. */

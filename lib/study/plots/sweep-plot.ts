@@ -1,4 +1,5 @@
 /** Charts metrics over a parameter for any kind of result, with series, panels, and model curves. */
+
 import type { AxisInput } from "../../charts/axis.ts";
 import type { Chart } from "../../charts/chart.ts";
 import { dotsFigure } from "../../charts/figures/dots.ts";
@@ -14,6 +15,7 @@ import { smallMultiples } from "../../charts/figures/small-multiples.ts";
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { type PointShape, type PointValue, pointKey } from "../planning/points.ts";
+import { relativeTo } from "./baseline.ts";
 import {
   axisUnit,
   barNotes,
@@ -39,6 +41,7 @@ import {
   textOf,
   varyingIn,
 } from "./source.ts";
+import { axisTitle, metricLabel, stableColors } from "./sweep-legend.ts";
 import { chooseSweep, type SweepChoice, type SweepPlotOptions } from "./sweep-options.ts";
 
 /** An x axis that shows a quantity other than the swept parameter, such as the achieved throughput. */
@@ -79,10 +82,11 @@ const TRANSIENT = "the chart includes points without a steady state, whose value
 /** Draws a line chart, one line chart per panel, or a dot plot if the x parameter is not numeric. */
 export function sweepPlot(
   where: string,
-  source: PlotSource,
+  given: PlotSource,
   options: SweepPlotOptions,
   derived?: DerivedAxis,
 ): Chart {
+  const source = options?.baseline === undefined ? given : relativeTo(where, given, options.baseline);
   const context = contextOf(where, source, options, derived);
   const { rows, x, metrics, categories, xScale } = context;
   const groups = groupRows([...rows, ...context.measured], context.panels);
@@ -93,11 +97,7 @@ export function sweepPlot(
     throw new UsageError(
       `${where}: ${metrics[0].key} must have a value for at least 1 point, got none${/^p\d/.test(metrics[0].statistic) ? "; a percentile needs a steady state and enough operations per run" : ""}`,
     );
-  const y = {
-    name: axisTitle(metrics),
-    dimension: options.yDimension ?? metrics[0].dimension,
-    scale: options.yScale ?? (categories === null ? scaleOf(heights) : "linear"),
-  };
+  const y = metricAxis(context, heights);
   const panels = lines.map((own) => panelOf(own, y.scale, options));
   const xAxis = derived?.axis ?? { name: parameterTitle(x), dimension: source.unitOf(x) };
   const drawn = panels.flatMap(({ series }) => series);
@@ -116,17 +116,19 @@ export function sweepPlot(
   const parameters = (rows[0].study ? parametersOf(rows) : varyingIn(source.rows)).filter(
     (name) => name !== x && !context.series.includes(name),
   );
-  const text = textOf(source, options, { quantity, rows, notes, parameters, warnings: context.warnings });
+  const omitsLatency = given.metric(where, metrics[0].key).dimension !== "time";
+  const shown = { quantity, rows, notes, parameters, omitsLatency, warnings: context.warnings };
   const heading = legendParameter(context);
   const common = {
-    ...text,
+    ...textOf(source, options, shown),
+    ...stableColors(where, source, context.series, options),
     level: percentOf(source),
     ...(heading && { seriesName: parameterSymbol(heading) }),
   };
   if (categories !== null) {
     const { series } = panels[0];
     const names = categories.map((value) => valueLabel(source, x, value));
-    return dotsFigure({ ...common, name: xAxis.name, names, x: y, series });
+    return dotsFigure({ ...common, name: xAxis.name, names, x: y, series, bars: options.bars ?? false });
   }
   const axes = {
     x: { ...xAxis, ...along, scale: xScale },
@@ -143,6 +145,16 @@ export function sweepPlot(
       .filter(({ series }) => series.length > 0),
   });
 }
+
+const metricAxis = (
+  { metrics, options, categories }: Context,
+  heights: number[],
+): AxisInput & { scale: "linear" | "log" } => ({
+  name: axisTitle(metrics),
+  dimension: options.yDimension ?? metrics[0].dimension,
+  scale: options.yScale ?? (categories === null ? scaleOf(heights) : "linear"),
+  ...(options.yUnit && { unit: options.yUnit }),
+});
 
 /** Returns the values that decide the scale of the y axis. Compared models count only if nothing else does. */
 function heightsOf(lines: readonly Line[]): number[] {
@@ -219,33 +231,18 @@ function contextOf(
     throw new UsageError(`${where}: every result must have the parameter ${x}, got one without it`);
   if (options.columns !== undefined && options.panels === undefined)
     throw new UsageError(`${where}: columns needs the "panels" option, got none`);
-  if (isNumeric(rows, x)) {
+  if (isNumeric(rows, x) && !options.bars) {
     const positions = derived ? rows.flatMap((row) => derived.simulated(row) ?? []) : (values as number[]);
     const xScale = options.xScale ?? derived?.axis.scale ?? scaleOf(positions);
     return { ...choice, source, options, derived, categories: null, xScale };
   }
   for (const name of ["xScale", "knees", "target", "panels", "along", "curves"] as const)
     if (options[name] !== undefined)
-      throw new UsageError(`${where}: ${name} needs a numeric x axis, got ${x} ${values[0]}`);
+      throw new UsageError(
+        `${where}: ${name} needs a numeric x axis, got ${options.bars ? "bars" : `${x} ${values[0]}`}`,
+      );
   if (derived !== undefined) throw new UsageError(`${where}: ${x} must be numeric, got ${values[0]}`);
   return { ...choice, source, options, derived, categories: [...new Set(values)], xScale: "linear" };
-}
-
-/** Names the y axis. With several metrics, it names their common part, and the legend tells them apart. */
-function axisTitle(metrics: readonly PlotMetric[]): string {
-  if (metrics.length === 1) return metrics[0].title;
-  const quantities = [...new Set(metrics.map(({ quantity }) => quantity))];
-  if (quantities.length === 1) return quantities[0];
-  const nouns = new Set(quantities.map((quantity) => quantity.split(" ").at(-1)));
-  return nouns.size === 1
-    ? [...nouns].join("")
-    : parameterTitle(metrics[0].dimension.replace(/^one$/, "value"));
-}
-
-function metricLabel({ quantity, statistic }: PlotMetric, metrics: readonly PlotMetric[]): string {
-  if (metrics.length === 1) return "";
-  if (metrics.every((other) => other.quantity === quantity)) return statistic;
-  return metrics.every((other) => other.statistic === "mean") ? quantity : `${statistic} ${quantity}`;
 }
 
 /** Calls a user's function. Calling a model that has no steady state throws, which counts as unstable. */

@@ -1,11 +1,12 @@
 /** Charts the candidates of a sizing search against its first target. */
+import { sentences } from "../../charts/caption.ts";
 import type { Chart } from "../../charts/chart.ts";
 import { seriesFigure } from "../../charts/figures/series.ts";
 import { DomainError, refuseUnknown } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
 import { warningMessages } from "../diagnosis/warning-text.ts";
 import { statisticTitle } from "../metrics/metrics.ts";
-import { type FigureWords, WORD_KEYS } from "../plots/figure-text.ts";
+import { type FigureWords, isMinor, minorNotes, WORD_KEYS } from "../plots/figure-text.ts";
 import { plotEstimates } from "../presentation/common.ts";
 import type { SearchFindings } from "./facts.ts";
 
@@ -51,10 +52,12 @@ export function sizingPlot(
       .filter(({ scenario }) => scenario === name)
       .map(({ value, estimate: { mean, low, high } }) => ({ x: Number(value), y: mean, low, high })),
   }));
+  const major = warnings.filter((warning) => !isMinor(warning));
   return seriesFigure({
     title,
+    note: sentences(minorNotes([], warnings)),
     ...words,
-    ...(warnings.length === 0 ? {} : { warning: warningMessages(warnings) }),
+    ...(major.length === 0 ? {} : { warning: warningMessages(major) }),
     x: { name: sought.name, dimension: sought.dimension },
     y: metric,
     series,

@@ -26,6 +26,7 @@ import {
   readMetric,
   referenceText,
   SHARE_NAMES,
+  type ShareName,
   shownReference,
 } from "../metrics/metrics.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
@@ -148,6 +149,7 @@ export function resultTable(
       .map((column) => spread(column)),
   ];
   const notes = [...new Set([...tableNotes(result, references), ...percentileNotes(result, references)])];
+  if (firstLatency !== undefined) notes.push(...unseenNotes(rows));
   return new TextTable(columns, transposed(columns), recordsOf(lines), notes, { forPrint });
 }
 
@@ -192,12 +194,26 @@ export function missingEstimateText({ state, measures }: StudyRow, { measure }: 
 function shareColumns(rows: readonly StudyRow[]): Column[] {
   return SHARE_NAMES.flatMap((name): Column[] => {
     if (rows.every((row) => !row.measures[name]?.mean)) return [];
+    const hasNote = unseenIn(rows, name).length > 0;
     const cells = rows.map(({ measures: { [name]: share } }) =>
-      share == null ? EMPTY : intervalText(share, PERCENT, true),
+      share == null ? EMPTY : share.mean === 0 && hasNote ? "0" : intervalText(share, PERCENT, true),
     );
     return [{ heading: headed(SHARE_HEADINGS[name], PERCENT), cells }];
   });
 }
+
+/** Returns the estimates of a shown column that are zero, if they are so many that they share one note. */
+function unseenIn(rows: readonly StudyRow[], name: ShareName): Interval[] {
+  const shares = rows.flatMap(({ measures }) => measures[name] ?? []);
+  const unseen = shares.filter(({ mean }) => mean === 0);
+  return unseen.length > 2 && unseen.length < shares.length ? unseen : [];
+}
+
+const unseenNotes = (rows: readonly StudyRow[]): string[] =>
+  SHARE_NAMES.flatMap((name) => {
+    const [widest] = unseenIn(rows, name).sort((a, b) => b.high - a.high);
+    return widest ? `${SHARE_HEADINGS[name]}: 0 means ${intervalText(widest, PERCENT, true)}` : [];
+  });
 
 const SHARE_HEADINGS = { unansweredShare: "no reply", failedShare: "rejected" } as const;
 

@@ -1,5 +1,7 @@
 /** Reads the options of `StudyResult.table` and chooses between the full table and the layout for print. */
+
 import { refuseUnknown, UsageError } from "../../core/errors.ts";
+import type { MetricName } from "../metrics/metrics.ts";
 import { type PointSelector, readSelector } from "../planning/point-selector.ts";
 import type { PointShape } from "../planning/points.ts";
 import type { ResultData } from "../results/result-data.ts";
@@ -11,7 +13,7 @@ import type { TextTable } from "./text-table.ts";
 /** Options of `StudyResult.table`. */
 export interface TableOptions<P = PointShape> extends PrintOptions {
   /** The metrics to show. Defaults to the main metrics and the measured ones. */
-  readonly measures?: readonly string[];
+  readonly measures?: readonly MetricName[];
   /** The points to show, such as `{ nodes: 5 }` or `(p) => p.rate < 1000`. Defaults to all points. */
   readonly where?: PointSelector<P>;
   /** Maximum number of points to show. */

@@ -1,0 +1,44 @@
+/** Assertions that let a notebook check each conclusion where it states it. */
+import { DomainError, show } from "../core/errors.ts";
+import { cellSignal, inNotebook } from "./display.ts";
+import { FALSE_CLAIM } from "./summary-outputs.ts";
+
+/** The false claims. Each has the signal of its cell, which identifies one execution of that cell. */
+const refuted = new Map<string, AbortSignal | undefined>();
+let onChange = (_claims: readonly string[]): void => {};
+
+/** Forgets earlier claims, and from then on reports the false ones whenever they change. */
+export function watchClaims(listener: typeof onChange): void {
+  refuted.clear();
+  onChange = listener;
+}
+
+/** Records a verdict. It replaces that of an earlier execution, whose text may quote other numbers. */
+function remember(text: string, holds: boolean): void {
+  const wording = (one: string): string => one.replace(/[\d.,]+/g, "");
+  const hadAny = refuted.size > 0;
+  for (const [old, cell] of refuted)
+    if ((cell === undefined || cell !== cellSignal()) && wording(old) === wording(text)) refuted.delete(old);
+  if (!holds) refuted.set(text, cellSignal());
+  if (hadAny || !holds) onChange([...refuted.keys()]);
+}
+
+/**
+ * Checks a conclusion, and prints `holds: …` or `does not hold: …`. A notebook continues after a false claim and
+ * lists it in its summary. `protolab notebook` then fails after the last cell.
+ *
+ * @throws DomainError if `holds` is false outside a notebook or is not a boolean, or if `text` is empty
+ * @example
+ * claim("twice two is four", 2 * 2 === 4); // => undefined
+ */
+export function claim(text: string, holds: boolean): void {
+  if (typeof text !== "string" || text.trim() === "")
+    throw new DomainError(
+      `claim: text must be a non-empty string that describes the claim, got ${show(text)}`,
+    );
+  if (typeof holds !== "boolean")
+    throw new DomainError(`claim: ${show(text)} must be true or false, got ${show(holds)}`);
+  if (!holds && !inNotebook()) throw new DomainError(`claim: ${show(text)} must hold, got false`);
+  console.log(`${holds ? "holds: " : FALSE_CLAIM}${text}`);
+  remember(text, holds);
+}

@@ -1,0 +1,63 @@
+/** Tests completion, false claims, and hand-written figures in a real kernel. */
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { test } from "node:test";
+import { KernelClient } from "./kernel/client.ts";
+import { texts, topic, write } from "./notebook-run.fixture.ts";
+import { runNotebook } from "./notebook-run.ts";
+import { findingsOf, keyChartOf } from "./summary-outputs.ts";
+
+test("Tab completes systems, settings, swept names, and metrics, and each has its documentation", async (t) => {
+  const kernel = await KernelClient.start({ folder: topic });
+  t.after(() => kernel.shutdown());
+  const code = `import { scenario, study } from "protolab";
+const raft = study(scenario("raft"));
+const result = await raft.sweep({ nodes: [3], rate: [100] }).run({ seed: 1, operations: 100, workers: 1 });
+result.rows.filter(({ point }) => point.nodes > 3);`;
+  assert.equal((await kernel.request("execute_request", { code }))["status"], "ok");
+  const wanted = {
+    'scenario("ra': /^rabbitmq raft$/,
+    'scenario(["raft", "multi-p': /^multi-paxos$/,
+    'scenario("raft", { b': /^bandwidth batch/,
+    'scenario("raft", { testbed: "re': /^regions$/,
+    "raft.sweep({ no": /^nodes\b/,
+    "result.rows[0].point.": /^nodes rate$/,
+    'result.plot({ y: "comm': /commitLatency\.p99/,
+  };
+  const missed: string[] = [];
+  for (const [code, pattern] of Object.entries(wanted)) {
+    const { matches } = await kernel.request("complete_request", { code, cursor_pos: code.length });
+    if (!pattern.test((matches as string[]).join(" "))) missed.push(`${code} gives ${matches}`);
+  }
+  const help = {
+    'scenario("raft", { band|width: 1 })': /network link/,
+    "raft.sweep({ no|des: [3] })": /Number of nodes/,
+    'scenario("ra|ft")': /Raft/,
+    'result.plot({ y: "through|put" })': /operations per second/,
+  };
+  for (const [text, pattern] of Object.entries(help)) {
+    const { data } = await kernel.request("inspect_request", {
+      code: text.replace("|", ""),
+      cursor_pos: text.indexOf("|"),
+    });
+    if (!pattern.test(JSON.stringify(data))) missed.push(`${text} gives ${JSON.stringify(data)}`);
+  }
+  assert.deepEqual(missed, []);
+});
+
+test("after a false claim, a notebook draws its figures, lists the claim, and then fails", async () => {
+  const { notebook, failedCell } = await runNotebook(
+    write(
+      join(topic, "claims.ipynb"),
+      'import { claim, summaryDisplay } from "protolab"; const summary = summaryDisplay();',
+      'claim("1 is even", false); claim("2 is even", true);',
+      'summary.show({ chart: { data: [{ type: "bar", x: ["Raft", "PBFT"], y: [10, 15] }], layout: {} }, findings: ["Raft wins."] });',
+      '({ data: [{ type: "pie", values: [1, 2] }], layout: {} })',
+    ),
+  );
+  assert.deepEqual([failedCell?.ename, failedCell?.index], ["FalseClaim", 2]);
+  assert.match(texts(notebook)[1], /^does not hold: 1 is even/);
+  assert.deepEqual(findingsOf(notebook), ["No longer holds: 1 is even.", "Raft wins."]);
+  assert.match(keyChartOf(notebook) ?? "", /Raft.*PBFT/s);
+  assert.ok(JSON.stringify(notebook.cells[3]).includes("<iframe sandbox"));
+});

@@ -1,0 +1,129 @@
+/** Tests the records and the charts of a scenario's result. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { inspect } from "node:util";
+import type { Chart } from "../charts/chart.ts";
+import { lossMessage } from "../study/estimation/requests.ts";
+import { defaultFigures } from "../study/plots/result-figure-set.ts";
+import { study } from "../study/study.ts";
+import { StudyResult } from "../study/study-result.ts";
+import { scenario } from "./scenario.ts";
+
+const short = {
+  seed: 1,
+  operations: 200,
+  warmUp: { rule: "fixed", operations: 20 },
+  maxRuns: 5,
+  workers: 1,
+  progress: false,
+} as const;
+const sweep = study(scenario("raft", { transport: "ideal" })).sweep({
+  nodes: [3, 5, 7],
+  rtt: ["0.1 ms", "20 ms"],
+  rate: [100, 200],
+});
+const result = await sweep.run(short);
+const near = (got: number, expected: number, within: number): void =>
+  assert.ok(Math.abs(got / expected - 1) < within, `${got} is not ${expected}`);
+const traces = ({ data }: Chart) =>
+  data as { name?: string; x: number[]; fill?: string; marker?: { color: string } }[];
+const colorOf = (chart: Chart, name: string): string =>
+  traces(chart).find((one) => one.name === name)?.marker?.color ?? assert.fail(name);
+const textOf = ({ layout }: Chart): string =>
+  JSON.stringify([layout.title, layout.annotations, layout.yaxis]);
+
+test("a record has the settings, the estimate, and the prediction, and prints with its unit", () => {
+  const one = result.record({ nodes: 3, rtt: "20 ms", rate: 100 });
+  assert.deepEqual(
+    [one.rate * 60, one.rtt, one.bandwidth, one.unit, one.verdict],
+    [6000, 0.02, 1e9, "s", "agrees"],
+  );
+  for (const value of [one.estimate, one.low, one.high, one.prediction]) near(value, 0.02, 0.005);
+  assert.equal(`${one}`, "20 ms");
+  const some = result.records({ where: ({ nodes }) => nodes > 3, metrics: ["p50", "throughput"] });
+  assert.equal(some.length, 16);
+  assert.match(inspect(some), /commitLatency\.p50 +20\.\d+ ms/);
+  assert.ok(result.largestError() >= Math.abs(one.error) && result.largestError() < 0.05);
+  assert.throws(() => result.records({ where: { nodes: 4 } }), /at least 1 point/);
+  assert.throws(() => result.records({ model: "mm1" }), /unknown model/);
+});
+
+test("the values of the runs average to the estimate, with and without clients", async () => {
+  const crash = scenario("raft", { clients: "none", measure: "leaderElectedAfterCrash", runs: 5 }, [
+    "crash node=leader at=1s",
+  ]);
+  const elections = await study(crash).run({ seed: 1, workers: 1, progress: false });
+  const where = { nodes: 5, rtt: 1e-4, rate: 200 };
+  for (const runs of [result.records({ where, runs: true }), elections.records({ runs: true })]) {
+    assert.equal(new Set(runs.map(({ value }) => value)).size, 5);
+    near(runs.reduce((sum, { value = 0 }) => sum + value, 0) / 5, runs[0].estimate, 1e-9);
+  }
+});
+
+test("a filter that compares a quantity with its text gets a warning", (t) => {
+  const { mock } = t.mock.method(console, "warn", () => {});
+  sweep.filter(({ rtt }) => rtt !== 0.02);
+  sweep.filter(({ rtt }) => rtt !== "20 ms");
+  assert.equal(mock.callCount(), 1);
+  assert.match(mock.calls[0].arguments[0], /never equal "20 ms"/);
+});
+
+test("a series keeps its color, and the user can choose it", async () => {
+  const plot = (nodes: number[], more = {}): Chart =>
+    result.plot({ x: "rate", at: { nodes, rtt: "20 ms" }, ...more });
+  assert.equal(colorOf(plot([3, 5]), "n = 5"), colorOf(plot([3, 5, 7]), "n = 5"));
+  assert.equal(colorOf(plot([3, 5], { colors: { 5: "#123456" } }), "n = 5"), "#123456");
+  assert.equal(colorOf(plot([3, 5]).withLayout({ colorway: ["red", "black"] }), "n = 3"), "#ff0000");
+  assert.throws(() => plot([3, 5], { colors: ["reddish"] }), /must be #rrggbb/);
+  const ofRaft = async (systems: string[]): Promise<string> =>
+    colorOf(
+      (
+        await study(scenario(systems))
+          .sweep({ rate: [100, 200] })
+          .run(short)
+      ).plot({ x: "rate", models: false }),
+      "Raft",
+    );
+  assert.equal(await ofRaft(["raft", "zab"]), await ofRaft(["multi-paxos", "raft"]));
+});
+
+test("bars relative to a baseline end at the ratios", () => {
+  const chart = result.plot({
+    x: "nodes",
+    y: "throughput",
+    at: { rtt: 0.02 },
+    bars: true,
+    baseline: { rate: 100 },
+  });
+  const ends = traces(chart)
+    .filter(({ fill }) => fill === "toself")
+    .map(({ x }) => x[1]);
+  assert.deepEqual(ends.map(Math.round), [1, 1, 1, 2, 2, 2]);
+  assert.throws(() => result.plot({ baseline: { rate: 1 } }), /"baseline" option must match/);
+});
+
+test("exported panels are labeled and share a unit", () => {
+  const figures = defaultFigures(result);
+  assert.match(textOf(figures.commitLatency), /RTT = 100.*RTT = 20 ms/);
+  assert.match(textOf(figures["commitLatency-1"]), /RTT = 100.*\[ms\]/);
+  assert.match(textOf(figures["commitLatency-2"]), /RTT = 20 ms.*\[ms\]/);
+});
+
+test("a latency warning covers only latency charts, and a minor one goes into the caption", () => {
+  const plot = (refused: number, y: string): Chart => {
+    const message = lossMessage({ requests: 1000, answers: 1000 - refused, refused, unanswered: 0 });
+    const rows = result.rows.map((row) => ({ ...row, warnings: [{ kind: "losses", message } as const] }));
+    return new StudyResult(sweep, rows, result.facts).plot({ y, models: false });
+  };
+  assert.match(textOf(plot(50, "commitLatency")), /rejected/);
+  assert.doesNotMatch(textOf(plot(50, "throughput")), /rejected/);
+  assert.doesNotMatch(textOf(plot(2, "commitLatency")), /rejected/);
+  assert.match(plot(2, "commitLatency").caption, /rejected/);
+});
+
+test("a table explains many zero shares in one note", async () => {
+  const timeouts = await study(scenario("raft", { timeout: "5 ms" }))
+    .sweep({ rtt: [0.001, 0.002, 0.003, 0.01] })
+    .run(short);
+  assert.equal(String(timeouts.table()).match(/none seen/g)?.length, 1);
+});

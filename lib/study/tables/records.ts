@@ -1,0 +1,200 @@
+/** A study's result as flat records in long form, for code, pandas, and R. */
+import { DomainError, refuseUnknown, UsageError } from "../../core/errors.ts";
+import { SI_UNIT } from "../../core/units.ts";
+import { atOnce } from "../../runs/yielding.ts";
+import type { Comparison } from "../comparison/comparison.ts";
+import { countsOf, sampleOf } from "../estimation/estimates.ts";
+import { runTask } from "../estimation/replication.ts";
+import { openIn, requestsIn } from "../estimation/requests.ts";
+import type { Replication } from "../estimation/task.ts";
+import { taskOf } from "../execution/point-run.ts";
+import {
+  type MeasureReference,
+  type MetricName,
+  metricInfo,
+  momentsAmong,
+  quantileOfLabel,
+  readMetric,
+  referenceText,
+} from "../metrics/metrics.ts";
+import { planPoints } from "../planning/plan.ts";
+import { type PointSelector, readSelector } from "../planning/point-selector.ts";
+import { type PointShape, pointKey } from "../planning/points.ts";
+import type { ResultData } from "../results/result-data.ts";
+import type { StudyRow } from "../results/row.ts";
+import { dataTable } from "./data-table.ts";
+import { parameterColumns, simulatedAt } from "./estimate-tables.ts";
+import { format, quantityText } from "./format.ts";
+import { shownAs } from "./text-table.ts";
+
+/** Options of `StudyResult.records`. */
+export interface RecordOptions<P = PointShape> {
+  /** One metric or several. Defaults to the main metric. */
+  readonly metrics?: MetricName | readonly MetricName[];
+  /** Keeps only some points, such as `{ nodes: [3, 5], bandwidth: "1 Gbit/s" }` or `(p) => p.nodes > 3`. */
+  readonly where?: PointSelector<P>;
+  /** The ID of the compared model that predicts. Defaults to the first one that applies at each point. */
+  readonly model?: string;
+  /** Whether to return a record for each run, with `run` and `value`. The runs are simulated again. */
+  readonly runs?: boolean;
+}
+
+/**
+ * One metric at one point, in SI units. A record also has the swept and the fixed settings. A setting that is named
+ * like a field below gets the prefix `setting.`. Missing numbers are NaN, which JSON writes as null.
+ */
+export interface ResultRecord {
+  readonly metric: string;
+  readonly unit: string;
+  readonly estimate: number;
+  /** The lower end of the confidence interval. */
+  readonly low: number;
+  /** The upper end of the confidence interval. */
+  readonly high: number;
+  readonly model: string | null;
+  readonly prediction: number;
+  /** The model's relative error, (estimate − prediction)/|prediction|. */
+  readonly error: number;
+  readonly verdict: Comparison["verdict"];
+  /** The value of the first experiment that `withMeasurements` added at this point. */
+  readonly measured: number;
+  readonly state: StudyRow["state"];
+  /** The index of the run. Present only with the option `runs`. */
+  readonly run?: number;
+  /** The metric in that run, before any control variate is applied. */
+  readonly value?: number;
+  /** Returns the estimate with its unit, such as `2.31 ms`. */
+  toString(): string;
+}
+
+const WHERE = "study: records";
+
+/** Returns a point's settings. With `load`, they include the `rate` and the `capacity` from which it results. */
+function settingsOf({ facts }: ResultData, { point, rate, workload: { load } }: StudyRow): PointShape {
+  const fixed = (facts.setup ?? [])
+    .filter(({ system }) => system === undefined || system === point.system)
+    .map(({ name, value, text }) => [name, value ?? text]);
+  return { ...point, ...Object.fromEntries(fixed), ...(load && { rate, capacity: load.capacity }), ...point };
+}
+
+/** Builds the record of one metric in a row. */
+export function recordOf(
+  result: ResultData,
+  row: StudyRow,
+  name = referenceText(result.mainMeasure),
+  model?: string,
+  ofRun = {},
+): ResultRecord {
+  const reference = readMetric(WHERE, name);
+  const metric = referenceText(reference);
+  if (!result.rows.some(({ measures }) => reference.measure in measures))
+    throw new UsageError(`${WHERE}: ${metric} was not measured; name it in the run's option measure`);
+  const { dimension } = metricInfo(reference.measure, [row.system.protocol]);
+  const { mean = Number.NaN, low = mean, high = mean } = simulatedAt(row, reference) ?? {};
+  const compared = row.comparisons.find(
+    (one) => one.measure === metric && (model === undefined ? one.verdict !== null : one.model === model),
+  );
+  const measured = result.measurements.find(
+    (one) => one.metric === metric && pointKey(one.point) === row.key,
+  );
+  const fields = {
+    ...{ metric, unit: SI_UNIT[dimension], estimate: mean, low, high },
+    model: compared?.model ?? null,
+    prediction: compared?.prediction ?? Number.NaN,
+    error: compared?.error ?? Number.NaN,
+    verdict: compared?.verdict ?? null,
+    measured: measured?.mean ?? Number.NaN,
+    state: row.state,
+    ...ofRun,
+  };
+  const settings = Object.entries(settingsOf(result, row)).map(([key, value]) => [
+    key in fields ? `setting.${key}` : key,
+    value,
+  ]);
+  return Object.defineProperty({ ...Object.fromEntries(settings), ...fields }, "toString", {
+    value: () => quantityText(mean, dimension),
+  });
+}
+
+/** Simulates the runs of a row again with their seeds, because a result does not keep them. */
+function replayed({ facts: { settings, measures } }: ResultData, row: StudyRow): Replication[] {
+  const builder = { system: () => row.system, workload: () => row.workload };
+  const [plan] = atOnce(
+    planPoints([row.point], builder, settings, settings.quantiles, momentsAmong(measures)),
+  );
+  const round = { first: 0, count: row.replications, warmUp: row.warmUp };
+  const context = { settings, measures, codes: new Map() };
+  const task = taskOf(
+    { ...plan, operations: row.operations || plan.operations },
+    context,
+    round,
+    "replication",
+  );
+  return runTask(task).map((outcome) => {
+    if (outcome.is === "done") return outcome.value as Replication;
+    throw new DomainError(`${WHERE}: ${outcome.message}`);
+  });
+}
+
+function valueIn(run: Replication, { measure, statistic }: MeasureReference): number {
+  const [sample, p] = [sampleOf(run, measure), quantileOfLabel(statistic)];
+  if (sample?.moments.count) return p === undefined ? sample.moments.mean : countsOf(sample).quantile(p);
+  const shares = {
+    failedShare: run.failed / requestsIn(run),
+    unansweredShare: (run.unknown + openIn(run)) / requestsIn(run),
+  };
+  const values: Readonly<Record<string, number>> = { ...run.scalars, ...shares, ...run.own };
+  return (p === undefined ? values[measure] : undefined) ?? Number.NaN;
+}
+
+/** Implements `StudyResult.records`. */
+export function longRecords<P>(result: ResultData, options: RecordOptions<P>): ResultRecord[] {
+  refuseUnknown(WHERE, "option", Object.keys(options), ["metrics", "where", "model", "runs"]);
+  const { metrics = referenceText(result.mainMeasure), where = {}, model, runs } = options;
+  refuseUnknown(
+    WHERE,
+    "model",
+    model === undefined ? [] : [model],
+    result.study.compared.map((spec) => spec.model.id),
+  );
+  const references = [metrics].flat().map((name) => readMetric(WHERE, name));
+  const keeps = readSelector(`${WHERE}: where`, where, (name) => result.study.unitOf(name));
+  const rows = result.rows.filter(({ point }) => keeps(point));
+  // Without any record, a claim about every record would hold.
+  if (rows.length * references.length === 0)
+    throw new UsageError(`${WHERE}: the options must select at least 1 point and metric, got none`);
+  const lines = rows.flatMap((row) =>
+    (runs ? replayed(result, row) : [undefined]).flatMap((one, run) =>
+      references.map((reference) => ({
+        point: row.point,
+        dimension: metricInfo(reference.measure, [row.system.protocol]).dimension,
+        record: recordOf(
+          result,
+          row,
+          referenceText(reference),
+          model,
+          one && { run, value: valueIn(one, reference) },
+        ),
+      })),
+    ),
+  );
+  return shownAs(
+    lines.map(({ record }) => record),
+    () => {
+      const columns = parameterColumns(result, lines);
+      return dataTable(
+        lines.map(({ record, dimension }, i) => {
+          const numbers = runs ? (["value"] as const) : (["estimate", "low", "high", "prediction"] as const);
+          return {
+            ...Object.fromEntries(columns.map(({ heading, cells }) => [heading, cells[i]])),
+            metric: record.metric,
+            ...Object.fromEntries(
+              numbers.map((key) => [key, quantityText(record[key] as number, dimension, 4)]),
+            ),
+            ...(runs ? { run: record.run } : { error: format.percent(record.error) }),
+          };
+        }),
+      );
+    },
+  );
+}

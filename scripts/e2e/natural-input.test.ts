@@ -1,0 +1,41 @@
+/** Tests that the command lines that a newcomer tries work, or name the fix. */
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { runCli } from "../cli.ts";
+import { recordingTerminal } from "../commands/recording-terminal.ts";
+
+const SHORT = "operations=500 warmUp=20 runs=5 --seed 1 --workers 1 --quiet";
+
+async function check(line: string, code: number, expected: RegExp, ...more: string[]): Promise<void> {
+  const terminal = recordingTerminal();
+  assert.equal(await runCli([...line.split(" "), ...more], terminal), code, terminal.written.err);
+  assert.match(code === 0 ? terminal.written.out : terminal.written.err, expected);
+}
+
+for (const [line, code, expected] of [
+  ["help", 0, /^Usage: protolab/],
+  ["help sweep", 0, /--over/],
+  ["list", 2, /use protocols/],
+  ["run raft", 2, /use simulate/],
+  ["jupyter", 2, /use kernel install/],
+  ["sweep raft --over nodes=3..5 --print-script", 0, /\[3, 4, 5\]/],
+  ["sweep raft --over rate=1k,5k/s --print-script", 0, /1000.*5000/],
+  ["sweep raft --over nodes=3,5 rate=100,1000", 2, /its own --over/],
+  ["sweep raft --over nodes=3,5 --plot fig.pdf", 2, /use --out/],
+  [`sweep raft --over nodes=3,5 --metric p99 ${SHORT}`, 0, /^nodes +commit latency p99/m],
+] as const)
+  test(`protolab ${line}`, () => check(line, code, expected));
+
+test("an output folder that is named like a CSV file says where the CSV is", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "protolab-csv-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  await check(
+    `sweep raft --over nodes=3 ${SHORT} --out`,
+    0,
+    /The CSV file is .*rows\.csv/,
+    join(folder, "r.csv"),
+  );
+});
