@@ -2,14 +2,15 @@
 import { captionOf, withoutFootnote } from "../../charts/caption.ts";
 import type { Figure } from "../../charts/figure.ts";
 import { svgWithTips } from "../../charts/svg/svg.ts";
-import { isPlotlyFigure, type MimeBundle, PLOTLY_MIME } from "../../notebook/mime.ts";
+import { isBuilderFigure, isPlotlyFigure, type MimeBundle, PLOTLY_MIME } from "../../notebook/mime.ts";
 import { escapeHtml } from "../../notebook/report/sanitize-html.ts";
 
 /** Returns the chart as HTML, or null if the output is not a chart that Protolab can draw. */
 export function figureHtml(data: MimeBundle): string | null {
   const figure = data[PLOTLY_MIME];
   // Only charts that Protolab can draw come with an SVG version.
-  if (!isPlotlyFigure(figure) || typeof data["image/svg+xml"] === "undefined") return null;
+  if (!isPlotlyFigure(figure) || !isBuilderFigure(figure) || typeof data["image/svg+xml"] === "undefined")
+    return null;
   try {
     const name = escapeHtml(String(data["text/plain"] ?? "Figure"));
     const svg = svgWithTips(withoutFootnote(figure) as Figure).replace(

@@ -45,7 +45,9 @@ function parameters({ system, values, seed, crash }: ExploreState): string {
 
 /** Generates an object literal of the settings, with the notebook's parameters in place of slider values. */
 function settingsCode({ system, values }: ExploreState): string {
-  const settings = settingsOf(system, values, (name) => `<${variableOf(name)}>`);
+  // A parameter that feeds the model must also reach the simulation, even if its slider was not moved.
+  const inputs = Object.values(system.model?.inputs ?? {});
+  const settings = settingsOf(system, values, (name) => `<${variableOf(name)}>`, inputs);
   const fields = Object.entries(settings).map(([key, value]) => {
     const text = String(value);
     const [, name] = /^<(\w+)>$/.exec(text) ?? [];
@@ -168,6 +170,19 @@ export const newNotebook = (cells: readonly Cell[]): Notebook => ({
   cells,
 });
 
+const code = (id: string, source: string, tags?: readonly string[]): Cell => ({
+  cell_type: "code",
+  id,
+  metadata: tags === undefined ? {} : { tags },
+  source,
+  execution_count: null,
+  outputs: [],
+});
+
+/** Creates a notebook that only imports Protolab. */
+export const emptyNotebook = (): Notebook =>
+  newNotebook([code("import", 'import { scenario, study } from "protolab";'), code("first", "")]);
+
 /**
  * Generates the notebook for a state of Explore.
  *
@@ -181,14 +196,6 @@ export function exploredNotebook(
 ): Notebook {
   const { question } = state.system;
   const text = (id: string, source: string): Cell => ({ cell_type: "markdown", id, metadata: {}, source });
-  const code = (id: string, source: string, tags?: readonly string[]): Cell => ({
-    cell_type: "code",
-    id,
-    metadata: tags === undefined ? {} : { tags },
-    source,
-    execution_count: null,
-    outputs: [],
-  });
   const names = [
     ...(studyCode(state, rates).includes("models.") ? ["models"] : []),
     "scenario",

@@ -5,7 +5,7 @@ import { defineModel } from "../../formula/model.ts";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
 import { exploredNotebook } from "./explored-notebook.ts";
 import { addOwnSystem } from "./own-system.ts";
-import { Explored } from "./study.ts";
+import { Explored, ratesUpTo } from "./study.ts";
 import { readState } from "./table.ts";
 
 const echo = defineProtocol({
@@ -61,4 +61,13 @@ test("a model that cannot be plotted is rejected with the reason", () => {
     () => add({ echo, a: queueWith("work"), b: queueWith("work") }),
     /must export one latency model.*got a, b/,
   );
+});
+
+test("a notebook's parameters reach the simulation even if no slider was moved, and its rates differ", () => {
+  add({ echo, queue: queueWith("work") });
+  const code = exploredNotebook(readState("system=echo"), [100])
+    .cells.map(({ source }) => source)
+    .join("\n");
+  assert.match(code, /scenario\(protocol, {\s+work,/);
+  assert.deepEqual(ratesUpTo(122_000).slice(-2), [100_000, 110_000]);
 });

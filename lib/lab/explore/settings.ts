@@ -23,18 +23,22 @@ export const hasVaryingDisk = ({ knobs }: ExploredSystem, values: Values): boole
  *
  * @param textOf returns the value of a slider. When a notebook is generated, this callback instead returns a
  *   placeholder for the matching notebook parameter.
+ * @param unmoved sliders to state even if they have their default values
  */
 export function settingsOf(
   system: ExploredSystem,
   values: Values,
   textOf = (name: string): string => values[name],
+  unmoved: readonly string[] = [],
 ): PointShape {
   const place = placement(values);
   const testbed = testbedOf(values);
   const keyOf = (name: string): string => (name === "rtt" && testbed && testbed !== "lan" ? "within" : name);
   const isSetting = ({ name }: Knob): boolean =>
     !["place", "shows", system.axis, ...(place === null ? [] : ["nodes", "rtt"])].includes(name);
-  const stated = statedKnobs(system, values)
+  const moved = statedKnobs(system, values);
+  const stated = system.knobs
+    .filter((knob) => moved.includes(knob) || unmoved.includes(knob.name))
     .filter(isSetting)
     .map(({ name, choices }) => [keyOf(name), choices === undefined ? textOf(name) : values[name]]);
   const regions = Object.entries(place ?? {}).map((pair) => pair.join("="));

@@ -191,7 +191,9 @@ const SIMULATED_LOADS = [0.1, 0.3, 0.5, 0.65, 0.77, 0.85, 0.9, 0.94];
 const rounded = (rate: number): number => Number(rate.toPrecision(2));
 
 /** Returns the rates to simulate for a system that saturates at `limit`. */
-export const ratesUpTo = (limit: number): number[] => SIMULATED_LOADS.map((share) => rounded(share * limit));
+export const ratesUpTo = (limit: number): number[] => [
+  ...new Set(SIMULATED_LOADS.map((share) => rounded(share * limit))),
+];
 
 /** The model's latency curve, up to the saturation rate `limit`. It has no points if there is no model. */
 export interface Curve {

@@ -1,10 +1,12 @@
 /** The view of one notebook cell: its editor, its outputs or rendered Markdown, and its toolbar. */
+
 import type { EditorView } from "@codemirror/view";
 import type { CellView, WrittenCode } from "../messages.ts";
 import type { Connection } from "./connection.ts";
 import { element, keyboardScrollable } from "./dom.ts";
 import { makeEditor } from "./editor.ts";
 import { type ParameterForm, parameterForm } from "./parameter-form.ts";
+import { drawPlotlyFigures } from "./plotly.ts";
 
 /** The callbacks that a cell needs from its notebook. */
 export interface CellOwner {
@@ -159,6 +161,7 @@ export class Cell {
 
   show(html: string): void {
     this.#outputs.innerHTML = html;
+    void drawPlotlyFigures(this.#outputs);
   }
 
   /** Shows the rendered Markdown, and hides the editor unless the cell is empty. */

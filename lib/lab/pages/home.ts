@@ -32,6 +32,14 @@ async function open({ path, shipped }: ListedNotebook): Promise<void> {
   }
 }
 
+const create = element("button", { type: "button" }, "New notebook");
+create.addEventListener("click", () =>
+  fetchJson<{ path: string }>("POST", "/api/new", {}).then(({ path }) => {
+    trust(path);
+    location.assign(`/notebook?path=${encodeURIComponent(path)}`);
+  }, complain),
+);
+
 function item(notebook: ListedNotebook): HTMLElement {
   const { path, title, answer, shipped, broken } = notebook;
   const link = element(
@@ -168,6 +176,7 @@ document.body.append(
       "section",
       { class: "all" },
       element("div", { class: "filter" }, element("label", { for: "filter" }, "Search notebooks"), filter),
+      element("p", {}, create),
       problem,
       questions,
     ),

@@ -161,7 +161,7 @@ test("Home lists notebooks by title, and explains why one cannot be opened", asy
   );
   assert.match(own[0].answer, /^line 1: must be JSON/);
   const start = notebooks.find(({ path }) => path === "start-here.ipynb");
-  assert.match(String(start?.answer), /^At 2000 writes per second, .* commits in 2\.3 ms on average\.$/);
+  assert.match(String(start?.answer), /^At 2000 writes per second, .* commits in 2\.28 ms on average\.$/);
   const copied = await ask("/api/copy", { method: "POST", body: { path: "start-here.ipynb" } });
   assert.deepEqual(JSON.parse(copied.text), { path: "start-here.ipynb" });
   assert.equal((await ask("/api/copy", { method: "POST", body: { path: "../README.md" } })).status, 404);
@@ -247,4 +247,12 @@ test("a port in use or a missing folder gives a one-line error", async () => {
   await assert.rejects(startLab({ folder: nowhere, pages }), {
     message: `lab: FOLDER must be a folder that can be read, got ${nowhere} (no such folder)`,
   });
+});
+
+test("each new notebook gets its own file, and opens", async () => {
+  const create = async (): Promise<string> =>
+    JSON.parse((await ask("/api/new", { method: "POST", body: {} })).text).path;
+  const [first, second] = [await create(), await create()];
+  assert.notEqual(first, second);
+  assert.match((await ask(`/api/notebook?path=${second}`)).text, /import { scenario, study }/);
 });

@@ -4,12 +4,14 @@
  *
  * `guard.ts` authorizes every request, and `folder.ts` validates every path.
  */
+
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { basename, dirname, extname, join } from "node:path";
 import type { Duplex } from "node:stream";
+import { plotlyFile } from "../../charts/export/plotly-file.ts";
 import { DataError, DomainError, UsageError } from "../../core/errors.ts";
 import { publishFile, readNotebook, writeNotebook } from "../../notebook/notebook-file.ts";
 import { provenance } from "../../notebook/report/provenance.ts";
@@ -242,6 +244,10 @@ class Routes {
         return json(this.#save(path, await bodyOf(request)));
       case "POST /api/explored":
         return json(await this.#explored(await bodyOf(request)));
+      case "POST /api/new":
+        return json(await this.#create());
+      case "GET /plotly.js":
+        return { type: TYPES.js, content: plotlyFile("plotly-strict.min.js") };
       case "POST /api/copy":
         return json(this.#copy(await bodyOf(request)));
       case "POST /api/report":
@@ -318,6 +324,14 @@ class Routes {
       throw new HttpError(400, "crash times and rates must be positive numbers");
     const file = this.#folder.unusedPath(explored.system.id, ".ipynb");
     writeNotebook(file, exploredNotebook(explored, rates, crash));
+    return { path: this.#folder.nameOf(file) };
+  }
+
+  /** Creates a notebook that only imports Protolab. */
+  async #create(): Promise<object> {
+    const { emptyNotebook } = await import("../explore/explored-notebook.ts");
+    const file = this.#folder.unusedPath("untitled", ".ipynb");
+    writeNotebook(file, emptyNotebook());
     return { path: this.#folder.nameOf(file) };
   }
 

@@ -30,7 +30,8 @@ const UNUSED = [
   "study/(?:paired|day|derived|plots|sensitivity|validity)/.+",
   "study/sweep/(?:capacity|replay|fitted-constants|measure-capacities)",
   "study/results/(?:measurements|measurement-.+)",
-  "study/tables/(?:text-table|estimate-tables|print-.+|study-table|latex-.+|table-lines)",
+  "study/tables/(?:text-table|estimate-tables|print-.+|study-table|latex-.+|table-lines|records)",
+  "study/planning/text-comparisons",
   "study/export/(?:latex-numbers|result-json)",
   "charts/figures/dots",
   "protocols/load-protocol",
@@ -127,7 +128,12 @@ function replaceModules(build: PluginBuild): void {
 
 /** Replaces the steps of a study that Explore passes through, but does not need. */
 function replaceUnusedSteps(replace: (filter: RegExp, contents: (source: string) => string) => void): void {
-  // Explore's charts have no custom layout.
+  // Explore's charts have no custom layout or colors.
+  replace(
+    /series-colors\.[jt]s$/,
+    () => `import { seriesStyles } from ${JSON.stringify(libraryFile("charts/palette"))};
+export const namedStyles = (where, names) => seriesStyles(names.length, where);`,
+  );
   replace(
     /layout-adjust\.[jt]s$/,
     () => "export const drawAdjusted = (where, text, given, draw) => draw(text);",
