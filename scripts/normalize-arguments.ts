@@ -7,7 +7,7 @@
 import type { Command } from "commander";
 import { nearest, UsageError } from "../lib/core/errors.ts";
 import { SHARED_KEYS } from "../lib/scenario/names.ts";
-import { meansOut } from "./commands/command-errors.ts";
+import { meantOption } from "./commands/command-errors.ts";
 
 /** Options that take a `key=value` setting as their argument. */
 const SETTING_OPTIONS = ["--set", "--parameter"];
@@ -59,7 +59,7 @@ const keyOf = (name: string): string =>
 function isSetting(name: string, options: readonly string[]): boolean {
   if (name === "--help") return false;
   // A notebook may give its parameters any name.
-  if (options.includes("--set") && meansOut(name, options)) return false;
+  if (options.includes("--set") && meantOption(name, options) !== undefined) return false;
   return (SHARED_KEYS as readonly string[]).includes(keyOf(name)) || nearest(name, options) === undefined;
 }
 

@@ -37,9 +37,9 @@ export function readAxis(
     const values = spaced(where, spacing === "log", parts.slice(0, 2).map(quantity), Number(parts[2]));
     return [...new Set(isInteger ? values.map(Math.round) : values)];
   }
-  const ends = text.split(/:|\.{2,3}/).map((end) => end.trim());
+  const ends = text.split(/:|\.{2,3}|(?<=^\d+)-(?=[1-9]\d*$)/).map((end) => end.trim());
   if (ends.length > 1 && ends.every(isQuantity)) return stepped(where, text, ends.map(quantity), dimension);
-  const items = itemsOf(text);
+  const items = itemsOf(text.replace(/^\[([\d.,\s]+)\]$/, "$1"));
   if (items.includes("")) throw new UsageError(`${where} must list values, such as 3,5,7, got ${show(text)}`);
   return items.every(isQuantity) ? items.map(quantity) : items;
 }

@@ -119,6 +119,10 @@ export interface ScenarioStudy<Settings, Swept extends string = never> extends S
 /** Like `NoInfer`, which the kernel's compiler lacks. */
 type Uninferred<Type> = [Type][Type extends unknown ? 0 : never];
 
+type StudyOf<P extends PointShape, Settings> = keyof Settings extends never
+  ? Study<P>
+  : ScenarioStudy<Uninferred<Settings>>;
+
 /** A custom backend that runs up to `workers` tasks at a time. */
 export interface ReplicationRunner {
   readonly workers: number;
@@ -472,9 +476,7 @@ export function study<
   // biome-ignore lint/suspicious/noExplicitAny: the sweep comes later, and no other type allows both `p.n * 2` and `p.name === "Zab"`
   P extends PointShape = Readonly<Record<string, any>>,
   Settings = unknown,
->(
-  definition: StudyDefinition<P> & { readonly settingTypes?: Settings },
-): keyof Settings extends never ? Study<P> : ScenarioStudy<Uninferred<Settings>> {
+>(definition: StudyDefinition<P> & { readonly settingTypes?: Settings }): StudyOf<P, Settings> {
   checkDefinition(definition);
   return new Study(definition) as never;
 }

@@ -9,14 +9,25 @@ const COMMAND_GUESSES: Readonly<Record<string, RegExp>> = {
   "kernel install": /^(?:jupyter(?:-?lab)?|install)$/,
   "sweep with --out FOLDER": /^(?:plot|chart|graph)$/,
   "sweep or difference": /^(?:compare|diff|vs)$/,
-  lab: /^(?:ui|gui|serve|open|start|explore|docs|examples|tutorial)$/,
+  lab: /^(?:ui|gui|serve|open|start|explore|docs|manual|examples|tutorial)$/,
   new: /^(?:init|create)$/,
   check: /^(?:test|fuzz|verify)$/,
 };
 
-/** Whether an unknown option stands for `--out`, and the command has that option. */
-export const meansOut = (name: string, options: readonly string[]): boolean =>
-  options.includes("--out") && /^(?:-o|--(?:plot|chart|figure|csv|pdf|png|svg|save|export))$/.test(name);
+/** The words that newcomers try for each option. */
+const OPTION_GUESSES: Readonly<Record<string, RegExp>> = {
+  "--out to write files": /^(?:-o|--(?:plot|chart|figure|csv|pdf|png|svg|save|export))$/,
+  "--over KEY=VALUES": /^--(?:vary|sweep)$/,
+  '--fault, such as --fault "crash node=leader at=5s"': /^--(?:crash|kill)$/,
+  "--json": /^--format$/,
+  "--set nodes=COUNT": /^-n$/,
+};
+
+/** Returns advice for an unknown option, if the command has the option that it stands for. */
+export const meantOption = (name: string, options: readonly string[]): string | undefined =>
+  Object.keys(OPTION_GUESSES).find(
+    (advice) => OPTION_GUESSES[advice].test(name) && options.includes(advice.split(/[ ,]/)[0]),
+  );
 
 /**
  * Returns a UsageError for an invalid command line. Other errors, including the exit after `--help`, pass
@@ -27,6 +38,7 @@ export function toUsageError(command: Command, error: CommanderError): Error {
   const quoted = /'([^']*)'/.exec(error.message)?.[1] ?? "";
   const options = command.options.map((o) => o.long ?? o.flags);
   const guessed = Object.keys(COMMAND_GUESSES).find((name) => COMMAND_GUESSES[name].test(quoted));
+  const meant = options.includes("--set") ? meantOption(quoted, options) : undefined;
   switch (error.code) {
     case "commander.unknownCommand":
       if (guessed !== undefined && command.parent === null)
@@ -40,8 +52,7 @@ export function toUsageError(command: Command, error: CommanderError): Error {
         command.commands.map((c) => c.name()),
       );
     case "commander.unknownOption":
-      if (meansOut(quoted, options))
-        return new UsageError(`${where}: unknown option "${quoted}"; use --out to write files`);
+      if (meant !== undefined) return new UsageError(`${where}: unknown option "${quoted}"; use ${meant}`);
       return unknownName(where, "option", quoted, [...options, "--help"]);
     case "commander.missingArgument":
     case "commander.missingMandatoryOptionValue":

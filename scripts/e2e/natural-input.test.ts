@@ -18,6 +18,11 @@ async function check(line: string, code: number, expected: RegExp, ...more: stri
 for (const [line, code, expected] of [
   ["help", 0, /^Usage: protolab/],
   ["help sweep", 0, /--over/],
+  ["sweep raft --over nodes=3-5 --print-script", 0, /\[3, 4, 5\]/],
+  ["sweep raft --over nodes=[3,5] --print-script", 0, /\[3, 5\]/],
+  ["sweep raft --vary nodes=3,5", 2, /use --over/],
+  ["simulate raft --crash leader", 2, /use --fault/],
+  ["simulate raft writes=50%", 2, /did you mean readShare/],
   ["list", 2, /use protocols/],
   ["run raft", 2, /use simulate/],
   ["jupyter", 2, /use kernel install/],
