@@ -28,7 +28,7 @@ const UNUSED = [
   "study/comparison/(?:stated-model|operational-laws)",
   "study/capacity/saturated-run",
   "study/(?:paired|day|derived|plots|sensitivity|validity)/.+",
-  "study/sweep/(?:capacity|replay|fitted-constants|measure-capacities)",
+  "study/sweep/(?:capacity|capacity-table|replay|fitted-constants|measure-capacities)",
   "study/results/(?:measurements|measurement-.+)",
   "study/tables/(?:text-table|estimate-tables|print-.+|study-table|latex-.+|table-lines|records)",
   "study/planning/text-comparisons",
@@ -137,6 +137,10 @@ export const namedStyles = (where, names) => seriesStyles(names.length, where);`
   replace(
     /layout-adjust\.[jt]s$/,
     () => "export const drawAdjusted = (where, text, given, draw) => draw(text);",
+  );
+  // Explore's users call no builders, so they cannot pass an option to the wrong one.
+  replace(/name-hints\.[jt]s$/, (source) =>
+    source.replace(/^export function belongsTo\b.*?^\}/ms, "export const belongsTo = () => undefined;"),
   );
   // Explore sets rates, and names the model of each system.
   replace(/capacity[\\/]saturation\.[jt]s$/, (source) =>

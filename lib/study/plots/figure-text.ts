@@ -121,7 +121,7 @@ export const isAboutLatency = ({ message }: Warning): boolean =>
 /** Whether a warning belongs in the caption: less than 1% of requests were lost, or an input is within 10%. */
 export const isMinor = ({ message }: Warning): boolean =>
   isRequestLoss(message)
-    ? (message.match(/[\d.]+(?=%)/g) ?? []).reduce((sum, share) => sum + Number(share), 0) < 1
+    ? [...message.matchAll(/[\d.]+(?=%)/g)].reduce((sum, [share]) => sum + Number(share), 0) < 1
     : / is uncertain by ±\d(?:\.\d+)?%/.test(message);
 
 /** Words the minor warnings for a caption. */
