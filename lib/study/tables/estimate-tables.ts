@@ -26,7 +26,6 @@ import {
   readMetric,
   referenceText,
   SHARE_NAMES,
-  type ShareName,
   shownReference,
 } from "../metrics/metrics.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
@@ -50,6 +49,7 @@ import {
   type TableColumn,
   TextTable,
 } from "./text-table.ts";
+import { SHARE_HEADINGS, unseenIn, unseenNotes } from "./unseen-shares.ts";
 
 /** A column with one cell per row. */
 export interface Column extends TableColumn {
@@ -201,21 +201,6 @@ function shareColumns(rows: readonly StudyRow[]): Column[] {
     return [{ heading: headed(SHARE_HEADINGS[name], PERCENT), cells }];
   });
 }
-
-/** Returns the estimates of a shown column that are zero, if they are so many that they share one note. */
-function unseenIn(rows: readonly StudyRow[], name: ShareName): Interval[] {
-  const shares = rows.flatMap(({ measures }) => measures[name] ?? []);
-  const unseen = shares.filter(({ mean }) => mean === 0);
-  return unseen.length > 2 && unseen.length < shares.length ? unseen : [];
-}
-
-const unseenNotes = (rows: readonly StudyRow[]): string[] =>
-  SHARE_NAMES.flatMap((name) => {
-    const [widest] = unseenIn(rows, name).sort((a, b) => b.high - a.high);
-    return widest ? `${SHARE_HEADINGS[name]}: 0 means ${intervalText(widest, PERCENT, true)}` : [];
-  });
-
-const SHARE_HEADINGS = { unansweredShare: "no reply", failedShare: "rejected" } as const;
 
 function measureColumns(
   rows: readonly StudyRow[],
