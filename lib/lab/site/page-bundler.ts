@@ -138,6 +138,15 @@ export const namedStyles = (where, names) => seriesStyles(names.length, where);`
     /layout-adjust\.[jt]s$/,
     () => "export const drawAdjusted = (where, text, given, draw) => draw(text);",
   );
+  replace(/layout-changes\.[jt]s$/, (source) =>
+    source
+      .replace(/^export function (checkLayout|isStaticLayout)\b.*?^\}/gms, "export const $1 = () => true;")
+      .replace(/^const STATIC_PATH.*?\);$/ms, ""),
+  );
+  // Explore draws no bars or heatmaps.
+  replace(/svg[\\/]traces\.[jt]s$/, (source) =>
+    source.replace(/if \(trace\.type === "(?:bar|heatmap)"\)\s+return .*/g, ""),
+  );
   // Explore's users call no builders, so they cannot pass an option to the wrong one.
   replace(/name-hints\.[jt]s$/, (source) =>
     source.replace(/^export function belongsTo\b.*?^\}/ms, "export const belongsTo = () => undefined;"),
