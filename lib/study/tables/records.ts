@@ -90,7 +90,7 @@ export function recordOf(
   if (!result.rows.some(({ measures }) => reference.measure in measures))
     throw new UsageError(`${WHERE}: ${metric} was not measured; name it in the run's option measure`);
   const { dimension } = metricInfo(reference.measure, [row.system.protocol]);
-  const { mean = Number.NaN, low = mean, high = mean } = simulatedAt(row, reference) ?? {};
+  const { mean = Number.NaN, low = Number.NaN, high = Number.NaN } = simulatedAt(row, reference) ?? {};
   const compared = row.comparisons.find(
     (one) => one.measure === metric && (model === undefined ? one.verdict !== null : one.model === model),
   );
