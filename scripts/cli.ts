@@ -32,6 +32,7 @@ import {
   addComparisons,
   addDay,
   addDerive,
+  addExplain,
   addImport,
   addSimulation,
   addSizing,
@@ -77,7 +78,8 @@ export async function runCli(argv: readonly string[], terminal: Terminal): Promi
 }
 
 /** Commands that may call a protocol's handlers on the main thread, and have no partial results to keep. */
-const ALL_OR_NOTHING = "size sensitivity difference day derive holds crossover protocols site mcp".split(" ");
+const ALL_OR_NOTHING =
+  "size sensitivity difference day derive explain holds crossover protocols site mcp".split(" ");
 
 /** Whether a command line runs a user's code in a way that only the default action of a signal can stop. */
 const mayBlock = ([command, ...words]: readonly string[]): boolean =>
@@ -128,6 +130,7 @@ export function buildProgram(terminal: Terminal, choose: Choose): Command {
   addSizing(add, choose);
   addComparisons(add, choose);
   addDerive(add, choose);
+  addExplain(add, choose);
   addValidity(add, choose);
   addDay(add, choose);
   addImport(add, choose);
@@ -306,10 +309,14 @@ function addFuzzing(add: Add, choose: Choose): void {
       "--seed <number>",
       "replay the random walk with this seed, and print a minimized script that causes the same failure",
     )
-    .option("--schedule <seed>", "replay the fault schedule with this seed, and print its faults and clients")
+    .option("--schedule <seed>", "replay the fault schedule with this seed, or the fault-free run (none)")
+    .option(
+      "--explain [request]",
+      "with --seed or --schedule: print the events of the failure, or of a schedule's request (slowest, unanswered, or an ID)",
+    )
     .option(
       "--diagram <file>",
-      "with --seed: write a space-time diagram of the minimized script to this file (.svg or .html)",
+      "with --seed or --schedule: write a space-time diagram of the failure to this file (.svg or .html)",
     )
     .option("--out <file>", "write the mutants' detection counts to this CSV file")
     .option("--against <file>", "fail if a mutant is detected less than half as often as in this CSV file")

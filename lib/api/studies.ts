@@ -20,6 +20,7 @@ export {
   type TraceImportOptions,
 } from "../scenario/import-traces.ts";
 export * from "../scenario/index.ts";
+export type { LoggedEvent } from "../simulation/inspection/event-log.ts";
 export { loadStudyFile, type StudyFile } from "../study/backends/study-file.ts";
 export { balancerTheory } from "../study/comparison/balancer-theory.ts";
 export type {
@@ -143,7 +144,8 @@ export type { ScenarioDefinition, ScenarioStudy, SettingAxes, SweptPoint } from 
 export { Study, type StudyDefinition, study } from "../study/study.ts";
 export { StudyResult } from "../study/study-result.ts";
 export type { KneeRequest, KneeRow, ModelledKnee } from "../study/sweep/capacity.ts";
-export { PointResult, Replay, type ReplayOptions } from "../study/sweep/replay.ts";
+export type { Explanation, RequestChoice } from "../study/sweep/explanation.ts";
+export { type ExplainOptions, PointResult, Replay, type ReplayOptions } from "../study/sweep/replay.ts";
 export { type DataCell, dataTable } from "../study/tables/data-table.ts";
 export { format } from "../study/tables/format.ts";
 export type { RecordOptions, ResultRecord } from "../study/tables/records.ts";

@@ -63,7 +63,9 @@ export { policies as balancingPolicies } from "../protocols/balancing/policies/i
 export type { Policy, PolicyKind, View } from "../protocols/balancing/policies/policy.ts";
 export { type Discipline, ServiceStation } from "../protocols/balancing/service-station.ts";
 export * from "../protocols/builders.ts";
+export type { ClientContext, ClientHandlers } from "../protocols/client-handlers.ts";
 export {
+  type ClientProtocolDefinition,
   defineProtocol,
   type OwnSystemBuilder,
   type ProtocolDefinition,
@@ -91,6 +93,12 @@ export type { RendezvousOptions } from "../protocols/sharding/placement/rendezvo
 export type { Ring, RingOptions } from "../protocols/sharding/placement/ring.ts";
 export { placements } from "../protocols/sharding/placements.ts";
 export { buildSystem, type Machines, type SystemBuilder, systemBuilder } from "../protocols/system.ts";
+export {
+  extendProtocol,
+  type MessageOf,
+  type ProtocolExtension,
+} from "../protocols/variants/extend-protocol.ts";
+export type { ExtensionPoints, QuorumRule } from "../protocols/variants/extension-points.ts";
 export { WorkerError } from "../runs/executor.ts";
 export { closeWorkers } from "../runs/threads.ts";
 export { defineSemantics, semanticsIndex, semanticsOf } from "../semantics/index.ts";
@@ -107,6 +115,7 @@ export {
   timeUntil,
 } from "../simulation/custom-metrics.ts";
 export type { Mutant, MutantClass } from "../simulation/mutant.ts";
+export { nearestNodes } from "../simulation/nearest-nodes.ts";
 export {
   type AnyProtocol,
   type Context,

@@ -112,8 +112,12 @@ export function criticalPath({ screened, finder }: Structure, reads: number): Cr
     probe(subject, at, { gaps: evenGaps(REQUESTS, gap), latency: gap, record: true }).trace as SpaceTime;
   const trace = traceAt(point);
   const { nodes } = point.shape;
-  const reply = trace.messages.filter(({ to }) => to >= nodes).at(-1) as TraceMessage;
-  const request = trace.messages.filter(({ from }) => from >= nodes).at(-1) as TraceMessage;
+  const reply = trace.messages
+    .filter(({ to, kind }) => to >= nodes && kind === "answer")
+    .at(-1) as TraceMessage;
+  const request = trace.messages
+    .filter(({ from, kind }) => from >= nodes && /^(read|write)$/.test(kind))
+    .at(-1) as TraceMessage;
   const end = reply.handled as number;
   const isKept = trace.messages.map(({ sent }) => sent >= request.sent && sent <= end);
   const messages = trace.messages.filter((_, i) => isKept[i]);

@@ -2,6 +2,7 @@
 import { protocolNamed } from "../protocols/index.ts";
 import { loadProtocols } from "../protocols/load-protocol.ts";
 import { mutantNamed } from "../protocols/mutants.ts";
+import { enableSourceMaps } from "../runs/builtin.ts";
 import { asCallWorker, type CallTask } from "../runs/call-task.ts";
 import type { Work } from "../runs/task.ts";
 import { type CampaignOptions, type CampaignResult, campaign } from "./campaign.ts";
@@ -25,6 +26,7 @@ export interface Part {
 
 /** Runs one batch. */
 export function runPart(part: Part): CampaignResult {
+  if (part.code !== undefined) enableSourceMaps();
   const own = part.code === undefined ? undefined : loadProtocols(part.code).get(part.protocol);
   const known = own?.mutants.find(({ id }) => id === part.mutant);
   const mutant = part.mutant === null ? null : (known ?? mutantNamed(part.protocol, part.mutant));

@@ -22,14 +22,15 @@ import type { SemanticsSpec, SystemSpec } from "../core/spec/system.ts";
 import type { SpaceTime } from "../core/trace.ts";
 import { requireCalls } from "../protocols/require-calls.ts";
 import { buildSystem } from "../protocols/system.ts";
+import { EventLog, type LoggedEvent } from "../simulation/inspection/event-log.ts";
 import { type AnyProtocol, isolationOf, replySemanticsOf } from "../simulation/protocol.ts";
 import { runSchedule } from "../simulation/timed/faults/fault-schedule.ts";
-import { hasSlowDisk, shrink } from "../simulation/untimed/shrink.ts";
+import { hasSlowDisk, replay, shrink } from "../simulation/untimed/shrink.ts";
 import { recordWalk, Walker } from "../simulation/untimed/walk.ts";
 import { formatAction } from "../simulation/untimed/walk-action.ts";
 import type { WalkOperation } from "../simulation/untimed/walk-operations.ts";
 import { traceOfActions } from "../simulation/untimed/walk-trace.ts";
-import type { Violation } from "../simulation/untimed/walk-world.ts";
+import { type Violation, WalkWorld } from "../simulation/untimed/walk-world.ts";
 
 /** Counts for one kind of run, either random walks or fault schedules. */
 export interface Tally {
@@ -357,6 +358,8 @@ export interface FailureReport {
   readonly actions: readonly string[];
   /** A trace of those actions. Draw it with `spaceTime(report.trace)`. */
   readonly trace: SpaceTime;
+  /** The handler calls of those actions, with message contents and node states. */
+  readonly events?: readonly LoggedEvent[];
 }
 
 /**
@@ -388,5 +391,8 @@ export function reportWalk(
     slowDisk: hasSlowDisk(done),
     title: `${protocol.name}: ${violation.kind} ${violation.name}`,
   });
-  return { seed, hash: walk.hash, violation, actions: done.map(formatAction), trace };
+  const log = new EventLog();
+  const world = new WalkWorld(log.attach(protocol), shapeOf(system).nodes, system.settings);
+  replay(world, done, { seed, slowDisk: hasSlowDisk(done) });
+  return { seed, hash: walk.hash, violation, actions: done.map(formatAction), trace, events: log.events };
 }

@@ -6,7 +6,7 @@
  */
 import { DataError, refuseMisplaced, unknownName } from "../core/errors.ts";
 import type { SpaceTime } from "../core/trace.ts";
-import { type AnyProtocol, timersOf } from "../simulation/protocol.ts";
+import { type AnyProtocol, readTimerName, timersOf } from "../simulation/protocol.ts";
 import { replay } from "../simulation/untimed/shrink.ts";
 import { formatAction, parseAction, type WalkAction } from "../simulation/untimed/walk-action.ts";
 import { traceOfActions } from "../simulation/untimed/walk-trace.ts";
@@ -100,7 +100,7 @@ function checkAction(
   if (action.verb === "command" && protocol.commands?.[action.name] === undefined)
     throw unknownName("script", "command", action.name, Object.keys(protocol.commands ?? {}));
   const timers = timersOf(protocol, settings);
-  if (action.verb === "fire" && timers[action.timer] === undefined)
+  if (action.verb === "fire" && timers[readTimerName(action.timer)[0]] === undefined)
     throw unknownName("script", "timer", action.timer, Object.keys(timers));
 }
 

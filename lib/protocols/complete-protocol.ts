@@ -1,5 +1,6 @@
 /** Fills in the optional fields of a user's protocol definition. */
 import { withStoredKeys } from "../core/settings/preferred-names.ts";
+import { contentsOf } from "../simulation/inspection/message-guard.ts";
 import type { AnyProtocol, Operation } from "../simulation/protocol.ts";
 
 /** The fields of a definition that the defaults depend on. */
@@ -12,17 +13,26 @@ interface PartialDefinition {
 /** Default message size excluding values, the same as in the built-in protocols. */
 const HEADER_BYTES = 64;
 
-/**
- * Estimates the size of a message or record: a header plus any writes found in its fields or array fields.
- */
-function estimateBytes(body: object): number {
-  let bytes = HEADER_BYTES;
-  for (const part of Object.values(body) as unknown[])
-    for (const value of Array.isArray(part) ? (part as unknown[]) : [part]) {
-      const { kind, bytes: size } = (value ?? {}) as Partial<Operation>;
-      if (typeof size === "number" && kind !== "read") bytes += size;
+/** Returns the payload of a write, or of any other object with a field `bytes`. */
+const statedBytes = ({ kind, bytes }: Partial<Operation>): number | undefined =>
+  typeof bytes !== "number" ? undefined : kind === "read" ? 0 : bytes;
+
+/** Estimates the size of a message or record: a header, plus the payloads that it holds at any depth. */
+export function estimateBytes(body: object): number {
+  let bytes = 0;
+  let inner: Set<object> | undefined;
+  const add = (object: object): void => {
+    for (const part of contentsOf(object)) {
+      if (typeof part !== "object" || part === null || part === body) continue;
+      const size = ArrayBuffer.isView(part) ? part.byteLength : statedBytes(part);
+      if (size === undefined) inner = (inner ?? new Set()).add(part);
+      else bytes += size;
     }
-  return bytes;
+  };
+  add(body);
+  // The loop also visits the objects that it adds, each of them once.
+  if (inner !== undefined) for (const object of inner) add(object);
+  return HEADER_BYTES + Math.max(bytes, statedBytes(body) ?? 0);
 }
 
 /** The fields of `Protocol` that are named differently in a user's protocol definition. */

@@ -1,22 +1,24 @@
 /** `defineProtocol`, which validates and registers a user-defined protocol. */
 import { DomainError, refuseStray, refuseUnknown, show, UsageError } from "../core/errors.ts";
-import {
-  type GivenFor,
-  type NumberParameter,
-  type Parameter,
-  type ParameterTable,
-  readParameter,
-  type ValuesOf,
-} from "../core/settings/parameters.ts";
+import type { GivenFor, ParameterTable, ValuesOf } from "../core/settings/parameters.ts";
 import type { SystemSpec } from "../core/spec/system.ts";
 import { SI_UNIT } from "../core/units.ts";
 import { type Requirement, SHARED_NAMES, type Shortfall } from "../simulation/conditions.ts";
 import { COMMON_MEASURES } from "../simulation/custom-metrics.ts";
 import type { Mutant } from "../simulation/mutant.ts";
-import type { HandlerContext, MessageShape, NodeId, Operation, Protocol } from "../simulation/protocol.ts";
+import type {
+  AnyProtocol,
+  HandlerContext,
+  MessageShape,
+  NodeId,
+  Operation,
+  Protocol,
+} from "../simulation/protocol.ts";
 import { readRecoveryMetric } from "../simulation/recovery-metric-names.ts";
 import { roleOfMeasure } from "../simulation/role-names.ts";
 import { SHARED_SETTINGS } from "../simulation/shared-settings.ts";
+import { checkSetting } from "./check-setting.ts";
+import { type AnyClient, type ClientHandlers, withClient } from "./client-handlers.ts";
 import { completeProtocol } from "./complete-protocol.ts";
 import { definedAt, type SourceLocation } from "./defined-at.ts";
 import { protocolIndex } from "./index.ts";
@@ -50,8 +52,8 @@ interface Handlers<Table extends ParameterTable, Node, Message extends MessageSh
     ) => void;
   };
   /**
-   * Timer handlers by name. Start a timer with `context.setTimer(name, seconds)`. With `timerSets`, a node
-   * has several instances of each timer, and `set` identifies the instance that fired.
+   * Timer handlers by name. Start a timer with `context.setTimer(name, seconds)`. The timer `retry/17`
+   * calls the handler `retry` with 17 as `set`.
    */
   readonly timers?: Readonly<
     Record<string, (node: Node, context: Ctx<Table, Message, Rules>, set?: number) => void>
@@ -77,7 +79,13 @@ type OptionalFields<
   Rules,
 > = Omit<
   Partial<Protocol<Table, Node, Message, Durable, Rules>>,
-  "name" | "rules" | "bytes" | "commands" | keyof Handlers<Table, Node, Message, Durable, Rules>
+  | "name"
+  | "isUserDefined"
+  | "clientMessages"
+  | "rules"
+  | "bytes"
+  | "commands"
+  | keyof Handlers<Table, Node, Message, Durable, Rules>
 >;
 
 /** The argument of `defineProtocol`. It has the fields of `Protocol`, and most of them have defaults. */
@@ -133,6 +141,20 @@ export interface ProtocolDefinition<
   >;
 }
 
+/** The argument of `defineProtocol` if requests start at the client. Nodes then have no `request` handler. */
+export interface ClientProtocolDefinition<
+  Table extends ParameterTable,
+  Node extends object,
+  Message extends MessageShape,
+  Durable extends object = object,
+  Rules = unknown,
+  Client = unknown,
+> extends Omit<ProtocolDefinition<Table, Node, Message, Durable, Rules>, "request" | "messages" | "entry"> {
+  readonly client: ClientHandlers<ValuesOf<Table>, Client, Message, Rules>;
+  /** The nodes' handlers, one for each message `kind` that the client does not handle. */
+  readonly messages: Partial<Handlers<Table, Node, Message, Durable, Rules>["messages"]>;
+}
+
 /** Builds systems that run a user-defined protocol, as in `myStore({ network, disk, quorum: 2 })`. */
 export interface OwnSystemBuilder<Table extends ParameterTable = Readonly<Record<never, never>>>
   extends OwnProtocol {
@@ -180,6 +202,8 @@ const OPTIONAL_FUNCTIONS = [
   ] as const),
 ] as const;
 const TEXT_FIELDS = ["title", "source", "promises", "assumes", "leavesOut", "latencyTitle"] as const;
+/** Fields that `defineProtocol` adds, and that a copy of its result therefore has. */
+const GENERATED = ["isUserDefined", "clientMessages", "bugs"];
 const KEYS = [
   "name",
   ...REQUIRED_FUNCTIONS,
@@ -206,10 +230,47 @@ const KEYS = [
   "mutants",
   "walkLength",
   "conditions",
+  "tags",
+  "client",
   ...TEXT_FIELDS,
 ];
 
-type AnyDefinition = ProtocolDefinition<ParameterTable, object, MessageShape, object, object>;
+export type AnyDefinition = ProtocolDefinition<ParameterTable, object, MessageShape, object, object> & {
+  readonly client?: AnyClient;
+};
+
+/** Lists the entries of a table, except those taken from a built-in protocol, which may use internal fields. */
+function ownEntries<Value>(
+  table: Readonly<Record<string, Value>>,
+  field?: "parameters" | "measures",
+): [string, Value][] {
+  const builtIn = [...protocolIndex.values()].map((protocol) => Object(field ? protocol[field] : protocol));
+  return Object.entries(table).filter(
+    ([key, value]) => !builtIn.some((one) => key in one && one[key] === value),
+  );
+}
+
+function checkClient(
+  { name, request, entry }: Partial<AnyDefinition> & { name: string },
+  client: AnyClient,
+): void {
+  refuseStray(name, "client", client, ["boot", "request", "messages", "timers"]);
+  if (request !== undefined || entry === "leader")
+    throw new UsageError(
+      `${name}: ${request ? "request" : "entry"} has no effect, because requests start in client.request`,
+    );
+  for (const field of REQUIRED_FUNCTIONS) mustBeFunction(name, `client.${field}`, client[field]);
+  checkHandlers(name, "client.messages", client.messages);
+  checkHandlers(name, "client.timers", client.timers ?? {});
+}
+
+function checkHandlers(name: string, field: string, table: unknown): void {
+  if (table === null || typeof table !== "object")
+    throw new DomainError(
+      `${name}: ${field} must be an object that maps names to functions, got ${show(table)}`,
+    );
+  for (const [key, handler] of Object.entries(table)) mustBeFunction(name, `${field}.${key}`, handler);
+}
 
 /** Validates a definition, and throws a one-line error for the first problem found. */
 function checkDefinition(definition: AnyDefinition): void {
@@ -226,16 +287,16 @@ function checkDefinition(definition: AnyDefinition): void {
     throw new DomainError(
       `defineProtocol: name must differ from every built-in protocol's, got ${show(name)}`,
     );
-  refuseUnknown(name, "field", Object.keys(definition), KEYS);
-  for (const field of REQUIRED_FUNCTIONS) mustBeFunction(name, field, definition[field]);
-  for (const field of HANDLER_TABLES) {
-    const table: unknown = definition[field] ?? (field === "messages" ? undefined : {});
-    if (table === null || typeof table !== "object")
-      throw new DomainError(
-        `${name}: ${field} must be an object that maps names to functions, got ${show(table)}`,
-      );
-    for (const [key, handler] of Object.entries(table)) mustBeFunction(name, `${field}.${key}`, handler);
-  }
+  const fields = ownEntries({ ...definition }).flatMap(([key]) => (GENERATED.includes(key) ? [] : key));
+  refuseUnknown(name, "field", fields, KEYS);
+  mustBeFunction(name, "boot", definition.boot);
+  if (definition.client === undefined) mustBeFunction(name, "request", definition.request);
+  else checkClient(definition, definition.client);
+  for (const field of HANDLER_TABLES)
+    checkHandlers(name, field, definition[field] ?? (field === "messages" ? undefined : {}));
+  const { tags = ["none"] } = definition;
+  if (!Array.isArray(tags) || tags.length === 0 || !tags.every((tag) => tag && typeof tag === "string"))
+    throw new DomainError(`${name}: tags must be a nonempty list of names, got ${show(tags)}`);
   for (const field of OPTIONAL_FUNCTIONS)
     if (definition[field] !== undefined) mustBeFunction(name, field, definition[field]);
   for (const field of TEXT_FIELDS)
@@ -263,70 +324,12 @@ const ENUM_VALUES = {
   answers: ["register", "sessions", "eventual", "timestamps", "decision", "none"],
 } as const;
 
-/** The allowed fields of a setting's declaration, by kind. */
-const SETTING_FIELDS = {
-  number: [
-    "kind",
-    "dimension",
-    "meaning",
-    "default",
-    "integer",
-    "min",
-    "above",
-    "max",
-    "below",
-    "tex",
-    "source",
-  ],
-  boolean: ["kind", "meaning", "default", "source"],
-  choice: ["kind", "choices", "meaning", "default", "source"],
-  text: ["kind", "meaning", "default", "source"],
-  list: ["kind", "of", "meaning", "default", "source"],
-  table: ["kind", "fields", "meaning", "default", "source"],
-  distribution: ["kind", "dimension", "meaning", "default", "source"],
-} as const;
-
-/** Validates a setting's declaration, including any nested ones. */
-function checkSetting(name: string, key: string, setting: Parameter): void {
-  if (setting === null || typeof setting !== "object")
-    throw new DomainError(
-      `${name}: ${key} must be a setting declaration such as { dimension: "one", default: 2, meaning: "…" }, got ${show(setting)}`,
-    );
-  const { kind = "number" } = setting;
-  refuseUnknown(name, `kind of ${key}`, [String(kind)], Object.keys(SETTING_FIELDS));
-  refuseStray(name, key, setting, SETTING_FIELDS[kind]);
-  if (kind === "number" || kind === "distribution")
-    refuseUnknown(
-      name,
-      `dimension of ${key}`,
-      [String((setting as NumberParameter).dimension)],
-      Object.keys(SI_UNIT),
-    );
-  if (setting.kind === "list") checkSetting(name, `${key}.of`, setting.of);
-  if (setting.kind === "table")
-    for (const [field, inner] of Object.entries(setting.fields ?? {}))
-      checkSetting(name, `${key}.fields.${field}`, inner);
-  checkDefault(name, key, setting);
-}
-
-/**
- * Validates a setting's default value when the protocol is defined. Otherwise, an invalid default would go
- * unnoticed until someone built a system without that setting.
- */
-function checkDefault(name: string, key: string, setting: Parameter): void {
-  const where = `${name}: ${key}`;
-  if (setting.kind === "choice" && !(Array.isArray(setting.choices) && setting.choices.length > 0))
-    throw new DomainError(
-      `${where} must have choices, a nonempty list of strings, got ${show(setting.choices)}`,
-    );
-  if (setting.default !== undefined) readParameter(where, "default", setting.default, setting);
-}
-
 /** Validates the declarations of settings and metrics, `durable`, `defaults`, and the enumerated fields. */
 function checkDeclarations({ name, parameters = {}, ...definition }: AnyDefinition): void {
-  for (const [key, setting] of Object.entries(parameters)) checkSetting(name, `parameters.${key}`, setting);
+  for (const [key, setting] of ownEntries(parameters, "parameters"))
+    checkSetting(name, `parameters.${key}`, setting);
   const { measures = {}, durable } = definition;
-  for (const [key, measure] of Object.entries(measures)) {
+  for (const [key, measure] of ownEntries(measures, "measures")) {
     if (
       COMMON_MEASURES.includes(key) ||
       readRecoveryMetric(key) !== undefined ||
@@ -346,7 +349,8 @@ function checkDeclarations({ name, parameters = {}, ...definition }: AnyDefiniti
   }
   if (durable !== undefined) refuseStray(name, "durable", durable, ["empty", "store"]);
   const { defaults = {} } = definition;
-  if (typeof defaults !== "function") refuseStray(name, "defaults", defaults, SHARED_SETTINGS);
+  if (typeof defaults !== "function")
+    refuseStray(name, "defaults", defaults, [...SHARED_SETTINGS, ...Object.keys(parameters)]);
   for (const field of ["entry", "answers"] as const) {
     const given: unknown = definition[field];
     if (given !== undefined && typeof given !== "function")
@@ -354,9 +358,14 @@ function checkDeclarations({ name, parameters = {}, ...definition }: AnyDefiniti
   }
 }
 
-function mustBeFunction(where: string, field: string, value: unknown): void {
+export function mustBeFunction(where: string, field: string, value: unknown): void {
   if (typeof value !== "function")
     throw new DomainError(`${where}: ${field} must be a function, got ${show(value)}`);
+}
+
+function assemble({ client, ...definition }: AnyDefinition): AnyProtocol {
+  const protocol: AnyProtocol = { ...completeProtocol(definition), isUserDefined: true };
+  return client === undefined ? protocol : withClient(protocol, client);
 }
 
 function mutantsOf(definition: AnyDefinition): Mutant[] {
@@ -373,7 +382,7 @@ function mutantsOf(definition: AnyDefinition): Mutant[] {
       rules: { ...known, ...patch.rules },
     };
     checkDefinition(patched as AnyDefinition);
-    const protocol = completeProtocol(patched);
+    const protocol = assemble(patched as AnyDefinition);
     return { id, name: id, source: "user-defined", kind: "safety", protocol };
   });
 }
@@ -383,7 +392,7 @@ export function makeProtocol(definition: AnyDefinition, place?: SourceLocation):
   checkDefinition(definition);
   const mutants = mutantsOf(definition);
   const bugs = Object.fromEntries(mutants.map(({ id, protocol }) => [id, protocol]));
-  const whole = completeProtocol(definition);
+  const whole = assemble(definition);
   return { protocol: mutants.length === 0 ? whole : { ...whole, bugs }, mutants, place };
 }
 
@@ -407,8 +416,9 @@ function callerLocation(): SourceLocation | undefined {
  * Defines a custom protocol and returns its system builder. Use the builder like `raft`, in studies, parallel
  * sweeps, comparisons, charts, and commands.
  *
- * A definition needs `name`, `boot`, `request`, and `messages`. A handler may only update its own node and
- * call the context. Defining a name again replaces the earlier protocol.
+ * A definition needs `name`, `boot`, `request`, and `messages`. To run handlers at the client, give `client`
+ * in place of `request`. A handler may only update its own node and call the context.
+ * Defining a name again replaces the earlier protocol.
  *
  * @throws UsageError if a field is unknown
  * @throws DomainError if a field's value is invalid
@@ -421,8 +431,20 @@ export function defineProtocol<
   Message extends MessageShape = MessageShape,
   Durable extends object = object,
   Rules = unknown,
->(definition: ProtocolDefinition<Table, Node, Message, Durable, Rules>): OwnSystemBuilder<Table> {
-  const own = makeProtocol(definition as unknown as AnyDefinition, callerLocation());
+>(definition: ProtocolDefinition<Table, Node, Message, Durable, Rules>): OwnSystemBuilder<Table>;
+/** Defines a protocol whose requests start in handlers at the client. */
+export function defineProtocol<
+  const Table extends ParameterTable = Readonly<Record<never, never>>,
+  Node extends object = object,
+  Message extends MessageShape = MessageShape,
+  Durable extends object = object,
+  Rules = unknown,
+  Client = unknown,
+>(
+  definition: ClientProtocolDefinition<Table, Node, Message, Durable, Rules, Client>,
+): OwnSystemBuilder<Table>;
+export function defineProtocol(definition: object): OwnProtocol {
+  const own = makeProtocol(definition as AnyDefinition, callerLocation());
   registerProtocol(own);
-  return builderOf(own) as unknown as OwnSystemBuilder<Table>;
+  return builderOf(own);
 }

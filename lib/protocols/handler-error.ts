@@ -6,34 +6,47 @@ import { fileOfFrame, STACK_FRAME } from "./defined-at.ts";
 /** The file name that stack traces show for a protocol loaded from a string of code. */
 export const CODE_NAME = "protolab-own-protocol.js";
 /** Number of lines that `new Function` inserts before the body. */
-const FUNCTION_HEADER_LINES = 2;
+export const FUNCTION_HEADER_LINES = 2;
+/** Matches the comments that map bundled code to the user's files, and captures the source map in Base64. */
+export const SOURCE_MAP = /\n\/\/# sourceURL=.*\n\/\/# source\w+=data:.*,(.*)/;
+
+/** Returns a path or `file:` URL in a form in which the two can be compared. */
+const plainPath = (file: string): string =>
+  (file.startsWith("file:") ? decodeURIComponent(file.slice(5)) : file)
+    .replaceAll("\\", "/")
+    .replace(/^\/+/, "");
+
+/** Lists the files that stack traces may show for bundled code. */
+export function filesOfCode(code: string): string[] {
+  const [, map] = SOURCE_MAP.exec(code) ?? [];
+  return [CODE_NAME, ...(map === undefined ? [] : JSON.parse(atob(map)).sources)];
+}
 
 /**
  * Finds where the user's code threw an error, and in which handler.
  *
- * @param file the file that defined the protocol, or null if it was loaded from a string of code
+ * @param files the files that contain the protocol's code
  */
 function locateError(
   protocol: AnyProtocol,
   error: Error,
-  file: string | null,
+  files: readonly string[],
 ): { readonly place: string; readonly handler: string } {
   let [place, called] = [protocol.name, ""];
   let found = false;
   for (const frame of (error.stack ?? "").split("\n")) {
     const [, functionName = "", path = "", line, column] = STACK_FRAME.exec(frame) ?? [];
     const source = fileOfFrame(path);
-    const isOwn = path !== "" && source.endsWith(file ?? CODE_NAME);
+    const isOwn = path !== "" && files.some((file) => plainPath(source).endsWith(plainPath(file)));
     if (!isOwn && found) break;
     if (!isOwn) continue;
     // Among the stack frames in the user's code, the innermost gives the error's location, and the outermost
     // identifies the handler.
     // A line of compiled code would mislead, so it is omitted.
     const at = source === path ? `:${line}` : "";
-    const own =
-      file === null
-        ? `${CODE_NAME}:${Number(line) - FUNCTION_HEADER_LINES}:${column}`
-        : `${file.split(/[\\/]/).at(-1)}${at}`;
+    const own = source.endsWith(CODE_NAME)
+      ? `${CODE_NAME}:${Number(line) - FUNCTION_HEADER_LINES}:${column}`
+      : `${source.split(/[\\/]/).at(-1)}${at}`;
     if (!found) place = own;
     found = true;
     called = functionName;
@@ -50,9 +63,9 @@ function handlerOf(protocol: AnyProtocol, name: string): string {
 }
 
 /** Formats a handler's error in one line: `my-store.ts:23: messages.put must not throw, got TypeError: …`. */
-export function thrownByHandler(protocol: AnyProtocol, thrown: unknown, file: string | null): string {
+export function thrownByHandler(protocol: AnyProtocol, thrown: unknown, files: readonly string[]): string {
   const error = thrown instanceof Error ? thrown : new Error(show(thrown));
-  const { place, handler } = locateError(protocol, error, file);
+  const { place, handler } = locateError(protocol, error, files);
   return `${place}: ${handler} must not throw, got ${error.name}: ${error.message}`;
 }
 
@@ -71,7 +84,7 @@ export function withErrorLocations(protocol: AnyProtocol, file: string): AnyProt
         return handler(...given);
       } catch (error) {
         if (error instanceof Error && !(error instanceof DomainError || error instanceof UsageError)) {
-          const origin = locateError(protocol, error, file);
+          const origin = locateError(protocol, error, [file]);
           error.message += ` (${origin.handler}, ${origin.place})`;
         }
         throw error;

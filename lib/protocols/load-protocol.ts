@@ -19,16 +19,19 @@ import * as units from "../core/units.ts";
 import { defineSemantics } from "../semantics/index.ts";
 import { StateMachine } from "../semantics/state-machine.ts";
 import { counted, observed, timeUntil } from "../simulation/custom-metrics.ts";
+import { nearestNodes } from "../simulation/nearest-nodes.ts";
 import { ServiceStation } from "./balancing/service-station.ts";
 import { builderOf, makeProtocol } from "./define-protocol.ts";
-import { CODE_NAME } from "./handler-error.ts";
+import { CODE_NAME, SOURCE_MAP } from "./handler-error.ts";
+import { protocolNamed } from "./index.ts";
 import { Calls, Group } from "./parts/calls.ts";
 import { Certificates } from "./parts/certificates.ts";
 import { inGroups, withParts } from "./parts/own-parts.ts";
 import { partIn } from "./parts/with-parts.ts";
 import type { OwnProtocol } from "./registry.ts";
+import { variantOf } from "./variants/extend-protocol.ts";
 
-/** The names that a protocol's code can import from "protolab", in addition to `defineProtocol`. */
+/** The names that a protocol's code can import from "protolab", besides `defineProtocol` and `extendProtocol`. */
 export const PROTOCOL_LIBRARY = {
   ...distributions,
   ...errors,
@@ -42,6 +45,8 @@ export const PROTOCOL_LIBRARY = {
   drawFrom,
   counted,
   majority,
+  nearestNodes,
+  protocolNamed,
   observed,
   timeUntil,
   Calls,
@@ -76,7 +81,9 @@ export function loadProtocols(code: string): ReadonlyMap<string, OwnProtocol> {
     made.set(own.protocol.name, own);
     return builderOf(own);
   };
-  const library = builders("protolab in a protocol", { ...PROTOCOL_LIBRARY, defineProtocol });
+  const extendProtocol = (base: string, extension: object): unknown =>
+    defineProtocol(variantOf(base, extension));
+  const library = builders("protolab in a protocol", { ...PROTOCOL_LIBRARY, defineProtocol, extendProtocol });
   const require = (name: string): unknown => {
     if (name === "protolab") return library;
     throw new errors.UsageError(`a protocol's code must import only "protolab", got ${errors.show(name)}`);
@@ -84,7 +91,8 @@ export function loadProtocols(code: string): ReadonlyMap<string, OwnProtocol> {
   const refuse = (reason: string): never => {
     throw new errors.DomainError(reason);
   };
-  const run = new Function("require", "module", "exports", "__refuse", `${code}\n//# sourceURL=${CODE_NAME}`);
+  const named = SOURCE_MAP.test(code) ? code : `${code}\n//# sourceURL=${CODE_NAME}`;
+  const run = new Function("require", "module", "exports", "__refuse", named);
   run(require, { exports: {} }, {}, refuse);
   if (!code.endsWith(ANEW)) loaded.set(code, made);
   return made;

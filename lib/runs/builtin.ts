@@ -33,3 +33,6 @@ export function processors(): number {
   const page = globalThis as { readonly navigator?: { readonly hardwareConcurrency: number } };
   return builtin("node:os")?.availableParallelism() ?? page.navigator?.hardwareConcurrency ?? 1;
 }
+
+/** Makes stack traces use the source maps of code that is loaded from now on. */
+export const enableSourceMaps = (): void => globalThis.process?.setSourceMapsEnabled?.(true);

@@ -1,14 +1,17 @@
 /** Computes a stable key for a task, which is the same on every machine. */
 import { createHash } from "node:crypto";
+import { SOURCE_MAP } from "../protocols/handler-error.ts";
 import type { Task } from "./task.ts";
 
 /** Encodes NaN and the infinities as strings, because JSON would turn them all into null. */
-function encodeNonFinite(_key: string, value: unknown): unknown {
+function encode(key: string, value: unknown): unknown {
+  // Moving a protocol's file or editing its comments changes only its source map.
+  if (key === "code" && typeof value === "string") return value.replace(SOURCE_MAP, "");
   return typeof value === "number" && !Number.isFinite(value) ? String(value) : value;
 }
 
 /** Returns the hash of a task and its seeds, ignoring the index of its first run and its address for progress. */
 export function keyOf(task: Task): string {
-  const text = JSON.stringify({ ...task, first: 0, pulses: undefined }, encodeNonFinite);
+  const text = JSON.stringify({ ...task, first: 0, pulses: undefined }, encode);
   return createHash("sha256").update(text).digest("base64url");
 }

@@ -118,7 +118,10 @@ export function readSimulateInput(
     {
       ...machines,
       machines: others,
-      faults: readFaults(faults.map((fault) => withNodeNumbers(protocol, own, network, fault))),
+      faults:
+        faults.length === 0
+          ? []
+          : readFaults(faults.map((fault) => withNodeNumbers(protocol, own, network, fault))),
       ...(leaderIn === undefined ? {} : { leaderIn }),
       ...ownDefaults(protocol, without(defaults as Settings, sharedKeys)),
       ...own,

@@ -207,7 +207,8 @@ export const RUN_SETTINGS = {
       "metrics that the precision setting applies to, such as clientLatency.p99 or the recovery time leaderElectedAfterCrash; these metrics are listed first in the results",
   },
   by: {
-    meaning: "splits the latencies by the clients' site, by the kind of operation, or by both (site,kind)",
+    meaning:
+      "splits the latencies by the clients' site, the kind of operation, a protocol's tag, or several (site,kind)",
   },
   horizon: {
     meaning:

@@ -18,6 +18,7 @@ export function aroundHandlers(
   const around =
     (handler: Handler): Handler =>
     (node, what, from, context) => {
+      if (protocol.clientMessages && "isRemoteClient" in node) return handler(node, what, from, context);
       before(node);
       handler(node, what, from, context);
       after(node);

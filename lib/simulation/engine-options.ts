@@ -1,4 +1,6 @@
 /** Options of the timed engine, and the type in which it reports busy time. */
+
+import type { MessageGuard } from "./inspection/message-guard.ts";
 import type { Observation } from "./observations.ts";
 import type { Deviants } from "./timed/faults/byzantine-nodes.ts";
 import type { Tracer } from "./timed/tracer.ts";
@@ -26,6 +28,7 @@ export interface EngineOptions {
   readonly maxEvents: number;
   /** Limit on virtual time. The engine lowers it to stop the run immediately. */
   maxSeconds: number;
+  readonly guard: MessageGuard | null;
   readonly tracer: Tracer | null;
   /**
    * Whether to schedule the work of single-core CPUs through the event queue, as for multi-core CPUs. This is

@@ -97,6 +97,9 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
   /**
    * Starts or restarts this node's named timer, to fire in `delay` seconds.
    *
+   * A name such as `retry/17` carries a value, which can be any integer from 0 up. It names a timer of its own,
+   * which calls the handler `retry` with 17.
+   *
    * An `adaptive` timer is postponed while `transferDelay` exceeds an eighth of `delay`. Use it for timeouts
    * that treat silence as a lost message or a failed node.
    */
@@ -206,6 +209,8 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
   ended?(name: string, id: number): void;
   /** Records one sample of an `observed` metric, in its SI unit. */
   observed?(name: string, value: number): void;
+  /** Gives a request one of the protocol's `tags`. The last call before the request ends decides. */
+  tag?(operation: Operation, tag: string): void;
   /** A global view of the run. Use it only for metrics and to model external services that never fail. */
   readonly oracle?: Oracle;
 }
@@ -469,6 +474,12 @@ export interface Protocol<
   readonly latencyTitle?: string;
   /** Set this if handlers read `operation.bytes`, so payload size matters even with unlimited bandwidth. */
   readonly readsPayload?: true;
+  /** The names that `context.tag` accepts. `by=tag` splits latencies by them. A request starts with the first. */
+  readonly tags?: readonly string[];
+  /** The message kinds that clients handle. `defineProtocol` sets this field if `request` runs at the client. */
+  readonly clientMessages?: readonly string[];
+  /** Set by `defineProtocol`. Drivers then watch for messages that change after they are sent. */
+  readonly isUserDefined?: true;
 }
 
 /** A protocol with its type parameters erased, as stored by the engine and the protocol index. */
@@ -522,6 +533,12 @@ export function timersOf(
 
 /** Returns the name of a timer instance: `election` for set 0, `election/3` for set 3. */
 export const timerName = (set: number, name: string): string => (set === 0 ? name : `${name}/${set}`);
+
+/** Splits a timer's name, such as `retry/17`, into the name of its handler and its value. */
+export function readTimerName(name: string): readonly [handler: string, value: number] {
+  const [, handler = name, value = 0] = /^(.+)\/(\d+)$/.exec(name) ?? [];
+  return [handler, Number(value)];
+}
 
 /** Name of the timer that ends the collection of a batch in the replicated logs. */
 export const BATCH_TIMER = "requestBatchDue";

@@ -37,6 +37,8 @@ export class Recorder {
   private readonly window: Window;
   private readonly protocol: AnyProtocol;
   private readonly messages: Draft[] = [];
+  /** The message or operation behind each entry of `messages`. */
+  private readonly bodies: object[] = [];
   private readonly spans: Span[] = [];
   private readonly marks: TraceMark[] = [];
   private readonly quorumEdges = new Set<number>();
@@ -162,15 +164,20 @@ export class Recorder {
     });
     if (dropped) {
       const cut = engine instanceof FaultEngine && engine.isCutNow(engine.self, to);
-      this.messages.push(draft(null, cut ? "cut" : "lost"));
+      this.add(message, draft(null, cut ? "cut" : "lost"));
       return;
     }
     this.trackInFlight(message, draft(arrivals[0]));
     if (duplicated) this.trackInFlight(message, draft(arrivals[1], "copy"));
   }
 
+  private add(body: object, draft: Draft): number {
+    this.bodies.push(body);
+    return this.messages.push(draft) - 1;
+  }
+
   private trackInFlight(message: MessageShape, draft: Draft): void {
-    const at = this.messages.push(draft) - 1;
+    const at = this.add(message, draft);
     const ways = this.inFlight.get(message) ?? new Map<number, number[]>();
     this.inFlight.set(message, ways);
     const known = ways.get(draft.to);
@@ -203,10 +210,10 @@ export class Recorder {
   /** Opens or closes a leadership span if the handler changed whether its node is the leader. */
   private endHandling(node: object): void {
     const { leads } = this.protocol;
-    const { self } = this.engine as TimedEngine;
+    const { self, nodes } = this.engine as TimedEngine;
     this.handling = -1;
     this.commitsSinceReply = [];
-    if (leads === undefined) return;
+    if (leads === undefined || self >= nodes) return;
     const now = leads(node);
     const before = this.leading[self] ?? null;
     if (now && before === null) {
@@ -262,7 +269,7 @@ export class Recorder {
       kind: "invoke",
       label: `${operationLabel(operation)}${again}`,
     });
-    this.messages.push({
+    this.add(operation, {
       from: process,
       to: engine.self,
       kind: operation.kind,
@@ -286,7 +293,7 @@ export class Recorder {
     const process = engine.nodes + place;
     const left = beside ? sent : sent + network.egressWait + network.transmission;
     const { bytes } = operation;
-    this.messages.push({
+    this.add(operation, {
       from: engine.self,
       to: process,
       kind: "answer",
@@ -310,7 +317,8 @@ export class Recorder {
   }
 
   /** Returns the recorded trace. Call it after the run. */
-  trace(system: SystemSpec, title: string): SpaceTime {
+  trace(system: SystemSpec, title: string, shows = (_body: object): boolean => true): SpaceTime {
+    const shown = [...this.messages.keys()].filter((i) => shows(this.bodies[i]));
     const engine = this.engine as TimedEngine;
     const { from } = this.window;
     const to = Math.min(this.window.to, engine.end);
@@ -337,13 +345,13 @@ export class Recorder {
       processes: [...nodes, ...clients],
       from,
       to,
-      messages: this.messages.map((message) => this.withFate(message, down, to)),
+      messages: shown.map((i) => this.withFate(this.messages[i], down, to)),
       spans: clip(endedByCrash(spans, down)),
       marks: [...this.marks, ...(log?.marks ?? []).map((m) => ({ ...m, process: m.node }))]
         .filter(({ time }) => time >= from && time <= to)
         .map(({ process, time, kind, label }) => ({ process, time, kind, label })),
       cuts: log === null ? [] : clip(cutsOf(log, placement.length, this.messages)),
-      quorumEdges: [...this.quorumEdges].sort((a, b) => a - b),
+      quorumEdges: [...shown.keys()].filter((i) => this.quorumEdges.has(shown[i])),
     };
   }
 

@@ -1,10 +1,13 @@
 /**
- * Splits requests into groups by client site, kind of operation, or client role.
+ * Splits requests into groups by client site, kind of operation, client role, or tag.
  *
  * The name of a group's metric includes the group, as in `clientLatency(Tokyo reads)`, so tables and stored
  * results need no registry.
  */
+
+import { UsageError } from "../core/errors.ts";
 import type { Grouping, SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
+import type { AnyProtocol } from "./protocol.ts";
 
 export interface RequestGroup {
   /** The group's name in metrics, such as `Tokyo reads`. */
@@ -31,19 +34,21 @@ function siteOf({ network: { sites, placement } }: SystemSpec, at: string): stri
 }
 
 /**
- * Returns the group of the reads and then of the writes of each client location. An entry is null if the
- * location sends no such requests. The list is empty unless the workload is split.
+ * Returns the group of the reads and then of the writes of each client location, once for each tag. An entry is
+ * null if the location sends no such requests. The list is empty unless the workload is split.
  */
 export function groupsByLocation(system: SystemSpec, workload: WorkloadSpec): (RequestGroup | null)[] {
-  const { by, roles = [{ name: "", load: workload }] } = workload;
+  const { by, tags = [""], roles = [{ name: "", load: workload }] } = workload;
   if (by === undefined) return [];
   return roles.flatMap(({ name: role, load }) =>
     load.clients.flatMap(({ at }) =>
-      Object.entries({ reads: load.reads, writes: 1 - load.reads }).map(([kind, fraction]) => {
-        const all: Record<Grouping, string> = { site: siteOf(system, at), kind, role };
-        const values = Object.fromEntries(by.map((name) => [name, all[name]]));
-        return fraction === 0 ? null : { label: Object.values(values).join(" "), values };
-      }),
+      Object.entries({ reads: load.reads, writes: 1 - load.reads }).flatMap(([kind, fraction]) =>
+        tags.map((tag) => {
+          const all: Record<Grouping, string> = { site: siteOf(system, at), kind, role, tag };
+          const values = Object.fromEntries(by.map((name) => [name, all[name]]));
+          return fraction === 0 ? null : { label: Object.values(values).join(" "), values };
+        }),
+      ),
     ),
   );
 }
@@ -60,3 +65,9 @@ export const metricsOfGroup = ({ label }: RequestGroup): string[] => [
   groupMetric("clientLatency", label),
   groupMetric("commitLatency", label),
 ];
+
+/** Returns the position of a tag among those that the protocol declares. */
+export function tagIndex({ name, tags = [] }: Pick<AnyProtocol, "name" | "tags">, tag: string): number {
+  if (!tags.includes(tag)) throw new UsageError(`${name}: tag "${tag}" must be listed in the field tags`);
+  return tags.indexOf(tag);
+}

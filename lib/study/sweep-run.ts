@@ -199,7 +199,8 @@ export class SweepRun<P extends PointShape> {
     const { signal } = options;
     const builder: PointBuilder = {
       system: (point) => this.study.systemAt(point as P),
-      workload: (point) => withGroupings(this.study.workloadAt(point as P), point, settings.by),
+      workload: (point) =>
+        withGroupings(this.study.workloadAt(point as P), point, settings.by, () => builder.system(point)),
     };
     try {
       const points = await runYielding(expandPoints(this.parts.factors, this.parts.filters), signal);

@@ -4,28 +4,39 @@ import { availableParallelism } from "node:os";
 import { spaceTime } from "../../lib/charts/space-time/space-time.ts";
 import { UsageError } from "../../lib/core/errors.ts";
 import { readSettings } from "../../lib/core/settings/setting-texts.ts";
+import type { SpaceTime } from "../../lib/core/trace.ts";
 import { writeAtomic } from "../../lib/files/atomic-file.ts";
 import { type CampaignResult, reportWalk } from "../../lib/fuzzing/campaign.ts";
 import { type CampaignTask, runCampaigns } from "../../lib/fuzzing/run-campaigns.ts";
 import { readFileText } from "../../lib/input/file-text.ts";
 import { protocolIndex, protocolNamed } from "../../lib/protocols/index.ts";
 import { mutantNamed } from "../../lib/protocols/mutants.ts";
-import { replayLines, scheduleOf, scheduleText, systemUnderTest } from "../../lib/scenario/check/replay.ts";
+import { explainSchedule } from "../../lib/scenario/check/explain.ts";
+import {
+  faultFreeLines,
+  replayLines,
+  scheduleOf,
+  scheduleText,
+  systemUnderTest,
+} from "../../lib/scenario/check/replay.ts";
 import { nameOf, resultText } from "../../lib/scenario/check/report.ts";
 import { type CheckSettings, readInteger, tasksOf } from "../../lib/scenario/check/tasks.ts";
 import { protocolOf, protocolTexts } from "../../lib/scenario/systems.ts";
+import { NO_FAULTS } from "../../lib/simulation/timed/faults/fault-schedule.ts";
+import { eventLines, readRequestChoice } from "../../lib/study/sweep/explanation.ts";
 import { fallen, type MutantRow, mutantRow, mutantTable, parseMutantTable } from "../fuzzing/mutant-table.ts";
 import { fileLines } from "./file-list.ts";
 import { checkOutputFile } from "./output-paths.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
 import { readOn, readWorkers } from "./run-flags.ts";
-import { killable, type Terminal } from "./terminal.ts";
+import { killable, print, type Terminal } from "./terminal.ts";
 
 export interface CheckFlags extends CheckSettings {
   readonly seed?: string;
   readonly schedule?: string;
   readonly diagram?: string;
+  readonly explain?: string | true;
   readonly out?: string;
   readonly against?: string;
   readonly on?: string;
@@ -57,8 +68,9 @@ export async function check(
     given.length === 0
       ? [...protocolIndex.keys()].filter(recovers)
       : given.map((name) => protocolOf(name).name);
-  if (flags.diagram !== undefined && flags.seed === undefined && flags.schedule === undefined)
-    throw new UsageError("check: --diagram needs --seed, to select the walk to draw");
+  for (const flag of ["diagram", "explain"] as const)
+    if (flags[flag] !== undefined && (flags.seed ?? flags.schedule) === undefined)
+      throw new UsageError(`check: --${flag} needs --seed or --schedule, to select the run`);
   checkOutputFile(flags.diagram);
   if (flags.schedule !== undefined)
     return killable(terminal, () => reproduceSchedule(terminal, protocols, flags));
@@ -68,6 +80,10 @@ export async function check(
   if (tasks.length === 0)
     throw new UsageError(`check: no known bugs (mutants) are defined for ${protocols.join(", ")}`);
   checkOutputFile(flags.out);
+  const faultFree = await killable(terminal, () =>
+    tasks.map((task) => (task.mutant === null ? faultFreeLines(task, flags.set) : [])),
+  );
+  for (const line of faultFree.flat()) terminal.err(`${line}\n`);
   const progress = progressOf(terminal, flags.quiet ?? false);
   const finished: Finished[] = [];
   const results = await runCampaigns(tasks, {
@@ -84,13 +100,17 @@ export async function check(
   }).finally(async () => {
     progress.end();
     // Report the finished tasks even after Ctrl-C.
-    const rows = finished.map(([task, result]) => ({ ...task, ...result }));
+    const rows = finished.map(([task, result], i) => ({
+      ...task,
+      ...result,
+      faultFreeFailure: faultFree[i][0],
+    }));
     if (flags.json) terminal.out(`${JSON.stringify(rows, null, 2)}\n`);
     else if (terminal.signal.aborted)
       terminal.out(`stopped: ${finished.length} of ${tasks.length} checks are finished\n`);
     await writeTable(terminal, finished, flags);
   });
-  return verdict(terminal, tasks, results, flags, baseline);
+  return verdict(terminal, tasks, results, flags, baseline) || Number(faultFree.flat().length > 0);
 }
 
 /** Adds settings that were given without `--set`. The setting `nodes` is the same as `--nodes`. */
@@ -167,12 +187,26 @@ function taskToReplay(
 }
 
 /** Replays one fault schedule and prints its faults, outcome, and trace hash. */
-function reproduceSchedule(terminal: Terminal, protocols: readonly string[], flags: CheckFlags): number {
+async function reproduceSchedule(
+  terminal: Terminal,
+  protocols: readonly string[],
+  flags: CheckFlags,
+): Promise<number> {
   rejectConflictingFlags("schedule", flags);
   const task = taskToReplay("schedule", protocols, flags);
-  const report = scheduleOf(task, readInteger("schedule", flags.schedule as string, 0));
-  terminal.out(`${flags.json ? JSON.stringify(report, null, 2) : scheduleText(nameOf(task), report)}\n`);
-  return 0;
+  const seed = flags.schedule === "none" ? NO_FAULTS : readInteger("schedule", flags.schedule as string, 0);
+  const choice = readRequestChoice("check", flags.explain === true ? undefined : flags.explain);
+  const report = scheduleOf(task, seed);
+  const explanation = flags.explain || flags.diagram ? explainSchedule(task, seed, choice) : undefined;
+  if (explanation) await writeDiagram(flags, explanation.trace);
+  return print(terminal, flags, { ...report, explanation }, () => [
+    scheduleText(nameOf(task), report),
+    ...(explanation ? ["", String(explanation)] : []),
+  ]);
+}
+
+async function writeDiagram({ diagram: file }: CheckFlags, trace: SpaceTime): Promise<void> {
+  if (file !== undefined) await writeAtomic(file, spaceTime(trace)[file.endsWith(".svg") ? "svg" : "html"]());
 }
 
 /** Replays one random walk and prints its trace hash and a minimized script that has the same failure. */
@@ -182,29 +216,29 @@ async function reproduceWalk(
   flags: CheckFlags,
 ): Promise<number> {
   rejectConflictingFlags("seed", flags);
+  if (typeof flags.explain === "string")
+    throw new UsageError("check: --explain takes a request only with --schedule");
   const task = taskToReplay("seed", protocols, flags);
   const seed = readInteger("seed", flags.seed as string, 0);
   const { protocol, system } = systemUnderTest(task);
   const report = reportWalk(protocol, seed, system);
-  const { trace, ...summary } = report;
-  if (flags.diagram !== undefined) {
-    const diagram = spaceTime(trace);
-    await writeAtomic(flags.diagram, flags.diagram.endsWith(".svg") ? diagram.svg() : diagram.html());
-  }
+  const { trace, events = [], ...summary } = report;
+  await writeDiagram(flags, trace);
   if (flags.json) {
-    terminal.out(`${JSON.stringify(summary, null, 2)}\n`);
+    terminal.out(`${JSON.stringify(flags.explain ? { ...summary, events } : summary, null, 2)}\n`);
     return 0;
   }
   const { hash, violation, actions } = report;
   terminal.out(
     `${[`${nameOf(task)}, walk ${seed}, trace ${hash}`, `${violation.kind} ${violation.name}: ${violation.detail}`, "", ...actions].join("\n")}\n`,
   );
+  if (flags.explain) terminal.out(`\n${eventLines(events, (step) => `action ${step}`).join("\n")}\n`);
   return 0;
 }
 
 /** Rejects flags that do not apply when replaying a single walk or schedule. */
 function rejectConflictingFlags(what: "seed" | "schedule", flags: CheckFlags): void {
-  const others = what === "seed" ? [] : (["seed", "diagram"] as const);
+  const others = what === "seed" ? [] : (["seed"] as const);
   for (const other of [...others, "mutants", "out", "against"] as const)
     if (flags[other] !== undefined)
       throw new UsageError(`check: --${what} cannot be combined with --${other}`);

@@ -181,6 +181,7 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
   collect: [["", STUDY]],
   notebook: [["", "[{ notebook, ok, error, seconds, findings: [], files: [], results?: { RESULT } }]"]],
   export: [["", "{ files: [], skipped: [] }"]],
+  explain: [["", "{ summary, events: [{ time, at, trigger, actions: [], state }] }"]],
   check: [
     [
       "",

@@ -19,7 +19,7 @@ type Run<Flags> = (terminal: Terminal, name: string, flags: Flags) => Promise<nu
 
 function withScenarioFlags(command: Command): Command {
   const listed = command.name() === "simulate" ? "listed below" : "listed in simulate --help";
-  return command
+  command
     .option(
       "--set <key=value>",
       `a setting (${listed}); repeatable; key=value and --key value also work`,
@@ -31,8 +31,10 @@ function withScenarioFlags(command: Command): Command {
       'inject a fault, such as "crash node=leader at=5s lasts=2s"; repeatable',
       collect,
       [],
-    )
-    .option("--print-script", "print the equivalent TypeScript program and exit")
+    );
+  if (command.name() !== "explain")
+    command.option("--print-script", "print the equivalent TypeScript program and exit");
+  return command
     .option(...WORKERS_OPTION)
     .option(...QUIET_OPTION)
     .option(...JSON_OPTION);
@@ -63,6 +65,20 @@ export function addSimulation(add: Add, choose: Choose): void {
     "after",
     () => settingsHelp(),
   );
+}
+
+export function addExplain(add: Add, choose: Choose): void {
+  const command = add(
+    "explain <protocol> [settings...]",
+    "show the events, message contents, and node states of one request",
+    "explain raft rtt=10ms --request slowest",
+  )
+    .option(
+      "--request <which>",
+      "slowest, unanswered, or an ID (default: the first unanswered, or else the slowest)",
+    )
+    .option("--diagram <file>", "draw the request (.svg, .png, .pdf, or .html)");
+  withScenario(command, choose, async () => (await import("./explain.ts")).explain);
 }
 
 export function addImport(add: Add, choose: Choose): void {

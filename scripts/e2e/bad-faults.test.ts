@@ -70,7 +70,11 @@ test("ambiguous or ineffective faults are rejected before the run", async () => 
     [faulty("crash node=1 at=2s lasts=0s"), 1, "crash: lasts must be > 0 s, got 0"],
     [faulty("cut links=1>1 at=1s"), 1, "cut: links must lead from one node to another, got 1>1"],
     [faulty("loss links=1>1 probability=0.1"), 1, "loss: links must lead from one node to another, got 1>1"],
-    [["check", "raft", "--diagram", "x.svg"], 2, "check: --diagram needs --seed, to select the walk to draw"],
+    [
+      ["check", "raft", "--diagram", "x.svg"],
+      2,
+      "check: --diagram needs --seed or --schedule, to select the run",
+    ],
     [["check", "raft", "--seed", "1", "--out", "x.csv"], 2, "check: --seed cannot be combined with --out"],
     [
       ["check", "raft", "--mutants", "--against", "no.csv"],

@@ -26,6 +26,7 @@ const COMMANDS = [
   "sensitivity",
   "difference",
   "derive",
+  "explain",
   "holds",
   "crossover",
   "sweep",

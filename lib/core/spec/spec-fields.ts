@@ -76,6 +76,7 @@ const WORKLOAD = fieldsOf<WorkloadSpec>({
   transactionSize: true,
   roles: true,
   by: true,
+  tags: true,
   load: true,
 });
 const ARRIVALS: Readonly<Record<ArrivalSpec["process"], readonly string[]>> = {

@@ -211,8 +211,8 @@ export interface RoleSpec {
   readonly load: WorkloadSpec;
 }
 
-/** A property by which latencies can be split: the client's site, reads and writes, or the client's role. */
-export type Grouping = "site" | "kind" | "role";
+/** A property by which latencies can be split: the client's site, reads and writes, the client's role, or a tag. */
+export type Grouping = "site" | "kind" | "role" | "tag";
 
 /** A workload: its arrival process, operation mix, and client locations. */
 export interface WorkloadSpec {
@@ -241,6 +241,8 @@ export interface WorkloadSpec {
   readonly roles?: readonly RoleSpec[];
   /** The properties by which latencies are split. A study sets this field from its option `by`. */
   readonly by?: readonly Grouping[];
+  /** The protocol's tags, if latencies are split by them. */
+  readonly tags?: readonly string[];
   /** Present if the rate is a fraction of the system's measured capacity, which is in requests per second. */
   readonly load?: { readonly fraction: number; readonly capacity: number };
 }

@@ -50,7 +50,7 @@ const FOR_SERVICES = [
   "protocols/conditions/service-options",
 ];
 const FOR_PRODUCTS = ["products/origin"];
-const FOR_FAULTS = ["simulation/timed/faults/fault-engine"];
+const FOR_FAULTS = ["simulation/timed/faults/fault-engine", "scenario/fault-text"];
 const FOR_TOOLS = [...FOR_FAULTS, "simulation/recorder", "study/estimation/control-variates"];
 const LOADED_LATE = [...FOR_SERVICES, ...FOR_PRODUCTS, ...FOR_TOOLS];
 
@@ -227,7 +227,7 @@ const forwarder = (kind: string, name: string, module: string): string =>
 /** Replaces the core's imports of `LOADED_LATE` with forwarding functions. Numbers are copied. */
 function forwardLateModules(build: PluginBuild): void {
   build.onResolve(
-    { filter: /^\.\.?\/.*(?:service|products|recorder|variates|fault-engine)/ },
+    { filter: /^\.\.?\/.*(?:service|products|recorder|variates|fault-engine|fault-text)/ },
     ({ path, resolveDir }) => {
       const module = LOADED_LATE.find((name) => libraryFile(name) === join(resolveDir, path));
       return module === undefined ? undefined : { path: module, namespace: "late" };

@@ -20,7 +20,8 @@ export const shortPath = (file: string): string => relative(ROOT, file).replaceA
 
 /**
  * Modules that Explore never calls: history checkers, measurements, result tables and figures, config parsers,
- * derivatives, client roles, the loader of worker threads, and the methods of a study other than `run`.
+ * derivatives, client roles, remote client handlers, the loader of worker threads, and the
+ * methods of a study other than `run`.
  */
 const UNUSED = [
   "checkers/.+",
@@ -38,7 +39,7 @@ const UNUSED = [
   "products/config/.+",
   "scenario/(?:source|designs|question-defaults)",
   "formula/model-slope",
-  "simulation/timed/(?:stepped-run|clients/role-source)",
+  "simulation/timed/(?:stepped-run|engine-remote-clients|clients/role-source)",
 ];
 const UNUSED_MODULES = new RegExp(`lib/(?:${UNUSED.join("|")})\\.[jt]s$`.replaceAll("/", "[\\\\/]"));
 
@@ -134,6 +135,12 @@ function replaceUnusedSteps(replace: (filter: RegExp, contents: (source: string)
     () => `import { seriesStyles } from ${JSON.stringify(libraryFile("charts/palette"))};
 export const namedStyles = (where, names) => seriesStyles(names.length, where);`,
   );
+  // Explore's results carry no warnings about bugs in users' protocols.
+  replace(/message-guard\.[jt]s$/, (source) =>
+    source.replace(/^export const guardFor\b.*/ms, "export const guardFor = () => null;"),
+  );
+  replace(/hung-request\.[jt]s$/, () => "export const hungRequest = () => ({});");
+  // Explore's charts have no custom layout.
   replace(
     /layout-adjust\.[jt]s$/,
     () => "export const drawAdjusted = (where, text, given, draw) => draw(text);",

@@ -5,6 +5,8 @@
  * again. The peers outside the quorum still need the values. A leader sends them in bulk, at least once per
  * heartbeat interval. Their votes count, so this is also the fallback when a quorum member fails.
  */
+
+import { nearestNodes } from "../../simulation/nearest-nodes.ts";
 import type { Context, NodeId } from "../../simulation/protocol.ts";
 import { includes, including, type NodeSet } from "./vote-sets.ts";
 
@@ -27,11 +29,8 @@ export interface Thrift {
 }
 
 export function newThrift(timeout: number, ctx: Ctx): Thrift {
-  const { self, nodes } = ctx;
-  const distance = (peer: NodeId): number => ctx.roundTripTo?.(peer) ?? 0;
-  const peers = Array.from({ length: nodes - 1 }, (_, i) => (self + 1 + i) % nodes);
-  const byDistance = [self, ...peers.sort((a, b) => distance(a) - distance(b))];
-  const deadlines = new Array<number>(nodes).fill(Number.POSITIVE_INFINITY);
+  const byDistance = nearestNodes(ctx);
+  const deadlines = new Array<number>(ctx.nodes).fill(Number.POSITIVE_INFINITY);
   return { byDistance, timeout, deadlines, deferred: 0, deferredBytes: 0 };
 }
 

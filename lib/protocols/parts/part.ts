@@ -359,6 +359,10 @@ export class Part implements HandlerContext<Settings, MessageShape> {
     this.outer.observed?.(name, value);
   }
 
+  tag(operation: Operation, tag: string): void {
+    this.outer.tag?.(operation, tag);
+  }
+
   claim(fact: string, slot: number, value: number): void {
     if (fact !== this.lastClaim) {
       const name = this.claims.get(fact) ?? `${fact} in group ${this.group}`;

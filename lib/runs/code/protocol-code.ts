@@ -7,14 +7,16 @@
  */
 import { SourceMap } from "node:module";
 import { basename, dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import type { PluginBuild } from "esbuild";
 import type ts from "typescript";
 import { DataError, UsageError } from "../../core/errors.ts";
 import type { SourceLocation } from "../../protocols/defined-at.ts";
+import { CODE_NAME, FUNCTION_HEADER_LINES } from "../../protocols/handler-error.ts";
 import { protocolIndex } from "../../protocols/index.ts";
 import { ANEW, loadProtocols } from "../../protocols/load-protocol.ts";
 import { type OwnProtocol, ownProtocol } from "../../protocols/registry.ts";
+import { enableSourceMaps } from "../builtin.ts";
 import { loadCompiler } from "./compiler.ts";
 import { leaveLibraryOut, loadEsbuild } from "./esbuild.ts";
 import { cellModules, sourceText } from "./notebook-cells.ts";
@@ -61,8 +63,11 @@ async function bundleFromFile(
     compiled?.includes(`default:()=>${declared}`) && declared?.endsWith("_default") ? DEFAULT : declared;
   const where = compiled === undefined ? `${basename(file)}:${line}` : basename(file);
   if (name === undefined) return { reason: `${where} does not assign the protocol to a top-level constant` };
-  const code = await bundled(`export { protocol } from ${JSON.stringify(file)};`, dirname(file), (build) =>
-    loadDeclarationsOnly(build, compiler, { file, name }),
+  const code = await bundled(
+    `export { protocol } from ${JSON.stringify(file)};`,
+    dirname(file),
+    (build) => loadDeclarationsOnly(build, compiler, { file, name }),
+    file,
   );
   return verifyBundle(own, code, where);
 }
@@ -88,6 +93,7 @@ async function bundleFromNotebook(own: OwnProtocol): Promise<ProtocolCode | NoCo
 
 /** Loads the bundle as a worker would, to verify that it defines the protocol. */
 function verifyBundle(own: OwnProtocol, code: ProtocolCode, where: string): ProtocolCode | NoCode {
+  enableSourceMaps();
   try {
     if (loadProtocols(code.text).has(own.protocol.name)) return code;
   } catch (error) {
@@ -134,11 +140,13 @@ export async function protocolCodes(
  *
  * @param entry source text of the entry module, whose relative imports resolve from `folder`
  * @param prepare registers the esbuild hooks that load the imported modules
+ * @param file the protocol's file, if it has one
  */
 async function bundled(
   entry: string,
   folder: string,
   prepare: (build: PluginBuild) => void,
+  file?: string,
 ): Promise<ProtocolCode> {
   const setup = (build: PluginBuild): void => {
     leaveLibraryOut(build);
@@ -163,14 +171,29 @@ async function bundled(
     (isMap) => outputFiles.find(({ path }) => path.endsWith(".map") === isMap)?.text ?? "",
   );
   const places = new SourceMap(JSON.parse(map));
+  const mapped = file === undefined ? text : text + sourceMapComments(file, map);
   return {
-    text: keepsState(loadCompiler(), text) ? text + ANEW : text,
+    text: keepsState(loadCompiler(), text) ? mapped + ANEW : mapped,
     place(line, column) {
       const found = places.findEntry(line - 1, column - 1);
       if (!("originalSource" in found)) return "its code";
       return `${found.originalSource.replace("notebook:", "")}:${found.originalLine + 1}`;
     },
   };
+}
+
+/** Returns the comments with which stack traces and debuggers find the user's files. */
+function sourceMapComments(file: string, map: string): string {
+  const { sources, mappings, names } = JSON.parse(map) as SourceMap["payload"];
+  const url = pathToFileURL(file);
+  const inline = JSON.stringify({
+    version: 3,
+    sources: sources.map((source) => new URL(source, url).href),
+    names,
+    mappings: ";".repeat(FUNCTION_HEADER_LINES) + mappings,
+  });
+  const data = `data:application/json;base64,${Buffer.from(inline).toString("base64")}`;
+  return ["", `sourceURL=${url}.${CODE_NAME}`, `sourceMappingURL=${data}`].join("\n//# ");
 }
 
 /**

@@ -7,6 +7,7 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { mutantNamed } from "../../protocols/mutants.ts";
 import { ownProtocol } from "../../protocols/registry.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
+import { NO_FAULTS } from "../../simulation/timed/faults/fault-schedule.ts";
 import { recordWalk } from "../../simulation/untimed/walk.ts";
 import { reportSchedule, type ScheduleReport } from "../../study/results/schedule-report.ts";
 import { argumentOf } from "../source.ts";
@@ -50,6 +51,16 @@ export function replayLines(
   ];
 }
 
+/** Runs a task without faults. Returns lines that describe its failure, or none if it passes. */
+export function faultFreeLines(task: CampaignTask, settings: readonly string[]): string[] {
+  const { violation } = scheduleOf(task, NO_FAULTS);
+  if (violation === null) return [];
+  return [
+    `${task.protocol} fails without faults: ${violation.detail.split("\n")[0]}`,
+    `explain: ${commandOf(task, settings)} --schedule none --explain`,
+  ];
+}
+
 function commandOf({ protocol, mutant, nodes }: CampaignTask, settings: readonly string[]): string {
   const set = settings.map((text) => ` --set ${/\s/.test(text) ? `"${text}"` : text}`);
   return `npx protolab check ${argumentOf(protocol)}${mutant === null ? "" : ` --mutant ${mutant}`} --nodes ${nodes}${set.join("")}`;
@@ -85,7 +96,7 @@ export function scheduleText(name: string, report: ScheduleReport): string {
     ...lines.map((line) => `  ${line}`),
   ];
   return [
-    `${name}, schedule ${seed}, trace ${hash}`,
+    `${name}, schedule ${seed === NO_FAULTS ? "none" : seed}, trace ${hash}`,
     end,
     "",
     ...list("faults", faults),

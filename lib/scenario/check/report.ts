@@ -4,13 +4,18 @@ import { columns } from "../../core/text-table.ts";
 import { type CampaignResult, runsFor95 } from "../../fuzzing/campaign.ts";
 import type { CampaignTask } from "../../fuzzing/run-campaigns.ts";
 import { mutantNamed } from "../../protocols/mutants.ts";
+import { MESSAGES_UNCHANGED } from "../../simulation/inspection/message-guard.ts";
 
 export const nameOf = ({ protocol, mutant }: CampaignTask): string =>
   mutant === null ? protocol : `${protocol} ${mutant}`;
 
 /** Names a violated invariant, or the anomaly in a history, such as `key 0: stale read`. */
 const violationText = ({ kind, name, detail }: NonNullable<CampaignResult["walks"]["violation"]>): string =>
-  kind === name ? detail.split("\n")[0].split(": ", 2).join(": ") : `${kind} ${name}`;
+  name === MESSAGES_UNCHANGED
+    ? detail.split(", so")[0]
+    : kind === name
+      ? detail.split("\n")[0].split(": ", 2).join(": ")
+      : `${kind} ${name}`;
 
 export function resultText(task: CampaignTask, { walks, schedules }: CampaignResult): string {
   const name = task.mutant === null ? null : mutantNamed(task.protocol, task.mutant).name;

@@ -148,6 +148,7 @@ export abstract class EngineBase {
   protected readonly clients: Clients | null;
   protected readonly options: EngineOptions;
   protected readonly tracer: Tracer | null;
+  readonly guard: EngineOptions["guard"];
   protected readonly cpu: RandomStream;
   protected readonly receiveTime: Distribution;
   protected readonly sendTime: Distribution;
@@ -210,7 +211,7 @@ export abstract class EngineBase {
     this.coverage = new Coverage(protocol);
     this.clients = clients;
     this.options = options;
-    this.tracer = options.tracer;
+    ({ tracer: this.tracer, guard: this.guard } = options);
     this.nodes = system.network.placement.length;
     this.checkInterval = Math.max(CHECK_INTERVAL, this.nodes);
     ({ settings: this.settings, network: this.topology } = system);
@@ -269,6 +270,7 @@ export abstract class EngineBase {
   private canSendFast({ cpu }: SystemSpec): boolean {
     return (
       this.fastReceive &&
+      this.guard === null &&
       !this.sized &&
       !this.sendCosts &&
       this.network.order === null &&

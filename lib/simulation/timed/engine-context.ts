@@ -12,6 +12,7 @@ import type { NodeId } from "../../core/spec/system.ts";
 import type { Plain } from "../../semantics/semantics.ts";
 import { createOracle, type NodeStatus } from "../oracle.ts";
 import type { HandlerContext, MessageShape, Operation, TimeInterval } from "../protocol.ts";
+import { tagIndex } from "../request-groups.ts";
 import { messagesInFlight } from "../sent-messages.ts";
 import type { Clients } from "./clients/clients.ts";
 import { appended, type Disk, type Held } from "./disk.ts";
@@ -24,7 +25,7 @@ import type { Tracer } from "./tracer.ts";
 
 // Copy the imported constants into local ones. V8 constant-folds local constants, but reloads an imported
 // binding on every use.
-const { ANSWER, INTS, MESSAGE, REFUSAL, THINKING, TIMERS, TRACE, WRITTEN } = slotColumns;
+const { ANSWER, INTS, MESSAGE, REFUSAL, THINKING, TIMER, TIMERS, TRACE, WRITTEN } = slotColumns;
 
 /** Implements `Context` for the timed engine. */
 export abstract class EngineContext extends EngineBase implements HandlerContext<Settings, MessageShape> {
@@ -60,6 +61,7 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
    * and message ordering.
    */
   private sendSlowPath(to: NodeId, message: MessageShape): void {
+    if (this.guard !== null && to !== this.self) this.guard.sent(message);
     if (this.holding !== null) {
       this.transfers.recordHeld(this.self, to, this.clock);
       this.hold("send", to, 0, message);
@@ -137,7 +139,7 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
   }
 
   /** Charges the CPU time for sending one reply to a client. */
-  private chargeReply(bytes: number): void {
+  protected chargeReply(bytes: number): void {
     const own = this.ownCpus?.[this.self];
     if (own !== undefined) this.spend(own.cost("reply", bytes));
     else
@@ -164,12 +166,23 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
 
   setTimer(name: string, delay: number, kind?: "adaptive"): void {
     const index = this.timers.index(this.self, name);
-    if (index < 0) throw unknownName(this.protocol.name, "timer", name, this.timers.names);
-    if (!(delay >= 0))
-      throw new DomainError(`${this.protocol.name}: timer ${name} delay must be >= 0 s, got ${delay}`);
+    if (index < 0 || !(delay >= 0)) {
+      this.setValueTimer(name, delay, kind);
+      return;
+    }
     const deadline = this.clock + delay;
     if (kind !== undefined) this.transfers.startTimer(index, delay, this.clock);
     if (this.timers.set(index, deadline)) this.queue.push(deadline, TIMERS + index);
+  }
+
+  /** Starts a timer that has no fixed index. Also rejects the invalid calls of `setTimer`. */
+  protected setValueTimer(name: string, delay: number, kind?: string): void {
+    const { protocol, self } = this;
+    const timer = this.timers.setValued(protocol, self, name);
+    if (!(delay >= 0))
+      throw new DomainError(`${protocol.name}: timer ${name} delay must be >= 0 s, got ${delay}`);
+    if (kind) throw new DomainError(`${protocol.name}: ${kind} timer ${name} needs timerSets`);
+    this.queue.push(this.clock + delay, this.slots.take(TIMER, self, -1, timer, 0, 0));
   }
 
   /** Like `TimerTable.due` at the current time, but postpones an adaptive timer during slow transfers. */
@@ -185,13 +198,14 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
 
   clearTimer(name: string): void {
     const index = this.timers.index(this.self, name);
-    if (index < 0) throw unknownName(this.protocol.name, "timer", name, this.timers.names);
-    this.timers.clear(index);
+    if (index < 0) this.timers.clearValued(this.protocol, this.self, name);
+    else this.timers.clear(index);
   }
 
   setWorkTimer(name: string, seconds: number): void {
     const index = this.timers.index(this.self, name);
-    if (index >= 0) this.timers.markAsWork(index);
+    if (index < 0) throw unknownName(this.protocol.name, "timer", name, this.timers.names);
+    this.timers.markAsWork(index);
     this.setTimer(name, seconds);
   }
 
@@ -275,8 +289,8 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
   }
 
   roundTripTo(node: NodeId): number {
-    const { oneWay, placement } = this.topology;
-    const [here, there] = [placement[this.self], placement[node]];
+    const { oneWay } = this.topology;
+    const [here, there] = [this.regionOf(this.self), this.regionOf(node)];
     return meanOf(oneWay[here][there]) + meanOf(oneWay[there][here]);
   }
 
@@ -299,6 +313,10 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
 
   observed(name: string, value: number): void {
     this.observations?.observed(name, value);
+  }
+
+  tag(operation: Operation, tag: string): void {
+    this.clients?.tag(operation, tagIndex(this.protocol, tag));
   }
 
   claim(what: string, slot: number, value: number): void {

@@ -22,6 +22,7 @@ import type { Disk, Held } from "./disk.ts";
 import { EngineClients } from "./engine-clients.ts";
 import * as slotColumns from "./event-slots.ts";
 import type { Connections } from "./network/connections.ts";
+import type { ValueTimer } from "./timers.ts";
 import type { Tracer } from "./tracer.ts";
 
 // Copy the imported constants into local ones. V8 constant-folds local constants, but reloads an imported
@@ -173,6 +174,9 @@ export class TimedEngine extends EngineClients {
       case WRITTEN:
         this.completeWrite(slot, node);
         return;
+      case TIMER:
+        this.submitZeroCostJob(slot, node);
+        return;
       case SENDING:
       case REPLYING:
         this.departures.due(slot, this.now, this.network.connections as Connections);
@@ -289,10 +293,12 @@ export class TimedEngine extends EngineClients {
     slots.body[slot] = null;
     slots.release(slot);
     this.self = node;
-    const state = this.states[node];
+    const state = this.stateOf(node);
     if (type === MESSAGE || type === PASSED) {
       this.delivered++;
       this.dispatcher.run(state, body as MessageShape, from, this);
+    } else if (type === TIMER && from < 0) {
+      this.fireValued(body as ValueTimer, node);
     } else if (type === TIMER) {
       // Skip the timer's handler if another job restarted or cleared the timer while the handler was waiting
       // for a core.
@@ -305,6 +311,17 @@ export class TimedEngine extends EngineClients {
       this.protocol.request(state, body as Operation, this);
     }
     this.finish(node);
+  }
+
+  protected stateOf(node: number): object {
+    return this.states[node];
+  }
+
+  /** Runs the handler of a timer that carries a value, unless the timer was restarted or cleared. */
+  private fireValued(timer: ValueTimer, node: number): void {
+    const { name, fire, value } = timer;
+    const running = this.timers.valued[node];
+    if (running?.get(name) === timer && running.delete(name)) fire(this.stateOf(node), this, value);
   }
 
   protected traceJob(
@@ -335,7 +352,7 @@ export class TimedEngine extends EngineClients {
     for (let i = 0; i < this.localCount; i++) {
       const message = this.local[i];
       if (this.tracer !== null) this.tracer.local(this.tracer.current, node, this.clock);
-      this.selfDispatcher.run(this.states[node], message, node, this);
+      this.selfDispatcher.run(this.stateOf(node), message, node, this);
       this.holding = null;
     }
     this.localCount = 0;

@@ -13,6 +13,7 @@ import type { SpaceTime } from "../../core/trace.ts";
 import { ChangedInvariants } from "../changed-invariants.ts";
 import type { Tally } from "../custom-metrics.ts";
 import type { EngineOptions, LongRun, RunWatch } from "../engine-options.ts";
+import { guardFor } from "../inspection/message-guard.ts";
 import type { Observation } from "../observations.ts";
 import { type AnyProtocol, forbidsWriteRetry } from "../protocol.ts";
 import { Recorder, type Window } from "../recorder.ts";
@@ -23,6 +24,7 @@ import { type Audit, auditsOf } from "./audits.ts";
 import { Clients, type Completion } from "./clients/clients.ts";
 import { TimedEngine } from "./engine.ts";
 import { CHECK_INTERVAL } from "./engine-base.ts";
+import { withRemoteClients } from "./engine-remote-clients.ts";
 import { type Deviants, deviantsOf } from "./faults/byzantine-nodes.ts";
 import { CHECK_INTERVAL_WITH_FAULTS, FaultEngine } from "./faults/fault-engine.ts";
 import type { FaultMark, FaultSpan, LeaderSpan } from "./faults/fault-log.ts";
@@ -62,6 +64,12 @@ export interface SimulateOptions {
   readonly attribution?: boolean;
   /** A time window in which to record every message and event, for a space-time diagram. */
   readonly record?: Window;
+  /** Selects the messages and operations that the trace shows. It is called after the run. */
+  readonly shows?: (body: object) => boolean;
+  /** Receives the trace of the `record` window if the run throws. */
+  readonly onFailure?: (trace: SpaceTime | null) => void;
+  /** The messages of a user's protocol to watch for changes after sending. By default, none are watched. */
+  readonly guard?: "all" | "sample";
   /** Recovery metrics to measure, such as `leaderElectedAfterCrash`. They appear in the result's `own`. */
   readonly moments?: readonly string[];
   /** Maximum number of events. Defaults to 10^9. */
@@ -98,6 +106,9 @@ const OPTIONS: readonly (keyof SimulateOptions)[] = [
   ] as const),
   ...([
     "record",
+    "onFailure",
+    "guard",
+    "shows",
     "moments",
     "maxEvents",
     "maxSeconds",
@@ -192,6 +203,10 @@ export interface RunResult {
   readonly postponedTimeouts: number;
   /** The fraction by which waiting for earlier messages on in-order links lengthened the delays. */
   readonly orderDelay: number;
+  /** Describes a message that changed after it was sent, if `guard` found one. */
+  readonly changedMessage?: string;
+  /** ID of the oldest request in flight, if a run with a guard ended before its measured requests did. */
+  readonly firstOpen?: number;
 }
 
 /**
@@ -217,16 +232,10 @@ export function simulateRun(
   if (workload !== null) checkLoad(where, protocol, system, workload);
   const streams = randomStreams(options.seed);
   const history = historyOf(options);
-  const clients =
-    workload === null
-      ? null
-      : new Clients(system, workload, protocol.entry, streams, {
-          warmUp,
-          warmUpUntil: options.warmUpUntil ?? 0,
-          measured,
-          history,
-          completion: options.completion ?? null,
-        });
+  const { warmUpUntil = 0, completion = null } = options;
+  const entry = protocol.clientMessages ? "client" : protocol.entry;
+  const measuring = { warmUp, warmUpUntil, measured, history, completion };
+  const clients = workload === null ? null : new Clients(system, workload, entry, streams, measuring);
   const tracer = options.attribution ? new Tracer() : null;
   const retry = workload?.retry ?? null;
   const faulty = (system.faults ?? []).length > 0 || retry !== null;
@@ -241,8 +250,10 @@ export function simulateRun(
   const watched = afterFaults.watched(moments.watched());
   const recorder = options.record === undefined ? null : new Recorder(watched, options.record);
   const traced = recorder?.listening() ?? watched;
-  const engineOptions = engineOptionsOf(options, tracer, retry, deviants);
-  const engine = new (faulty ? FaultEngine : TimedEngine)(traced, system, clients, streams, engineOptions);
+  const engineOptions = engineOptionsOf(protocol, options, tracer, retry, deviants);
+  const Base = faulty ? FaultEngine : TimedEngine;
+  const Engine = protocol.clientMessages ? withRemoteClients(Base) : Base;
+  const engine = new Engine(traced, system, clients, streams, engineOptions);
   invariants?.listenTo(engine);
   // Without clients, stop as soon as every condition that a `timeUntil` or recovery metric waits for has been
   // met.
@@ -254,7 +265,14 @@ export function simulateRun(
   afterFaults.listenTo(engine, clients, onLast);
   recorder?.listenTo(engine, clients);
   const loadProfile = watchLoad(engine, protocol, clients);
-  engine.run();
+  const trace = (): SpaceTime | null =>
+    recorder?.trace(system, `${protocol.name}, seed ${options.seed}`, options.shows) ?? null;
+  try {
+    engine.run();
+  } catch (error) {
+    options.onFailure?.(trace());
+    throw error;
+  }
   if (clients !== null) options.drive?.(new SteppedRun(engine, protocol, clients));
   afterFaults.end();
   history?.flush();
@@ -264,14 +282,9 @@ export function simulateRun(
   if (broken !== undefined) {
     throw new DomainError(`${where}: audit ${broken.law} must hold, got ${broken.left} and ${broken.right}`);
   }
-  const trace = recorder?.trace(system, `${protocol.name}, seed ${options.seed}`) ?? null;
   const result = resultOf(protocol, engine, clients, history, audits, tracer);
-  return {
-    ...result,
-    own: { ...result.own, ...moments.times, ...afterFaults.times },
-    trace,
-    load: loadProfile(),
-  };
+  const own = { ...result.own, ...moments.times, ...afterFaults.times };
+  return { ...result, own, trace: trace(), load: loadProfile() };
 }
 
 function historyOf({ history = "stream", sink = checkRowTimes }: SimulateOptions): HistoryRecorder | null {
@@ -344,6 +357,7 @@ const checkRowTimes: HistorySink = (chunk) => {
  * V8 would deoptimize the event loop.
  */
 const engineOptionsOf = (
+  protocol: AnyProtocol,
   options: SimulateOptions,
   tracer: Tracer | null,
   retry: number | null,
@@ -353,12 +367,22 @@ const engineOptionsOf = (
   maxEvents: options.maxEvents ?? 1e9,
   maxSeconds: options.drive === undefined ? (options.maxSeconds ?? Number.POSITIVE_INFINITY) : 0,
   tracer,
+  guard: guardFor(protocol, options.guard),
   queuedCpu: options.queuedCpu ?? false,
   long: options.long ?? null,
   watch: options.watch ?? null,
   observation: options.observation ?? null,
   deviants,
 });
+
+function guardFindings({ guard }: TimedEngine, clients: Clients | null): Partial<RunResult> {
+  const changedMessage = guard?.change();
+  const open = guard && clients?.measuredLeft ? clients.openRows() : [];
+  return {
+    ...(changedMessage && { changedMessage }),
+    ...(open.length > 0 && { firstOpen: open.reduce((a, b) => (a.id < b.id ? a : b)).id }),
+  };
+}
 
 function resultOf(
   protocol: AnyProtocol,
@@ -419,5 +443,6 @@ function resultOf(
     untraced: tracer?.lost ?? 0,
     postponedTimeouts: engine.postponedTimeouts,
     orderDelay: engine.network.heldSeconds / engine.network.flightSeconds || 0,
+    ...guardFindings(engine, clients),
   };
 }

@@ -6,6 +6,16 @@
  * due.
  */
 
+import { unknownName } from "../../core/errors.ts";
+import { type AnyProtocol, readTimerName } from "../protocol.ts";
+
+/** One start of a timer that carries a value. Each start has its own event. */
+export interface ValueTimer {
+  readonly name: string;
+  readonly fire: AnyProtocol["timers"][string];
+  readonly value: number;
+}
+
 export class TimerTable {
   readonly names: readonly string[];
   private readonly indexOf: ReadonlyMap<string, number>;
@@ -18,6 +28,8 @@ export class TimerTable {
   private readonly isWork: Uint8Array;
   /** 1 for each timer that has fired and whose handler is waiting for the CPU. */
   private readonly fired: Uint8Array;
+  /** Each node's running timers that carry a value, by name. */
+  readonly valued: (Map<string, ValueTimer> | undefined)[] = [];
 
   constructor(nodes: number, names: readonly string[]) {
     this.names = names;
@@ -31,6 +43,20 @@ export class TimerTable {
   index(node: number, name: string): number {
     const at = this.indexOf.get(name);
     return at === undefined ? -1 : node * this.names.length + at;
+  }
+
+  /** Starts a timer that carries a value. The event of an earlier start becomes stale. */
+  setValued({ timers, name: where }: AnyProtocol, node: number, name: string): ValueTimer {
+    const [handler, value] = readTimerName(name);
+    if (!this.indexOf.has(handler)) throw unknownName(where, "timer", name, this.names);
+    const timer = { name, fire: timers[handler], value };
+    this.valued[node] = (this.valued[node] ?? new Map()).set(name, timer);
+    return timer;
+  }
+
+  clearValued(protocol: AnyProtocol, node: number, name: string): void {
+    if (!this.valued[node]?.delete(name) && !this.indexOf.has(readTimerName(name)[0]))
+      throw unknownName(protocol.name, "timer", name, this.names);
   }
 
   /** Returns the node that owns a timer. `nameOf` returns the timer's position in `names`. */
@@ -85,6 +111,7 @@ export class TimerTable {
 
   /** Clears all of a node's timers. Events already queued for them are ignored. */
   reset(node: number): void {
+    this.valued[node]?.clear();
     const from = node * this.names.length;
     this.times.fill(Number.POSITIVE_INFINITY, 2 * from, 2 * (from + this.names.length));
     this.fired.fill(0, from, from + this.names.length);

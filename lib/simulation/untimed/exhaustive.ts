@@ -196,6 +196,7 @@ class BoundedWorld extends WalkWorld {
       this.states.map((state, node) => (this.isUp[node] ? state : null)),
       this.disks(),
       flights.sort((a, b) => (a < b ? -1 : 1)),
+      this.timers.names,
       [...this.timers.running],
       [...this.claimed].sort((a, b) => (a < b ? -1 : 1)),
       used,

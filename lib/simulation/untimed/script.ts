@@ -14,7 +14,7 @@
  * behavior shows up as a diff.
  */
 import { DataError, UsageError, unknownName } from "../../core/errors.ts";
-import { type AnyProtocol, timersOf } from "../protocol.ts";
+import { type AnyProtocol, readTimerName, timersOf } from "../protocol.ts";
 import { ScriptWorld } from "./script-world.ts";
 import type { HistoryJudge } from "./walk.ts";
 import { parseAction, type WalkAction } from "./walk-action.ts";
@@ -164,7 +164,7 @@ function checkSteps(script: Script, { protocol, settings }: ScriptSystem): void 
     const known = (what: string, name: string, names: object): void => {
       if (!Object.hasOwn(names, name)) throw unknownName(where, what, name, Object.keys(names));
     };
-    if (step.verb === "fire") known("timer", step.timer, timersOf(protocol, settings));
+    if (step.verb === "fire") known("timer", readTimerName(step.timer)[0], timersOf(protocol, settings));
     if (step.verb === "command") known("command", step.name, protocol.commands ?? {});
     if ("kind" in step) known("message", step.kind, protocol.messages);
   }

@@ -49,6 +49,7 @@ function runAndCheck(world: WalkWorld, options: ReplayOptions, act: () => void):
   } catch (error) {
     const name = error instanceof Error ? error.name : "error";
     world.violation ??= { kind: "exception", name, detail: String(error) };
+    world.checkMessages();
   }
   if (world.violation === null && options.judge) {
     const problem = options.judge(world.operations);

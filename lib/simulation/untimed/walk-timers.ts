@@ -2,24 +2,38 @@
 import { unknownName } from "../../core/errors.ts";
 import type { RandomStream } from "../../core/random/random.ts";
 import type { NodeId } from "../../core/spec/system.ts";
-import { BATCH_TIMER } from "../protocol.ts";
+import { BATCH_TIMER, readTimerName } from "../protocol.ts";
 
 export class WalkTimers {
-  readonly names: readonly string[];
+  /** The declared timers, followed by those with a value that this walk has used. */
+  names: readonly string[] = [];
   /** 1 for each running timer, indexed by `node * names.length + position of the name`. */
-  readonly running: Uint8Array;
+  running = new Uint8Array(0);
   /** Number of running timers. */
   count = 0;
   private readonly protocol: string;
+  private readonly declared: readonly string[];
+  private readonly nodes: number;
   /** The indices of the batch timers, and those of all others. */
-  private readonly batchTimers: number[] = [];
-  private readonly otherTimers: number[] = [];
+  private batchTimers: number[] = [];
+  private otherTimers: number[] = [];
 
   constructor(protocol: string, names: readonly string[], nodes: number) {
     this.protocol = protocol;
+    this.declared = names;
+    this.nodes = nodes;
+    this.resize(names);
+  }
+
+  /** Changes the list of timers at its end. The remaining timers keep running. */
+  private resize(names: readonly string[]): void {
+    const [before, width] = [this.running, this.names.length];
     this.names = names;
-    this.running = new Uint8Array(nodes * names.length);
+    this.running = new Uint8Array(this.nodes * names.length);
+    [this.batchTimers, this.otherTimers] = [[], []];
     for (let index = 0; index < this.running.length; index++) {
+      if (index % names.length < width)
+        this.running[index] = before[Math.floor(index / names.length) * width + (index % names.length)];
       const isBatchTimer = names[index % names.length].startsWith(BATCH_TIMER);
       (isBatchTimer ? this.batchTimers : this.otherTimers).push(index);
     }
@@ -33,7 +47,10 @@ export class WalkTimers {
   indexOf(node: NodeId, name: string): number {
     const { names } = this;
     for (let i = 0; i < names.length; i++) if (names[i] === name) return node * names.length + i;
-    throw unknownName(this.protocol, "timer", name, names);
+    if (!this.declared.includes(readTimerName(name)[0]))
+      throw unknownName(this.protocol, "timer", name, this.declared);
+    this.resize([...names, name]);
+    return this.indexOf(node, name);
   }
 
   /**
@@ -68,6 +85,7 @@ export class WalkTimers {
   }
 
   clear(): void {
+    if (this.names !== this.declared) this.resize(this.declared);
     this.running.fill(0);
     this.count = 0;
   }

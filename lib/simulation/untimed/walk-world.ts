@@ -15,13 +15,16 @@ import type { Call, Plain } from "../../semantics/semantics.ts";
 import { Claims } from "../claims.ts";
 import { Coverage } from "../coverage.ts";
 import { DurableStates } from "../durable-states.ts";
+import { guardFor, MESSAGES_UNCHANGED, type MessageGuard } from "../inspection/message-guard.ts";
 import {
   type AnyProtocol,
   type HandlerContext,
   type MessageShape,
   type Operation,
+  readTimerName,
   timersOf,
 } from "../protocol.ts";
+import { tagIndex } from "../request-groups.ts";
 import { Dispatcher } from "../timed/dispatcher.ts";
 import { drawByzantineNodes } from "./walk-byzantine.ts";
 import { clockViolation, drawRates } from "./walk-clocks.ts";
@@ -101,6 +104,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   clockJumps: number[] | null = null;
   /** If false, records are durable immediately. */
   slowDisk = true;
+  private guard: MessageGuard | null = null;
   private holding: Write | null = null;
   private readonly local: MessageShape[] = [];
   private localCount = 0;
@@ -132,6 +136,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     this.seed = seed;
     this.oracle = walkOracle(this);
     this.byzantine = drawByzantineNodes(this, seed);
+    this.guard = guardFor(this.protocol, "all");
     this.flights.clear();
     this.timers.clear();
     this.clients.clear();
@@ -172,7 +177,11 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   fire(node: NodeId, timer: number): void {
     this.timers.stop(node * this.timers.names.length + timer);
     this.self = node;
-    this.timerHandlers[timer](this.states[node], this);
+    if (timer < this.timerHandlers.length) this.timerHandlers[timer](this.states[node], this);
+    else {
+      const [name, value] = readTimerName(this.timers.names[timer]);
+      this.protocol.timers[name](this.states[node], this, value);
+    }
     this.finish(node);
   }
 
@@ -264,7 +273,14 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   /** Like `check`, but checks every node, changed or not. Used at the end of a walk and in replays. */
   checkAll(): boolean {
     this.invariants.clear();
-    return this.check();
+    return this.checkMessages() && this.check();
+  }
+
+  /** Checks that no sent message has changed. A change replaces any other violation, which it may have caused. */
+  checkMessages(): boolean {
+    const detail = this.guard?.change();
+    if (detail) this.violation = { kind: "invariant", name: MESSAGES_UNCHANGED, detail };
+    return !detail;
   }
 
   /** Records which `sometimes` conditions currently hold. */
@@ -275,6 +291,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   // ---- Context methods
 
   send(to: NodeId, message: MessageShape): void {
+    if (this.guard !== null && to !== this.self) this.guard.sent(message);
     if (this.holding !== null) {
       this.hold({ what: "send", to, value: 0, body: message });
     } else if (to === this.self) {
@@ -381,6 +398,10 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   began(_name: string, _id: number): void {}
   ended(_name: string, _id: number): void {}
   observed(_name: string, _value: number): void {}
+
+  tag(_operation: Operation, tag: string): void {
+    tagIndex(this.protocol, tag);
+  }
 
   get isByzantine(): boolean {
     return this.lies;

@@ -145,6 +145,7 @@ export class Walker {
         detail: String(error),
       };
     }
+    if (world.violation !== null) world.checkMessages();
     if (world.violation === null && this.judge !== null) {
       const problem = this.judge(world.operations);
       if (problem !== null) world.violation = { kind: "history", name: "history", detail: problem };

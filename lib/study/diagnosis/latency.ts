@@ -220,7 +220,9 @@ export function cutShort({ replications, system: { faults = [] } }: Runs): Stead
   if (cut === 0) return null;
   return {
     state: "unsettled",
-    reason: `in ${cut} of ${replications.length} runs, some requests were still in flight long after the last one had arrived; measure more operations`,
+    reason:
+      replications.find(({ hung }) => hung)?.hung ??
+      `in ${cut} of ${replications.length} runs, some requests were still in flight long after the last one had arrived; measure more operations`,
   };
 }
 

@@ -24,6 +24,7 @@ export function setupWarnings(runs: Runs): Warning[] {
       maySaturate(runs),
       runs.measures.map(({ measure }) => measure),
     ),
+    ...changedMessages(runs),
     ...missedFaults(runs),
     ...earlyFaults(runs),
     ...lateFaults(runs),
@@ -90,6 +91,11 @@ function extendedTimeouts({ replications }: Runs): Warning[] {
   const message =
     "timeouts were extended while large messages were in transit; real software with fixed timeouts may time out here";
   return [{ kind: "assumption", message }];
+}
+
+function changedMessages({ replications }: Runs): Warning[] {
+  const message = replications.find(({ changedMessage }) => changedMessage)?.changedMessage;
+  return message === undefined ? [] : [{ kind: "assumption", message }];
 }
 
 /** Fraction by which in-order delivery must lengthen the delays to cause a warning. */

@@ -30,7 +30,13 @@ export function silenceOf(
   const ends = endsOf(replications[silent], workload);
   return {
     state: "no answers",
-    reason: [`no request succeeded in run ${silent} (${ends})`, ...causes(system)].join("; "),
+    reason: [
+      `no request succeeded in run ${silent} (${ends})`,
+      replications[silent].hung ?? [],
+      causes(system),
+    ]
+      .flat()
+      .join("; "),
   };
 }
 

@@ -1,9 +1,10 @@
 /** Resolves a task's protocol, and turns exceptions from user-defined protocols into error outcomes. */
 import type { SystemSpec } from "../../core/spec/system.ts";
-import { thrownByHandler } from "../../protocols/handler-error.ts";
+import { filesOfCode, thrownByHandler } from "../../protocols/handler-error.ts";
 import { protocolIndex, protocolNamed } from "../../protocols/index.ts";
 import { loadProtocols } from "../../protocols/load-protocol.ts";
 import { ownProtocol } from "../../protocols/registry.ts";
+import { enableSourceMaps } from "../../runs/builtin.ts";
 import { type Outcome, outcomeOf, type Task } from "../../runs/task.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 
@@ -17,6 +18,7 @@ export interface SystemTask extends Task {
 /** Returns a task's protocol, which is either built in or defined by the task's code. */
 export function protocolOf({ code, system }: Pick<SystemTask, "code" | "system">): AnyProtocol {
   if (code === undefined) return protocolNamed(system.protocol);
+  enableSourceMaps();
   return loadProtocols(code).get(system.protocol)?.protocol ?? protocolNamed(system.protocol);
 }
 
@@ -30,7 +32,8 @@ export function outcomeOfTask<Value>(task: SystemTask, run: () => Value): Outcom
   } catch (error) {
     const { protocol } = task.system;
     if (protocolIndex.has(protocol)) throw error;
-    const file = task.code === undefined ? (ownProtocol(protocol)?.place?.file ?? "?") : null;
-    return { is: "error", name: "DomainError", message: thrownByHandler(protocolOf(task), error, file) };
+    const files =
+      task.code === undefined ? [ownProtocol(protocol)?.place?.file ?? "?"] : filesOfCode(task.code);
+    return { is: "error", name: "DomainError", message: thrownByHandler(protocolOf(task), error, files) };
   }
 }

@@ -28,6 +28,7 @@ import { Moments } from "../../statistics/moments.ts";
 import { capacityIn, runSaturated } from "../capacity/saturated-run.ts";
 import { costsOf } from "../costs/run-cost.ts";
 import type { ScalarName } from "../metrics/metrics.ts";
+import { hungRequest } from "./hung-request.ts";
 import { warmUpJit } from "./jit-warm-up.ts";
 import { outcomeOfTask, protocolOf } from "./protocol-run.ts";
 import type { LatencySample, Pilot, Replication, ReplicationTask, TaskResult } from "./task.ts";
@@ -268,6 +269,7 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
     : NO_HISTORY;
   const run = simulateOneOfMany(protocol, task.system, withClients ? task.workload : null, {
     ...checker,
+    guard: "sample",
     seed,
     warmUp: task.warmUp,
     warmUpUntil: task.warmUpUntil ?? 0,
@@ -281,7 +283,8 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
       recorder.add(commit, client, outcome, attribution),
   });
   const [ok, failed, unknown] = recorder.counts;
-  const { traced } = recorder;
+  const { traced, parts } = recorder;
+  const cut = withClients && ok + failed + unknown < task.operations;
   return {
     latencies: recorder.latencies,
     // Without clients, throughput is undefined rather than zero.
@@ -298,12 +301,14 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
     postponedTimeouts: run.postponedTimeouts,
     orderDelay: run.orderDelay,
     seconds: run.seconds,
-    cut: withClients && ok + failed + unknown < task.operations,
+    cut,
+    ...(cut && protocol.isUserDefined && hungRequest(protocol, task, seed, run)),
+    ...(run.changedMessage && { changedMessage: run.changedMessage }),
     ok,
     failed,
     unknown,
     open: withClients ? openAtEnd(task, run, ok + failed + unknown) : 0,
-    parts: task.attribution && traced > 0 ? Array.from(recorder.parts, (sum) => sum / traced) : null,
+    parts: task.attribution && traced > 0 ? Array.from(parts, (sum) => sum / traced) : null,
     untraced: run.untraced,
     partsError: recorder.partsError,
     seen: run.seen,

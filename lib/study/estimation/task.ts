@@ -73,6 +73,10 @@ export interface Replication {
   readonly seconds?: number;
   /** Whether the run stopped before all measured operations had completed. */
   readonly cut: boolean;
+  /** Describes a request that a user's protocol dropped. */
+  readonly hung?: string;
+  /** See `RunResult.changedMessage`. */
+  readonly changedMessage?: string;
   readonly ok: number;
   readonly failed: number;
   readonly unknown: number;

@@ -1,13 +1,14 @@
 /** Validates the option `by`, and applies it to the workload of each point. */
 import { refuseUnknown, UsageError } from "../../core/errors.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
-import type { Grouping, WorkloadSpec } from "../../core/spec/system.ts";
+import type { Grouping, SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { protocolNamed } from "../../protocols/index.ts";
 import type { PointShape } from "./points.ts";
 
 /** Reads a name, a list of names, or names that are separated by commas. */
 export function readGroupings(where: string, given: string | readonly string[]): Grouping[] {
   const names = String(given).split(/\s*,\s*/);
-  refuseUnknown(where, "value of by", names, ["site", "kind", "role"]);
+  refuseUnknown(where, "value of by", names, ["site", "kind", "role", "tag"]);
   return [...new Set(names)] as Grouping[];
 }
 
@@ -15,7 +16,8 @@ export function readGroupings(where: string, given: string | readonly string[]):
 export function withGroupings(
   workload: WorkloadSpec,
   point: PointShape,
-  by?: readonly Grouping[],
+  by: readonly Grouping[] | undefined,
+  system: () => SystemSpec,
 ): WorkloadSpec {
   if (by === undefined) return workload;
   if (!hasClients(workload)) throw new UsageError("study: by has no effect without clients");
@@ -26,5 +28,6 @@ export function withGroupings(
   const taken = by.find((name) => Object.hasOwn(point, name));
   if (taken !== undefined)
     throw new UsageError(`study: by=${taken} needs another name for the swept parameter ${taken}`);
-  return { ...workload, by };
+  if (!by.includes("tag")) return { ...workload, by };
+  return { ...workload, by, tags: protocolNamed(system().protocol).tags ?? ["untagged"] };
 }

@@ -31,10 +31,11 @@ export function replayRun(
   { result, row }: RowOrigin,
   index: number,
   options: Partial<SimulateOptions>,
+  protocol = protocolNamed(row.system.protocol),
 ): RunResult {
   const { seed, commonRandomNumbers, maxEvents } = result.facts.settings;
   const maxSeconds = runTimeLimit(row, row.warmUp);
-  return simulateRun(protocolNamed(row.system.protocol), row.system, row.workload, {
+  return simulateRun(protocol, row.system, row.workload, {
     seed: replicationSeed(seed, commonRandomNumbers ? "" : row.key, index),
     warmUp: row.warmUp,
     operations: row.operations,

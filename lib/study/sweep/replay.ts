@@ -11,9 +11,18 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
 import type { PointShape } from "../planning/points.ts";
+import { replayRun } from "../plots/replays.ts";
 import { unsafeNotes } from "../results/fault-text.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
+import {
+  chooseRequest,
+  type Explanation,
+  explainRequest,
+  type RequestChoice,
+  type Rerun,
+  readRequestChoice,
+} from "./explanation.ts";
 
 /** Options of `PointResult.replay`, which select a run and a time window. */
 export interface ReplayOptions {
@@ -24,6 +33,12 @@ export interface ReplayOptions {
    */
   readonly from?: TimeInput;
   readonly to?: TimeInput;
+}
+
+/** Options of `PointResult.explain`. */
+export interface ExplainOptions extends Pick<ReplayOptions, "replication"> {
+  /** Defaults to the first unanswered request or, if there is none, the slowest. */
+  readonly request?: RequestChoice;
 }
 
 /** Number of operations that the default window covers. */
@@ -50,15 +65,7 @@ export class PointResult<P extends PointShape = PointShape> {
   replay(options: ReplayOptions = {}): Replay {
     const { row, result } = this;
     refuseUnknown("replay", "option", Object.keys(options), ["replication", "from", "to"]);
-    const { replication = 0 } = options;
-    const rule = {
-      dimension: "one",
-      integer: true,
-      min: 0,
-      max: row.replications - 1,
-      meaning: "which",
-    } as const;
-    checkNumber("replay", "replication", replication, rule);
+    const replication = this.runIndex("replay", options);
     const from = parseQuantity("replay: from", options.from ?? 0, "time");
     const to =
       options.to === undefined
@@ -86,6 +93,39 @@ export class PointResult<P extends PointShape = PointShape> {
     const { protocol } = row.system;
     const title = Object.keys(row.point).length === 0 ? protocol : `${protocol}, ${row.key}`;
     return new Replay(run, title, unsafeNotes([row]));
+  }
+
+  /**
+   * Repeats one of this point's runs, and returns the events of one request.
+   *
+   * @throws DomainError if the run has no such request
+   */
+  explain(options: ExplainOptions = {}): Explanation {
+    const { row, result } = this;
+    refuseUnknown("explain", "option", Object.keys(options), ["replication", "request"]);
+    const [index, choice] = [
+      this.runIndex("explain", options),
+      readRequestChoice("explain", options.request),
+    ];
+    if (!hasClients(row.workload)) throw new UsageError("explain: the system must have clients, got none");
+    const protocol = protocolNamed(row.system.protocol);
+    const rerun: Rerun = (logged, more) => replayRun({ result, row }, index, more, logged);
+    return explainRequest(
+      protocol,
+      rerun,
+      chooseRequest(rerun(protocol, { history: "keep" }).history, choice),
+    );
+  }
+
+  private runIndex(where: string, { replication = 0 }: ReplayOptions): number {
+    const max = this.row.replications - 1;
+    return checkNumber(where, "replication", replication, {
+      dimension: "one",
+      integer: true,
+      min: 0,
+      max,
+      meaning: "which",
+    });
   }
 
   private defaultWindow(): number {

@@ -316,7 +316,7 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
         node.fastCommits++;
         commit(node, instance, lead.fastAttributes ?? lead, ctx);
       } else if (
-        !(lead.fast && lead.quorum !== 0) &&
+        !(lead.fast && lead.quorum !== 0 && countVotes(lead.fastReplies) < ctx.settings.fastQuorum) &&
         countVotes(lead.answers) >= ctx.rules.majority(node.group)
       ) {
         beginAccept(node, instance, lead.ballot, { operation: instance.operation, ...lead }, ctx);

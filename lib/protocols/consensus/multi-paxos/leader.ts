@@ -11,16 +11,7 @@ import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { replierOf } from "../batching.ts";
 import { leastChecks, RetransmitTimer } from "../retransmission.ts";
 import { newThrift, noteReply } from "../thrifty.ts";
-import {
-  countVotes,
-  except,
-  firstNodes,
-  includes,
-  including,
-  intersection,
-  type NodeSet,
-  union,
-} from "../vote-sets.ts";
+import { except, firstNodes, includes, including, type NodeSet, union } from "../vote-sets.ts";
 import { applyUpTo, compactLog } from "./learner.ts";
 import type { Accept, Ctx, MultiPaxosNode, PromiseMessage } from "./state.ts";
 import { ADOPTED, CHOSEN, configOf, FILLED_GAP, fingerprint, RESENT, TOOK_OVER } from "./state.ts";
@@ -101,7 +92,7 @@ export function handlePromise(node: MultiPaxosNode, m: PromiseMessage, from: Nod
     return;
   }
   applyUpTo(node, node.accepted.end, CHOSEN, 0, ctx);
-  if (ctx.rules.hasPromises(configOf(node, node.chosen), node.promises)) becomeLeader(node, ctx);
+  if (ctx.rules.hasPromises(configOf(node, node.chosen), node.promises, ctx)) becomeLeader(node, ctx);
 }
 
 function becomeLeader(node: MultiPaxosNode, ctx: Ctx): void {
@@ -154,7 +145,7 @@ function propose(node: MultiPaxosNode, operations: readonly Operation[], members
  */
 function mayPropose(node: MultiPaxosNode, ctx: Ctx): boolean {
   if (node.next - node.chosen >= node.window) return false;
-  return node.configs.length === 1 || ctx.rules.hasPromises(configOf(node, node.next), node.promises);
+  return node.configs.length === 1 || ctx.rules.hasPromises(configOf(node, node.next), node.promises, ctx);
 }
 
 /** Proposes a single operation without batching, or queues it if it cannot be proposed yet. */
@@ -233,12 +224,11 @@ function checkSlotQuorum(
   ctx: Ctx,
 ): void {
   const { configs } = node;
-  const { quorum, members } = configs.length === 1 ? configs[0] : configOf(node, slot);
-  const votes = countVotes(intersection(after, members));
-  if (votes < quorum) return;
-  if (votes === quorum && intersection(except(after, before), members) !== 0) onSlotChosen(node, slot, ctx);
+  const config = configs.length === 1 ? configs[0] : configOf(node, slot);
+  if (!ctx.rules.hasVotes(config, after, ctx)) return;
+  if (!ctx.rules.hasVotes(config, before, ctx)) onSlotChosen(node, slot, ctx);
   if (slot !== node.chosen) return;
-  applyUpTo(node, firstUnchosenSlot(node, slot + 1), node.promised, 0, ctx);
+  applyUpTo(node, firstUnchosenSlot(node, slot + 1, ctx), node.promised, 0, ctx);
   if ((node.pending.length > 0 && !node.isBatching) || node.next < node.fill) flush(node, ctx);
 }
 
@@ -259,11 +249,10 @@ export function handleVote(node: MultiPaxosNode, from: NodeId, slot: number, ctx
 }
 
 /** Returns the first slot at or after `from` that lacks a quorum of votes. */
-function firstUnchosenSlot(node: MultiPaxosNode, from: number): number {
+function firstUnchosenSlot(node: MultiPaxosNode, from: number, ctx: Ctx): number {
   let slot = from;
   while (slot < node.votes.end) {
-    const { members, quorum } = configOf(node, slot);
-    if (countVotes(intersection(node.votes.get(slot) ?? 0, members)) < quorum) break;
+    if (!ctx.rules.hasVotes(configOf(node, slot), node.votes.get(slot) ?? 0, ctx)) break;
     slot++;
   }
   return slot;
@@ -309,10 +298,9 @@ export function heartbeat(node: MultiPaxosNode, ctx: Ctx): void {
  * Returns whether the leader has not heard from a quorum within the minimum election timeout (CheckQuorum).
  */
 function hasLostQuorum(node: MultiPaxosNode, ctx: Ctx): boolean {
-  const { members, quorum } = configOf(node, node.chosen);
   const now = ctx.localTime();
   node.answered = including(union(node.answered, node.heard), ctx.self);
-  if (countVotes(intersection(node.answered, members)) >= quorum) {
+  if (ctx.rules.hasVotes(configOf(node, node.chosen), node.answered, ctx)) {
     node.answered = 0;
     node.answeredAt = now;
   }

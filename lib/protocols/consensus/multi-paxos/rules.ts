@@ -54,7 +54,8 @@ export interface MultiPaxosRules {
     members: number,
     first: number,
   ): Pick<Configuration, "prepareQuorum" | "quorum">;
-  hasPromises(config: Configuration, promises: NodeSet): boolean;
+  hasPromises(config: Configuration, promises: NodeSet, ctx: Ctx): boolean;
+  hasVotes(config: Configuration, votes: NodeSet, ctx: Ctx): boolean;
   /**
    * Returns whether an acceptor's promise can report on every undecided slot. An acceptor cannot report its
    * votes in slots that it has dropped from its log.
@@ -118,6 +119,7 @@ export const multiPaxosRules: MultiPaxosRules = {
   },
   hasPromises: (config, promises) =>
     countVotes(intersection(promises, config.members)) >= config.prepareQuorum,
+  hasVotes: (config, votes) => countVotes(intersection(votes, config.members)) >= config.quorum,
   canTell: (firstKept, firstOpen) => firstKept <= firstOpen,
   fillsGaps: true,
   /**

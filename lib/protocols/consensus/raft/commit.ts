@@ -39,7 +39,7 @@ function advanceCommit(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   const before = node.commit;
   let commit = before;
   for (let index = before + 1; index < node.log.end; index++) {
-    if (!ctx.rules.isQuorum(node.config, nodesAtLeast(matchIndex, index))) break;
+    if (!ctx.rules.isQuorum(node.config, nodesAtLeast(matchIndex, index), ctx)) break;
     if (ctx.rules.mayCommit(node, index)) commit = index;
   }
   if (commit === before) return;

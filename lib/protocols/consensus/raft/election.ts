@@ -40,7 +40,7 @@ function becomeCandidate(node: RaftNode, transfer: boolean, ctx: Ctx): void {
   // Persist before requesting votes. Otherwise, a node that crashes could vote twice in this term.
   save(node, 0, NO_ENTRIES, ctx);
   requestVotes(node, node.term, false, transfer, ctx);
-  if (ctx.rules.isQuorum(node.config, node.votes))
+  if (ctx.rules.isQuorum(node.config, node.votes, ctx))
     ctx.send(node.id, { kind: "vote", term: node.term, granted: true, preVote: false });
 }
 
@@ -72,7 +72,7 @@ function handlePreVoteReply(node: RaftNode, m: Vote, from: NodeId, ctx: Ctx): vo
   }
   if (node.role === "leader" || node.preVotes === 0 || m.term !== node.term + 1) return;
   node.preVotes = ctx.rules.addVote(node.preVotes, from);
-  if (ctx.rules.isQuorum(node.config, node.preVotes)) becomeCandidate(node, false, ctx);
+  if (ctx.rules.isQuorum(node.config, node.preVotes, ctx)) becomeCandidate(node, false, ctx);
 }
 
 /** Handles an election timeout by starting a pre-vote or an election, if this node is eligible. */
@@ -90,7 +90,7 @@ export function handleElectionTimeout(node: RaftNode, ctx: Ctx): void {
   }
   if (node.preVotes !== 0) node.happened |= PRE_VOTE_LOST;
   node.preVotes = singleton(node.id);
-  if (ctx.rules.isQuorum(node.config, node.preVotes)) {
+  if (ctx.rules.isQuorum(node.config, node.preVotes, ctx)) {
     becomeCandidate(node, false, ctx);
     return;
   }
@@ -130,14 +130,14 @@ export function handleVoteReply(node: RaftNode, m: Vote, from: NodeId, ctx: Ctx)
   observeTerm(node, m.term, ctx);
   if (node.role !== "candidate" || !m.granted || !ctx.rules.isVoteFor(node, m.term)) return;
   node.votes = ctx.rules.addVote(node.votes, from);
-  if (ctx.rules.isQuorum(node.config, node.votes)) becomeLeader(node, ctx);
+  if (ctx.rules.isQuorum(node.config, node.votes, ctx)) becomeLeader(node, ctx);
 }
 
 /** Steps down unless a quorum has responded since the previous check (CheckQuorum, thesis §6.2). */
 export function checkQuorum(node: RaftNode, ctx: Ctx): void {
   const { lead } = node;
   if (lead === null) return;
-  if (!ctx.rules.isQuorum(node.config, including(lead.heard, node.id))) {
+  if (!ctx.rules.isQuorum(node.config, including(lead.heard, node.id), ctx)) {
     node.happened |= STEPPED_DOWN;
     stepDown(node, ctx);
     return;

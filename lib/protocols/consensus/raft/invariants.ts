@@ -8,7 +8,7 @@
  * do not involve it may be skipped.
  */
 import { everyPair } from "../pairs.ts";
-import { countVotes, includes } from "../vote-sets.ts";
+import { countVotes, except, singleton } from "../vote-sets.ts";
 import {
   DEPOSED,
   INSTALLED,
@@ -49,7 +49,7 @@ function logsMatch(a: RaftNode, b: RaftNode): boolean {
     } else if (x === undefined || y === undefined || x.term !== y.term) {
       if (same) return false;
     } else {
-      if (x.operation !== y.operation || x.config !== y.config) return false;
+      if (x.operation?.id !== y.operation?.id || x.config !== y.config) return false;
       same = true;
     }
   }
@@ -119,22 +119,19 @@ function newestLeaderIsComplete(nodes: readonly RaftNode[]): boolean {
   const last = lastIndex(leader);
   const { commit: leaderCommit, config } = leader;
   const term = termAt(leader, leaderCommit);
-  let holders = leader.configIndex > 0 ? config.quorum : countVotes(config.voters) - nodes.length;
+  let holders = config.voters;
   for (let i = 0; i < nodes.length; i++) {
     const node = nodes[i];
     const { commit } = node;
     if (commit > last) return false;
     const known = commit >= node.log.first && commit >= leader.log.first;
     if (known && termAt(leader, commit) !== termAt(node, commit)) return false;
-    if (
-      leaderCommit < node.log.first ||
-      leaderCommit < leader.log.first ||
-      termAt(node, leaderCommit) === term
-    )
-      holders++;
-    else if (!includes(config.voters, node.id)) holders++; // A non-voter does not need the entry.
+    const isKept = leaderCommit >= node.log.first && leaderCommit >= leader.log.first;
+    if (isKept && termAt(node, leaderCommit) !== term) holders = except(holders, singleton(node.id));
   }
-  return holders >= config.quorum;
+  return (
+    leader.configIndex > 0 || (leader.ownQuorum?.(config, holders) ?? countVotes(holders) >= config.quorum)
+  );
 }
 
 type Invariant = (nodes: readonly RaftNode[], changed?: RaftNode) => boolean;

@@ -21,7 +21,9 @@ function mutant(
   patch: Partial<RaftRules>,
   more: Partial<Pick<Mutant, "kind" | "reason" | "nodes" | "settings" | "scenario">> = {},
 ): Mutant {
-  const protocol = erased({ ...raft, rules: { ...raftRules, ...patch } });
+  // Invariants must not trust a mutant's quorum rule.
+  const boot: typeof raft.boot = (ctx, disk) => Object.assign(raft.boot(ctx, disk), { ownQuorum: null });
+  const protocol = erased({ ...raft, boot, rules: { ...raftRules, ...patch } });
   return { id, name, source, kind: "safety", ...more, protocol };
 }
 

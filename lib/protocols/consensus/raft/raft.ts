@@ -196,6 +196,8 @@ function newNode(ctx: Ctx, config: Configuration): RaftNode {
   const lease = settings.reads === "lease";
   return {
     id: ctx.self,
+    ownQuorum:
+      ctx.rules.isQuorum === raftRules.isQuorum ? null : (of, nodes) => ctx.rules.isQuorum(of, nodes, ctx),
     term: 0,
     votedFor: -1,
     log: new SlidingLog<Entry>(1),

@@ -38,7 +38,7 @@ export interface RaftRules {
   isUpToDate(node: RaftNode, candidate: RequestVote): boolean;
   isVoteFor(node: RaftNode, term: number): boolean;
   addVote(votes: NodeSet, from: NodeId): NodeSet;
-  isQuorum(config: Configuration, nodes: NodeSet): boolean;
+  isQuorum(config: Configuration, nodes: NodeSet, ctx: Ctx): boolean;
   // Persistence (Figure 2)
   record(node: RaftNode, from: number, entries: readonly Entry[]): RaftRecord;
   /** Replies to AppendEntries only after the entries are durable. */
@@ -81,6 +81,10 @@ export interface RaftRules {
 
 const hasCommittedInTerm = (node: RaftNode): boolean => termAt(node, node.commit) === node.term;
 
+const hasEnoughVotes = (config: Configuration, nodes: NodeSet): boolean =>
+  countVotes(intersection(nodes, config.voters)) >= config.quorum &&
+  (config.next === 0 || countVotes(intersection(nodes, config.next)) >= config.nextQuorum);
+
 export const raftRules: RaftRules = {
   isNewTerm: (node, term) => term > node.term,
   isOverBy: (node, term) => term > node.term,
@@ -98,9 +102,7 @@ export const raftRules: RaftRules = {
   isVoteFor: (node, term) => term === node.term,
   /** Votes form a set, so a duplicate counts once. */
   addVote: (votes, from) => including(votes, from),
-  isQuorum: (config, nodes) =>
-    countVotes(intersection(nodes, config.voters)) >= config.quorum &&
-    (config.next === 0 || countVotes(intersection(nodes, config.next)) >= config.nextQuorum),
+  isQuorum: hasEnoughVotes,
   record: recordOf,
   saveAndAnswer(save, node, from, entries, to, answer, ctx) {
     save(node, from, entries, ctx);
@@ -148,5 +150,6 @@ export const raftRules: RaftRules = {
     ((electionTimeoutMin - tick) * (1 - drift)) / (1 + drift),
   leaseTime: (ctx) => ctx.localTime(),
   holdsLease: (node, now) => node.lead !== null && now < node.lead.leaseUntil && hasCommittedInTerm(node),
-  isConfirmed: (node) => node.lead !== null && raftRules.isQuorum(node.config, node.lead.roundAcks),
+  isConfirmed: (node) =>
+    node.lead !== null && (node.ownQuorum ?? hasEnoughVotes)(node.config, node.lead.roundAcks),
 };

@@ -191,6 +191,8 @@ export const PRE_VOTE_LOST = 512;
 export interface RaftNode {
   readonly id: NodeId;
   readonly batching: Batching;
+  /** A variant's quorum rule, for code that has no context, such as invariants. Null if quorums are counted. */
+  readonly ownQuorum: ((config: Configuration, nodes: NodeSet) => boolean) | null;
   /** The term, the vote, and the log are persistent. Log indices start at 1, and index 0 has term 0. */
   term: number;
   votedFor: NodeId;

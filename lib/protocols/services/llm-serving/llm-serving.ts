@@ -293,7 +293,7 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
   },
   timers: { step: (node, context) => node.role === "server" && node.end(context) },
   messages: {
-    ask: (node, { request }, _from, context) => node.role === "server" && node.take(request, context),
+    ask: (node, { request }, _from, context) => node.role === "server" && node.take({ ...request }, context),
     done(node, { asked, tokens }, from, context) {
       if (node.role !== "router") return;
       node.requests[from - 1]--;

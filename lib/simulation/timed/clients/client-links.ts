@@ -25,8 +25,8 @@ export class ClientLinks {
    * @param isCut returns whether a given node is cut off from that target node
    */
   areCut(place: number, isCut: (node: NodeId) => boolean): boolean {
-    const { colocated } = (this.clients as Clients).places[place];
-    if (colocated >= 0) return isCut(colocated);
+    const { colocated, runsHandlers } = (this.clients as Clients).places[place];
+    if (colocated >= 0 && !runsHandlers) return isCut(colocated);
     const neighbours = this.neighbours[place];
     return 2 * neighbours.filter(isCut).length > neighbours.length;
   }

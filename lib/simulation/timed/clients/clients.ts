@@ -48,6 +48,8 @@ export interface Place {
   readonly followsLeader: boolean;
   /** The nearest node, to which clients return after a fault. -1 if only the leader serves requests. */
   readonly home: NodeId;
+  /** True if the location has no node but runs client handlers. `colocated` and `target` are then its own address. */
+  readonly runsHandlers?: true;
 }
 
 const FIRST_CAPACITY = 256;
@@ -97,6 +99,9 @@ export class Clients {
   private operationAt: (Operation | null)[] = [];
   private placeAt = NO_INTS;
   private userAt = NO_INTS;
+  /** The latest tag under each handle. It may belong to an earlier operation. */
+  private readonly tagAt: (readonly [id: number, tag: number] | undefined)[] = [];
+  private readonly tagCount: number;
   private readonly free: number[] = [];
   /**
    * ID of the first measured request. The ID is raised for as long as the virtual time is before
@@ -128,7 +133,7 @@ export class Clients {
   constructor(
     system: SystemSpec,
     workload: WorkloadSpec,
-    entry: "leader" | "any",
+    entry: "leader" | "any" | "client",
     streams: RandomStreams,
     options: {
       readonly warmUp: number;
@@ -159,7 +164,13 @@ export class Clients {
     this.roles = workload.roles ?? [];
     this.groups = groupsByLocation(system, workload);
     this.timeout = shortestTimeout(workload);
-    this.places = workload.clients.map((client) => placeOf(system, client.at, entry));
+    this.places = workload.clients.map(({ at }, i) => {
+      const place = placeOf(system, at, entry === "leader" ? entry : "any");
+      if (entry !== "client" || place.colocated >= 0) return place;
+      const address = system.network.placement.length + i;
+      return { ...place, colocated: address, target: address, home: -1, runsHandlers: true };
+    });
+    this.tagCount = workload.tags?.length ?? 1;
     this.grow();
   }
 
@@ -169,6 +180,7 @@ export class Clients {
    */
   redirect(operation: Operation, leader: NodeId): void {
     const place = this.places[this.placeOf(operation)];
+    if (place.runsHandlers) return;
     place.target = leader;
     if (place.followsLeader) place.colocated = leader;
   }
@@ -198,7 +210,20 @@ export class Clients {
 
   /** Returns whether the operation is still in flight. Replies to operations that have ended are ignored. */
   isOpen(operation: Operation): boolean {
-    return this.operationAt[operation.handle] === operation;
+    const open = this.operationAt[operation.handle];
+    return open === operation || open?.id === operation.id;
+  }
+
+  tag(operation: Operation, index: number): void {
+    if (this.tagCount > 1 && this.isOpen(operation)) this.tagAt[operation.handle] = [operation.id, index];
+  }
+
+  /** Returns the operation's index in `groups`. */
+  private groupOf({ id, handle, kind }: Operation): number {
+    const tag = this.tagAt[handle];
+    return (
+      (2 * this.placeAt[handle] + (kind === "read" ? 0 : 1)) * this.tagCount + (tag?.[0] === id ? tag[1] : 0)
+    );
   }
 
   /** Whether the operation's client has timed out by `time`. */
@@ -294,7 +319,7 @@ export class Clients {
     if (this.completion !== null)
       this.completion(commitLatency, latency, isRead, outcome, this.attribution, invoked);
     if (this.ofGroup !== null && outcome === OK)
-      this.ofGroup(operation.role, 2 * this.placeAt[handle] + (isRead ? 0 : 1), latency, commitLatency);
+      this.ofGroup(operation.role, this.groupOf(operation), latency, commitLatency);
   }
 
   /** Successful operations per second, from the first measured operation onward. */

@@ -36,7 +36,8 @@ export function checkFaults(
     }
     if (spec.fault === "partition") checkGroups(where, spec.groups, nodes);
     const stops = spec.fault === "crash" || spec.fault === "failing disk";
-    if (stops && protocol.durable === undefined)
+    const isPermanent = spec.when.times === "scheduled" && spec.when.lasts === null;
+    if (stops && !(isPermanent && protocol.isUserDefined) && protocol.durable === undefined)
       throw new DomainError(
         `${where}: this fault needs crash recovery, but ${protocol.name} defines no durable state`,
       );

@@ -224,9 +224,7 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
   /** Returns whether a message's link is cut at the time of arrival, in which case the message is dropped. */
   private cutOnArrival(type: number, to: NodeId, from: number): boolean {
     if (!this.nemesis.linksFail || (type !== MESSAGE && type !== REQUEST)) return false;
-    return from < this.nodes
-      ? this.isCut(from, to)
-      : this.clientLinks.areCut(from - this.nodes, (node) => this.isCut(node, to));
+    return this.isCutNow(from, to);
   }
 
   private isCut(from: NodeId, to: NodeId): boolean {
@@ -240,9 +238,13 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
     return this.arrivals.slice(0, this.arrivalCount);
   }
 
-  /** Returns whether a link is currently cut. */
+  /** Returns whether a link is currently cut. Endpoints from `nodes` up are client locations. */
   isCutNow(from: NodeId, to: NodeId): boolean {
-    return this.nemesis.isCut(from, to);
+    const { nodes, clientLinks } = this;
+    if (from >= nodes) return to < nodes && clientLinks.areCut(from - nodes, (node) => this.isCut(node, to));
+    return to < nodes
+      ? this.isCut(from, to)
+      : clientLinks.areCut(to - nodes, (node) => this.isCut(from, node));
   }
 
   override send(to: NodeId, message: MessageShape): void {
@@ -253,6 +255,7 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
       this.arrivals[this.arrivalCount++] = this.network.firstBit + this.network.transmission;
       return;
     }
+    this.guard?.sent(message);
     const bytes = this.sized ? this.protocol.bytes(message, this.settings) : 0;
     if (this.sendCosts) this.chargeSend(bytes);
     let late = nemesis.sendDelay(self);
@@ -264,7 +267,7 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
     // A duplicate leaves at the same time as the original, so it includes the Nagle delay.
     const left = arrival - this.network.propagation + wait;
     this.sent++;
-    const isCut = nemesis.isCut(self, to);
+    const isCut = this.isCutNow(self, to);
     if (isCut || this.occurs(nemesis.lossOn(self, to))) {
       this.dropped++;
       addKind(this.unhandled, message.kind, 1);
@@ -378,8 +381,7 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
     value: number,
     commit: number,
   ): void {
-    const { self } = this;
-    if (this.nemesis.linksFail && this.clientLinks.areCut(place, (node) => this.isCut(self, node))) return;
+    if (this.nemesis.linksFail && this.isCutNow(this.self, this.nodes + place)) return;
     super.toClient(type, place, from, operation, bytes, value, commit);
   }
 }

@@ -15,10 +15,11 @@ import { DomainError } from "../../../core/errors.ts";
 import { RandomStream } from "../../../core/random/random.ts";
 import type { SemanticsSpec, SystemSpec, WorkloadSpec } from "../../../core/spec/system.ts";
 import { semanticsOf } from "../../../semantics/index.ts";
+import { MESSAGES_UNCHANGED } from "../../inspection/message-guard.ts";
 import { type AnyProtocol, forbidsWriteRetry } from "../../protocol.ts";
 import type { Violation } from "../../untimed/walk-world.ts";
 import type { HistoryRow } from "../history.ts";
-import { type RunResult, simulateRun } from "../run.ts";
+import { type RunResult, type SimulateOptions, simulateRun } from "../run.ts";
 import { drawSwarm } from "./swarm.ts";
 
 /** Time by which all faults have healed, in seconds. */
@@ -32,6 +33,15 @@ const RATE = 12;
 /** In one out of this many fault schedules, each client is pinned to one node and cannot fail over. */
 const PIN_CLIENTS_EVERY = 4;
 
+/** The seed that stands for the run without faults, in which every request must get a reply or a rejection. */
+export const NO_FAULTS = -1;
+export const ALL_ANSWERED = "everyRequestAnswered";
+/** Seconds for which that run waits for its replies. */
+const FAULT_FREE_LIMIT = 120;
+/** A slow protocol gets a second run of this many times its longest time setting, up to `LONGEST_LIMIT` seconds. */
+const SLOW_FACTOR = 200;
+const LONGEST_LIMIT = 86_400;
+
 /** Checks a history. Returns a description of the violation, or null if there is none. */
 export type RowJudge = (history: readonly HistoryRow[]) => string | null;
 
@@ -44,6 +54,7 @@ export interface ScheduleResult {
   /** The system that was run, including the generated faults. */
   readonly system: SystemSpec;
   readonly workload: WorkloadSpec;
+  readonly options: SimulateOptions;
 }
 
 /**
@@ -74,6 +85,7 @@ export function runSchedule(
   semantics?: SemanticsSpec,
 ): ScheduleResult {
   const nodes = system.network.placement.length;
+  if (seed === NO_FAULTS) return runFaultFree(protocol, system, loadOf(nodes, true, semantics), judge);
   const draw = new RandomStream(1, 2, 3, 4);
   draw.restart(seed);
   const faults = drawSwarm(protocol, draw, {
@@ -93,6 +105,30 @@ export function runSchedule(
   return attempt(protocol, faulty, load, seed, HEALED + PROGRESS, judge);
 }
 
+function runFaultFree(
+  protocol: AnyProtocol,
+  system: SystemSpec,
+  load: WorkloadSpec,
+  judge: RowJudge | null,
+  limit = FAULT_FREE_LIMIT,
+): ScheduleResult {
+  const arrivals = { process: "poisson", rate: (RATE * FAULT_FREE_LIMIT) / limit } as const;
+  const result = attempt(protocol, system, { ...load, arrivals, timeout: null }, 0, LENGTH, judge, limit);
+  const sent = result.run?.history.filter(({ measured }) => measured) ?? [];
+  const open = sent.filter(({ outcome }) => outcome === "unknown").length;
+  if (result.violation !== null || (open === 0 && sent.length > 0)) return { ...result, progressed: true };
+  const times = Object.entries(protocol.parameters).map(([key, setting]) =>
+    "dimension" in setting && setting.dimension === "time" ? Number(system.settings[key]) : 0,
+  );
+  const longer = Math.min(LONGEST_LIMIT, SLOW_FACTOR * Math.max(...times.filter(Number.isFinite)));
+  if (longer > limit) return runFaultFree(protocol, system, load, judge, longer);
+  const problem = open > 0 ? `${open} of ${sent.length} requests got no reply` : "the system was not ready";
+  return {
+    ...result,
+    violation: { kind: "invariant", name: ALL_ANSWERED, detail: `${problem} within ${Math.round(limit)} s` },
+  };
+}
+
 function attempt(
   protocol: AnyProtocol,
   system: SystemSpec,
@@ -100,18 +136,24 @@ function attempt(
   seed: number,
   seconds: number,
   judge: RowJudge | null,
+  maxSeconds = seconds + 1,
 ): ScheduleResult {
+  const options = { seed, operations: RATE * seconds, history: "keep", maxSeconds, guard: "all" } as const;
+  const setup = { system, workload: load, options };
   let run: RunResult;
   try {
-    run = simulateRun(protocol, system, load, {
-      seed,
-      operations: RATE * seconds,
-      history: "keep",
-      maxSeconds: seconds + 1,
-    });
+    run = simulateRun(protocol, system, load, options);
   } catch (error) {
-    return { violation: violationOf(error), progressed: false, run: null, system, workload: load };
+    return { violation: violationOf(error), progressed: false, run: null, ...setup };
   }
+  const detail = run.changedMessage;
+  if (detail !== undefined)
+    return {
+      violation: { kind: "invariant", name: MESSAGES_UNCHANGED, detail },
+      progressed: false,
+      run,
+      ...setup,
+    };
   const problem = judge === null ? null : judge(run.history);
   const violation: Violation | null =
     problem !== null
@@ -129,7 +171,7 @@ function attempt(
     load.retry === undefined
       ? load.clients.every((_, node) => byzantine.has(node) || served.has(node))
       : served.size > 0;
-  return { violation, progressed, run, system, workload: load };
+  return { violation, progressed, run, ...setup };
 }
 
 /** Converts an error thrown by a run into a violation. */

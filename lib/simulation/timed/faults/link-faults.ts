@@ -29,7 +29,7 @@ export class LinkSet {
 
   has(from: NodeId, to: NodeId): boolean {
     if (this.groupOf !== null) return this.groupOf[from] !== this.groupOf[to];
-    return this.listed === null || this.listed.has(from * this.nodes + to);
+    return this.listed === null || (to < this.nodes && this.listed.has(from * this.nodes + to));
   }
 
   /**

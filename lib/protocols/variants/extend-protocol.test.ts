@@ -1,0 +1,69 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { campaign } from "../../fuzzing/campaign.ts";
+import { assertTakes, FIVE_SITES, runOwn } from "../../scenario/own-run.fixture.ts";
+import { extendProtocol, type MessageOf } from "./extend-protocol.ts";
+
+const weight = (nodes: readonly number[]): number =>
+  nodes.reduce((sum, node) => sum + ([3, 2][node] ?? 1), 0);
+
+for (const base of ["raft", "multi-paxos"] as const) {
+  test(`${base} commits with the quorum of a variant, and its invariants accept that`, () => {
+    const variant = extendProtocol(base, {
+      name: "weighted",
+      rules: { isQuorum: (voters, members) => 2 * weight(voters) > weight(members) },
+    });
+    assertTakes(runOwn(variant, [FIVE_SITES]), 20);
+    if (base === "raft") assertTakes(runOwn(variant, [FIVE_SITES, "reads=readIndex", "readShare=1"]), 20);
+    assert.throws(() => runOwn(variant, ["thrifty=true"]), /thrifty must be off/);
+  });
+
+  test(`the checks of ${base} catch quorums that do not intersect`, () => {
+    const { protocol } = extendProtocol(base, {
+      name: "split",
+      rules: { isQuorum: (voters) => voters.length > 0 },
+    });
+    assert.equal(campaign(protocol, { walks: 200, schedules: 0, stopAtFirst: true }).walks.violations, 1);
+  });
+}
+
+test("EPaxos without its fast path takes two round trips", () => {
+  const slow = extendProtocol("epaxos", { name: "slow", rules: { mayCommitFast: () => false } });
+  for (const nodes of [3, 5]) assertTakes(runOwn(slow, [`nodes=${nodes}`, "rtt=10ms"]), 20);
+});
+
+test("a variant adds state and messages, and calls the base handler", () => {
+  let most = 0;
+  const variant = extendProtocol("raft", {
+    name: "hinting",
+    state: () => ({ hints: 0 }),
+    bytes: (_message: MessageOf<"raft"> | { kind: "hint" }, _settings, base) => base(),
+    request(_node, operation, context, base) {
+      context.send(1, { kind: "hint" });
+      base({ ...operation, bytes: 125_000 });
+    },
+    messages: {
+      hint(node) {
+        most = ++node.hints;
+      },
+    },
+  });
+  assertTakes(runOwn(variant, ["rtt=10ms"]), 11);
+  assert.equal(most, 20);
+  assert.equal(variant.protocol.demands, undefined);
+});
+
+test("mistakes in an extension are named", () => {
+  const rejects = (base: string, fields: object, error: RegExp): void =>
+    assert.throws(() => runOwn(extendProtocol(base, { name: "bad", ...fields })), error);
+  rejects("rafts", {}, /unknown protocol "rafts"/);
+  rejects("raft", { rule: {} }, /"rule"/);
+  rejects("raft", { rules: { isQuorom: () => true } }, /isQuorum/);
+  rejects(
+    "raft",
+    { messages: { apend: (_n: 0, _m: 0, _f: 0, _c: 0, base: () => void) => base() } },
+    /"apend"/,
+  );
+  rejects("raft", { state: () => ({ term: 1 }) }, /state.term must be renamed/);
+  rejects("zab", { rules: {} }, /no rules to replace/);
+});

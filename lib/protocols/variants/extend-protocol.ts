@@ -1,0 +1,194 @@
+/** `extendProtocol`, which defines a variant of a built-in protocol. */
+import { DomainError, refuseStray, refuseUnknown, UsageError } from "../../core/errors.ts";
+import type { ParameterTable, ValuesOf } from "../../core/settings/parameters.ts";
+import type {
+  AnyProtocol,
+  HandlerContext,
+  MessageShape,
+  NodeId,
+  Operation,
+} from "../../simulation/protocol.ts";
+import { estimateBytes } from "../complete-protocol.ts";
+import type { epaxos } from "../consensus/epaxos/epaxos.ts";
+import type { multiPaxos } from "../consensus/multi-paxos/multi-paxos.ts";
+import type { raft } from "../consensus/raft/raft.ts";
+import {
+  type AnyDefinition,
+  defineProtocol,
+  mustBeFunction,
+  type OwnSystemBuilder,
+  type ProtocolDefinition,
+} from "../define-protocol.ts";
+import { protocolIndex, protocolNamed } from "../index.ts";
+import { EXTENSION_POINTS, type ExtensionPoints } from "./extension-points.ts";
+
+type Typed = { raft: typeof raft; "multi-paxos": typeof multiPaxos; epaxos: typeof epaxos };
+type Base<Name> = Name extends keyof Typed ? Typed[Name] : AnyProtocol;
+
+/** The messages of a built-in protocol, as in `MessageOf<"raft">`. */
+export type MessageOf<Name extends string> = Parameters<Base<Name>["bytes"]>[0];
+
+/** Fields whose entries are added to those of the base protocol. */
+const ADDED = ["parameters", "always", "sometimes", "measures"] as const;
+const REPLACED = ["name", "title", "source", "promises", "assumes", "leavesOut", "tags", "answers"] as const;
+/** Functions and tables of functions that receive `base`, with the number of arguments before it. */
+const FUNCTIONS = { request: 3, bytes: 2, recordBytes: 2 };
+const TABLES = { messages: 4, timers: 3, commands: 3 };
+const BEHAVIOR = ["rules", "state", ...Object.keys({ ...FUNCTIONS, ...TABLES })];
+
+/**
+ * The changes that make a variant. A handler replaces that of the base protocol, which it can call as `base`.
+ * `Node` and `Settings` include the variant's own `state` and `parameters`.
+ */
+export interface ProtocolExtension<Settings, Node extends object, Message extends MessageShape>
+  extends Pick<
+    ProtocolDefinition<ParameterTable, Node, Message>,
+    (typeof REPLACED)[number] | "always" | "sometimes" | "measures"
+  > {
+  request?(
+    node: Node,
+    operation: Operation,
+    context: HandlerContext<Settings, Message>,
+    base: (operation?: Operation) => void,
+  ): void;
+  readonly messages?: Readonly<Record<string, unknown>> & {
+    readonly [Kind in Message["kind"]]?: (
+      node: Node,
+      message: Extract<Message, { kind: Kind }>,
+      from: NodeId,
+      context: HandlerContext<Settings, Message>,
+      base: (message?: Extract<Message, { kind: Kind }>) => void,
+    ) => void;
+  };
+  readonly timers?: Readonly<
+    Record<
+      string,
+      (node: Node, context: HandlerContext<Settings, Message>, value: number, base: () => void) => void
+    >
+  >;
+  /** Operator commands. Null removes a command that the variant does not support. */
+  readonly commands?: Readonly<
+    Record<
+      string,
+      | null
+      | ((node: Node, argument: number, context: HandlerContext<Settings, Message>, base: () => void) => void)
+    >
+  >;
+  /** Returns a message's size. To add message kinds, annotate `message` as `MessageOf<"raft"> | MyMessage`. */
+  bytes?(message: Message, settings: Settings, base: () => number): number;
+  recordBytes?(record: object, settings: Settings, base: () => number): number;
+}
+
+type Handler = (...given: unknown[]) => unknown;
+type Fields = Readonly<Record<string, Readonly<Record<string, unknown>> | undefined>>;
+
+/** Passes `base` to a handler after its usual arguments. An argument of `base` replaces the second of them. */
+function overriding(where: string, field: string, own: unknown, base: unknown, count: number): Handler {
+  mustBeFunction(where, field, own);
+  return (first, second, third = 0, fourth) => {
+    const inherited = (changed = second): unknown =>
+      (base as Handler | undefined)?.(first, changed, third, fourth);
+    return (own as Handler)(...[first, second, third, fourth].slice(0, count), inherited);
+  };
+}
+
+function handlersOf(name: string, base: AnyProtocol, given: Fields): object {
+  const merged: Record<string, unknown> = { ...base };
+  if (Object.keys(given.messages ?? {}).some((kind) => !(kind in base.messages)))
+    merged.bytes = (message: MessageShape, settings: never): number =>
+      message.kind in base.messages ? base.bytes(message, settings) : estimateBytes(message);
+  for (const [field, count] of Object.entries(FUNCTIONS))
+    if (given[field] !== undefined)
+      merged[field] = overriding(name, field, given[field], merged[field], count);
+  for (const [field, count] of Object.entries(TABLES)) {
+    if (given[field] === undefined) continue;
+    const table: Record<string, unknown> = { ...(merged[field] as object) };
+    const known = Object.keys(table);
+    for (const [key, own] of Object.entries(given[field])) {
+      // A handler that expects `base` but has none is a misspelled override, which would never run.
+      if (own === null || (own as Handler)?.length > count)
+        refuseUnknown(name, field.slice(0, -1), [key], known);
+      if (own === null && field === "commands") delete table[key];
+      else table[key] = overriding(name, `${field}.${key}`, own, table[key], count);
+    }
+    merged[field] = field === "commands" && Object.keys(table).length === 0 ? undefined : table;
+  }
+  return merged;
+}
+
+function rulesOf(name: string, base: AnyProtocol, rules: Fields[string]): Partial<AnyProtocol> {
+  if (rules === undefined) return {};
+  const [names, translate] = EXTENSION_POINTS[base.name] ?? [];
+  if (names === undefined)
+    throw new UsageError(`${name}: ${base.name} has no rules to replace; override its handlers`);
+  refuseStray(name, "rules", rules, names);
+  for (const [key, rule] of Object.entries(rules)) mustBeFunction(name, `rules.${key}`, rule);
+  return {
+    rules: { ...(base.rules as object), ...translate?.(rules as never) },
+    check(settings, nodes) {
+      base.check?.(settings, nodes);
+      if (rules.isQuorum && settings.thrifty)
+        throw new DomainError(
+          `${name}: thrifty must be off, because it counts nodes and ignores rules.isQuorum`,
+        );
+    },
+  };
+}
+
+/** Merges an extension into its base protocol. */
+export function variantOf(baseName: string, extension: object): AnyDefinition {
+  refuseUnknown("extendProtocol", "protocol", [baseName], [...protocolIndex.keys()]);
+  refuseStray("extendProtocol", "extension", extension, [...REPLACED, ...ADDED, ...BEHAVIOR]);
+  const [base, given] = [protocolNamed(baseName), extension as Fields];
+  const { name, state } = extension as { readonly name: string; readonly state?: Handler };
+  const variant: Record<string, unknown> = {
+    ...handlersOf(name, base, given),
+    ...rulesOf(name, base, given.rules),
+    name,
+    title: undefined,
+    refuses: base.refuses ?? false,
+  };
+  for (const field of REPLACED) if (field in given) variant[field] = given[field];
+  for (const field of ADDED) if (field in given) variant[field] = { ...base[field], ...given[field] };
+  if (state !== undefined) {
+    mustBeFunction(name, "state", state);
+    variant.boot = (context: never, disk: never): object => {
+      const [node, own] = [base.boot(context, disk), state(context) as object];
+      const taken = Object.keys(own).find((key) => key in node);
+      if (taken === undefined) return Object.assign(node, own);
+      throw new DomainError(`${name}: state.${taken} must be renamed, because ${baseName} uses that field`);
+    };
+  }
+  // These fields predict the base protocol's behavior, or skip checks on the strength of it.
+  if ([...BEHAVIOR, "always"].some((field) => field in given))
+    for (const field of ["demands", "leastUtilisation", "brings", "revision", "bugs"]) delete variant[field];
+  return variant as unknown as AnyDefinition;
+}
+
+type SettingsOf<Name, Table extends ParameterTable> = ValuesOf<Base<Name>["parameters"]> & ValuesOf<Table>;
+
+/**
+ * Defines a variant of a built-in protocol, and returns its system builder.
+ *
+ * The variant keeps the base protocol's settings, invariants, metrics, and crash recovery, but none of its
+ * analytical models. The nodes and messages of Raft, Multi-Paxos, and EPaxos are fully typed.
+ *
+ * @throws UsageError if the base protocol, a field, or a rule is unknown
+ * @example extendProtocol("raft", { name: "unanimous", rules: { isQuorum: (voters, members) => voters.length === members.length } }).protocol.name; // => "unanimous"
+ */
+export function extendProtocol<
+  const Name extends string,
+  const Table extends ParameterTable = Readonly<Record<never, never>>,
+  State extends object = object,
+  Message extends MessageShape = MessageOf<Name>,
+>(
+  base: Name,
+  extension: {
+    readonly parameters?: Table;
+    /** Returns fields to add to a node's state. It runs at every boot, so they do not survive a crash. */
+    state?(context: HandlerContext<SettingsOf<Name, Table>, Message>): State;
+    readonly rules?: ExtensionPoints<SettingsOf<Name, Table>>[Name & keyof Typed];
+  } & ProtocolExtension<SettingsOf<Name, Table>, ReturnType<Base<Name>["boot"]> & State, Message>,
+): OwnSystemBuilder<Base<Name>["parameters"] & Table> {
+  return defineProtocol(variantOf(base, extension)) as never;
+}

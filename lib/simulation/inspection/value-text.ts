@@ -1,0 +1,35 @@
+/** Formats messages and node states in one line. */
+import type { Operation } from "../protocol.ts";
+import { contentsOf } from "./message-guard.ts";
+
+/** Number of entries shown of a collection. The newest entries are last, so those are kept. */
+const MAX_ENTRIES = 5;
+const MAX_DEPTH = 4;
+
+const isOperation = (value: object): value is Operation => "handle" in value && "id" in value;
+
+/** Returns whether a value holds the request with the given ID. */
+export function mentions(value: unknown, id: number, depth = 0): boolean {
+  if (typeof value !== "object" || value === null || depth > MAX_DEPTH) return false;
+  return isOperation(value)
+    ? value.id === id
+    : contentsOf(value).some((part) => mentions(part, id, depth + 1));
+}
+
+/** @param id a request's ID. Of a large map with this key, only that entry is shown. */
+export function valueText(value: unknown, id?: number, depth = 0): string {
+  if (typeof value === "string") return JSON.stringify(value);
+  if (typeof value !== "object" || value === null) return typeof value === "function" ? "…" : String(value);
+  if (isOperation(value)) return `${value.call ?? value.kind} ${value.id}`;
+  if (depth >= MAX_DEPTH) return "…";
+  const text = (part: unknown): string => valueText(part, id, depth + 1);
+  if (!(Symbol.iterator in value))
+    return `{${Object.entries(value)
+      .map(([key, part]) => `${key}: ${text(part)}`)
+      .join(", ")}}`;
+  const isMap = value instanceof Map;
+  const all = [...(isMap ? value.keys() : (value as Iterable<unknown>))];
+  const shown = isMap && value.has(id) && all.length > MAX_ENTRIES ? [id] : all.slice(-MAX_ENTRIES);
+  const parts = shown.map((one) => (isMap ? `${text(one)} => ${text(value.get(one))}` : text(one)));
+  return `[${[...(shown.length < all.length ? [`(${all.length - shown.length} more)`] : []), ...parts].join(", ")}]`;
+}

@@ -1,0 +1,33 @@
+/** Finds a request that a user's protocol has dropped, so that the diagnosis does not ask for longer runs. */
+import { EventLog, pendingText } from "../../simulation/inspection/event-log.ts";
+import type { AnyProtocol } from "../../simulation/protocol.ts";
+import { type RunResult, type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
+import type { ReplicationTask } from "./task.ts";
+
+/** Repeats a run that ended with unanswered requests, and describes the first if nothing is under way for it. */
+export function hungRequest(
+  protocol: AnyProtocol,
+  task: ReplicationTask,
+  seed: number,
+  run: RunResult,
+): { readonly hung?: string } {
+  const { system, workload, operations } = task;
+  const { firstOpen } = run;
+  if (firstOpen === undefined || system.faults?.length) return {};
+  // In a backlog, the oldest request is one that has not had its turn. A dropped request has been overtaken.
+  const { issued, inProgress } = run.operations;
+  if (2 * firstOpen > issued - inProgress && workload.arrivals.process !== "closed") return {};
+  const log = new EventLog({ request: firstOpen });
+  const options: SimulateOptions = {
+    seed,
+    warmUp: run.warmUp,
+    operations,
+    maxSeconds: task.maxSeconds ?? run.seconds,
+  };
+  simulateRun(log.attach(protocol), system, workload, options);
+  if (log.pending.length > 0 || log.isTruncated || log.events.length === 0) return {};
+  const last = log.events.slice(-3).map(({ at, trigger }) => `${at} handled ${trigger}`);
+  return {
+    hung: `request ${firstOpen} was never answered, and ${pendingText(log)}; last, ${last.join(", then ")}; see protolab explain --request unanswered`,
+  };
+}

@@ -1,0 +1,128 @@
+/** Explains one request, or the end of a failing run, by repeating the run with an event log. */
+import { inspect } from "../../charts/display-symbols.ts";
+import type { SpaceTimeOptions } from "../../charts/space-time/input.ts";
+import { type SpaceTimeDiagram, spaceTime } from "../../charts/space-time/space-time.ts";
+import { DomainError, show, UsageError } from "../../core/errors.ts";
+import type { SpaceTime } from "../../core/trace.ts";
+import { formatQuantity } from "../../core/units.ts";
+import { EventLog, type LoggedEvent, pendingText } from "../../simulation/inspection/event-log.ts";
+import type { AnyProtocol } from "../../simulation/protocol.ts";
+import type { HistoryRow } from "../../simulation/timed/history.ts";
+import type { RunResult, SimulateOptions } from "../../simulation/timed/run.ts";
+
+/** The slowest measured request, the first request that got no reply, or a request's ID. */
+export type RequestChoice = "slowest" | "unanswered" | number;
+
+/** Repeats one run, with the given protocol and additional options. */
+export type Rerun = (protocol: AnyProtocol, options: Partial<SimulateOptions>) => RunResult;
+
+/** Formats events, each with its actions and the resulting state below it. */
+export const eventLines = (events: readonly LoggedEvent[], timeText: (time: number) => string): string[] =>
+  events.flatMap(({ time, at, trigger, actions, state }) => [
+    `${timeText(time).padStart(12)}  ${at}: ${trigger}`,
+    ...[...actions, `state: ${state}`].map((line) => `${" ".repeat(16)}${line}`),
+  ]);
+
+/** The events of one request, with message contents and node states. Print it, or draw its `diagram()`. */
+export class Explanation {
+  /** One sentence on the request and its outcome. */
+  readonly summary: string;
+  readonly events: readonly LoggedEvent[];
+  readonly trace: SpaceTime;
+
+  constructor(summary: string, events: readonly LoggedEvent[], trace: SpaceTime) {
+    this.summary = summary;
+    this.events = events;
+    this.trace = trace;
+  }
+
+  /** Draws the space-time diagram of the events. */
+  diagram(options: SpaceTimeOptions = {}): SpaceTimeDiagram {
+    return spaceTime(this.trace, options);
+  }
+
+  toJSON(): Pick<Explanation, "summary" | "events"> {
+    return { summary: this.summary, events: this.events };
+  }
+
+  toString(): string {
+    const since = (time: number): string => `+${((time - this.trace.from) * 1e3).toFixed(3)} ms`;
+    return [this.summary, "", ...eventLines(this.events, since)].join("\n");
+  }
+
+  [inspect.custom](): string {
+    return this.toString();
+  }
+}
+
+/** @throws UsageError unless the value selects a request */
+export function readRequestChoice(where: string, given: unknown): RequestChoice | undefined {
+  if (given === undefined || given === "slowest" || given === "unanswered") return given;
+  if (/^\d+$/.test(String(given))) return Number(given);
+  throw new UsageError(
+    `${where}: request must be slowest, unanswered, or a request's ID, got ${show(given)}`,
+  );
+}
+
+/** Picks a request. The default is the first unanswered one or, if there is none, the slowest. */
+export function chooseRequest(history: RunResult["history"], choice?: RequestChoice): HistoryRow {
+  const rows = [...history].sort((a, b) => a.id - b.id);
+  const measured = rows.filter((row) => row.measured);
+  // Requests after the measured ones are unanswered only because the run ended.
+  const last = measured.at(-1)?.id ?? rows.length;
+  const unanswered = rows.find(({ outcome, id }) => outcome === "unknown" && id <= last);
+  const latency = ({ completed, invoked }: HistoryRow): number => completed - invoked;
+  const [slowest] = measured
+    .filter(({ outcome }) => outcome === "ok")
+    .sort((a, b) => latency(b) - latency(a));
+  const found =
+    typeof choice === "number"
+      ? rows.find(({ id }) => id === choice)
+      : choice
+        ? { slowest, unanswered }[choice]
+        : (unanswered ?? slowest);
+  if (found !== undefined) return found;
+  if (typeof choice === "number")
+    throw new DomainError(`explain: request must be from 0 to ${rows.length - 1}, got ${choice}`);
+  throw new DomainError(
+    `explain: ${choice === "unanswered" ? "every" : "no"} request of this run was answered`,
+  );
+}
+
+/** Shortest time that a diagram covers, in seconds. */
+export const MIN_WINDOW = 1e-6;
+
+export function explainRequest(protocol: AnyProtocol, rerun: Rerun, row: HistoryRow): Explanation {
+  const { id, kind, call, key, invoked: from, completed, outcome } = row;
+  const log = new EventLog({ request: id, from, to: completed });
+  const shows = (one: object): boolean =>
+    "handle" in one && "id" in one ? one.id === id : log.messages.has(one);
+  const whole = rerun(log.attach(protocol), { record: { from, to: completed + MIN_WINDOW }, shows })
+    .trace as SpaceTime;
+  const end =
+    outcome === "unknown" && log.pending.length === 0 ? (log.events.at(-1)?.time ?? from) : whole.to;
+  const took = formatQuantity(completed - from, "time", 4);
+  const ending = {
+    ok: `took ${took}${log.isTruncated ? `; ${pendingText(log)}` : ""}`,
+    failed: `was rejected after ${took}`,
+    unknown: `got no reply; ${log.events.length === 0 ? "it reached no running node" : pendingText(log)}`,
+  }[outcome];
+  const name = `${call ?? kind} ${id}`;
+  const isLogged = (time: number): boolean => log.events.some((event) => event.time === time);
+  const marks = whole.marks.filter(({ kind: what, label, time }) =>
+    ["timer", "commit"].includes(what)
+      ? isLogged(time)
+      : !["invoke", "answer"].includes(what) || `${label} `.startsWith(`${name} `),
+  );
+  const trace = {
+    ...whole,
+    marks,
+    title: `${protocol.name}: ${name}`,
+    to: end + 0.05 * (end - from) + MIN_WINDOW,
+  };
+  return new Explanation(
+    `${name} of key ${key}, sent at ${formatQuantity(from, "time", 6)}, ${ending}`,
+    log.events,
+    trace,
+  );
+}

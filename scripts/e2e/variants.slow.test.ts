@@ -1,0 +1,135 @@
+/** Tests the examples of `docs/guides/variants.md`, and the tools that debug a user's protocol. */
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { codePath } from "../../lib/files/package-paths.ts";
+import { closeWorkers } from "../../lib/runs/threads.ts";
+import { runCli } from "../cli.ts";
+import { recordingTerminal } from "../commands/recording-terminal.ts";
+import { snippets } from "../docs/snippets.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "protolab variants ä-"));
+after(() => rmSync(folder, { recursive: true, force: true }));
+after(closeWorkers);
+
+function saved(name: string, text: string): string {
+  writeFileSync(join(folder, name), text);
+  return join(folder, name);
+}
+
+const [weighted, coded, collector] = ["weighted.ts", "coded.ts", "collector.ts"].map((name) =>
+  saved(name, snippets().find(({ code }) => code.startsWith(`// ${name}`))?.code ?? ""),
+);
+const protocolFile = (name: string, fields: string): string =>
+  saved(
+    `${name}.ts`,
+    `import { defineProtocol } from "protolab";\n\nexport const p = defineProtocol({ name: "${name}", boot: () => ({}),\n${fields} });`,
+  );
+
+async function run(line: string, file: string, ...more: string[]): Promise<string> {
+  const terminal = recordingTerminal();
+  const [command, ...words] = line.split(" ");
+  const workers = line.includes("--workers") ? [] : ["--workers", "1"];
+  const code = await runCli([command, file, ...words, ...more, ...workers, "--quiet"], terminal);
+  return `exit ${code}\n${terminal.written.err}${terminal.written.out}`;
+}
+
+const SHORT = "seed=1 operations=200 warmUp=20 runs=5";
+const PAIRS =
+  "A,B,20 A,C,60 A,D,100 A,E,160 B,C,50 B,D,90 B,E,150 C,D,70 C,E,120 D,E,80 X,A,40 X,B,30 X,C,44 X,D,84 X,E,140";
+const matrix = saved("sites.csv", `from,to,rtt_ms\n${PAIRS.replaceAll(" ", "\n")}\n`);
+const REGIONS = [`rttMatrix=${matrix}`, "within=1ms", "place=A=1,B=1,C=1,D=1,E=1,X=0"];
+
+test("the examples match latencies computed by hand across five regions", async () => {
+  const onWorkers = await run(`sweep --over rate=200/s ${SHORT} --workers 2`, weighted, ...REGIONS);
+  assert.match(onWorkers, /^exit 0\nweighted-raft.* 200 +20\.0\d/s);
+  assert.match(
+    await run(`sweep --over k=3 payload=300kB rate=2/s ${SHORT}`, coded, ...REGIONS),
+    /\n3 +102\.4/,
+  );
+  const fromX = `sweep --over rate=20/s clients=X ${SHORT}`;
+  assert.match(await run(fromX, collector, ...REGIONS), / 20 +44\.0\d/);
+  const split = await run(
+    `${fromX} by=tag timeout=1s`,
+    collector,
+    ...REGIONS,
+    "--fault",
+    "crash node=1 at=5s",
+  );
+  assert.match(split, /fast path.*slow path.* 44\.0.* 384\.0/s);
+});
+
+test("the examples pass check", async () => {
+  for (const file of [weighted, coded, collector])
+    assert.match(await run("check --nodes 5 --walks 200 --schedules 3", file), /^exit 0/);
+});
+
+test("the template pays for the payloads that it writes to disk", async () => {
+  const store = saved("my-store.ts", readFileSync(codePath("scripts/new-project/my-store.ts"), "utf8"));
+  const settings = "payload=100kB fsync=1ms diskBandwidth=10MB/s";
+  assert.match(await run(`sweep --over rate=1/s ${settings} ${SHORT}`, store), / 1 +12\.[34]/);
+});
+
+test("a dropped request fails check, and is explained", async () => {
+  const file = protocolFile(
+    "hung",
+    `answers: "none", request: (_, op, c) => c.send(1, { kind: "go", op }),
+    messages: { go: (_, { op }, from, c) => op.id % 10 === 9 || c.reply(op, op.id) }`,
+  );
+  const warning = /request 9 was never answered, and no message or timer is pending.*go \{op: write 9\}/;
+  for (const load of ["rate=100/s", "arrivals=closed:2"])
+    assert.match(await run(`sweep --over ${load} ${SHORT}`, file), warning);
+  assert.match(
+    await run("check --walks 5 --schedules 1", file),
+    /^exit 1\nhung fails without faults: 12 of 120/,
+  );
+  const events = / 9 of key .* got no reply.*node 1: go \{op: \w+ 9\}.*state: \{\}/s;
+  const diagram = join(folder, "hung.svg");
+  assert.match(await run("check --schedule none --diagram", file, diagram), events);
+  assert.match(readFileSync(diagram, "utf8"), /hung: \w+ 9/);
+  assert.match(await run(`explain ${SHORT}`, file), events);
+  assert.match(await run(`explain ${SHORT} --request 3`, file), /write 3 .* took .*reply write 3/s);
+  assert.match(await run("explain --request last", file), /^exit 2.*must be slowest/s);
+});
+
+test("a message that its sender or receiver changes fails check, and a study warns", async () => {
+  for (const [name, sender, receiver] of [
+    ["by-sender", "seen.add(0);", ""],
+    ["by-receiver", "", "seen.add(1);"],
+  ]) {
+    const file = protocolFile(
+      name,
+      `answers: "none", request(_, op, c) { const seen = new Set(); c.broadcast({ kind: "go", op, seen }); ${sender} },
+      messages: { go(_, { op, seen }, from, c) { ${receiver} c.reply(op, op.id); } }`,
+    );
+    assert.match(
+      await run(`sweep --over rate=10/s ${SHORT}`, file),
+      /Warning: field seen of message go changed/,
+    );
+    assert.match(
+      await run("check --walks 5 --schedules 2", file),
+      /^exit 1.* 5 violations.*field seen.* 2 violations/s,
+    );
+    for (const replay of ["--seed", "--schedule"])
+      assert.match(await run(`check ${replay} 0 --explain`, file), /field seen of message go.*broadcast go/s);
+  }
+});
+
+test("an invalid history is explained by the first invalid reply", async () => {
+  const file = protocolFile(
+    "forgetful",
+    'request: (_, op, c) => c.reply(op, op.kind === "read" ? -1 : op.id), messages: {}',
+  );
+  assert.match(await run("check --schedule 0 --explain", file), /history.*reply read \d+ with -1/s);
+});
+
+test("stack traces point into the user's file, and an exception is explained", async () => {
+  const file = protocolFile(
+    "where",
+    'request() { throw new Error(new Error().stack.split("\\n")[1]); }, messages: {}',
+  );
+  assert.match(await run(`simulate ${SHORT}`, file), /where\.ts:4: request must not throw.*where\.ts:4:\d+/);
+  assert.match(await run("check --schedule 0 --explain", file), /the last \d+ events.*: request \w+ 0/s);
+});
