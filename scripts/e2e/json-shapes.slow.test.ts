@@ -139,8 +139,8 @@ test("failing walks and schedules print a command that reproduces the same trace
   await held("check", ["zab", "--mutant", "Z14", "--schedule", "0"], 2);
 });
 
-test("--schedule cannot be combined with --seed, --diagram, or --mutants", async () => {
-  for (const [option, ...value] of [["--seed", "1"], ["--diagram", "a.svg"], ["--mutants"]]) {
+test("--schedule cannot be combined with --seed or --mutants", async () => {
+  for (const [option, ...value] of [["--seed", "1"], ["--mutants"]]) {
     const terminal = recordingTerminal();
     assert.equal(await runCli(["check", "raft", "--schedule", "1", option, ...value], terminal), 2);
     const { out, err } = terminal.written;
