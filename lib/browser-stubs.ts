@@ -91,6 +91,7 @@ export const fileText: typeof scenarioFiles.fileText = needsNode("reading a file
 export const measuredLatency: typeof scenarioFiles.measuredLatency = needsNode("reading a file");
 export const measuredStalls: typeof scenarioFiles.measuredStalls = needsNode("reading a file");
 export const recordsIn: typeof scenarioFiles.recordsIn = needsNode("reading a file");
+export const rttSites: typeof scenarioFiles.rttSites = needsNode("rttMatrix");
 export const rttNetwork: typeof scenarioFiles.rttNetwork = needsNode("rttMatrix");
 export const replayedLoad: typeof scenarioFiles.replayedLoad = needsNode("replay");
 export const scheduledLoad: typeof scenarioFiles.scheduledLoad = needsNode("schedule");

@@ -48,6 +48,7 @@ export type { DeriveOptions } from "../study/derive-study.ts";
 export type { Derivation, PathDiagramOptions } from "../study/derived/derivation.ts";
 export { formulaTable } from "../study/derived/formula-table.ts";
 export type { PerRequest, PerRequestRow } from "../study/derived/per-request.ts";
+export type { PlacementResult, PlacementRow } from "../study/derived/placement.ts";
 export type { Bottleneck } from "../study/diagnosis/diagnose.ts";
 export type { LoadState } from "../study/diagnosis/state.ts";
 export type { Estimate, Estimates } from "../study/estimation/estimates.ts";
@@ -110,6 +111,7 @@ export {
 } from "../study/paired/designs.ts";
 export type { DesignComparison } from "../study/paired/result.ts";
 export type { DifferenceOptions } from "../study/paired/session.ts";
+export type { PlaceOptions } from "../study/place-study.ts";
 export type { JobOptions, JobProgress, ProgressReport } from "../study/planning/job-options.ts";
 export type { RunOptions, RunSettings, WarmUp } from "../study/planning/options.ts";
 export type { Axes, NumericPoint, PointShape, PointValue } from "../study/planning/points.ts";

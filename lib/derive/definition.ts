@@ -19,7 +19,7 @@ import { mapValues } from "./forms.ts";
 import { HANDLER_PER_BYTE, HANDLER_TIME } from "./handler-time.ts";
 import type { Structure } from "./structure.ts";
 import type { Subject } from "./subject.ts";
-import { INPUTS, inputName, RESULTS, type Symbols, settingSymbol } from "./symbols.ts";
+import { INPUTS, inputName, PATH_INPUTS, RESULTS, type Symbols, settingSymbol } from "./symbols.ts";
 
 /** A model definition as plain data. */
 export interface DerivedDefinition {
@@ -38,8 +38,7 @@ export interface DerivedDefinition {
 }
 
 const OUTPUTS = [
-  "commitLatency",
-  "clientLatency",
+  ...PATH_INPUTS.map(({ output }) => output),
   "writeLatency",
   "readLatency",
   "slowPathLatency",

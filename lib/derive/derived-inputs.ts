@@ -1,11 +1,13 @@
 /** Reads the inputs of a derived model from a system. */
+import { Memo } from "../core/collections/memo.ts";
 import { meanOf } from "../core/distributions.ts";
 import { DomainError, refuseUnknown, show } from "../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { changedSettings } from "../protocols/idle-settings.ts";
 import { protocolNamed } from "../protocols/index.ts";
+import { predict } from "./causal/sampling.ts";
 import { BANDWIDTHS, machineCosts } from "./costs.ts";
-import { inputName } from "./symbols.ts";
+import { inputName, PATH_INPUTS } from "./symbols.ts";
 
 /** The bandwidth, in bit/s, that stands for an unlimited one. Model inputs must be finite. */
 export const UNLIMITED = 1e18;
@@ -50,10 +52,28 @@ export function structuralSettings(system: SystemSpec): string[] {
 export const isInput = (setting: string, inputs: readonly string[]): boolean =>
   inputs.includes(inputName(setting));
 
+const knownPaths = new WeakMap<object, Memo<Record<string, number>>>();
+
+function pathInputs(where: string, system: SystemSpec, workload: WorkloadSpec): Record<string, number> {
+  const protocol = protocolNamed(system.protocol);
+  const memo = knownPaths.get(protocol) ?? new Memo(256);
+  knownPaths.set(protocol, memo);
+  return memo.get(JSON.stringify([system, workload]), () => {
+    const prediction = predict(system, workload);
+    if (prediction.commit.mean === Infinity)
+      throw new DomainError(`${where} does not apply, because recovery from the faults needs a timeout`);
+    return Object.fromEntries(
+      PATH_INPUTS.map(({ input, metric, statistic }) => [input, prediction[metric][statistic]]),
+    );
+  });
+}
+
 /**
  * Reads a derived model's inputs from a system, for the model's `fromSystem`. The inputs can be `nodes`, `rate`,
  * `readShare`, `payload`, `header`, `delay` (one way), the machine costs under their names in `simulate`, and the
- * protocol's numeric settings. A random cost is replaced by its mean.
+ * protocol's numeric settings. A random cost is replaced by its mean. `commitPath`, `clientPath`, and their
+ * quantiles, such as `clientPathP99`, evaluate the protocol's formula for any geography on the system's own links
+ * and disks.
  *
  * @throws DomainError if the system is not one for which the model was derived
  * @example
@@ -89,6 +109,8 @@ export function derivedInputs<const Name extends string>(
   ]);
   const values: Readonly<Record<string, number>> = {
     ...Object.fromEntries(costs),
+    ...(PATH_INPUTS.some(({ input }) => inputs.includes(input as Name)) &&
+      pathInputs(where, system, workload)),
     nodes: system.network.placement.length,
     rate: workload.arrivals.rate,
     readShare: workload.reads,

@@ -27,7 +27,24 @@ const sub = (letter: string, index: string): readonly [string, string] => [
   `${letter}_{\\mathrm{${index}}}`,
 ];
 
+/** The inputs that causal graphs supply, and the latency that each one gives when the wait is added. */
+export const PATH_INPUTS = (["commit", "client"] as const).flatMap((metric) =>
+  (["mean", "p50", "p99"] as const).map((statistic) => {
+    const suffix = statistic === "mean" ? "" : statistic.toUpperCase();
+    return { metric, statistic, input: `${metric}Path${suffix}`, output: `${metric}Latency${suffix}` };
+  }),
+);
+
+const pathRows = (role: "input" | "output", letter: string, more = ""): Record<string, Row> =>
+  Object.fromEntries(
+    PATH_INPUTS.map(({ metric, statistic, [role]: name }) => [
+      name,
+      [...sub(letter, `${metric},${statistic}`), "time", `${statistic} ${metric} latency${more}`],
+    ]),
+  );
+
 export const INPUTS: Symbols = table({
+  ...pathRows("input", "P", " by the formula for any geography, without W"),
   nodes: ["n", "n", "one", "number of nodes"],
   rate: ["λ", "\\lambda", "rate", "requests per second"],
   readShare: ["r", "r", "one", "fraction of requests that are reads"],
@@ -53,6 +70,7 @@ export const INPUTS: Symbols = table({
 });
 
 export const RESULTS: Symbols = table({
+  ...pathRows("output", "T"),
   writeLatency: [...sub("T", "write"), "time", "latency of a write in an idle system"],
   readLatency: [...sub("T", "read"), "time", "latency of a read in an idle system"],
   slowPathLatency: [

@@ -7,7 +7,7 @@ import { type NumberParameter, readParameter } from "../core/settings/parameters
 import { readSettings, type Settings } from "../core/settings/setting-texts.ts";
 import { changes } from "../core/spec/features.ts";
 import { NO_CLIENTS } from "../core/spec/no-clients.ts";
-import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
+import type { ClientSpec, SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { withUnstated } from "../core/spec/unstated.ts";
 import { type WorkloadOptions, workload } from "../core/spec/workloads.ts";
 import { fileNotes, noteFile } from "../input/file-notes.ts";
@@ -109,7 +109,7 @@ function readRequests(reader: SettingReader, system: SystemSpec, paired?: Parsed
 function readVaryingLoad(
   reader: SettingReader,
   system: SystemSpec,
-  clients: readonly string[],
+  clients: Clients,
   paired: ParsedTimes | undefined,
 ): WorkloadSpec {
   const { where } = reader;
@@ -187,7 +187,9 @@ const statedOrDefault = (
 ): number | undefined =>
   reader.has(key) || !alternatives.some((other) => reader.has(other)) ? reader.number(key, rule) : undefined;
 
-function readClients(reader: SettingReader, system: SystemSpec): string[] {
+type Clients = readonly (string | ClientSpec)[];
+
+function readClients(reader: SettingReader, system: SystemSpec): Clients {
   const { sites, placement } = system.network;
   const nodes = placement.map((_, node) => `node ${node}`);
   const text = reader.text("clients") ?? "leader";
@@ -197,7 +199,8 @@ function readClients(reader: SettingReader, system: SystemSpec): string[] {
     throw new UsageError(
       `${reader.where}: clients must name locations, got ${text}; for a number of closed-loop clients, use arrivals=closed:${text} or users=${text}`,
     );
-  const locations = namesIn(text, [...sites, ...nodes, "leader"]);
+  const entries = namesIn(text, [...sites, ...nodes, "leader"]).map((entry) => entry.split(/\s*=\s*/));
+  const locations = entries.map(([location]) => location);
   for (const location of locations) {
     if (location !== "leader" && !nodes.includes(location) && !sites.includes(location))
       throw unknownName(reader.where, "client location", location, [
@@ -207,13 +210,17 @@ function readClients(reader: SettingReader, system: SystemSpec): string[] {
         ...sites,
       ]);
   }
-  return locations;
+  const weights = entries.map(([, weight = 1]) => Number(weight));
+  if (!weights.every((weight) => weight > 0))
+    throw new UsageError(`${reader.where}: weights of clients must be numbers above 0, got ${text}`);
+  const total = weights.reduce((sum, weight) => sum + weight);
+  return locations.map((at, i) => ({ at, share: weights[i] / total }));
 }
 
 function readWorkloadOptions(
   reader: SettingReader,
   { network: net, cpu, disk }: SystemSpec,
-  clients: readonly string[],
+  clients: Clients,
 ): WorkloadOptions {
   // Default to a payload of 0 B if no link, CPU, or disk has a per-byte cost. A nonzero payload would then
   // have no effect, and the study would reject it.

@@ -186,7 +186,7 @@ export const LOAD_SETTINGS = {
   clients: {
     default: "leader",
     meaning:
-      'client locations, which share the load equally: leader, "node 2", "every node", a site, or "every site"; none means no clients',
+      'client locations, which share the load equally or by weight (Tokyo=3,Dallas=1): leader, "node 2", "every node", a site, or "every site"; none means no clients',
   },
   timeout: {
     default: "none",

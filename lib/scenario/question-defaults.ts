@@ -102,7 +102,7 @@ function checkDay(stated: readonly string[]): void {
   refuseRunSettings("day", stated, "use --effort to simulate more or fewer requests");
 }
 
-function refuseRunSettings(method: string, stated: readonly string[], advice: string): void {
+export function refuseRunSettings(method: string, stated: readonly string[], advice: string): void {
   const idle = stated.find((key) => !["seed", "by"].includes(key) && Object.hasOwn(RUN_SETTINGS, key));
   if (idle !== undefined) throw new UsageError(`${method}: ${idle} has no effect here; ${advice}`);
 }

@@ -22,6 +22,7 @@ import { questionDefaults } from "./question-defaults.ts";
 import { withFewerRequests } from "./rare-requests.ts";
 import { commandOf, type Described, scriptOf } from "./source.ts";
 import { checkSettingNames, dimensionsOf, hasSetting, protocolOf, readSystem, SYSTEM } from "./systems.ts";
+import { readUnplaced } from "./unplaced.ts";
 
 /**
  * Settings under the names that `protolab simulate --help` lists. Numbers are in SI units, and strings may
@@ -127,6 +128,10 @@ export function scenario<Name extends string = string>(
             `${question.method}: the scenario must have exactly one system, got ${designs === undefined ? names.join(", ") : "designs"}`,
           );
         return questionDefaults(described, question, () => inputAt(point));
+      },
+      unplaced(point) {
+        register();
+        return readUnplaced(described, point, readPoint);
       },
       source: (question) => ({
         command: () => commandOf(described, question),

@@ -165,6 +165,11 @@ const FLAGS = [
   "piece",
   "before",
   "grid",
+  "minimize",
+  "require",
+  "exclude",
+  "minRegions",
+  "top",
 ];
 const SWITCHES: Readonly<Record<string, readonly [when: boolean, flag: string]>> = {
   highest: [true, "--highest"],
@@ -199,7 +204,8 @@ function optionWords(
     const isPlain = [value].flat().every((one) => typeof one !== "object" && typeof one !== "function");
     if (Object.hasOwn(SWITCHES, name))
       flags.push(...(value === SWITCHES[name][0] ? [SWITCHES[name][1]] : []));
-    else if (FLAGS.includes(name) && isPlain) flags.push(...texts.flatMap((text) => [`--${name}`, text]));
+    else if (FLAGS.includes(name) && isPlain)
+      flags.push(...texts.flatMap((text) => [`--${name.replace(/[A-Z]/, "-$&").toLowerCase()}`, text]));
     else if (SETTINGS.includes(name) || (name === "price" && isPlain)) settings[name] = texts.join();
     else if (name === "at") Object.assign(settings, value);
     else if (name === "warmUp")
@@ -280,6 +286,8 @@ export function commandOf(described: Described, question: StudyQuestion): string
     throw new UsageError(
       `result: ${method} on a scenario's designs has no command-line equivalent; use toScript`,
     );
+  if (method === "place" && factors.some(({ names }) => names[0] !== SYSTEM))
+    throw new UsageError("result: place on a sweep has no command-line equivalent; use toScript");
   const units = dimensionsOf(systems);
   const nameOf = (system: string): string => fileOf(system)?.file ?? system;
   const pairs = (values: object): string[] =>

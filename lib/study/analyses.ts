@@ -11,6 +11,7 @@ import type { DayOptions } from "./day/setup.ts";
 import type { DeriveOptions } from "./derive-study.ts";
 import { fairnessWarnings, sweepFairness } from "./diagnosis/fairness.ts";
 import type { DifferenceOptions } from "./paired/session.ts";
+import type { PlaceOptions } from "./place-study.ts";
 import type { GridFactor, PointShape } from "./planning/points.ts";
 import type { StudyPresets, StudyQuestion } from "./presets.ts";
 import { originOf, withOrigin, withSource } from "./results/origin.ts";
@@ -121,6 +122,24 @@ export class StudyAnalyses {
 
   async perRequest(options: DeriveOptions) {
     return this.atFirstPoint("perRequest", options, (await import("./derive-study.ts")).perRequestFrom);
+  }
+
+  async place(options: PlaceOptions) {
+    const { findPlacements } = await import("./place-study.ts");
+    const { study, presets, factors } = this;
+    if (!isObject(options)) throw new UsageError(`place: options must be an object, got ${show(options)}`);
+    const contenders = study.points().map((point) => {
+      const one = presets?.unplaced?.(point) ?? {
+        system: study.systemAt(point),
+        workload: study.workloadAt(point),
+      };
+      const labels = Object.entries(point).map(([key, value]) =>
+        key === "system" ? value : `${key}=${value}`,
+      );
+      return { ...one, name: labels.join(" ") || (presets ? study.title : one.system.protocol) };
+    });
+    const result = await findPlacements(contenders, { seed: study.statedSeed ?? 1, ...options });
+    return withSource(result, presets?.source({ method: "place", options, factors }));
   }
 
   private atFirstPoint<Result extends object>(

@@ -7,26 +7,41 @@ import { unrepresented } from "../core/spec/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { formatQuantity } from "../core/units.ts";
 import type { Warning } from "../core/warning.ts";
+import { graphsOf } from "../derive/causal/graph.ts";
+import { kindsOf, lastingTargets } from "../derive/causal/machines.ts";
+import {
+  causalDefinition,
+  type GeographyFormula,
+  geographyFormula,
+  isUneven,
+  withoutSyncWait,
+} from "../derive/causal/model.ts";
+import { NoStructure } from "../derive/causal/replay.ts";
+import { type Prediction, predict } from "../derive/causal/sampling.ts";
 import { definitionOf, modelOf } from "../derive/definition.ts";
+import type { Equations } from "../derive/equations.ts";
 import { valuesAt } from "../derive/evaluation.ts";
 import { allEquations } from "../derive/fitting.ts";
 import { screen } from "../derive/screening.ts";
-import { structureOf } from "../derive/structure.ts";
-import { subjectOf } from "../derive/subject.ts";
+import { type Structure, structureOf } from "../derive/structure.ts";
+import { type Subject, subjectOf } from "../derive/subject.ts";
 import { LATENCY_TOLERANCE, validate } from "../derive/validation.ts";
 import type { AnyModel } from "../formula/model-types.ts";
 import { yieldToEventLoop } from "../runs/yielding.ts";
 import type { Interval } from "../statistics/interval.ts";
-import { Derivation, type OperatingPoint } from "./derived/derivation.ts";
+import { Derivation, type DerivationParts, type OperatingPoint } from "./derived/derivation.ts";
 import { deriveForecast } from "./derived/derive-forecast.ts";
 import { type PerRequest, perRequestOf } from "./derived/per-request.ts";
+import { largestMiss, siteLatencies, siteRuns } from "./derived/sites.ts";
 import { percent, type Validation, validationOf } from "./derived/summary.ts";
 import type { IdlePart } from "./planning/idle-machines.ts";
 import { checkListeners, type JobOptions, readWorkers } from "./planning/job-options.ts";
+import type { RunOptions } from "./planning/options.ts";
 import type { PointShape } from "./planning/points.ts";
 import { forecast, type Watch } from "./progress/forecast.ts";
 import { runCounter } from "./progress/progress.ts";
 import { factsSince, withOrigin } from "./results/origin.ts";
+import type { StudyRow } from "./results/row.ts";
 import { Study } from "./study.ts";
 
 /** Options of `Study.derive`. */
@@ -38,7 +53,6 @@ export interface DeriveOptions extends Omit<JobOptions, "on" | "journal"> {
 }
 
 const OPTIONS: readonly (keyof DeriveOptions)[] = [
-  "at",
   "seed",
   "workers",
   "warn",
@@ -56,13 +70,18 @@ const UNLIMITED_RATE = 1e11;
 const ANY_PART: readonly IdlePart[] = ["egress", "ingress", "disk", "payload"];
 
 /** Simulates the user's own system, with everything that the formula ignores. */
-async function simulated(
+export async function simulated(
   system: SystemSpec,
   workload: WorkloadSpec,
   seed: number,
   options: DeriveOptions,
-  watch: Watch,
-): Promise<{ readonly latency: Interval | null; readonly warnings: readonly Warning[] }> {
+  watch: Watch | null,
+  runs: Partial<RunOptions> = {},
+): Promise<{
+  readonly row: StudyRow;
+  readonly latency: Interval | null;
+  readonly warnings: readonly Warning[];
+}> {
   const { workers = 1, signal, warn } = options;
   const { rows, warnings } = await new Study(
     { system, workload },
@@ -74,6 +93,7 @@ async function simulated(
       precision: 0.02,
       maxRuns: 10,
       progress: false,
+      ...runs,
       ...(signal && { signal }),
       ...(warn && { warn }),
     },
@@ -81,6 +101,7 @@ async function simulated(
   );
   signal?.throwIfAborted();
   return {
+    row: rows[0],
     latency: rows[0].state === "unstable" ? null : (rows[0].measures.commitLatency ?? null),
     warnings,
   };
@@ -90,13 +111,16 @@ export function ignoredFeatures(model: AnyModel, system: SystemSpec, workload: W
   const { cpu, disk, faults = [] } = system;
   const varies = (specs: readonly (SystemSpec["cpu"]["send"] | undefined)[]): boolean =>
     specs.some((spec) => spec !== undefined && distributionFrom(spec).variance > 0);
+  const isCausal = "commitPath" in model.inputs;
   return [
-    ...unrepresented(model, system, workload),
-    ...(varies([cpu.send, cpu.receive, cpu.request, cpu.reply, cpu.delay])
+    ...unrepresented(model, system, workload).map((name) =>
+      isCausal && ["unequal machines", "framing"].includes(name) ? `${name} in W and the capacity` : name,
+    ),
+    ...(varies([cpu.send, cpu.receive, cpu.request, cpu.reply, isCausal ? undefined : cpu.delay])
       ? ["the spread of CPU times"]
       : []),
-    ...(varies([disk?.fsync]) ? ["the spread of fsync times"] : []),
-    ...(faults.length > 0 ? ["faults"] : []),
+    ...(!isCausal && varies([disk?.fsync]) ? ["the spread of fsync times"] : []),
+    ...(faults.some((one) => !isCausal || lastingTargets(system, one).length === 0) ? ["faults"] : []),
   ];
 }
 
@@ -138,11 +162,15 @@ export function warningsOf(
 }
 
 /** Validates the options, and returns the seed. */
-function checkedSeed(options: DeriveOptions): number {
-  refuseUnknown("derive", "option", Object.getOwnPropertyNames(options), OPTIONS);
-  checkListeners("derive", options);
-  readWorkers("derive", options.workers);
-  return checkNumber("derive", "seed", options.seed ?? 1, {
+export function checkedSeed(
+  options: DeriveOptions,
+  where = "derive",
+  own: readonly string[] = ["at"],
+): number {
+  refuseUnknown(where, "option", Object.getOwnPropertyNames(options), [...own, ...OPTIONS]);
+  checkListeners(where, options);
+  readWorkers(where, options.workers);
+  return checkNumber(where, "seed", options.seed ?? 1, {
     dimension: "one",
     integer: true,
     min: 0,
@@ -170,6 +198,69 @@ function progressOf(name: string, options: DeriveOptions) {
   return { counter, ahead, watch, pause };
 }
 
+interface Causal {
+  readonly prediction: Prediction;
+  readonly formulas: readonly GeographyFormula[];
+}
+
+/** Learns the formula for any geography, if the system needs it. `caveats` says why it gives no latency. */
+function learnCausal(subject: Subject): { readonly causal: Causal | null; readonly caveats: string[] } {
+  const { system, workload } = subject;
+  if (!isUneven(system)) return { causal: null, caveats: [] };
+  try {
+    const graphs = graphsOf(system, workload);
+    const prediction = predict(system, workload, graphs);
+    const formulas = kindsOf(workload).map(([kind]) => geographyFormula(subject, graphs, kind));
+    const stuck =
+      "with these faults, some requests have no path to a reply, so recovery needs a timeout or is impossible; use simulate to see which";
+    return { causal: { prediction, formulas }, caveats: prediction.commit.mean === Infinity ? [stuck] : [] };
+  } catch (error) {
+    if (!(error instanceof NoStructure)) throw error;
+    return { causal: null, caveats: [`the formula uses the mean of all delays, because ${error.message}`] };
+  }
+}
+
+/** Builds the model, and compares it with the simulation of the user's own system. */
+function checkedModel(
+  structure: Structure,
+  equations: Equations,
+  evidence: string,
+  causal: Causal | null,
+  own: Awaited<ReturnType<typeof simulated>> | null,
+): Pick<DerivationParts, "definition" | "model" | "at" | "geography"> {
+  const { system, workload, at: point } = structure.screened.subject;
+  const rate = "rate" in workload.arrivals ? workload.arrivals.rate : null;
+  const values = valuesAt(structure, causal ? withoutSyncWait(equations) : equations, point, rate ?? 0);
+  const { capacity, utilization } = values;
+  const wait = utilization < 1 ? values["wait"] : Infinity;
+  const latency = causal ? causal.prediction.commit.mean + wait : values["commitLatency"];
+  const predicted = rate === null || utilization >= 1 || latency === Infinity ? null : latency;
+  const at: OperatingPoint = {
+    commitLatency: predicted,
+    capacity: capacity > UNLIMITED_RATE ? null : capacity,
+    rate,
+    utilization: rate === null ? null : utilization,
+    simulated: own?.latency ?? null,
+    error: own?.latency && predicted ? own.latency.mean / predicted - 1 : null,
+  };
+  const definition = causal
+    ? causalDefinition(structure, equations, evidence, causal.formulas)
+    : definitionOf(structure, equations, evidence);
+  const parts = { definition, model: modelOf(definition), at };
+  if (causal === null) return parts;
+  const { prediction, formulas } = causal;
+  const sites = siteLatencies(system, workload, prediction, own?.row ?? null, wait);
+  return {
+    ...parts,
+    geography: {
+      formulas,
+      sites,
+      needsTimeout: prediction.commit.mean === Infinity,
+      miss: largestMiss(sites),
+    },
+  };
+}
+
 /**
  * Derives a model of a system.
  *
@@ -186,45 +277,28 @@ export async function deriveFrom(
   try {
     const subject = subjectOf(system, workload, { seed, pause });
     const rate = "rate" in workload.arrivals ? workload.arrivals.rate : null;
+    const { causal, caveats } = learnCausal(subject);
+    const runs = causal ? siteRuns(system, workload) : {};
     // Simulate the user's system first, so that a mistake in it is reported at once.
-    const own = rate === null ? null : await simulated(system, workload, seed, options, watch);
+    const own =
+      rate === null || causal?.prediction.commit.mean === Infinity
+        ? null
+        : await simulated(system, workload, seed, options, watch, runs);
     const screened = screen(subject);
     ahead.idle(screened.behavior);
     const structure = await structureOf(screened);
     ahead.loaded();
     const equations = await allEquations(structure, rate ?? 0);
     const validation = validationOf(await validate(structure, equations));
-    const definition = definitionOf(structure, equations, validation.text);
-    const model = modelOf(definition);
-    const { commitLatency, capacity, utilization } = valuesAt(
-      structure,
-      equations,
-      structure.screened.subject.at,
-      rate ?? 0,
-    );
-    const predicted = rate === null || utilization >= 1 ? null : commitLatency;
-    const at: OperatingPoint = {
-      commitLatency: predicted,
-      capacity: capacity > UNLIMITED_RATE ? null : capacity,
-      rate,
-      utilization: rate === null ? null : utilization,
-      simulated: own?.latency ?? null,
-      error: own?.latency && predicted ? own.latency.mean / predicted - 1 : null,
-    };
+    const parts = checkedModel(structure, equations, validation.text, causal, own);
     const warnings = [
-      ...warningsOf(at, validation, ignoredFeatures(model, system, workload)),
+      ...[parts.geography?.miss ?? [], caveats]
+        .flat()
+        .map((message) => ({ kind: "assumption", message }) as const),
+      ...warningsOf(parts.at, validation, ignoredFeatures(parts.model, system, workload)),
       ...(own?.warnings ?? []),
     ];
-    const result = new Derivation({
-      structure,
-      equations,
-      definition,
-      model,
-      validation,
-      at,
-      warnings,
-      seed,
-    });
+    const result = new Derivation({ ...parts, structure, equations, validation, warnings, seed });
     counter.finished(100);
     return withOrigin(result, {
       name: "derivation",

@@ -1,5 +1,6 @@
 /** Connects a study to the scenario that it was created from. */
 
+import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import type { CompareSpec } from "./comparison/comparison.ts";
 import type { IdlePart } from "./planning/idle-machines.ts";
 import type { RunOptions } from "./planning/options.ts";
@@ -19,6 +20,7 @@ export interface StudyQuestion {
     | "whereItHolds"
     | "crossover"
     | "perRequest"
+    | "place"
     | "derive";
   /** The ranges or designs that were passed to the method. */
   readonly subject?: Readonly<Record<string, unknown>>;
@@ -30,6 +32,16 @@ export interface StudyQuestion {
    * cannot be printed as a command or a script.
    */
   readonly unprintable?: string | undefined;
+}
+
+/** A system whose nodes may move to other sites of its network. */
+export interface Unplaced {
+  readonly system: SystemSpec;
+  readonly workload: WorkloadSpec;
+  /** The sites that may get nodes. Defaults to all. */
+  readonly sites?: readonly string[];
+  /** False if the delay within a site applies only to clients. */
+  readonly canShare?: boolean;
 }
 
 /** Defaults that a scenario supplies to its study. The study's own options and models override them. */
@@ -69,6 +81,8 @@ export interface StudyPresets {
   setup?(points: readonly PointShape[], varied?: readonly string[]): readonly FixedSetting[];
   /** Returns the settings of named points, including those of the points themselves. */
   setupOfDesigns?(designs: Readonly<Record<string, PointShape>>): readonly FixedSetting[];
+  /** Builds the system at a point for `place`. */
+  unplaced?(point: PointShape): Unplaced;
   /** Returns the shell command and the script that reproduce a call. */
   source(question: StudyQuestion): Source;
 }

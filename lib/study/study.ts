@@ -27,9 +27,11 @@ import type { DayOptions } from "./day/setup.ts";
 import type { DeriveOptions } from "./derive-study.ts";
 import type { Derivation } from "./derived/derivation.ts";
 import type { PerRequest } from "./derived/per-request.ts";
+import type { PlacementResult } from "./derived/placement.ts";
 import type { ReplicationTask, TaskResult } from "./estimation/task.ts";
 import type { DesignComparison } from "./paired/result.ts";
 import type { DifferenceOptions } from "./paired/session.ts";
+import type { PlaceOptions } from "./place-study.ts";
 import { checkDefinition } from "./planning/check-definition.ts";
 import { mergeRunOptions, type RunOptions, readRunOptions } from "./planning/options.ts";
 import type { PointPlan } from "./planning/plan.ts";
@@ -450,6 +452,16 @@ export class Study<P extends PointShape = NumericPoint> {
    */
   perRequest(options: DeriveOptions = {}): Promise<PerRequest> {
     return this.analyses.perRequest(options);
+  }
+
+  /**
+   * Finds the sites and roles of the nodes that minimize the clients' latency, for each point of the study. It
+   * searches with formulas derived from the protocol's code, and simulates the best few placements.
+   *
+   * @throws UsageError for impossible constraints; DomainError if the protocol's requests wait for timers
+   */
+  place(options: PlaceOptions = {}): Promise<PlacementResult> {
+    return this.analyses.place(options);
   }
 
   private get analyses(): StudyAnalyses {

@@ -1,4 +1,4 @@
-/** `protolab derive`: formulas for one protocol, or a table of them for several. */
+/** `protolab derive` finds the formulas of protocols, and `protolab place` searches placements with them. */
 
 import { resolve } from "node:path";
 import { show, UsageError } from "../../lib/core/errors.ts";
@@ -9,7 +9,7 @@ import { formulaTable } from "../../lib/study/derived/formula-table.ts";
 import type { PerRequest } from "../../lib/study/derived/per-request.ts";
 import { checkOutputFile } from "./output-paths.ts";
 import { protocolArgument } from "./protocol-argument.ts";
-import { runMethod } from "./questions.ts";
+import { numberOf, runMethod } from "./questions.ts";
 import type { ScenarioFlags } from "./shared-options.ts";
 import { print, type Terminal } from "./terminal.ts";
 
@@ -73,4 +73,32 @@ export async function derive(terminal: Terminal, given: string, flags: DeriveFla
     ...(isOne ? [String(first)] : [String(table), "", ...findings]),
     ...(files.length === 0 ? [] : ["", ...files]),
   ]);
+}
+
+export interface PlaceFlags
+  extends ScenarioFlags,
+    Readonly<Partial<Record<"minimize" | "survive" | "minRegions" | "top" | "out", string>>> {
+  readonly require: readonly string[];
+  readonly exclude: readonly string[];
+}
+
+export async function place(terminal: Terminal, given: string, flags: PlaceFlags): Promise<number> {
+  const { minimize, survive, out } = flags;
+  if (out !== undefined && !/\.(svg|png|pdf|html)$/i.test(out))
+    throw new UsageError(`place: --out must end with .svg, .png, .pdf, or .html, got ${show(out)}`);
+  checkOutputFile(out);
+  const systems: string[] = [];
+  for (const system of given.split(",")) systems.push(await protocolArgument(system));
+  const options = {
+    minimize,
+    survive,
+    require: flags.require.join() || undefined,
+    exclude: flags.exclude.join() || undefined,
+    minRegions: numberOf("place: --min-regions", flags.minRegions),
+    top: numberOf("place: --top", flags.top),
+  };
+  const result = await runMethod(terminal, { systems }, flags, { method: "place", options });
+  if (result === null) return 0;
+  const file = out === undefined ? [] : ["", await result.plot().save(out)];
+  return print(terminal, flags, result, () => [result.headline, "", String(result.table()), ...file]);
 }

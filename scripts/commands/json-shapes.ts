@@ -26,6 +26,7 @@ const CONFIGURATIONS =
   "configurations?: [{ files: [], sections: [], read: [{ file, line, setting, value }], ignored: [{ file, line, name, reason }], notes: [], warnings: [] }]";
 const DIAGNOSIS = `${WARNINGS}, ${BOTTLENECK}, unfinished: { MEASURE }`;
 
+const SITES = `[{ site, mean: { predicted, simulated: { ${INTERVAL} }, error }, p50, p99 }]`;
 const FORMULA = "text, latex, exact";
 const PATH = `{ ${FORMULA}, critical, messageDelays, syncs }`;
 const LOAD =
@@ -139,10 +140,17 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
         `differences: [{ design, than, measure, difference: { ${INTERVAL}, varianceReduction } }], ${CAVEATS}, level, seed }`,
     ],
   ],
+  place: [
+    [
+      "",
+      `{ headline, minimize, rows: [{ system, rank, placement: [], leader, sites: ${SITES}, failure: { region, sites: ${SITES} }, critical: [], evaluated, exhaustive }], ${CAVEATS}, seed }`,
+    ],
+  ],
   derive: [
     [
       "",
       `{ protocol, title, request, latency: { ${FORMULA}, write: ${PATH}, read, slowPath, wait: [{ text, latex }] }, ` +
+        `geography: { formulas: [{ kind, share, text, latex, parts: [{ text, latex }], nodes: [] }], sites: ${SITES}, needsTimeout, miss }, ` +
         `load: { text, latex, write: ${LOAD}, read, batched, fromNodes }, capacity: { ${FORMULA}, bottleneck }, symbols: [{ name, text, latex, meaning }], ` +
         `validation: { text, fits, tolerance, within, total, points: [{ inputs: { INPUT }, utilization, predicted, simulated: { ${INTERVAL} }, error, within, idleError }], ` +
         "capacity: { fits, tolerance, within, total, points: [{ inputs: { INPUT }, predicted, simulated, error, within }] } }, " +

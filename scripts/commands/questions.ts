@@ -39,7 +39,7 @@ export async function runMethod<Method extends Exclude<StudyMethod, "run">>(
   const target = study(scenario(described.designs ?? described.systems, settings, flags.fault));
   // A derivation has a default seed, so that its fitted factors do not change from call to call.
   const derives = method === "derive" || method === "perRequest";
-  const seed = Object.hasOwn(settings, "seed") || derives ? undefined : chooseSeed();
+  const seed = Object.hasOwn(settings, "seed") || derives || method === "place" ? undefined : chooseSeed();
   const question = { method, ...(subject && { subject }), options: defined({ ...options, seed }) };
   if (flags.printScript) {
     terminal.out(
@@ -66,7 +66,8 @@ export async function runMethod<Method extends Exclude<StudyMethod, "run">>(
     onProgress({ done, total, notice }) {
       noteSeed();
       if (notice !== undefined) progress.note(notice);
-      else if (method === "size") progress.update(0, `${name}: ${done} candidates simulated`);
+      else if (method === "size" || method === "place")
+        progress.update(0, `${name}: ${done} candidates simulated`);
       else if (derives) progress.update(done / total, `${name}: deriving and validating`);
       else progress.update(done / Math.max(1, total), `${name}: run ${done} of about ${total}`);
     },

@@ -170,6 +170,19 @@ export function addDerive(add: Add, choose: Choose): void {
     .option("--diagram <file>", "draw one request with its critical path (.svg, .png, .pdf, or .html)")
     .option("--table <file>", "write the table of formulas to this file (.tex, .md, or .csv)");
   withScenario(command, choose, async () => (await import("./derive.ts")).derive);
+  const place = add(
+    "place <protocol> [settings...]",
+    "find the best regions for the replicas and the leader; compare several protocols, as in raft,epaxos",
+    "place raft nodes=3 rttMatrix=ibm-cloud-regions-2026 clients=Frankfurt=2,Dallas=1",
+  )
+    .option("--minimize <statistic>", "mean, p50, or p99 of the latency over all clients (default: mean)")
+    .option("--survive <failure>", 'with "1 region", minimize the latency after the worst regional failure')
+    .option("--require <sites>", "sites that must have a node; repeatable", collect, [])
+    .option("--exclude <sites>", "sites that must not have a node; repeatable", collect, [])
+    .option("--min-regions <count>", "the fewest regions to use (default: one per node)")
+    .option("--top <count>", "placements to simulate per protocol (default: 3)")
+    .option("--out <file>", "chart the latency per client site (.svg, .png, .pdf, or .html)");
+  withScenario(place, choose, async () => (await import("./derive.ts")).place);
 }
 
 export function addValidity(add: Add, choose: Choose): void {

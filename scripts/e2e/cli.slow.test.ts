@@ -27,6 +27,7 @@ const COMMANDS = [
   "difference",
   "derive",
   "explain",
+  "place",
   "holds",
   "crossover",
   "sweep",

@@ -37,7 +37,7 @@ const UNUSED = [
   "charts/figures/dots",
   "protocols/load-protocol",
   "products/config/.+",
-  "scenario/(?:source|designs|question-defaults)",
+  "scenario/(?:source|designs|question-defaults|unplaced)",
   "formula/model-slope",
   "simulation/timed/(?:stepped-run|engine-remote-clients|clients/role-source)",
 ];

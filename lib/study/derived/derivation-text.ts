@@ -1,8 +1,12 @@
 /** Describes a derivation in sentences, for a terminal and for a notebook. */
 import { formatQuantity } from "../../core/units.ts";
+import { STATISTICS } from "../../derive/causal/sampling.ts";
 import type { Formula, LoadFormulas, PathFormula, RoleFormulas } from "../../derive/formulas.ts";
 import type { Typeset } from "../../derive/notation.ts";
+import { PATH_INPUTS } from "../../derive/symbols.ts";
+import { LATENCY_TOLERANCE } from "../../derive/validation.ts";
 import type { Derivation, DerivedLatency } from "./derivation.ts";
+import { intervalText, timeText } from "./sites.ts";
 import { percent } from "./summary.ts";
 
 /** Returns the mean commit latency as one formula. */
@@ -102,13 +106,15 @@ function pathParagraph(style: Style, name: string, path: PathFormula, wait: bool
   ];
 }
 
-function atSentence({ at }: Derivation): string[] {
+function atSentence({ at, geography }: Derivation): string[] {
   const { commitLatency, simulated, rate, utilization } = at;
-  if (rate === null) return [];
+  if (rate === null || geography?.needsTimeout) return [];
   const time = (seconds: number, digits = 3): string => formatQuantity(seconds, "time", digits);
   const load = `${rateText(rate)}${at.capacity === null ? "" : ` (${percent(utilization as number)} utilization)`}`;
   const formula =
-    commitLatency === null ? "has no steady state" : `gives a mean latency of ${time(commitLatency)}`;
+    commitLatency === null
+      ? "has no steady state"
+      : `gives a mean ${geography ? "commit " : ""}latency of ${time(commitLatency)}`;
   const seen =
     simulated === null
       ? "has no steady state"
@@ -131,6 +137,42 @@ function capacitySentence({ at, capacity, validation, warnings }: Derivation): s
   return `At your settings, ${capacity.bottleneck} limits it to ${rateText(at.capacity)}.`;
 }
 
+/** States a disagreement with the simulation of the user's own system, before any formula. */
+function leadingMiss(style: Style, result: Derivation): Paragraph[] {
+  const { geography, at, warnings } = result;
+  const heading = style.heading("Not confirmed:");
+  if (geography?.miss || geography?.needsTimeout) return [[`${heading} ${warnings[0].message}.`]];
+  const isOff =
+    at.commitLatency !== null && (at.simulated === null || Math.abs(at.error ?? 0) > LATENCY_TOLERANCE);
+  return isOff ? [[`${heading} ${atSentence(result)}`]] : [];
+}
+
+function geographyParagraphs(style: Style, result: Derivation): Paragraph[] {
+  if (result.geography === null) return [];
+  const { formulas, sites } = result.geography;
+  return [
+    ...formulas.map(({ kind, text, latex, parts, nodes, share }) => [
+      `${style.heading(`A ${kind} in any geography:`)} ${style.math({ text: `T(c) = ${text} + W`, latex: `T(c) = ${latex} + W` })}`,
+      ...parts.map((part) => style.math(part)),
+      `Found for n = ${nodes.join(", ")}.${share < 1 ? ` It describes ${percent(share)} of the ${kind}s, and the numbers below include the other paths.` : ""}`,
+    ]),
+    [
+      "Here, c is the client's site, L the node that gets the request, R a round trip, and d a one-way delay. The numbers also include CPU time, transmission, and group commit, which replaces the fsync terms of W.",
+    ],
+    [
+      style.heading(
+        `${result.at.rate === null ? "Idle client" : "Client"} latency, by formula (and simulated):`,
+      ),
+      ...sites.map(
+        (one) =>
+          `${one.site}: ${STATISTICS.map((name) => `${name} ${timeText(one[name].predicted)} (${intervalText(one[name].simulated)})`).join(", ")}`,
+      ),
+      ...atSentence(result),
+    ],
+    ["The remaining formulas and their validation assume equal links and constant costs."],
+  ];
+}
+
 function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
   const { request, latency, load, capacity } = result;
   const loadParagraph = (name: string, own: LoadFormulas | null, none?: string): Paragraph[] => {
@@ -142,7 +184,7 @@ function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
   const [wait, ...terms] = latency.wait.map((equation) => style.math(equation));
   const inputs = result.model
     .symbols()
-    .filter(({ role }) => role === "input")
+    .filter(({ role, name }) => role === "input" && !PATH_INPUTS.some(({ input }) => input === name))
     .map(({ name }) => name);
   const mentioned = [capacity, ...latency.wait].map(({ text }) => text).join();
   const symbols = result.symbols.filter(
@@ -150,6 +192,8 @@ function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
       inputs.includes(name) || (name.endsWith("Latency") && text !== "T" && mentioned.includes(text)),
   );
   return [
+    ...leadingMiss(style, result),
+    ...geographyParagraphs(style, result),
     pathParagraph(style, request === "write" ? "Write latency" : "Latency", latency.write, true),
     ...(latency.slowPath === null
       ? []
@@ -174,7 +218,10 @@ function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
       capacitySentence(result),
       ...(load.fromNodes === null ? [] : [`The load and the capacity are shown for n ≥ ${load.fromNodes}.`]),
     ],
-    [`${style.heading("Validation:")} ${result.validation.text}`, ...atSentence(result)],
+    [
+      `${style.heading("Validation:")} ${result.validation.text}`,
+      ...(result.geography ? [] : atSentence(result)),
+    ],
     [`${style.heading("Wait under load, with fitted factors:")} ${wait}`, ...terms],
     [
       `${style.heading("Symbols:")} ${symbols.map((symbol) => `${style.math(symbol)} ${symbol.meaning}`).join("; ")}.`,

@@ -91,13 +91,16 @@ test("a tree has logarithmic depth, and the table compares it with the ring", as
   );
   assert.match(table.latex(), /Tree & \\raggedright \$2 \\lfloor \\log_\{2\}\(n\) \\rfloor\$/);
   // Waiting for the slowest of several jittery links takes much longer than the mean delay suggests.
+  assert.ok(Math.abs(down.at.error ?? 1) < 0.03, String(down.at.error));
+  assert.equal(down.geography?.miss, null);
+  const larger = study(scenario(tree, { nodes: 9, jitter: 0.5, rtt: "5 ms" })).compareWith(down.model);
+  const [{ comparisons, predictions }] = (
+    await larger.run({ ...QUIET, seed: 1, workers: 1, measure: "commitLatency.p99" })
+  ).rows;
   assert.deepEqual(
-    down.warnings.map(({ message }) => message.replace(/[\d.]+ ms/g, "T").replace(/ \d+%.*/, "")),
-    [
-      "the formula ignores jitter",
-      "at your settings, the formula gives T, but the simulation gives T",
-      "round trips take",
-    ],
+    comparisons.map(({ verdict }) => verdict),
+    new Array(3).fill("agrees"),
+    JSON.stringify(predictions),
   );
 });
 

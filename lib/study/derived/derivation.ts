@@ -24,6 +24,7 @@ import { type FigureWords, WORD_KEYS } from "../plots/figure-text.ts";
 import { BaseResult, type Result } from "../presentation/common.ts";
 import { TextTable } from "../tables/text-table.ts";
 import { latencyFormula, loadFormula, markdownOf, summaryOf } from "./derivation-text.ts";
+import type { Geography } from "./sites.ts";
 import { percent, type Validation } from "./summary.ts";
 
 /** The formula's values at the user's settings, in SI units. */
@@ -68,6 +69,7 @@ export interface DerivationParts {
   readonly model: AnyModel;
   readonly validation: Validation;
   readonly at: OperatingPoint;
+  readonly geography?: Geography;
   readonly warnings: readonly Warning[];
   readonly seed: number;
 }
@@ -90,6 +92,8 @@ export class Derivation extends BaseResult implements Result<CheckedPoint> {
   /** What the formulas call a request: "write", or "request" if the protocol's reads are not a separate kind. */
   readonly request: string;
   readonly latency: DerivedLatency;
+  /** The latency for any geography. Null if delays are equal and constant, or if requests wait for timers. */
+  readonly geography: Geography | null;
   readonly load: DerivedLoad;
   readonly capacity: Formula & { readonly bottleneck: string };
   /** The symbols that appear in the model, with their meanings. */
@@ -143,6 +147,7 @@ export class Derivation extends BaseResult implements Result<CheckedPoint> {
       },
     );
     this.validation = parts.validation;
+    this.geography = parts.geography ?? null;
     this.at = parts.at;
     this.warnings = parts.warnings;
     this.seed = parts.seed;

@@ -1,0 +1,67 @@
+/** Reads a scenario for `place`, which chooses the sites of the nodes itself. */
+import { refuseUnknown, UsageError } from "../core/errors.ts";
+import { namesIn } from "../core/settings/names-in.ts";
+import { checkNumber } from "../core/settings/parameters.ts";
+import type { PointShape } from "../study/planning/points.ts";
+import type { Unplaced } from "../study/presets.ts";
+import { rttSites } from "./files.ts";
+import type { SimulateInput } from "./input.ts";
+import { refuseRunSettings } from "./question-defaults.ts";
+import type { Described } from "./source.ts";
+import { protocolOf, SYSTEM } from "./systems.ts";
+import { withTestbed } from "./testbeds.ts";
+
+/**
+ * Builds the system on a network with every site of its table, and returns the sites that may get nodes.
+ *
+ * @throws UsageError without a table of round trips, or if a setting fixes the placement
+ */
+export function readUnplaced(
+  described: Described,
+  point: PointShape,
+  read: (described: Described, point: PointShape) => SimulateInput,
+): Unplaced {
+  const { systems, designs, settings, faults } = described;
+  const { [SYSTEM]: system = systems[0], ...stated } = {
+    ...settings,
+    ...point,
+    ...designs?.[String(point[SYSTEM])],
+  };
+  const fixed = ["place", "leaderIn", "rtt", "rtts", "load", "by"].find((key) => key in stated);
+  if (fixed !== undefined)
+    throw new UsageError(
+      `place: ${fixed} must not be set, because the search chooses among the sites of rttMatrix`,
+    );
+  refuseRunSettings("place", Object.keys(stated), "the search chooses its own runs");
+  const protocol = protocolOf(String(system));
+  const hasTestbed = (stated["testbed"] ?? "none") !== "none";
+  const bed = hasTestbed ? withTestbed("place", { testbed: String(stated["testbed"]) }, protocol) : null;
+  const { rttMatrix, window } = { ...bed?.testbed, ...bed?.shared, ...stated } as PointShape;
+  if (rttMatrix === undefined)
+    throw new UsageError(
+      "place: rttMatrix is missing (a table of round trips, such as rttMatrix=azure-regions-2026)",
+    );
+  const table = rttSites(String(rttMatrix), window?.toString());
+  const { nodes = 5, sites: listed, ...others } = stated;
+  const sites = listed === undefined ? table : [...new Set(namesIn(String(listed), table))];
+  refuseUnknown("place", "site", sites, table);
+  const servers = checkNumber("place", "nodes", Number(nodes), {
+    dimension: "one",
+    integer: true,
+    min: 1,
+    max: 31,
+    meaning: "nodes",
+  });
+  const isEverywhere = (stated["clients"] ?? "every site") === "every site";
+  const known = isEverywhere ? sites : [...new Set([...sites, ...table])];
+  const total = servers + (hasTestbed ? 0 : (protocol.masters ?? 0));
+  const place = known.map(
+    (site, i) => `"${site}"=${i < sites.length ? Math.ceil((total - i) / sites.length) : 0}`,
+  );
+  const clients = isEverywhere ? sites.map((site) => `"${site}"`).join() : stated["clients"];
+  const input = read(
+    { systems, faults, settings: { ...others, clients, place: place.join() } },
+    { [SYSTEM]: system },
+  );
+  return { ...input, sites, canShare: !hasTestbed };
+}
