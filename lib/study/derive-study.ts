@@ -69,6 +69,9 @@ const UNLIMITED_RATE = 1e11;
 /** A setting without effect is no error here. It simply does not appear in the formulas. */
 const ANY_PART: readonly IdlePart[] = ["egress", "ingress", "disk", "payload"];
 
+/** Seconds after which clients give up on the requests that a permanent crash loses during the warm-up. */
+const CLIENT_TIMEOUT = 10;
+
 /** Simulates the user's own system, with everything that the formula ignores. */
 export async function simulated(
   system: SystemSpec,
@@ -83,8 +86,11 @@ export async function simulated(
   readonly warnings: readonly Warning[];
 }> {
   const { workers = 1, signal, warn } = options;
+  const crashes = system.faults?.some(
+    (one) => one.fault === "crash" && lastingTargets(system, one).length > 0,
+  );
   const { rows, warnings } = await new Study(
-    { system, workload },
+    { system, workload: crashes ? { ...workload, timeout: workload.timeout ?? CLIENT_TIMEOUT } : workload },
     { factors: [], filters: [], compared: [], defaultMachines: ANY_PART },
   ).runWith(
     {

@@ -47,8 +47,6 @@ type Contender = Unplaced & { readonly name: string };
 const OPTIONS = ["minimize", "survive", "require", "exclude", "minRegions", "top"];
 /** Time of a regional failure, in seconds. Every node takes part in the start of the cluster. */
 const FAILURE_TIME = 3;
-/** Seconds. A run with a crash needs a client timeout. */
-const CLIENT_TIMEOUT = 10;
 const RUNS = 5;
 /** Number of requests that are sampled to rank a candidate under random delays. */
 const RANKING_SAMPLES = 4000;
@@ -188,9 +186,8 @@ async function confirm(
   const runs = [];
   for (const layout of layoutsOf(candidate)) {
     const system = systemWith(subject, layout);
-    const load = layout.failed < 0 ? workload : { ...workload, timeout: workload.timeout ?? CLIENT_TIMEOUT };
-    const { row, warnings } = await simulated(system, load, seed, options, null, {
-      ...siteRuns(system, load),
+    const { row, warnings } = await simulated(system, workload, seed, options, null, {
+      ...siteRuns(system, workload),
       minRuns: RUNS,
       maxRuns: RUNS,
     });
@@ -217,6 +214,17 @@ async function confirm(
   };
   return { row, system, low, high, warnings: runs.flatMap((run) => run.warnings) };
 }
+
+const assumptionsOf = (goals: readonly Goal[], cases: readonly Contender[]): string[] => [
+  ...(goals[0].survives
+    ? [
+        "After a failure, the worst possible leader is elected, and all clients keep sending. The failover itself is not timed.",
+      ]
+    : []),
+  ...cases.flatMap(({ name }, i) =>
+    goals[i].masters > 0 ? `The master of ${name} is at its first site.` : [],
+  ),
+];
 
 /** The simulation overrules the formula's order only if confidence intervals are apart by this factor. */
 const CLEAR_LEAD = 1.005;
@@ -276,16 +284,6 @@ export async function findPlacements(
   } finally {
     counter.end();
   }
-  const added = [
-    ...(goals[0].survives
-      ? [
-          "After a failure, the worst possible leader is elected, and all clients keep sending. The failover itself is not timed.",
-        ]
-      : []),
-    ...cases.flatMap(({ name }, i) =>
-      goals[i].masters > 0 ? `The master of ${name} is at its first site.` : [],
-    ),
-  ];
   const result = new PlacementResult(
     rows,
     goals[0].statistic,
@@ -296,6 +294,6 @@ export async function findPlacements(
     name: "placement",
     facts: factsSince(started, { seed, workers: options.workers ?? 1 }),
     cases,
-    added,
+    added: assumptionsOf(goals, cases),
   });
 }
