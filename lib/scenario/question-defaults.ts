@@ -19,10 +19,14 @@ const RUN_LENGTH_SETTINGS = ["runs", "replications", "warmUp", "horizon"];
  * @throws UsageError for a setting that the method cannot honor
  */
 export function questionDefaults(
-  { systems, settings }: Described,
+  { systems, designs, settings }: Described,
   question: StudyQuestion,
   read: () => SimulateInput,
 ): object {
+  if ((systems.length > 1 || designs !== undefined) && !["difference", "crossover"].includes(question.method))
+    throw new UsageError(
+      `${question.method}: the scenario must have exactly one system, got ${designs === undefined ? systems.join(", ") : "designs"}`,
+    );
   const { subject = {}, options } = question;
   const method = question.method === "perRequest" ? "derive" : question.method;
   const stated = Object.keys(settings);

@@ -120,13 +120,6 @@ export function scenario<Name extends string = string>(
       setupOfDesigns: (own) => setupOfDesigns(described, inputAt, own),
       optionsFor(question, point) {
         register();
-        if (
-          (names.length > 1 || designs !== undefined) &&
-          !["difference", "crossover"].includes(question.method)
-        )
-          throw new UsageError(
-            `${question.method}: the scenario must have exactly one system, got ${designs === undefined ? names.join(", ") : "designs"}`,
-          );
         return questionDefaults(described, question, () => inputAt(point));
       },
       unplaced(point) {
