@@ -75,7 +75,7 @@ export class SweepRun<P extends PointShape> {
     const started = new Date();
     const settings = readRunOptions(options);
     const journal = readJournal("study", options);
-    const part = partOf(options);
+    const part = options.part === undefined ? null : partOf(options);
     const on = readOn("study", options);
     checkGridSize(this.parts.factors, settings);
     const baseMetrics = settings.measures ?? this.defaultMetrics();

@@ -26,6 +26,7 @@ export const shortPath = (file: string): string => relative(ROOT, file).replaceA
 const UNUSED = [
   "checkers/.+",
   "study/analyses",
+  "study/execution/part",
   "study/comparison/(?:stated-model|operational-laws)",
   "study/capacity/saturated-run",
   "study/(?:paired|day|derived|plots|sensitivity|validity)/.+",
