@@ -103,7 +103,7 @@ test("unknown and duplicate names are rejected", async () => {
     [
       ["simulat"],
       2,
-      'command line: unknown command "simulat" (known: simulate, import, size, fit, lab, site, sweep, collect and 24 more; did you mean simulate?)',
+      'command line: unknown command "simulat" (known: simulate, import, size, fit, lab, site, sweep, collect and 25 more; did you mean simulate?)',
     ],
     [
       ["simulate", "raft", "--sett", "a=1"],

@@ -247,6 +247,7 @@ export function graphsOf(system: SystemSpec, workload: WorkloadSpec, calls = 2e6
   return (entry, kind) => {
     if (workload.semantics ?? workload.roles)
       throw new NoStructure("requests are not plain reads and writes");
+    if (protocol.clientMessages !== undefined) throw new NoStructure("its clients run handlers");
     try {
       known[kind][entry] ??= learnGraphs({ ...shared, entry, kind, warmUp: 1, budget: { calls } });
     } catch (error) {

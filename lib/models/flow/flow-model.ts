@@ -293,6 +293,13 @@ const STABLE = [
   "diskBytes < 1",
   "windowUtilization < 1",
 ];
+const QUANTILES = [
+  "law = lawOf(path)",
+  "commitLatencyP50 = quantile(law, 0.5)",
+  "commitLatencyP99 = quantile(law, 0.99)",
+  "clientLatencyP50 = clientQuantile(path, 0.5) + requestDelay",
+  "clientLatencyP99 = clientQuantile(path, 0.99) + requestDelay",
+];
 const CITES = ["Ailijiang, Charapko, Demirbas 2019, §3", "Bailey 1954 (bulk service: group commit)"];
 
 /**
@@ -362,12 +369,8 @@ export function defineFlowModel<const Own extends OwnInputs>(definition: FlowDef
       "waiting = waitingOf(path)",
       "service = serviceOf(path)",
       "commitLatency = propagation + disk + diskWait + waiting + service",
-      "law = lawOf(path)",
-      "commitLatencyP50 = quantile(law, 0.5)",
-      "commitLatencyP99 = quantile(law, 0.99)",
+      ...QUANTILES,
       "clientLatency = commitLatency + clientPropagation + replyEgressOf(path)",
-      "clientLatencyP50 = clientQuantile(path, 0.5) + requestDelay",
-      "clientLatencyP99 = clientQuantile(path, 0.99) + requestDelay",
     ],
     requires: definition.requires,
     stable: STABLE,
