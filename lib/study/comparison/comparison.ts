@@ -279,6 +279,12 @@ export function predict(
     if (gap !== undefined) return { ...empty, inapplicable: `${model.id} does not model ${gap}` };
     if (!result.stable) return { ...known, unstable: result.reason };
     const { outputs } = result;
+    // An equation in one line has no stability condition, but a queue's formula changes its sign at saturation.
+    if (
+      model.text &&
+      spec.map.some(({ output }) => outputs[output] < 0 && model.outputs[output].dimension === "time")
+    )
+      return { ...known, unstable: "unstable: the equation gives a negative time" };
     // Some ignored features matter only at high CPU utilization.
     const busiest = outputs.busiestCpu ?? outputs.cpuUtilisation ?? 0;
     return { ...known, outputs, notRepresented: ignoredAt(busiest) };

@@ -112,3 +112,14 @@ test("a setting whose 0 selects an automatic value is not read as zero", () => {
   );
   near(predicted("commitLatency = rtt + batchDelay").outputs?.commitLatency, 5e-4);
 });
+
+test("an equation is unstable where it gives a negative time", () => {
+  const at = (rate: number) => predicted("commitLatency = 1 / (1000/s - rate)", { rate });
+  near(at(500).outputs?.commitLatency, 0.002);
+  assert.match(String(at(1200).unstable), /negative time/);
+});
+
+test("runs that end before the first stall give no verdict", async () => {
+  const { rows } = await study(scenario("raft", { stalls: "1 s every 6000 s" })).run(RUN);
+  assert.equal(rows[0].comparisons[0].verdict, "undecided");
+});

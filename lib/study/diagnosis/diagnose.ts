@@ -38,7 +38,7 @@ import {
 } from "./resources.ts";
 import { setupWarnings } from "./setup.ts";
 import { endsOf, silenceOf } from "./silence.ts";
-import { shortWarmUp } from "./start-up.ts";
+import { coversCycles, missesEvents, shortWarmUp } from "./start-up.ts";
 import {
   hasMeans,
   type LoadState,
@@ -70,6 +70,8 @@ export interface Diagnosis extends Steadiness {
   readonly warnings: readonly Warning[];
   /** The metrics that have a steady mean although the point is unstable. */
   readonly isolated?: readonly string[];
+  /** True if the runs end before events that would change the latency. */
+  readonly missesEvents?: true;
 }
 
 const STEADY: Steadiness = { state: "steady", reason: null };
@@ -108,10 +110,13 @@ export function diagnose(runs: Runs, limit: string | null = null): Diagnosis {
   const proven = provenOverload(runs.system, runs.workload, staysFaulty(runs) ? "end" : "whole run");
   const steadiness = stateOf(runs, resources, busiest, proven && overloadText(proven), limit);
   const cause = busiest && rootCause(busiest, resources);
+  const isMeasured =
+    hasMeans(steadiness.state) && hasClients(runs.workload) && runs.operations >= MIN_STEADY_OPERATIONS;
   return {
     ...steadiness,
     bottleneck: bottleneckOf(runs, resources, cause, proven, steadiness),
     ...(steadiness.state === "unstable" ? { isolated: isolatedMetrics(runs, resources) } : {}),
+    ...(isMeasured && missesEvents(runs) && { missesEvents: true as const }),
     isAtCapacity: resources.some(neverRests),
     unfinished: metrics.unfinishedOf(runs),
     warnings: [
@@ -213,7 +218,7 @@ function loadState(
     metricState(runs, resources, overload) ??
     (backlog === null ? null : unstable(backlog)) ??
     latency.cutShort(runs) ??
-    latency.latencyDrift(runs) ??
+    (coversCycles(runs) ? null : latency.latencyDrift(runs)) ??
     (losses === 0
       ? null
       : unsettled(`the fraction of lost requests drifts by ${percent(losses)}`, losses < 0)) ??

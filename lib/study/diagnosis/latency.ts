@@ -212,17 +212,21 @@ export function infiniteWait({
 }
 
 /** Checks for runs that hit their time limit before all measured requests had ended. */
-export function cutShort({ replications, system: { faults = [] } }: Runs): Steadiness | null {
+export function cutShort({ replications, system: { faults = [], cpu }, workload }: Runs): Steadiness | null {
   // If even the earliest requests never completed, they were lost to a fault, and longer runs would not help.
   const isLostToFault = ({ load }: Replication): boolean =>
     faults.length > 0 && (load?.byArrival.lost[0] ?? 0) > 0;
   const cut = replications.filter((run) => run.cut && !isLostToFault(run)).length;
   if (cut === 0) return null;
+  const remedy =
+    cpu.stalls && !workload.retry
+      ? "if stalls cause failovers, set retry; otherwise, measure more operations"
+      : "measure more operations";
   return {
     state: "unsettled",
     reason:
       replications.find(({ hung }) => hung)?.hung ??
-      `in ${cut} of ${replications.length} runs, some requests were still in flight long after the last one had arrived; measure more operations`,
+      `in ${cut} of ${replications.length} runs, some requests were still in flight long after the last one had arrived; ${remedy}`,
   };
 }
 

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { fault } from "../../core/spec/faults.ts";
 import { runs, stub } from "./runs.fixture.ts";
-import { shortWarmUp } from "./start-up.ts";
+import { coversCycles, missesEvents, shortWarmUp } from "./start-up.ts";
 
 function warningOf(warmUp: number, requestsToFill: number, secondsToSettle: number): string | null {
   const system = stub({
@@ -15,4 +16,15 @@ test("a warm-up must last half as long as the caches or the autoscaler need, whi
   assert.match(String(warningOf(399, 799.2, 3)), /the caches to fill; set warmUp to 800 /);
   assert.match(String(warningOf(449, 800, 9)), /the autoscaler to settle; set warmUp to 900 /);
   assert.deepEqual([warningOf(400, 800, 3), warningOf(450, 800, 9)], [null, null]);
+});
+
+test("runs miss a fault after their end, and a cycle of which they see less than half", () => {
+  const crashAt = (at: number) =>
+    runs({ seconds: 10 }, { system: stub({}, { faults: [fault.crash({ node: 1, at })] }) });
+  assert.deepEqual([9, 11].map(crashAt).map(missesEvents), [false, true]);
+  const system = stub({ cycle: () => 30 });
+  const all = [1400, 3000, 4500, 6000].map((operations) => runs({}, { system, operations }));
+  assert.deepEqual(all.map(missesEvents), [true, false, false, false]);
+  assert.deepEqual(all.map(coversCycles), [false, true, false, true]);
+  assert.equal(coversCycles(runs({})), false);
 });

@@ -166,7 +166,9 @@ function simulatedRow(
     ended: { ok: sum("ok"), failed: sum("failed"), unknown: sum("unknown") },
     ...requests,
     predictions,
-    comparisons: compareAll(compared, predictions, { state, estimates, unserved }),
+    comparisons: compareAll(compared, predictions, { state, estimates, unserved }).map((one) =>
+      diagnosis.missesEvents && one.verdict !== null ? { ...one, verdict: "undecided" } : one,
+    ),
     attribution: attributionOf(outcome, predictions, settings.level),
     judged: settings.histories,
     seen: [...new Set(replications.flatMap((r) => r.seen))].sort((a, b) => (a < b ? -1 : 1)),

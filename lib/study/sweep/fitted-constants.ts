@@ -111,7 +111,8 @@ export function withFit({ rows, compared, notes }: Compared, index: number): Com
     const text = (one: number): string =>
       formatQuantity(Number(one.toPrecision(3)), declared[k].dimension).replace(" 1/s", "/s");
     const others = [value, ...folds.flatMap((fold) => fold?.[k] ?? [])];
-    return `${unknowns[k]} = ${text(value)} (${text(Math.min(...others))} to ${text(Math.max(...others))})`;
+    const [low, high] = [Math.min(...others), Math.max(...others)].map(text);
+    return `${unknowns[k]} = ${text(value)} (${low === high ? "in every fit" : `${low} to ${high}`})`;
   });
   const note = values
     ? `${id}: ${values.join(", ")}, fitted to ${usable.length} points; each point is judged by a fit that omits it, and the ranges span those fits`
