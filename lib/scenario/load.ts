@@ -202,6 +202,10 @@ function readClients(reader: SettingReader, system: SystemSpec): Clients {
   const entries = namesIn(text, [...sites, ...nodes, "leader"]).map((entry) => entry.split(/\s*=\s*/));
   const locations = entries.map(([location]) => location);
   for (const location of locations) {
+    if (reader.has("place") && !/^(leader|node )/.test(location) && !sites.includes(location))
+      throw new UsageError(
+        `${reader.where}: client location "${location}" is not in place; for a site without nodes, add ${location}=0`,
+      );
     if (location !== "leader" && !nodes.includes(location) && !sites.includes(location))
       throw unknownName(reader.where, "client location", location, [
         "leader",

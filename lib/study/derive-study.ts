@@ -40,6 +40,7 @@ import type { RunOptions } from "./planning/options.ts";
 import type { PointShape } from "./planning/points.ts";
 import { forecast, type Watch } from "./progress/forecast.ts";
 import { runCounter } from "./progress/progress.ts";
+import { faultText } from "./results/fault-text.ts";
 import { factsSince, withOrigin } from "./results/origin.ts";
 import type { StudyRow } from "./results/row.ts";
 import { Study } from "./study.ts";
@@ -261,6 +262,8 @@ function checkedModel(
     geography: {
       formulas,
       sites,
+      placement: system.network.placement.map((site) => system.network.sites[site]),
+      faults: (system.faults ?? []).filter((one) => lastingTargets(system, one).length > 0).map(faultText),
       needsTimeout: prediction.commit.mean === Infinity,
       miss: largestMiss(sites),
     },

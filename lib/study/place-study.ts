@@ -120,7 +120,6 @@ function systemWith({ system, protocol, given }: Subject, { sites, failed }: Lay
   const far = deterministic(
     1.01 * Math.max(...network.oneWay.flatMap((row) => sites.map((site) => meanOf(row[site])))),
   ).spec;
-  const stop = protocol.durable === undefined ? fault.pause : fault.crash;
   return {
     ...system,
     settings,
@@ -130,7 +129,7 @@ function systemWith({ system, protocol, given }: Subject, { sites, failed }: Lay
       placement: sites.map((site) => (site === failed ? network.sites.length : site)),
       oneWay: [...network.oneWay, network.sites.map(() => far)].map((row) => [...row, far]),
     },
-    faults: sites.flatMap((site, node) => (site === failed ? stop({ node, at: FAILURE_TIME }) : [])),
+    faults: sites.flatMap((site, node) => (site === failed ? fault.crash({ node, at: FAILURE_TIME }) : [])),
   };
 }
 
@@ -216,15 +215,32 @@ async function confirm(
 }
 
 const assumptionsOf = (goals: readonly Goal[], cases: readonly Contender[]): string[] => [
+  "Of placements with the same latency, only the most compact is listed. A node that no request waits for may move.",
   ...(goals[0].survives
     ? [
-        "After a failure, the worst possible leader is elected, and all clients keep sending. The failover itself is not timed.",
+        "After a failure, all clients keep sending, and any election picks the worst possible leader. The failover itself is not timed.",
       ]
     : []),
   ...cases.flatMap(({ name }, i) =>
     goals[i].masters > 0 ? `The master of ${name} is at its first site.` : [],
   ),
 ];
+
+/** Describes the constraints and the weights of the clients, without which "best" has no meaning. */
+function conditionsOf({ workload: { clients } }: Contender, options: PlaceOptions): string[] {
+  const isWeighted = clients.some(({ share }) => share !== clients[0].share);
+  const weights = isWeighted ? clients.map(({ at, share }) => `${at} ${Math.round(100 * share)}%`) : [];
+  const all = {
+    Clients: weights,
+    Required: options.require,
+    Excluded: options.exclude,
+    "Fewest regions": options.minRegions,
+  };
+  return Object.entries(all).flatMap(([name, value = []]) => {
+    const text = [value].flat().join(", ");
+    return text ? `${name}: ${text}.` : [];
+  });
+}
 
 /** The simulation overrules the formula's order only if confidence intervals are apart by this factor. */
 const CLEAR_LEAD = 1.005;
@@ -289,6 +305,7 @@ export async function findPlacements(
     goals[0].statistic,
     [...warnings, ...fairnessWarnings([[...contenders]])],
     seed,
+    conditionsOf(contenders[0], options),
   );
   return withOrigin(result, {
     name: "placement",

@@ -149,7 +149,7 @@ function leadingMiss(style: Style, result: Derivation): Paragraph[] {
 
 function geographyParagraphs(style: Style, result: Derivation): Paragraph[] {
   if (result.geography === null) return [];
-  const { formulas, sites } = result.geography;
+  const { formulas, sites, placement, faults } = result.geography;
   return [
     ...formulas.map(({ kind, text, latex, parts, nodes, share }) => [
       `${style.heading(`A ${kind} in any geography:`)} ${style.math({ text: `T(c) = ${text} + W`, latex: `T(c) = ${latex} + W` })}`,
@@ -158,6 +158,12 @@ function geographyParagraphs(style: Style, result: Derivation): Paragraph[] {
     ]),
     [
       "Here, c is the client's site, L the node that gets the request, R a round trip, and d a one-way delay. The numbers also include CPU time, transmission, and group commit, which replaces the fsync terms of W.",
+      ...(new Set(placement).size > 1
+        ? [`Nodes: ${placement.map((site, node) => `${node} in ${site}`).join(", ")}.`]
+        : []),
+      ...(faults.length > 0
+        ? [`The formula shows a healthy system. The numbers below hold after: ${faults.join("; ")}.`]
+        : []),
     ],
     [
       style.heading(

@@ -123,9 +123,15 @@ export function formulaTable(
       ? []
       : [`Simulation did not confirm the capacity of ${unconfirmed.join(", ")}.`]),
   ].join(" ");
+  const acrossSites = named.flatMap(([, { geography }], i) =>
+    (geography?.formulas ?? []).map(({ kind, latex, parts }) => {
+      const equations = [`T(c) = ${latex} + W`, ...parts.map((part) => part.latex)].map((one) => `$${one}$`);
+      return ` A ${kind} of ${latexText(rows[i][0])} from site $c$ takes ${equations.join(", ")}.`;
+    }),
+  );
   return new FormulaTable(
     rows,
     `${sentences} ${symbols.map(({ text, meaning }) => `${text}: ${meaning}`).join("; ")}.`,
-    `${latexText(sentences)} ${symbols.map(({ latex, meaning }) => `$${latex}$: ${latexText(meaning)}`).join("; ")}.`,
+    `${latexText(sentences)} ${symbols.map(({ latex, meaning }) => `$${latex}$: ${latexText(meaning)}`).join("; ")}.${acrossSites.join("")}`,
   );
 }

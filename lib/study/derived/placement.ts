@@ -57,17 +57,21 @@ export class PlacementResult extends BaseResult implements Result<PlacementRow> 
   readonly rows: readonly PlacementRow[];
   readonly warnings: readonly Warning[];
   readonly seed: number;
+  /** The constraints and the weights of the clients, as sentences. */
+  readonly conditions: readonly string[];
 
   constructor(
     rows: readonly PlacementRow[],
     minimize: Statistic,
     warnings: readonly Warning[],
     seed: number,
+    conditions: readonly string[] = [],
   ) {
     super();
     this.rows = rows;
     this.minimize = minimize;
     this.seed = seed;
+    this.conditions = conditions;
     const caveats = this.best.flatMap(caveatsOf);
     const seen = ([all]: readonly SiteLatency[]): string => timeText(all[minimize].simulated?.mean);
     const findings = this.best.map((row) => {
@@ -91,7 +95,11 @@ export class PlacementResult extends BaseResult implements Result<PlacementRow> 
       intervalText(all.simulated),
     ];
     const later = rows.some(({ failure }) => failure)
-      ? ["worst failure", "formula after", "simulated after"]
+      ? [
+          rows.some(({ critical }) => critical.length > 0) ? "worst other failure" : "worst failure",
+          "formula after",
+          "simulated after",
+        ]
       : [];
     const headings = ["system", "placement", `formula ${minimize}`, `simulated ${minimize}`, ...later];
     const cells = rows.map((row) => [
@@ -126,7 +134,7 @@ export class PlacementResult extends BaseResult implements Result<PlacementRow> 
     const hasFailures = best.some(({ failure }) => failure);
     return dotsFigure({
       title: "Each system at its own best placement",
-      subtitle: best.map((row) => `${row.system}: ${placementText(row)}.`).join(" "),
+      subtitle: [...best.map((row) => `${row.system}: ${placementText(row)}.`), ...this.conditions].join(" "),
       ...words,
       ...(warnings.length === 0 ? {} : { warning: warningMessages(warnings) }),
       name: "client site",

@@ -32,6 +32,10 @@ export interface Geography {
   readonly formulas: readonly GeographyFormula[];
   /** The latency of all clients and then, if there are several, of each site. */
   readonly sites: readonly SiteLatency[];
+  /** The site of each node. */
+  readonly placement: readonly string[];
+  /** The permanent faults that the latencies include. */
+  readonly faults: readonly string[];
   /** Whether some requests get no reply until a timeout fires. */
   readonly needsTimeout: boolean;
   /** The largest disagreement with the simulation, or null if none exceeds 5%. */
