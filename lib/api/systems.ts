@@ -64,6 +64,7 @@ export type { Policy, PolicyKind, View } from "../protocols/balancing/policies/p
 export { type Discipline, ServiceStation } from "../protocols/balancing/service-station.ts";
 export * from "../protocols/builders.ts";
 export type { ClientContext, ClientHandlers } from "../protocols/client-handlers.ts";
+export { estimateBytes } from "../protocols/complete-protocol.ts";
 export {
   type ClientProtocolDefinition,
   defineProtocol,

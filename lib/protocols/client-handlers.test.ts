@@ -102,3 +102,21 @@ test("default sizes count payloads at any depth", () => {
     assert.equal(estimateBytes(body), 1064);
   assert.equal(estimateBytes({ all: [op, { ...op }, { ...op, kind: "read" }] }), 2064);
 });
+
+test("default sizes count strings and lists of numbers that exceed a header", () => {
+  assert.equal(
+    estimateBytes({ kind: "go", text: "x".repeat(100), in: { clock: Array(10).fill(0) }, few: [1] }),
+    244,
+  );
+});
+
+test("a message to a node that does not exist is an error that names it", () => {
+  const stray = defineProtocol({
+    name: "stray",
+    boot: () => ({}),
+    request: (_node, _op, context) => context.send(3, { kind: "go" }),
+    messages: { go() {} },
+  });
+  for (const costs of [[], ["bandwidth=none", "cpuSend=0ms", "cpuReceive=0ms"]])
+    assert.throws(() => runOwn(stray, costs), /go was sent to node 3, but there are only 3 nodes/);
+});

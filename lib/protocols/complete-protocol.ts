@@ -17,12 +17,26 @@ const HEADER_BYTES = 64;
 const statedBytes = ({ kind, bytes }: Partial<Operation>): number | undefined =>
   typeof bytes !== "number" ? undefined : kind === "read" ? 0 : bytes;
 
-/** Estimates the size of a message or record: a header, plus the payloads that it holds at any depth. */
+/** Returns the size of a string or a list of numbers, or 0 if it fits into the header. */
+function bulkBytes(part: unknown): number {
+  const isNumbers = Array.isArray(part) && typeof part[0] === "number";
+  const size = typeof part === "string" ? part.length : isNumbers ? 8 * part.length : 0;
+  return size > HEADER_BYTES ? size : 0;
+}
+
+/**
+ * Returns the default size of a message or record: 64 B, plus the payloads, long strings, and long lists of numbers
+ * that it holds at any depth.
+ *
+ * @example
+ * estimateBytes({ kind: "store", entries: [{ bytes: 1000 }] }); // => 1064
+ */
 export function estimateBytes(body: object): number {
   let bytes = 0;
   let inner: Set<object> | undefined;
   const add = (object: object): void => {
     for (const part of contentsOf(object)) {
+      bytes += bulkBytes(part);
       if (typeof part !== "object" || part === null || part === body) continue;
       const size = ArrayBuffer.isView(part) ? part.byteLength : statedBytes(part);
       if (size === undefined) inner = (inner ?? new Set()).add(part);

@@ -21,6 +21,7 @@ import { StateMachine } from "../semantics/state-machine.ts";
 import { counted, observed, timeUntil } from "../simulation/custom-metrics.ts";
 import { nearestNodes } from "../simulation/nearest-nodes.ts";
 import { ServiceStation } from "./balancing/service-station.ts";
+import { estimateBytes } from "./complete-protocol.ts";
 import { builderOf, makeProtocol } from "./define-protocol.ts";
 import { CODE_NAME, SOURCE_MAP } from "./handler-error.ts";
 import { protocolNamed } from "./index.ts";
@@ -44,6 +45,7 @@ export const PROTOCOL_LIBRARY = {
   defineSemantics,
   drawFrom,
   counted,
+  estimateBytes,
   majority,
   nearestNodes,
   protocolNamed,

@@ -269,6 +269,7 @@ export class Recorder {
       kind: "invoke",
       label: `${operationLabel(operation)}${again}`,
     });
+    if (process === engine.self) return;
     this.add(operation, {
       from: process,
       to: engine.self,
@@ -293,6 +294,8 @@ export class Recorder {
     const process = engine.nodes + place;
     const left = beside ? sent : sent + network.egressWait + network.transmission;
     const { bytes } = operation;
+    this.marks.push({ process, time: arrived, kind: "answer", label: operationLabel(operation) });
+    if (process === engine.self) return;
     this.add(operation, {
       from: engine.self,
       to: process,
@@ -303,7 +306,6 @@ export class Recorder {
       arrived,
       handled: arrived,
     });
-    this.marks.push({ process, time: arrived, kind: "answer", label: operationLabel(operation) });
   }
 
   private mark(kind: TraceMark["kind"], label: string): Mark {

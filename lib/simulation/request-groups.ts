@@ -19,11 +19,11 @@ export interface RequestGroup {
 /** Returns the name of a group's latency metric. */
 export const groupMetric = (latency: string, label: string): string => `${latency}(${label})`;
 
-/** Parses the name of a group's latency metric. Returns undefined for other metrics. */
+/** Parses the name of a group's latency or `fraction` of the requests. Returns undefined for other metrics. */
 export function readGroupMetric(
   name: string,
 ): { readonly latency: string; readonly label: string } | undefined {
-  const [, latency, label] = /^(clientLatency|commitLatency)\((.+)\)$/s.exec(name) ?? [];
+  const [, latency, label] = /^(clientLatency|commitLatency|fraction)\((.+)\)$/s.exec(name) ?? [];
   return latency === undefined ? undefined : { latency, label };
 }
 
@@ -71,3 +71,7 @@ export function tagIndex({ name, tags = [] }: Pick<AnyProtocol, "name" | "tags">
   if (!tags.includes(tag)) throw new UsageError(`${name}: tag "${tag}" must be listed in the field tags`);
   return tags.indexOf(tag);
 }
+
+/** Lists the groups whose fraction of the requests is a result. Only tags are chosen by the protocol. */
+export const countedGroups = (system: SystemSpec, workload: WorkloadSpec): string[] =>
+  (workload.tags?.length ?? 0) > 1 ? groupsOf(system, workload).map(({ label }) => label) : [];

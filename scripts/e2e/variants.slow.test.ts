@@ -133,3 +133,28 @@ test("stack traces point into the user's file, and an exception is explained", a
   assert.match(await run(`simulate ${SHORT}`, file), /where\.ts:4: request must not throw.*where\.ts:4:\d+/);
   assert.match(await run("check --schedule 0 --explain", file), /the last \d+ events.*: request \w+ 0/s);
 });
+
+test("a study gives each tag's fraction, and warns of free payloads and of clients on a node", async () => {
+  const line = `sweep --over rate=20/s payload=1MB by=tag ${SHORT}`;
+  const honest = await run(line, `raft,${collector}`);
+  assert.match(honest, /fraction of fast path.*client handlers of collector save no trip/s);
+  assert.doesNotMatch(honest, /for free/);
+  const text = readFileSync(collector, "utf8")
+    .replace("message.operation.bytes", "0")
+    .replace('"collector"', '"free"');
+  assert.match(await run(`${line} readShare=0.5`, saved("free.ts", text)), /payload of writes or reads/);
+});
+
+test("an explanation shows the crash and the retry that delayed a request", async () => {
+  const line = `explain rtt=10ms retry=200ms rate=50/s --request slowest ${SHORT} --fault`;
+  assert.match(
+    await run(line, "raft", "crash node=leader at=1s"),
+    /node 0.*: is down.*sends write \d+ again/s,
+  );
+});
+
+test("a protocol without durable state can be placed to survive a region", async () => {
+  const store = saved("my-store.ts", readFileSync(codePath("scripts/new-project/my-store.ts"), "utf8"));
+  const line = "place nodes=3 clients=X rate=20/s --top 1 --survive";
+  assert.match(await run(line, store, "1 region", REGIONS[0]), /^exit 0.*worst other failure/s);
+});

@@ -140,6 +140,8 @@ export const namedStyles = (where, names) => seriesStyles(names.length, where);`
   replace(/message-guard\.[jt]s$/, (source) =>
     source.replace(/^export const guardFor\b.*/ms, "export const guardFor = () => null;"),
   );
+  replace(/free-payloads\.[jt]s$/, () => "export const freePayloads = () => [];");
+  replace(/tag-fractions\.[jt]s$/, () => "export const withTagFractions = (task, run) => run;");
   replace(/hung-request\.[jt]s$/, () => "export const hungRequest = () => ({});");
   // Explore's charts have no custom layout.
   replace(

@@ -19,7 +19,7 @@ export function briefMetrics({ measure }: SimulateInput, { measures }: SimulateO
   const needed = measures.filter(
     ({ name, estimate }) =>
       requested.includes(name) ||
-      readGroupMetric(name)?.latency === "clientLatency" ||
+      ["clientLatency", "fraction"].includes(readGroupMetric(name)?.latency ?? "") ||
       (readRecoveryMetric(name) !== undefined && estimate.mean > 0) ||
       [first.name, "throughput", "monthlyCost"].includes(name),
   );

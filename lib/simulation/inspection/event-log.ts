@@ -3,7 +3,7 @@
 import { formatQuantity } from "../../core/units.ts";
 import { type AnyProtocol, type MessageShape, readTimerName, timerName } from "../protocol.ts";
 import type { MessageGuard } from "./message-guard.ts";
-import { mentions, valueText } from "./value-text.ts";
+import { type Focus, mentions, valueText } from "./value-text.ts";
 
 /** One call of a handler. */
 export interface LoggedEvent {
@@ -22,6 +22,8 @@ export interface LoggedEvent {
 export interface LogOptions {
   /** Logs only the events that carry this request or that it causes. By default, the latest events are kept. */
   readonly request?: number;
+  /** The key of that request, whose entries are shown in states. */
+  readonly key?: number;
   readonly from?: number;
   readonly to?: number;
   /** Stops the run at the first handler that changes a sent message. */
@@ -151,7 +153,7 @@ export class EventLog {
             at: nameOf(driver, driver.self),
             trigger,
             actions,
-            state: stateText(protocol, node, request),
+            state: stateText(protocol, node, { id: request, key: this.options.key }),
           });
         }
       }
@@ -200,10 +202,10 @@ function timerKey(name: unknown): string {
   return timerName(value, handler);
 }
 
-function stateText({ describe }: AnyProtocol, node: unknown, request?: number): string {
+function stateText({ describe }: AnyProtocol, node: unknown, focus: Focus): string {
   const { isRemoteClient, clientState } = Object(node);
-  if (isRemoteClient) return valueText(clientState, request);
-  return (node === null ? undefined : describe?.(node as object)) ?? valueText(node, request);
+  if (isRemoteClient) return valueText(clientState, focus);
+  return (node === null ? undefined : describe?.(node as object)) ?? valueText(node, focus);
 }
 
 /** Says which messages and timers of a request could still lead to a reply. */

@@ -16,20 +16,30 @@ export function mentions(value: unknown, id: number, depth = 0): boolean {
     : contentsOf(value).some((part) => mentions(part, id, depth + 1));
 }
 
-/** @param id a request's ID. Of a large map with this key, only that entry is shown. */
-export function valueText(value: unknown, id?: number, depth = 0): string {
+/** The ID and the key of the request that is being explained. */
+export type Focus = { readonly id?: number | undefined; readonly key?: number | undefined };
+
+/** @param focus selects the entries of a large map: those that hold the request, or else those under its key or ID */
+export function valueText(value: unknown, focus: Focus = {}, depth = 0): string {
   if (typeof value === "string") return JSON.stringify(value);
   if (typeof value !== "object" || value === null) return typeof value === "function" ? "…" : String(value);
   if (isOperation(value)) return `${value.call ?? value.kind} ${value.id}`;
   if (depth >= MAX_DEPTH) return "…";
-  const text = (part: unknown): string => valueText(part, id, depth + 1);
+  const text = (part: unknown): string => valueText(part, focus, depth + 1);
   if (!(Symbol.iterator in value))
     return `{${Object.entries(value)
       .map(([key, part]) => `${key}: ${text(part)}`)
       .join(", ")}}`;
   const isMap = value instanceof Map;
   const all = [...(isMap ? value.keys() : (value as Iterable<unknown>))];
-  const shown = isMap && value.has(id) && all.length > MAX_ENTRIES ? [id] : all.slice(-MAX_ENTRIES);
+  const related = isMap && all.length > MAX_ENTRIES ? relatedKeys(value, focus) : [];
+  const shown = (related.length > 0 ? related : all).slice(-MAX_ENTRIES);
   const parts = shown.map((one) => (isMap ? `${text(one)} => ${text(value.get(one))}` : text(one)));
   return `[${[...(shown.length < all.length ? [`(${all.length - shown.length} more)`] : []), ...parts].join(", ")}]`;
+}
+
+function relatedKeys(map: ReadonlyMap<unknown, unknown>, { id, key }: Focus): unknown[] {
+  if (id === undefined) return [];
+  const holding = [...map.keys()].filter((one) => mentions(map.get(one), id));
+  return holding.length > 0 ? holding : [...new Set([key, id])].filter((one) => map.has(one));
 }

@@ -47,7 +47,7 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
   }
 
   send(to: NodeId, message: MessageShape): void {
-    if (this.fastSend === true && this.holding === null && to !== this.self) {
+    if (this.fastSend === true && this.holding === null && to !== this.self && to < this.nodes) {
       this.sent++;
       const slot = this.slots.takeMessage(to, this.self, message);
       this.queue.push(this.network.sendFast(this.self, to, this.clock), slot);
@@ -61,6 +61,8 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
    * and message ordering.
    */
   private sendSlowPath(to: NodeId, message: MessageShape): void {
+    if (!(to < this.nodes) && this.protocol.clientMessages === undefined)
+      throw new DomainError(`${message.kind} was sent to node ${to}, but there are only ${this.nodes} nodes`);
     if (this.guard !== null && to !== this.self) this.guard.sent(message);
     if (this.holding !== null) {
       this.transfers.recordHeld(this.self, to, this.clock);

@@ -33,6 +33,11 @@ const HANDICAPS: readonly (readonly [
       `by default, all clients use one node, so ${names} cannot spread the load; set testbed=lan, or clients="every node"`,
   ],
   [
+    (one) => isUnstated(one.workload, "clients") && protocolOf(one).clientMessages,
+    (names) =>
+      `by default, clients run on a node, so the client handlers of ${names} save no trip; set testbed=lan, or clients`,
+  ],
+  [
     (one) => isUnstated(one.workload, "keys") && one.workload.reads < 1 && traitsOf(one).hasKeyConflicts,
     (names) =>
       `by default, all requests use one key, so every write conflicts in ${names}; set testbed=lan, keys, or conflictRate`,

@@ -11,6 +11,7 @@ import { givenOf } from "../../protocols/given-settings.ts";
 import { idleSettings } from "../../protocols/idle-settings.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { metricTitle } from "../metrics/metrics.ts";
+import { freePayloads } from "./free-payloads.ts";
 import { earlyFaults, lateFaults, startOf } from "./lasting-faults.ts";
 import { unrepresentedFaults } from "./recurring-faults.ts";
 import { isSaturated, measuredResources } from "./resources.ts";
@@ -25,6 +26,7 @@ export function setupWarnings(runs: Runs): Warning[] {
       runs.measures.map(({ measure }) => measure),
     ),
     ...changedMessages(runs),
+    ...freePayloads(runs),
     ...missedFaults(runs),
     ...earlyFaults(runs),
     ...lateFaults(runs),

@@ -31,6 +31,7 @@ import type { ScalarName } from "../metrics/metrics.ts";
 import { hungRequest } from "./hung-request.ts";
 import { warmUpJit } from "./jit-warm-up.ts";
 import { outcomeOfTask, protocolOf } from "./protocol-run.ts";
+import { withTagFractions } from "./tag-fractions.ts";
 import type { LatencySample, Pilot, Replication, ReplicationTask, TaskResult } from "./task.ts";
 
 /** Executes the runs of a task in order, stopping at the first one that hits a limit or fails. */
@@ -285,7 +286,7 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
   const [ok, failed, unknown] = recorder.counts;
   const { traced, parts } = recorder;
   const cut = withClients && ok + failed + unknown < task.operations;
-  return {
+  return withTagFractions(task, {
     latencies: recorder.latencies,
     // Without clients, throughput is undefined rather than zero.
     scalars: { ...scalarsOf(task, run), ...(withClients ? {} : { throughput: Number.NaN }) },
@@ -314,7 +315,7 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
     seen: run.seen,
     used: { disk: run.diskWrites > 0, ...run.usedLinks },
     events: run.events,
-  };
+  });
 }
 
 const withOwn = (

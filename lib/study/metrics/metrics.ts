@@ -169,6 +169,12 @@ export const metricInfo = (name: string, protocols: readonly string[] = []): Met
 function groupInfo(name: string): MetricInfo | undefined {
   const { latency, label } = readGroupMetric(name) ?? {};
   if (latency === undefined) return undefined;
+  if (latency === "fraction")
+    return {
+      dimension: "one",
+      title: `fraction of ${label}`,
+      meaning: `${label}: fraction of successful requests`,
+    };
   const { dimension, title, meaning } = LATENCIES[latency as LatencyName];
   return { dimension, title: `${title} of ${label}`, meaning: `${label}: ${meaning}` };
 }
@@ -182,7 +188,8 @@ const ownMeasure = (protocol: string, name: string): MetricInfo[] => {
  */
 export const hasQuantiles = (name: string): boolean =>
   (LATENCY_NAMES as string[]).includes(name) ||
-  (roleOfMeasure(name) ?? readGroupMetric(name)) !== undefined ||
+  roleOfMeasure(name) !== undefined ||
+  (readGroupMetric(name)?.latency ?? "fraction") !== "fraction" ||
   endpointOfMeasure(name) !== undefined ||
   observedMeasures().includes(name);
 const observedMeasures = (): string[] =>
@@ -194,6 +201,7 @@ const observedMeasures = (): string[] =>
  */
 export const isCountedShare = (name: string, protocols: readonly string[]): boolean =>
   (SHARE_NAMES as string[]).includes(name) ||
+  name.startsWith("fraction(") ||
   // The name may be unknown here, because a design decision can define metrics of its own.
   (
     (metricInfo(name, protocols) as Partial<OwnMeasure> | undefined)?.of as
@@ -332,6 +340,7 @@ export function refuseForeign(
     : [];
   const available = [
     ...groups.flatMap(metricsOfGroup),
+    ...groups.flatMap(({ label, values }) => (values.tag ? `fraction(${label})` : [])),
     ...protocols.flatMap((name) => Object.keys(findProtocol(name)?.measures ?? {})),
     ...(ofRoles ? plans.flatMap(({ workload }) => roleLatencies(workload.roles)) : []),
   ];

@@ -126,7 +126,11 @@ function groupLayout(rows: readonly StudyRow[], grouping: string, x: string | un
   const others = parameterNames(rows).filter((name) => name !== grouping && valuesOf(rows, name).length > 1);
   const isNumeric = (name: string): boolean => typeof rows[0].point[name] === "number";
   if (!(x === undefined ? others : [x]).some(isNumeric)) return { x: grouping };
-  return others.length > 1 ? { panels: grouping, yScale: "linear" } : { series: grouping };
+  // Each system has its own tags, so the panels alone would tell the systems apart without naming them.
+  const named = grouping === "tag" &&
+    others.length === 2 &&
+    others.includes("system") && { series: "system" };
+  return others.length > 1 ? { panels: grouping, yScale: "linear", ...named } : { series: grouping };
 }
 
 const plot = (result: ResultData, options: SweepPlotOptions, warnings: readonly Warning[] = []): Chart =>

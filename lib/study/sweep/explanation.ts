@@ -20,7 +20,7 @@ export type Rerun = (protocol: AnyProtocol, options: Partial<SimulateOptions>) =
 export const eventLines = (events: readonly LoggedEvent[], timeText: (time: number) => string): string[] =>
   events.flatMap(({ time, at, trigger, actions, state }) => [
     `${timeText(time).padStart(12)}  ${at}: ${trigger}`,
-    ...[...actions, `state: ${state}`].map((line) => `${" ".repeat(16)}${line}`),
+    ...[...actions, ...(state ? [`state: ${state}`] : [])].map((line) => `${" ".repeat(16)}${line}`),
   ]);
 
 /** The events of one request, with message contents and node states. Print it, or draw its `diagram()`. */
@@ -92,9 +92,28 @@ export function chooseRequest(history: RunResult["history"], choice?: RequestCho
 /** Shortest time that a diagram covers, in seconds. */
 export const MIN_WINDOW = 1e-6;
 
+/** Lists the faults and the client's retries, which delay a request without running any of its handlers. */
+function circumstances({ spans, marks, processes, from, to }: SpaceTime): LoggedEvent[] {
+  const event = (process: number, time: number, trigger: string): LoggedEvent => ({
+    time,
+    at: processes[process],
+    trigger,
+    actions: [],
+    state: "",
+  });
+  const faults = spans.filter(({ kind }) => ["down", "paused", "slow", "failing", "isolated"].includes(kind));
+  const retries = marks.filter(({ kind, label }) => kind === "invoke" && label.endsWith(" again"));
+  const elected = spans.filter((span) => span.kind === "leads" && faults.length > 0 && span.from > from);
+  return [
+    ...faults.map((span) => event(span.process, span.from, `is ${span.kind}`)),
+    ...elected.map((span) => event(span.process, span.from, "becomes the leader")),
+    ...retries.map(({ process, time, label }) => event(process, time, `sends ${label}`)),
+  ].filter(({ time }) => time <= to);
+}
+
 export function explainRequest(protocol: AnyProtocol, rerun: Rerun, row: HistoryRow): Explanation {
   const { id, kind, call, key, invoked: from, completed, outcome } = row;
-  const log = new EventLog({ request: id, from, to: completed });
+  const log = new EventLog({ request: id, key, from, to: completed });
   const shows = (one: object): boolean =>
     "handle" in one && "id" in one ? one.id === id : log.messages.has(one);
   const whole = rerun(log.attach(protocol), { record: { from, to: completed + MIN_WINDOW }, shows })
@@ -122,7 +141,7 @@ export function explainRequest(protocol: AnyProtocol, rerun: Rerun, row: History
   };
   return new Explanation(
     `${name} of key ${key}, sent at ${formatQuantity(from, "time", 6)}, ${ending}`,
-    log.events,
+    [...circumstances(trace), ...log.events].sort((a, b) => a.time - b.time),
     trace,
   );
 }

@@ -1,7 +1,7 @@
 /** Chooses the metrics that a study's table shows by default. */
 
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
-import { groupMetric, groupsOf } from "../../simulation/request-groups.ts";
+import { countedGroups, groupMetric, groupsOf } from "../../simulation/request-groups.ts";
 import { LATENCY_NAMES, type MeasureReference, protocolsOf, referenceText } from "../metrics/metrics.ts";
 import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import type { ResultData } from "../results/result-data.ts";
@@ -21,7 +21,12 @@ function withGroups({ rows }: ResultData, main: readonly MeasureReference[]): Me
     rows.flatMap(({ system, workload }) => groupsOf(system, workload).map(({ label }) => label)),
   );
   const all = main.some(isLatency) ? main : [...main, { measure: "clientLatency", statistic: "mean" }];
-  return all.flatMap((one) => [
+  const counted = new Set(rows.flatMap(({ system, workload }) => countedGroups(system, workload)));
+  const fractions = [...counted].map((label) => ({
+    measure: groupMetric("fraction", label),
+    statistic: "mean",
+  }));
+  return [...all, ...fractions].flatMap((one) => [
     one,
     ...[...(isLatency(one) ? labels : [])].map((label) => ({
       ...one,

@@ -1,0 +1,49 @@
+/** Warns if the messages of a user's protocol do not pay for the values that they would have to carry. */
+import { deterministic, meanOf } from "../../core/distributions.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
+import type { Warning } from "../../core/warning.ts";
+import { protocolNamed } from "../../protocols/index.ts";
+import type { AnyProtocol } from "../../simulation/protocol.ts";
+import { simulateRun } from "../../simulation/timed/run.ts";
+import type { Runs } from "./state.ts";
+
+/** A payload matters if its transmission would take this fraction of the latency. */
+const NOTABLE = 0.1;
+const PROBE = { seed: 1, operations: 5, maxEvents: 2e4, history: "off" } as const;
+
+/** Returns the size of the largest message of a few requests, or NaN if they send none or fail. */
+function largestMessage({ system, workload }: Runs, reads: number, payload: number): number {
+  const protocol = protocolNamed(system.protocol);
+  const sizes: number[] = [];
+  const bytes: AnyProtocol["bytes"] = (message, settings) => {
+    const size = protocol.bytes(message, settings);
+    sizes.push(size);
+    return size;
+  };
+  const load = { ...workload, reads, payload: deterministic(payload).spec };
+  try {
+    simulateRun({ ...protocol, bytes }, { ...system, faults: [] }, load, PROBE);
+  } catch {
+    // The study's own runs report any error.
+    return Number.NaN;
+  }
+  return sizes.length === 0 ? Number.NaN : Math.max(...sizes);
+}
+
+export function freePayloads(runs: Runs): Warning[] {
+  const { system, workload, replications } = runs;
+  const { isUserDefined, clientMessages, name } = protocolNamed(system.protocol);
+  if (!isUserDefined || !hasClients(workload) || workload.roles !== undefined) return [];
+  const payload = Math.round(meanOf(workload.payload));
+  const transmission = (8 * payload) / (system.network.egress ?? Number.POSITIVE_INFINITY);
+  if (!(transmission > NOTABLE * replications[0]?.latencies.clientLatency.moments.mean)) return [];
+  const isFree = (reads: number): boolean =>
+    largestMessage(runs, reads, payload) === largestMessage(runs, reads, 2 * payload);
+  // Without client handlers, the engine charges the reply to a read.
+  const kinds = [
+    ...(workload.reads < 1 && isFree(0) ? ["writes"] : []),
+    ...(workload.reads > 0 && clientMessages !== undefined && isFree(1) ? ["reads"] : []),
+  ];
+  const message = `no message of ${name} grows with the payload of ${kinds.join(" or ")}, so those values travel for free; count operation.bytes in the field bytes`;
+  return kinds.length === 0 ? [] : [{ kind: "assumption", message }];
+}
