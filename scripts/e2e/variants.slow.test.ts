@@ -158,3 +158,11 @@ test("a protocol without durable state can be placed to survive a region", async
   const line = "place nodes=3 clients=X rate=20/s --top 1 --survive";
   assert.match(await run(line, store, "1 region", REGIONS[0]), /^exit 0.*worst other failure/s);
 });
+
+test("an explanation names lost messages and the time that the client waited", async () => {
+  const line = `explain rate=50/s timeout=30ms ${SHORT} --fault`;
+  assert.match(
+    await run(line, "raft", "loss probability=0.5"),
+    /no reply within 30 ms.*its append.* is lost/s,
+  );
+});

@@ -67,3 +67,31 @@ test("mistakes in an extension are named", () => {
   rejects("raft", { state: () => ({ term: 1 }) }, /state.term must be renamed/);
   rejects("zab", { rules: {} }, /no rules to replace/);
 });
+
+test("a variant pays for a payload that it adds to a message of its base", () => {
+  const echo = extendProtocol("raft", {
+    name: "echo",
+    messages: {
+      append(_node, { entries }, from, context, base) {
+        context.send(from, { kind: "appended", term: -1, entries } as never);
+        base();
+      },
+    },
+  });
+  assertTakes(runOwn(echo, ["nodes=2", "rtt=10ms", "payload=1MB"]), 10 + 8 + 8);
+});
+
+test("a variant pays for its own records, which leave the base's disk intact", () => {
+  const logging = extendProtocol("raft", {
+    name: "logging",
+    request(_node, operation, context, base) {
+      context.persist({ operation });
+      base();
+    },
+  });
+  assertTakes(
+    runOwn(logging, ["rtt=10ms", "payload=10kB", "bandwidth=none", "fsync=1ms", "diskBandwidth=10MB/s"]),
+    14,
+  );
+  assert.equal(campaign(logging.protocol, { walks: 20, schedules: 0 }).walks.violations, 0);
+});

@@ -8,7 +8,6 @@ import type {
   NodeId,
   Operation,
 } from "../../simulation/protocol.ts";
-import { estimateBytes } from "../complete-protocol.ts";
 import type { epaxos } from "../consensus/epaxos/epaxos.ts";
 import type { multiPaxos } from "../consensus/multi-paxos/multi-paxos.ts";
 import type { raft } from "../consensus/raft/raft.ts";
@@ -21,6 +20,7 @@ import {
 } from "../define-protocol.ts";
 import { protocolIndex, protocolNamed } from "../index.ts";
 import { EXTENSION_POINTS, type ExtensionPoints } from "./extension-points.ts";
+import { variantContext, withOwnTraffic } from "./own-traffic.ts";
 
 type Typed = { raft: typeof raft; "multi-paxos": typeof multiPaxos; epaxos: typeof epaxos };
 type Base<Name> = Name extends keyof Typed ? Typed[Name] : AnyProtocol;
@@ -34,6 +34,12 @@ const REPLACED = ["name", "title", "source", "promises", "assumes", "leavesOut",
 /** Functions and tables of functions that receive `base`, with the number of arguments before it. */
 const FUNCTIONS = { request: 3, bytes: 2, recordBytes: 2 };
 const TABLES = { messages: 4, timers: 3, commands: 3 };
+const CONTEXT_POSITION: Readonly<Record<string, number>> = {
+  request: 2,
+  messages: 3,
+  timers: 1,
+  commands: 2,
+};
 const BEHAVIOR = ["rules", "state", ...Object.keys({ ...FUNCTIONS, ...TABLES })];
 
 /**
@@ -85,18 +91,19 @@ type Fields = Readonly<Record<string, Readonly<Record<string, unknown>> | undefi
 /** Passes `base` to a handler after its usual arguments. An argument of `base` replaces the second of them. */
 function overriding(where: string, field: string, own: unknown, base: unknown, count: number): Handler {
   mustBeFunction(where, field, own);
+  const position = CONTEXT_POSITION[field.split(".")[0]];
   return (first, second, third = 0, fourth) => {
     const inherited = (changed = second): unknown =>
       (base as Handler | undefined)?.(first, changed, third, fourth);
-    return (own as Handler)(...[first, second, third, fourth].slice(0, count), inherited);
+    const usual = [first, second, third, fourth].slice(0, count);
+    if (position !== undefined) usual[position] = variantContext(usual[position] as never);
+    return (own as Handler)(...usual, inherited);
   };
 }
 
 function handlersOf(name: string, base: AnyProtocol, given: Fields): object {
-  const merged: Record<string, unknown> = { ...base };
-  if (Object.keys(given.messages ?? {}).some((kind) => !(kind in base.messages)))
-    merged.bytes = (message: MessageShape, settings: never): number =>
-      message.kind in base.messages ? base.bytes(message, settings) : estimateBytes(message);
+  const hasHandlers = Object.keys(CONTEXT_POSITION).some((field) => field in given);
+  const merged: Record<string, unknown> = { ...base, ...(hasHandlers && withOwnTraffic(base)) };
   for (const [field, count] of Object.entries(FUNCTIONS))
     if (given[field] !== undefined)
       merged[field] = overriding(name, field, given[field], merged[field], count);

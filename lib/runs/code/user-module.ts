@@ -34,11 +34,9 @@ const HOOKS = `
     const isModule = ending === "ts" || (ending === "js" && found.format === "commonjs" && imports(url));
     return isModule ? { ...found, url, format: "module" } : found;
   }`;
-let hooked = false;
+let hooks: Promise<void> | undefined;
 
 async function registerHooks(): Promise<void> {
-  if (hooked) return;
-  hooked = true;
   const entryPoint = pathToFileURL(modulePath("lib/index")).href;
   const running = await runningLibrary();
   // When Protolab runs from source, a TypeScript loader is already registered. Otherwise, register a loader
@@ -79,7 +77,8 @@ export async function loadUserModule(
   if (statSync(file).isDirectory()) throw new DataError(`${path}: must be a file, got a folder`);
   check(path, file);
   const loaded = await copied(file);
-  await registerHooks();
+  hooks ??= registerHooks();
+  await hooks;
   try {
     return (await import(pathToFileURL(loaded).href)) as Readonly<Record<string, unknown>>;
   } catch (error) {

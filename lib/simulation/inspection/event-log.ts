@@ -212,5 +212,5 @@ function stateText({ describe }: AnyProtocol, node: unknown, focus: Focus): stri
 export function pendingText({ pending, isTruncated }: EventLog): string {
   if (isTruncated) return `it caused over ${MAX_EVENTS} events`;
   if (pending.length === 0) return "no message or timer is pending for it";
-  return `lost or pending: ${[...new Set(pending.map(({ text }) => text))].join(", ")}`;
+  return `in flight, lost, or pending: ${[...new Set(pending.map(({ text }) => text))].join(", ")}`;
 }

@@ -93,7 +93,7 @@ export function chooseRequest(history: RunResult["history"], choice?: RequestCho
 export const MIN_WINDOW = 1e-6;
 
 /** Lists the faults and the client's retries, which delay a request without running any of its handlers. */
-function circumstances({ spans, marks, processes, from, to }: SpaceTime): LoggedEvent[] {
+function circumstances({ spans, marks, messages, processes, from, to }: SpaceTime): LoggedEvent[] {
   const event = (process: number, time: number, trigger: string): LoggedEvent => ({
     time,
     at: processes[process],
@@ -103,10 +103,12 @@ function circumstances({ spans, marks, processes, from, to }: SpaceTime): Logged
   });
   const faults = spans.filter(({ kind }) => ["down", "paused", "slow", "failing", "isolated"].includes(kind));
   const retries = marks.filter(({ kind, label }) => kind === "invoke" && label.endsWith(" again"));
+  const lost = messages.filter(({ fate }) => fate === "lost" || fate === "cut");
   const elected = spans.filter((span) => span.kind === "leads" && faults.length > 0 && span.from > from);
   return [
     ...faults.map((span) => event(span.process, span.from, `is ${span.kind}`)),
     ...elected.map((span) => event(span.process, span.from, "becomes the leader")),
+    ...lost.map((one) => event(one.from, one.sent, `its ${one.kind} to ${processes[one.to]} is lost`)),
     ...retries.map(({ process, time, label }) => event(process, time, `sends ${label}`)),
   ].filter(({ time }) => time <= to);
 }
@@ -124,7 +126,7 @@ export function explainRequest(protocol: AnyProtocol, rerun: Rerun, row: History
   const ending = {
     ok: `took ${took}${log.isTruncated ? `; ${pendingText(log)}` : ""}`,
     failed: `was rejected after ${took}`,
-    unknown: `got no reply; ${log.events.length === 0 ? "it reached no running node" : pendingText(log)}`,
+    unknown: `got no reply within ${Number.isFinite(completed) ? took : "the run"}; ${log.events.length === 0 ? "it reached no running node" : pendingText(log)}`,
   }[outcome];
   const name = `${call ?? kind} ${id}`;
   const isLogged = (time: number): boolean => log.events.some((event) => event.time === time);
@@ -133,11 +135,14 @@ export function explainRequest(protocol: AnyProtocol, rerun: Rerun, row: History
       ? isLogged(time)
       : !["invoke", "answer"].includes(what) || `${label} `.startsWith(`${name} `),
   );
+  const to = end + 0.05 * (end - from) + MIN_WINDOW;
   const trace = {
     ...whole,
     marks,
+    // A state that lasts until the reply must not seem to end there.
+    spans: whole.spans.map((span) => (span.to < whole.to || span.kind === "writes" ? span : { ...span, to })),
     title: `${protocol.name}: ${name}`,
-    to: end + 0.05 * (end - from) + MIN_WINDOW,
+    to,
   };
   return new Explanation(
     `${name} of key ${key}, sent at ${formatQuantity(from, "time", 6)}, ${ending}`,
