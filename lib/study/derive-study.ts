@@ -264,6 +264,7 @@ function checkedModel(
       sites,
       placement: system.network.placement.map((site) => system.network.sites[site]),
       faults: (system.faults ?? []).filter((one) => lastingTargets(system, one).length > 0).map(faultText),
+      hasDisk: system.disk !== null,
       needsTimeout: prediction.commit.mean === Infinity,
       miss: largestMiss(sites),
     },

@@ -226,6 +226,12 @@ const assumptionsOf = (goals: readonly Goal[], cases: readonly Contender[]): str
   ),
 ];
 
+/** A testbed would replace the regions, so it is no remedy here. */
+const withoutTestbed = ({ kind, message }: Warning): Warning => ({
+  kind,
+  message: message.replace(/testbed=lan, (or )?/, "").replace("keys, or", "keys or"),
+});
+
 /** Describes the constraints and the weights of the clients, without which "best" has no meaning. */
 function conditionsOf({ workload: { clients } }: Contender, options: PlaceOptions): string[] {
   const isWeighted = clients.some(({ share }) => share !== clients[0].share);
@@ -303,7 +309,7 @@ export async function findPlacements(
   const result = new PlacementResult(
     rows,
     goals[0].statistic,
-    [...warnings, ...fairnessWarnings([[...contenders]])],
+    [...warnings, ...fairnessWarnings([[...contenders]]).map(withoutTestbed)],
     seed,
     conditionsOf(contenders[0], options),
   );

@@ -156,7 +156,7 @@ test("an explanation shows the crash and the retry that delayed a request", asyn
 test("a protocol without durable state can be placed to survive a region", async () => {
   const store = saved("my-store.ts", readFileSync(codePath("scripts/new-project/my-store.ts"), "utf8"));
   const line = "place nodes=3 clients=X rate=20/s --top 1 --survive";
-  assert.match(await run(line, store, "1 region", REGIONS[0]), /^exit 0.*worst other failure/s);
+  assert.match(await run(line, store, "1 region", REGIONS[0]), /^exit 0.*worst failure.*blocked/s);
 });
 
 test("an explanation names lost messages and the time that the client waited", async () => {

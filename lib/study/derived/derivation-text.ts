@@ -149,12 +149,12 @@ function leadingMiss(style: Style, result: Derivation): Paragraph[] {
 
 function geographyParagraphs(style: Style, result: Derivation): Paragraph[] {
   if (result.geography === null) return [];
-  const { formulas, sites, placement, faults } = result.geography;
+  const { formulas, sites, placement, faults, hasDisk } = result.geography;
   return [
     ...formulas.map(({ kind, text, latex, parts, nodes, share }) => [
       `${style.heading(`A ${kind} in any geography:`)} ${style.math({ text: `T(c) = ${text} + W`, latex: `T(c) = ${latex} + W` })}`,
       ...parts.map((part) => style.math(part)),
-      `Found for n = ${nodes.join(", ")}.${share < 1 ? ` It describes ${percent(share)} of the ${kind}s, and the numbers below include the other paths.` : ""}`,
+      `Found for n = ${nodes.join(", ")}${hasDisk ? "" : ", without disks; set fsync to include them"}.${share < 1 ? ` It describes ${percent(share)} of the ${kind}s, and the numbers below include the other paths.` : ""}`,
     ]),
     [
       "Here, c is the client's site, L the node that gets the request, R a round trip, and d a one-way delay. The numbers also include CPU time, transmission, and group commit, which replaces the fsync terms of W.",

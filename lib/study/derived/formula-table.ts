@@ -19,6 +19,9 @@ const COLUMNS: readonly TableColumn[] = ["protocol", ...HEADINGS].map((heading) 
 /** Each column's fraction of the line in LaTeX. */
 const WIDTHS = [0.13, 0.12, 0.13, 0.17, 0.1, 0.35];
 
+const SITE_SYMBOLS =
+  " $L$: the node that gets the request; $R$: round trip; $d$: one-way delay; $W$: wait under load.";
+
 type Row = readonly [name: string, formulas: readonly Formula[]];
 
 class FormulaTable extends TextTable {
@@ -126,12 +129,12 @@ export function formulaTable(
   const acrossSites = named.flatMap(([, { geography }], i) =>
     (geography?.formulas ?? []).map(({ kind, latex, parts }) => {
       const equations = [`T(c) = ${latex} + W`, ...parts.map((part) => part.latex)].map((one) => `$${one}$`);
-      return ` A ${kind} of ${latexText(rows[i][0])} from site $c$ takes ${equations.join(", ")}.`;
+      return ` A ${kind} of ${latexText(rows[i][0])} from site $c$ takes ${equations.join(", ")}${geography?.hasDisk ? "" : ", without disks"}.`;
     }),
   );
   return new FormulaTable(
     rows,
     `${sentences} ${symbols.map(({ text, meaning }) => `${text}: ${meaning}`).join("; ")}.`,
-    `${latexText(sentences)} ${symbols.map(({ latex, meaning }) => `$${latex}$: ${latexText(meaning)}`).join("; ")}.${acrossSites.join("")}`,
+    `${latexText(sentences)} ${symbols.map(({ latex, meaning }) => `$${latex}$: ${latexText(meaning)}`).join("; ")}.${acrossSites.join("")}${acrossSites.length > 0 ? SITE_SYMBOLS : ""}`,
   );
 }

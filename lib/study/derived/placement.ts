@@ -35,9 +35,14 @@ const placementText = ({ placement, leader }: PlacementRow): string =>
     .map((site, node) => (node === placement.indexOf(leader ?? "") ? `${site} (leader)` : site))
     .join(", ");
 
-function caveatsOf({ system, sites, failure, critical, evaluated, exhaustive }: PlacementRow): string[] {
+function caveatsOf(
+  { system, sites, failure, critical, evaluated, exhaustive }: PlacementRow,
+  minimize: Statistic,
+): string[] {
   const missOf = (own: readonly SiteLatency[]): string | null =>
-    own[0].mean.simulated === null ? "the simulation has no steady state" : largestMiss(own);
+    own[0].mean.simulated === null
+      ? "the simulation has no steady state"
+      : (largestMiss(own, [minimize]) ?? largestMiss(own));
   const [miss, later] = [missOf(sites), failure && missOf(failure.sites)];
   return [
     (miss ?? later) &&
@@ -72,7 +77,7 @@ export class PlacementResult extends BaseResult implements Result<PlacementRow> 
     this.minimize = minimize;
     this.seed = seed;
     this.conditions = conditions;
-    const caveats = this.best.flatMap(caveatsOf);
+    const caveats = this.best.flatMap((row) => caveatsOf(row, minimize));
     const seen = ([all]: readonly SiteLatency[]): string => timeText(all[minimize].simulated?.mean);
     const findings = this.best.map((row) => {
       const later = row.failure && `, and ${seen(row.failure.sites)} after ${row.failure.region} fails`;
@@ -94,23 +99,24 @@ export class PlacementResult extends BaseResult implements Result<PlacementRow> 
       timeText(all.predicted),
       intervalText(all.simulated),
     ];
-    const later = rows.some(({ failure }) => failure)
-      ? [
-          rows.some(({ critical }) => critical.length > 0) ? "worst other failure" : "worst failure",
-          "formula after",
-          "simulated after",
-        ]
+    const later = rows.some(({ failure, critical }) => failure ?? critical.length > 0)
+      ? ["worst failure", "formula after", "simulated after"]
       : [];
+    const afterFailure = ({ failure, critical }: PlacementRow): string[] => {
+      if (critical.length > 0) return [critical.join(", "), "blocked", ""];
+      return failure ? [failure.region, ...pair(failure.sites)] : later.map(() => "");
+    };
     const headings = ["system", "placement", `formula ${minimize}`, `simulated ${minimize}`, ...later];
     const cells = rows.map((row) => [
       row.system,
       placementText(row),
       ...pair(row.sites),
-      ...(row.failure ? [row.failure.region, ...pair(row.failure.sites)] : later.map(() => "")),
+      ...afterFailure(row),
     ]);
     const notes = [
       ...this.warnings.map(({ message }) => `Warning: ${message}.`),
       "Latencies are measured at the clients, with 95% confidence intervals.",
+      "Sites are listed from node 0 on, so their order assigns roles such as relays or the head of a chain.",
       ...this.assumptions,
     ];
     return new TextTable(

@@ -32,6 +32,8 @@ export interface Geography {
   readonly formulas: readonly GeographyFormula[];
   /** The latency of all clients and then, if there are several, of each site. */
   readonly sites: readonly SiteLatency[];
+  /** Whether the system has disks. Without them, the formulas omit the fsyncs. */
+  readonly hasDisk: boolean;
   /** The site of each node. */
   readonly placement: readonly string[];
   /** The permanent faults that the latencies include. */
@@ -108,9 +110,12 @@ export const intervalText = (interval: Interval | null): string =>
     : `${timeText(interval.mean)} ± ${formatQuantity(interval.halfWidth, "time", 2)}`;
 
 /** Describes the largest error above 5% that sampling noise does not explain. Returns null if there is none. */
-export function largestMiss(sites: readonly SiteLatency[]): string | null {
+export function largestMiss(
+  sites: readonly SiteLatency[],
+  statistics: readonly Statistic[] = STATISTICS,
+): string | null {
   const [worst] = sites
-    .flatMap((one) => STATISTICS.map((statistic) => ({ site: one.site, statistic, ...one[statistic] })))
+    .flatMap((one) => statistics.map((statistic) => ({ site: one.site, statistic, ...one[statistic] })))
     .flatMap(({ site, statistic, predicted, simulated, error }) => {
       // The median of several sites can fall in the gap between two of them, where it has no definite value.
       if (predicted === null || simulated === null || (site === ALL_CLIENTS && statistic === "p50"))
