@@ -22,7 +22,7 @@ export function readUnplaced(
   read: (described: Described, point: PointShape) => SimulateInput,
 ): Unplaced {
   const { systems, designs, settings, faults } = described;
-  const { [SYSTEM]: system = systems[0], ...stated } = {
+  const { [SYSTEM]: system = systems[0], ...stated }: PointShape = {
     ...settings,
     ...point,
     ...designs?.[String(point[SYSTEM])],

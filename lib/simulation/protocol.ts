@@ -97,7 +97,7 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
   /**
    * Starts or restarts this node's named timer, to fire in `delay` seconds.
    *
-   * A name such as `retry/17` carries a value, which can be any integer from 0 up. It names a timer of its own,
+   * A name such as `retry/17` carries a value, which can be any integer from 0 up. It names a separate timer,
    * which calls the handler `retry` with 17.
    *
    * An `adaptive` timer is postponed while `transferDelay` exceeds an eighth of `delay`. Use it for timeouts

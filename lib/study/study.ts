@@ -140,8 +140,8 @@ export interface ReplicationRunner {
 export class Study<P extends PointShape = NumericPoint> {
   readonly name: string;
   readonly title: string;
-  private readonly definition: StudyDefinition<P>;
-  private readonly parts: Parts;
+  protected readonly definition: StudyDefinition<P>;
+  protected readonly parts: Parts;
 
   constructor(definition: StudyDefinition<P>, parts?: Parts) {
     const { name = "study", title = name, units = {}, presets } = definition;
@@ -153,7 +153,7 @@ export class Study<P extends PointShape = NumericPoint> {
     this.title = title;
   }
 
-  private with(parts: Partial<Parts>): Study<P> {
+  protected with(parts: Partial<Parts>): Study<P> {
     return new Study(this.definition, { ...this.parts, ...parts });
   }
 
@@ -191,7 +191,7 @@ export class Study<P extends PointShape = NumericPoint> {
   }
 
   /** Normalizes a scenario's values, so that `"10 ms"` and 0.01 are the same point and get the same seeds. */
-  private read(axes: Axes<P>): Record<string, unknown> {
+  protected read(axes: Axes<P>): Record<string, unknown> {
     const given = axes as Record<string, unknown>;
     return this.definition.presets === undefined ? given : withQuantities(given, (name) => this.unitOf(name));
   }
@@ -464,7 +464,7 @@ export class Study<P extends PointShape = NumericPoint> {
     return this.analyses.place(options);
   }
 
-  private get analyses(): StudyAnalyses {
+  protected get analyses(): StudyAnalyses {
     const [file] = this.parts.modelFiles ?? [];
     if (file !== undefined)
       throw new UsageError(

@@ -42,6 +42,16 @@ const CONTEXT_POSITION: Readonly<Record<string, number>> = {
 };
 const BEHAVIOR = ["rules", "state", ...Object.keys({ ...FUNCTIONS, ...TABLES })];
 
+type MessageHandlers<Settings, Node, Message extends MessageShape> = {
+  readonly [Kind in Message["kind"]]?: (
+    node: Node,
+    message: Extract<Message, { kind: Kind }>,
+    from: NodeId,
+    context: HandlerContext<Settings, Message>,
+    base: (message?: Extract<Message, { kind: Kind }>) => void,
+  ) => void;
+};
+
 /**
  * The changes that make a variant. A handler replaces that of the base protocol, which it can call as `base`.
  * `Node` and `Settings` include the variant's own `state` and `parameters`.
@@ -57,15 +67,10 @@ export interface ProtocolExtension<Settings, Node extends object, Message extend
     context: HandlerContext<Settings, Message>,
     base: (operation?: Operation) => void,
   ): void;
-  readonly messages?: Readonly<Record<string, unknown>> & {
-    readonly [Kind in Message["kind"]]?: (
-      node: Node,
-      message: Extract<Message, { kind: Kind }>,
-      from: NodeId,
-      context: HandlerContext<Settings, Message>,
-      base: (message?: Extract<Message, { kind: Kind }>) => void,
-    ) => void;
-  };
+  // The kernel's compiler types handlers from the first form. Newer ones need the second to infer added kinds.
+  readonly messages?:
+    | MessageHandlers<Settings, Node, Message>
+    | (Readonly<Record<string, unknown>> & MessageHandlers<Settings, Node, Message>);
   readonly timers?: Readonly<
     Record<
       string,
@@ -111,7 +116,7 @@ function handlersOf(name: string, base: AnyProtocol, given: Fields): object {
     if (given[field] === undefined) continue;
     const table: Record<string, unknown> = { ...(merged[field] as object) };
     const known = Object.keys(table);
-    for (const [key, own] of Object.entries(given[field])) {
+    for (const [key, own] of Object.entries(given[field] ?? {})) {
       // A handler that expects `base` but has none is a misspelled override, which would never run.
       if (own === null || (own as Handler)?.length > count)
         refuseUnknown(name, field.slice(0, -1), [key], known);

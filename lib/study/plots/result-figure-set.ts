@@ -126,7 +126,7 @@ function groupLayout(rows: readonly StudyRow[], grouping: string, x: string | un
   const others = parameterNames(rows).filter((name) => name !== grouping && valuesOf(rows, name).length > 1);
   const isNumeric = (name: string): boolean => typeof rows[0].point[name] === "number";
   if (!(x === undefined ? others : [x]).some(isNumeric)) return { x: grouping };
-  // Each system has its own tags, so the panels alone would tell the systems apart without naming them.
+  // Tags differ between systems. Without an explicit series, the legend would omit the systems.
   const named = grouping === "tag" &&
     others.length === 2 &&
     others.includes("system") && { series: "system" };
