@@ -7,6 +7,7 @@ import { CAMPAIGN, notebookFiles, testFiles } from "./test-files.ts";
 const BY_NOTEBOOK: Readonly<Record<string, string>> = {
   "scripts/e2e/notebooks.campaign.test.ts": "",
   "scripts/e2e/workbench-notebooks.campaign.test.ts": "workbench-",
+  "scripts/e2e/other-parameters.campaign.test.ts": "other-parameters-",
 };
 
 /**
