@@ -44,6 +44,8 @@ test("a record has the settings, the estimate, and the prediction, and prints wi
   assert.equal(some.length, 16);
   assert.match(inspect(some), /commitLatency\.p50 +20\.\d+ ms/);
   assert.ok(result.largestError() >= Math.abs(one.error) && result.largestError() < 0.05);
+  assert.deepEqual([result.lowest().rtt, result.highest({ nodes: 3 }, "throughput").rate], [1e-4, 200]);
+  assert.ok(result.agrees({ where: { rtt: 0.02 } }) && !result.agrees({ metrics: "failedShare" }));
   assert.throws(() => result.records({ where: { nodes: 4 } }), /at least 1 point/);
   assert.throws(() => result.records({ model: "mm1" }), /unknown model/);
 });

@@ -8,7 +8,7 @@ import { type ExportedFiles, type ExportOptions, exportResult } from "./export/r
 import { resultJson } from "./export/result-json.ts";
 import type { MeasureReference, MetricName } from "./metrics/metrics.ts";
 import { warmUpText } from "./planning/plan.ts";
-import { readSelector } from "./planning/point-selector.ts";
+import { type PointSelector, readSelector } from "./planning/point-selector.ts";
 import { type PointShape, pointKey } from "./planning/points.ts";
 import {
   type AttributionPlotOptions,
@@ -54,6 +54,7 @@ import { capacitiesOf, type KneeRequest, type KneeRow } from "./sweep/capacity.t
 import { capacityTable } from "./sweep/capacity-table.ts";
 import { PointResult } from "./sweep/replay.ts";
 import { attributionTable, comparisonTable } from "./tables/estimate-tables.ts";
+import { extremeOf } from "./tables/record-methods.ts";
 import { longRecords, type RecordOptions, type ResultRecord, recordOf } from "./tables/records.ts";
 import { studyTable, type TableOptions } from "./tables/study-table.ts";
 import { shownAs, type TextTable } from "./tables/text-table.ts";
@@ -141,6 +142,21 @@ export class StudyResult<P extends PointShape = PointShape>
    */
   record(point: Partial<P> = {}, metric?: MetricName): P & ResultRecord {
     return recordOf(this, this.at(point), metric) as P & ResultRecord;
+  }
+
+  /** Returns the record with the lowest estimate among the selected points. */
+  lowest(where: PointSelector<P> = {}, metric?: MetricName): P & ResultRecord {
+    return extremeOf(this.records({ where, metrics: metric }), -1);
+  }
+
+  /** Returns the record with the highest estimate among the selected points. */
+  highest(where: PointSelector<P> = {}, metric?: MetricName): P & ResultRecord {
+    return extremeOf(this.records({ where, metrics: metric }), 1);
+  }
+
+  /** Returns whether the model's verdict is `agrees` at every selected point. */
+  agrees(options: RecordOptions<P> = {}): boolean {
+    return this.records(options).every(({ verdict }) => verdict === "agrees");
   }
 
   /** Returns the largest magnitude of a model's relative error. It is NaN if a selected point has no error. */

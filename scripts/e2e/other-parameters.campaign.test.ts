@@ -18,7 +18,7 @@ const chartCount = ({ cells }: Notebook): number =>
 
 for (const file of notebookFiles())
   test(file, async (t) => {
-    const sets: RunOptions["parameters"][] = JSON.parse(
+    const sets: NonNullable<RunOptions["parameters"]>[] = JSON.parse(
       readFileSync(`scripts/e2e/other-parameters/${basename(file, ".ipynb")}.json`, "utf8"),
     );
     assert.equal(sets.length, 2);

@@ -5,8 +5,14 @@ import type { Interval } from "../../statistics/interval.ts";
 import { MISSING } from "./table-text.ts";
 import { type ColumnUnit, digits, intervalText, PERCENT, TextTable } from "./text-table.ts";
 
-/** A cell of `dataTable`: text, a number, an estimate with its confidence interval, or nothing. */
-export type DataCell = string | number | Pick<Interval, "mean" | "low" | "high"> | null | undefined;
+/** A cell of `dataTable`: text, a number, an estimate with its confidence interval, a record, or nothing. */
+export type DataCell =
+  | string
+  | number
+  | Pick<Interval, "mean" | "low" | "high">
+  | Readonly<Record<"estimate" | "low" | "high", number>>
+  | null
+  | undefined;
 
 const WHERE = "dataTable";
 
@@ -21,6 +27,10 @@ function unitOf(heading: string): ColumnUnit {
 function cellText(cell: DataCell, heading: string): string {
   if (cell == null) return MISSING;
   if (typeof cell === "string") return cell;
+  if (typeof cell === "object" && !("mean" in cell) && "estimate" in cell) {
+    const { estimate: mean, low, high } = cell;
+    return Number.isNaN(mean) ? MISSING : cellText({ mean, low, high }, heading);
+  }
   const unit = unitOf(heading);
   const numbers = typeof cell === "number" ? [cell] : [cell.mean, cell.low, cell.high];
   if (!numbers.every(Number.isFinite))

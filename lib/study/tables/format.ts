@@ -7,21 +7,40 @@ export const quantityText = (value: number, dimension: Dimension, digits = 3): s
     ? "unknown"
     : formatQuantity(value, dimension, digits).replace(" 1/s", "/s").replace(" us", " µs");
 
-type Formatter = (value: number, digits?: number) => string;
+type Value = number | { readonly estimate: number } | { readonly mean: number } | null | undefined;
+type Formatter = (value: Value, digits?: number) => string;
+
+function numberOf(value: Value): number {
+  if (typeof value !== "object" || value === null) return value ?? Number.NaN;
+  return "estimate" in value ? value.estimate : value.mean;
+}
+
+const formatter =
+  (dimension: Dimension): Formatter =>
+  (value, digits) =>
+    quantityText(numberOf(value), dimension, digits);
+
+/** Returns enough digits to keep an availability such as 99.96% from rounding to 100%. */
+const percentDigits = (fraction: number): number =>
+  fraction > 0.99 && fraction < 1 - 1e-9 ? Math.ceil(-Math.log10(1 - fraction) - 1e-6) : 2;
 
 /**
- * Formats values in SI units. `digits` counts significant digits. It defaults to 2 for a percentage, and to 3
- * otherwise. A missing value (NaN) becomes `unknown`.
+ * Formats a number in SI units, a record, or an estimate. `digits` counts significant digits. It defaults to 2 for
+ * a percentage, and to 3 otherwise. A missing value becomes `unknown`. `list` joins items as in a sentence.
  *
  * @example [format.time(0.01234), format.rate(2000), format.percent(0.0234)]; // => ["12.3 ms", "2000/s", "2.3%"]
  */
 export const format: Readonly<
-  Record<"time" | "rate" | "size" | "bandwidth" | "number" | "percent", Formatter>
+  Record<"time" | "rate" | "size" | "bandwidth" | "number" | "percent", Formatter> & {
+    list: (items: readonly unknown[]) => string;
+  }
 > = {
-  time: (value, digits) => quantityText(value, "time", digits),
-  rate: (value, digits) => quantityText(value, "rate", digits),
-  size: (value, digits) => quantityText(value, "size", digits),
-  bandwidth: (value, digits) => quantityText(value, "bandwidth", digits),
-  number: (value, digits) => quantityText(value, "one", digits),
-  percent: (value, digits = 2) => quantityText(100 * value, "one", digits).replace(/\d$/, "$&%"),
+  time: formatter("time"),
+  rate: formatter("rate"),
+  size: formatter("size"),
+  bandwidth: formatter("bandwidth"),
+  number: formatter("one"),
+  percent: (value, digits = percentDigits(numberOf(value))) =>
+    quantityText(100 * numberOf(value), "one", digits).replace(/\d$/, "$&%"),
+  list: (items) => new Intl.ListFormat("en-US").format(items.map(String)) || "none",
 };

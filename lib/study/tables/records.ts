@@ -1,4 +1,5 @@
 /** A study's result as flat records in long form, for code, pandas, and R. */
+
 import { DomainError, refuseUnknown, UsageError } from "../../core/errors.ts";
 import { SI_UNIT } from "../../core/units.ts";
 import { atOnce } from "../../runs/yielding.ts";
@@ -9,6 +10,7 @@ import { openIn, requestsIn } from "../estimation/requests.ts";
 import type { Replication } from "../estimation/task.ts";
 import { taskOf } from "../execution/point-run.ts";
 import {
+  isCountedShare,
   type MeasureReference,
   type MetricName,
   metricInfo,
@@ -25,12 +27,13 @@ import type { StudyRow } from "../results/row.ts";
 import { dataTable } from "./data-table.ts";
 import { parameterColumns, simulatedAt } from "./estimate-tables.ts";
 import { format, quantityText } from "./format.ts";
+import { type RecordMethods, withMethods } from "./record-methods.ts";
 import { shownAs } from "./text-table.ts";
 
 /** Options of `StudyResult.records`. */
 export interface RecordOptions<P = PointShape> {
   /** One metric or several. Defaults to the main metric. */
-  readonly metrics?: MetricName | readonly MetricName[];
+  readonly metrics?: MetricName | readonly MetricName[] | undefined;
   /** Keeps only some points, such as `{ nodes: [3, 5], bandwidth: "1 Gbit/s" }` or `(p) => p.nodes > 3`. */
   readonly where?: PointSelector<P>;
   /** The ID of the compared model that predicts. Defaults to the first one that applies at each point. */
@@ -43,7 +46,7 @@ export interface RecordOptions<P = PointShape> {
  * One metric at one point, in SI units. A record also has the swept and the fixed settings. A setting that is named
  * like a field below gets the prefix `setting.`. Missing numbers are NaN, which JSON writes as null.
  */
-export interface ResultRecord {
+export interface ResultRecord extends RecordMethods {
   readonly metric: string;
   readonly unit: string;
   readonly estimate: number;
@@ -63,8 +66,6 @@ export interface ResultRecord {
   readonly run?: number;
   /** The metric in that run, before any control variate is applied. */
   readonly value?: number;
-  /** Returns the estimate with its unit, such as `2.31 ms`. */
-  toString(): string;
 }
 
 const WHERE = "study: records";
@@ -111,9 +112,11 @@ export function recordOf(
     key in fields ? `setting.${key}` : key,
     value,
   ]);
-  return Object.defineProperty({ ...Object.fromEntries(settings), ...fields }, "toString", {
-    value: () => quantityText(mean, dimension),
-  });
+  return withMethods({ ...Object.fromEntries(settings), ...fields }, (value) =>
+    isCountedShare(reference.measure, [row.system.protocol])
+      ? format.percent(value)
+      : quantityText(value, dimension),
+  );
 }
 
 /** Simulates the runs of a row again with their seeds, because a result does not keep them. */

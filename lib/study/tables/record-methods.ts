@@ -1,0 +1,57 @@
+/** Compares and prints records, for the claims and findings of a notebook. */
+import { DomainError, show } from "../../core/errors.ts";
+
+type Bounds = { readonly low: number; readonly high: number };
+
+/**
+ * The methods of a record. The latency of an overloaded point counts as infinite. Any other comparison with a
+ * missing value is false.
+ */
+export interface RecordMethods {
+  /** Whether the whole confidence interval is below a number in SI units, or below another interval. */
+  isBelow(other: number | Bounds): boolean;
+  /** Whether the whole confidence interval is above a number in SI units, or above another interval. */
+  isAbove(other: number | Bounds): boolean;
+  /** Whether the estimate is within a fraction of another value, which defaults to the prediction. */
+  isWithin(fraction: number, other?: number | { readonly estimate: number }): boolean;
+  /** Returns the estimate with its unit, such as `2.31 ms`. */
+  toString(): string;
+}
+
+interface Fields extends Bounds {
+  readonly estimate: number;
+  readonly prediction: number;
+  readonly unit: string;
+  readonly state: string;
+}
+
+const isUnbounded = ({ state, unit, low }: Partial<Fields>): boolean =>
+  state === "unstable" && unit === "s" && Number.isNaN(low);
+
+function boundsOf(value: number | Bounds): Bounds {
+  if (typeof value === "object") return isUnbounded(value) ? { low: Infinity, high: Infinity } : value;
+  if (typeof value !== "number")
+    throw new DomainError(`record: the compared value must be a record or a number, got ${show(value)}`);
+  return { low: value, high: value };
+}
+
+/** Adds the methods. They are not enumerable, so that the record stays plain data. */
+export function withMethods<R extends Fields>(fields: R, text: (value: number) => string): R & RecordMethods {
+  const methods: RecordMethods = {
+    isBelow: (other) => boundsOf(fields).high < boundsOf(other).low,
+    isAbove: (other) => boundsOf(fields).low > boundsOf(other).high,
+    isWithin(fraction, other = fields.prediction) {
+      const value = typeof other === "number" ? other : other.estimate;
+      return Number.isFinite(value) && Math.abs(fields.estimate - value) <= fraction * Math.abs(value);
+    },
+    toString: () => (isUnbounded(fields) ? "∞ (overloaded)" : text(fields.estimate)),
+  };
+  for (const [name, value] of Object.entries(methods)) Object.defineProperty(fields, name, { value });
+  return fields as R & RecordMethods;
+}
+
+/** Returns the record with the lowest (−1) or highest (1) estimate. Records without an estimate come last. */
+export function extremeOf<R extends Fields>(records: readonly R[], sign: -1 | 1): R {
+  const rank = (one: R): number => sign * (isUnbounded(one) ? Infinity : one.estimate);
+  return records.reduce((best, one) => (Number.isNaN(rank(best)) || rank(one) > rank(best) ? one : best));
+}
