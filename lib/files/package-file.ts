@@ -10,7 +10,7 @@ export const INCLUDED_FILES: Readonly<Record<string, readonly string[]>> = {
     "700Bold/Arimo_700Bold.ttf",
     "LICENSE_FONT",
   ],
-  mathjs: ["lib/browser/math.js", "lib/browser/math.js.LICENSE.txt", "LICENSE", "NOTICE"],
+  mathjs: ["lib/browser/math.js", "lib/browser/math.js.LICENSE.txt", "types/index.d.ts", "LICENSE", "NOTICE"],
   "svg-to-pdfkit": ["source.js", "LICENSE"],
 };
 

@@ -76,6 +76,9 @@ export async function buildPackage(folder = join(ROOT, "build")): Promise<void> 
       cpSync(source, join(folder, includedPath(specifier)));
       bundledFiles.push(source);
     }
+  // With a manifest, cells can import the included mathjs by its name.
+  const mathjs = { main: "lib/browser/math.cjs", types: "types/index.d.ts" };
+  writeFileSync(join(folder, includedPath("mathjs/package.json")), JSON.stringify(mathjs));
   for (const source of BUNDLED) {
     const { contents, inputs } = bundle(join(ROOT, source));
     writeFileSync(join(folder, source.replace(/ts$/, "cjs")), contents);

@@ -206,6 +206,11 @@ test("a bundled notebook runs and writes its report", () => {
   assert.match(readFileSync(join(app, "report", "commit-latency.html"), "utf8"), /<h1/);
 });
 
+test("a notebook uses mathjs, simple-statistics, and Plotly without installing them", () => {
+  const printed = protolab("notebook", "notebooks/formulas/your-own-analysis.ipynb", "--quiet");
+  assert.match(printed, /The equation gives 16 ns/);
+});
+
 test("a new project runs without changes", () => {
   protolab("new", "mine");
   assert.match(protolab("sweep", "mine/study.ts", "--out", "mine/report"), /agrees/);

@@ -8,12 +8,14 @@
  * only each library module's exported types (`library-types.ts`).
  *
  * Second, it resolves this installation's packages from any folder. A notebook outside any project can still
- * import "protolab" and use the types in `@types/node`.
+ * import "protolab" and use the types in `@types/node`. An installed package also offers its copy of mathjs.
  */
+
 import { existsSync } from "node:fs";
 import { createRequire, Module } from "node:module";
 import { delimiter, dirname, join } from "node:path";
 import type ts from "typescript";
+import { codePath } from "../../files/package-paths.ts";
 import { compilerPath, loadCompiler, readCompiler, tslabRequire } from "../../runs/code/compiler.ts";
 import { KERNEL_LAUNCHER } from "../kernel/client.ts";
 import { insertInterruptChecks, LOOP_PREFIX } from "../kernel/stop.ts";
@@ -48,8 +50,8 @@ interface PatchedApi {
  * @param folder the kernel's working directory
  */
 export function prepareKernelTypeScript(folder: string): void {
-  const packages = packageFolder();
-  addToNodePath(packages);
+  const packages = [packageFolder(), codePath("included")].filter(existsSync);
+  addToNodePath(packages.join(delimiter));
   installPolyfills();
   installLazyCompiler((original) => patchCompiler(original, folder, packages));
 }
@@ -83,7 +85,7 @@ function installLazyCompiler(change: (original: PatchedApi) => PatchedApi): void
   require.cache[path] = Object.assign(module, { loaded: true });
 }
 
-function patchCompiler(original: PatchedApi, folder: string, packages: string): PatchedApi {
+function patchCompiler(original: PatchedApi, folder: string, packages: readonly string[]): PatchedApi {
   const require = tslabRequire();
   const changes: PatchedApi = {
     createWatchCompilerHost: (files, options, ...rest) =>
@@ -94,10 +96,10 @@ function patchCompiler(original: PatchedApi, folder: string, packages: string): 
       ...(original.getDefaultTypeRoots(from, host) ?? []),
       dirname(dirname(require.resolve("@types/node/package.json"))),
     ],
-    sys: systemWithPackages(
+    sys: packages.reduce(
+      (system, fallback) =>
+        systemWithPackages(system, slashes(join(folder, "node_modules")), slashes(fallback)),
       withLibraryTypes(recordingInputs(withoutWatching(original.sys))),
-      slashes(join(folder, "node_modules")),
-      slashes(packages),
     ),
     // tslab's final compilation step, which turns a cell from a module into a function body.
     transpileModule: (input, options) => {
