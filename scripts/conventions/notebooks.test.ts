@@ -1,9 +1,11 @@
 /** Checks that every shipped notebook opens on its answer and has no raw output. See CONTRIBUTING.md. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Cell, joined, type MultilineText, readNotebook } from "../../lib/notebook/notebook-file.ts";
 import { findingsOf, keyChartOf, summaryPartOf } from "../../lib/notebook/summary-outputs.ts";
 import { notebookFiles } from "../test-runner/test-files.ts";
+import { formatted } from "./notebook-code.ts";
 
 /** Text that a reader should never see, with the reason. */
 const RAW: readonly (readonly [RegExp, string])[] = [
@@ -41,3 +43,12 @@ for (const file of notebookFiles())
       for (const [pattern, reason] of RAW)
         assert.doesNotMatch(text, pattern, `${reason}: ${pattern.exec(text)}`);
   });
+
+test("the code of the notebooks is formatted like the source", () => {
+  const notebooks = notebookFiles().map((file) => readNotebook(file));
+  const expected = formatted(notebooks);
+  const unformatted = notebookFiles().filter((_, i) =>
+    notebooks[i].cells.some(({ source }, at) => joined(source) !== joined(expected[i].cells[at].source)),
+  );
+  assert.deepEqual(unformatted, [], `run npm run format for ${unformatted.join(", ")}`);
+});
