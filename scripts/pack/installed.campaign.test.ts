@@ -1,10 +1,13 @@
 /** Tests the package as users get it: packed, installed into an empty folder, and run from there. */
+
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { before, test } from "node:test";
 import { unzipSync } from "fflate";
+import { KernelClient } from "../../lib/notebook/kernel/client.ts";
+import { joined, readNotebook } from "../../lib/notebook/notebook-file.ts";
 import { environment, tarball, userProject } from "./user-project.fixture.ts";
 
 const { folder: app, run, output } = userProject("app");
@@ -209,6 +212,22 @@ test("a bundled notebook runs and writes its report", () => {
 test("a notebook uses mathjs, simple-statistics, and Plotly without installing them", () => {
   const printed = protolab("notebook", "notebooks/formulas/your-own-analysis.ipynb", "--quiet");
   assert.match(printed, /The equation gives 16 ns/);
+});
+
+test("start-here draws its chart on the stock tslab kernel", async (t) => {
+  const launcher = join(app, "stock-tslab.cjs");
+  writeFileSync(
+    launcher,
+    'process.argv.splice(2, 0, "kernel", "--config-path"); require("tslab/bin/tslab");',
+  );
+  const kernel = await KernelClient.start({ folder: app, launcher });
+  t.after(() => kernel.kill());
+  const shown: string[] = [];
+  kernel.onMessage = ({ content }) => void shown.push(JSON.stringify(content));
+  for (const { cell_type, source } of readNotebook("notebooks/start-here.ipynb").cells)
+    if (cell_type === "code")
+      assert.equal((await kernel.execute(joined(source)))["status"], "ok", shown.at(-2));
+  assert.ok(shown.some((text) => /<svg.*Latency rises/.test(text)));
 });
 
 test("a new project runs without changes", () => {
