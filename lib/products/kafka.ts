@@ -2,8 +2,8 @@
 import { DomainError } from "../core/errors.ts";
 import { longestRtt } from "../core/spec/longest-rtt.ts";
 import { sizeLimit } from "./limits.ts";
-import type { Assignments, Omission, Product, ProductSetting } from "./product.ts";
-import { fixedPhase, freeBytes, hasRestart, instantDisk, mayLose } from "./shared.ts";
+import type { Assignments, Omission, Product, ProductQuestion, ProductSetting } from "./product.ts";
+import { fixedPhase, freeBytes, hasFault, hasRestart, instantDisk, mayLose } from "./shared.ts";
 
 const PRODUCER = "Kafka 4.0, ProducerConfig";
 const CONSUMER = "Kafka 4.0, ConsumerConfig";
@@ -122,10 +122,20 @@ const limits: Product["settings"] = {
   ...sizeLimit("max.request.size", { default: "1048576", source: PRODUCER, sets: "requestBytes" }),
 };
 
+/** Whether any fault is more than a client's pause that ends before its session can expire. */
+function mayBeDetected(question: ProductQuestion): boolean {
+  const { brokers, consumerSession, consumerHeartbeat } = question.system.settings;
+  const unnoticed = Number(consumerSession) - Number(consumerHeartbeat);
+  return hasFault(question, (one) => {
+    const isClientPause = one.fault === "pause" && Number(one.node) >= Number(brokers);
+    return !(isClientPause && one.when.times === "scheduled" && (one.when.lasts ?? Infinity) < unnoticed);
+  });
+}
+
 const notSimulated: readonly Omission[] = [
   instantDisk((setting) => Number(setting("log.flush.interval.messages")) === 1),
   freeBytes(),
-  fixedPhase("heartbeats", "one heartbeat interval"),
+  fixedPhase("heartbeats", "one heartbeat interval", mayBeDetected),
   {
     what: "compression",
     effect: "set payload to the compressed size of a record",

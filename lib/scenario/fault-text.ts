@@ -1,4 +1,5 @@
 /** Parses `--fault` arguments, such as `"crash node=leader at=1s lasts=500ms"`. */
+import { toDistribution } from "../core/distributions.ts";
 import { DomainError, refuseUnknown, show, UsageError, unknownName } from "../core/errors.ts";
 import type { FaultSpec } from "../core/spec/fault-types.ts";
 import { fault, type NodesGiven } from "../core/spec/faults.ts";
@@ -142,7 +143,11 @@ export function readFaults(texts: readonly string[]): FaultSpec[] {
 
 function times(words: FaultOptions): Record<string, never> {
   const given = TIMES.filter((name) => words[name] !== undefined);
-  return Object.fromEntries(given.map((name) => [name, words[name] as never]));
+  const read = (name: string): unknown =>
+    name.startsWith("mtt") && words[name].includes("(")
+      ? toDistribution(`--fault: ${name}`, words[name])
+      : words[name];
+  return Object.fromEntries(given.map((name) => [name, read(name) as never]));
 }
 
 function text(words: FaultOptions, option: string): string {

@@ -10,3 +10,4 @@ export {
   type ScenarioSystem,
   scenario,
 } from "./scenario.ts";
+export { runOnce } from "./simulation/run-once.ts";

@@ -25,7 +25,7 @@ import {
 import { readFaults } from "./fault-text.ts";
 import { fileExists, fileText, recordsIn } from "./files.ts";
 import { impliedLoad, readLoad } from "./load.ts";
-import { readCpu, readDisk, readMachineOverrides, readNetwork } from "./machines.ts";
+import { impliedHardware, readCpu, readDisk, readMachineOverrides, readNetwork } from "./machines.ts";
 import { SHARED_KEYS, type SharedKey } from "./names.ts";
 import { nodesFor } from "./nodes.ts";
 import { readPrices } from "./prices.ts";
@@ -99,13 +99,14 @@ export function readSimulateInput(
     settings["replay"],
   );
   const own = withDescription(where, protocol, read, paths, settings.cores);
-  const implied = { ...testbed, ...impliedLoad(where, shared) };
+  const implied = { ...testbed, ...impliedHardware(where, shared), ...impliedLoad(where, shared) };
   const defaults = {
     ...defaultsOf(protocol, implied, { ...shared, ...settings, ...own }),
     ...faultDefaults(protocol, faults),
     ...detectionDefaults(protocol, faults, shared),
   };
   const reader = new SettingReader(where, without(defaults as Settings, shadowed), shared);
+  reader.text("hardware");
   const stated = testbed
     ? testbedNetwork(reader, protocol, own)
     : readNetwork(reader, (usual) => nodesFor(protocol, own, usual));

@@ -1,4 +1,5 @@
 /** Builds the network, CPUs, and disks of a simulation from settings. */
+
 import { toDistribution } from "../core/distributions.ts";
 import { refuseUnknown, show, UsageError, unknownName } from "../core/errors.ts";
 import { LIMITS } from "../core/limits.ts";
@@ -34,7 +35,7 @@ export function readNetwork(reader: SettingReader, nodesFor: (usual: number) => 
     throw new UsageError(`${where}: rtts and rttMatrix must not be given together`);
   if (reader.has("rttMatrix")) {
     reader.rejectIfSet(
-      ["nodes", "rtt"],
+      ["nodes", "rtt", "oneWay"],
       "with rttMatrix, because the place setting gives the number of nodes at each site",
     );
     const place = reader.text("place");
@@ -49,7 +50,7 @@ export function readNetwork(reader: SettingReader, nodesFor: (usual: number) => 
   const rtts = reader.text("rtts");
   if (rtts !== undefined) {
     reader.rejectIfSet(
-      ["nodes", "rtt"],
+      ["nodes", "rtt", "oneWay"],
       "with rtts, which defines node 0 and one more node per round-trip time",
     );
     const legs = rtts.split(",").map((text) => parseQuantity(`${where}: rtts`, text.trim(), "time"));
@@ -67,6 +68,14 @@ export const readNodes = (reader: SettingReader, nodesFor: (usual: number) => nu
 
 /** Reads a network of identical links, whose round-trip time is the setting `key`. */
 export function readLan(reader: SettingReader, nodes: number, key: "rtt" | "within" = "rtt"): NetworkSpec {
+  if (reader.has("oneWay")) {
+    reader.rejectIfSet(["rtt", "jitter"], "with oneWay");
+    return networks.lan({
+      nodes,
+      oneWay: reader.distribution("oneWay", "time") ?? 0,
+      ...readLinkOptions(reader),
+    });
+  }
   const jitter = reader.number("jitter", JITTER) ?? 0;
   const rtt = reader.distribution(key, "time") ?? 0;
   if (jitter > 0 && typeof rtt === "object" && rtt.variance > 0)
@@ -271,4 +280,13 @@ export function readDisk(reader: SettingReader): DiskSpec | null {
       `${where}: fsync must be a duration, a distribution, or percentiles such as "p50 1 ms, p99 6 ms", got ${show(fsync)}`,
     );
   return disk.fsync(reader.distribution("fsync", "time") ?? 0, options);
+}
+
+/** Returns the defaults that the setting `hardware` implies. */
+export function impliedHardware(where: string, { hardware, testbed = "none" }: Settings): Settings {
+  if (hardware === undefined) return {};
+  if (hardware !== "ideal") throw new UsageError(`${where}: hardware must be ideal, got ${hardware}`);
+  if (testbed !== "none")
+    throw new UsageError(`${where}: a testbed states its hardware, so set only one of them`);
+  return { cpuReceive: "0 s", cpuSend: "0 s", bandwidth: "none" };
 }

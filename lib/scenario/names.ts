@@ -28,6 +28,9 @@ export const MACHINE_SETTINGS = {
     default: "0.5 ms",
     meaning: "round-trip time between any two nodes: a duration, a distribution, or a file of latencies",
   },
+  oneWay: {
+    meaning: "instead of rtt: delay of each message between two nodes, as a duration or a distribution",
+  },
   rtts: {
     meaning:
       'instead of nodes and rtt: round-trip times from node 0 to each other node, such as "10 ms,20 ms"',
@@ -83,6 +86,9 @@ export const MACHINE_SETTINGS = {
   pacing: {
     meaning:
       "bbr spreads out the packets of messages above 3 kB like TCP's BBR, which takes up to half a round trip; none (the default) is like CUBIC on a warm connection",
+  },
+  hardware: {
+    meaning: "ideal makes CPU time and bandwidth free, except for the costs that you or a product state",
   },
   cpuReceive: { default: "5 us", meaning: "CPU time to receive a message: a duration or a distribution" },
   cpuSend: { default: "5 us", meaning: "CPU time to send a message: a duration or a distribution" },
@@ -278,6 +284,7 @@ export const SHARED_KEYS = Object.keys(SHARED) as readonly SharedKey[];
 const KEYS_BY_DIMENSION: Readonly<Partial<Record<Dimension, readonly SharedKey[]>>> = {
   time: [
     "rtt",
+    "oneWay",
     "within",
     "cpuReceive",
     "cpuSend",

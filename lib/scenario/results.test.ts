@@ -1,9 +1,11 @@
 /** Tests the records and the charts of a scenario's result. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { inspect } from "node:util";
 import type { Chart } from "../charts/chart.ts";
 import { lossMessage } from "../study/estimation/requests.ts";
+import { isBesideThePoint } from "../study/plots/figure-text.ts";
 import { defaultFigures } from "../study/plots/result-figure-set.ts";
 import { study } from "../study/study.ts";
 import { StudyResult } from "../study/study-result.ts";
@@ -45,7 +47,8 @@ test("a record has the settings, the estimate, and the prediction, and prints wi
   assert.match(inspect(some), /commitLatency\.p50 +20\.\d+ ms/);
   assert.ok(result.largestError() >= Math.abs(one.error) && result.largestError() < 0.05);
   assert.deepEqual([result.lowest().rtt, result.highest({ nodes: 3 }, "throughput").rate], [1e-4, 200]);
-  assert.ok(result.agrees({ where: { rtt: 0.02 } }) && !result.agrees({ metrics: "failedShare" }));
+  assert.ok(result.agrees({ where: { rtt: 0.02 } }));
+  assert.throws(() => result.differs({ metrics: "failedShare" }), /no model has a verdict/);
   assert.throws(() => result.records({ where: { nodes: 4 } }), /at least 1 point/);
   assert.throws(() => result.records({ model: "mm1" }), /unknown model/);
 });
@@ -128,4 +131,17 @@ test("a table explains many zero shares in one note", async () => {
     .sweep({ rtt: [0.001, 0.002, 0.003, 0.01] })
     .run(short);
   assert.equal(String(timeouts.table()).match(/none seen/g)?.length, 1);
+});
+
+test("a chart omits a warning about another metric, and one that repeats the plotted metric", () => {
+  const omitted = (message: string): boolean[] =>
+    ["median of block time", "lost writes"].map((title) =>
+      isBesideThePoint({ kind: "assumption", message }, [title]),
+    );
+  assert.deepEqual(omitted("6% of the measurements of the block time never finished"), [false, true]);
+  assert.deepEqual(omitted("work was lost although clients saw it succeed (lost writes: 30%)"), [
+    false,
+    true,
+  ]);
+  assert.deepEqual(omitted("the runs were too short"), [false, false]);
 });

@@ -10,8 +10,12 @@ import { registerProtocol } from "../protocols/registry.ts";
 import type { SharedSettings, SystemSettings } from "../protocols/settings/names.ts";
 import type { RunOptions } from "../study/planning/options.ts";
 import type { PointShape, PointValue } from "../study/planning/points.ts";
+import type { AnyPoint } from "../study/plots/sweep-options.ts";
+import type { StudyQuestion } from "../study/presets.ts";
+import type { Source } from "../study/results/origin.ts";
 import { type FixedSetting, mergeSetups } from "../study/results/setup.ts";
 import type { ScenarioDefinition } from "../study/study.ts";
+import { checkSweptNames, resolvedAt, settingsOver } from "./computed-settings.ts";
 import { defaultModels, whyNoModel } from "./default-models.ts";
 import { splitDesign, systemsOf } from "./designs.ts";
 import { fixedSettings, implementationNotes } from "./fixed-settings.ts";
@@ -40,6 +44,11 @@ type SystemName<Name> =
 export type NamedSettings<Name> = SharedSettings &
   (Name extends keyof SystemSettings ? SystemSettings[Name] : unknown);
 
+/** Computes the settings from the swept values. It replaces a swept setting, or omits it by returning undefined. */
+type SettingsAt<Name> = (
+  point: AnyPoint,
+) => (ScenarioSettings & NamedSettings<Name>) | Partial<ScenarioSettings>;
+
 /** The name of a protocol or product, a `.json` file of services, or a protocol created with `defineProtocol`. */
 export type ScenarioSystem = string | OwnSystemBuilder;
 
@@ -64,7 +73,8 @@ const CACHE_SIZE = 64;
  *
  * @param systems one system, or several systems or designs, which are swept as the parameter `system`
  * @param settings shared settings. Each applies to the systems that have it, unless their design overrides it.
- * @param faults faults in the syntax of `--fault`, such as `"crash node=leader at=5s"`
+ *   A function computes them from the swept values, which may then have any names.
+ * @param faults faults in the syntax of `--fault`, such as `"crash node=leader at=5s"`, or a function of the point
  * @throws UsageError for an unknown system or setting
  * @example
  * study(scenario("etcd", { nodes: 5, rtt: "10 ms" })).sweep({ rate: [500, 1000] }).points(); // => [{ rate: 500 }, { rate: 1000 }]
@@ -75,10 +85,11 @@ export function scenario<Name extends string = string>(
     | OwnSystemBuilder
     | readonly (SystemName<Name> | OwnSystemBuilder)[]
     | ScenarioDesigns,
-  settings: (ScenarioSettings & NamedSettings<Name>) | ScenarioSettings = {},
-  faults: readonly string[] = [],
+  settings: (ScenarioSettings & NamedSettings<Name>) | ScenarioSettings | SettingsAt<Name> = {},
+  faults: readonly string[] | ((point: AnyPoint) => readonly string[]) = [],
 ): ScenarioDefinition<NamedSettings<Name>> {
-  const described = { ...contendersOf(systems), settings, faults };
+  const described = { ...contendersOf(systems), ...statedIn(settings, faults) };
+  const { seed: statedSeed } = described.settings;
   checkArguments(described);
   const { systems: names, designs } = described;
   const labels = designs === undefined ? names : Object.keys(designs);
@@ -89,12 +100,12 @@ export function scenario<Name extends string = string>(
   return {
     name: names.map((name) => name.replace(/^(?:.*[\\/])?(.*)\.json$/, "$1")).join("-"),
     title: labels.join(", "),
-    system: (point) => inputAt(point).system,
-    workload: (point) => inputAt(point).workload,
+    system: (point = {}) => inputAt(point).system,
+    workload: (point = {}) => inputAt(point).workload,
     units: dimensionsOf(names),
     presets: {
       axes: names.length > 1 || designs !== undefined ? { [SYSTEM]: labels } : {},
-      ...(settings.seed === undefined ? {} : { seed: readSeed("scenario", String(settings.seed)) as number }),
+      ...(statedSeed === undefined ? {} : { seed: readSeed("scenario", String(statedSeed)) as number }),
       at(points, seed, measure) {
         register();
         const cases = sampleOf(points).map((point) => ({ ...inputAt(point), point }));
@@ -106,32 +117,62 @@ export function scenario<Name extends string = string>(
             const all = sampleOf(points, MODEL_SAMPLE_SIZE).map((point) => ({ ...inputAt(point), point }));
             return defaultModels(all, [measure ?? cases[0].measure ?? []].flat());
           },
-          machines: defaultParts(
-            Object.keys(Object.assign({}, settings, points[0], ...Object.values(designs ?? {}))),
-          ),
+          machines: defaultParts(statedNames(described, points)),
         };
       },
       whyNoModel,
       needsCapacities(point) {
         register();
-        return needsCapacities(described, point);
+        return needsCapacities(...resolvedAt(described, point));
       },
       setup: (points, varied = []) => setupOf(described, inputAt, points, varied),
       setupOfDesigns: (own) => setupOfDesigns(described, inputAt, own),
       optionsFor(question, point) {
         register();
-        return questionDefaults(described, question, () => inputAt(point));
+        return questionDefaults(resolvedAt(described, point)[0], question, () => inputAt(point));
       },
       unplaced(point) {
         register();
-        return readUnplaced(described, point, readPoint);
+        return readUnplaced(...resolvedAt(described, point), readPoint);
       },
-      source: (question) => ({
-        command: () => commandOf(described, question),
-        script: () => scriptOf(described, question),
-      }),
+      source: (question) => sourceOf(described, question),
     },
   };
+}
+
+function sourceOf(described: Described, given: StudyQuestion): Source {
+  const question = described.computed ? { ...given, unprintable: "computed settings" } : given;
+  return { command: () => commandOf(described, question), script: () => scriptOf(described, question) };
+}
+
+/** Separates the fixed settings and faults from those that are functions of the point. */
+function statedIn(
+  settings: ScenarioSettings | ((point: PointShape) => Partial<PointShape>),
+  faults: NonNullable<Parameters<typeof scenario>[2]>,
+): Pick<Described, "settings" | "faults" | "computed"> {
+  if (typeof settings !== "function" && typeof faults !== "function") return { settings, faults };
+  return {
+    settings: typeof settings === "function" ? {} : settings,
+    faults: [],
+    computed(point) {
+      const own = typeof settings === "function" ? settings(point) : {};
+      if (typeof own !== "object" || own === null)
+        throw new UsageError(
+          `scenario: settings must return an object, as (p) => ({ nodes: 5 }) does, got ${show(own)}`,
+        );
+      return { settings: own, faults: typeof faults === "function" ? faults(point) : faults };
+    },
+  };
+}
+
+/** Lists the settings that the user states in a sweep. Rejects a run setting that differs between its points. */
+function statedNames(described: Described, points: readonly PointShape[]): string[] {
+  checkSweptNames(described, points);
+  const { settings, varied } = settingsOver(described, points);
+  const ofRun = varied.find((key) => isRunSetting(described.systems[0], key));
+  if (ofRun !== undefined)
+    throw new UsageError(`scenario: ${ofRun} applies to the whole run and cannot depend on the point`);
+  return Object.keys(Object.assign({}, settings, points[0], ...Object.values(described.designs ?? {})));
 }
 
 const needsCapacities = ({ settings, designs = {} }: Described, point: PointShape = {}): boolean =>
@@ -146,7 +187,9 @@ function readerOf(described: Described): (point: PointShape) => SimulateInput {
     const id = JSON.stringify(point);
     const known = inputs.get(id);
     if (known !== undefined) return known;
-    const input = readPoint(described, point);
+    const [fixed, swept] = resolvedAt(described, point);
+    if (described.computed) checkArguments(fixed);
+    const input = readPoint(fixed, swept);
     if (inputs.size === CACHE_SIZE) inputs.clear();
     inputs.set(id, input);
     return input;
@@ -154,11 +197,12 @@ function readerOf(described: Described): (point: PointShape) => SimulateInput {
 }
 
 function setupOf(
-  { systems, designs, settings }: Described,
+  described: Described,
   inputAt: (point: PointShape) => SimulateInput,
   points: readonly PointShape[],
   varied: readonly string[],
 ): FixedSetting[] {
+  const { systems, designs } = described;
   const sample = sampleOf(points);
   const swept = [...varied, ...sample.flatMap((point) => Object.keys(point))];
   const labelOf = (point: PointShape): string =>
@@ -166,6 +210,10 @@ function setupOf(
   const ofSystem = (label: string): FixedSetting[] => {
     const { [SYSTEM]: system = label, ...own } = designs?.[label] ?? {};
     const units = dimensionsOf([String(system)]);
+    const { settings, varied: computed } = settingsOver(
+      described,
+      points.filter((point) => labelOf(point) === label),
+    );
     const stated = Object.entries({ ...settings, ...own })
       .filter(([key]) => hasSetting(String(system), key))
       .map(([key, value]) => {
@@ -174,7 +222,7 @@ function setupOf(
       });
     const inputs = sample.filter((point) => labelOf(point) === label).map(inputAt);
     const named = label === system ? [] : [{ name: SYSTEM, text: String(system) }];
-    return [...named, ...fixedSettings(inputs, Object.fromEntries(stated), swept, units)];
+    return [...named, ...fixedSettings(inputs, Object.fromEntries(stated), [...swept, ...computed], units)];
   };
   return mergeSetups([...new Set(sample.map(labelOf))].map((label) => [label, ofSystem(label)]));
 }
@@ -184,15 +232,15 @@ function setupOfDesigns(
   inputAt: (point: PointShape) => SimulateInput,
   own: Readonly<Record<string, PointShape>>,
 ): FixedSetting[] {
-  const { systems, designs } = described;
+  const { systems, designs, settings, faults } = described;
   const [first = systems[0]] = Object.keys(designs ?? {});
   const entries = Object.entries(own).map(([label, { [SYSTEM]: name = first, ...point }]) => [
     label,
-    { [SYSTEM]: name, ...designs?.[String(name)], ...point },
+    { [SYSTEM]: name, ...designs?.[String(name)], ...point, ...described.computed?.(own[label]).settings },
   ]);
   const points = Object.keys(own).map((label) => ({ [SYSTEM]: label }));
   const inputOf = (point: PointShape): SimulateInput => inputAt(own[String(point[SYSTEM])]);
-  return setupOf({ ...described, designs: Object.fromEntries(entries) }, inputOf, points, []);
+  return setupOf({ systems, settings, faults, designs: Object.fromEntries(entries) }, inputOf, points, []);
 }
 
 /** Whether a setting applies to the whole run. A protocol's own setting of the same name does not. */

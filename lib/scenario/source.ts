@@ -24,6 +24,11 @@ export interface Described {
   readonly designs?: Designs;
   readonly settings: PointShape;
   readonly faults: readonly string[];
+  /** Returns the faults and any further settings at a point. Present only if one of them is a function. */
+  computed?(point: PointShape): {
+    readonly settings?: Partial<PointShape>;
+    readonly faults: readonly string[];
+  };
 }
 
 /** The file that defines one of the user's protocols, and the name of its export. */

@@ -90,6 +90,7 @@ export function withServerCount(
 /** Reads a testbed's network. `nodes` and `place` count the servers, and the masters join the first one's site. */
 export function testbedNetwork(reader: SettingReader, protocol: AnyProtocol, own: Settings): NetworkSpec {
   const { masters = 0 } = protocol;
+  reader.rejectIfSet(["oneWay"], "with a testbed");
   const servers = serverNetwork(reader, (usual) => nodesFor(protocol, own, usual + masters) - masters);
   const { length } = servers.placement;
   if (length > MAX_SERVERS)

@@ -12,6 +12,8 @@
 export const SHADOWABLE_SETTINGS = [
   "testbed",
   "sites",
+  "oneWay",
+  "hardware",
   "jitterPeriod",
   "transport",
   "tcpWindow",

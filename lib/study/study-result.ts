@@ -55,7 +55,13 @@ import { capacityTable } from "./sweep/capacity-table.ts";
 import { PointResult } from "./sweep/replay.ts";
 import { attributionTable, comparisonTable } from "./tables/estimate-tables.ts";
 import { extremeOf } from "./tables/record-methods.ts";
-import { longRecords, type RecordOptions, type ResultRecord, recordOf } from "./tables/records.ts";
+import {
+  longRecords,
+  type RecordOptions,
+  type ResultRecord,
+  recordOf,
+  verdictsOf,
+} from "./tables/records.ts";
 import { studyTable, type TableOptions } from "./tables/study-table.ts";
 import { shownAs, type TextTable } from "./tables/text-table.ts";
 
@@ -154,9 +160,22 @@ export class StudyResult<P extends PointShape = PointShape>
     return extremeOf(this.records({ where, metrics: metric }), 1);
   }
 
-  /** Returns whether the model's verdict is `agrees` at every selected point. */
+  /**
+   * Returns whether the verdict is `agrees` for every compared metric at every selected point.
+   *
+   * @throws UsageError if there is no verdict
+   */
   agrees(options: RecordOptions<P> = {}): boolean {
-    return this.records(options).every(({ verdict }) => verdict === "agrees");
+    return verdictsOf(this, options).every((verdict) => verdict === "agrees");
+  }
+
+  /**
+   * Returns whether a model's verdict is `differs` for any compared metric at a selected point.
+   *
+   * @throws UsageError if there is no verdict
+   */
+  differs(options: RecordOptions<P> = {}): boolean {
+    return verdictsOf(this, options).includes("differs");
   }
 
   /** Returns the largest magnitude of a model's relative error. It is NaN if a selected point has no error. */

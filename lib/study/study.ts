@@ -20,6 +20,7 @@ import {
   readCompare,
   withMeasured,
 } from "./comparison/comparison.ts";
+import { functionModel, isMetricFunctions, type MetricFunctions } from "./comparison/function-model.ts";
 import { loadModel } from "./comparison/model-file.ts";
 import { isModelFile, statedModel } from "./comparison/stated-model.ts";
 import type { DayAnswer } from "./day/result.ts";
@@ -90,6 +91,9 @@ export interface StudyDefinition<P extends PointShape> {
 
 /** The definition that `scenario` returns. */
 export interface ScenarioDefinition<Settings> extends StudyDefinition<PointShape> {
+  /** Builds the system, for experiments such as `runElections`. */
+  readonly system: (point?: PointShape) => SystemSpec;
+  readonly workload: (point?: PointShape) => WorkloadSpec;
   /** Carries the type of the settings to `study`. It has no value. */
   readonly settingTypes?: Settings;
 }
@@ -114,6 +118,10 @@ export interface ScenarioStudy<Settings, Swept extends string = never> extends S
   zip(axes: Axes<AnyPoint>): ScenarioStudy<Settings, Swept>;
   compareWith(
     given: ComparableModel | string,
+    options?: CompareOptions<SweptPoint<Swept>>,
+  ): ScenarioStudy<Settings, Swept>;
+  compareWith(
+    given: MetricFunctions<SweptPoint<Swept>>,
     options?: CompareOptions<SweptPoint<Swept>>,
   ): ScenarioStudy<Settings, Swept>;
 }
@@ -213,11 +221,21 @@ export class Study<P extends PointShape = NumericPoint> {
    * @param given a model, the name of a shipped one, a file that exports one, or equations over the names of
    *   settings, such as `"commitLatency = rtt + fsync + overhead; overhead = ? us"`, where `?` is fitted
    */
-  compareWith(given: ComparableModel | string, options: CompareOptions<P> = {}): Study<P> {
+  compareWith(given: ComparableModel | string, options?: CompareOptions<P>): Study<P>;
+  /** Adds a model that has a function of the point for each metric, such as `{ throughput: (p) => 1000 * p.servers }`. */
+  compareWith(given: MetricFunctions<P>, options?: CompareOptions<P>): Study<P>;
+  compareWith(
+    given: ComparableModel | string | MetricFunctions<P>,
+    options: CompareOptions<P> = {},
+  ): Study<P> {
     const { modelFiles = [], compared } = this.parts;
     if (typeof given === "string" && isModelFile(given))
       return this.with({ modelFiles: [...modelFiles, [given, options as CompareOptions<never>]] });
     const ids = compared.map((other) => other.model.id);
+    if (isMetricFunctions(given)) {
+      const own = functionModel(given, ids);
+      return this.compareWith(own, { map: { ...own.predicts }, inputs: (point) => point, ...options });
+    }
     const model = typeof given === "string" ? statedModel(given, this.units, ids) : given;
     const spec = readCompare(model, options, (name) => this.unitOf(name));
     if (ids.includes(model.id))

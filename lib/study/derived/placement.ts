@@ -144,6 +144,7 @@ export class PlacementResult extends BaseResult implements Result<PlacementRow> 
       ...words,
       ...(warnings.length === 0 ? {} : { warning: warningMessages(warnings) }),
       name: "client site",
+      bars: true,
       names: best[0].sites.map(({ site }) => site),
       x: { name: `${minimize} client latency`, dimension: "time" },
       series: best.flatMap(({ system: series, sites, failure }) => [

@@ -283,3 +283,11 @@ export function scaleOf(values: readonly number[]): "linear" | "log" {
   const [low, high] = extent(values);
   return low > 0 && high / low > 20 ? "log" : "linear";
 }
+
+/** Whether a warning concerns a metric that is not plotted, or only repeats a plotted one. Metrics go by their titles. */
+export function isBesideThePoint({ message }: Warning, plotted: readonly string[]): boolean {
+  const isPlotted = (title: string): boolean => plotted.some((one) => one.endsWith(title));
+  const unfinished = /of the measurements of the (.+) never finished/.exec(message);
+  const lost = /^work was lost although clients saw it succeed \(([^:]+):[^:]+$/.exec(message);
+  return unfinished ? !isPlotted(unfinished[1]) : lost !== null && isPlotted(lost[1]);
+}

@@ -90,6 +90,7 @@ const VALUE_KEYS = [
   "transform",
   "yDimension",
   "bars",
+  "unequal",
   "baseline",
 ] as const;
 

@@ -17,6 +17,7 @@ import {
   type FixedValues,
   generatedText,
   isAboutLatency,
+  isBesideThePoint,
   minorNotes,
   pointLabel,
   stallNotes,
@@ -191,19 +192,31 @@ export interface Shown {
   readonly parameters?: readonly string[];
   /** Whether the chart shows no duration, so that warnings about latencies do not apply. */
   readonly omitsLatency?: boolean;
+  /** The titles of the plotted metrics. */
+  readonly plotted?: readonly string[];
   /** Warnings about the chart itself. */
   readonly warnings?: readonly string[];
 }
 
 /** Builds a chart's title, subtitle, note, and warnings, and applies the caller's overrides. */
-export function textOf(source: PlotSource, given: FigureWords, shown: Shown): FigureText {
+export function textOf(
+  source: PlotSource,
+  given: FigureWords & { readonly unequal?: boolean },
+  shown: Shown,
+): FigureText {
   const { quantity, rows, notes, parameters = varyingIn(source.rows) } = shown;
   const fixed = parameters.filter((name) => countValues(rows, name) === 1);
   const varying = varyingIn(rows);
   const labeled = rows.map(({ point, warnings = [] }) => ({
     label: pointLabel(source, point, varying),
-    warnings: warnings.filter((warning) => !(shown.omitsLatency && isAboutLatency(warning))),
+    warnings: warnings.filter(
+      (warning) =>
+        !(shown.omitsLatency && isAboutLatency(warning)) &&
+        !(shown.plotted && isBesideThePoint(warning, shown.plotted)),
+    ),
   }));
+  const banner = bannerOf(labeled, source.warnings);
+  const intended = banner.filter((text) => given.unequal && text.startsWith("the systems differ in "));
   // The caller's label keeps its spelling, as in `etcd latency`.
   const alone = given.yLabel && quantity.startsWith(given.yLabel) ? quantity : capitalized(quantity);
   return generatedText(given, {
@@ -211,10 +224,11 @@ export function textOf(source: PlotSource, given: FigureWords, shown: Shown): Fi
     fixed: pointLabel(source, rows[0].point, fixed),
     notes: [
       ...notes.map(capitalized),
+      ...intended.map(capitalized),
       ...stallNotes([source, ...rows]),
       ...minorNotes(labeled, source.warnings),
     ],
-    warnings: [...bannerOf(labeled, source.warnings), ...(shown.warnings ?? [])],
+    warnings: [...banner.filter((text) => !intended.includes(text)), ...(shown.warnings ?? [])],
   });
 }
 

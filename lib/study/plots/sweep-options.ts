@@ -52,6 +52,8 @@ export interface SweepPlotOptions extends FigureWords {
   readonly bars?: boolean;
   /** Divides each value by that of the same point with these parameters, such as `{ system: "raft" }`. */
   readonly baseline?: PointShape;
+  /** Whether the systems differ in their guarantees on purpose. The warning about that then moves to the caption. */
+  readonly unequal?: boolean;
   readonly knees?: readonly KneeInput[];
   readonly target?: TargetInput;
   /** Set to false to hide the compared models. */
@@ -104,6 +106,7 @@ const KEYS = [
     "yUnit",
     "bars",
     "baseline",
+    "unequal",
   ],
 ];
 

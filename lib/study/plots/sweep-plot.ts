@@ -117,7 +117,8 @@ export function sweepPlot(
     (name) => name !== x && !context.series.includes(name),
   );
   const omitsLatency = given.metric(where, metrics[0].key).dimension !== "time";
-  const shown = { quantity, rows, notes, parameters, omitsLatency, warnings: context.warnings };
+  const plotted = metrics.map(({ key }) => given.metric(where, key).title);
+  const shown = { quantity, rows, notes, parameters, omitsLatency, plotted, warnings: context.warnings };
   const heading = legendParameter(context);
   const common = {
     ...textOf(source, options, shown),

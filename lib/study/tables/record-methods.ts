@@ -14,7 +14,7 @@ export interface RecordMethods {
   isAbove(other: number | Bounds): boolean;
   /** Whether the estimate is within a fraction of another value, which defaults to the prediction. */
   isWithin(fraction: number, other?: number | { readonly estimate: number }): boolean;
-  /** Returns the estimate with its unit, such as `2.31 ms`. */
+  /** Returns the estimate with its unit, such as `2.31 ms`. It has two digits if its interval exceeds ±2%. */
   toString(): string;
 }
 

@@ -61,6 +61,8 @@ export interface ResultRecord extends RecordMethods {
   readonly verdict: Comparison["verdict"];
   /** The value of the first experiment that `withMeasurements` added at this point. */
   readonly measured: number;
+  /** The simulation's relative error against that experiment, estimate/measured − 1. */
+  readonly measuredError: number;
   readonly state: StudyRow["state"];
   /** The index of the run. Present only with the option `runs`. */
   readonly run?: number;
@@ -105,6 +107,7 @@ export function recordOf(
     error: compared?.error ?? Number.NaN,
     verdict: compared?.verdict ?? null,
     measured: measured?.mean ?? Number.NaN,
+    measuredError: mean / (measured?.mean ?? Number.NaN) - 1,
     state: row.state,
     ...ofRun,
   };
@@ -115,7 +118,7 @@ export function recordOf(
   return withMethods({ ...Object.fromEntries(settings), ...fields }, (value) =>
     isCountedShare(reference.measure, [row.system.protocol])
       ? format.percent(value)
-      : quantityText(value, dimension),
+      : quantityText(value, dimension, high - low > 0.04 * Math.abs(mean) ? 2 : 3),
   );
 }
 
@@ -192,7 +195,12 @@ export function longRecords<P>(result: ResultData, options: RecordOptions<P>): R
             ...Object.fromEntries(columns.map(({ heading, cells }) => [heading, cells[i]])),
             metric: record.metric,
             ...Object.fromEntries(
-              numbers.map((key) => [key, quantityText(record[key] as number, dimension, 4)]),
+              numbers.map((key) => [
+                key,
+                Number.isNaN(record[key]) && key === "estimate" && record.state !== "steady"
+                  ? record.state
+                  : quantityText(record[key] as number, dimension, 4),
+              ]),
             ),
             ...(runs ? { run: record.run } : { error: format.percent(record.error) }),
           };
@@ -200,4 +208,15 @@ export function longRecords<P>(result: ResultData, options: RecordOptions<P>): R
       );
     },
   );
+}
+
+/** Returns the verdicts at the selected points, by default for all compared metrics. */
+export function verdictsOf<P>(result: ResultData, options: RecordOptions<P>): ResultRecord["verdict"][] {
+  const compared = result.rows
+    .flatMap(({ comparisons }) => comparisons)
+    .filter(({ model, verdict }) => verdict !== null && model === (options.model ?? model));
+  const metrics = compared.length > 0 ? [...new Set(compared.map(({ measure }) => measure))] : undefined;
+  const verdicts = longRecords(result, { metrics, ...options }).map(({ verdict }) => verdict);
+  if (verdicts.some(Boolean)) return verdicts;
+  throw new UsageError("study: no model has a verdict at the selected points; add one with compareWith");
 }

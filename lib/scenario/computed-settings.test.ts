@@ -1,0 +1,100 @@
+/** Tests settings, faults, and models that are functions of the point. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { study } from "../study/study.ts";
+import { scenario } from "./scenario.ts";
+import { runOnce } from "./simulation/run-once.ts";
+
+const short = { seed: 1, operations: 200, maxRuns: 5, workers: 1, progress: false };
+const distant = scenario("raft", (p) => ({ hardware: "ideal", rate: 100, oneWay: p.kilometers / 200_000 }));
+const sweep = study(distant).sweep({ kilometers: [100, 400], nodes: [5] });
+
+test("a function computes settings from any swept name, and swept settings still apply", async () => {
+  const result = await sweep.run(short);
+  assert.deepEqual(result.records().map(String), ["1 ms", "4 ms"]);
+  assert.equal(result.rows[0].system.network.placement.length, 5);
+  assert.ok(result.agrees());
+  const { rate, oneWay } = result.records()[1];
+  assert.deepEqual([rate, oneWay], [100, undefined], "only constant settings are stated as the setup");
+  assert.throws(() => result.toCommand(), /computed settings cannot be printed/);
+});
+
+test("a function replaces or omits a swept setting, and may choose the system and the faults", () => {
+  const nodesWith = (nodes?: number): number =>
+    scenario("raft", () => ({ nodes })).system({ nodes: 5 }).network.placement.length;
+  assert.deepEqual([nodesWith(7), nodesWith()], [7, 3]);
+  const chosen = scenario(
+    "raft",
+    (p) => ({ system: p.name }),
+    (p) => [`crash node=1 at=${p.at}s`],
+  );
+  assert.deepEqual(
+    chosen.system({ name: "zab", at: 2 }),
+    scenario("zab", {}, ["crash node=1 at=2s"]).system(),
+  );
+});
+
+test("mistakes in computed settings are rejected", async () => {
+  assert.throws(() => distant.system({ miles: 1 }), /oneWay is NaN at .*sweep every parameter/);
+  assert.throws(() => scenario("raft", () => ({ nodse: 5 })).system(), /unknown setting "nodse"/);
+  await assert.rejects(sweep.sweep({ paylaod: [1, 2] }).run(short), /paylaod/);
+  await assert.rejects(sweep.sweep({ paylaod: [1] }).run(short), /unknown setting "paylaod"/);
+  const lengths = study(scenario("raft", (p) => ({ warmUp: p.nodes }))).sweep({ nodes: [3, 5] });
+  await assert.rejects(lengths.run(short), /warmUp applies to the whole run/);
+  assert.throws(() => scenario("raft", { oneWay: 1, rtt: 1 }).system(), /rtt has no effect with oneWay/);
+  assert.throws(() => scenario("raft", { hardware: "fast" }).system(), /hardware must be ideal/);
+});
+
+test("functions of the point are compared like models", async () => {
+  const result = await sweep
+    .compareWith({ commitLatency: (p) => p.kilometers / 100_000 })
+    .compareWith({ commitLatency: (p) => (p.kilometers > 100 ? null : 0.002) })
+    .compareWith({ commitLatency: () => Infinity })
+    .withMeasurements([{ kilometers: 100, commitLatency: 0.004 }])
+    .run(short);
+  const verdicts = (model: string) => result.records({ model }).map(({ verdict }) => verdict);
+  assert.deepEqual(["formula", "formula2", "formula3"].map(verdicts), [
+    ["agrees", "agrees"],
+    ["differs", null],
+    ["differs", "differs"],
+  ]);
+  assert.ok(result.differs({ model: "formula2" }) && !result.differs({ model: "formula" }));
+  assert.equal(result.lowest().measuredError.toFixed(3), "-0.750");
+});
+
+test("one run keeps its history, and ideal hardware keeps a stated cost", () => {
+  const single = scenario("raft", { hardware: "ideal", oneWay: "1 ms", cpuRequest: "3 ms", users: 1 });
+  const { invoked, completed } = runOnce(single, { seed: 1, operations: 5 }).history[3];
+  assert.equal((completed - invoked).toFixed(6), "0.005000");
+});
+
+test("a difference in guarantees that is intended moves to the caption", async () => {
+  const result = await study(scenario(["raft", "pbft"], { rate: 100 })).run(short);
+  const banner = (unequal: boolean): string =>
+    JSON.stringify(result.plot({ unequal }).layout.annotations ?? []);
+  assert.match(banner(false), /the systems differ/);
+  assert.doesNotMatch(banner(true), /the systems differ/);
+  assert.match(JSON.stringify(result.plot({ unequal: true })), /The systems differ in tolerated faults/);
+});
+
+test("Kafka warns of the heartbeats' phase only if a pause can be detected", async () => {
+  for (const [fault, warns] of [
+    ["node=4 lasts=1s", false],
+    ["node=4 lasts=50s", true],
+    ["node=0 lasts=8s", true],
+  ] as const) {
+    const { warnings } = await study(
+      scenario("kafka", { rate: 50, timeout: 5, warmUp: 0 }, [`pause at=1s ${fault}`]),
+    ).run(short);
+    assert.equal(
+      warnings.some(({ message }) => message.includes("random phase")),
+      warns,
+      fault,
+    );
+  }
+});
+
+test("the time to a failure may be a distribution", () => {
+  const { faults } = scenario("raft", {}, ["crash node=1 mttf=uniform(min=3s,max=4s) mttr=1s"]).system();
+  assert.match(JSON.stringify(faults), /"mttf":{"distribution":"uniform","min":3,"max":4}/);
+});
