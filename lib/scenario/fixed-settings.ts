@@ -69,6 +69,10 @@ function numberIn(text: string, dimension: Dimension): Pick<FixedSetting, "value
   }
 }
 
+/** Shortens the numbers that the user's code computed. The setting's `value` keeps their digits. */
+const rounded = (text: string): string =>
+  text.replace(/\d+\.\d{8,}/g, (number) => String(Number(Number(number).toPrecision(5))));
+
 /** Drops the folders of an absolute path, which mean nothing to the reader of a report. */
 const withoutFolders = (text: string): string => text.replace(/(?<=^|,)(?:\w:)?[\\/][^,]*[\\/]/g, "");
 
@@ -98,7 +102,7 @@ export function fixedSettings(
   return [...Object.entries(stated), ...defaults, ...("leaderIn" in stated ? [] : leaderSite(inputs))]
     .filter(([name]) => !varied.includes(name) && !Object.hasOwn(RUN_SETTINGS, name) && name !== "configText")
     .map(([name, given]) => {
-      const text = withoutFolders(given).replace(/ 1\/s$/, "/s");
+      const text = rounded(withoutFolders(given)).replace(/ 1\/s$/, "/s");
       const isShort = text.length <= MAX_LENGTH && !text.includes("\n");
       return { name, text: isShort ? text : "…", ...numberIn(given, units[name] ?? "one") };
     });

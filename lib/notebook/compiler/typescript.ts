@@ -13,8 +13,9 @@
 
 import { existsSync } from "node:fs";
 import { createRequire, Module } from "node:module";
-import { delimiter, dirname, join } from "node:path";
+import { delimiter, dirname, join, resolve } from "node:path";
 import type ts from "typescript";
+import { includedPath } from "../../files/package-file.ts";
 import { codePath } from "../../files/package-paths.ts";
 import { compilerPath, loadCompiler, readCompiler, tslabRequire } from "../../runs/code/compiler.ts";
 import { KERNEL_LAUNCHER } from "../kernel/client.ts";
@@ -50,7 +51,7 @@ interface PatchedApi {
  * @param folder the kernel's working directory
  */
 export function prepareKernelTypeScript(folder: string): void {
-  const packages = [packageFolder(), codePath("included")].filter(existsSync);
+  const packages = [packageFolder(), resolve(codePath(includedPath("")))].filter(existsSync);
   addToNodePath(packages.join(delimiter));
   installPolyfills();
   installLazyCompiler((original) => patchCompiler(original, folder, packages));
