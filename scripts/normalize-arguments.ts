@@ -36,7 +36,11 @@ export function asMeant(program: Command, words: readonly string[]): string[] {
       // Pass an option's value through unchanged, even if it looks like a setting.
       const takesNext = value === undefined && options.get(name)?.required === true;
       if (takesNext && next !== undefined) normalized.push(words[++i]);
-    } else if (settingOption === undefined || !isSetting(name, [...options.keys(), "--help"]))
+    } else if (!takesSettings && (SHARED_KEYS as readonly string[]).includes(keyOf(name)))
+      throw new UsageError(
+        `sweep: unknown option "${name}"; use --over ${keyOf(name)}=${value ?? next ?? "VALUES"}`,
+      );
+    else if (settingOption === undefined || !isSetting(name, [...options.keys(), "--help"]))
       normalized.push(word);
     else if (/^--metrics?$/.test(name) && settingOption === "--set" && (value ?? next) !== undefined)
       normalized.push(settingOption, `measure=${value ?? words[++i]}`);

@@ -37,6 +37,7 @@ export interface SummaryDisplay {
 
 /** Width of the key chart on a phone, in pixels. */
 const NARROW_WIDTH = 420;
+const CAUTION = "The numbers below are from this run, but their wording assumes that every claim holds.";
 const PENDING = "The summary appears here when the notebook has run.";
 
 const asPart = (part: SummaryPart, bundle: MimeBundle): MimeBundle => ({ ...bundle, [SUMMARY_MIME]: part });
@@ -59,7 +60,8 @@ export function summaryDisplay(): SummaryDisplay {
   let [stated, refuted]: (readonly string[])[] = [[], []];
   const listFindings = (): void => {
     const findings = [...refuted.map((text) => `No longer holds: ${text}.`), ...stated];
-    const list = findingsBundle(findings);
+    const caution = refuted.length > 0 && stated.length > 0 ? [CAUTION] : [];
+    const list = findingsBundle([...findings.slice(0, refuted.length), ...caution, ...stated]);
     if (!showFindings(asPart({ part: "findings", findings }, list))) console.log(list["text/plain"]);
   };
   watchClaims((claims) => {
@@ -69,7 +71,8 @@ export function summaryDisplay(): SummaryDisplay {
   return {
     show(summary) {
       checkSummary(summary);
-      const { chart, findings, equation } = summary;
+      const { findings, equation } = summary;
+      const chart = refuted.length > 0 ? unconfirmed(summary.chart) : summary.chart;
       const typeset = equation === undefined ? { "text/plain": "" } : mainEquation(equation);
       showChart(asPart({ part: "chart", ...narrowChart(chart) }, figureBundle(chart)));
       showEquation(asPart({ part: "equation" }, typeset));
@@ -77,6 +80,14 @@ export function summaryDisplay(): SummaryDisplay {
       listFindings();
     },
   };
+}
+
+/** Marks a chart's title, which states a finding that a false claim may contradict. */
+function unconfirmed(chart: PlotlyFigure): PlotlyFigure {
+  const redraw = (chart as { [REDRAW]?: (text: { title: string }) => Figure })[REDRAW];
+  if (redraw === undefined || !isAsBuilt(chart as Figure)) return chart;
+  const { text = "" } = ((chart as Figure).layout.title ?? {}) as { readonly text?: string };
+  return redraw({ title: `Unconfirmed: ${text.replaceAll("<br>", " ").replace(/<\/?b>/g, "")}` });
 }
 
 /** Redraws a chart for phones and thumbnails. Returns no field for Plotly JSON that was written or edited. */

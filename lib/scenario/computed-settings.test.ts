@@ -15,7 +15,11 @@ test("a function computes settings from any swept name, and swept settings still
   assert.equal(result.rows[0].system.network.placement.length, 5);
   assert.ok(result.agrees());
   const { rate, oneWay } = result.records()[1];
-  assert.deepEqual([rate, oneWay], [100, undefined], "only constant settings are stated as the setup");
+  assert.deepEqual([rate, oneWay], [100, 0.002]);
+  assert.ok(
+    !result.facts.setup?.some(({ name }) => name === "oneWay"),
+    "the setup has only constant settings",
+  );
   assert.throws(() => result.toCommand(), /computed settings cannot be printed/);
 });
 
@@ -47,7 +51,7 @@ test("mistakes in computed settings are rejected", async () => {
 
 test("functions of the point are compared like models", async () => {
   const result = await sweep
-    .compareWith({ commitLatency: (p) => p.kilometers / 100_000 })
+    .compareWith({ commitLatency: (p) => 2 * p.oneWay })
     .compareWith({ commitLatency: (p) => (p.kilometers > 100 ? null : 0.002) })
     .compareWith({ commitLatency: () => Infinity })
     .withMeasurements([{ kilometers: 100, commitLatency: 0.004 }])

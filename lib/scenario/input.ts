@@ -106,7 +106,6 @@ export function readSimulateInput(
     ...detectionDefaults(protocol, faults, shared),
   };
   const reader = new SettingReader(where, without(defaults as Settings, shadowed), shared);
-  reader.text("hardware");
   const stated = testbed
     ? testbedNetwork(reader, protocol, own)
     : readNetwork(reader, (usual) => nodesFor(protocol, own, usual));

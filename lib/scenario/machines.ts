@@ -171,6 +171,8 @@ function readFraming(reader: SettingReader): Pick<PortOptions, "framing"> {
 }
 
 export function readCpu(reader: SettingReader): CpuSpec {
+  // Reading a setting lists it among the used ones.
+  reader.text("hardware");
   return cpu({
     receive: reader.distribution("cpuReceive", "time") ?? 0,
     send: reader.distribution("cpuSend", "time") ?? 0,

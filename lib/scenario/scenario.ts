@@ -121,6 +121,7 @@ export function scenario<Name extends string = string>(
         };
       },
       whyNoModel,
+      stated: (point) => statedAt(described, point),
       needsCapacities(point) {
         register();
         return needsCapacities(...resolvedAt(described, point));
@@ -138,6 +139,14 @@ export function scenario<Name extends string = string>(
       source: (question) => sourceOf(described, question),
     },
   };
+}
+
+function statedAt(described: Described, point: PointShape): PointShape {
+  const [{ settings, systems, designs }, swept] = resolvedAt(described, point);
+  const { [SYSTEM]: system = swept[SYSTEM] ?? systems[0], ...own } = designs?.[String(swept[SYSTEM])] ?? {};
+  const applies = (key: string): boolean =>
+    hasSetting(String(system), key) && !isRunSetting(String(system), key);
+  return Object.fromEntries(Object.entries({ ...settings, ...own }).filter(([key]) => applies(key)));
 }
 
 function sourceOf(described: Described, given: StudyQuestion): Source {
@@ -323,6 +332,10 @@ function checkArguments({ systems: names, designs = {}, settings, faults }: Desc
         `scenario: ${ofRun} applies to the whole run, so the design ${show(label)} cannot set it`,
       );
   }
+  if ([...Object.values(settings), faults].flat().some((value) => typeof value === "function"))
+    throw new UsageError(
+      "scenario: one function must compute all settings or all faults, as in (p) => ({ rate: 10 * p.nodes })",
+    );
   for (const [key, value] of [settings, ...Object.values(designs)].flatMap((one) => Object.entries(one)))
     if (!["string", "number", "boolean"].includes(typeof value))
       throw new UsageError(`scenario: ${key} must be a number, a string, or a boolean, got ${show(value)}`);

@@ -64,6 +64,8 @@ export interface StudyPresets {
      */
     readonly machines: readonly IdlePart[];
   };
+  /** Returns the settings that the user stated or computed for a point. */
+  stated?(point: PointShape): PointShape;
   /** Whether building a point's workload measures the system's capacity. */
   needsCapacities?(point: PointShape): boolean;
   /** Says why no default model predicts a metric at a point. */

@@ -234,7 +234,11 @@ export class Study<P extends PointShape = NumericPoint> {
     const ids = compared.map((other) => other.model.id);
     if (isMetricFunctions(given)) {
       const own = functionModel(given, ids);
-      return this.compareWith(own, { map: { ...own.predicts }, inputs: (point) => point, ...options });
+      return this.compareWith(own, {
+        map: { ...own.predicts },
+        inputs: (point) => this.settingsAt(point),
+        ...options,
+      });
     }
     const model = typeof given === "string" ? statedModel(given, this.units, ids) : given;
     const spec = readCompare(model, options, (name) => this.unitOf(name));
@@ -254,6 +258,16 @@ export class Study<P extends PointShape = NumericPoint> {
   /** Returns all points, in sweep order. */
   points(): P[] {
     return atOnce(expandPoints(this.parts.factors, this.parts.filters)) as P[];
+  }
+
+  /** Returns a point with the settings that its scenario states or computes, in SI units. */
+  settingsAt(point: P): PointShape {
+    const stated = Object.entries(this.definition.presets?.stated?.(point) ?? {});
+    const read = stated.map(([name, value]) => [
+      name,
+      (this.read({ [name]: [value] } as never)[name] as unknown[])[0],
+    ]);
+    return { ...Object.fromEntries(read), ...point };
   }
 
   /** Builds the system for a point, which need not be part of the sweep. */

@@ -6,6 +6,7 @@ import { UsageError, unknownName } from "../../lib/core/errors.ts";
 const COMMAND_GUESSES: Readonly<Record<string, RegExp>> = {
   "protocols, products, or models": /^(?:list|ls|systems|search|show|info|describe)$/,
   "simulate, or notebook for a notebook": /^(?:run|sim|exec|benchmark)$/,
+  "simulate SYSTEM or sweep SYSTEM": /^(?:raft|[a-z-]*paxos|zab|pbft|chain|etcd|kafka)$/,
   "kernel install": /^(?:jupyter(?:-?lab)?|install)$/,
   "sweep with --out FOLDER": /^(?:plot|chart|graph)$/,
   "sweep or difference": /^(?:compare|diff|vs)$/,

@@ -23,6 +23,8 @@ for (const [line, code, expected] of [
   ["sweep raft --vary nodes=3,5", 2, /use --over/],
   ["simulate raft --crash leader", 2, /use --fault/],
   ["simulate raft writes=50%", 2, /did you mean readShare/],
+  ["raft", 2, /use simulate SYSTEM/],
+  ["sweep raft --nodes 3,5", 2, /use --over nodes=3,5/],
   ["list", 2, /use protocols/],
   ["run raft", 2, /use simulate/],
   ["jupyter", 2, /use kernel install/],

@@ -30,6 +30,8 @@ for (const file of notebookFiles())
       t.diagnostic(`${outcome}\n${findings}`);
       assert.equal(failedCell?.ename ?? "FalseClaim", "FalseClaim", outcome);
       assert.ok(keyChartOf(notebook), outcome);
+      if (failedCell)
+        assert.match(JSON.stringify(notebook.cells[1]), /Unconfirmed: .*their wording assumes/, outcome);
       assert.equal(chartCount(notebook), chartCount(shipped), outcome);
       assert.doesNotMatch(findings, /\b(?:NaN|undefined|Infinity)\b|\[object |\d\.\d{9}/, outcome);
       assert.notEqual(findings, findingsOf(shipped).join("\n"), `no finding changes with ${outcome}`);

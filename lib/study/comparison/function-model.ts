@@ -30,7 +30,7 @@ export function functionModel(functions: MetricFunctions<never>, taken: readonly
       const values = Object.values(outputs);
       if (values.includes(Infinity)) return { stable: false, reason: `unstable: ${id} is infinite` };
       if (values.every(Number.isFinite)) return { stable: true, outputs };
-      throw new DomainError(`${id} returns no number; its point has only the swept parameters`);
+      throw new DomainError(`${id} returns no number; its point has only the swept and the stated settings`);
     },
   };
 }

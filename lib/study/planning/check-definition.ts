@@ -10,7 +10,9 @@ export function checkDefinition(definition: {
   readonly name?: string;
 }): void {
   if (definition === null || typeof definition !== "object")
-    throw new UsageError(`study: definition must be { system, workload }, got ${show(definition)}`);
+    throw new UsageError(
+      `study: definition must be a scenario, such as scenario("raft"), or { system, workload }, got ${show(definition)}`,
+    );
   refuseMisplaced("study", "field", definition, KEYS);
   for (const part of ["system", "workload"] as const) {
     const given: unknown = definition[part];

@@ -36,6 +36,7 @@ export interface StudyDescription {
   unitOf(parameter: string): Dimension;
   systemAt(point: PointShape): SystemSpec;
   workloadAt(point: PointShape): WorkloadSpec;
+  settingsAt?(point: PointShape): PointShape;
 }
 
 /** The fields of a `StudyResult`, without its methods. */

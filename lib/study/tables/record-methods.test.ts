@@ -16,7 +16,9 @@ test("records are ordered only if their confidence intervals are", () => {
   for (const other of [slow, 11.1, overloaded]) assert.ok(fast.isBelow(other) && !fast.isAbove(other));
   for (const other of [close, 10.5, 9.5, missing]) assert.ok(!fast.isBelow(other) && !fast.isAbove(other));
   assert.ok(overloaded.isAbove(slow) && !overloaded.isAbove(overloaded));
-  assert.throws(() => fast.isBelow("20 s" as never), /compared value must be/);
+  assert.ok(fast.isBelow("1 min") && record(5) < fast);
+  const throughput = { ...slow, unit: "1/s" };
+  for (const other of ["20/s", throughput]) assert.throws(() => fast.isBelow(other), /compared value/);
 });
 
 test("a tolerance is relative to the other value", () => {

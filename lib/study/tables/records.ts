@@ -73,11 +73,17 @@ export interface ResultRecord extends RecordMethods {
 const WHERE = "study: records";
 
 /** Returns a point's settings. With `load`, they include the `rate` and the `capacity` from which it results. */
-function settingsOf({ facts }: ResultData, { point, rate, workload: { load } }: StudyRow): PointShape {
+function settingsOf({ facts, study }: ResultData, { point, rate, workload: { load } }: StudyRow): PointShape {
   const fixed = (facts.setup ?? [])
     .filter(({ system }) => system === undefined || system === point.system)
     .map(({ name, value, text }) => [name, value ?? text]);
-  return { ...point, ...Object.fromEntries(fixed), ...(load && { rate, capacity: load.capacity }), ...point };
+  return {
+    ...point,
+    ...study.settingsAt?.(point),
+    ...Object.fromEntries(fixed),
+    ...(load && { rate, capacity: load.capacity }),
+    ...point,
+  };
 }
 
 /** Builds the record of one metric in a row. */
