@@ -39,7 +39,7 @@ function outputOf({ script }: PageNotebook): Promise<string> {
       },
     };
     const web = { AbortController, TextDecoder, TextEncoder, URL, clearTimeout, performance, setTimeout };
-    runInNewContext(script, { ...web, self });
+    runInNewContext(script, { ...web, setInterval, clearInterval, structuredClone, self });
     self.onmessage({ data: { run: "cell", given: {} } });
   });
 }
@@ -61,4 +61,14 @@ test("an import that cannot run in a browser is named", async () => {
   await assert.rejects(bundle('import { x } from "./none.ts";\nx'), {
     message: "a cell imports ./none.ts, which is missing or does not compile",
   });
+});
+
+test("a scenario has its protocol, its testbed's round trips, and its default model", async () => {
+  const lines = [
+    'import { scenario, study } from "protolab";',
+    'const cluster = scenario("multi-paxos", { testbed: "regions", rate: 100 });',
+    "const { model, verdict } = (await study(cluster).run({ seed: 1, progress: false })).record();",
+    "console.log(model, verdict);",
+  ];
+  assert.match(await outputOf(await bundle(lines.join("\n"))), /leaderCommitLatency agrees/);
 });

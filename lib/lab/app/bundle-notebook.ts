@@ -41,6 +41,7 @@ const MAX_FILE_BYTES = 2e6;
 
 /** The price tables. Cells use them indirectly, by naming a machine type. */
 const PRICES = ["data/prices/machines.csv", "data/prices/traffic.csv"];
+const RTT_TABLES = ["azure-regions-2026", "ibm-cloud-regions-2026", "ibm-cloud-zones-2026"];
 const USES_PRICES = /"(?:aws|azure|gcp)\/|\b(?:prices|rentedMachines?)\b/;
 
 /**
@@ -49,6 +50,8 @@ const USES_PRICES = /"(?:aws|azure|gcp)\/|\b(?:prices|rentedMachines?)\b/;
 function readDataFiles(code: string, folder: string): Record<string, string> {
   const files: Record<string, string> = {};
   const named = [...code.matchAll(DATA_FILE)].map(([, name]) => name);
+  // Scenarios and testbeds name the shipped round-trip tables without a path.
+  if (/\b(?:rttMatrix|testbed)\b/.test(code)) named.push(...RTT_TABLES);
   for (const name of USES_PRICES.test(code) ? [...named, ...PRICES] : named) {
     // Never publish files from outside the project.
     if (name.startsWith("/") || name.includes("..")) continue;
@@ -74,7 +77,8 @@ const formulas = (ids: ReadonlySet<string>): string =>
 
 function setUpBrowserPlugin(build: PluginBuild, code: string, models: ReadonlySet<string>): void {
   const mentions = (name: string): boolean => new RegExp(`\\b${name}\\b`).test(code);
-  const keep = (line: string, name: string): string => (mentions(name) ? line : "");
+  // A scenario finds its protocol and its default models at run time.
+  const keep = (line: string, name: string): string => (mentions(name) || mentions("scenario") ? line : "");
   const replace = (file: RegExp, contents: (text: string) => string): void =>
     build.onLoad({ filter: file }, ({ path }) => ({
       contents: contents(readFileSync(path, "utf8")),
@@ -90,10 +94,12 @@ function setUpBrowserPlugin(build: PluginBuild, code: string, models: ReadonlySe
     const name = path.replace(/^node:/, "");
     return BUILT_IN.has(name) || ONLY_IN_NODE.test(path) ? { path: name, namespace: "node" } : undefined;
   });
-  // Keep the real prices module instead of its browser stub. The files that it reads are embedded.
-  build.onResolve({ filter: /[\\/]prices\.[jt]s$/ }, ({ path, resolveDir }) => ({
-    path: join(resolveDir, path),
-  }));
+  // Keep these real modules instead of their browser stubs. The files that they read are embedded.
+  build.onResolve({ filter: /[\\/](?:prices|protocol-formulas|files)\.[jt]s$/ }, ({ path, resolveDir }) => {
+    const file = join(resolveDir, path);
+    const isNeeded = /prices\.[jt]s$/.test(file) || (mentions("scenario") && !isUserFile(file));
+    return isNeeded ? { path: file } : undefined;
+  });
   // Within Protolab, only `lib/index` has side effects. Declaring this lets esbuild drop modules that the
   // notebook does not use.
   build.onResolve({ filter: /^\.\.?\// }, async ({ path, ...from }) => {
@@ -160,6 +166,7 @@ export async function bundleNotebook(
   const given = cells.map((cell) => (cell.id === parameters ? withParameterOverrides(cell) : cell));
   const { functions, imports } = pageCells(given);
   for (const [module, names] of imports) {
+    if (module === "mathjs") throw new Error("a cell imports mathjs");
     const own = module.replace(/^node:/, "");
     const missing = [...(names ?? [])].find((name) => !hasStub(own, name));
     if (BUILT_IN.has(own) && (missing !== undefined || !["fs", "path"].includes(own)))
@@ -192,7 +199,9 @@ export async function bundleNotebook(
     `startCells({ ${[...functions].map(([id, text]) => `${JSON.stringify(id)}: ${text}`).join(",\n")} },`,
     `{ ${modules.map(({ entry }) => entry).join(", ")} });`,
   ].join("\n");
-  const known = new Set([...modelIndex.keys()].filter((id) => new RegExp(`\\b${id}\\b`).test(code)));
+  const known = new Set(
+    [...modelIndex.keys()].filter((id) => new RegExp(`\\b(?:scenario|${id})\\b`).test(code)),
+  );
   const bundle = (): Promise<string> => buildBundle({ entry, code, files, folder }, known);
   let script = await bundle();
   // Protolab calls some models internally. If the bundle contains any of them, rebuild with those compiled

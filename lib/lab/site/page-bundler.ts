@@ -140,6 +140,16 @@ export const namedStyles = (where, names) => seriesStyles(names.length, where);`
   replace(/message-guard\.[jt]s$/, (source) =>
     source.replace(/^export const guardFor\b.*/ms, "export const guardFor = () => null;"),
   );
+  // Explore's settings and models are never functions.
+  replace(
+    /function-model\.[jt]s$/,
+    () => "export const isMetricFunctions = () => false, functionModel = null;",
+  );
+  replace(
+    /computed-settings\.[jt]s$/,
+    () => `export const resolvedAt = (...given) => given, checkSweptNames = () => {},
+settingsOver = ({ settings }) => ({ settings, varied: [] });`,
+  );
   replace(/free-payloads\.[jt]s$/, () => "export const freePayloads = () => [];");
   replace(/tag-fractions\.[jt]s$/, () => "export const withTagFractions = (task, run) => run;");
   replace(/hung-request\.[jt]s$/, () => "export const hungRequest = () => ({});");
