@@ -10,7 +10,7 @@ const COMMAND_GUESSES: Readonly<Record<string, RegExp>> = {
   "kernel install": /^(?:jupyter(?:-?lab)?|install)$/,
   "sweep with --out FOLDER": /^(?:plot|chart|graph)$/,
   "sweep or difference": /^(?:compare|diff|vs)$/,
-  lab: /^(?:ui|gui|serve|open|start|explore|docs|manual|examples|tutorial)$/,
+  lab: /^(?:ui|gui|serve|open|start|explore|docs|manual|examples|notebooks|gallery|tutorial)$/,
   new: /^(?:init|create)$/,
   check: /^(?:test|fuzz|verify)$/,
 };
