@@ -15,7 +15,7 @@ import { onRedis, type RemoteExecutor } from "./redis/redis.ts";
 import { reuseFolder, reusing } from "./reuse.ts";
 import type { Work } from "./task.ts";
 import { interruptiblyInThisThread } from "./this-thread.ts";
-import { codeOf, onThreads } from "./threads.ts";
+import { codeOf, hasPool, onThreads } from "./threads.ts";
 import { withinTime } from "./within-time.ts";
 
 /** The properties of a job that determine its backend. */
@@ -28,6 +28,8 @@ export interface BackendOptions {
   readonly workers: number | null;
   /** Whether the job is expected to finish within a second or two. */
   readonly isShort: boolean;
+  /** Whether even a short job should use threads that are already running. */
+  readonly joinsPool?: boolean;
   /** Path of the journal, or null. */
   readonly journal: string | null;
   /** Receives one-line warnings from the journal and the backend. */
@@ -45,8 +47,11 @@ export interface Backend {
  * start on the current thread and move only if they turn out to be long. Long jobs always use a worker
  * thread, even if only one worker is allowed. The current thread then stays free to handle signals. Worker
  * threads also avoid the TypeScript loader's `import` hooks, which slow runs by 10%.
+ *
+ * Every thread compiles the simulator again, which costs several seconds. Running threads are therefore preferred.
  */
-function executorFor({ workers, isShort }: BackendOptions): Executor {
+function executorFor({ workers, isShort, joinsPool }: BackendOptions): Executor {
+  if (joinsPool && workers === null && hasPool(processors())) return onThreads(processors());
   const count = workers ?? (isShort ? 1 : processors());
   return count === 1 && isShort ? atFirstInThisThread(() => onThreads(1), withinTime) : onThreads(count);
 }

@@ -17,6 +17,10 @@ import type { Outcomes, Work } from "./task.ts";
 
 const pools = new Map<string, Promise<Piscina>>();
 
+/** Whether a pool of this size has been started. */
+export const hasPool = (workers: number): boolean =>
+  [...pools.keys()].some((key) => key.startsWith(`${workers} `));
+
 /** Returns an executor backed by worker threads, which start with the first task. */
 export function onThreads(workers: number): Executor {
   const codes = new Memo<ThreadCode>(16);

@@ -104,7 +104,9 @@ export class SweepRun<P extends PointShape> {
     const { codes, portable } = await protocolCodes("study", protocols, { journal, warn });
     const operations = minTotalOperations(plans, settings);
     const isShort = operations < ROUGH_SPEED / 2;
-    const need = { work: replications, on, workers: settings.workers, isShort, journal, warn };
+    // A short study of the user's own protocol stays on this thread, where breakpoints work.
+    const joinsPool = codes.size === 0;
+    const need = { work: replications, on, workers: settings.workers, isShort, joinsPool, journal, warn };
     const chosen = portable ? null : inThisThread;
     const backend = await openBackend(need, typeof given === "function" ? chosen : (given ?? chosen));
     const executor = typeof given === "function" ? given(backend.executor) : backend.executor;

@@ -1,79 +1,39 @@
-/**
- * Finds the capacity of a system, which is its peak throughput over the number of requests in flight.
- *
- * A closed loop keeps the bottleneck busy without overloading it, so the search needs no knowledge of the resource,
- * which may be a lock or a window. If no resource is then saturated, open-loop runs try higher rates. The seeds
- * are fixed, so that a `load` means the same rate in every study.
- */
-
-import { mean, sampleStandardDeviation } from "simple-statistics";
+/** Provides the capacity of a system. Each capacity is measured only once. */
 import { Memo } from "../../core/collections/memo.ts";
-import { toDistribution } from "../../core/distributions.ts";
-import { DomainError, LimitError, UsageError } from "../../core/errors.ts";
+import { DomainError, UsageError } from "../../core/errors.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
-import { MACHINE_RESOURCES, type ResourceUse } from "../../simulation/timed/load-watch.ts";
-import type { RunResult } from "../../simulation/timed/run.ts";
-import { replicationInterval } from "../../statistics/interval.ts";
 import { type MeasureReference, ownMetricsOf } from "../metrics/metrics.ts";
-import { startUpOf } from "../planning/plan.ts";
-import { capacityIn, runSaturated, type SaturatedRun, steadySystem } from "./saturated-run.ts";
-
-/** A run at the capacity, and what it found. */
-export interface Saturation {
-  readonly run: SaturatedRun;
-  /** Successful requests per second. */
-  readonly capacity: number;
-  /** Relative half-width of the 95% confidence interval of the capacity. Absent until other seeds have been run. */
-  readonly margin?: number;
-  /** The resource that limits the capacity, or null if it is none that runs observe, as with a lock. */
-  readonly limit: ResourceUse | null;
-}
-
-interface Subject {
-  readonly protocol: AnyProtocol;
-  readonly system: SystemSpec;
-  readonly workload: WorkloadSpec;
-}
-
-const MAX_USERS = 2 ** 15;
-/** With fewer users, a flat throughput may rise again once they fill a batch or a group commit. */
-const MIN_USERS = 64;
-/** From this number on, the users double in each step. Below it, they quadruple. */
-const MANY_USERS = 1024;
-/** Ratios to the best throughput so far that count as a gain, as no loss, and as a collapse. */
-const [GAIN, TIE, COLLAPSE] = [1.015, 0.97, 0.6];
-/** Utilizations at which a resource is the limit, and at which it leaves no doubt about the capacity. */
-const [BUSY, FULL] = [0.9, 0.97];
-/** A run has collapsed if it needs this many times the events per request of the run before. */
-const EVENT_GROWTH = 6;
-/** Number of events after which the runs with other seeds end. */
-const MAX_EVENTS = 2e6;
-const MAX_OPERATIONS = 400_000;
-const MIN_OPERATIONS = 3000;
-/** Standard error of the capacity, relative to its mean, at which the runs end. */
-const STANDARD_ERROR = 0.004;
-const MAX_RUNS = 24;
-/** Simulated seconds within which the first, short run must finish. */
-const FIRST_SECONDS = 1e5;
+import { steadySystem } from "./saturated-run.ts";
+import { type CapacityTask, type Saturation, searchCapacity } from "./saturation-search.ts";
 
 const known = new WeakMap<AnyProtocol, Memo<Saturation>>();
-let maySearch = true;
+let search = searchCapacity;
 
 /** Whether the metrics include the capacity. A protocol's own metric of that name takes precedence. */
 export const wantsCapacity = (measures: readonly MeasureReference[], protocol: string): boolean =>
   measures.some(({ measure }) => measure === "capacity") && !ownMetricsOf(protocol).includes("capacity");
 
-/** Calls a function that must be quick. It gets an error if it needs a capacity that has not been measured. */
-export function withKnownCapacities<Result>(call: () => Result): Result {
-  const before = maySearch;
-  maySearch = false;
+/**
+ * Calls a function that must be quick. It gets an error if it needs a capacity that has not been measured.
+ *
+ * @param onMissing receives the search that would measure it
+ */
+export function withKnownCapacities<Result>(
+  call: () => Result,
+  onMissing?: (task: CapacityTask) => void,
+): Result {
+  const before = search;
+  search = (task) => {
+    onMissing?.(task);
+    throw new DomainError("the capacity was measured only at the swept points");
+  };
   try {
     return call();
   } finally {
-    maySearch = before;
+    search = before;
   }
 }
 
@@ -88,16 +48,19 @@ export function saturationOf(given: SystemSpec, stated: WorkloadSpec): Saturatio
   const obstacle = obstacleOf(protocol, given, stated);
   if (obstacle !== null) throw new UsageError(`${protocol.name}: the capacity is not defined ${obstacle}`);
   const system = steadySystem(given);
-  const { load: _, by: __, retry, ...mix } = stated;
+  const { load: _, by: __, arrivals: ___, retry, ...mix } = stated;
   // Clients need their timeouts only to get past a node that is down.
   const workload = system.faults ? { ...mix, ...(retry && { retry }) } : { ...mix, timeout: null };
+  const task = { kind: "capacity", point: protocol.name, first: 0, seeds: [0], system, workload };
+  return keptCapacity(task, () => search(task));
+}
+
+/** Returns the known result of a search, or else keeps the one that `find` returns. */
+export function keptCapacity(task: CapacityTask, find: () => Saturation): Saturation {
+  const protocol = protocolNamed(task.system.protocol);
   const memo = known.get(protocol) ?? new Memo<Saturation>(4096);
   known.set(protocol, memo);
-  return memo.get(canonicalJson([system, { ...workload, arrivals: null }]), () => {
-    if (!maySearch) throw new DomainError("the capacity was measured only at the swept points");
-    const subject = { protocol, system, workload };
-    return refined(subject, peakOf(subject));
-  });
+  return memo.get(canonicalJson(task), find);
 }
 
 function obstacleOf(protocol: AnyProtocol, system: SystemSpec, workload: WorkloadSpec): string | null {
@@ -108,178 +71,3 @@ function obstacleOf(protocol: AnyProtocol, system: SystemSpec, workload: Workloa
     ? "while an autoscaler changes the number of servers"
     : null;
 }
-
-/** Plans a run with a number of requests in flight. `rate` is the best throughput so far, or 0. */
-function closedLoop({ system, workload: mix }: Subject, users: number, rate: number): SaturatedRun {
-  const think = toDistribution("think", 0, "time").spec;
-  const workload: WorkloadSpec = {
-    ...mix,
-    arrivals: { process: "closed", clients: users, think, roams: true },
-  };
-  const operations = users * Math.max(3, Math.min(100, Math.ceil(MIN_OPERATIONS / users)));
-  const warmUp = Math.ceil(Math.max(2 * users, operations / 4, startUpOf(system, workload).caches.warmUp));
-  const maxSeconds = rate === 0 ? FIRST_SECONDS : 60 + (10 * (warmUp + operations)) / rate;
-  return { workload, operations, warmUp, maxSeconds };
-}
-
-/** Returns the result of a run, or null if it collapses into retries and timeouts. */
-function attempt({ protocol, system }: Subject, run: SaturatedRun, before?: RunResult): RunResult | null {
-  if (before === undefined) return runSaturated(protocol, system, run, 0);
-  const expected = ((run.warmUp + run.operations) * before.events) / before.operations.issued;
-  try {
-    return runSaturated(protocol, system, run, 0, Math.ceil(EVENT_GROWTH * expected));
-  } catch (error) {
-    if (error instanceof LimitError) return null;
-    throw error;
-  }
-}
-
-const limitIn = ({ load }: RunResult): ResourceUse | null =>
-  load?.resources.find(({ utilization }) => utilization >= BUSY) ?? null;
-const busiestIn = ({ load }: RunResult): number => load?.resources[0]?.utilization ?? 0;
-
-const unlimited = ({ protocol }: Subject): DomainError =>
-  new DomainError(
-    `${protocol.name}: the capacity is unknown, because no rate that can be simulated saturates the system; give CPU time or bandwidth a higher cost, or set a rate`,
-  );
-
-/** A run of the search, with its result. */
-interface Trial {
-  readonly run: SaturatedRun;
-  readonly result: RunResult;
-}
-
-const saturationIn = ({ run, result }: Trial): Saturation => ({
-  run,
-  capacity: result.throughput,
-  limit: limitIn(result),
-});
-
-/** Adds users until the throughput stops growing. */
-function peakOf(subject: Subject): Saturation {
-  const { protocol, system } = subject;
-  let best: Trial | undefined;
-  for (let users = 1; users <= MAX_USERS; users *= users < MANY_USERS ? 4 : 2) {
-    const before = best?.result.throughput ?? 0;
-    const run = closedLoop(subject, users, before);
-    const result = attempt(subject, run, best?.result);
-    if (result === null) break;
-    const { throughput, load, operations } = result;
-    if (best === undefined && operations.ok === 0)
-      throw new DomainError(`${protocol.name}: the capacity is unknown, because no request succeeds`);
-    if (best === undefined && throughput === 0) throw unlimited(subject);
-    const lagging = load?.resources.find((resource) => fallsBehind(resource, result, users, system));
-    if (lagging !== undefined && throughput >= before) return belowLimit(subject, run, lagging, throughput);
-    // The first runs are too short to win narrowly against a longer one whose bottleneck is always busy.
-    const isFirstFull = users <= MIN_USERS && busiestIn(result) >= FULL && operations.failed === 0;
-    const needed = isFirstFull ? 0.85 : best !== undefined && busiestIn(best.result) > 0.999 ? 1 : TIE;
-    if (throughput >= needed * before) best = { run, result };
-    if (users >= MIN_USERS ? throughput < GAIN * before : users > 4 && throughput < COLLAPSE * before) break;
-  }
-  return withoutLockstep(subject, best as Trial);
-}
-
-/** Whether the latency of a run grows by less than 1% of the time that passes, and no further requests fail. */
-function keepsUp({ load }: RunResult, closed: RunResult): boolean {
-  if (load === null) return false;
-  const { latency, lost } = load.byArrival;
-  const growth = mean(latency.slice(4)) - mean(latency.slice(0, 4));
-  const { ok, failed } = closed.operations;
-  return growth < (0.01 * (load.to - load.from)) / 2 && mean([...lost]) < failed / (ok + failed) + 0.01;
-}
-
-/**
- * Bisects the rate of an open loop, if the closed loop saturated nothing. Users that travel in one batch leave the
- * stages of a pipeline idle, and so understate the capacity.
- */
-function withoutLockstep(subject: Subject, closed: Trial): Saturation {
-  const { throughput } = closed.result;
-  const sustained = (factor: number): Trial | null => {
-    const wanted = Math.max(MIN_OPERATIONS, Math.ceil(3 * factor * closed.run.operations));
-    const run = openLoop(subject, factor * throughput, Math.min(MAX_OPERATIONS, wanted), closed.run);
-    const result = attempt(subject, run, closed.result);
-    return result && busiestIn(result) < 0.999 && keepsUp(result, closed.result) ? { run, result } : null;
-  };
-  let [low, high] = [1.04, Number.POSITIVE_INFINITY];
-  let best = busiestIn(closed.result) < FULL ? sustained(low) : null;
-  if (best === null) return saturationIn(closed);
-  while (high / low > 1.025) {
-    if (low > 16) throw unlimited(subject);
-    const atFull = low * Math.max(1.02, FULL / busiestIn(best.result));
-    const factor: number = Math.min(Math.sqrt(low * high), 4 * low, atFull);
-    const trial = sustained(factor);
-    if (trial === null) high = factor;
-    else [low, best] = [factor, trial];
-  }
-  return saturationIn(best);
-}
-
-function openLoop(
-  { workload }: Subject,
-  rate: number,
-  operations: number,
-  closed: SaturatedRun,
-): SaturatedRun {
-  const warmUp = Math.max(closed.warmUp, Math.ceil(operations / 3));
-  const maxSeconds = (1.5 * (warmUp + operations)) / rate;
-  return {
-    workload: { ...workload, arrivals: { process: "deterministic", rate } },
-    warmUp,
-    operations,
-    maxSeconds,
-  };
-}
-
-/** Whether a resource's backlog grows beyond the work of the requests that are still in flight. */
-function fallsBehind(
-  { name, utilization, backlog: [middle, late, end] }: ResourceUse,
-  { throughput }: RunResult,
-  users: number,
-  { cpu, machines = [], network }: SystemSpec,
-): boolean {
-  const queuesJobs = [{ cpu }, ...machines].some((one) => (one.cpu?.cores ?? 1) > 1 || one.cpu?.stalls);
-  const isInSeconds = name === "CPU" ? !queuesJobs : MACHINE_RESOURCES.includes(name);
-  const inFlight = isInSeconds ? users / throughput : users * network.placement.length;
-  return utilization > 0.99 && middle < late && late < end && end > 1.25 * middle && end > 1.5 * inFlight;
-}
-
-/** Finds a rate at which a background resource is busy, but keeps up. */
-function belowLimit(subject: Subject, closed: SaturatedRun, limit: ResourceUse, tooHigh: number): Saturation {
-  const { protocol, system } = subject;
-  const operations = Math.max(MIN_OPERATIONS, closed.operations);
-  for (let rate = tooHigh / 2, step = 0; ; step++) {
-    const run: SaturatedRun = {
-      ...openLoop(subject, rate, operations, closed),
-      background: { name: limit.name, role: limit.role },
-    };
-    const result = runSaturated(protocol, system, run, 0);
-    const capacity = capacityIn(run, result);
-    const utilization = result.throughput / capacity;
-    if (Math.abs(utilization - BUSY) < 0.07 || step === MAX_RUNS) return { run, capacity, limit };
-    rate = utilization > BUSY ? rate / 3 : BUSY * capacity;
-  }
-}
-
-/** Repeats the run with other seeds, because the search favors a run that was lucky. */
-function refined({ protocol, system }: Subject, found: Saturation): Saturation {
-  const values: number[] = [];
-  const errorOf = (all: number[]): number => sampleStandardDeviation(all) / mean(all) / Math.sqrt(all.length);
-  // A few runs can agree by chance, so they must agree more closely.
-  const target = (): number => STANDARD_ERROR * Math.min(1, values.length / 5);
-  let events = 0;
-  do {
-    const result = runSaturated(protocol, system, found.run, values.length + 1);
-    values.push(capacityIn(found.run, result));
-    events += result.events;
-  } while (
-    values.length < MAX_RUNS &&
-    events < MAX_EVENTS &&
-    errorOf([found.capacity, ...values]) > target()
-  );
-  const { halfWidth } = replicationInterval([found.capacity, ...values], 0.95);
-  return { ...found, capacity: mean(values), margin: halfWidth / mean(values) };
-}
-
-/** Returns the relative error of the search itself, which more runs do not reduce. */
-export const resolutionOf = ({ run, limit }: Saturation): number =>
-  run.workload.arrivals.process === "closed" && (limit?.utilization ?? 0) > 0.99 ? 0.01 : 1 - TIE;

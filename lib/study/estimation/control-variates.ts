@@ -165,7 +165,9 @@ export class ControlVariates {
     while (this.cachedControls.length <= replication) {
       const streams = randomStreams(this.seedOf(this.cachedControls.length));
       const { queue, disks } = this.reference as NonNullable<typeof this.reference>;
-      const waits = replayQueue(this.plan, this.warmUp, queue, streams);
+      const { workload, operations } = this.plan;
+      const arrivals = arrivalProcess(workload.arrivals, streams.stream("arrivals"));
+      const waits = replayQueue(arrivals, operations, this.warmUp, queue, streams);
       const writes = replayDisks(disks, this.warmUp / this.plan.operations, streams);
       this.cachedControls.push(waits.map((part, i) => [...part, writes[i]]));
     }
@@ -248,11 +250,15 @@ function serviceDemand(replications: readonly Replication[]): number {
  * Replays the reference queue. Returns, for each batch of measured operations, the relative deviations of the
  * mean wait, interarrival time, and service time.
  */
-function replayQueue(plan: PointPlan, warmUp: number, queue: Queue, streams: RandomStreams): number[][] {
-  const arrivals = arrivalProcess(plan.workload.arrivals, streams.stream("arrivals"));
+function replayQueue(
+  arrivals: ReturnType<typeof arrivalProcess>,
+  operations: number,
+  warmUp: number,
+  queue: Queue,
+  streams: RandomStreams,
+): number[][] {
   const { rate, law, together, apart, meanWait } = queue;
   const { random, choice } = queue.draws(streams);
-  const { operations } = plan;
   const [waits, gaps, works] = [0, 1, 2].map(() => new Float64Array(operations));
   const sums = Array.from({ length: BATCHES }, () => ({ count: 0, wait: 0, gap: 0, work: 0 }));
   let completed = 0;

@@ -3,6 +3,7 @@ import { expectLongRuns } from "../../runs/long-runs.ts";
 import { runTask } from "./replication.ts";
 import type { ReplicationTask, TaskResult } from "./task.ts";
 
+export { runCapacityTask } from "../capacity/saturation-search.ts";
 export { runTask };
 
 /** Variant of `runTask` for a thread that will simulate many operations. */

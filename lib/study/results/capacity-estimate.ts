@@ -1,6 +1,7 @@
 /** Completes the measured capacity of a row. */
 
-import { resolutionOf, saturationOf } from "../capacity/saturation.ts";
+import { saturationOf } from "../capacity/saturation.ts";
+import { resolutionOf } from "../capacity/saturation-search.ts";
 import { type CompareSpec, compareAll } from "../comparison/comparison.ts";
 import { nodeText } from "../diagnosis/demand.ts";
 import type { Estimates } from "../estimation/estimates.ts";

@@ -1,6 +1,13 @@
 /** Measures the capacities that a sweep needs for its rates, with progress and a chance to stop. */
+import { canonicalJson } from "../../core/spec/system.ts";
+import { protocolIndex } from "../../protocols/index.ts";
+import { openBackend } from "../../runs/backends.ts";
+import { runAll } from "../../runs/executor.ts";
 import { yieldToEventLoop } from "../../runs/yielding.ts";
-import type { RunOptions } from "../planning/options.ts";
+import { keptCapacity, withKnownCapacities } from "../capacity/saturation.ts";
+import { type CapacityTask, runCapacityTask } from "../capacity/saturation-search.ts";
+import { replications } from "../estimation/replication.ts";
+import { type RunOptions, readRunOptions } from "../planning/options.ts";
 import { announceBeforeRuns } from "../progress/progress.ts";
 import { stopSignal } from "../progress/stop-signal.ts";
 
@@ -14,19 +21,65 @@ export async function measureCapacities<Point>(
 ): Promise<boolean> {
   const signal = stopSignal(options?.signal);
   let last = performance.now();
+  const announce = (done: number, total: number): void => {
+    if (performance.now() - last < NOTICE_EVERY_MS) return;
+    last = performance.now();
+    announceBeforeRuns(`${study.name}: measured ${done} of ${total} capacities`, points.length, 1, options);
+  };
+  const tasks = new Map<string, CapacityTask>();
+  for (const point of points) {
+    await yieldToEventLoop();
+    if (signal?.aborted) break;
+    const task = missingCapacity(() => study.workloadAt(point));
+    if (task && protocolIndex.has(task.system.protocol)) tasks.set(canonicalJson(task), task);
+  }
+  if (tasks.size > 0) await searchAll([...tasks.values()], options, signal, announce);
+  // This measures the user's own protocols, and repeats a failed search to report its error with the point.
   for (const [i, point] of points.entries()) {
     await yieldToEventLoop();
     if (options?.signal?.aborted) return false;
     signal?.throwIfAborted();
     study.workloadAt(point);
-    if (performance.now() - last < NOTICE_EVERY_MS) continue;
-    last = performance.now();
-    announceBeforeRuns(
-      `${study.name}: measured the capacity at ${i + 1} of ${points.length} points`,
-      points.length,
-      1,
-      options,
-    );
+    announce(i + 1, points.length);
   }
   return true;
+}
+
+/** Returns the search that a function needs, if any. Its other errors pass through. */
+function missingCapacity(build: () => unknown): CapacityTask | undefined {
+  const missing: CapacityTask[] = [];
+  try {
+    withKnownCapacities(build, (task) => missing.push(task));
+  } catch (error) {
+    if (missing.length === 0) throw error;
+  }
+  return missing[0];
+}
+
+/** Runs searches on the threads that will run the study, and keeps their results. Stops at the first failure. */
+async function searchAll(
+  tasks: readonly CapacityTask[],
+  options: RunOptions,
+  signal: AbortSignal | undefined,
+  announce: (done: number, total: number) => void,
+): Promise<void> {
+  const work = { ...replications, name: "runCapacityTask", run: runCapacityTask };
+  const { workers } = readRunOptions({ ...options, seed: 0 });
+  const backend = await openBackend({
+    work,
+    workers,
+    isShort: tasks.length === 1,
+    joinsPool: true,
+    journal: null,
+  });
+  const failure = new AbortController();
+  let done = 0;
+  await runAll(backend.executor, work, tasks, {
+    signal: signal ? AbortSignal.any([signal, failure.signal]) : failure.signal,
+    finished(i, [outcome]) {
+      if (outcome.is !== "done") return failure.abort();
+      keptCapacity(tasks[i], () => outcome.value);
+      announce(++done, tasks.length);
+    },
+  }).finally(backend.close);
 }
