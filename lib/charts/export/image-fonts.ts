@@ -14,11 +14,17 @@ export interface ImageFont {
   readonly family: string;
   readonly bold: boolean;
   readonly bytes: Buffer;
+  /** Parses the font for one PDF. A shared copy would remember glyphs, so that a PDF depended on earlier ones. */
+  open(): object;
   has(character: string): boolean;
 }
 
 interface Fontkit {
-  create(bytes: Buffer): { readonly familyName: string; hasGlyphForCodePoint(codePoint: number): boolean };
+  create(bytes: Buffer): {
+    readonly familyName: string;
+    readonly GPOS: unknown;
+    hasGlyphForCodePoint(codePoint: number): boolean;
+  };
 }
 
 /** Font files in order of preference. */
@@ -36,11 +42,14 @@ export function imageFonts(): readonly ImageFont[] {
   const require = createRequire(import.meta.url);
   fonts ??= FILES.map((file) => {
     const bytes = readFileSync(packageFile(file));
-    const font = (require("fontkit") as Fontkit).create(bytes);
+    const fontkit = require("fontkit") as Fontkit;
+    const font = fontkit.create(bytes);
     return {
       family: font.familyName,
       bold: file.includes("Bold"),
       bytes,
+      // Decoding the kerning table takes half of the time of a PDF, so all copies share it.
+      open: () => Object.create(fontkit.create(bytes), { GPOS: { value: font.GPOS } }),
       has: (character) => font.hasGlyphForCodePoint(character.codePointAt(0) ?? 0),
     };
   });

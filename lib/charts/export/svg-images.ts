@@ -17,7 +17,7 @@ type Resvg = typeof import("@resvg/resvg-wasm");
 
 /** The part of PDFKit's API that this module uses. */
 interface PdfDocument extends Readable {
-  registerFont(name: string, bytes: Buffer): void;
+  registerFont(name: string, font: object): void;
   end(): void;
 }
 type PdfKit = { readonly PDFDocument: new (options: object) => PdfDocument };
@@ -90,7 +90,7 @@ export function pdfOf(svg: string, title: string): Promise<Uint8Array> {
     },
   });
   const fonts = imageFonts();
-  for (const [i, { bytes }] of fonts.entries()) document.registerFont(`font${i}`, bytes);
+  for (const [i, font] of fonts.entries()) document.registerFont(`font${i}`, font.open());
   const fontCallback = (family: string, bold: boolean): string => {
     const named = fonts.findIndex((font) => font.family === family && font.bold === bold);
     return `font${named >= 0 ? named : fonts.findIndex((font) => font.bold === bold)}`;
