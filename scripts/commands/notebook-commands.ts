@@ -3,7 +3,7 @@ import type { NotebookFlags } from "./notebook.ts";
 import { type Add, type Choose, collect, JSON_OPTION, QUIET_OPTION } from "./shared-options.ts";
 
 export function addNotebooks(add: Add, choose: Choose): void {
-  const notebook = "notebook notebooks/start-here.ipynb -p nodes=7 --report report/start-here";
+  const notebook = "notebook start-here -p nodes=7 --report report/start-here";
   add("notebook <files...>", "run notebooks from top to bottom, without Python", notebook)
     .option(
       "-p, --parameter <key=value>",

@@ -1,9 +1,10 @@
 /** `protolab notebook FILE.ipynb`: runs notebooks from top to bottom and writes HTML reports. */
-import { rmSync } from "node:fs";
+import { existsSync, readdirSync, rmSync } from "node:fs";
 import { basename, extname, isAbsolute, join, relative, resolve } from "node:path";
 import { DomainError, UsageError } from "../../lib/core/errors.ts";
 import { checkNumber } from "../../lib/core/settings/parameters.ts";
 import { parseQuantity } from "../../lib/core/units.ts";
+import { packagePath } from "../../lib/files/package-paths.ts";
 import { projectFile } from "../../lib/input/project-file.ts";
 import {
   type BatchRow,
@@ -58,6 +59,7 @@ interface Executed {
   readonly findings: readonly string[];
   /** The findings of the summary, which are printed last. */
   readonly summary: readonly string[];
+  readonly hasOnlyFalseClaims?: boolean;
   readonly results: NotebookRun["results"];
   readonly files: readonly string[];
 }
@@ -104,7 +106,9 @@ export async function notebook(
   if (flags.json)
     terminal.out(
       `${JSON.stringify(
-        done.map(({ code: _, summary: __, results, ...shown }) => (batch ? { ...shown, results } : shown)),
+        done.map(({ code: _, summary: __, hasOnlyFalseClaims: ___, results, ...shown }) =>
+          batch ? { ...shown, results } : shown,
+        ),
         null,
         2,
       )}\n`,
@@ -112,9 +116,17 @@ export async function notebook(
   return Math.max(0, ...done.map((executed) => executed.code));
 }
 
-/** Resolves a notebook's path. Falls back to the notebooks that ship with Protolab. */
+/** Resolves a notebook's path. Falls back to the notebooks that ship with Protolab, which a name alone also finds. */
 function resolveNotebook(file: string): string {
-  const found = projectFile(file);
+  const shipped = packagePath("notebooks");
+  const named = (): string[] =>
+    readdirSync(shipped, { recursive: true, encoding: "utf8" })
+      .filter((path) => basename(path) === `${file}.ipynb`)
+      .map((path) => join(shipped, path));
+  const given = projectFile(file);
+  const found = existsSync(given)
+    ? given
+    : ([projectFile(`${file}.ipynb`), ...named()].find(existsSync) ?? given);
   return found === resolve(file) ? file : relative("", found);
 }
 
@@ -172,11 +184,7 @@ async function runOne(terminal: Terminal, file: string, flags: RunFlags): Promis
       ...(flags.inPlace && run.ok ? [file] : []),
       ...writeReport(file, source, run, flags, startTime),
     ];
-    const { failedCell } = run;
-    const error =
-      failedCell === undefined
-        ? null
-        : `${file}: cell ${failedCell.index} (${failedCell.id})${lineOf(failedCell)}: ${failedCell.ename}: ${oneLine(failedCell.evalue)}`;
+    const error = run.failedCell === undefined ? null : `${file}: ${failureText(run.failedCell)}`;
     const summary = summaryLines(run.notebook);
     progress.end();
     const findings = [...printedFindings(run.notebook), ...summary];
@@ -188,6 +196,7 @@ async function runOne(terminal: Terminal, file: string, flags: RunFlags): Promis
       seconds: run.seconds,
       findings,
       summary,
+      hasOnlyFalseClaims: run.failedCell?.ename === "FalseClaim",
       results: run.results,
       files,
     };
@@ -234,7 +243,8 @@ function execute(
     onProgress: ({ index, total, state, text, isNotice }) => {
       if (isNotice) return progress.note(`${file}: cell ${index}: ${text}`);
       const finished = state === "finished" ? index : index - 1;
-      if (index === 1 && state === "started" && !flags.quiet && !flags.json) announce(terminal, file, source);
+      if (index === 1 && state === "started" && !flags.quiet && !flags.json)
+        announce(terminal, file, source, total);
       if (state === "finished" && !flags.json) {
         const found = findingsIn(text ?? "");
         if (found.length > 0) progress.end();
@@ -306,6 +316,11 @@ function seedOf(source: Notebook, file: string, parameters: NotebookRun["paramet
   return Number.isSafeInteger(seed) ? seed : undefined;
 }
 
+function failureText(cell: FailedCell): string {
+  const kind = cell.ename === "FalseClaim" ? "" : `${cell.ename}: `;
+  return `cell ${cell.index} (${cell.id})${lineOf(cell)}: ${kind}${oneLine(cell.evalue)}`;
+}
+
 /** Returns " line N" for a compile error, or an empty string for a runtime error, whose line is unknown. */
 function lineOf({ traceback }: FailedCell): string {
   const line = /^cell:(\d+):/.exec(traceback[0] ?? "")?.[1];
@@ -329,12 +344,11 @@ const printedFindings = (executed: Notebook): string[] =>
  * Prints a notebook's cell count and expected duration. The duration comes from its `expectedSeconds`
  * metadata, or else from its last successful run.
  */
-function announce(terminal: Terminal, file: string, { cells, metadata }: Notebook): void {
+function announce(terminal: Terminal, file: string, { metadata }: Notebook, count: number): void {
   const { protolab, papermill } = metadata as {
     readonly protolab?: { readonly expectedSeconds?: unknown };
     readonly papermill?: { readonly duration?: unknown; readonly exception?: unknown };
   };
-  const count = cells.filter((cell) => cell.cell_type === "code").length;
   const [stated, last] = [protolab?.expectedSeconds, papermill?.duration];
   const time =
     typeof stated === "number"
@@ -357,18 +371,20 @@ function printSummary(terminal: Terminal, lines: readonly string[]): void {
 
 function printExecuted(
   terminal: Terminal,
-  { notebook: file, ok, seconds, files, summary }: Executed,
+  { notebook: file, ok, seconds, files, summary, hasOnlyFalseClaims }: Executed,
   flags: NotebookFlags,
 ): void {
   if (!ok && files.length + summary.length === 0) return;
-  terminal.out(`${file}: ${ok ? "finished" : "failed"} after ${seconds.toFixed(1)} s\n`);
+  terminal.out(
+    `${file}: ${ok ? "finished" : hasOnlyFalseClaims ? "finished with false claims" : "failed"} after ${seconds.toFixed(1)} s\n`,
+  );
   if (files.length > 0) terminal.out(`\n${fileLines(files).join("\n")}\n`);
   printSummary(terminal, summary);
   const destination = flags.out ?? flags.report ?? flags.inPlace;
   if (destination === undefined) terminal.out(`\n${NOT_SAVED_HINT}\n`);
-  const page =
-    flags.report === undefined ? undefined : files.find((path) => path.endsWith(`${nameOf(file)}.html`));
-  if (!ok || page === undefined) return;
+  const name = ok ? `${nameOf(file)}.html` : failedFile(`${nameOf(file)}.html`);
+  const page = flags.report === undefined ? undefined : files.find((path) => path.endsWith(name));
+  if (!(ok || hasOnlyFalseClaims) || page === undefined) return;
   terminal.out("\nTo edit the notebook and use its sliders, run: npx protolab lab\n");
   terminal.out(`Open ${page} in a browser to read the report.\n`);
 }
