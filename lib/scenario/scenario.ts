@@ -14,7 +14,7 @@ import type { AnyPoint } from "../study/plots/sweep-options.ts";
 import type { StudyQuestion } from "../study/presets.ts";
 import type { Source } from "../study/results/origin.ts";
 import { type FixedSetting, mergeSetups } from "../study/results/setup.ts";
-import type { ScenarioDefinition } from "../study/study.ts";
+import type { ScenarioDefinition } from "../study/scenario-study.ts";
 import { checkSweptNames, resolvedAt, settingsOver } from "./computed-settings.ts";
 import { defaultModels, whyNoModel } from "./default-models.ts";
 import { splitDesign, systemsOf } from "./designs.ts";

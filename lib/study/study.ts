@@ -50,10 +50,10 @@ import {
 import { checkGridSize } from "./planning/study-size.ts";
 import { warnOfTextComparisons } from "./planning/text-comparisons.ts";
 import { unitByName } from "./planning/units-by-name.ts";
-import type { AnyPoint } from "./plots/sweep-options.ts";
 import type { StudyPresets } from "./presets.ts";
 import type { MeasurementOptions, MeasurementSource } from "./results/measurements.ts";
 import { withSource } from "./results/origin.ts";
+import type { StudyOf } from "./scenario-study.ts";
 import type { UncertainRange } from "./sensitivity/ranges.ts";
 import type { SensitivityAnswer } from "./sensitivity/result.ts";
 import type { SensitivityOptions } from "./sensitivity/sensitivity.ts";
@@ -88,50 +88,6 @@ export interface StudyDefinition<P extends PointShape> {
   /** Default options, models, and axes. `scenario` sets this field. */
   readonly presets?: StudyPresets;
 }
-
-/** The definition that `scenario` returns. */
-export interface ScenarioDefinition<Settings> extends StudyDefinition<PointShape> {
-  /** Builds the system, for experiments such as `runElections`. */
-  readonly system: (point?: PointShape) => SystemSpec;
-  readonly workload: (point?: PointShape) => WorkloadSpec;
-  /** Carries the type of the settings to `study`. It has no value. */
-  readonly settingTypes?: Settings;
-}
-
-/** A point of a scenario. Quantities are numbers in SI units, even if the sweep wrote them with a unit. */
-export type SweptPoint<Name extends string> = AnyPoint & { readonly [Key in Name]?: AnyPoint[string] };
-
-/** The values to sweep for each setting. `Name` captures the names. */
-export type SettingAxes<Settings, Name extends string> = Axes<PointShape> & {
-  readonly [Key in keyof Settings]?: readonly Settings[Key][] | undefined;
-} & { readonly [Key in Name]?: unknown };
-
-/** The study of a scenario. Editors complete its settings, and the swept names in its points. */
-export interface ScenarioStudy<Settings, Swept extends string = never> extends Study<SweptPoint<Swept>> {
-  sweep<Name extends keyof Settings & string>(
-    axes: SettingAxes<Settings, Name>,
-  ): ScenarioStudy<Settings, Swept | Name>;
-  sweep(axes: Axes<AnyPoint>): ScenarioStudy<Settings, Swept>;
-  zip<Name extends keyof Settings & string>(
-    axes: SettingAxes<Settings, Name>,
-  ): ScenarioStudy<Settings, Swept | Name>;
-  zip(axes: Axes<AnyPoint>): ScenarioStudy<Settings, Swept>;
-  compareWith(
-    given: ComparableModel | string,
-    options?: CompareOptions<SweptPoint<Swept>>,
-  ): ScenarioStudy<Settings, Swept>;
-  compareWith(
-    given: MetricFunctions<SweptPoint<Swept>>,
-    options?: CompareOptions<SweptPoint<Swept>>,
-  ): ScenarioStudy<Settings, Swept>;
-}
-
-/** Like `NoInfer`, which the kernel's compiler lacks. */
-type Uninferred<Type> = [Type][Type extends unknown ? 0 : never];
-
-type StudyOf<P extends PointShape, Settings> = keyof Settings extends never
-  ? Study<P>
-  : ScenarioStudy<Uninferred<Settings>>;
 
 /** A custom backend that runs up to `workers` tasks at a time. */
 export interface ReplicationRunner {

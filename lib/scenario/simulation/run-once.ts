@@ -2,7 +2,7 @@
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
-import type { ScenarioDefinition } from "../../study/study.ts";
+import type { ScenarioDefinition } from "../../study/scenario-study.ts";
 
 /**
  * Simulates one run of a scenario, and keeps the history of its requests. The options are those of `simulateRun`,

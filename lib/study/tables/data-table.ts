@@ -5,10 +5,11 @@ import type { Interval } from "../../statistics/interval.ts";
 import { MISSING } from "./table-text.ts";
 import { type ColumnUnit, digits, intervalText, PERCENT, TextTable } from "./text-table.ts";
 
-/** A cell of `dataTable`: text, a number, an estimate with its confidence interval, a record, or nothing. */
+/** A cell of `dataTable`: text, a number, a boolean, an estimate with its confidence interval, a record, or nothing. */
 export type DataCell =
   | string
   | number
+  | boolean
   | Pick<Interval, "mean" | "low" | "high">
   | Readonly<Record<"estimate" | "low" | "high", number>>
   | null
@@ -27,6 +28,7 @@ function unitOf(heading: string): ColumnUnit {
 function cellText(cell: DataCell, heading: string): string {
   if (cell == null) return MISSING;
   if (typeof cell === "string") return cell;
+  if (typeof cell === "boolean") return cell ? "yes" : "no";
   if (typeof cell === "object" && !("mean" in cell) && "estimate" in cell) {
     const { estimate: mean, low, high } = cell;
     return Number.isNaN(mean) ? MISSING : cellText({ mean, low, high }, heading);
@@ -67,7 +69,7 @@ export function dataTable(
     throw new DomainError(`${WHERE}: rows must be a list of at least one object, got ${show(rows)}`);
   const headings = [...new Set(rows.flatMap((row) => Object.keys(row)))];
   const columns = headings.map((heading) => {
-    const isText = rows.every((row) => typeof (row[heading] ?? "") === "string");
+    const isText = rows.every((row) => ["string", "boolean"].includes(typeof (row[heading] ?? "")));
     return { heading, align: isText ? "left" : "right" } as const;
   });
   const cells = rows.map((row) => headings.map((heading) => cellText(row[heading], heading)));

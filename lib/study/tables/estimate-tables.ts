@@ -78,7 +78,7 @@ export function simulatedOrTransient(row: StudyRow, reference: MeasureReference)
 }
 
 export function parameterColumns(
-  result: ResultData,
+  result: { readonly study: Pick<ResultData["study"], "unitOf"> },
   rows: readonly { readonly point: PointShape }[],
 ): Column[] {
   return parameterNames(rows).map((name) => {

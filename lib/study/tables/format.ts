@@ -5,7 +5,23 @@ import { type Dimension, formatQuantity } from "../../core/units.ts";
 export const quantityText = (value: number, dimension: Dimension, digits = 3): string =>
   Number.isNaN(value)
     ? "unknown"
-    : formatQuantity(value, dimension, digits).replace(" 1/s", "/s").replace(" us", " µs");
+    : formatQuantity(
+        dimension === "time" && value < 1 ? Number(value.toPrecision(digits)) : value,
+        dimension,
+        digits,
+      )
+        .replace(" 1/s", "/s")
+        .replace(" us", " µs");
+
+/** Formats an estimate. It has two digits if its confidence interval exceeds ±2%. */
+export const estimateText = (
+  { estimate, low, high }: Readonly<Record<"estimate" | "low" | "high", number>>,
+  dimension: Dimension,
+  isFraction: boolean,
+): string =>
+  isFraction
+    ? format.percent(estimate)
+    : quantityText(estimate, dimension, high - low > 0.04 * Math.abs(estimate) ? 2 : 3);
 
 type Value = number | { readonly estimate: number } | { readonly mean: number } | null | undefined;
 type Formatter = (value: Value, digits?: number) => string;

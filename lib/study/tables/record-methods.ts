@@ -24,7 +24,7 @@ interface Fields extends Bounds {
   readonly estimate: number;
   readonly prediction: number;
   readonly unit: string;
-  readonly state: string;
+  readonly state?: string;
 }
 
 const isUnbounded = ({ state, unit, low }: Partial<Fields>): boolean =>

@@ -26,7 +26,7 @@ import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { dataTable } from "./data-table.ts";
 import { parameterColumns, simulatedAt } from "./estimate-tables.ts";
-import { format, quantityText } from "./format.ts";
+import { estimateText, format, quantityText } from "./format.ts";
 import { type RecordMethods, withMethods } from "./record-methods.ts";
 import { shownAs } from "./text-table.ts";
 
@@ -121,10 +121,8 @@ export function recordOf(
     key in fields ? `setting.${key}` : key,
     value,
   ]);
-  return withMethods({ ...Object.fromEntries(settings), ...fields }, (value) =>
-    isCountedShare(reference.measure, [row.system.protocol])
-      ? format.percent(value)
-      : quantityText(value, dimension, high - low > 0.04 * Math.abs(mean) ? 2 : 3),
+  return withMethods({ ...Object.fromEntries(settings), ...fields }, () =>
+    estimateText(fields, dimension, isCountedShare(reference.measure, [row.system.protocol])),
   );
 }
 

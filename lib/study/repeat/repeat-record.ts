@@ -1,0 +1,110 @@
+/** Summarizes the runs of one metric at one point of `repeat`. */
+
+import { DomainError, show } from "../../core/errors.ts";
+import { type Dimension, SI_UNIT } from "../../core/units.ts";
+import { rateInterval } from "../../statistics/counted.ts";
+import { type Interval, proportionInterval, replicationInterval } from "../../statistics/interval.ts";
+import { relativeError, verdict } from "../../statistics/verdict.ts";
+import { estimateText } from "../tables/format.ts";
+import { withMethods } from "../tables/record-methods.ts";
+import type { ResultRecord } from "../tables/records.ts";
+
+/**
+ * A dimension, or one of two kinds of plain number. A `fraction` lies between 0 and 1, and prints as a percentage.
+ * A `count` of events gets a confidence interval that also covers rare events.
+ */
+export type RepeatUnit = Dimension | "fraction" | "count";
+
+/** One metric at one point, in SI units. */
+export interface RepeatRecord
+  extends Omit<ResultRecord, "model" | "measured" | "measuredError" | "state" | "run" | "value"> {
+  /** The value of each run, with 1 for true. Equal positions at two points have equal seeds. */
+  readonly values: readonly number[];
+}
+
+/** A model's prediction, and its relative tolerance. */
+export interface Expectation {
+  readonly prediction: number;
+  readonly tolerance: number;
+}
+
+export const DEFAULT_TOLERANCE = 0.05;
+
+export const dimensionOf = (unit: RepeatUnit): Dimension =>
+  unit === "fraction" || unit === "count" ? "one" : unit;
+
+export function expectationOf(
+  metric: string,
+  prediction: number | null,
+  tolerance = DEFAULT_TOLERANCE,
+): Expectation | undefined {
+  if (!(Number.isFinite(tolerance) && tolerance >= 0))
+    throw new DomainError(`repeat: tolerance must be a number >= 0, such as 0.05, got ${show(tolerance)}`);
+  if (prediction === null) return undefined;
+  if (Number.isFinite(prediction)) return { prediction, tolerance };
+  throw new DomainError(
+    `repeat: the model of ${metric} must return a finite number or null, got ${show(prediction)}`,
+  );
+}
+
+/** Rejects a value that has no mean. Leaving such a run out would bias the estimate. */
+export function checkValue(metric: string, value: number | boolean, unit: RepeatUnit): void {
+  const number = unit === "fraction" && typeof value === "boolean" ? Number(value) : (value as number);
+  const reject = (wanted: string): never => {
+    throw new DomainError(`repeat: ${metric} must be ${wanted}, got ${show(value)}`);
+  };
+  if (!Number.isFinite(number)) reject("a finite number in every run, or a boolean in every run");
+  if (unit === "fraction" && (number < 0 || number > 1)) reject("a fraction from 0 to 1");
+  if (unit === "count" && (number < 0 || !Number.isInteger(number))) reject("a whole number >= 0");
+}
+
+function intervalOf(
+  values: readonly number[],
+  isBoolean: boolean,
+  unit: RepeatUnit,
+  level: number,
+): Interval {
+  if (isBoolean) return proportionInterval(values.filter(Boolean).length, values.length, level);
+  if (unit === "count")
+    return rateInterval(
+      values,
+      values.map(() => 1),
+      level,
+    );
+  const interval = replicationInterval(values, level);
+  return unit === "fraction"
+    ? { ...interval, low: Math.max(0, interval.low), high: Math.min(1, interval.high) }
+    : interval;
+}
+
+interface Metric {
+  readonly metric: string;
+  readonly unit: RepeatUnit;
+  readonly level: number;
+  readonly expected: Expectation | undefined;
+}
+
+export function recordOfRuns(
+  runs: readonly (number | boolean)[],
+  { metric, unit, level, expected }: Metric,
+): RepeatRecord {
+  const values = runs.map(Number);
+  const { mean, low, high } = intervalOf(
+    values,
+    runs.every((one) => typeof one === "boolean"),
+    unit,
+    level,
+  );
+  const fields = {
+    metric,
+    unit: SI_UNIT[dimensionOf(unit)],
+    estimate: mean,
+    low,
+    high,
+    prediction: expected?.prediction ?? Number.NaN,
+    error: expected ? relativeError(mean, expected.prediction) : Number.NaN,
+    verdict: expected ? verdict({ low, high }, expected.prediction, expected.tolerance) : null,
+  };
+  const record = withMethods(fields, () => estimateText(fields, dimensionOf(unit), unit === "fraction"));
+  return Object.defineProperty(record, "values", { value: values }) as RepeatRecord;
+}
