@@ -48,15 +48,26 @@ export function bounds(centres: readonly number[], log: boolean): number[] {
 type Segment = readonly [readonly [number, number], readonly [number, number]];
 
 /**
- * Outlines each region of cells whose verdict is `differs`. A black line is drawn over a white one, so that
+ * Returns the verdict whose regions are outlined. If only inner cells agree, an outline of the differing region
+ * would seem to mark them as differing, so they get the outline instead.
+ */
+export function outlinedVerdict(cells: readonly VerdictCell[], { x, y }: CellEdges): "agrees" | "differs" {
+  const agreeing = cells.filter(({ verdict }) => verdict === "agrees");
+  const isInner = ({ i, j }: VerdictCell): boolean => i > 0 && j > 0 && i < x.length - 2 && j < y.length - 2;
+  return agreeing.length > 0 && agreeing.every(isInner) ? "agrees" : "differs";
+}
+
+/**
+ * Outlines each region of cells that have that verdict. A black line is drawn over a white one, so that
  * the outline is visible on any color.
  */
 export function outline(cells: readonly VerdictCell[], { edges }: MarkGeometry): Data[] {
-  const differs = new Set(cells.filter((cell) => cell.verdict === "differs").map(({ i, j }) => `${i} ${j}`));
-  const outside = (i: number, j: number) => !differs.has(`${i} ${j}`);
+  const marked = outlinedVerdict(cells, edges);
+  const inside = new Set(cells.filter((cell) => cell.verdict === marked).map(({ i, j }) => `${i} ${j}`));
+  const outside = (i: number, j: number) => !inside.has(`${i} ${j}`);
   const segments: Segment[] = [];
   for (const { i, j, verdict } of cells) {
-    if (verdict !== "differs") continue;
+    if (verdict !== marked) continue;
     const [x0, x1, y0, y1] = [edges.x[i], edges.x[i + 1], edges.y[j], edges.y[j + 1]];
     if (outside(i - 1, j))
       segments.push([
@@ -80,7 +91,7 @@ export function outline(cells: readonly VerdictCell[], { edges }: MarkGeometry):
       ]);
   }
   if (segments.length === 0) return [];
-  return [lines(segments, "differs", "#ffffff", 5), lines(segments, "differs", "#000000", 2.5)];
+  return [lines(segments, marked, "#ffffff", 5), lines(segments, marked, "#000000", 2.5)];
 }
 
 /** Hatches only the bottom strip of each `undecided` cell, so that its label stays readable. */

@@ -154,3 +154,14 @@ test("errors identify the invalid cell", () => {
     /value\.kind must be error or amount, got undefined/,
   );
 });
+
+test("an agreeing cell among differing ones gets the outline, and the legend says so", () => {
+  const { traces } = parts(
+    [1, 2, 3].flatMap((x) =>
+      [1, 2, 3].map((y) => ({ x, y, value: 0.1, verdict: x * y === 4 ? "agrees" : "differs" }) as const),
+    ),
+  );
+  assert.equal(traces.find(({ name }) => name === "agrees")?.x.filter((x) => x === null).length, 4);
+  const keys = traces.filter((trace) => trace.type === "bar").map((trace) => trace.name);
+  assert.deepEqual(keys, ["agrees: outlined", "differs: plain"]);
+});

@@ -21,7 +21,14 @@ import { colourAt, INK } from "../palette.ts";
 import { escapeText, joinLines, textWidth, wrap } from "../text.ts";
 import { extent, tickText } from "../ticks.ts";
 import { type ColourScale, colourScale } from "./heatmap-scale.ts";
-import { bounds, type CellEdges, outline, strips, type VerdictCell } from "./heatmap-verdicts.ts";
+import {
+  bounds,
+  type CellEdges,
+  outline,
+  outlinedVerdict,
+  strips,
+  type VerdictCell,
+} from "./heatmap-verdicts.ts";
 
 /** One heatmap cell. A cell without a value is gray and shows its note, such as `unstable`. */
 export interface HeatmapCell {
@@ -64,8 +71,9 @@ interface Grid {
 }
 
 /**
- * Draws a heatmap with each cell's value printed in it. Verdicts do not rely on color: `differs` cells are
- * outlined, and `undecided` cells have a hatched strip. Cells without a value are gray and show their note.
+ * Draws a heatmap with each cell's value printed in it. Verdicts do not rely on color: an outline separates
+ * `agrees` from `differs`, and `undecided` cells have a hatched strip.
+ * Cells without a value are gray and show their note.
  *
  * @param input cells in any order; `x` and `y` are cell centers
  * @throws DomainError if there are no cells, a cell is duplicated, a value is not finite, or an error is
@@ -88,7 +96,12 @@ function draw(where: string, input: Framed<HeatmapFigureInput>): Figure {
   const y = cellAxis(`${where}: y`, input.y, grid.ys, edges.y);
   const x = cellAxis(`${where}: x`, input.x, grid.xs, edges.x);
   const verdicts = grid.rows.some((row) => row.some((cell) => cell?.verdict !== undefined));
-  const keys = withEntries(verdicts ? verdictKeys(grid) : [], input.width, COLOR_BAR_WIDTH);
+  const cells = verdictCells(grid);
+  const keys = withEntries(
+    verdicts ? verdictKeys(grid, outlinedVerdict(cells, edges)) : [],
+    input.width,
+    COLOR_BAR_WIDTH,
+  );
   const needs = { tickWidth: tickWidth(y, 12), right: COLOR_BAR_WIDTH, barHeight: MIN_COLOR_BAR_HEIGHT + 8 };
   const area = areaOf(input, keys, needs);
   const plot = { width: area.width - area.left - area.right, height: area.height - area.top - area.bottom };
@@ -99,7 +112,6 @@ function draw(where: string, input: Framed<HeatmapFigureInput>): Figure {
     scale,
     plot.height - (verdicts && !isNarrow(input.width) ? legendHeight(keys) + 8 : 0),
   );
-  const cells = verdictCells(grid);
   const marks = { edges: inUnits, x, y, plot };
   return {
     data: [
@@ -320,7 +332,7 @@ function verdictCells(grid: Grid): VerdictCell[] {
 }
 
 /** Returns legend entries for the verdicts that occur. */
-function verdictKeys(grid: Grid): Data[] {
+function verdictKeys(grid: Grid, outlined: string): Data[] {
   const found = new Set(grid.rows.flat().map((cell) => cell?.verdict));
   const key = (name: string, shape: string, frame: number, first: boolean): Data =>
     ({
@@ -343,8 +355,11 @@ function verdictKeys(grid: Grid): Data[] {
       },
     }) as Data;
   const wanted = [
-    ["agrees", "agrees: plain", "", 0.5],
-    ["differs", "differs: outlined", "", 2.5],
+    ...(["agrees", "differs"] as const).map((one) =>
+      one === outlined
+        ? ([one, `${one}: outlined`, "", 2.5] as const)
+        : ([one, `${one}: plain`, "", 0.5] as const),
+    ),
     ["undecided", "undecided: hatched", "/", 0.5],
   ] as const;
   return wanted

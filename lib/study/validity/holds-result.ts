@@ -189,7 +189,7 @@ export class ValidityResult extends SearchResult implements Result<ValidityRow> 
 
   /**
    * Draws the map. For one parameter, it shows the model's error, the tolerance, and the boundaries. For two, it
-   * is a heatmap of the error on the grid, in which the cells outside the tolerance are outlined.
+   * is a heatmap of the error on the grid, in which an outline marks the tolerance.
    * @throws DomainError if there is one parameter and no point has an error
    */
   plot(words?: FigureWords): Chart {
