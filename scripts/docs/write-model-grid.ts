@@ -1,6 +1,7 @@
 /**
  * Simulates the points of the model grid that its file lacks, and evaluates the models again at all points. Arguments
- * limit both to some systems or testbeds. To simulate a point again, delete its line.
+ * limit both to some systems or testbeds. To simulate a point again, delete its line. With `--models`, nothing is
+ * simulated.
  */
 import { existsSync, writeFileSync } from "node:fs";
 import { DomainError, UsageError } from "../../lib/core/errors.ts";
@@ -43,7 +44,7 @@ async function simulate(point: Cells): Promise<Cells> {
 }
 
 const lineOf = (cells: Cells, columns = COLUMNS): string => columns.map((name) => cells[name] ?? "").join();
-const wanted = process.argv.slice(2);
+const wanted = process.argv.slice(2).filter((word) => word !== "--models");
 const points = gridPoints();
 const known = new Map(
   (existsSync(GRID_FILE) ? readCells(GRID_FILE) : []).map((one) => [lineOf(one, KEY), one]),
@@ -51,6 +52,7 @@ const known = new Map(
 for (const point of points) {
   if (wanted.length > 0 && !wanted.includes(point.system) && !wanted.includes(point.testbed)) continue;
   const key = lineOf(point, KEY);
+  if (process.argv.includes("--models") && !known.has(key)) continue;
   const cells = known.get(key) ?? (await simulate(point));
   const judged = { ...cells, ...predictionAt(cells) };
   known.set(key, judged);

@@ -216,13 +216,19 @@ export const COMMIT_FUNCTIONS = {
   },
   spreadQuantile: {
     tex: "Q_\\mathcal{C}",
-    arguments: ["law", "trips", "one"],
+    arguments: ["law", "trips", "time", "one"],
     result: "time",
     meaning: "quantile of the commit latency plus the deviation of a client's round-trip time from the mean",
-    compute(commit: Atoms, trips: readonly ClientTrip[], p: number): number {
+    compute(commit: Atoms, trips: readonly ClientTrip[], statedMean: number, p: number): number {
       const total = trips.reduce((sum, { share }) => sum + share, 0);
       const mean = trips.reduce((sum, { share, roundTrip }) => sum + share * roundTrip, 0) / total;
-      const groups = trips.map(({ share, roundTrip }) => ({ share, commit, delay: roundTrip - mean }));
+      // A lower mean shrinks all round trips, so that none becomes negative.
+      const scale = statedMean < mean ? statedMean / mean : 1;
+      const groups = trips.map(({ share, roundTrip }) => ({
+        share,
+        commit,
+        delay: scale * (roundTrip - mean),
+      }));
       return clientQuantile(groups, p);
     },
   },

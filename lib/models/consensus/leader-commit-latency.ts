@@ -146,8 +146,8 @@ export const leaderCommitLatency = defineModel({
     "law = commitLaw(round, commitLatency, cpuWaitOfOthers(cpuWaits), cpuUtilisation, cpuWork / (1 + followers), egressQueue, egressUtilisation, copiesWork, gatherWait, gatherLongest)",
     "commitLatencyP50 = quantile(law, 0.5)",
     "commitLatencyP99 = quantile(law, 0.99)",
-    "clientLatencyP50 = spreadQuantile(law, clientTrips, 0.5) + clientPropagation + replyEgress",
-    "clientLatencyP99 = spreadQuantile(law, clientTrips, 0.99) + clientPropagation + replyEgress",
+    "clientLatencyP50 = spreadQuantile(law, clientTrips, clientRoundTrip, 0.5) + clientPropagation + replyEgress",
+    "clientLatencyP99 = spreadQuantile(law, clientTrips, clientRoundTrip, 0.99) + clientPropagation + replyEgress",
   ],
   requires: ["quorum <= count(links) + 1"],
   stable: [

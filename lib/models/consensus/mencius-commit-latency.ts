@@ -23,12 +23,14 @@ function suggestedBy(
   const others = allBut(server, servers);
   const heard: readonly Action[] = [{ vote: "chosen" }, { vote: "skipped" }];
   const accept: readonly Action[] = [{ persist: OPERATION }, { send: HEADER, to: server, does: heard }];
+  // The proposer's own write counts toward the majority, but the wait for skipped slots does not include it.
+  const suggest: readonly Action[] = [...sendAll(others, OPERATION, () => accept), { vote: "skipped" }];
   return {
     at: server,
     does:
       ownWrite === "first"
-        ? [{ persist: OPERATION }, ...sendAll(others, OPERATION, () => accept), ...heard]
-        : [...sendAll(others, OPERATION, () => accept), { persist: OPERATION }, ...heard],
+        ? [{ persist: OPERATION }, ...suggest, { vote: "chosen" }]
+        : [...suggest, { persist: OPERATION }, { vote: "chosen" }],
     quorums: [
       {
         name: "chosen",

@@ -269,3 +269,14 @@ test("a custom flow models chain replication, and invalid flows are rejected", (
   ] as const)
     assert.throws(() => checkFlow("chain", 3, flow as Flow), { message });
 });
+
+test("Mencius waits for the disks of all other servers, but not for the proposer's", () => {
+  const { commitLatency } = models.menciusCommitLatency({
+    oneWay: [0, 1, 2].map(() => [0, 0, 0]),
+    clients: [beside(0)],
+    arrivalRate: 1e-6,
+    storage: { fsync: { distribution: "exponential", mean: 1 }, bandwidth: null },
+  });
+  // The mean of the slowest of two is 1 + 1/2. That of three would be 1.83.
+  assert.ok(Math.abs(commitLatency - 1.5) < 0.015, `${commitLatency}`);
+});

@@ -5,6 +5,7 @@
  * Sources: Mohan, Lindsay, and Obermarck, TODS 11(4), 1986, §2 to 4; Skeen, SIGMOD 1981; Gray and Lamport,
  * TODS 31(1), 2006, §3 to 5.
  */
+import { DomainError } from "../../core/errors.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
@@ -202,6 +203,10 @@ export const atomicCommitLatency = defineFlowModel({
   flows(nodes, { variant, participants, toleratedFaults, colocated, coordinator }) {
     const isTogether = colocated === "yes";
     const size = participants || nodes - (isTogether ? 0 : 2 * toleratedFaults + 1);
+    if (size < 1)
+      throw new DomainError(
+        `atomicCommitLatency: ${nodes} nodes leave no participant; add nodes, or set colocated to "yes"`,
+      );
     const all = Array.from({ length: size }, (_, one) => one);
     const first = isTogether ? 0 : size;
     const acceptors = Array.from({ length: toleratedFaults + 1 }, (_, i) => first + i);
