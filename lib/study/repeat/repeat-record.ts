@@ -95,6 +95,9 @@ export function recordOfRuns(
     unit,
     level,
   );
+  // If a fraction is always 0 or always 1, only the number of runs bounds the probability of other values.
+  const isAtEdge = unit === "fraction" && (mean === 0 || mean === 1);
+  const bounds = isAtEdge ? proportionInterval(mean * runs.length, runs.length, level) : { low, high };
   const fields = {
     metric,
     unit: SI_UNIT[dimensionOf(unit)],
@@ -103,7 +106,7 @@ export function recordOfRuns(
     high,
     prediction: expected?.prediction ?? Number.NaN,
     error: expected ? relativeError(mean, expected.prediction) : Number.NaN,
-    verdict: expected ? verdict({ low, high }, expected.prediction, expected.tolerance) : null,
+    verdict: expected ? verdict(bounds, expected.prediction, expected.tolerance) : null,
   };
   const record = withMethods(fields, () => estimateText(fields, dimensionOf(unit), unit === "fraction"));
   return Object.defineProperty(record, "values", { value: values }) as RepeatRecord;

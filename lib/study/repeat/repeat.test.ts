@@ -97,3 +97,15 @@ test("a timer can stop runs that never wait", async () => {
     { name: "TimeoutError" },
   );
 });
+
+test("a fraction that is 0 in every run refutes a large prediction, but not a small one", async () => {
+  const result = await repeat({ predicted: [1e-6, 0.5] }, () => ({ late: 0 }), {
+    ...QUIET,
+    units: { late: "fraction" },
+    model: { late: (p) => p.predicted },
+  });
+  assert.deepEqual(
+    result.records().map(({ verdict }) => verdict),
+    ["undecided", "differs"],
+  );
+});
