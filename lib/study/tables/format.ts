@@ -5,13 +5,7 @@ import { type Dimension, formatQuantity } from "../../core/units.ts";
 export const quantityText = (value: number, dimension: Dimension, digits = 3): string =>
   Number.isNaN(value)
     ? "unknown"
-    : formatQuantity(
-        dimension === "time" && value < 1 ? Number(value.toPrecision(digits)) : value,
-        dimension,
-        digits,
-      )
-        .replace(" 1/s", "/s")
-        .replace(" us", " µs");
+    : formatQuantity(value, dimension, digits).replace(" 1/s", "/s").replace(" us", " µs");
 
 /** Formats an estimate. It has two digits if its confidence interval exceeds ±2%. */
 export const estimateText = (
