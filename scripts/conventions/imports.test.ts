@@ -104,7 +104,17 @@ const STUDY_LAYERS: Readonly<Record<string, readonly string[]>> = {
   execution: ["execution", "progress"],
   "result data": ["results"],
   presentation: ["presentation", "tables", "plots", "export"],
-  analyses: ["sweep", "sizing", "sensitivity", "paired", "day", "validity", "derived", "experiments"],
+  analyses: [
+    "sweep",
+    "sizing",
+    "sensitivity",
+    "paired",
+    "day",
+    "validity",
+    "derived",
+    "experiments",
+    "repeat",
+  ],
   Study: ["."],
   backends: ["backends"],
 };
