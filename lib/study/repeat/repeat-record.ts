@@ -4,7 +4,7 @@ import { DomainError, show } from "../../core/errors.ts";
 import { type Dimension, SI_UNIT } from "../../core/units.ts";
 import { rateInterval } from "../../statistics/counted.ts";
 import { type Interval, proportionInterval, replicationInterval } from "../../statistics/interval.ts";
-import { relativeError, verdict } from "../../statistics/verdict.ts";
+import { relativeError, type Verdict, verdict } from "../../statistics/verdict.ts";
 import { estimateText } from "../tables/format.ts";
 import { withMethods } from "../tables/record-methods.ts";
 import type { ResultRecord } from "../tables/records.ts";
@@ -41,9 +41,9 @@ export function expectationOf(
   if (!(Number.isFinite(tolerance) && tolerance >= 0))
     throw new DomainError(`repeat: tolerance must be a number >= 0, such as 0.05, got ${show(tolerance)}`);
   if (prediction === null) return undefined;
-  if (Number.isFinite(prediction)) return { prediction, tolerance };
+  if (Number.isFinite(prediction) || prediction === Infinity) return { prediction, tolerance };
   throw new DomainError(
-    `repeat: the model of ${metric} must return a finite number or null, got ${show(prediction)}`,
+    `repeat: the model of ${metric} must return a number, Infinity, or null, got ${show(prediction)}`,
   );
 }
 
@@ -58,12 +58,10 @@ export function checkValue(metric: string, value: number | boolean, unit: Repeat
   if (unit === "count" && (number < 0 || !Number.isInteger(number))) reject("a whole number >= 0");
 }
 
-function intervalOf(
-  values: readonly number[],
-  isBoolean: boolean,
-  unit: RepeatUnit,
-  level: number,
-): Interval {
+type Bounds = Pick<Interval, "mean" | "low" | "high">;
+
+/** Returns the confidence interval. Its ends are NaN if the runs say nothing about the size of a rare event. */
+function intervalOf(values: readonly number[], isBoolean: boolean, unit: RepeatUnit, level: number): Bounds {
   if (isBoolean) return proportionInterval(values.filter(Boolean).length, values.length, level);
   if (unit === "count")
     return rateInterval(
@@ -71,10 +69,21 @@ function intervalOf(
       values.map(() => 1),
       level,
     );
-  const interval = replicationInterval(values, level);
-  return unit === "fraction"
-    ? { ...interval, low: Math.max(0, interval.low), high: Math.min(1, interval.high) }
-    : interval;
+  const { mean, low, high } = replicationInterval(values, level);
+  const [first] = values;
+  const areEqual = values.every((value) => value === first);
+  if (unit !== "fraction")
+    return areEqual && first === 0 ? { mean: 0, low: Number.NaN, high: Number.NaN } : { mean, low, high };
+  if (!areEqual) return { mean, low: Math.max(0, low), high: Math.min(1, high) };
+  // The number of equal runs bounds the probability of a different one, whose value lies between 0 and 1.
+  const unseen = proportionInterval(0, values.length, level).high;
+  return { mean: first, low: first * (1 - unseen), high: first + (1 - first) * unseen };
+}
+
+/** Compares an interval with a prediction. A finite run can neither confirm nor refute an infinite one. */
+function verdictOf(bounds: Bounds, { prediction, tolerance }: Expectation): Verdict {
+  if (Number.isNaN(bounds.low)) return prediction === 0 ? "agrees" : "undecided";
+  return prediction === Infinity ? "undecided" : verdict(bounds, prediction, tolerance);
 }
 
 interface Metric {
@@ -95,9 +104,6 @@ export function recordOfRuns(
     unit,
     level,
   );
-  // If a fraction is always 0 or always 1, only the number of runs bounds the probability of other values.
-  const isAtEdge = unit === "fraction" && (mean === 0 || mean === 1);
-  const bounds = isAtEdge ? proportionInterval(mean * runs.length, runs.length, level) : { low, high };
   const fields = {
     metric,
     unit: SI_UNIT[dimensionOf(unit)],
@@ -105,8 +111,9 @@ export function recordOfRuns(
     low,
     high,
     prediction: expected?.prediction ?? Number.NaN,
-    error: expected ? relativeError(mean, expected.prediction) : Number.NaN,
-    verdict: expected ? verdict(bounds, expected.prediction, expected.tolerance) : null,
+    error:
+      expected && expected.prediction !== Infinity ? relativeError(mean, expected.prediction) : Number.NaN,
+    verdict: expected ? verdictOf({ mean, low, high }, expected) : null,
   };
   const record = withMethods(fields, () => estimateText(fields, dimensionOf(unit), unit === "fraction"));
   return Object.defineProperty(record, "values", { value: values }) as RepeatRecord;

@@ -3,6 +3,7 @@ import type { Chart } from "../../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import { refuseUnknown, UsageError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
+import type { Interval } from "../../statistics/interval.ts";
 import { pointText } from "../planning/point-function.ts";
 import { type PointSelector, readSelector } from "../planning/point-selector.ts";
 import type { PointShape } from "../planning/points.ts";
@@ -16,11 +17,13 @@ import { parameterColumns } from "../tables/estimate-tables.ts";
 import { format } from "../tables/format.ts";
 import { MISSING } from "../tables/table-text.ts";
 import {
+  type ColumnUnit,
   columnUnit,
   digits,
   headed,
   intervalText,
   PERCENT,
+  plusMinus,
   type TableColumn,
   TextTable,
 } from "../tables/text-table.ts";
@@ -48,6 +51,8 @@ interface Line<P, Metric extends string> {
 }
 
 const WHERE = "repeat";
+const ALL_ZERO =
+  ' A metric that is 0 in every run has no interval; give it the unit "count" or "fraction" to get an upper bound.';
 
 /** The estimates of `repeat`. It displays as a table. */
 export class RepeatResult<P, Metric extends string> {
@@ -98,6 +103,10 @@ export class RepeatResult<P, Metric extends string> {
 
   /** Returns a table of the estimates, each followed by its prediction and verdict. */
   table(selection: RepeatSelection<P, Metric> = {}): TextTable {
+    return this.#table(selection, false);
+  }
+
+  #table(selection: RepeatSelection<P, Metric>, isForPrint: boolean): TextTable {
     const { lines, metrics } = this.#select(selection);
     const { model = {}, tolerance = {} } = this.#facts;
     const columns = [
@@ -110,6 +119,7 @@ export class RepeatResult<P, Metric extends string> {
         this.#columns(
           metric,
           lines.map(({ row }) => row[metric]),
+          isForPrint,
         ),
       ),
     ];
@@ -120,8 +130,11 @@ export class RepeatResult<P, Metric extends string> {
         return ` The tolerance for “${parameterTitle(metric)}” is ${format.percent(fraction)}.`;
       });
     const cells = lines.map((_, i) => columns.map((column) => column.cells[i]));
-    const footnote = `Estimates have ${this.#method(lines.map(({ row }) => row))}.${tolerances.join("")}`;
-    return new TextTable(columns, cells, this.records(selection), [footnote], { footnote });
+    const records = this.records(selection);
+    const zeros = records.some(({ low }) => Number.isNaN(low)) ? ALL_ZERO : "";
+    const footnote = `Estimates have ${this.#method(lines.map(({ row }) => row))}.${tolerances.join("")}${zeros}`;
+    const forPrint = (): TextTable => this.#table(selection, true);
+    return new TextTable(columns, cells, records, [footnote], { footnote, ...(!isForPrint && { forPrint }) });
   }
 
   /** Charts metrics over a parameter, with their models. Defaults to the first metric. */
@@ -134,7 +147,7 @@ export class RepeatResult<P, Metric extends string> {
         point,
         estimate: (metric) => {
           const { estimate: mean, low, high } = this.rows[i][metric as Metric];
-          return { mean, low, high };
+          return Number.isNaN(low) ? { mean, low: mean, high: mean } : { mean, low, high };
         },
         predict: (metric, changes) =>
           metric in model ? predicted(model[metric], { ...point, ...changes }) : undefined,
@@ -194,19 +207,19 @@ export class RepeatResult<P, Metric extends string> {
     return `${format.percent(level, 4)} confidence intervals over ${countRange(runs)} runs`;
   }
 
-  #columns(metric: string, records: readonly RepeatRecord[]): (TableColumn & { readonly cells: string[] })[] {
-    const { metrics, level } = this.#facts;
+  #columns(
+    metric: string,
+    records: readonly RepeatRecord[],
+    isForPrint: boolean,
+  ): (TableColumn & { readonly cells: string[] })[] {
+    const { metrics } = this.#facts;
     const isFraction = metrics[metric] === "fraction";
     const sizes = records.map(({ estimate }) => estimate);
     const unit = isFraction ? PERCENT : columnUnit(dimensionOf(metrics[metric]), sizes);
     const title = parameterTitle(metric);
-    const cells = records.map(({ estimate: mean, low, high, values }) =>
-      intervalText(
-        { mean, low, high, halfWidth: (high - low) / 2, level, n: values.length },
-        unit,
-        isFraction,
-      ),
-    );
+    const cells = isForPrint
+      ? printCells(records, unit)
+      : records.map((one) => screenCell(one, unit, isFraction));
     const estimates = { heading: headed(title, unit), cells };
     if (records.every(({ verdict }) => verdict === null)) return [estimates];
     return [
@@ -215,7 +228,7 @@ export class RepeatResult<P, Metric extends string> {
         heading: "model",
         fullHeading: headed(`${title}, model`, unit),
         cells: records.map(({ verdict, prediction }) =>
-          verdict ? digits(prediction / unit.factor) : MISSING,
+          !verdict ? MISSING : prediction === Infinity ? "∞" : digits(prediction / unit.factor),
         ),
       },
       {
@@ -228,10 +241,34 @@ export class RepeatResult<P, Metric extends string> {
   }
 }
 
+const isSymmetric = ({ estimate, low, high }: RepeatRecord): boolean =>
+  Math.abs(low + high - 2 * estimate) <= 1e-9 * Math.max(Math.abs(low), Math.abs(high));
+
+function screenCell(record: RepeatRecord, unit: ColumnUnit, isFraction: boolean): string {
+  const { estimate: mean, low, high } = record;
+  if (!(low < high)) return `${digits(mean / unit.factor)} in every run`;
+  // Without a half-width, the text gives both ends.
+  const halfWidth = isSymmetric(record) ? (high - low) / 2 : 0;
+  return intervalText({ mean, low, high, halfWidth } as Interval, unit, isFraction);
+}
+
+/** Formats a column in one form, so that CSV gets a number in each of its parts. */
+function printCells(records: readonly RepeatRecord[], { factor }: ColumnUnit): string[] {
+  const hasBrackets = records.some((one) => one.low < one.high && !isSymmetric(one));
+  return records.map(({ estimate, low, high }) => {
+    const [mean, from, to] = [estimate, low, high].map((value) => digits(value / factor, 3));
+    if (!(low < high)) return digits(estimate / factor);
+    return hasBrackets
+      ? `${mean} [${from}, ${to}]`
+      : plusMinus(estimate, (high - low) / 2, { unit: "", factor });
+  });
+}
+
 /** Evaluates a model for a chart. The model need not accept the values between the swept ones. */
 function predicted<P>(model: (point: P) => number | null, point: P): number | "inapplicable" | undefined {
   try {
-    return model(point) ?? "inapplicable";
+    const value = model(point);
+    return value === null || value === Infinity ? "inapplicable" : value;
   } catch {
     return undefined;
   }

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { staticSvg } from "../../charts/svg/svg.ts";
 import { randomStreams } from "../../core/random/random.ts";
 import { repeat } from "./repeat.ts";
 
@@ -108,4 +109,42 @@ test("a fraction that is 0 in every run refutes a large prediction, but not a sm
     result.records().map(({ verdict }) => verdict),
     ["undecided", "differs"],
   );
+});
+
+test("equal runs get no interval of zero width, and zeros refute no model", async () => {
+  const result = await repeat({ x: [1, 2] }, () => ({ wait: 0, hops: 4, half: 0.5 }), {
+    ...QUIET,
+    units: { half: "fraction" },
+    model: { wait: (p) => (p.x === 1 ? 0.01 : 0), hops: (p) => (p.x === 1 ? 6 : Infinity) },
+  });
+  const [first, second] = result.rows;
+  assert.deepEqual(
+    [first.wait, second.wait, first.hops, second.hops].map(({ verdict }) => verdict),
+    ["undecided", "agrees", "differs", "undecided"],
+  );
+  assert.equal(first.wait.isBelow(0.01), false);
+  near(first.half.low, 0.5 * (10 / (10 + 1.96 ** 2)));
+  assert.deepEqual(result.table().cells[1].slice(1, 6), [
+    "0 in every run",
+    "0",
+    "agrees",
+    "4 in every run",
+    "∞",
+  ]);
+  assert.match(result.table().toString(), /0 in every run has no interval/);
+  assert.doesNotMatch(staticSvg(result.plot({ y: ["wait", "hops"] })), /NaN|Infinity/);
+});
+
+test("a clipped interval shows both ends, and CSV has only numbers", async () => {
+  // Runs of 0%, 10%, and 20% have the interval 10% ± 24.8%.
+  const result = await repeat({ scale: [0.1, 0] }, (p, seed) => ({ late: p.scale * (seed % 3) }), {
+    ...QUIET,
+    runs: 3,
+    units: { late: "fraction" },
+  });
+  assert.deepEqual(
+    result.table().cells.map((row) => row[1]),
+    ["10 (0 to 34.8)", "none seen; at most 57%"],
+  );
+  assert.deepEqual(result.table().csv().split("\r\n").slice(1, 3), ["0.1,10,0,34.8", "0,0,0,56.1"]);
 });

@@ -25,7 +25,7 @@ export interface RepeatOptions<P> {
   readonly runs?: number | ((point: P) => number);
   /** The dimension of each metric or parameter, such as `{ wait: "time" }`. Metrics have none by default. */
   readonly units?: Readonly<Record<string, RepeatUnit>>;
-  /** A prediction for some of the metrics. Return null where there is none. */
+  /** A prediction for some of the metrics. Return null where there is none, and Infinity for overload. */
   readonly model?: Readonly<Record<string, (point: P) => number | null>>;
   /** The relative tolerance of the verdicts, for all metrics or by metric. Defaults to 0.05. */
   readonly tolerance?: number | Readonly<Record<string, number>>;

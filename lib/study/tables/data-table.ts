@@ -31,7 +31,7 @@ function cellText(cell: DataCell, heading: string): string {
   if (typeof cell === "boolean") return cell ? "yes" : "no";
   if (typeof cell === "object" && !("mean" in cell) && "estimate" in cell) {
     const { estimate: mean, low, high } = cell;
-    return Number.isNaN(mean) ? MISSING : cellText({ mean, low, high }, heading);
+    return Number.isNaN(mean) ? MISSING : cellText(Number.isNaN(low) ? mean : { mean, low, high }, heading);
   }
   const unit = unitOf(heading);
   const numbers = typeof cell === "number" ? [cell] : [cell.mean, cell.low, cell.high];
