@@ -154,8 +154,16 @@ const REFUSED: readonly (readonly [given: Record<string, ParameterValue>, name: 
     [{ nodes: true }, "DomainError", "n.ipynb: parameter nodes must be a finite number, got true"],
     [{ label: 7 }, "DomainError", "n.ipynb: parameter label must be a string, got 7"],
     [{ full: "yes" }, "DomainError", 'n.ipynb: parameter full must be true or false, got "yes"'],
-    [{ sizes: "3" }, "DomainError", 'n.ipynb: parameter sizes must be a JSON list, got "3"'],
-    [{ sizes: "[1," }, "DomainError", 'n.ipynb: parameter sizes must be a JSON list, got "[1,"'],
+    [
+      { nodes: "5ms" },
+      "DomainError",
+      'n.ipynb: parameter nodes must be a number without a unit (group size), got "5ms"',
+    ],
+    [
+      { sizes: "[1," },
+      "DomainError",
+      'n.ipynb: parameter sizes must be a list such as [3, 5] or 3,5, got "[1,"',
+    ],
     [{ sizes: ["x"] }, "DomainError", 'n.ipynb: parameter sizes[0] must be a finite number, got "x"'],
     [{ mode: "zab" }, "DomainError", 'n.ipynb: parameter mode must be one of raft, paxos, got "zab"'],
     [{ rtt: "5" }, "UsageError", 'n.ipynb: parameter rtt needs a unit (s, ms, us, µs, μs, ns), got "5"'],
@@ -213,4 +221,28 @@ test("every shipped notebook declares each parameter on its own line, so that fo
       name,
     );
   }
+});
+
+test("a plain number takes a unit only if its comment names the base unit", () => {
+  const read = (comment: string, x: string, value = "1"): unknown =>
+    injectParameters(notebook(`let x = ${value}; // ${comment}`), { x }, "n.ipynb").values.x;
+  assert.deepEqual(
+    [
+      read("bytes per write", "1MiB"),
+      read("target, in seconds", "250 ms"),
+      read("writes per second", "2k/s"),
+      read("limit in bit/s", "1Gbps"),
+      read("keys", "10k"),
+      read("seconds", "1, 500ms", "[1]"),
+      read("sites", "Oslo, New York", '["a"]'),
+    ],
+    [2 ** 20, 0.25, 2000, 1e9, 10_000, [1, 0.5], ["Oslo", "New York"]],
+  );
+  for (const [comment, text] of [
+    ["in milliseconds", "5ms"],
+    ["kilobytes", "1MiB"],
+    ["bytes per second", "5/s"],
+    ["seconds", "1MiB"],
+  ])
+    assert.throws(() => read(comment, text), /parameter x must be/);
 });

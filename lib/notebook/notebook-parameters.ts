@@ -232,7 +232,7 @@ export function injectParameters(
       throw new UsageError(
         `${path}: parameter ${name} is declared with const; declare it with let to set it`,
       );
-    const read = readValue(`${path}: parameter ${name}`, value, parameter.type);
+    const read = readValue(`${path}: parameter ${name}`, value, parameter.type, parameter.meaning);
     values[name] = read;
     lines.push(`${name} = ${assignable(name, read, parameter.type)};`);
   }
@@ -288,14 +288,20 @@ function assignable(name: string, value: ParameterValue, type: ParameterKind): s
   return branded(type) ? `${text} as typeof ${name}` : text;
 }
 
-/** Parses and validates a value according to the parameter's declared type. */
-function readValue(where: string, value: ParameterValue, type: ParameterKind): ParameterValue {
+/** Parses and validates a value according to the parameter's declared type and its comment. */
+function readValue(
+  where: string,
+  value: ParameterValue,
+  type: ParameterKind,
+  comment: string,
+): ParameterValue {
   const reject = (rule: string): never => {
     throw new DomainError(`${where} must be ${rule}, got ${show(value)}`);
   };
   switch (type.kind) {
     case "number": {
-      const number = typeof value === "string" ? readNumber(value) : value;
+      const number =
+        typeof value === "string" ? (readNumber(value) ?? readWithUnit(where, value, comment)) : value;
       return typeof number === "number" && Number.isFinite(number) ? number : reject("a finite number");
     }
     case "boolean": {
@@ -313,10 +319,10 @@ function readValue(where: string, value: ParameterValue, type: ParameterKind): P
         return reject(`a number in ${SI_UNIT[type.dimension]} or a string with a unit`);
       return parseQuantity(where, value, type.dimension);
     case "list": {
-      const list = typeof value === "string" ? readJson(value) : value;
+      const list = typeof value === "string" ? (readItems(value) ?? readJson(value)) : value;
       return Array.isArray(list)
-        ? list.map((item: ParameterValue, i) => readValue(`${where}[${i}]`, item, type.of))
-        : reject("a JSON list");
+        ? list.map((item: ParameterValue, i) => readValue(`${where}[${i}]`, item, type.of, comment))
+        : reject("a list such as [3, 5] or 3,5");
     }
     case "any":
       return typeof value === "string" ? readAny(value) : value;
@@ -328,6 +334,32 @@ function readNumber(text: string): number | undefined {
     ? Number(text.replaceAll("_", ""))
     : undefined;
 }
+
+/** The words with which a comment says that a plain number is in a base unit. */
+const COMMENTED_UNITS: readonly (readonly [RegExp, Dimension])[] = [
+  [/\bbit\/s\b|\bbits per second\b/, "bandwidth"],
+  [/(?<!bytes|bits|B|bit) per second\b/, "rate"],
+  [/(?:^|\bin )seconds\b/, "time"],
+  [/(?:^|\bin )bytes\b/, "size"],
+];
+
+/**
+ * Reads a number with a unit or a multiple, such as `5 ms` or `2k`. A unit needs a comment that names the base unit,
+ * because a plain number could be in any unit.
+ */
+function readWithUnit(where: string, text: string, comment: string): number | undefined {
+  if (!/^\s*[+-]?[\d_.]+\s*[a-zµμ/][a-z/]*\s*$/i.test(text)) return undefined;
+  const dimension = COMMENTED_UNITS.find(([words]) => words.test(comment))?.[1];
+  if (dimension !== undefined) return parseQuantity(where, text, dimension);
+  if (/\d\s*[kKM]\s*$/.test(text)) return parseQuantity(where, text, "one");
+  throw new DomainError(
+    `${where} must be a number without a unit${comment && ` (${comment})`}, got ${show(text)}`,
+  );
+}
+
+/** Splits a list that has no brackets, such as `3,5` or `Frankfurt, London`. */
+const readItems = (text: string): string[] | undefined =>
+  /[[\]]/.test(text) || text.trim() === "" ? undefined : text.split(",").map((item) => item.trim());
 
 function readJson(text: string): unknown {
   try {

@@ -92,3 +92,17 @@ test("notebook: a report ends with how to open it", async () => {
   assert.equal(code, 0);
   assert.match(out, /\nTo edit the notebook .*: npx protolab lab\nOpen .*drawn\.html in a browser .*\n$/);
 });
+
+test("notebook: a shipped notebook is found by its name, and a false claim is not reported as a crash", async () => {
+  const named = await run("notebook", "near-or-far", "-p", "site=3");
+  assert.match(named.err, /applications.near-or-far\.ipynb: unknown parameter "site"/);
+  const refuted = writeCells(
+    join(folder, "refuted.ipynb"),
+    'import { claim } from "protolab";\nclaim("one exceeds two", 1 > 2);',
+  );
+  const { code, out, err } = await run("notebook", refuted, "--report", join(folder, "refuted"));
+  assert.notEqual(code, 0);
+  assert.match(out, /finished with false claims/);
+  assert.match(err, /one exceeds two/);
+  assert.doesNotMatch(err, /FalseClaim/);
+});
