@@ -474,8 +474,11 @@ export abstract class EngineBase {
   protected checkInvariants(): void {
     const { contradiction: wrong } = this.claims;
     if (wrong !== null) {
+      const { name, promises } = this.protocol;
+      // A promise names its conditions, and a run may have broken one of them.
+      const promise = promises === "not stated" ? "" : `; it promises: ${promises}`;
       throw new DomainError(
-        `${this.protocol.name}: claim ${wrong.what} for slot ${wrong.slot} must stay ${wrong.before}, got ${wrong.now} by ${this.now.toPrecision(6)} s`,
+        `${name}: claim ${wrong.what} for slot ${wrong.slot} must stay ${wrong.before}, got ${wrong.now} by ${this.now.toPrecision(6)} s${promise}`,
       );
     }
     const { up } = this;
