@@ -8,11 +8,13 @@ import type { primaryBackup } from "../replication/primary-backup/primary-backup
 import type { quorumStore } from "../replication/quorum-store.ts";
 import type { sentinel } from "../replication/sentinel/sentinel.ts";
 import {
+  anyOf,
   bytesCost,
   type ConditionsOf,
   disk,
   FORWARDED_BATCHES,
   failure,
+  faults,
   given,
   hasClientsElsewhere,
   keysFor,
@@ -74,7 +76,8 @@ const primaryBackupConditions: ConditionsOf<typeof primaryBackup> = {
   ackFrom: [semiSynchronous],
   backupTimeout: [rejecting(given("ackFrom=first", (s) => s.ackFrom === "first"))],
   backupSync: [rejecting(given("writes wait for a backup (mode)", (s) => s.acks > 0)), rejecting(disk)],
-  reads: [reads, peers],
+  // A restarted node serves local reads before it is the primary again.
+  reads: [reads, anyOf(peers, faults)],
 };
 
 type Sentinel = SettingsOf<typeof sentinel>;
