@@ -101,7 +101,10 @@ thorough(
       );
       const system = join(folder, "facts-2.json");
       assert.match(
-        await ask("simulate", { system, settings: { "api.replicas": 2, ...SHORT } }),
+        await ask("simulate", {
+          system,
+          settings: { "api.replicas": 2, measure: "latency(GET /cart)", ...SHORT },
+        }),
         /latency of GET \/cart/,
       );
       const size = {
