@@ -71,16 +71,25 @@ export function isBuilderFigure({ layout }: PlotlyFigure): boolean {
   return numbers.every(Number.isFinite) && Array.isArray(annotations) && Array.isArray(shapes);
 }
 
-/** Returns a bundle with a static image, or an empty bundle if the static renderer cannot draw the figure. */
-function staticBundle(figure: PlotlyFigure): MimeBundle {
+/** Returns the result of drawing a figure, or undefined if the static renderer cannot draw it. */
+function ifDrawable<Result>(draw: () => Result): Result | undefined {
   try {
-    if (isBuilderFigure(figure)) return chartBundle(figure as Figure);
-    const simple = laidOut(figure.data, figure.layout);
-    return simple === undefined ? {} : { ...chartBundle(simple), "text/plain": figureText(figure) };
+    return draw();
   } catch (error) {
-    if (error instanceof DomainError || error instanceof UsageError) return {};
+    if (error instanceof DomainError || error instanceof UsageError) return undefined;
     throw error;
   }
+}
+
+/** Lays out plain Plotly bars or lines for the static renderer. Returns undefined for any other figure. */
+export const plainFigure = ({ data, layout }: PlotlyFigure, size = {}): Figure | undefined =>
+  ifDrawable(() => laidOut(data, layout, size));
+
+/** Returns a bundle with a static image, or undefined if the static renderer cannot draw the figure. */
+function staticBundle(figure: PlotlyFigure): MimeBundle | undefined {
+  if (isBuilderFigure(figure)) return ifDrawable(() => chartBundle(figure as Figure));
+  const simple = plainFigure(figure);
+  return simple && ifDrawable(() => ({ ...chartBundle(simple), "text/plain": figureText(figure) }));
 }
 
 /** Returns a figure's MIME bundle, including a static image for viewers without Plotly, such as GitHub. */

@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { cdfFigure } from "../charts/figures/cdf.ts";
 import { defineModel } from "../formula/model.ts";
 import { OutputCollector } from "./cell-outputs.ts";
+import { claim } from "./claim.ts";
 import { studyProgress } from "./display.ts";
 import type { WireMessage } from "./kernel/jupyter-wire.ts";
 import { mainEquation } from "./main-equation.ts";
@@ -12,7 +13,7 @@ import { symbolTable } from "./model-display.ts";
 import type { Cell, Notebook } from "./notebook-file.ts";
 import { notebookReport } from "./report/report.ts";
 import { type SummaryDisplay, summaryDisplay } from "./summary.ts";
-import { findingsOf, keyChartOf } from "./summary-outputs.ts";
+import { findingsOf, keyChartOf, summaryPartOf } from "./summary-outputs.ts";
 
 const chart = cdfFigure({ title: "Key", x: { name: "latency" }, series: [{ name: "a", samples: [1, 2] }] });
 
@@ -102,4 +103,16 @@ test("an incomplete summary is rejected with the cause", () => {
     () => show({ chart, findings: ["a"], equation: { latex: "x" } as never }),
     /equation must be/,
   );
+});
+
+test("a plain Plotly chart is also redrawn for phones, and marked after a false claim", (t) => {
+  t.mock.method(console, "log", () => {});
+  const { cells } = notebookOf(() => {
+    const summary = summaryDisplay();
+    claim("bars are round", false);
+    const bars = { data: [{ type: "bar", x: ["a", "b"], y: [1, 2] }], layout: { title: "Round bars" } };
+    summary.show({ chart: bars, findings: ["Round."] });
+  });
+  const { narrow = "" } = (cells[1].cell_type === "code" && summaryPartOf(cells[1].outputs[0])) || {};
+  assert.match(narrow, /^<svg[^>]* width="420".*Unconfirmed: Round bars/s);
 });

@@ -7,12 +7,13 @@
 
 import { isAsBuilt, REDRAW } from "../charts/drawing.ts";
 import type { Figure } from "../charts/figure.ts";
+import { titleOf } from "../charts/figures/plain-plotly.ts";
 import { staticSvg } from "../charts/svg/svg.ts";
 import { DomainError, refuseMisplaced, show } from "../core/errors.ts";
 import { watchClaims } from "./claim.ts";
 import { updatableDisplay } from "./display.ts";
 import { type EquationSource, mainEquation } from "./main-equation.ts";
-import { figureBundle, isPlotlyFigure, type MimeBundle, type PlotlyFigure } from "./mime.ts";
+import { figureBundle, isPlotlyFigure, type MimeBundle, type PlotlyFigure, plainFigure } from "./mime.ts";
 import { escapeHtml } from "./report/sanitize-html.ts";
 import { SUMMARY_MIME, type SummaryPart } from "./summary-outputs.ts";
 
@@ -82,19 +83,25 @@ export function summaryDisplay(): SummaryDisplay {
   };
 }
 
-/** Marks a chart's title, which states a finding that a false claim may contradict. */
-function unconfirmed(chart: PlotlyFigure): PlotlyFigure {
-  const redraw = (chart as { [REDRAW]?: (text: { title: string }) => Figure })[REDRAW];
-  if (redraw === undefined || !isAsBuilt(chart as Figure)) return chart;
-  const { text = "" } = ((chart as Figure).layout.title ?? {}) as { readonly text?: string };
-  return redraw({ title: `Unconfirmed: ${text.replaceAll("<br>", " ").replace(/<\/?b>/g, "")}` });
+/** Returns the function that redraws a chart, unless it is Plotly JSON that was written or edited. */
+function redrawOf(chart: PlotlyFigure): ((text: { title?: string; width?: number }) => Figure) | undefined {
+  return REDRAW in chart && isAsBuilt(chart as unknown as Figure) ? (chart[REDRAW] as never) : undefined;
 }
 
-/** Redraws a chart for phones and thumbnails. Returns no field for Plotly JSON that was written or edited. */
+/** Marks a chart's title, which states a finding that a false claim may contradict. */
+function unconfirmed(chart: PlotlyFigure): PlotlyFigure {
+  const [redraw, text] = [redrawOf(chart), titleOf(chart.layout)];
+  if (redraw) return redraw({ title: `Unconfirmed: ${text.replaceAll("<br>", " ").replace(/<\/?b>/g, "")}` });
+  const { title } = (chart.layout ?? {}) as { readonly title?: object | string };
+  const marked = { ...(typeof title === "object" && title), text: `Unconfirmed: ${text}` };
+  return { ...chart, layout: { ...chart.layout, title: marked } };
+}
+
+/** Redraws a chart for phones and thumbnails. Returns no field if only Plotly can draw the chart. */
 function narrowChart(chart: PlotlyFigure): Pick<SummaryPart, "narrow"> {
-  const redraw = (chart as { [REDRAW]?: (text: { width: number }) => Figure })[REDRAW];
-  if (redraw === undefined || !isAsBuilt(chart as Figure)) return {};
-  return { narrow: staticSvg(redraw({ width: NARROW_WIDTH })) };
+  const size = { width: NARROW_WIDTH };
+  const narrow = redrawOf(chart)?.(size) ?? plainFigure(chart, size);
+  return narrow === undefined ? {} : { narrow: staticSvg(narrow) };
 }
 
 function checkSummary(summary: Summary): void {

@@ -17,7 +17,8 @@ interface Titled {
   readonly title?: string | { readonly text?: string };
 }
 
-const titleOf = ({ title }: Titled = {}): string => (typeof title === "string" ? title : (title?.text ?? ""));
+export const titleOf = ({ title }: Titled = {}): string =>
+  typeof title === "string" ? title : (title?.text ?? "");
 
 const hasOnly = (given: object, paths: RegExp, prefix = ""): boolean =>
   Object.entries(given).every(([key, value]) =>
@@ -43,6 +44,7 @@ function isSimple(trace: Trace, isBar: boolean): boolean {
 export function laidOut(
   given: readonly object[],
   layout: Titled & { xaxis?: Titled; yaxis?: Titled } = {},
+  size: { readonly width?: number } = {},
 ): Figure | undefined {
   const traces = given as readonly Trace[];
   const isBar = traces[0]?.type === "bar";
@@ -82,7 +84,7 @@ export function laidOut(
       return { ...rectangle(sides, [0, trace.y[j]], color), ...(j === 0 && key) };
     });
   }) as Data[];
-  const [text, needs] = [{ title: titleOf(layout) }, { tickWidth: tickWidth(y, 12) }];
+  const [text, needs] = [{ title: titleOf(layout), ...size }, { tickWidth: tickWidth(y, 12) }];
   const area = areaOf(text, data, needs);
   return { data, layout: { ...baseLayout(text, data, area, needs), ...axesIn(area, x, y) }, config: CONFIG };
 }
