@@ -1,5 +1,5 @@
 /** Chooses each series' color by its name, so that it stays the same from figure to figure. */
-import { DomainError, show } from "../core/errors.ts";
+import { DomainError, show, unknownName } from "../core/errors.ts";
 import { PRIORITY, SERIES_COLOURS, type SeriesStyle, seriesStyles } from "./palette.ts";
 
 /** Colors in the order of the series, or by series, as in `{ raft: "#c83d7d", 5: "black" }`. */
@@ -29,6 +29,13 @@ function readColor(where: string, color: string): string {
   throw new DomainError(
     `${where}: a color must be #rrggbb or one of ${Object.keys(CSS_COLORS).join(", ")}, got ${show(color)}`,
   );
+}
+
+/** Rejects colors that name none of the series. Further names are allowed, so that figures can share a palette. */
+export function refuseUnusedColors(where: string, names: readonly string[], colors: SeriesColors = {}): void {
+  const keys = Object.keys(colors);
+  if (keys.length > 0 && !keys.some((key) => names.map(keyOf).includes(keyOf(key))))
+    throw unknownName(`${where}: colors`, "series", keys[0], names);
 }
 
 /** Styles the named series. A chosen color comes first, then a system's own color, and then any unused one. */

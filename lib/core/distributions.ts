@@ -1,27 +1,19 @@
 /**
  * Probability distributions. The simulator and the analytical models use the same distribution objects.
  *
- * Each family has its own file under `distributions/`. This module registers the families, parses specs and
- * strings, and combines distributions. To add a family, write its file, then add the family to `FAMILIES`, to
+ * Each family has its own file under `distributions/`. This module parses specs and strings, and
+ * combines distributions. To add a family, write its file, then add the family to `families.ts`, to
  * `DistributionSpec`, and to the list in `distributions.test.ts`.
  */
 
 import { deterministicFamily } from "./distributions/deterministic.ts";
 import type { Distribution, DistributionSpec } from "./distributions/distribution.ts";
-import { empiricalFamily } from "./distributions/empirical.ts";
-import { erlangFamily } from "./distributions/erlang.ts";
-import { exponentialFamily } from "./distributions/exponential.ts";
+import { FAMILIES } from "./distributions/families.ts";
 import { type Family, make } from "./distributions/family.ts";
-import { hyperexponentialFamily } from "./distributions/hyperexponential.ts";
-import { lognormalFamily } from "./distributions/lognormal.ts";
-import { mixtureFamily, mixtureOf } from "./distributions/mixture.ts";
-import { normalTruncatedFamily } from "./distributions/normal-truncated.ts";
-import { paretoFamily } from "./distributions/pareto.ts";
-import { readScale, scaledFamily } from "./distributions/scaled.ts";
-import { readShift, shiftedFamily } from "./distributions/shifted.ts";
+import { mixtureOf } from "./distributions/mixture.ts";
+import { readScale } from "./distributions/scaled.ts";
+import { readShift } from "./distributions/shifted.ts";
 import { looksLikeCall, parseCall } from "./distributions/text.ts";
-import { uniformFamily } from "./distributions/uniform.ts";
-import { weibullFamily } from "./distributions/weibull.ts";
 import { DomainError, show, UsageError, unknownName } from "./errors.ts";
 import { rejectDeepJson } from "./limits.ts";
 import { type Dimension, parseQuantity, type TimeInput } from "./units.ts";
@@ -44,22 +36,6 @@ export type { ScaledSpec } from "./distributions/scaled.ts";
 export type { ShiftedSpec } from "./distributions/shifted.ts";
 export { type UniformSpec, uniform } from "./distributions/uniform.ts";
 export { type WeibullSpec, weibull } from "./distributions/weibull.ts";
-
-const FAMILIES: readonly Family[] = [
-  deterministicFamily,
-  uniformFamily,
-  exponentialFamily,
-  erlangFamily,
-  hyperexponentialFamily,
-  normalTruncatedFamily,
-  lognormalFamily,
-  paretoFamily,
-  weibullFamily,
-  mixtureFamily,
-  empiricalFamily,
-  shiftedFamily,
-  scaledFamily,
-];
 
 /** The name of each distribution family, with an example of its syntax for help text. */
 export const DISTRIBUTIONS: readonly { readonly name: string; readonly example: string }[] = FAMILIES.map(

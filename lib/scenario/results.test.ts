@@ -80,6 +80,7 @@ test("a series keeps its color, and the user can choose it", async () => {
   assert.equal(colorOf(plot([3, 5], { colors: { 5: "#123456" } }), "n = 5"), "#123456");
   assert.equal(colorOf(plot([3, 5]).withLayout({ colorway: ["red", "black"] }), "n = 3"), "#ff0000");
   assert.throws(() => plot([3, 5], { colors: ["reddish"] }), /must be #rrggbb/);
+  assert.throws(() => plot([3, 5], { colors: { raft: "red" } }), /colors: unknown series "raft" .*n = 3/);
   const ofRaft = async (systems: string[]): Promise<string> =>
     colorOf(
       (

@@ -15,7 +15,6 @@ import type { StudyQuestion } from "../study/presets.ts";
 import type { Source } from "../study/results/origin.ts";
 import { type FixedSetting, mergeSetups } from "../study/results/setup.ts";
 import type { ScenarioDefinition } from "../study/scenario-study.ts";
-import { checkSweptNames, resolvedAt, settingsOver } from "./computed-settings.ts";
 import { defaultModels, whyNoModel } from "./default-models.ts";
 import { splitDesign, systemsOf } from "./designs.ts";
 import { fixedSettings, implementationNotes } from "./fixed-settings.ts";
@@ -24,6 +23,8 @@ import { readSeed, runOptionsOf, type SimulateInput } from "./input.ts";
 import { RUN_SETTINGS } from "./names.ts";
 import { questionDefaults } from "./question-defaults.ts";
 import { withFewerRequests } from "./rare-requests.ts";
+import { checkSweptNames, resolvedAt, settingsOver } from "./settings/computed-settings.ts";
+import { withTexts } from "./settings/structured-values.ts";
 import { commandOf, type Described, scriptOf } from "./source.ts";
 import { checkSettingNames, dimensionsOf, hasSetting, protocolOf, readSystem, SYSTEM } from "./systems.ts";
 import { readUnplaced } from "./unplaced.ts";
@@ -33,6 +34,9 @@ import { readUnplaced } from "./unplaced.ts";
  * include a unit.
  */
 export type ScenarioSettings = Readonly<Record<string, PointValue>>;
+
+/** Settings that may also be lists, objects, or distributions, as in `{ sites: ["Tokyo"], fsync: { p50, p99 } }`. */
+type StructuredSettings = Readonly<Record<string, PointValue | object>>;
 
 /** Any string. The first member infers `Name`, and the second, which inference skips, lists the completions. */
 type SystemName<Name> =
@@ -47,7 +51,7 @@ export type NamedSettings<Name> = SharedSettings &
 /** Computes the settings from the swept values. It replaces a swept setting, or omits it by returning undefined. */
 type SettingsAt<Name> = (
   point: AnyPoint,
-) => (ScenarioSettings & NamedSettings<Name>) | Partial<ScenarioSettings>;
+) => (ScenarioSettings & NamedSettings<Name>) | Partial<StructuredSettings>;
 
 /** The name of a protocol or product, a `.json` file of services, or a protocol created with `defineProtocol`. */
 export type ScenarioSystem = string | OwnSystemBuilder;
@@ -56,9 +60,7 @@ export type ScenarioSystem = string | OwnSystemBuilder;
  * Systems with their own settings, by the names that tables and legends show. Each is a system, a text such as
  * `"raft reads=lease"`, or an object such as `{ system: "raft", reads: "lease" }`.
  */
-export type ScenarioDesigns = Readonly<
-  Record<string, ScenarioSystem | Readonly<Record<string, PointValue | OwnSystemBuilder>>>
->;
+export type ScenarioDesigns = Readonly<Record<string, ScenarioSystem | StructuredSettings>>;
 
 /** Numbers of sweep points per system from which its defaults, and its candidate models, are chosen. */
 const [SAMPLE_SIZE, MODEL_SAMPLE_SIZE] = [5, 24];
@@ -85,10 +87,11 @@ export function scenario<Name extends string = string>(
     | OwnSystemBuilder
     | readonly (SystemName<Name> | OwnSystemBuilder)[]
     | ScenarioDesigns,
-  settings: (ScenarioSettings & NamedSettings<Name>) | ScenarioSettings | SettingsAt<Name> = {},
+  settings: (ScenarioSettings & NamedSettings<Name>) | StructuredSettings | SettingsAt<Name> = {},
   faults: readonly string[] | ((point: AnyPoint) => readonly string[]) = [],
 ): ScenarioDefinition<NamedSettings<Name>> {
-  const described = { ...contendersOf(systems), ...statedIn(settings, faults) };
+  const contenders = contendersOf(systems);
+  const described = { ...contenders, ...statedIn(contenders.systems, settings, faults) };
   const { seed: statedSeed } = described.settings;
   checkArguments(described);
   const { systems: names, designs } = described;
@@ -156,9 +159,11 @@ function sourceOf(described: Described, given: StudyQuestion): Source {
 
 /** Separates the fixed settings and faults from those that are functions of the point. */
 function statedIn(
-  settings: ScenarioSettings | ((point: PointShape) => Partial<PointShape>),
+  systems: readonly string[],
+  given: StructuredSettings | ((point: PointShape) => object),
   faults: NonNullable<Parameters<typeof scenario>[2]>,
 ): Pick<Described, "settings" | "faults" | "computed"> {
+  const settings = typeof given === "function" ? given : withTexts(systems, given);
   if (typeof settings !== "function" && typeof faults !== "function") return { settings, faults };
   return {
     settings: typeof settings === "function" ? {} : settings,
@@ -169,7 +174,10 @@ function statedIn(
         throw new UsageError(
           `scenario: settings must return an object, as (p) => ({ nodes: 5 }) does, got ${show(own)}`,
         );
-      return { settings: own, faults: typeof faults === "function" ? faults(point) : faults };
+      return {
+        settings: withTexts(systems, own),
+        faults: typeof faults === "function" ? faults(point) : faults,
+      };
     },
   };
 }
@@ -294,7 +302,9 @@ function contendersOf(given: Parameters<typeof scenario>[0]): Pick<Described, "s
   const designs = Object.fromEntries(
     Object.entries(given).map(([label, design]) => [label, designOf(design)]),
   );
-  return { systems: systemsOf("scenario", designs), designs };
+  const systems = systemsOf("scenario", designs);
+  const texts = Object.entries(designs).map(([label, design]) => [label, withTexts(systems, design)]);
+  return { systems, designs: Object.fromEntries(texts) };
 }
 
 function designOf(given: ScenarioDesigns[string]): PointShape {

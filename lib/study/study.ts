@@ -20,7 +20,12 @@ import {
   readCompare,
   withMeasured,
 } from "./comparison/comparison.ts";
-import { functionModel, isMetricFunctions, type MetricFunctions } from "./comparison/function-model.ts";
+import {
+  functionModel,
+  isMetricFunctions,
+  type MetricFunctions,
+  rateOfLoad,
+} from "./comparison/function-model.ts";
 import { loadModel } from "./comparison/model-file.ts";
 import { isModelFile, statedModel } from "./comparison/stated-model.ts";
 import type { DayAnswer } from "./day/result.ts";
@@ -192,7 +197,7 @@ export class Study<P extends PointShape = NumericPoint> {
       const own = functionModel(given, ids);
       return this.compareWith(own, {
         map: { ...own.predicts },
-        inputs: (point) => this.settingsAt(point),
+        inputs: (point, _, workload) => ({ ...this.settingsAt(point), ...rateOfLoad(workload) }),
         ...options,
       });
     }

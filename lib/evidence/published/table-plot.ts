@@ -9,6 +9,8 @@ import { sweepPlot } from "../../study/plots/sweep-plot.ts";
 
 /** A published table that can chart its columns. */
 export interface PlottableTable extends PublishedTable {
+  /** Numeric cells are numbers in the table's own units. All others are strings. */
+  readonly rows: readonly AnyPoint[];
   /**
    * Charts columns as measured points. A column whose name ends in a unit, such as `p99_ms`, is converted to SI
    * units. `at`, and the point that `model`, `curves`, and `transform` receive, have the table's own units.

@@ -134,22 +134,24 @@ function replaceUnusedSteps(replace: (filter: RegExp, contents: (source: string)
   replace(
     /series-colors\.[jt]s$/,
     () => `import { seriesStyles } from ${JSON.stringify(libraryFile("charts/palette"))};
-export const namedStyles = (where, names) => seriesStyles(names.length, where);`,
+export const namedStyles = (where, names) => seriesStyles(names.length, where);
+export const refuseUnusedColors = () => {};`,
   );
   // Explore's results carry no warnings about bugs in users' protocols.
   replace(/message-guard\.[jt]s$/, (source) =>
     source.replace(/^export const guardFor\b.*/ms, "export const guardFor = () => null;"),
   );
-  // Explore's settings and models are never functions.
+  // Explore's settings and models are never functions, and its settings are never objects.
   replace(
     /function-model\.[jt]s$/,
-    () => "export const isMetricFunctions = () => false, functionModel = null;",
+    () => "export const isMetricFunctions = () => false, functionModel = null, rateOfLoad = null;",
   );
   replace(
     /computed-settings\.[jt]s$/,
     () => `export const resolvedAt = (...given) => given, checkSweptNames = () => {},
 settingsOver = ({ settings }) => ({ settings, varied: [] });`,
   );
+  replace(/structured-values\.[jt]s$/, () => "export const withTexts = (systems, settings) => settings;");
   replace(/free-payloads\.[jt]s$/, () => "export const freePayloads = () => [];");
   replace(/tag-fractions\.[jt]s$/, () => "export const withTagFractions = (task, run) => run;");
   replace(/hung-request\.[jt]s$/, () => "export const hungRequest = () => ({});");

@@ -1,4 +1,6 @@
 /** Simulates one run of a scenario, for analyses that need its history or trace. */
+import { UsageError } from "../../core/errors.ts";
+import { preferredName } from "../../core/settings/preferred-names.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
@@ -14,9 +16,18 @@ export function runOnce(
   described: ScenarioDefinition<unknown>,
   options: Parameters<typeof simulateRun>[3],
 ): RunResult {
+  if (options?.seed === undefined)
+    throw new UsageError("runOnce needs a seed and a length, as in { seed: 1, operations: 1000 }");
   const [system, workload] = [described.system(), described.workload()];
-  return simulateRun(protocolNamed(system.protocol), system, hasClients(workload) ? workload : null, {
+  const protocol = protocolNamed(system.protocol);
+  const run = simulateRun(protocol, system, hasClients(workload) ? workload : null, {
     history: "keep",
     ...options,
   });
+  // A few metrics are stored under another name than the documented one.
+  const documented = Object.entries(run.own).map(([key, value]) => [
+    preferredName(protocol.measures ?? {}, key),
+    value,
+  ]);
+  return { ...run, own: { ...run.own, ...Object.fromEntries(documented) } };
 }

@@ -1,5 +1,6 @@
 /** Turns functions of a study's point into a model. */
 import { DomainError } from "../../core/errors.ts";
+import type { WorkloadSpec } from "../../core/spec/system.ts";
 import { metricInfo, readMetric } from "../metrics/metrics.ts";
 import type { ComparableModel } from "./comparison.ts";
 
@@ -10,6 +11,10 @@ export const isMetricFunctions = (given: unknown): given is MetricFunctions<neve
   typeof given === "object" &&
   Object.keys(given ?? {}).length > 0 &&
   Object.entries(given ?? {}).every(([name, value]) => name !== "evaluate" && typeof value === "function");
+
+/** Returns the rate and the capacity from which a `load` results, or nothing without that setting. */
+export const rateOfLoad = ({ load, arrivals }: WorkloadSpec): { rate?: number; capacity?: number } =>
+  load && "rate" in arrivals ? { rate: arrivals.rate, capacity: load.capacity } : {};
 
 /** Creates a model whose input is the point. Its ID is `formula`, or `formula2` and so on if that is taken. */
 export function functionModel(functions: MetricFunctions<never>, taken: readonly string[]): ComparableModel {

@@ -1,6 +1,6 @@
 /** The colors of a sweep's series, and the names of its metrics. */
 import { SERIES_COLOURS } from "../../charts/palette.ts";
-import { namedStyles } from "../../charts/series-colors.ts";
+import { namedStyles, refuseUnusedColors } from "../../charts/series-colors.ts";
 import { parameterTitle, pointLabel } from "./figure-text.ts";
 import type { PlotMetric, PlotSource } from "./source.ts";
 import type { SweepPlotOptions } from "./sweep-options.ts";
@@ -15,6 +15,7 @@ export function stableColors(
   const names = [...new Set(source.rows.map(({ point }) => pointLabel(source, point, series)))];
   const all = [...names, ...Object.keys(options.curves ?? {})];
   if (Array.isArray(options.colors) || names.length < 2 || all.length > SERIES_COLOURS.length) return {};
+  refuseUnusedColors(where, all, options.colors);
   const styles = namedStyles(where, all, options.colors);
   return { colors: Object.fromEntries(all.map((name, i) => [name, styles[i].color])) };
 }

@@ -1,8 +1,8 @@
 /** Resolves a scenario whose settings or faults are functions of the point. */
-import { show, UsageError } from "../core/errors.ts";
-import type { PointShape, PointValue } from "../study/planning/points.ts";
-import type { Described } from "./source.ts";
-import { checkSettingNames, hasSetting, SYSTEM } from "./systems.ts";
+import { show, UsageError } from "../../core/errors.ts";
+import type { PointShape, PointValue } from "../../study/planning/points.ts";
+import type { Described } from "../source.ts";
+import { checkSettingNames, hasSetting, SYSTEM } from "../systems.ts";
 
 /**
  * Returns the scenario with its settings and faults at a point, and the swept values that still apply as settings.

@@ -1,9 +1,9 @@
 /** Tests settings, faults, and models that are functions of the point. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { study } from "../study/study.ts";
-import { scenario } from "./scenario.ts";
-import { runOnce } from "./simulation/run-once.ts";
+import { study } from "../../study/study.ts";
+import { scenario } from "../scenario.ts";
+import { runOnce } from "../simulation/run-once.ts";
 
 const short = { seed: 1, operations: 200, maxRuns: 5, workers: 1, progress: false };
 const distant = scenario("raft", (p) => ({ hardware: "ideal", rate: 100, oneWay: p.kilometers / 200_000 }));
@@ -64,6 +64,24 @@ test("functions of the point are compared like models", async () => {
   ]);
   assert.ok(result.differs({ model: "formula2" }) && !result.differs({ model: "formula" }));
   assert.equal(result.lowest().measuredError.toFixed(3), "-0.750");
+});
+
+test("in a sweep of the load, a function also gets the rate and the capacity", async () => {
+  const result = await study(scenario("raft", { hardware: "ideal", cpuRequest: "1 ms" }))
+    .sweep({ load: [0.25] })
+    .compareWith({ throughput: (p) => p.rate, cpuUtilisation: (p) => p.rate / p.capacity })
+    .run(short);
+  assert.equal(result.record({}, "throughput").prediction.toFixed(0), "250");
+  assert.equal(result.record({}, "cpuUtilisation").prediction.toFixed(3), "0.250");
+});
+
+test("one run reports a metric under its documented name", () => {
+  const { own } = runOnce(scenario("kafka", { work: "50 ms", rate: 1 }), { seed: 1, operations: 20 });
+  assert.ok(own.endToEndLatency > 0.05 && own.endToEndLatency < 0.1, `${own.endToEndLatency}`);
+});
+
+test("one run without a seed asks for one", () => {
+  assert.throws(() => runOnce(scenario("raft"), undefined as never), /runOnce needs a seed and a length/);
 });
 
 test("one run keeps its history, and ideal hardware keeps a stated cost", () => {
