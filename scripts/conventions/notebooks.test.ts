@@ -52,3 +52,20 @@ test("the code of the notebooks is formatted like the source", () => {
   );
   assert.deepEqual(unformatted, [], `run npm run format for ${unformatted.join(", ")}`);
 });
+
+test("each thing to try names a variable or function that its notebook has", () => {
+  const missing = notebookFiles().flatMap((file) => {
+    const { cells } = readNotebook(file);
+    const code = cells
+      .flatMap(({ cell_type, source }) => (cell_type === "code" ? joined(source) : []))
+      .join();
+    const last = joined(cells[cells.length - 1].source);
+    const names = last.matchAll(
+      /\b(?:Set|set|Call|Evaluate|Change|Replace|in|of|to) `(?:await )?([a-z]\w*)/g,
+    );
+    return [...names].flatMap(([, name]) =>
+      code.includes(name) || name === "true" ? [] : `${file}: ${name}`,
+    );
+  });
+  assert.deepEqual(missing, []);
+});
