@@ -120,3 +120,23 @@ test("the time to a failure may be a distribution", () => {
   const { faults } = scenario("raft", {}, ["crash node=1 mttf=uniform(min=3s,max=4s) mttr=1s"]).system();
   assert.match(JSON.stringify(faults), /"mttf":{"distribution":"uniform","min":3,"max":4}/);
 });
+
+test("a function that gives a negative time predicts overload", async () => {
+  const { rows } = await sweep.compareWith({ commitLatency: (p) => 1 / (200 - p.kilometers) }).run(short);
+  assert.deepEqual(
+    rows.map(({ predictions }) => predictions[0].unstable),
+    [null, "unstable: formula gives a negative time"],
+  );
+});
+
+test("runs that are too short for a saturated queue do not refute its exact model", async () => {
+  const pool = { hardware: "ideal", rtt: 0, policy: "round-robin", servers: 10, warmUp: 6000 };
+  const result = await study(
+    scenario({ "round robin": "balancer" }, (p) => ({ ...pool, rate: p.u * 10_000 })),
+  )
+    .sweep({ u: [0.99] })
+    .compareWith({ commitLatency: () => 0.05515 }) // E₁₀/M/1
+    .run({ ...short, seed: 21, operations: 30_000, commonRandomNumbers: true, precision: 0.08, maxRuns: 8 });
+  const { state, high, verdict } = result.record();
+  assert.deepEqual([state, high < 0.04, verdict], ["steady", true, "undecided"]);
+});

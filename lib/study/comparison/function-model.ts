@@ -22,18 +22,24 @@ export function functionModel(functions: MetricFunctions<never>, taken: readonly
   for (let count = 2; taken.includes(id); count++) id = `formula${count}`;
   const each = <Value>(valueFor: (metric: string) => Value): Record<string, Value> =>
     Object.fromEntries(Object.keys(functions).map((metric) => [metric, valueFor(metric)]));
+  const described = each((metric) => {
+    const { dimension } = metricInfo(readMetric("study: compareWith", metric).measure, []);
+    return { dimension, meaning: metric, tex: `\\text{${metric}}` };
+  });
   return {
     id,
     title: id,
-    outputs: each((metric) => {
-      const { dimension } = metricInfo(readMetric("study: compareWith", metric).measure, []);
-      return { dimension, meaning: metric, tex: `\\text{${metric}}` };
-    }),
+    outputs: described,
     predicts: each(String),
     evaluate(point) {
       const outputs = each((metric) => functions[metric](point) ?? Number.NaN);
       const values = Object.values(outputs);
       if (values.includes(Infinity)) return { stable: false, reason: `unstable: ${id} is infinite` };
+      // A queue's formula changes its sign at saturation.
+      if (
+        Object.keys(outputs).some((metric) => outputs[metric] < 0 && described[metric].dimension === "time")
+      )
+        return { stable: false, reason: `unstable: ${id} gives a negative time` };
       if (values.every(Number.isFinite)) return { stable: true, outputs };
       throw new DomainError(`${id} returns no number; its point has only the swept and the stated settings`);
     },

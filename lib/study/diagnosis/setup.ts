@@ -10,6 +10,7 @@ import type { Warning } from "../../core/warning.ts";
 import { givenOf } from "../../protocols/given-settings.ts";
 import { idleSettings } from "../../protocols/idle-settings.ts";
 import { protocolNamed } from "../../protocols/index.ts";
+import { replySemanticsOf } from "../../simulation/protocol.ts";
 import { metricTitle } from "../metrics/metrics.ts";
 import { freePayloads } from "./free-payloads.ts";
 import { earlyFaults, lateFaults, startOf } from "./lasting-faults.ts";
@@ -35,6 +36,7 @@ export function setupWarnings(runs: Runs): Warning[] {
     ...inflatedDelays(runs),
     ...lockstep(runs),
     ...freeConflicts(runs),
+    ...hiddenStaleness(runs),
     ...stragglers(runs),
     ...unevenUsers(runs),
     ...missingEvents(runs),
@@ -183,6 +185,19 @@ function freeConflicts({ system, workload }: Runs): Warning[] {
   const traits = protocolNamed(system.protocol).traits?.(system.settings, system.network.placement.length);
   if (!traits?.hasKeyConflicts || !traits.spreadsLoad) return [];
   const message = `conflicts cost ${system.protocol} almost nothing while all clients use one node; set a testbed, or clients="every node"`;
+  return [{ kind: "assumption", message }];
+}
+
+/** Warns if a store that permits stale reads shows none, while every message takes equally long. */
+function hiddenStaleness({ system, workload, measures, replications }: Runs): Warning[] {
+  const { network, settings, faults = [] } = system;
+  const isAsked = measures.some(({ measure }) => measure === "staleShare") && workload.reads > 0;
+  if (!isAsked || faults.length > 0 || network.sites.length > 1 || hasJitter(system)) return [];
+  const quorumsOverlap = Number(settings.read) + Number(settings.write) > Number(settings.replicas);
+  if (quorumsOverlap || replySemanticsOf(protocolNamed(system.protocol), settings) === "register") return [];
+  if (replications.length === 0 || replications.some(({ own }) => own.staleShare > 0)) return [];
+  const message =
+    "equal, constant delays can hide stale reads; set oneWay to a distribution, or testbed=regions";
   return [{ kind: "assumption", message }];
 }
 

@@ -132,6 +132,8 @@ function simulatedRow(
   const unserved = unservedShare(requests, plan.system);
   const sum = (name: "ok" | "failed" | "unknown"): number =>
     replications.reduce((total, r) => total + r[name], 0);
+  // Runs that may not have reached a steady state cannot refute a model of it.
+  const isTooShort = diagnosis.warnings.some(({ kind }) => kind === "short-run");
   return {
     point: plan.point,
     key: plan.key,
@@ -167,7 +169,9 @@ function simulatedRow(
     ...requests,
     predictions,
     comparisons: compareAll(compared, predictions, { state, estimates, unserved }).map((one) =>
-      diagnosis.missesEvents && one.verdict !== null ? { ...one, verdict: "undecided" } : one,
+      (one.verdict === "differs" && isTooShort) || (one.verdict !== null && diagnosis.missesEvents)
+        ? { ...one, verdict: "undecided" }
+        : one,
     ),
     attribution: attributionOf(outcome, predictions, settings.level),
     judged: settings.histories,
