@@ -38,6 +38,22 @@ export function refuseUnusedColors(where: string, names: readonly string[], colo
     throw unknownName(`${where}: colors`, "series", keys[0], names);
 }
 
+/** Rejects colors for the rows of a bar chart, which all belong to one series. */
+export function refuseRowColors(
+  where: string,
+  x: string,
+  rows: readonly string[],
+  colors: SeriesColors = {},
+): void {
+  const row = Array.isArray(colors)
+    ? undefined
+    : Object.keys(colors).find((key) => rows.map(keyOf).includes(keyOf(key)));
+  if (row !== undefined)
+    throw new DomainError(
+      `${where}: colors apply to series, but ${show(row)} is a row, and all rows of ${x} form one series; give its color as a list, such as ["red"]`,
+    );
+}
+
 /** Styles the named series. A chosen color comes first, then a system's own color, and then any unused one. */
 export function namedStyles(
   where: string,

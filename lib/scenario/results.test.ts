@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { inspect } from "node:util";
 import type { Chart } from "../charts/chart.ts";
 import { lossMessage } from "../study/estimation/requests.ts";
-import { isBesideThePoint } from "../study/plots/figure-text.ts";
+import { bannerOf, isBesideThePoint } from "../study/plots/figure-text.ts";
 import { defaultFigures } from "../study/plots/result-figure-set.ts";
 import { study } from "../study/study.ts";
 import { StudyResult } from "../study/study-result.ts";
@@ -145,4 +145,30 @@ test("a chart omits a warning about another metric, and one that repeats the plo
     true,
   ]);
   assert.deepEqual(omitted("the runs were too short"), [false, false]);
+});
+
+test("colors for the rows of one series are rejected", async () => {
+  const policies = await study(scenario("balancer"))
+    .sweep({ policy: ["random", "round-robin"] })
+    .run(short);
+  const options = { bars: true, y: "clientLatency", colors: { random: "#123456" } } as const;
+  assert.throws(() => policies.plot(options), /"random" is a row.* such as \["red"\]/);
+  assert.match(JSON.stringify(policies.plot({ ...options, colors: ["#123456"] })), /#123456/);
+});
+
+test("constant delays that hide stale reads get a warning", async () => {
+  const warningsWith = async (settings: object): Promise<string> => {
+    const store = scenario("quorum-store", { readShare: 0.5, read: 1, write: 1, ...settings });
+    return JSON.stringify((await study(store).run({ ...short, measure: "staleShare" })).warnings);
+  };
+  assert.match(await warningsWith({}), /constant delays can hide stale reads/);
+  assert.doesNotMatch(await warningsWith({ oneWay: "exponential(mean=1 ms)" }), /hide stale/);
+  assert.doesNotMatch(await warningsWith({ read: 2, write: 2 }), /hide stale/);
+});
+
+test("a chart states a warning of several points once", () => {
+  const warnings = [{ kind: "assumption", message: "it rains" }] as const;
+  const points = [[], warnings, warnings, warnings].map((own, i) => ({ label: `day ${i}`, warnings: own }));
+  assert.deepEqual(bannerOf(points), ["at day 1, it rains (also at 2 more points)"]);
+  assert.deepEqual(bannerOf(points.slice(1)), ["it rains"]);
 });

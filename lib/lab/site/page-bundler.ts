@@ -135,7 +135,7 @@ function replaceUnusedSteps(replace: (filter: RegExp, contents: (source: string)
     /series-colors\.[jt]s$/,
     () => `import { seriesStyles } from ${JSON.stringify(libraryFile("charts/palette"))};
 export const namedStyles = (where, names) => seriesStyles(names.length, where);
-export const refuseUnusedColors = () => {};`,
+export const refuseUnusedColors = () => {}, refuseRowColors = () => {};`,
   );
   // Explore's results carry no warnings about bugs in users' protocols.
   replace(/message-guard\.[jt]s$/, (source) =>

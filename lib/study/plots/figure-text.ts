@@ -128,6 +128,29 @@ export const isMinor = ({ message }: Warning): boolean =>
 export const minorNotes = (points: readonly Labeled[], general: readonly Warning[] = []): string[] =>
   bannerOf(points, general, true).map(capitalized);
 
+const ofRank = (warnings: readonly Warning[], minor: boolean): Warning[] =>
+  warnings.filter((warning) => !isAboutStalls(warning) && isMinor(warning) === minor);
+
+/** Keeps a warning that only some points have at the first of them, with the number of the others. */
+function withoutRepeats(points: readonly Labeled[]): Labeled[] {
+  const having = new Map<string, { readonly first: Labeled; others: number }>();
+  for (const point of points)
+    for (const { message } of point.warnings) {
+      const known = having.get(message);
+      if (known) known.others++;
+      else having.set(message, { first: point, others: 0 });
+    }
+  return points.map((point) => ({
+    label: point.label,
+    warnings: point.warnings.flatMap((warning) => {
+      const { first, others = 0 } = having.get(warning.message) ?? {};
+      if (others === 0 || others === points.length - 1) return warning;
+      const also = ` (also at ${others} more ${others === 1 ? "point" : "points"})`;
+      return point === first ? { ...warning, message: warning.message + also } : [];
+    }),
+  }));
+}
+
 /** Words the warnings of several points for a chart. The names of settings are spelled as words. */
 export const bannerOf = (
   points: readonly Labeled[],
@@ -135,9 +158,12 @@ export const bannerOf = (
   minor = false,
 ): string[] =>
   warningMessages(
-    [...general, ...mergeWarnings(points)].filter(
-      (warning) => !isAboutStalls(warning) && isMinor(warning) === minor,
-    ),
+    [
+      ...ofRank(general, minor),
+      ...mergeWarnings(
+        withoutRepeats(points.map(({ label, warnings }) => ({ label, warnings: ofRank(warnings, minor) }))),
+      ),
+    ],
     MAX_WARNINGS_PER_KIND,
   ).map((message) =>
     message.replace(/\b[a-z]{2,}(?:[A-Z][a-z]+)+\b/g, parameterTitle).replace(/(?<=\d) 1\/s/g, "/s"),

@@ -12,6 +12,7 @@ import {
   type SeriesInput,
 } from "../../charts/figures/series-input.ts";
 import { smallMultiples } from "../../charts/figures/small-multiples.ts";
+import { refuseRowColors } from "../../charts/series-colors.ts";
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { type PointShape, type PointValue, pointKey } from "../planning/points.ts";
@@ -129,6 +130,7 @@ export function sweepPlot(
   if (categories !== null) {
     const { series } = panels[0];
     const names = categories.map((value) => valueLabel(source, x, value));
+    if (context.series.length === 0) refuseRowColors(where, x, names, options.colors);
     return dotsFigure({ ...common, name: xAxis.name, names, x: y, series, bars: options.bars ?? false });
   }
   const axes = {

@@ -51,6 +51,8 @@ interface Line<P, Metric extends string> {
 }
 
 const WHERE = "repeat";
+const UNSEEN =
+  ' The bound of a fraction that is always 0 depends only on the number of runs; return a "count" for a tighter one.';
 const ALL_ZERO =
   ' A metric that is 0 in every run has no interval; give it the unit "count" or "fraction" to get an upper bound.';
 
@@ -131,7 +133,10 @@ export class RepeatResult<P, Metric extends string> {
       });
     const cells = lines.map((_, i) => columns.map((column) => column.cells[i]));
     const records = this.records(selection);
-    const zeros = records.some(({ low }) => Number.isNaN(low)) ? ALL_ZERO : "";
+    const isUnseen = ({ metric, estimate }: RepeatRecord): boolean =>
+      estimate === 0 && this.#facts.units?.[metric] === "fraction";
+    const zeros =
+      (records.some(({ low }) => Number.isNaN(low)) ? ALL_ZERO : "") + (records.some(isUnseen) ? UNSEEN : "");
     const footnote = `Estimates have ${this.#method(lines.map(({ row }) => row))}.${tolerances.join("")}${zeros}`;
     const forPrint = (): TextTable => this.#table(selection, true);
     return new TextTable(columns, cells, records, [footnote], { footnote, ...(!isForPrint && { forPrint }) });
