@@ -233,16 +233,25 @@ test("a plain number takes a unit only if its comment names the base unit", () =
       read("writes per second", "2k/s"),
       read("limit in bit/s", "1Gbps"),
       read("keys", "10k"),
+      read("", "25%", "0.3"),
       read("seconds", "1, 500ms", "[1]"),
       read("sites", "Oslo, New York", '["a"]'),
     ],
-    [2 ** 20, 0.25, 2000, 1e9, 10_000, [1, 0.5], ["Oslo", "New York"]],
+    [2 ** 20, 0.25, 2000, 1e9, 10_000, 0.25, [1, 0.5], ["Oslo", "New York"]],
   );
   for (const [comment, text] of [
     ["in milliseconds", "5ms"],
     ["kilobytes", "1MiB"],
+    ["CPU use", "25%"],
     ["bytes per second", "5/s"],
     ["seconds", "1MiB"],
   ])
     assert.throws(() => read(comment, text), /parameter x must be/);
+});
+
+test("a value that a cell sets is not mistaken for a misspelled parameter", () => {
+  assert.throws(
+    () => injectParameters(notebook("let seed = 1;\nf({ bandwidth: 1e9 });"), { bandwidth: 1 }, "n.ipynb"),
+    /bandwidth is not a parameter, so edit it in a copy of the notebook \(parameters: seed\)/,
+  );
 });

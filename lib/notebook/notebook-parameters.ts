@@ -225,6 +225,10 @@ export function injectParameters(
         throw new UsageError(
           `${path}: cannot set parameter ${name}, because no cell is tagged "${PARAMETERS_TAG}"`,
         );
+      if (isSetInCode(notebook, name))
+        throw new UsageError(
+          `${path}: ${name} is not a parameter, so edit it in a copy of the notebook (parameters: ${declared.map((p) => p.name).join(", ")})`,
+        );
       const known = declared.filter((p) => !p.constant).map((p) => p.name);
       throw unknownName(path, "parameter", name, known);
     }
@@ -232,7 +236,7 @@ export function injectParameters(
       throw new UsageError(
         `${path}: parameter ${name} is declared with const; declare it with let to set it`,
       );
-    const read = readValue(`${path}: parameter ${name}`, value, parameter.type, parameter.meaning);
+    const read = readValue(`${path}: parameter ${name}`, value, parameter.type, parameter);
     values[name] = read;
     lines.push(`${name} = ${assignable(name, read, parameter.type)};`);
   }
@@ -243,6 +247,14 @@ export function injectParameters(
   }
   return { notebook: { ...notebook, cells }, values };
 }
+
+/** Whether a cell gives this name a value, as a constant or in an object. */
+const isSetInCode = ({ cells }: Notebook, name: string): boolean =>
+  cells
+    .flatMap(({ cell_type, source }) =>
+      cell_type === "code" ? [...joined(source).matchAll(/const (\w+) =|(\w+):/g)] : [],
+    )
+    .some(([, constant, key]) => (constant ?? key) === name);
 
 /**
  * Removes the injected cell from an executed notebook and renumbers the later execution counts.
@@ -293,7 +305,7 @@ function readValue(
   where: string,
   value: ParameterValue,
   type: ParameterKind,
-  comment: string,
+  declared: DeclaredParameter,
 ): ParameterValue {
   const reject = (rule: string): never => {
     throw new DomainError(`${where} must be ${rule}, got ${show(value)}`);
@@ -301,7 +313,7 @@ function readValue(
   switch (type.kind) {
     case "number": {
       const number =
-        typeof value === "string" ? (readNumber(value) ?? readWithUnit(where, value, comment)) : value;
+        typeof value === "string" ? (readNumber(value) ?? readWithUnit(where, value, declared)) : value;
       return typeof number === "number" && Number.isFinite(number) ? number : reject("a finite number");
     }
     case "boolean": {
@@ -321,7 +333,7 @@ function readValue(
     case "list": {
       const list = typeof value === "string" ? (readItems(value) ?? readJson(value)) : value;
       return Array.isArray(list)
-        ? list.map((item: ParameterValue, i) => readValue(`${where}[${i}]`, item, type.of, comment))
+        ? list.map((item: ParameterValue, i) => readValue(`${where}[${i}]`, item, type.of, declared))
         : reject("a list such as [3, 5] or 3,5");
     }
     case "any":
@@ -344,11 +356,18 @@ const COMMENTED_UNITS: readonly (readonly [RegExp, Dimension])[] = [
 ];
 
 /**
- * Reads a number with a unit or a multiple, such as `5 ms` or `2k`. A unit needs a comment that names the base unit,
+ * Reads a number with a unit or a multiple, such as `5 ms`, `2k`, or `45%`. A unit needs a comment that names the base unit,
  * because a plain number could be in any unit.
  */
-function readWithUnit(where: string, text: string, comment: string): number | undefined {
-  if (!/^\s*[+-]?[\d_.]+\s*[a-zµμ/][a-z/]*\s*$/i.test(text)) return undefined;
+function readWithUnit(
+  where: string,
+  text: string,
+  { meaning: comment, default: usual }: DeclaredParameter,
+): number | undefined {
+  // A default such as 50 may itself be a percentage.
+  if (/\d\s*%\s*$/.test(text) && /^\[?0\.\d/.test(usual) && !/percent|%/.test(comment))
+    return parseQuantity(where, text, "one");
+  if (!/^\s*[+-]?[\d_.]+\s*[a-zµμ/%][a-z/]*\s*$/i.test(text)) return undefined;
   const dimension = COMMENTED_UNITS.find(([words]) => words.test(comment))?.[1];
   if (dimension !== undefined) return parseQuantity(where, text, dimension);
   if (/\d\s*[kKM]\s*$/.test(text)) return parseQuantity(where, text, "one");

@@ -38,3 +38,8 @@ export function keyChartOf(notebook: Notebook): string | undefined {
   const svg = summaryPartOf(output)?.narrow ?? output.data["image/svg+xml"];
   return svg === undefined ? undefined : joined(svg as MultilineText);
 }
+
+/** The start of a finding that reports a false claim, and the caution that follows such findings. */
+export const NO_LONGER = "No longer holds: ";
+export const CAUTION =
+  "The numbers below are from this run, but their wording assumes that every claim holds.";

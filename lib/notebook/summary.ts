@@ -15,7 +15,7 @@ import { updatableDisplay } from "./display.ts";
 import { type EquationSource, mainEquation } from "./main-equation.ts";
 import { figureBundle, isPlotlyFigure, type MimeBundle, type PlotlyFigure, plainFigure } from "./mime.ts";
 import { escapeHtml } from "./report/sanitize-html.ts";
-import { SUMMARY_MIME, type SummaryPart } from "./summary-outputs.ts";
+import { CAUTION, NO_LONGER, SUMMARY_MIME, type SummaryPart } from "./summary-outputs.ts";
 
 /** The contents of a notebook's summary. */
 export interface Summary {
@@ -38,7 +38,6 @@ export interface SummaryDisplay {
 
 /** Width of the key chart on a phone, in pixels. */
 const NARROW_WIDTH = 420;
-const CAUTION = "The numbers below are from this run, but their wording assumes that every claim holds.";
 const PENDING = "The summary appears here when the notebook has run.";
 
 const asPart = (part: SummaryPart, bundle: MimeBundle): MimeBundle => ({ ...bundle, [SUMMARY_MIME]: part });
@@ -60,7 +59,7 @@ export function summaryDisplay(): SummaryDisplay {
   showEquation({ "text/plain": "" });
   let [stated, refuted]: (readonly string[])[] = [[], []];
   const listFindings = (): void => {
-    const findings = [...refuted.map((text) => `No longer holds: ${text}.`), ...stated];
+    const findings = [...refuted.map((text) => `${NO_LONGER}${text}.`), ...stated];
     const caution = refuted.length > 0 && stated.length > 0 ? [CAUTION] : [];
     const list = findingsBundle([...findings.slice(0, refuted.length), ...caution, ...stated]);
     if (!showFindings(asPart({ part: "findings", findings }, list))) console.log(list["text/plain"]);

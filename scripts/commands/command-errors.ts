@@ -11,6 +11,7 @@ const COMMAND_GUESSES: Readonly<Record<string, RegExp>> = {
   "sweep with --out FOLDER": /^(?:plot|chart|graph)$/,
   "sweep or difference": /^(?:compare|diff|vs)$/,
   lab: /^(?:ui|gui|serve|open|start|explore|docs|manual|examples|notebooks|gallery|tutorial)$/,
+  "notebook NAME -p KEY=VALUE, which lists the parameters if one is unknown": /^param(?:eter)?s$/,
   new: /^(?:init|create)$/,
   check: /^(?:test|fuzz|verify)$/,
 };

@@ -31,7 +31,7 @@ import {
 import { projectRoot } from "../../lib/notebook/project-root.ts";
 import { provenance } from "../../lib/notebook/report/provenance.ts";
 import { notebookReport } from "../../lib/notebook/report/report.ts";
-import { findingsOf } from "../../lib/notebook/summary-outputs.ts";
+import { CAUTION, findingsOf, NO_LONGER } from "../../lib/notebook/summary-outputs.ts";
 import { describeError, isFileError } from "./describe-error.ts";
 import { fileLines, filesSince } from "./file-list.ts";
 import { checkOutputFile, checkOutputFolder } from "./output-paths.ts";
@@ -366,7 +366,9 @@ const NOT_SAVED_HINT =
   "Outputs were not saved. Use --in-place to update the notebook, --out FILE for a copy, or --report FOLDER for an HTML report.";
 
 function printSummary(terminal: Terminal, lines: readonly string[]): void {
-  if (lines.length > 0) terminal.out(`\n${lines.join("\n")}\n`);
+  const refuted = lines.filter((line) => line.includes(NO_LONGER)).length;
+  const shown = refuted > 0 && refuted < lines.length ? lines.toSpliced(refuted, 0, CAUTION) : lines;
+  if (lines.length > 0) terminal.out(`\n${shown.join("\n")}\n`);
 }
 
 function printExecuted(

@@ -98,11 +98,13 @@ test("notebook: a shipped notebook is found by its name, and a false claim is no
   assert.match(named.err, /applications.near-or-far\.ipynb: unknown parameter "site"/);
   const refuted = writeCells(
     join(folder, "refuted.ipynb"),
-    'import { claim } from "protolab";\nclaim("one exceeds two", 1 > 2);',
+    'import { claim, summaryDisplay } from "protolab";\nconst summary = summaryDisplay();',
+    'claim("one exceeds two", 1 > 2);\nsummary.show({ chart: { data: [], layout: {} }, findings: ["One wins."] });',
   );
   const { code, out, err } = await run("notebook", refuted, "--report", join(folder, "refuted"));
   assert.notEqual(code, 0);
   assert.match(out, /finished with false claims/);
+  assert.match(out, /No longer holds: one exceeds two.\n.*wording assumes.*\nFinding 2: One wins/);
   assert.match(err, /one exceeds two/);
   assert.doesNotMatch(err, /FalseClaim/);
 });

@@ -166,8 +166,8 @@ test("produce throughput is limited by the leader's disk with acks=leader, and b
 test("invalid settings are rejected", () => {
   const refused = (settings: object, message: string): void =>
     void assert.throws(() => system(settings), { message });
-  refused({ brokers: 6 }, "log: brokers must be <= nodes 5, got 6");
-  refused({ replicas: 4 }, "log: replicas must be <= brokers 3, got 4");
-  refused({ minInSync: 4 }, "log: minInSync must be <= replicas 3, got 4");
-  refused({ consumers: 6 }, "log: consumers must be <= nodes 5, got 6");
+  refused({ brokers: 6 }, "log: brokers must be <= nodes 5, got 6; set nodes=6 or more");
+  refused({ replicas: 4 }, "log: replicas must be <= brokers 3, got 4; set brokers=4 or more");
+  refused({ minInSync: 4 }, "log: minInSync must be <= replicas 3, got 4; set replicas=4 or more");
+  refused({ consumers: 6 }, "log: consumers must be <= nodes 5, got 6; set nodes=6 or more");
 });

@@ -244,7 +244,10 @@ function defaultLayout(given: Readonly<Record<string, unknown>>): UsualSettings 
 
 function check({ brokers, replicas, minInSync, consumers }: Settings, nodes: number): void {
   const checkAtMost = (name: string, value: number, limit: number, of: string): void => {
-    if (value > limit) throw new DomainError(`log: ${name} must be <= ${of} ${limit}, got ${value}`);
+    if (value > limit)
+      throw new DomainError(
+        `log: ${name} must be <= ${of} ${limit}, got ${value}; set ${of}=${value} or more`,
+      );
   };
   checkAtMost("brokers", brokers, nodes, "nodes");
   checkAtMost("replicas", replicas, brokers, "brokers");
