@@ -53,7 +53,7 @@ test("the code of the notebooks is formatted like the source", () => {
   assert.deepEqual(unformatted, [], `run npm run format for ${unformatted.join(", ")}`);
 });
 
-test("each thing to try names a variable or function that its notebook has", () => {
+test("each thing to try names a variable or function that its notebook has, and sets only parameters", () => {
   const missing = notebookFiles().flatMap((file) => {
     const { cells } = readNotebook(file);
     const code = cells
@@ -63,7 +63,8 @@ test("each thing to try names a variable or function that its notebook has", () 
     const names = last.matchAll(
       /\b(?:Set|set|Call|Evaluate|Change|Replace|in|of|to) `(?:await )?([a-z]\w*)/g,
     );
-    return [...names].flatMap(([, name]) =>
+    const set = [...last.matchAll(/^- Set `(\w+)`/gm)].map(([, name]) => ["", `let ${name} `]);
+    return [...names, ...set].flatMap(([, name]) =>
       code.includes(name) || name === "true" ? [] : `${file}: ${name}`,
     );
   });
