@@ -2,10 +2,13 @@
 import { type Dimension, formatQuantity } from "../../core/units.ts";
 
 /** Formats a value in SI units with a readable unit. */
-export const quantityText = (value: number, dimension: Dimension, digits = 3): string =>
-  Number.isNaN(value)
-    ? "unknown"
-    : formatQuantity(value, dimension, digits).replace(" 1/s", "/s").replace(" us", " µs");
+export function quantityText(value: number, dimension: Dimension, digits = 3): string {
+  if (Number.isNaN(value)) return "unknown";
+  const text = formatQuantity(value, dimension, digits);
+  // A time that rounds up to 1000 belongs to the next unit.
+  const rounded = /^1000 [num]s$/.test(text) ? formatQuantity(Number(value.toPrecision(1)), dimension) : text;
+  return rounded.replace(" 1/s", "/s").replace(" us", " µs");
+}
 
 /** Formats an estimate. It has two digits if its confidence interval exceeds ±2%. */
 export const estimateText = (
@@ -39,6 +42,7 @@ const percentDigits = (fraction: number): number =>
  * a percentage, and to 3 otherwise. A missing value becomes `unknown`. `list` joins items as in a sentence.
  *
  * @example [format.time(0.01234), format.rate(2000), format.percent(0.0234)]; // => ["12.3 ms", "2000/s", "2.3%"]
+ * format.time(0.00099999); // => "1 ms"
  */
 export const format: Readonly<
   Record<"time" | "rate" | "size" | "bandwidth" | "number" | "percent", Formatter> & {
