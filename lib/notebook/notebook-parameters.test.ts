@@ -243,6 +243,7 @@ test("a plain number takes a unit only if its comment names the base unit", () =
     ["in milliseconds", "5ms"],
     ["kilobytes", "1MiB"],
     ["CPU use", "25%"],
+    ["nodes", "3,5"],
     ["bytes per second", "5/s"],
     ["seconds", "1MiB"],
   ])

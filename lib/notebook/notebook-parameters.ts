@@ -364,6 +364,10 @@ function readWithUnit(
   text: string,
   { meaning: comment, default: usual }: DeclaredParameter,
 ): number | undefined {
+  if (/^[\d.]+(?:,[\d.]+)+$/.test(text))
+    throw new DomainError(
+      `${where} must be one number, got ${show(text)}; to run several, list them in a file and pass -p sets.csv`,
+    );
   // A default such as 50 may itself be a percentage.
   if (/\d\s*%\s*$/.test(text) && /^\[?0\.\d/.test(usual) && !/percent|%/.test(comment))
     return parseQuantity(where, text, "one");

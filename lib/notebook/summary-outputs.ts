@@ -42,4 +42,4 @@ export function keyChartOf(notebook: Notebook): string | undefined {
 /** The start of a finding that reports a false claim, and the caution that follows such findings. */
 export const NO_LONGER = "No longer holds: ";
 export const CAUTION =
-  "The numbers below are from this run, but their wording assumes that every claim holds.";
+  "The numbers below are from this run, but their wording assumes that every claim holds. A claim also fails if its confidence intervals are too wide to confirm it.";

@@ -116,3 +116,15 @@ test("a plain Plotly chart is also redrawn for phones, and marked after a false 
   const { narrow = "" } = (cells[1].cell_type === "code" && summaryPartOf(cells[1].outputs[0])) || {};
   assert.match(narrow, /^<svg[^>]* width="420".*Unconfirmed: Round bars/s);
 });
+
+test("a chart to be saved is marked once, and only after a false claim", (t) => {
+  t.mock.method(console, "log", () => {});
+  notebookOf(() => {
+    const summary = summaryDisplay();
+    assert.equal(summary.mark(chart), chart);
+    claim("two is odd", false);
+    const marked = summary.mark(summary.mark(chart));
+    assert.match(JSON.stringify(marked.layout.title), /"(?:<b>)?Unconfirmed: Key/);
+    assert.equal(typeof marked.save, "function");
+  });
+});

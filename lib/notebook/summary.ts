@@ -34,6 +34,8 @@ export interface Summary {
 export interface SummaryDisplay {
   /** Fills in the summary, or replaces it. Outside a notebook, prints the findings. */
   show(summary: Summary): void;
+  /** Returns the chart, with "Unconfirmed" in its title if a claim is false. Use it before saving the key chart. */
+  mark<Shown extends PlotlyFigure>(chart: Shown): Shown;
 }
 
 /** Width of the key chart on a phone, in pixels. */
@@ -68,11 +70,14 @@ export function summaryDisplay(): SummaryDisplay {
     refuted = claims;
     listFindings();
   });
+  const mark: SummaryDisplay["mark"] = (chart) =>
+    refuted.length > 0 ? (unconfirmed(chart) as typeof chart) : chart;
   return {
+    mark,
     show(summary) {
       checkSummary(summary);
       const { findings, equation } = summary;
-      const chart = refuted.length > 0 ? unconfirmed(summary.chart) : summary.chart;
+      const chart = mark(summary.chart);
       const typeset = equation === undefined ? { "text/plain": "" } : mainEquation(equation);
       showChart(asPart({ part: "chart", ...narrowChart(chart) }, figureBundle(chart)));
       showEquation(asPart({ part: "equation" }, typeset));
@@ -90,6 +95,7 @@ function redrawOf(chart: PlotlyFigure): ((text: { title?: string; width?: number
 /** Marks a chart's title, which states a finding that a false claim may contradict. */
 function unconfirmed(chart: PlotlyFigure): PlotlyFigure {
   const [redraw, text] = [redrawOf(chart), titleOf(chart.layout)];
+  if (text.startsWith("Unconfirmed:")) return chart;
   if (redraw) return redraw({ title: `Unconfirmed: ${text.replaceAll("<br>", " ").replace(/<\/?b>/g, "")}` });
   const { title } = (chart.layout ?? {}) as { readonly title?: object | string };
   const marked = { ...(typeof title === "object" && title), text: `Unconfirmed: ${text}` };

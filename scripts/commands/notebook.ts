@@ -366,8 +366,8 @@ const NOT_SAVED_HINT =
   "Outputs were not saved. Use --in-place to update the notebook, --out FILE for a copy, or --report FOLDER for an HTML report.";
 
 function printSummary(terminal: Terminal, lines: readonly string[]): void {
-  const refuted = lines.filter((line) => line.includes(NO_LONGER)).length;
-  const shown = refuted > 0 && refuted < lines.length ? lines.toSpliced(refuted, 0, CAUTION) : lines;
+  const first = lines.findIndex((line) => !line.includes(NO_LONGER));
+  const shown = first > 0 ? [...lines.slice(0, first), CAUTION, ...lines.slice(first)] : lines;
   if (lines.length > 0) terminal.out(`\n${shown.join("\n")}\n`);
 }
 
