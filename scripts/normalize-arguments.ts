@@ -19,6 +19,14 @@ export function asMeant(program: Command, words: readonly string[]): string[] {
   if (words[1] === "-h") return [words[0], "--help"];
   const command = program.commands.find((known) => known.name() === words[0]);
   if (command === undefined) return [...words];
+  if (
+    words[0] === "sweep" &&
+    words.length > 2 &&
+    words.slice(1, 3).every((word) => /^[a-z][\w-]*$/.test(word))
+  )
+    throw new UsageError(
+      `sweep: join several systems with a comma, as in: sweep ${words[1]},${words[2]} --over nodes=3,5`,
+    );
   const options = new Map(command.options.map((option) => [option.long ?? option.flags, option]));
   // Without --over or --design, sweep runs a study file, which takes no settings.
   const takesSettings = words[0] !== "sweep" || words.some((word) => /^--(?:over|design)/.test(word));

@@ -172,3 +172,21 @@ test("a chart states a warning of several points once", () => {
   assert.deepEqual(bannerOf(points), ["at day 1, it rains (also at 2 more points)"]);
   assert.deepEqual(bannerOf(points.slice(1)), ["it rains"]);
 });
+
+test("a result iterates over its records, and a selection of nothing lists the swept values", () => {
+  assert.deepEqual([...result], result.records());
+  assert.throws(
+    () => result.records({ where: { nodes: 4 } }),
+    /none for \{"nodes":4\}; the sweep has nodes \[3,5,7\]/,
+  );
+});
+
+test("comparing a log with single-decree Paxos warns of the different workloads", async () => {
+  const { warnings } = await study(scenario(["raft", "paxos"])).run({
+    seed: 1,
+    maxRuns: 5,
+    workers: 1,
+    progress: false,
+  });
+  assert.match(JSON.stringify(warnings), /differ in workload .*use multi-paxos/);
+});

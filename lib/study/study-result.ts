@@ -141,6 +141,11 @@ export class StudyResult<P extends PointShape = PointShape>
     return longRecords(this, options) as (P & ResultRecord)[];
   }
 
+  /** Iterates over the records of the main metric. */
+  [Symbol.iterator](): Iterator<P & ResultRecord> {
+    return this.records().values();
+  }
+
   /**
    * Returns the record of one point, by default for the main metric. In a template string, it prints with its unit.
    *

@@ -19,6 +19,8 @@ const COMMAND_GUESSES: Readonly<Record<string, RegExp>> = {
 /** The words that newcomers try for each option. */
 const OPTION_GUESSES: Readonly<Record<string, RegExp>> = {
   "--out to write files": /^(?:-o|--(?:plot|chart|figure|csv|pdf|png|svg|save|export))$/,
+  "--json, or sweep with --out FOLDER to write files":
+    /^--(?:plot|chart|figure|csv|pdf|png|svg|save|export)$/,
   "--over KEY=VALUES": /^--(?:vary|sweep)$/,
   '--fault, such as --fault "crash node=leader at=5s"': /^--(?:crash|kill)$/,
   "--json": /^--format$/,

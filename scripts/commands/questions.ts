@@ -174,7 +174,7 @@ export interface DifferenceFlags extends ScenarioFlags {
 export async function difference(terminal: Terminal, given: string, flags: DifferenceFlags): Promise<number> {
   if (flags.design.length < 2)
     throw new UsageError(
-      `difference: needs at least two designs, such as --design policy=random --design policy=d-choices, got ${flags.design.length}`,
+      `difference: needs at least two designs, such as --design raft --design zab, or --design policy=random --design policy=d-choices, got ${flags.design.length}`,
     );
   const name = await killable(terminal, () => protocolArgument(given));
   const subject = await readDesigns("difference", flags.design, protocolArgument);

@@ -156,6 +156,15 @@ const GUARANTEES: readonly Guarantee[] = [
     remedy: () => "give each the same locations with clients",
   },
   {
+    name: "workload",
+    of: ({ workload }) =>
+      workload.arrivals.process === "closed" ? "a fixed number of users" : "a request rate",
+    remedy: (all) =>
+      all.some(({ system }) => system.protocol === "paxos")
+        ? "paxos decides a single value, so use multi-paxos for a log"
+        : "set rate or users for all of them",
+  },
+  {
     name: "read guarantees",
     of: (one) =>
       one.workload.reads > 0 ? READS[replySemanticsOf(protocolOf(one), one.system.settings)] : undefined,

@@ -197,7 +197,7 @@ function hiddenStaleness({ system, workload, measures, replications }: Runs): Wa
   if (quorumsOverlap || replySemanticsOf(protocolNamed(system.protocol), settings) === "register") return [];
   if (replications.length === 0 || replications.some(({ own }) => own.staleShare > 0)) return [];
   const message =
-    "equal, constant delays can hide stale reads; set oneWay to a distribution, or testbed=regions";
+    "equal, constant delays can hide stale reads; give the one-way delay a distribution, or set testbed=regions";
   return [{ kind: "assumption", message }];
 }
 

@@ -132,8 +132,6 @@ function simulatedRow(
   const unserved = unservedShare(requests, plan.system);
   const sum = (name: "ok" | "failed" | "unknown"): number =>
     replications.reduce((total, r) => total + r[name], 0);
-  // Runs that may not have reached a steady state cannot refute a model of it.
-  const isTooShort = diagnosis.warnings.some(({ kind }) => kind === "short-run");
   return {
     point: plan.point,
     key: plan.key,
@@ -169,9 +167,7 @@ function simulatedRow(
     ...requests,
     predictions,
     comparisons: compareAll(compared, predictions, { state, estimates, unserved }).map((one) =>
-      (one.verdict === "differs" && isTooShort) || (one.verdict !== null && diagnosis.missesEvents)
-        ? { ...one, verdict: "undecided" }
-        : one,
+      withDoubts(one, diagnosis),
     ),
     attribution: attributionOf(outcome, predictions, settings.level),
     judged: settings.histories,
@@ -271,4 +267,10 @@ export function predictedParts(predictions: readonly Prediction[]): RowAttributi
         : [[id, Object.fromEntries(terms.map((part) => [part, outputs?.[part]]))]];
     }),
   ) as RowAttribution["model"];
+}
+
+/** Withdraws a verdict if the runs missed events. Runs that may be too short for a steady state refute no model. */
+function withDoubts(one: Comparison, { missesEvents, warnings }: PointOutcome["diagnosis"]): Comparison {
+  const isTooShort = one.verdict === "differs" && warnings.some(({ kind }) => kind === "short-run");
+  return isTooShort || (missesEvents && one.verdict !== null) ? { ...one, verdict: "undecided" } : one;
 }

@@ -1,6 +1,6 @@
 /** A study's result as flat records in long form, for code, pandas, and R. */
 
-import { DomainError, refuseUnknown, UsageError } from "../../core/errors.ts";
+import { DomainError, refuseUnknown, show, UsageError } from "../../core/errors.ts";
 import { SI_UNIT } from "../../core/units.ts";
 import { atOnce } from "../../runs/yielding.ts";
 import type { Comparison } from "../comparison/comparison.ts";
@@ -171,6 +171,14 @@ export function longRecords<P>(result: ResultData, options: RecordOptions<P>): R
   const keeps = readSelector(`${WHERE}: where`, where, (name) => result.study.unitOf(name));
   const rows = result.rows.filter(({ point }) => keeps(point));
   // Without any record, a claim about every record would hold.
+  if (rows.length === 0 && typeof where === "object") {
+    const swept = Object.keys(where).map(
+      (name) => `${name} ${show([...new Set(result.rows.map(({ point }) => point[name]))])}`,
+    );
+    throw new UsageError(
+      `${WHERE}: the options must select at least 1 point, got none for ${show(where)}; the sweep has ${swept.join(", ")}`,
+    );
+  }
   if (rows.length * references.length === 0)
     throw new UsageError(`${WHERE}: the options must select at least 1 point and metric, got none`);
   const lines = rows.flatMap((row) =>
