@@ -68,6 +68,8 @@ export interface KernelOptions {
 /** The kernel's exit code when a port in its connection file is already in use. */
 export const PORT_TAKEN = 98;
 const START_ATTEMPTS = 3;
+/** Time after which an unanswered first request is sent again. */
+const RESEND_MS = 5000;
 /** Number of trailing characters of the kernel's own output to include in a `KernelDied` error. */
 const STDERR_TAIL_LENGTH = 2000;
 
@@ -236,7 +238,7 @@ export class KernelClient {
 
   /**
    * Polls until a message arrives on iopub, because a ZeroMQ subscription takes effect some time after
-   * connecting.
+   * connecting. A kernel that is still binding its other sockets may also drop a request.
    */
   async #ready(milliseconds: number): Promise<void> {
     const end = performance.now() + milliseconds;
@@ -251,7 +253,7 @@ export class KernelClient {
       const reply = new Promise<void>((resolve) => this.#replies.set(id, () => resolve()));
       const timer = new AbortController();
       try {
-        await Promise.race([reply, this.#rejectOnExit(), pause(left, timer.signal)]);
+        await Promise.race([reply, this.#rejectOnExit(), pause(Math.min(left, RESEND_MS), timer.signal)]);
       } finally {
         timer.abort();
         this.#replies.delete(id);
