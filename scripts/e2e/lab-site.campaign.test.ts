@@ -202,10 +202,14 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
       const selectors = subjects[subjectOf(readState(story.state))];
       for (const selector of selectors) await page.waitForSelector(selector);
       for (const selector of selectors) {
-        // Find and measure the element in one step, because a chart is replaced whenever a point arrives.
-        const bottom = Number(
-          await page.locator(selector).evaluateAll(([one]) => one.getBoundingClientRect().bottom),
-        );
+        // A chart is replaced whenever a point arrives, which can happen between finding and measuring it.
+        let bottom = Number.NaN;
+        for (let attempt = 0; attempt < 10 && Number.isNaN(bottom); attempt++)
+          bottom = Number(
+            await page
+              .locator(selector)
+              .evaluateAll(([one]) => (one.isConnected ? one.getBoundingClientRect().bottom : Number.NaN)),
+          );
         assert.ok(bottom > 300 && bottom <= 900, `${story.id}: ${selector} ends at ${bottom} px`);
       }
       if (story.id === "dead-leader") assert.deepEqual(await complaints(page), []);
