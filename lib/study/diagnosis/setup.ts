@@ -191,8 +191,8 @@ function freeConflicts({ system, workload }: Runs): Warning[] {
 /** Warns if a store that permits stale reads shows none, while every message takes equally long. */
 function hiddenStaleness({ system, workload, measures, replications }: Runs): Warning[] {
   const { network, settings, faults = [] } = system;
-  const isAsked = measures.some(({ measure }) => measure === "staleShare") && workload.reads > 0;
-  if (!isAsked || faults.length > 0 || network.sites.length > 1 || hasJitter(system)) return [];
+  const isMeasured = measures.some(({ measure }) => measure === "staleShare") && workload.reads > 0;
+  if (!isMeasured || faults.length > 0 || network.sites.length > 1 || hasJitter(system)) return [];
   const quorumsOverlap = Number(settings.read) + Number(settings.write) > Number(settings.replicas);
   if (quorumsOverlap || replySemanticsOf(protocolNamed(system.protocol), settings) === "register") return [];
   if (replications.length === 0 || replications.some(({ own }) => own.staleShare > 0)) return [];

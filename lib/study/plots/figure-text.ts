@@ -131,7 +131,7 @@ export const minorNotes = (points: readonly Labeled[], general: readonly Warning
 const ofRank = (warnings: readonly Warning[], minor: boolean): Warning[] =>
   warnings.filter((warning) => !isAboutStalls(warning) && isMinor(warning) === minor);
 
-/** Keeps a warning that only some points have at the first of them, with the number of the others. */
+/** Reports a repeated warning once, at its first point, and counts the other points. Leaves one that all points have. */
 function withoutRepeats(points: readonly Labeled[]): Labeled[] {
   const having = new Map<string, { readonly first: Labeled; others: number }>();
   for (const point of points)

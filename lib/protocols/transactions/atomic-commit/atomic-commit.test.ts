@@ -164,8 +164,8 @@ test("incompatible settings are rejected", () => {
 test("without any fault, a disk write that outlasts the timeout breaks 3PC, and the error gives the condition", () => {
   const slowDisk = { variant: "three-phase", disk: disk.fsync({ p50: ms(4), p99: ms(200) }) } as const;
   assert.throws(
-    () => run(6, { ...slowDisk, patience: ms(50) }, 2000),
+    () => run(6, { ...slowDisk, rpcTimeout: ms(50) }, 2000),
     /claim outcome .* only if every timeout is due to a crash/,
   );
-  assert.equal(run(6, { ...slowDisk, patience: 10 }, 2000).operations.failed, 0);
+  assert.equal(run(6, { ...slowDisk, rpcTimeout: 10 }, 2000).operations.failed, 0);
 });
