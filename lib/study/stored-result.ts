@@ -45,6 +45,7 @@ interface Stored {
   readonly compared: readonly {
     readonly model: string;
     readonly title: string;
+    readonly protocols?: readonly string[];
     readonly tolerance: Tolerance;
     readonly map: Readonly<Record<string, string>>;
     readonly tolerances: Readonly<Record<string, Tolerance>>;
@@ -164,6 +165,9 @@ function studyOf(stored: Stored): Study<StudyRow["point"]> {
     ]);
     made = made.compareWith(stub, { tolerance, map: Object.fromEntries(predicted), inputs: () => ({}) });
   }
+  // Only default models have `protocols`, which `compareWith` cannot set.
+  for (const [i, { protocols }] of stored.compared.entries())
+    if (Array.isArray(protocols)) Object.assign(made.compared[i], { protocols });
   return made;
 }
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scenario } from "../../scenario/scenario.ts";
 import { columnsOf } from "../export/columns.ts";
+import { withReleasedModels } from "../export/released-models.ts";
 import { study } from "../study.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false, operations: 1000, maxRuns: 5 } as const;
@@ -30,7 +31,7 @@ for (const [system, model] of [
   test(`exports of ${system} keep the columns of ${model}`, async () => {
     const subject = study(scenario(system));
     const cellsOf = async (one: typeof subject) =>
-      columnsOf(await one.run(RUN))
+      columnsOf(withReleasedModels(await one.run(RUN)))
         .filter(({ name }) => name.startsWith(`${model}_commitLatency`))
         .map(({ values }) => values.slice());
     const cells = await cellsOf(subject);

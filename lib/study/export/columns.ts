@@ -25,7 +25,6 @@ import { faultText } from "../results/fault-text.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { parameterNames } from "../tables/estimate-tables.ts";
-import { withReleasedModels } from "./released-models.ts";
 
 export type CellValue = number | string | boolean | null;
 
@@ -96,7 +95,7 @@ export function columnsOf(result: ResultData): DataColumn[] {
     ...loadColumns(rows),
     ...stateColumns(rows),
     ...measureColumns(result, rows),
-    ...comparisonColumns(...withReleasedModels(result.study.compared, rows)),
+    ...comparisonColumns(result.study.compared, rows),
     ...attributionColumns(rows),
     ...unadjustedColumns(rows),
   ];

@@ -11,18 +11,20 @@ import { printed } from "../../charts/export/save-figure.ts";
 import type { Figure } from "../../charts/figure.ts";
 import { type FigureWidth, pixelsOf } from "../../charts/page-width.ts";
 import { DomainError, refuseUnknown, show } from "../../core/errors.ts";
-import { defaultFigures } from "../plots/result-figure-set.ts";
+import { defaultFigures, releasedFigures } from "../plots/result-figure-set.ts";
 import type { ResultData } from "../results/result-data.ts";
 import { MEASURED_FILE, measuredCsv } from "../tables/measured-columns.ts";
 import { studyTable } from "../tables/study-table.ts";
 import { columnsOf } from "./columns.ts";
 import { latexNumbers } from "./latex-numbers.ts";
+import { withReleasedModels } from "./released-models.ts";
 import { reportPage } from "./report-page.ts";
 import { messageOf, PROVENANCE, ResultFolder } from "./result-folder.ts";
 import { resultJson } from "./result-json.ts";
 import { resultProvenance } from "./result-provenance.ts";
 import { checkExport, printExportSummary, writeTables } from "./row-export.ts";
 import { jsonParts, jsonText } from "./table-files.ts";
+import { checksum, numbersIn } from "./written-files.ts";
 
 /** The export formats: tables, `result.json`, the HTML report, LaTeX and BibTeX files, and charts. */
 export const RESULT_FORMATS = ["csv", "parquet", "json", "html", "tex", "svg", "png", "pdf"] as const;
@@ -84,7 +86,7 @@ export async function exportResult(
     const drawn = await writeAll(result, into, formats, options);
     const skipped = drawn.skipped.map((path) => relative(into.place, path));
     for (const name of skipped) into.markStale(name);
-    const files = into.finish(result.complete);
+    const files = into.finish(result.complete, checksum(numbersIn(result.rows)));
     if (options.onFile === undefined) printExportSummary(folder, files);
     const { hint } = drawn;
     return {
@@ -106,7 +108,8 @@ async function writeAll(
   options: ExportOptions,
 ): Promise<{ readonly skipped: readonly string[]; readonly hint?: string }> {
   const wants = (format: ResultFormat): boolean => formats.includes(format);
-  await writeTables(into, () => columnsOf(result), formats);
+  const released = withReleasedModels(result);
+  await writeTables(into, () => columnsOf(released), formats);
   if (wants("csv") && result.measurements.length > 0)
     await into.write(MEASURED_FILE, () => measuredCsv(result));
   else if (wants("csv")) into.markStale(MEASURED_FILE);
@@ -115,10 +118,10 @@ async function writeAll(
   if (wants("tex") && result.rows.length > 0) {
     // Any print option skips the table for the screen, which takes much memory in a large sweep.
     await into.write("table.tex", () => `${studyTable(result, { intervals: true }).latex()}\n`);
-    await into.write("numbers.tex", () => latexNumbers(result));
+    await into.write("numbers.tex", () => latexNumbers(released));
     // Import lazily, because this module loads every model and would slow down the start of every study.
     const { bibtex, hasSources } = await import("./references.ts");
-    await into.write("references.bib", () => `${bibtex(namesIn(result).filter(hasSources))}\n`);
+    await into.write("references.bib", () => `${bibtex(namesIn(released).filter(hasSources))}\n`);
   }
   const wanted = FIGURES.filter(wants);
   if (wanted.length === 0 && !wants("html")) return { skipped: [] };
@@ -127,9 +130,13 @@ async function writeAll(
     for (const end of [...FIGURES, "caption.txt", "caption.tex"])
       into.markStale(join("figures", `${name}.${end}`));
   };
-  const figures = options.figures ?? (result.rows.length > 0 ? defaultFigures(result, onDrawFailure) : {});
+  const onOmitted = (name: string, error: unknown): void =>
+    (options.warn ?? console.error)(`export: no chart ${name}: ${messageOf(error)}`);
+  const isDefault = options.figures === undefined && result.rows.length > 0;
+  const figures = isDefault ? defaultFigures(result, onDrawFailure, onOmitted) : (options.figures ?? {});
   if (wants("html")) await into.write("report.html", () => reportPage(result, figures));
-  return draw(into, figures, wanted, options, onDrawFailure);
+  const earlier = isDefault && wanted.length > 0 ? releasedFigures(result, released, onDrawFailure) : {};
+  return draw(into, { ...figures, ...earlier }, wanted, options, onDrawFailure);
 }
 
 /** Returns the names of the simulated protocols and the compared models. */

@@ -147,6 +147,6 @@ test("a complete result is kept until a new one is complete", async () => {
   writeFileSync(join(into, "rows.csv"), "edited");
   assert.deepEqual(
     readdirSync(into).sort((a, b) => (a < b ? -1 : 1)),
-    ["columns.json", "figures", "provenance.json", "result.json", "rows.csv"],
+    [".protolab-files.json", "columns.json", "figures", "provenance.json", "result.json", "rows.csv"],
   );
 });

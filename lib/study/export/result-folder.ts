@@ -3,13 +3,14 @@
  *
  * If one file fails, the others are still written, and all failures are reported at the end. If the folder
  * already holds a complete result, new files are staged in the subfolder `unfinished` until the new result is
- * complete.
+ * complete. The remaining files of the replaced result are then removed.
  */
 import { mkdirSync, readFileSync, renameSync, rmdirSync, rmSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { dirname, join, relative, sep } from "node:path";
 import { DataError } from "../../core/errors.ts";
 import { writeAtomic } from "../../files/atomic-file.ts";
 import { reasonOf } from "../../runs/file-error.ts";
+import { readWritten, replaceWritten, WRITTEN_FILES } from "./written-files.ts";
 
 /** The file that records, among other things, whether a folder's result is complete. */
 export const PROVENANCE = "provenance.json";
@@ -51,10 +52,12 @@ export class ResultFolder {
   private readonly missing = new Map<string, string[]>();
   private readonly stale: string[] = [];
   private allWritten = true;
+  private readonly before: ReturnType<typeof readWritten>;
 
   constructor(folder: string, options: FolderOptions) {
     this.folder = folder;
     this.options = options;
+    this.before = readWritten(folder);
     this.place = holdsCompleteResult(folder) ? join(folder, UNFINISHED) : folder;
   }
 
@@ -121,15 +124,22 @@ export class ResultFolder {
    * Moves the staged files into the destination if the result is complete, and reports any failures.
    *
    * @param complete whether the study ran to completion
+   * @param result a checksum of the result. Earlier files of the same result stay, such as other formats.
    * @returns the final paths of the files
    * @throws DataError listing the files that failed
    */
-  finish(complete: boolean): readonly string[] {
+  finish(complete: boolean, result: string): readonly string[] {
     const keeps = this.place !== this.folder && !(complete && this.allWritten);
     if (keeps) this.reportStaged();
     else {
       if (this.place !== this.folder) this.publish();
       for (const name of this.stale) rmSync(join(this.folder, name), { force: true });
+      const names = this.files.map((file) => relative(this.folder, file).replaceAll(sep, "/"));
+      try {
+        if (names.length > 0) replaceWritten(this.folder, this.before, result, names);
+      } catch (error) {
+        this.notWritten(join(this.place, WRITTEN_FILES), error);
+      }
     }
     const kept = `${this.folder} keeps its previous complete result; the new, partial result is in ${this.place}`;
     if (this.missing.size > 0) {

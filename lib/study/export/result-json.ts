@@ -40,9 +40,10 @@ export function resultJson(result: ResultData) {
     ...(modelNotes && { modelNotes }),
     notes,
     units: unitsOf(result),
-    compared: result.study.compared.map(({ model, tolerance, map }) => ({
+    compared: result.study.compared.map(({ model, tolerance, map, protocols }) => ({
       model: model.id,
       title: model.title,
+      ...(protocols && { protocols }),
       tolerance,
       map: Object.fromEntries(map.map(({ reference, output }) => [referenceText(reference), output])),
       tolerances: Object.fromEntries(map.map((entry) => [referenceText(entry.reference), entry.tolerance])),

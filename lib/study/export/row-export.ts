@@ -11,6 +11,7 @@ import type { ExportedFiles, ExportOptions } from "./result-export.ts";
 import { PROVENANCE, ResultFolder } from "./result-folder.ts";
 import { provenanceOf } from "./result-provenance.ts";
 import { csvParts, jsonParts, jsonText, parquetBytes } from "./table-files.ts";
+import { checksum } from "./written-files.ts";
 
 const ROW_FORMATS = ["csv", "parquet", "json", "tex", "svg"] as const;
 
@@ -83,7 +84,7 @@ export async function exportRows(
     for (const [file, text] of captionFiles("chart", chart ?? {})) await into.write(file, () => text);
     const provenance = provenanceOf({ ...facts, complete: true }, cases);
     await into.write(PROVENANCE, () => jsonText(provenance));
-    const files = into.finish(true);
+    const files = into.finish(true, checksum(rows.map((row) => JSON.stringify(row))));
     if (onFile === undefined) printExportSummary(folder, files);
     return { folder, files, skipped: [] };
   } catch (error) {

@@ -11,6 +11,7 @@ import type { PointShape, PointValue } from "../planning/points.ts";
 import { plotEstimates } from "../presentation/common.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
+import { leadsAtClient } from "../tables/default-columns.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
 import { attributionPlot, comparisonPlot } from "./comparison-figures.ts";
 import { listed } from "./figure-notes.ts";
@@ -36,8 +37,13 @@ const MAX_BARS = 12;
 const MAX_POINTS = 5000;
 const MAX_VALUES = 250;
 
-/** A chart's name and a function that draws it. The function returns null if there is nothing to draw. */
-type Suggestion = readonly [name: string, draw: () => Chart | null];
+/**
+ * A chart's name and a function that draws it. The function returns null if there is nothing to draw. An optional
+ * chart may reject points that are too many for it, or have nothing to show.
+ */
+type Suggestion = readonly [name: string, draw: () => Chart | null, need?: "optional"];
+
+type OnError = (name: string, error: unknown) => void;
 
 /**
  * Draws the default charts of a result:
@@ -51,14 +57,15 @@ type Suggestion = readonly [name: string, draw: () => Chart | null];
  * - The latency breakdown, if attribution was enabled.
  *
  * @param onFailure called if a chart cannot be drawn. Without it, the error is thrown.
+ * @param onOmitted called with the reason if an optional chart does not suit the result
  */
 export function defaultFigures(
   result: ResultData,
-  onFailure?: (name: string, error: unknown) => void,
+  onFailure?: OnError,
+  onOmitted?: OnError,
 ): Record<string, Chart> {
-  const figures: Record<string, Chart> = {};
   const shown = downsample(result);
-  for (const [name, draw] of [
+  const suggestions = [
     ...alongParameters(shown),
     ...overRate(shown),
     ...ofGroups(shown),
@@ -67,13 +74,44 @@ export function defaultFigures(
     ...loadCurves(shown),
     ...comparisons(shown),
     ...attributions(result),
-  ]) {
+  ];
+  return drawAll(suggestions, onFailure, onOmitted);
+}
+
+/**
+ * Draws the charts that 53764d1 exported and that are no longer defaults, because papers include them by name.
+ *
+ * @param released the result with the default models of that release
+ */
+export function releasedFigures(
+  result: ResultData,
+  released: ResultData,
+  onFailure: OnError,
+): Record<string, Chart> {
+  const atLeader = Object.create(result, { mainMeasure: { value: result.facts.measures[1] } }) as ResultData;
+  const replaced = released.study.compared.slice(result.study.compared.length);
+  const suggestions = [
+    ...(leadsAtClient(result) ? alongParameters(downsample(atLeader)) : []),
+    ...comparisons(downsample(released), replaced),
+  ];
+  return drawAll(suggestions, onFailure);
+}
+
+function drawAll(
+  suggestions: readonly Suggestion[],
+  onFailure?: OnError,
+  onOmitted?: OnError,
+): Record<string, Chart> {
+  const figures: Record<string, Chart> = {};
+  for (const [name, draw, need] of suggestions) {
     try {
       const chart = draw();
       if (chart !== null) figures[name] = chart;
     } catch (error) {
-      if (onFailure === undefined) throw error;
-      onFailure(name, error);
+      const isRejected = error instanceof UsageError || error instanceof DomainError;
+      if (need === "optional" && isRejected) onOmitted?.(name, error);
+      else if (onFailure === undefined) throw error;
+      else onFailure(name, error);
     }
   }
   return figures;
@@ -310,16 +348,6 @@ function splitByPalette(values: readonly PointValue[]): PointValue[][] {
   );
 }
 
-/** Draws an optional chart. Returns null if the points are too many for it, or have nothing to show. */
-function ifDrawable(draw: () => Chart): Chart | null {
-  try {
-    return draw();
-  } catch (error) {
-    if (error instanceof UsageError || error instanceof DomainError) return null;
-    throw error;
-  }
-}
-
 function ofGroups(result: ResultData): Suggestion[] {
   const { by } = result.facts.settings;
   if (by === undefined) return [];
@@ -327,14 +355,14 @@ function ofGroups(result: ResultData): Suggestion[] {
   const [split] = splitFor(result, { y });
   const ending = `by-${by.join("-")}`;
   return [
-    [`${y}-${ending}`, () => ifDrawable(() => studyPlot(split, { y }))],
-    [`cdf-${ending}`, () => ifDrawable(() => cdfPlot(studySource(split), { y }))],
+    [`${y}-${ending}`, () => studyPlot(split, { y }), "optional"],
+    [`cdf-${ending}`, () => cdfPlot(studySource(split), { y }), "optional"],
   ];
 }
 
 const overRate = (result: ResultData): Suggestion[] =>
   result.rows.every(({ rate }) => rate !== undefined) && valuesOf(result.rows, "load").length > 1
-    ? [[`${result.mainMeasure.measure}-by-rate`, () => ifDrawable(() => studyPlot(result, { x: "rate" }))]]
+    ? [[`${result.mainMeasure.measure}-by-rate`, () => studyPlot(result, { x: "rate" }), "optional"]]
     : [];
 
 const throughputs = (result: ResultData): Suggestion[] =>
@@ -342,12 +370,12 @@ const throughputs = (result: ResultData): Suggestion[] =>
   result.mainMeasure.measure !== "throughput" &&
   result.rows.length > 1 &&
   result.rows.every(({ workload, operations }) => workload.arrivals.process === "closed" && operations > 0)
-    ? [["throughput", () => ifDrawable(() => studyPlot(result, { y: "throughput" }))]]
+    ? [["throughput", () => studyPlot(result, { y: "throughput" }), "optional"]]
     : [];
 
 const timelines = (result: ResultData): Suggestion[] =>
   result.facts.setup !== undefined && result.rows.every(({ system }) => system.faults?.length)
-    ? [["timeline", () => ifDrawable(() => timelinePlot(studySource(result)))]]
+    ? [["timeline", () => timelinePlot(studySource(result)), "optional"]]
     : [];
 
 function loadCurves(result: ResultData): Suggestion[] {
@@ -356,7 +384,7 @@ function loadCurves(result: ResultData): Suggestion[] {
   if (!isMeasured("throughput")) {
     if (result.facts.setup === undefined || valuesOf(rows, "users").length < 2) return [];
     const draw = (): Chart => latencyThroughputPlot(studySource(result), { load: "users" });
-    return [["latency-throughput", () => ifDrawable(draw)]];
+    return [["latency-throughput", draw, "optional"]];
   }
   const source = studySource(result);
   const [load] = ["rate", "arrivals", "users", "clients"].filter((name) => {
@@ -369,9 +397,9 @@ function loadCurves(result: ResultData): Suggestion[] {
   return isDrawable ? [["latency-throughput", () => latencyThroughputPlot(source, { load })]] : [];
 }
 
-function comparisons(result: ResultData): Suggestion[] {
+function comparisons(result: ResultData, specs = result.study.compared): Suggestion[] {
   const { rows } = result;
-  return result.study.compared.flatMap(({ model, map }): Suggestion[] => {
+  return specs.flatMap(({ model, map }): Suggestion[] => {
     const shown = map.find(({ reference }) =>
       rows.some(
         (row) =>
