@@ -58,6 +58,8 @@ export interface Trigger {
   readonly bytes: number;
   /** The longest transmission time on the links that it passed last, before the receiver's link. */
   readonly spacing: number;
+  /** The mean CPU time of the job that sent it. */
+  readonly sendingJob: number;
 }
 
 /**
@@ -106,7 +108,8 @@ export interface Turn {
 
 /** The delay that each resource adds, given the load from all operations. */
 export interface Stations {
-  cpu(node: number): number;
+  /** Wait at a node's CPU. A message has a `sender`, and the work after a disk write has none. */
+  cpu(node: number, sender?: number): number;
   /** Extra time that the CPU job with index `turn` waits behind other jobs of the same operation. */
   own(turn: number): number;
   /**
@@ -229,7 +232,7 @@ export class FlowPath {
       remoteShare * stations.ingress(flow.at, CLIENT),
     );
     const visits = new Array<number>(nodes).fill(NEVER);
-    const request = { sender: CLIENT, bytes: meanRequestBytes, spacing: 0 };
+    const request = { sender: CLIENT, bytes: meanRequestBytes, spacing: 0, sendingJob: 0 };
     this.receive(flow.does, flow.at, start, request, remoteShare, visits, null, false);
     for (const quorum of flow.quorums) this.decide(quorum);
   }
@@ -288,7 +291,7 @@ export class FlowPath {
     // all votes, so `decide` adds it later.
     const votes = actions.some((action) => "vote" in action);
     const burstWait = inBurst ? stations.burstWait(from, node, time) : 0;
-    const queued = queuedAt(arrival, cpuQueue(node), stations.cpu(node));
+    const queued = queuedAt(arrival, cpuQueue(node), stations.cpu(node, from));
     const taken = afterWork(queued, time, burstWait + (votes ? 0 : stations.own(turn)));
     const after = withVisit(visits, node);
     this.act(actions, node, turn, taken, after, branch, false, votes);
@@ -372,7 +375,8 @@ export class FlowPath {
   private sentBy(turn: number, bytes: number): Trigger {
     const { node, trigger } = this.turns[turn];
     const { egressPerByte, ingressPerByte } = this.costs;
-    return { sender: node, bytes, spacing: Math.max(bytes * egressPerByte, trigger.bytes * ingressPerByte) };
+    const spacing = Math.max(bytes * egressPerByte, trigger.bytes * ingressPerByte);
+    return { sender: node, bytes, spacing, sendingJob: this.stations.job(turn) };
   }
 
   private addVote(quorum: string, vote: Vote): void {

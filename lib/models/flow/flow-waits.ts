@@ -5,7 +5,7 @@
  *   arrivals (`queueing/cluster-wait.ts`).
  * - When a disk write completes, the work for all of its records starts at once, as a burst (`bursts.ts`).
  * - If the same work passes through two queues in series, only the slower one adds delay. This applies to
- *   a node's CPU and its link, and to the links of successive hops (`tandem.ts`).
+ *   a node's CPU and its link, and to the links and CPUs of successive hops (`tandem.ts`).
  */
 
 import { waitLaw } from "../consensus/commit-quantile.ts";
@@ -44,8 +44,8 @@ interface Storage extends Delay {
   readonly releasedCpu: number;
 }
 
-/** Seconds at a node's two links, by the sender of the message that the node receives. */
-type SavedWaits = ReadonlyMap<number, { readonly ingress: number; readonly egress: number }>;
+/** Seconds at a node's CPU and its two links, by the sender of the message that the node receives. */
+type SavedWaits = ReadonlyMap<number, Readonly<Record<"ingress" | "cpu" | "egress", number>>>;
 
 /** The mean waits estimated in one iteration. */
 interface Waits {
@@ -59,7 +59,7 @@ interface Waits {
   readonly typicalCpu: readonly number[];
   readonly typicalEgress: readonly number[];
   readonly egress: readonly number[];
-  /** The part of each link's wait that is saved by messages that earlier links have spaced out. */
+  /** The part of each wait that is saved by messages that earlier links and CPUs have spaced out. */
   readonly saved: readonly SavedWaits[];
   /**
    * Extra wait of each CPU job behind other jobs of the same operation. Indexed by class of operation and
@@ -187,7 +187,7 @@ export class FlowWaits {
   private stationsFor(c: number): Stations {
     const { waits } = this;
     return {
-      cpu: (node) => waits.cpu[node],
+      cpu: (node, sender = -1) => waits.cpu[node] - (waits.saved[node]?.get(sender)?.cpu ?? 0),
       own: (turn) => waits.own[c][turn] ?? 0,
       egress: (node, sender) =>
         Math.max(0, waits.egress[node] - (waits.saved[node]?.get(sender)?.egress ?? 0)),
@@ -301,23 +301,48 @@ export class FlowWaits {
     return Math.max(0, square / (2 * (1 - busy)) - saved);
   }
 
-  private savedWaits(node: number, paths: readonly (FlowPath | null)[]): SavedWaits {
-    const { payload, payloadScv, egressPerByte, ingressPerByte } = this.costs;
-    const streams = new Map<number, readonly [ingress: SpacedStream, egress: SpacedStream]>();
+  /** @param cpuWait the wait at the node's CPU if all jobs arrived at random */
+  private savedWaits(
+    node: number,
+    paths: readonly (FlowPath | null)[],
+    cpuWait: number,
+    typicalJob: number,
+  ): SavedWaits {
+    const { payload, payloadScv, egressPerByte, ingressPerByte, cores } = this.costs;
+    const perByte = Math.max(egressPerByte, ingressPerByte);
+    const streams = new Map<number, Record<"ingress" | "cpu" | "egress", SpacedStream>>();
+    let jobVariance = 0;
     for (const [c, path] of paths.entries())
-      for (const { node: at, from, trigger, branch, port } of path?.turns ?? []) {
-        if (at !== node || trigger.sender < 0) continue;
-        const [ingress, egress] = streams.get(trigger.sender) ?? [new SpacedStream(), new SpacedStream()];
-        streams.set(trigger.sender, [ingress, egress]);
+      for (const turn of path?.turns ?? []) {
+        const { from, trigger, branch, port } = turn;
+        if (turn.node !== node || trigger.sender < 0) continue;
+        const own = streams.get(trigger.sender) ?? {
+          ingress: new SpacedStream(),
+          cpu: new SpacedStream(),
+          egress: new SpacedStream(),
+        };
+        streams.set(trigger.sender, own);
         const rate = this.classes[c].rate * (branch?.chance ?? 1);
-        if (from !== null) ingress.add(rate, trigger.spacing, trigger.bytes * ingressPerByte);
-        egress.add(rate, trigger.bytes * Math.max(egressPerByte, ingressPerByte), port.mean);
+        own.egress.add(rate, trigger.bytes * perByte, port.mean);
+        if (from === null) continue;
+        own.ingress.add(rate, trigger.spacing, trigger.bytes * ingressPerByte);
+        const spacing = Math.max(trigger.sendingJob / cores, trigger.bytes * perByte);
+        // A message that returns to a node falls between the jobs that caused it, so its spacing saves nothing.
+        if (!turn.dropped && turn.visit === 0)
+          own.cpu.add(rate, spacing, jobTime((path as FlowPath).turns, turn) / cores);
+        jobVariance = Math.max(jobVariance, this.jobOf(turn).variance);
       }
-    const sizes = payloadScv * (payload * Math.max(egressPerByte, ingressPerByte)) ** 2;
+    const sizes = payloadScv * (payload * perByte) ** 2;
+    // A stream treats all cores as one fast core, whose wait is longer.
+    const busy = this.load.nodes[node].cpu / cores;
+    const scale = cpuWait > 0 ? (cpuWait * 2 * (1 - busy) * cores) / (busy * typicalJob) : 0;
     return new Map(
-      [...streams].map(([sender, [ingress, egress]]) => {
+      [...streams].map(([sender, own]) => {
         const variance = this.delays[sender][node].variance + this.fsyncVariance + sizes;
-        return [sender, { ingress: ingress.savedWait(variance), egress: egress.savedWait(variance) }];
+        const cpu = Math.min(cpuWait, scale * own.cpu.savedWait(variance + jobVariance));
+        // The link's wait counts only where it exceeds the CPU's.
+        const egress = Math.max(0, own.egress.savedWait(variance) - cpu);
+        return [sender, { ingress: own.ingress.savedWait(variance), cpu, egress }];
       }),
     );
   }
@@ -330,6 +355,7 @@ export class FlowWaits {
     const egress: number[] = [];
     const typicalEgress: number[] = [];
     const allBursts: Bursts[] = [];
+    const saved: SavedWaits[] = [];
     for (let node = 0; node < this.delays.length; node++) {
       const clusters: (Cluster & { readonly of: number; readonly turns: readonly number[] })[] = [];
       for (const [c, path] of paths.entries()) {
@@ -358,12 +384,12 @@ export class FlowWaits {
       cpu.push(found.others + bursts.wait());
       queueing.push(found.others > 0 ? found.others / cpu[node] : 0);
       typicalCpu.push(found.typicalJob);
+      saved.push(this.savedWaits(node, paths, found.others, found.typicalJob));
       const port = this.isolatedEgressWait(node, paths);
       egress.push(Math.max(0, port.wait - found.others));
       typicalEgress.push(port.typical);
     }
     const jobs = paths.map((path) => path?.turns.map((turn) => jobTime(path.turns, turn)) ?? []);
-    const saved = this.delays.map((_, node) => this.savedWaits(node, paths));
     return { cpu, queueing, typicalCpu, egress, saved, typicalEgress, own, jobs, bursts: allBursts };
   }
 

@@ -1,4 +1,4 @@
-/** Compares the waits at links in series with hand calculations for a chain of four servers. */
+/** Compares the waits at links and CPUs in series with hand calculations for a chain of four servers. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { models } from "../index.ts";
@@ -35,4 +35,23 @@ test("a write queues once, at the slowest link of three hops", () => {
 
 test("writes of varying size queue again at later hops", () => {
   assert.ok(latency(5e-4, 5e-4, 1) > 3 * (5e-4 + ONE_WAY) + 2 * (2 * md1Wait(5e-4)));
+});
+
+/** Returns the commit latency if only the CPUs take time, and only to handle a write's bytes. */
+const cpuLatency = (more: object = {}): number =>
+  models.chainCommitLatency({
+    oneWay: Array.from({ length: 5 }, () => new Array<number>(5).fill(ONE_WAY)),
+    clients: [{ replica: 0, share: 1, roundTrip: 0 }],
+    arrivalRate: RATE,
+    payload: PAYLOAD,
+    headerBytes: 0,
+    cpuPerByte: 4e-4 / PAYLOAD,
+    ...more,
+  }).commitLatency;
+
+test("a write queues only at the first of equal CPUs in series", () => {
+  // Three servers receive and send the write, and the tail only receives it.
+  const [actual, expected] = [cpuLatency(), 3 * (8e-4 + ONE_WAY) + 4e-4 + md1Wait(8e-4)];
+  assert.ok(Math.abs(actual / expected - 1) < 1e-3, `${actual} for ${expected}`);
+  assert.ok(cpuLatency({ payloadScv: 1 }) > expected + 2 * md1Wait(8e-4));
 });

@@ -1,5 +1,5 @@
 /**
- * Estimates how much of a link's queueing delay a stream of messages has already paid on earlier links.
+ * Estimates how much of the queueing delay at a link or CPU a stream of messages has already paid at earlier ones.
  *
  * Messages that have passed a link are at least one transmission time apart. With constant times, links in
  * series therefore add up to the wait at the slowest one alone (Friedman, "Reduction methods for tandem
@@ -10,7 +10,7 @@ export class SpacedStream {
   private busy = 0;
   private square = 0;
 
-  /** Adds `rate` messages per second that are at least `spacing` seconds apart and take `time` on this link. */
+  /** Adds `rate` messages per second that are at least `spacing` seconds apart and take `time` here. */
   add(rate: number, spacing: number, time: number): void {
     const covered = Math.min(spacing, time);
     this.busy += rate * covered;
