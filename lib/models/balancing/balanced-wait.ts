@@ -85,25 +85,20 @@ function roundRobinRoot(stages: number, rho: number): number {
  * If the fraction of servers with a given queue length is below this value, the fraction is treated as zero.
  */
 const NEGLIGIBLE = 1e-12;
-const MAX_ITERATIONS = 10_000;
 
 /**
  * Returns the waiting-time distribution for the power of d choices, in the limit of many servers.
  *
  * Let s_k be the fraction of servers with at least k requests. A server with k requests receives new ones at
- * the rate λ(s_k^d − s_{k+1}^d)/(s_k − s_{k+1}) and has min(k, w) busy workers. The s_k are found by
- * fixed-point iteration.
+ * the rate λ(s_k^d − s_{k+1}^d)/(s_k − s_{k+1}) and has min(k, w) busy workers. From k = w − 1 on, the balance
+ * equations reduce to s_{k+1} = ρ·s_k^d.
  */
 function dChoicesWaits(workers: number, load: number, d: number): Waits {
-  let shares = geometric(load / workers);
-  for (let round = 0; round < MAX_ITERATIONS; round++) {
-    const next = fixedPointStep(shares, workers, load, d);
-    const change = next.reduce((most, share, k) => Math.max(most, Math.abs(share - (shares[k] ?? 0))), 0);
-    shares = next;
-    if (change < 1e-12) break;
-  }
+  const shares = [(load / workers) * nearlyFull(workers, load, d) ** d];
+  while (shares[shares.length - 1] > NEGLIGIBLE)
+    shares.push((load / workers) * shares[shares.length - 1] ** d);
   // An arrival finds k requests at its server if the shortest of its d sampled queues has length k.
-  const found = shares.map((share, k) => share ** d - (shares[k + 1] ?? 0) ** d).slice(workers);
+  const found = shares.map((share, k) => share ** d - (shares[k + 1] ?? 0) ** d);
   const sum = (of: (ahead: number) => number): number =>
     found.reduce((total, share, i) => total + share * of(i + 1), 0);
   return {
@@ -113,33 +108,23 @@ function dChoicesWaits(workers: number, load: number, d: number): Waits {
   };
 }
 
-function geometric(rho: number): number[] {
-  const shares = [1];
-  while (shares[shares.length - 1] * rho > NEGLIGIBLE) shares.push(shares[shares.length - 1] * rho);
-  return shares;
-}
-
-/**
- * Runs one step of the fixed-point iteration for s_k, the fraction of servers with at least k requests.
- * Derives the arrival rate at each queue length from the previous fractions, `before`. Returns updated
- * fractions, based on the steady state of a server with those arrival rates.
- */
-function fixedPointStep(before: readonly number[], workers: number, load: number, d: number): number[] {
-  const weights = [1];
-  for (let k = 0; weights[k] > NEGLIGIBLE * weights[0]; k++) {
-    const [least, more] = [before[k] ?? 0, before[k + 1] ?? 0];
-    const arrivals =
-      least > more ? (load * (least ** d - more ** d)) / (least - more) : load * d * least ** (d - 1);
-    weights.push((weights[k] * arrivals) / Math.min(k + 1, workers));
+/** Returns s_{w−1}. It bisects on the logarithm until the balance equations of the shorter queues give s_0 = 1. */
+function nearlyFull(workers: number, load: number, d: number): number {
+  let [low, high] = [Math.log(Number.MIN_VALUE), 0];
+  while (workers > 1 && high - low > 1e-12) {
+    const middle = (low + high) / 2;
+    let share = Math.exp(middle);
+    // The fraction of servers with exactly k requests. A difference of two shares near 1 would lose it to rounding.
+    let exactly = share - (load / workers) * share ** d;
+    for (let k = workers - 1; k > 0 && share <= 1; k--) {
+      const logGrowth = Math.log((k * exactly) / load) - d * Math.log(share);
+      exactly = share * Math.expm1((logGrowth > 700 ? logGrowth : Math.log1p(Math.exp(logGrowth))) / d);
+      share += exactly;
+    }
+    if (share > 1) high = middle;
+    else low = middle;
   }
-  const total = weights.reduce((a, b) => a + b, 0);
-  const shares = Array.from(weights, () => 0);
-  for (let k = weights.length - 1, sum = 0; k >= 0; k--) {
-    sum += weights[k] / total;
-    shares[k] = sum;
-  }
-  // Damp the update by half, because full steps oscillate around the fixed point.
-  return shares.map((share, k) => (share + (before[k] ?? 0)) / 2);
+  return Math.exp(high);
 }
 
 /** Discretizes a service-time distribution into weighted quantiles, with finer steps in the tail. */

@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { defaultModels } from "../../scenario/default-models.ts";
 import { scenario } from "../../scenario/scenario.ts";
 import type { StudyRow } from "../results/row.ts";
 import { study } from "../study.ts";
+import { predict } from "./comparison.ts";
 import { closedLoopOf, type OpenModel, stabilityLimit } from "./operational-laws.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false, operations: 500, maxRuns: 5 } as const;
@@ -78,4 +80,13 @@ test("a chart draws only the default model that each point is judged by", async 
     return y.filter((_, i) => x[i] === 8);
   });
   assert.ok(atEight.length > 1 && atEight.every((rate) => rate > 40_000), String(atEight));
+});
+
+test("a balancer with many users has a model, whose servers are saturated", () => {
+  const described = scenario("balancer", { users: 64 });
+  const one = { point: {}, system: described.system(), workload: described.workload() };
+  const [spec] = defaultModels([one]);
+  const { outputs } = predict(spec, one);
+  near(outputs?.impliedThroughput, 2000, 0.01);
+  near(outputs?.clientLatency, 64 / 2000, 0.01);
 });

@@ -37,7 +37,7 @@ const latencyOf = (metrics: Metrics | null): number =>
   metrics === null ? Number.POSITIVE_INFINITY : (metrics.clientLatency ?? metrics.commitLatency);
 
 /** Assigns whole users to the locations in order, in proportion to their shares. */
-function usersAt(clients: readonly ClientSpec[], users: number): { at: string; users: number }[] {
+export function usersAt(clients: readonly ClientSpec[], users: number): { at: string; users: number }[] {
   let sum = 0;
   const all = clients.map(({ at, share }) => {
     const before = Math.round(sum * users);
@@ -75,7 +75,12 @@ export function closedLoopOf(
     if (seen === null || full === null) return null;
     const commitLatency = latency - latencyOf(seen) + seen.commitLatency;
     const used = Object.entries(full).filter(([name]) => /Utilisation|Per[A-Z]/.test(name));
-    return { ...Object.fromEntries(used), clientLatency: latency, commitLatency, throughput: rate };
+    // The throughput counts only the requests that succeed.
+    const throughput =
+      full.throughput === undefined
+        ? rate * (1 - (full.failedShare ?? 0))
+        : full.throughput / (1 - PRECISION);
+    return { ...Object.fromEntries(used), clientLatency: latency, commitLatency, throughput };
   };
   const shortest = Math.min(...sites.map(({ cycle }) => cycle - meanOf(think))) || sites[0].cycle;
   let [low, high] = [0, 0];
