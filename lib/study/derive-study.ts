@@ -70,6 +70,12 @@ const UNLIMITED_RATE = 1e11;
 /** A setting without effect is no error here. It simply does not appear in the formulas. */
 const ANY_PART: readonly IdlePart[] = ["egress", "ingress", "disk", "payload"];
 
+const UNKNOWN_CAPACITY: Warning = {
+  kind: "assumption",
+  code: "unknown-capacity",
+  message: "the capacity formula assumes identical, healthy nodes, so it does not apply to yours",
+};
+
 /** Seconds after which clients give up on the requests that a permanent crash loses during the warm-up. */
 const CLIENT_TIMEOUT = 10;
 
@@ -127,16 +133,25 @@ export function ignoredFeatures(model: AnyModel, system: SystemSpec, workload: W
       ? ["the spread of CPU times"]
       : []),
     ...(!isCausal && varies([disk?.fsync]) ? ["the spread of fsync times"] : []),
-    ...(faults.some((one) => !isCausal || lastingTargets(system, one).length === 0) ? ["faults"] : []),
+    ...(faults.some((one) => !isCausal || lastingTargets(system, one).length === 0)
+      ? ["faults"]
+      : faults.length > 0
+        ? ["faults in W and the capacity"]
+        : []),
   ];
 }
+
+/** Whether the nodes differ for good from the identical, healthy ones that the capacity formula assumes. */
+const hasOtherNodes = (system: SystemSpec): boolean =>
+  system.machines !== undefined ||
+  (system.faults ?? []).some((one) => lastingTargets(system, one).length > 0);
 
 export function warningsOf(
   at: OperatingPoint,
   validation: Validation,
   ignored: readonly string[],
 ): Warning[] {
-  const { commitLatency, simulated: seen, error, utilization } = at;
+  const { commitLatency, simulated: seen, error, rate, utilization } = at;
   const time = (seconds: number): string => formatQuantity(seconds, "time");
   const warnings: Warning[] = [];
   const assume = (code: string, message: string): number =>
@@ -163,12 +178,12 @@ export function warningsOf(
       "formula-differs",
       `at your settings, the formula gives ${time(commitLatency as number)}, but the simulation gives ${time(seen.mean)}`,
     );
-  if (utilization === null)
+  if (rate === null)
     assume(
       "closed-loop",
       "closed-loop clients have no request rate, so the formula was not evaluated for them",
     );
-  else if (utilization > 0.8 && utilization < 1)
+  else if (utilization !== null && utilization > 0.8 && utilization < 1)
     assume("high-utilization", `your utilization of ${percent(utilization)} is above the validated 80%`);
   return warnings;
 }
@@ -247,11 +262,12 @@ function checkedModel(
   const wait = utilization < 1 ? values["wait"] : Infinity;
   const latency = causal ? causal.prediction.commit.mean + wait : values["commitLatency"];
   const predicted = rate === null || utilization >= 1 || latency === Infinity ? null : latency;
+  const isKnown = !hasOtherNodes(system);
   const at: OperatingPoint = {
     commitLatency: predicted,
-    capacity: capacity > UNLIMITED_RATE ? null : capacity,
+    capacity: isKnown && capacity <= UNLIMITED_RATE ? capacity : null,
     rate,
-    utilization: rate === null ? null : utilization,
+    utilization: isKnown && rate !== null ? utilization : null,
     simulated: own?.latency ?? null,
     error: own?.latency && predicted ? own.latency.mean / predicted - 1 : null,
   };
@@ -310,6 +326,7 @@ export async function deriveFrom(
       ...[parts.geography?.miss ?? [], caveats]
         .flat()
         .map((message) => ({ kind: "assumption", code: "formula-caveat", message }) as const),
+      ...(hasOtherNodes(system) ? [UNKNOWN_CAPACITY] : []),
       ...warningsOf(parts.at, validation, ignoredFeatures(parts.model, system, workload)),
       ...(own?.warnings ?? []),
     ];

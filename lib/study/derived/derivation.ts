@@ -31,7 +31,7 @@ import { percent, type Validation } from "./summary.ts";
 export interface OperatingPoint {
   /** Mean commit latency. Null if the rate reaches the capacity, or if the clients are closed-loop. */
   readonly commitLatency: number | null;
-  /** Highest sustainable request rate. Null if nothing limits it. */
+  /** Highest sustainable request rate. Null if nothing limits it, or with the warning `unknown-capacity`. */
   readonly capacity: number | null;
   readonly rate: number | null;
   readonly utilization: number | null;

@@ -21,7 +21,7 @@ test("a utilization above 80% is not validated, and one of 100% is overload", ()
   for (const utilization of [0.81, 0.99])
     assert.match(warnings({ utilization }), /^assumption: .* above the validated 80%$/);
   assert.equal(warnings({ utilization: 1 }), "overload: the request rate is 100% of the derived capacity");
-  assert.match(warnings({ utilization: null }), /^assumption: closed-loop clients.*$/);
+  assert.match(warnings({ rate: null, utilization: null }), /^assumption: closed-loop clients.*$/);
 });
 
 test("a failed validation and ignored features each cause their own warning", () => {

@@ -82,3 +82,13 @@ test("impossible searches are rejected", async () => {
   for (const [settings, options, message] of cases)
     await assert.rejects(place("raft", settings, options), message);
 });
+
+test("a slow node leaves the capacity unknown, instead of giving that of healthy nodes", async () => {
+  const settings = { cpuReceive: "0 us", cpuSend: "10 us", payload: "16 B", rate: 1000 };
+  const slowed = scenario("raft", settings, ["slow-node node=0 factor=10 at=0s"]);
+  const result = await study(slowed).derive({ progress: false });
+  assert.deepEqual([result.at.capacity, result.at.utilization], [null, null]);
+  assert.match(String(result), /the capacity is unknown/);
+  assert.doesNotMatch(String(result), /limits it|closed-loop/);
+  assert.ok(result.warnings.some(({ message }) => message.includes("faults in W and the capacity")));
+});
