@@ -7,6 +7,7 @@ const FIELDS = [
   "title",
   "cites",
   "assumes",
+  "covers",
   "ignores",
   "represents",
   "inputs",

@@ -163,11 +163,13 @@ export interface ModelDefinition<I extends InputTable, O extends Readonly<Record
   readonly cites: readonly string[];
   readonly assumes: readonly string[];
   /**
-   * System features that the model omits. A study reports any of these features that the simulated system
-   * uses.
+   * All system features that the equations account for, or that cannot change the outputs. A study reports every
+   * other feature that the simulated system uses. The model's `ignores` and `represents` follow from this list.
    */
+  readonly covers?: readonly Feature[];
+  /** System features that the model omits. Without `covers`, it is taken to cover most features that are not listed. */
   readonly ignores?: readonly Feature[];
-  /** Features that this model covers although models ignore them by default, such as "shared links". */
+  /** Features that a model without `covers` covers although such models ignore them by default, such as "shared links". */
   readonly represents?: readonly Feature[];
   readonly inputs: I;
   readonly outputs: O;

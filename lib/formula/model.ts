@@ -7,6 +7,7 @@
  */
 
 import { DomainError, show } from "../core/errors.ts";
+import { omittedBy } from "../core/spec/features.ts";
 import { rejectUnknownFields } from "./definition-fields.ts";
 import { pointSource } from "./model-code.ts";
 import { tableOf } from "./model-grid.ts";
@@ -59,6 +60,12 @@ export function defineModel<const I extends InputTable, O extends Readonly<Recor
   };
   // The model's name is stored as `id`, because a function's own `name` property is read-only.
   const model = Object.assign(call, definition, methods);
+  const { covers } = own;
+  if (covers !== undefined) {
+    Object.assign(model, { ignores: omittedBy(own), represents: covers });
+    // A variant such as `{ ...model, ignores }` must not inherit a list that would override its own.
+    Object.defineProperty(model, "covers", { enumerable: false });
+  }
   const source = { enumerable: true, configurable: true, get: () => pointSource(workings().program) };
   return Object.defineProperty(model, "source", source) as unknown as Model<I, O>;
 }

@@ -2,11 +2,13 @@
 import { paragraph } from "../core/text-table.ts";
 import type { AnyModel } from "../formula/model.ts";
 
-/** Formats a model's assumptions and the system features that it ignores. */
+/** Formats a model's assumptions and the system features that it covers or ignores. */
 export function limitLines(model: AnyModel, width: number): string[] {
   return [
     ...model.assumes.flatMap((text, i) => paragraph(i === 0 ? "  assumes" : "", text, 16, width)),
-    ...paragraph("  leaves out", (model.ignores ?? []).join(", ") || "nothing listed", 16, width),
+    ...(model.covers
+      ? paragraph("  covers", model.covers.join(", ") || "only its inputs", 16, width)
+      : paragraph("  leaves out", (model.ignores ?? []).join(", ") || "nothing listed", 16, width)),
   ];
 }
 

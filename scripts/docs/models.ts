@@ -115,7 +115,7 @@ function section(model: AnyModel): string {
   const facts: readonly (readonly [string, readonly string[]])[] = [
     ["Source", model.cites],
     ["Assumes", model.assumes],
-    ["Leaves out", model.ignores ?? []],
+    ["Covers", model.covers ?? []],
     ["Applies to protocols", model.reads ?? []],
   ];
   return [

@@ -91,6 +91,7 @@ test("a minimal system uses no features, and a fully configured one uses all tha
     "concurrent proposers",
     "batches of a busy leader",
     "changing load",
+    "requests timed by replies",
     "forwarding",
     "scans",
   ];

@@ -1,10 +1,11 @@
 /**
  * The fixed list of system and workload features that an analytical model may ignore. If a system uses a
- * feature that its model ignores, comparisons report the feature as "not represented."
+ * feature that its model does not cover, comparisons report the feature as "not represented."
  */
 import { distributionFrom, meanOf } from "../distributions.ts";
 import { refuseUnknown } from "../errors.ts";
 import { longestRtt } from "./longest-rtt.ts";
+import { hasClients } from "./no-clients.ts";
 import { hasJitter } from "./one-way-delay.ts";
 import type { SystemSpec, WorkloadSpec } from "./system.ts";
 import { hasLargeValues, sharesLinks, unsplitBytes, windowOf } from "./tcp.ts";
@@ -112,7 +113,9 @@ const FEATURE_TESTS = {
   "uneven keys": (_s, w) => w.popularity !== undefined,
   "interfering commands": hasFrequentInterference,
   "concurrent proposers": hasConcurrentProposers,
-  "non-Poisson arrivals": (_s, w) => w.arrivals.process !== "poisson",
+  "non-Poisson arrivals": (_s, w) => hasClients(w) && w.arrivals.process !== "poisson",
+  // In a closed loop, a request can meet the leftover work of the previous one, or keep in step with a timer.
+  "requests timed by replies": (_s, w) => hasClients(w) && w.arrivals.process === "closed",
   "changing load": (_s, w) => changes(w),
   "overload in bursts": (_s, w) => w.arrivals.process === "on-off",
   "client timeout": (_s, w) => w.timeout !== null,
@@ -131,7 +134,8 @@ const FEATURE_TESTS = {
   jitter: hasJitter,
   "slowly varying delays": (s) => s.network.jitterPeriod !== undefined,
   "unequal links": (s) => new Set(s.network.placement).size > 1,
-  "in-order links": (s) => s.network.order === "stream",
+  // With constant delays, every link delivers in order.
+  "in-order links": (s) => s.network.order === "stream" && (hasJitter(s) || s.cpu.delay !== undefined),
   // On an in-order link, requests that are held up behind a slow one reach the leader in a burst.
   "bunched requests": (s, w) => s.network.order === "stream" && hasJitter(s) && hasDistantClients(s, w),
   // A follower rejects an out-of-order append, which must then be resent (Raft: Ongaro 2014, §3.5; Zab
@@ -184,9 +188,23 @@ const JITTER_AND_CPU_FEATURES: readonly Feature[] = [
   "short round trips at a busy processor",
 ];
 
+/** The details of a feature. If a model is said to ignore the feature, naming its details would add nothing. */
+const DETAILS: Readonly<Partial<Record<Feature, readonly Feature[]>>> = {
+  "non-Poisson arrivals": ["requests timed by replies"],
+  "payload size": ["payload spread", "quantiles of mixed sizes"],
+  "egress bandwidth": ["framing", "headers", "shared links", "pacing"],
+  jitter: [
+    ...(["slowly varying delays", "in-order links", "bunched requests", "overtaken appends"] as const),
+    ...JITTER_AND_CPU_FEATURES,
+  ],
+  cpu: ["cores", "cost of requests", "quantiles of uneven processor times", ...JITTER_AND_CPU_FEATURES],
+  disk: ["disk bandwidth"],
+  batching: ["batches of a busy leader"],
+};
+
 /**
- * The features that a model covers unless it lists them in `ignores`. Released models rely on this list, so never
- * extend it. A model covers any other feature only if it lists that feature in `represents`.
+ * The features that a model without `covers` covers unless it lists them in `ignores`. Released models rely on this
+ * list, so never extend it. Such a model covers any other feature only if it lists that feature in `represents`.
  */
 const COVERED_UNLESS_IGNORED: readonly Feature[] = [
   ...(["client distance", "forwarding", "payload size", "payload spread", "reads", "uneven keys"] as const),
@@ -215,8 +233,38 @@ const COVERED_UNLESS_IGNORED: readonly Feature[] = [
  * @example allFeaturesBut("cpu").includes("disk"); // => true
  */
 export function allFeaturesBut(...represented: readonly Feature[]): Feature[] {
-  const special = [...represented, ...QUANTILE_FEATURES, ...JITTER_AND_CPU_FEATURES];
+  const special = [
+    ...represented,
+    "requests timed by replies",
+    ...QUANTILE_FEATURES,
+    ...JITTER_AND_CPU_FEATURES,
+  ];
   return FEATURES.filter((feature) => !special.includes(feature));
+}
+
+/** The fields of a model that decide which features it ignores. */
+interface Declaring {
+  readonly id: string;
+  readonly outputs?: object;
+  readonly covers?: readonly Feature[];
+  readonly ignores?: readonly Feature[];
+  readonly represents?: readonly Feature[];
+}
+
+/**
+ * Returns the features that a model ignores in any system.
+ *
+ * @throws UsageError if the model lists an unknown feature
+ */
+export function omittedBy({ id, outputs = {}, covers, ignores = [], represents = [] }: Declaring): Feature[] {
+  refuseUnknown(id, "feature", covers ?? [...ignores, ...represents], FEATURES);
+  const hasQuantiles = Object.keys(outputs).some((name) => /P\d\d$/.test(name));
+  const covered =
+    covers === undefined
+      ? [...COVERED_UNLESS_IGNORED, ...represents, ...(DETAILS["non-Poisson arrivals"] ?? [])]
+      : [...covers, ...(hasQuantiles ? [] : QUANTILE_FEATURES)];
+  const unlisted = FEATURES.filter((feature) => !covered.includes(feature));
+  return covers === undefined ? [...new Set([...ignores, ...unlisted])] : unlisted;
 }
 
 /**
@@ -224,19 +272,12 @@ export function allFeaturesBut(...represented: readonly Feature[]): Feature[] {
  * Comparisons call `unrepresented`, which also drops those that the protocol is not prone to.
  */
 export function ignoredFeatures(
-  model: {
-    readonly id: string;
-    readonly ignores?: readonly Feature[];
-    readonly represents?: readonly Feature[];
-  },
+  model: Declaring,
   system: SystemSpec,
   workload: WorkloadSpec,
   busiest: number,
 ): Feature[] {
-  refuseUnknown(model.id, "feature", [...(model.ignores ?? []), ...(model.represents ?? [])], FEATURES);
-  const unlisted = FEATURES.filter(
-    (feature) => !COVERED_UNLESS_IGNORED.includes(feature) && !model.represents?.includes(feature),
-  );
-  const ignores = new Set<Feature>([...(model.ignores ?? []), ...unlisted]);
-  return [...ignores].filter((feature) => FEATURE_TESTS[feature](system, workload, busiest));
+  const active = omittedBy(model).filter((feature) => FEATURE_TESTS[feature](system, workload, busiest));
+  const implied = model.covers === undefined ? [] : active.flatMap((feature) => DETAILS[feature] ?? []);
+  return active.filter((feature) => !implied.includes(feature));
 }

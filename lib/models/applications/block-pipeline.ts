@@ -18,7 +18,7 @@ export const blockPipeline = defineModel({
     "the links carry no other traffic, each node forwards as fast as it receives, and the disks keep up",
     "the client's node holds no replica; a local replica would shorten the write by one packet time and one hop",
   ],
-  ignores: ["cpu", "jitter"],
+  covers: ["egress bandwidth", "ingress bandwidth"],
   inputs: {
     copies: { tex: "r", dimension: "one", min: 1, default: 3, meaning: "number of replicas of the block" },
     blockBytes: { tex: "B", dimension: "size", above: 0, default: 64e6, meaning: "block size" },

@@ -30,7 +30,7 @@ export const blockRecovery = defineModel({
     "the defaults of deadAfter, heartbeat, nodeStreams, and nodeOrders are those of HDFS, and streamRate is the limit of GFS; change all five for a store with a different design, such as FDS",
     "every stream stays busy until the last block is copied, so real recoveries take longer",
   ],
-  ignores: ["cpu", "egress bandwidth", "ingress bandwidth", "jitter"],
+  covers: ["disk", "disk bandwidth"],
   inputs: {
     liveNodes: count("N", 30, "number of live data nodes"),
     blocks: count("B", 1000, "number of blocks on the failed node"),

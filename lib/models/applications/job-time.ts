@@ -1,11 +1,11 @@
 /** Completion time of a batch job whose stages run in sequence on an otherwise idle cluster. */
 
 import { type DistributionSpec, meanOf } from "../../core/distributions.ts";
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import { harmonic } from "../membership/rumour-spread.ts";
 import { listInput, type Numbers, sameLength } from "../queueing/queue-symbols.ts";
+import { TRAFFIC_FEATURES } from "../readers/coverage.ts";
 import { dataOf, numbersOf, requireSystem, requireThat } from "../readers/settings.ts";
 import {
   CLIENT_LATENCY,
@@ -14,7 +14,6 @@ import {
   duration,
   firstNodes,
   LOAD_INPUTS,
-  TRAFFIC_FEATURES,
   Traffic,
 } from "../readers/traffic.ts";
 
@@ -81,7 +80,7 @@ export const jobTime = defineModel({
   title: "Completion time of a job with sequential stages",
   cites: ["Dean, Ghemawat 2004"],
   assumes: ["one job runs at a time, task times are exponential, and no task is executed speculatively"],
-  ignores: allFeaturesBut(...TRAFFIC_FEATURES, "non-Poisson arrivals"),
+  covers: [...TRAFFIC_FEATURES, "non-Poisson arrivals", "requests timed by replies"],
   inputs: {
     tasks: listInput("counts", "n", "1", {
       dimension: "one",

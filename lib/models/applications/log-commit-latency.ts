@@ -15,7 +15,6 @@
  */
 
 import { incompleteGammaP, incompleteGammaQ } from "../../core/math/special.ts";
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import { defineModel } from "../../formula/model.ts";
 import { backlog, gather } from "../consensus/batching.ts";
 import { timeInput } from "../flow/flow-inputs.ts";
@@ -59,6 +58,7 @@ export const logCommitLatency = defineModel({
     "arrivals are Poisson, all requests have the same size, and a whole number of requests fills a batch",
     "queueing counts only at the producer's CPU and at the links of the producer and the leader; every write takes the mean fsync time",
     "two waits are approximated: the wait for a follower's next fetch, and the wait when the producer has reached its limit on in-flight produce requests",
+    "those two waits are added although they overlap, so the latency can be over 20% too high if that limit is often reached",
     "all in-sync replicas are up",
   ],
   inputs: {
@@ -224,7 +224,8 @@ export const logCommitLatency = defineModel({
     "idle = exp(-max(0, arrivalRate * fetchTrip - (batch - 1)))",
     "fetchWait = (inFlight > 1 ? 1 : 0) * max(0, 1 - batch * idle / (arrivalRate * fetchTrip + idle)) * fetchTrip / 2",
     "peers = min(limit, carried + 1 - 1 / carried)",
-    "ackWait = leaderLink * max(batch, arrivalRate * fetchTrip) * recordTime / 2",
+    // The producer's link spaces batches one transmission apart, so one copy of a batch leaves before the next arrives.
+    "ackWait = max(0, leaderLink - brokerRate * recordTime) * max(batch, arrivalRate * fetchTrip) * recordTime / 2",
     "trip = leaderTrip + peers * recordTime + fetchWait + emptyFetch + (batch + 2 * arrivalRate * fetchWait) * copyTime + ackWait",
     "producerTime = cpuReceive + cpuSend * (1 + peers) / 2 + brokers * brokerRate * ((cpuReceive^2 + peers * cpuSend^2 / 2) / (1 - producerCpu) + recordTime^2 / (2 * (1 - producerLink)))",
     "offered = brokerRate * trip / carried",
@@ -234,7 +235,7 @@ export const logCommitLatency = defineModel({
   ],
   stable: ["producerCpu < 1", "producerLink < 1", "leaderLink < 1", "utilisation < 1"],
   reads: ["log"],
-  ignores: allFeaturesBut(
+  covers: [
     "client distance",
     "payload size",
     "reads",
@@ -245,6 +246,6 @@ export const logCommitLatency = defineModel({
     "framing",
     "headers",
     "disk",
-  ),
+  ],
   fromSystem,
 });

@@ -57,3 +57,10 @@ test("a producer cannot send more than its window of full batches per round trip
     logCommitLatency.evaluate({ ...given, arrivalRate }).stable;
   assert.deepEqual([99, 101].map(isStable), [true, false]);
 });
+
+test("an acknowledgment does not wait for a single consumer's copy, which leaves before the next batch arrives", () => {
+  const busy = { arrivalRate: 7900, linger: 0.005, batchLimit: 16, recordTime: 8.2e-5 };
+  const latency = (copies: number): number =>
+    logCommitLatency({ ...busy, leaderTrip: 5e-4, followerTrips: [0], copies }).commitLatency;
+  assert.equal(latency(1), latency(0));
+});

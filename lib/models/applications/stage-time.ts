@@ -25,7 +25,7 @@ export const stageTime = defineModel({
     "a speculative attempt starts as soon as no task is queued, regardless of how many tasks have finished, and it always finds a free slot",
     "the slots finish their last tasks independently. The prediction is usually within 10% of the simulation, but it is up to a third too low if each slot runs few tasks and the slowFactor input is 20",
   ],
-  ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
+  covers: [],
   inputs: {
     tasks: count("n", "number of tasks in the stage"),
     slots: count("s", "total number of slots on all workers"),

@@ -12,7 +12,6 @@ import {
   toDistribution,
 } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import { serviceOf } from "../../core/spec/service-distribution.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel, type StructuredInput } from "../../formula/model.ts";
@@ -287,16 +286,21 @@ export const balancedLatency = defineModel({
   ],
   stable: ["utilisation < 1", "messageLoad < 1"],
   reads: ["balancer"],
-  ignores: allFeaturesBut(
-    ...([
-      "payload size",
-      "payload spread",
-      "egress bandwidth",
-      "ingress bandwidth",
-      "jitter",
-      "in-order links",
-    ] as const),
-    ...(["cpu", "cost of requests", "delay of requests", "delay of messages", "headers", "reads"] as const),
-  ),
+  covers: [
+    "reads",
+    "client distance",
+    "payload size",
+    "payload spread",
+    "headers",
+    "egress bandwidth",
+    "ingress bandwidth",
+    "jitter",
+    "in-order links",
+    "cpu",
+    "cost of requests",
+    "delay of requests",
+    "delay of messages",
+    "requests timed by replies",
+  ],
   fromSystem,
 });

@@ -8,8 +8,10 @@
  * For ρ < 1/2, a solution always exists. At higher loads, there is none if the delay is too short, and
  * hedging overloads the servers.
  */
+
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, PROBABILITY, SERVICE_TIME } from "../queueing/queue-symbols.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 import { smallestLoad } from "./load-fixed-point.ts";
 
 /**
@@ -40,6 +42,7 @@ function firstOfTwo(delay: number, p: number): number {
 export const hedgedQueue = defineModel({
   id: "hedgedQueue",
   title: "Hedged requests, including the load they add",
+  covers: SERVICE_COSTS,
   cites: ["Dean, Barroso 2013, pp. 77–78", "Kleinrock 1975, §3.2"],
   assumes: [
     "requests and hedges go to random servers and arrive at each as a Poisson process",

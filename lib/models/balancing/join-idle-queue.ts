@@ -14,6 +14,7 @@
  * Source: Lu, Xie, Kliot, Geller, Larus, and Greenberg, "Join-Idle-Queue: a novel load balancing algorithm
  * for dynamically scalable web services", Performance Evaluation 68(11), 2011, §3.
  */
+
 import { defineModel } from "../../formula/model.ts";
 import {
   ARRIVAL_RATE,
@@ -23,6 +24,7 @@ import {
   UTILISATION,
 } from "../queueing/queue-symbols.ts";
 import { idleQueueQuantile } from "../queueing/response-distributions.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 
 /**
  * Predicts the response time under join-idle-queue load balancing with many servers and dispatchers.
@@ -33,6 +35,7 @@ import { idleQueueQuantile } from "../queueing/response-distributions.ts";
 export const joinIdleQueue = defineModel({
   id: "joinIdleQueue",
   title: "Join-idle-queue (JIQ-Random)",
+  covers: SERVICE_COSTS,
   cites: ["Lu et al. 2011, §3"],
   assumes: [
     "arrivals are Poisson, and service times are independent and exponential",

@@ -10,10 +10,12 @@
  *
  * For fixed ρ, the wait tends to zero as n → ∞.
  */
+
 import { defineModel } from "../../formula/model.ts";
 import { ekM1 } from "../queueing/gi-m1.ts";
 import { ARRIVAL_RATE, SERVERS, SERVICE_TIME, UTILISATION } from "../queueing/queue-symbols.ts";
 import { erlangC } from "../queueing/station-wait.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 
 /**
  * Gives bounds on the mean response time under join-the-shortest-queue, and its heavy-traffic limit.
@@ -25,6 +27,7 @@ import { erlangC } from "../queueing/station-wait.ts";
 export const joinShortestQueue = defineModel({
   id: "joinShortestQueue",
   title: "Join the shortest queue: bounds and heavy-traffic limit",
+  covers: SERVICE_COSTS,
   cites: ["Winston 1977", "Weber 1978", "Foschini, Salz 1978"],
   assumes: [
     "arrivals are Poisson, and service times are independent and exponential",

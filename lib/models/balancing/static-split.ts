@@ -8,6 +8,7 @@
  * Source: Buzen and Chen, "Optimal load balancing in memory hierarchies", IFIP 1974; Tantawi and Towsley, J.
  * ACM 32(2), 1985.
  */
+
 import { defineModel } from "../../formula/model.ts";
 import {
   ARRIVAL_RATE,
@@ -17,6 +18,7 @@ import {
   QUANTILE_OUTPUTS,
 } from "../queueing/queue-symbols.ts";
 import { splitQuantile } from "../queueing/response-distributions.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 
 /**
  * Returns the arrival rate of each server under the static split that minimizes the mean response time.
@@ -65,6 +67,7 @@ function meanTime(rates: Numbers, split: Numbers): number {
 export const staticSplit = defineModel({
   id: "staticSplit",
   title: "Optimal static split over servers with different speeds",
+  covers: SERVICE_COSTS,
   cites: ["Buzen, Chen 1974", "Tantawi, Towsley 1985"],
   assumes: [
     "arrivals are Poisson and are routed at random with fixed weights",

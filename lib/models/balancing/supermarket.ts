@@ -6,8 +6,10 @@
  * Mitzenmacher, "The power of two choices in randomized load balancing", IEEE TPDS 12(10), 2001, §3, table 1.
  * The correction for n servers follows Gast and Van Houdt 2017 (see `supermarket-distribution.ts`).
  */
+
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, PROBABILITY, SERVICE_TIME, UTILISATION } from "../queueing/queue-symbols.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 import { smallClusterCorrection } from "./few-servers.ts";
 import { correction, limitQuantile, limitTime } from "./supermarket-distribution.ts";
 
@@ -22,6 +24,7 @@ import { correction, limitQuantile, limitTime } from "./supermarket-distribution
 export const supermarket = defineModel({
   id: "supermarket",
   title: "Power of d choices (supermarket model)",
+  covers: SERVICE_COSTS,
   cites: ["Vvedenskaya et al. 1996", "Mitzenmacher 2001, §3", "Gast, Van Houdt 2017"],
   assumes: [
     "arrivals are Poisson, and service times are independent and exponential",

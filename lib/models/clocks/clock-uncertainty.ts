@@ -2,7 +2,6 @@
 import { type Distribution, distributionFrom, shifted } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
 import type { DelayFault, FaultSpec } from "../../core/spec/fault-types.ts";
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import { meanBestRoundTrip, meanDistance, meanShortest } from "./exchange-distribution.ts";
@@ -113,7 +112,7 @@ export const clockUncertainty = defineModel({
     "if a client polls several time servers, all of those servers are equally far from the client",
     "clocks with different drift rates are represented by their mean absolute drift",
   ],
-  ignores: allFeaturesBut("jitter", "unequal links", "in-order links"),
+  covers: ["jitter", "unequal links", "in-order links"],
   inputs: {
     roundTrip: {
       ...time(

@@ -1,9 +1,9 @@
 /** Spanner's commit wait: the latency that clock uncertainty adds to an externally consistent commit. */
 
 import { meanOf } from "../../core/distributions.ts";
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
+import { TRAFFIC_FEATURES } from "../readers/coverage.ts";
 import { numbersOf, requireSystem } from "../readers/settings.ts";
 import {
   CLIENT_LATENCY,
@@ -13,7 +13,6 @@ import {
   loadOf,
   MESSAGE_LOAD,
   MESSAGE_WAIT,
-  TRAFFIC_FEATURES,
   Traffic,
 } from "../readers/traffic.ts";
 
@@ -71,7 +70,7 @@ export const commitWait = defineModel({
     "the leader timestamps a commit with the upper end of its uncertainty interval, and replies once that time has certainly passed",
     "the uncertainty is uniformly distributed between its minimum and maximum, as for a clock that drifts between polls",
   ],
-  ignores: allFeaturesBut(...TRAFFIC_FEATURES, "disk"),
+  covers: [...TRAFFIC_FEATURES, "disk"],
   inputs: {
     uncertainty: time("\\bar\\varepsilon", "mean uncertainty of the leader's clock"),
     swing: {

@@ -25,7 +25,15 @@ export const slowestSender = defineModel({
   title: "Time until the slowest Poisson sender finishes",
   cites: ["Kleinrock 1975"],
   assumes: ["the nodes send independently, with exponential gaps, and sending takes no time"],
-  ignores: ["cpu"],
+  covers: [
+    "unequal links",
+    "jitter",
+    "in-order links",
+    "egress bandwidth",
+    "ingress bandwidth",
+    "framing",
+    "headers",
+  ],
   inputs: {
     nodes: { tex: "n", dimension: "one", integer: true, min: 1, max: 1e6, meaning: "number of nodes" },
     messages: { tex: "m", dimension: "one", integer: true, min: 1, max: 1e7, meaning: "messages per node" },

@@ -12,6 +12,7 @@ import { readParameter } from "../../core/settings/parameters.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { ModelInput, StructuredInput } from "../../formula/model.ts";
 import { defineModel, type ModelFunction } from "../../formula/model.ts";
+import { ANY_OPERATIONS, FLOW_FEATURES } from "../readers/coverage.ts";
 import { type BatchSolution, type LeaderGiven, PIPELINES, settleBatches } from "./batch-solution.ts";
 import { LEADER_PROTOCOLS, readCommitInputs } from "./commit-inputs.ts";
 import { COMMIT_INPUTS, COMMIT_OUTPUTS } from "./commit-symbols.ts";
@@ -93,16 +94,14 @@ export const batchedCommitLatency = defineModel({
     "operations that find the pipeline full are batched into the next free slot",
     "pipeline slots become free at times that are spread evenly, not in bursts",
   ],
-  represents: ["shared links", "TCP window"],
-  ignores: [
-    "batches of a busy leader",
-    "forwarding",
-    "heartbeats",
-    "changing load",
-    "overload in bursts",
-    "client timeout",
-    "bunched requests",
-    "overtaken appends",
+  covers: [
+    ...FLOW_FEATURES,
+    ...ANY_OPERATIONS,
+    "non-Poisson arrivals",
+    "batching",
+    "batch delay",
+    "limited pipeline",
+    "requests timed by replies",
   ],
   inputs: {
     leader: leaderInput,

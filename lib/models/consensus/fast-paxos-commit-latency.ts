@@ -6,9 +6,11 @@
  * coordinator also collects the votes and announces the result. The proposer replies as soon as it has either
  * the quorum or the announcement.
  */
+
 import { leaderInput, leaderOf, readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
+import { ANY_OPERATIONS } from "../readers/coverage.ts";
 
 function proposedBy(proposer: number, nodes: number, coordinator: number, fastQuorum: number): Flow {
   const toCoordinator = (from: number): Action =>
@@ -66,7 +68,7 @@ export const fastPaxosCommitLatency = defineFlowModel({
   title: "Commit latency of fast rounds (Fast Paxos)",
   cites: ["Lamport 2006, §3.1"],
   assumes: ["there are no collisions: two nodes never propose in the same slot"],
-  ignores: ["concurrent proposers"],
+  covers: ANY_OPERATIONS,
   own: {
     leader: leaderInput("index of the coordinator node"),
     fastQuorum: {

@@ -13,7 +13,9 @@
  * Waits behind other operations are taken at their steady-state means. Waits that an operation causes for
  * itself, through its own appends and votes, are counted separately because they remain even at zero load.
  */
+
 import { defineModel } from "../../formula/model.ts";
+import { ANY_OPERATIONS, FLOW_FEATURES } from "../readers/coverage.ts";
 import { COMMIT_FUNCTIONS } from "./commit-functions.ts";
 import { LEADER_PROTOCOLS, readCommitInputs } from "./commit-inputs.ts";
 import { COMMIT_INPUTS, COMMIT_OUTPUTS, COMMIT_SYMBOLS } from "./commit-symbols.ts";
@@ -41,24 +43,7 @@ export const leaderCommitLatency = defineModel({
     "arrivals at links and at followers' disks are Poisson; votes leave a disk in bursts, and different followers' bursts do not coincide",
     "without batching, each operation has its own message; with batching, all messages are treated as identical",
   ],
-  represents: ["shared links", "TCP window"],
-  ignores: [
-    "batching",
-    "batch delay",
-    "limited pipeline",
-    "forwarding",
-    "heartbeats",
-    "changing load",
-    "overload in bursts",
-    "client timeout",
-    "bunched requests",
-    "overtaken appends",
-    "quantiles of mixed sizes",
-    "quantiles of uneven processor times",
-    "jitter at a busy processor",
-    "quantiles at a busy processor",
-    "short round trips at a busy processor",
-  ],
+  covers: [...FLOW_FEATURES, ...ANY_OPERATIONS, "non-Poisson arrivals", "requests timed by replies"],
   inputs: COMMIT_INPUTS,
   between: COMMIT_SYMBOLS,
   outputs: COMMIT_OUTPUTS,

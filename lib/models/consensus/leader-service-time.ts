@@ -7,6 +7,7 @@
 
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
+import { ANY_OPERATIONS } from "../readers/coverage.ts";
 import { LEADER_PROTOCOLS, readCommitInputs } from "./commit-inputs.ts";
 import { COMMIT_INPUTS } from "./commit-symbols.ts";
 import { type Links, longestTrip } from "./quorums/quorum-round.ts";
@@ -25,19 +26,23 @@ export const leaderServiceTime = defineModel({
     "each follower receives each operation in a separate message and acknowledges it",
     "the CPU, egress link, and ingress link work in parallel, and the busiest sets the limit",
   ],
-  represents: ["shared links", "TCP window"],
-  ignores: [
-    "changing load",
-    "delay of requests",
-    "delay of messages",
-    "jitter",
-    "unequal links",
-    "in-order links",
-    "disk",
-    "batching",
-    "batch delay",
-    "limited pipeline",
-    "heartbeats",
+  covers: [
+    ...ANY_OPERATIONS,
+    "client distance",
+    "non-Poisson arrivals",
+    "overload in bursts",
+    "payload size",
+    "payload spread",
+    "headers",
+    "framing",
+    "egress bandwidth",
+    "ingress bandwidth",
+    "shared links",
+    "TCP window",
+    "cpu",
+    "cores",
+    "cost of requests",
+    "requests timed by replies",
   ],
   inputs: {
     followers: { tex: "f", dimension: "one", integer: true, min: 0, meaning: "number of followers, n − 1" },

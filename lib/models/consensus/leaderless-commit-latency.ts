@@ -8,9 +8,11 @@
  * With a preselected ("named") fast quorum, the leader picks the replicas that reply fastest, breaking ties
  * by node ID, and persists the commit before replying.
  */
+
 import { readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, sendAll } from "../flow/message-flow.ts";
+import { ANY_OPERATIONS } from "../readers/coverage.ts";
 import { FAST_VOTES } from "./wan/epaxos-pair.ts";
 
 /** Returns the flow of a command led by `leader`. Each message carries one dependency per replica. */
@@ -63,7 +65,7 @@ export const leaderlessCommitLatency = defineFlowModel({
     "commands never interfere, so all take the fast path and none waits for dependencies",
     "a preselected fast quorum consists of the replicas with the shortest mean round trips",
   ],
-  ignores: ["interfering commands"],
+  covers: ANY_OPERATIONS,
   own: {
     fastQuorum: {
       tex: "Q_f",

@@ -7,10 +7,12 @@
  * after all earlier slots. The server must therefore learn which slots every other server skipped, which
  * takes the longest round trip.
  */
+
 import { majority } from "../../core/spec/system.ts";
 import { quorumInput, readFlowInputs, timeInput } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
+import { ANY_OPERATIONS } from "../readers/coverage.ts";
 import { menciusWanCommit } from "./wan/mencius-wan-commit.ts";
 
 function suggestedBy(
@@ -58,7 +60,7 @@ export const menciusCommitLatency = defineFlowModel({
   assumes: [
     "the wait for other servers' proposals in earlier slots is constant, and as long as with propagation delays alone",
   ],
-  ignores: [],
+  covers: [...ANY_OPERATIONS, "concurrent proposers"],
   own: {
     quorum: quorumInput("quorum size, including the proposer"),
     slotWait: timeInput("W_s", "mean wait for concurrent proposals in earlier slots (see menciusWanCommit)"),

@@ -6,6 +6,7 @@
  * followers. The relay forwards the accept and replies for the whole group once every member has voted, so a
  * group is as slow as its slowest member.
  */
+
 import { DomainError, show } from "../../core/errors.ts";
 import { majority } from "../../core/spec/system.ts";
 import type { StructuredInput } from "../../formula/model.ts";
@@ -20,6 +21,7 @@ import {
   type Quorum,
   sendAll,
 } from "../flow/message-flow.ts";
+import { ANY_OPERATIONS } from "../readers/coverage.ts";
 import { votersOf } from "./commit-inputs.ts";
 import { COMMIT_INPUTS } from "./commit-symbols.ts";
 
@@ -133,7 +135,7 @@ export const pigPaxosCommitLatency = defineFlowModel({
     "all clients send requests to one stable leader, and no relay times out",
     "each operation picks a random relay in each group",
   ],
-  ignores: ["batching", "batch delay", "limited pipeline"],
+  covers: [...ANY_OPERATIONS, "requests timed by replies"],
   own: {
     leader: leaderInput(),
     quorum: quorumInput("number of nodes that must store an entry, including the leader"),

@@ -4,9 +4,11 @@
  * It appears, for example, in Ongaro's thesis (2014), §10.2. It ignores everything that grows with load or
  * message size. Comparing it with simulation shows where it is good enough.
  */
+
 import { distributionFrom } from "../../core/distributions.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
+import { ANY_OPERATIONS } from "../readers/coverage.ts";
 import { LEADER_PROTOCOLS, leaderView } from "./commit-inputs.ts";
 
 function readInputs(system: SystemSpec, workload: WorkloadSpec) {
@@ -37,26 +39,13 @@ export const rttPlusFsync = defineModel({
     "messages take no time to transmit or process",
     "the follower with the (q−1)-th smallest mean round trip always completes the quorum",
   ],
-  ignores: [
-    "payload size",
-    "payload spread",
-    "changing load",
-    "non-Poisson arrivals",
-    "egress bandwidth",
-    "ingress bandwidth",
-    "jitter",
-    "in-order links",
-    "cpu",
-    "cores",
-    "cost of requests",
-    "framing",
-    "disk bandwidth",
-    "headers",
-    "batching",
-    "batch delay",
-    "limited pipeline",
-    "heartbeats",
-    "client timeout",
+  covers: [
+    ...ANY_OPERATIONS,
+    "client distance",
+    "unequal links",
+    "delay of requests",
+    "delay of messages",
+    "disk",
   ],
   inputs: {
     roundTrip: {

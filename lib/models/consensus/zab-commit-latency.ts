@@ -47,7 +47,7 @@ export const zabCommitLatency = defineFlowModel({
   title: "Commit latency of Zab (ZooKeeper)",
   cites: ["Junqueira, Reed, Serafini 2011, §V"],
   assumes: ["there is one established leader, and all operations are writes"],
-  ignores: ["reads", "overtaken appends"],
+  covers: ["uneven keys", "requests timed by replies"],
   own: {
     leader: leaderInput(),
     quorum: quorumInput("number of servers that must have a transaction on disk, including the leader"),

@@ -2,10 +2,11 @@
  * Builds latency models of protocols that commit requests in batches or blocks. A longer cycle collects a larger
  * batch, which makes the cycle longer still, so these models solve for a fixed point instead of following a flow.
  */
-import type { Feature } from "../../core/spec/features.ts";
+
 import { defineModel } from "../../formula/model.ts";
 import type { InputValue, ModelFunction, ModelInput, Quantity } from "../../formula/model-types.ts";
 import type { DiskLaw } from "../consensus/group-commit.ts";
+import { ANY_OPERATIONS, SEND_COSTS } from "../readers/coverage.ts";
 import { type ClientPlace, type Delays, FLOW_INPUTS, overClients } from "./flow-inputs.ts";
 import type { FlowCosts } from "./flow-load.ts";
 import { argumentOf, COSTS, type FlowDefinition, FUNCTIONS, one, span } from "./flow-model.ts";
@@ -24,7 +25,7 @@ type Inputs = Readonly<Record<string, ModelInput>>;
 export type ValuesOf<Own extends Inputs> = { readonly [K in keyof Own]: InputValue<Own[K]> };
 
 interface CycleDefinition<Own extends Inputs, Term extends string>
-  extends Pick<FlowDefinition<Own>, "id" | "title" | "cites" | "assumes" | "ignores" | "own" | "requires"> {
+  extends Pick<FlowDefinition<Own>, "id" | "title" | "cites" | "assumes" | "covers" | "own" | "requires"> {
   readonly reads: readonly string[];
   readonly fromSystem: NonNullable<FlowDefinition<Own>["fromSystem"]>;
   /** The outputs that `solve` returns. */
@@ -36,16 +37,6 @@ interface CycleDefinition<Own extends Inputs, Term extends string>
   /** Solves a stable system. */
   solve(cluster: Cluster, own: ValuesOf<Own>): Record<Term, number>;
 }
-
-const IGNORES: readonly Feature[] = [
-  "non-Poisson arrivals",
-  "changing load",
-  "overload in bursts",
-  "client timeout",
-  "payload spread",
-  "cores",
-  "heartbeats",
-];
 
 /** Returns one accessor function per term, such as `batchOf(cycle)`. */
 const readersOf = (terms: Readonly<Record<string, Quantity>>): [string, ModelFunction][] =>
@@ -98,7 +89,14 @@ export function defineCycleModel<const Own extends Inputs, Term extends string>(
   return defineModel({
     ...about,
     assumes: [...about.assumes, "no faults, steady state, Poisson arrivals, one core per node"],
-    ignores: [...about.ignores, ...IGNORES],
+    covers: [
+      ...SEND_COSTS,
+      ...ANY_OPERATIONS,
+      "delay of requests",
+      "disk",
+      "disk bandwidth",
+      ...(about.covers ?? []),
+    ],
     inputs,
     between: BETWEEN,
     outputs: { ...OUTPUTS, ...terms },

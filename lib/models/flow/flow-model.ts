@@ -7,14 +7,15 @@
  * `zab-commit-latency.ts`.
  */
 
-import { DomainError, refuseMisplaced } from "../../core/errors.ts";
-import type { Feature } from "../../core/spec/features.ts";
+import { DomainError, refuseMisplaced, refuseUnknown } from "../../core/errors.ts";
+import { FEATURES, type Feature } from "../../core/spec/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import type { InputValue, ModelFunction, ModelGiven, ModelInput } from "../../formula/model-types.ts";
 import { clientQuantile } from "../consensus/client-quantile.ts";
 import { COMMIT_FUNCTIONS } from "../consensus/commit-functions.ts";
 import type { DiskLaw } from "../consensus/group-commit.ts";
+import { FLOW_FEATURES } from "../readers/coverage.ts";
 import { type ClientPlace, type Delays, FLOW_INPUTS } from "./flow-inputs.ts";
 import { classesOf, type FlowLatency, flowLatency } from "./flow-latency.ts";
 import { byteRate, type FlowCosts, type FlowLoad, flowLoad, type NodeLoad } from "./flow-load.ts";
@@ -54,18 +55,16 @@ const ASSUMES = [
   "messages from different nodes are independent, and records reach a disk one at a time",
   "on a multicore node, the CPU work that follows a completed disk write is spread evenly over the cores",
 ];
-const IGNORES: readonly Feature[] = [
-  "non-Poisson arrivals",
-  "changing load",
-  "overload in bursts",
-  "bunched requests",
-  "client timeout",
-  "heartbeats",
-  "quantiles of mixed sizes",
-  "quantiles of uneven processor times",
-  "jitter at a busy processor",
-  "quantiles at a busy processor",
-  "short round trips at a busy processor",
+/** The features that a flow with `ignores` covers unless it lists them. Released models rely on this list. */
+const PRESUMED: readonly Feature[] = [
+  ...(["forwarding", "reads", "uneven keys", "interfering commands", "concurrent proposers"] as const),
+  ...([
+    "overtaken appends",
+    "batching",
+    "batches of a busy leader",
+    "batch delay",
+    "limited pipeline",
+  ] as const),
 ];
 
 type OwnInputs = Readonly<Record<string, ModelInput>>;
@@ -76,7 +75,10 @@ export interface FlowDefinition<Own extends OwnInputs> {
   readonly title: string;
   readonly cites: readonly string[];
   readonly assumes: readonly string[];
-  readonly ignores: readonly Feature[];
+  /** Features that the flows account for, such as "reads", besides the costs of messages and disk writes. */
+  readonly covers?: readonly Feature[];
+  /** Features that the model omits. Without `covers`, it is then taken to cover reads, batching, and conflicts. */
+  readonly ignores?: readonly Feature[];
   /** Inputs that the model takes in addition to `FLOW_INPUTS`. */
   readonly own: Own;
   /** Returns the flows of an operation, at least one for each node that can receive requests. */
@@ -105,6 +107,7 @@ const FLOW_FIELDS = [
   "title",
   "cites",
   "assumes",
+  "covers",
   "ignores",
   "own",
   "flows",
@@ -302,6 +305,16 @@ const QUANTILES = [
 ];
 const CITES = ["Ailijiang, Charapko, Demirbas 2019, §3", "Bailey 1954 (bulk service: group commit)"];
 
+function coveredBy({
+  id,
+  covers,
+  ignores,
+}: Pick<FlowDefinition<OwnInputs>, "id" | "covers" | "ignores">): Feature[] {
+  refuseUnknown(id, "feature", ignores ?? [], FEATURES);
+  const own = covers ?? (ignores === undefined ? [] : PRESUMED);
+  return [...FLOW_FEATURES, ...own].filter((feature) => !ignores?.includes(feature));
+}
+
 /**
  * Defines a latency and utilization model from a protocol's message flow.
  *
@@ -309,7 +322,7 @@ const CITES = ["Ailijiang, Charapko, Demirbas 2019, §3", "Bailey 1954 (bulk ser
  * @throws DomainError when the model is evaluated, if a flow cannot complete or if clients send requests to a
  *   node that has no flow
  * @example
- * defineFlowModel({ id: "backup", title: "Primary and backup", cites: [], assumes: [], ignores: [], own: {}, requires: [], view: "0", flows: () => [{ at: 0, quorums: [], does: [{ send: OPERATION, to: 1, does: [{ persist: OPERATION }, { send: HEADER, to: 0, does: [{ answer: true }] }] }] }] })({ oneWay: [[0, "2 ms"], ["2 ms", 0]], clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 1e-6, storage: { fsync: deterministic(0.001), bandwidth: null } }).commitLatency; // => 0.005
+ * defineFlowModel({ id: "backup", title: "Primary and backup", cites: [], assumes: [], own: {}, requires: [], view: "0", flows: () => [{ at: 0, quorums: [], does: [{ send: OPERATION, to: 1, does: [{ persist: OPERATION }, { send: HEADER, to: 0, does: [{ answer: true }] }] }] }] })({ oneWay: [[0, "2 ms"], ["2 ms", 0]], clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 1e-6, storage: { fsync: deterministic(0.001), bandwidth: null } }).commitLatency; // => 0.005
  */
 export function defineFlowModel<const Own extends OwnInputs>(definition: FlowDefinition<Own>) {
   refuseMisplaced(String(definition.id), "field", definition, FLOW_FIELDS);
@@ -321,8 +334,7 @@ export function defineFlowModel<const Own extends OwnInputs>(definition: FlowDef
     title: definition.title,
     cites: [...definition.cites, ...CITES],
     assumes: [...definition.assumes, ...ASSUMES],
-    represents: ["shared links", "TCP window"],
-    ignores: [...definition.ignores, ...IGNORES],
+    covers: coveredBy(definition),
     inputs,
     between: BETWEEN,
     outputs: OUTPUTS,

@@ -103,10 +103,10 @@ const TERMS = {
   blockWait: span("W_b", "mean wait for the next proposal"),
 } as const;
 const COMMON = {
+  covers: ["unequal links"],
   assumes: [
     "every link and disk has its mean delay, every block has the mean size, and leaders rotate in node order",
   ],
-  ignores: ["jitter"],
   requires: [],
 } as const;
 

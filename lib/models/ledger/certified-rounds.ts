@@ -1,7 +1,9 @@
 /** Ordering latency of the DAG-based protocols Tusk and Bullshark. */
+
 import { DomainError } from "../../core/errors.ts";
 import { defineModel } from "../../formula/model.ts";
 import { type Delays, FLOW_INPUTS, readFlowInputs } from "../flow/flow-inputs.ts";
+import { ANY_OPERATIONS } from "../readers/coverage.ts";
 import { orderTime, type Rule, roundTime } from "./certificate-graph.ts";
 
 const RULES = ["tusk", "bullshark"] as const;
@@ -32,16 +34,7 @@ export const certifiedRounds = defineModel({
     "only propagation delay counts, and every link has its mean delay",
     "small messages are sent immediately, and all nodes are up",
   ],
-  ignores: [
-    "jitter",
-    "cpu",
-    "cores",
-    "disk",
-    "disk bandwidth",
-    "egress bandwidth",
-    "ingress bandwidth",
-    "payload size",
-  ],
+  covers: [...ANY_OPERATIONS, "client distance", "unequal links", "in-order links", "delay of messages"],
   inputs: {
     oneWay: FLOW_INPUTS.oneWay,
     rule: {

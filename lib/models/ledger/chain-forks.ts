@@ -42,7 +42,7 @@ export const chainForks = defineModel({
     "many small miners find blocks as a Poisson process, and each block reaches all other miners after the same delay",
     "for miners of unequal size, use the mean delay between distinct miners, weighting each pair by the product of their hash power",
   ],
-  ignores: ["jitter", "unequal links"],
+  covers: ["egress bandwidth"],
   inputs: {
     interval: {
       tex: "T",

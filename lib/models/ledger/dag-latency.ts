@@ -1,15 +1,20 @@
 /** Request latency of DAG-based BFT protocols, in which every node broadcasts the requests of its own clients. */
+
 import { DomainError } from "../../core/errors.ts";
+import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import { type Cluster, defineCycleModel, shareAt } from "../flow/cycle-model.ts";
 import { countInput, overClients, timeInput } from "../flow/flow-inputs.ts";
 import { replyTime } from "../flow/flow-load.ts";
 import { span } from "../flow/flow-model.ts";
+import { requireThat } from "../readers/settings.ts";
 import { BLOCKS, broadcastTime, quorumTime, repliesTime, writeTime } from "./block-latency.ts";
 import { orderTime, type Rule, roundTime } from "./certificate-graph.ts";
 import { certifiedRounds } from "./certified-rounds.ts";
 import { DIGEST_BYTES, readSignedInputs } from "./signed-messages.ts";
 
-const COMMON = { ignores: ["jitter"], requires: [] } as const;
+const COMMON = { requires: [] } as const;
+/** Round trips of a header, a vote, and a certificate, if Nagle's algorithm holds each back for one round trip. */
+const HELD_ROUND = 3 * 1.5;
 const MEAN_DELAYS = "every link and disk has its mean delay";
 
 /** Returns the highest utilization of any node's CPU or link, or of a limit that takes `perRequest` seconds. */
@@ -37,6 +42,7 @@ const MYSTICETI = {
 export const mysticetiLatency = defineCycleModel({
   ...COMMON,
   id: "mysticetiLatency",
+  covers: ["unequal links"],
   title: "Request latency of Mysticeti",
   cites: ["Babel et al. 2023 (Mysticeti-C)"],
   assumes: [MEAN_DELAYS, "every block arrives within roundDelay, which therefore paces the rounds"],
@@ -78,16 +84,18 @@ const size = (tex: string, fallback: number, meaning: string) =>
  * Predicts the request latency of Narwhal with Tusk or Bullshark. The ordering time is that of `certifiedRounds`.
  *
  * @example
- * models.narwhalLatency({ oneWay: Array(4).fill(Array(4).fill("10 ms")), clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 1 }).batchWait; // => 0.1
+ * models.narwhalLatency({ oneWay: Array(4).fill(Array(4).fill("10 ms")), clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 5 }).batchWait.toFixed(2); // => "0.15"
  */
 export const narwhalLatency = defineCycleModel({
   ...COMMON,
   id: "narwhalLatency",
+  covers: ["batch delay"],
   title: "Request latency of Narwhal",
   cites: certifiedRounds.cites,
   assumes: [
     MEAN_DELAYS,
     "batches and headers are independent in time, and ordering takes only propagation delays",
+    "no certificate arrives too late for the next round, as those of a distant node can",
   ],
   own: {
     rule: certifiedRounds.inputs.rule,
@@ -109,6 +117,11 @@ export const narwhalLatency = defineCycleModel({
     const byteRate = (node: number): number => rate * shareAt(cluster, node) * costs.payload;
     const open = (node: number): number =>
       byteRate(node) * batchDelay > batchSize ? batchSize / byteRate(node) : batchDelay;
+    // A batch's first request starts the timer and waits for all of it. Later requests wait for half, on average.
+    const untilSent = (node: number): number =>
+      open(node) < batchDelay
+        ? open(node) / 2
+        : (batchDelay * (1 + 1 / (1 + rate * shareAt(cluster, node) * batchDelay))) / 2;
     // A round needs the headers of a quorum, so the nodes with few requests set the pace.
     const filled = delays.map((_, node) =>
       shareAt(cluster, node) > 0 || headerSize === 0
@@ -118,7 +131,7 @@ export const narwhalLatency = defineCycleModel({
     const pace = Math.min(headerDelay, quorumTime(filled, 0, 0));
     const round = roundTime(rule, delays, pace);
     return {
-      batchWait: overClients(clients, ({ replica }) => open(replica) / 2),
+      batchWait: overClients(clients, ({ replica }) => untilSent(replica)),
       dissemination: overClients(clients, ({ replica }) => {
         const bytes = costs.headerBytes + byteRate(replica) * open(replica);
         const acks = delays.map(
@@ -133,7 +146,12 @@ export const narwhalLatency = defineCycleModel({
   },
   reads: ["narwhal"],
   fromSystem(system, workload) {
-    const { rule, batchSize, batchDelay, headerSize, headerDelay } = system.settings;
+    const { rule, batchSize, batchDelay, headerSize, headerDelay, noDelay } = system.settings;
+    requireThat(
+      "narwhalLatency",
+      noDelay === true || HELD_ROUND * longestRtt(system.network, "nodes") <= Number(headerDelay),
+      "noDelay must be true on links this long, because Nagle's algorithm lengthens the rounds",
+    );
     const {
       signTime: _,
       verifyTime: __,

@@ -28,8 +28,6 @@ const ASSUMES = [
   "the exact result assumes that the attacker has already mined one block at the time of the payment; Nakamoto's approximation assumes no such block, and lets the attacker win by merely matching the length of the public chain",
 ];
 
-const IGNORES = ["egress bandwidth", "ingress bandwidth", "jitter", "unequal links"] as const;
-
 /**
  * Computes the probability that an attacker reverses a payment after a given number of confirmations.
  *
@@ -42,7 +40,7 @@ export const doubleSpend = defineModel({
   title: "Double spending on a proof-of-work chain",
   cites: ["Rosenfeld 2014", "Nakamoto 2008, §11"],
   assumes: ASSUMES,
-  ignores: IGNORES,
+  covers: [],
   inputs: {
     attackerShare: ATTACKER_SHARE,
     confirmations: {
@@ -109,7 +107,7 @@ export const confirmationsNeeded = defineModel({
   title: "Confirmations needed to limit double-spend risk",
   cites: ["Rosenfeld 2014", "Nakamoto 2008, §11"],
   assumes: ASSUMES,
-  ignores: IGNORES,
+  covers: [],
   inputs: {
     attackerShare: {
       ...ATTACKER_SHARE,

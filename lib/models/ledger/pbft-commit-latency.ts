@@ -72,7 +72,7 @@ export const pbftCommitLatency = defineFlowModel({
   title: "Commit latency of PBFT",
   cites: ["Castro, Liskov 1999, §4.2"],
   assumes: ["node 0 is the primary, there are no view changes, and requests are not batched"],
-  ignores: ["reads", "overtaken appends"],
+  covers: ["uneven keys"],
   own: SIGNATURES,
   flows: (nodes, own) => Array.from({ length: nodes }, (_, entry) => flowFrom(entry, nodes, own)),
   requires: ["size(oneWay) >= 4"],

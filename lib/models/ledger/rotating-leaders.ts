@@ -1,6 +1,8 @@
 /** Block latency of BFT protocols with rotating leaders, and the cost of crashed leaders. */
+
 import { defineModel } from "../../formula/model.ts";
 import { type Delays, FLOW_INPUTS, readFlowInputs } from "../flow/flow-inputs.ts";
+import { ANY_OPERATIONS } from "../readers/coverage.ts";
 import { quorumOf } from "./byzantine-costs.ts";
 
 /**
@@ -34,16 +36,7 @@ export const rotatingLeaders = defineModel({
     "only propagation delay counts, and every link has its mean delay",
     "leadership rotates in node order, and all nodes are up",
   ],
-  ignores: [
-    "jitter",
-    "cpu",
-    "cores",
-    "disk",
-    "disk bandwidth",
-    "egress bandwidth",
-    "ingress bandwidth",
-    "payload size",
-  ],
+  covers: [...ANY_OPERATIONS, "client distance", "unequal links", "in-order links", "delay of messages"],
   inputs: {
     oneWay: FLOW_INPUTS.oneWay,
     chain: {

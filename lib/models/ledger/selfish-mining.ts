@@ -20,7 +20,7 @@ export const selfishMining = defineModel({
     "blocks propagate instantly, and all other miners are honest",
     "the difficulty has adjusted, so rewards are proportional to blocks in the main chain",
   ],
-  ignores: ["egress bandwidth", "ingress bandwidth", "jitter", "unequal links"],
+  covers: [],
   inputs: {
     attackerShare: {
       tex: "\\alpha",

@@ -17,7 +17,7 @@ export const stakeFinality = defineModel({
   title: "Time to finality of a proof-of-stake chain",
   cites: ["Buterin and Griffith 2017", "Buterin et al. 2020"],
   assumes: ["at least two thirds of the validators vote, and each block reaches them within its slot"],
-  ignores: ["cpu", "jitter"],
+  covers: ["unequal links", "egress bandwidth"],
   inputs: {
     slotTime: duration("t", "duration of a slot"),
     slotsPerEpoch: {

@@ -1,9 +1,9 @@
 /** Latency of a request that acquires a leased lock, works, and writes to the guarded resource. */
 
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import { majority, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE } from "../queueing/queue-symbols.ts";
+import { TRAFFIC_FEATURES } from "../readers/coverage.ts";
 import { numbersOf, requireSystem, requireThat } from "../readers/settings.ts";
 import {
   CLIENT_LATENCY,
@@ -13,7 +13,6 @@ import {
   firstNodes,
   LOAD_INPUTS,
   rateOf,
-  TRAFFIC_FEATURES,
   Traffic,
 } from "../readers/traffic.ts";
 
@@ -81,7 +80,7 @@ export const lockLatency = defineModel({
     "arrivals are Poisson, and one request at a time holds the lock, for a constant time",
     "no lease expires, and no attempt to acquire the lock fails",
   ],
-  ignores: allFeaturesBut(...TRAFFIC_FEATURES, "disk", "reads"),
+  covers: [...TRAFFIC_FEATURES, "disk", "reads"],
   inputs: {
     arrivalRate: ARRIVAL_RATE,
     acquireTime: duration("A", "time to acquire a free lock"),

@@ -9,7 +9,6 @@
  * them.
  */
 
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
@@ -228,7 +227,7 @@ export const mutualExclusion = defineModel({
   requires: ["turn > 0"],
   stable: ["utilisation < 1"],
   reads: ["mutex"],
-  ignores: allFeaturesBut("client distance"),
+  covers: ["client distance"],
   fromSystem,
   // The metric `synchronisationDelay` includes the time for which no node wants the lock.
   predicts: {

@@ -107,7 +107,7 @@ export const failureDetectorQuality = defineModel({
     "`nfd-e` and `phi-accrual` estimate arrival times from a very long window of heartbeats; in practice, `phi-accrual` has 2% more false suspicions with a window of 1,000 intervals, and 9% more with 200",
     "the monitored node crashes at a random time, and the monitor never pauses",
   ],
-  ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
+  covers: ["jitter", "heartbeats"],
   inputs: {
     detector: {
       kind: "choice",

@@ -52,7 +52,7 @@ export const rumorLifetime = defineModel({
     "nodes push in synchronous rounds, with feedback and a counter, and replies arrive within a round",
     "the numbers of uninformed and spreading nodes are replaced by their means",
   ],
-  ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
+  covers: [],
   inputs: {
     nodes: { tex: "n", dimension: "one", integer: true, min: 2, max: 1e6, meaning: "number of nodes" },
     interest: {

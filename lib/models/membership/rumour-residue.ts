@@ -65,7 +65,7 @@ export const rumourResidue = defineModel({
     "there are many nodes, and each pushes to one random node at a time",
     "a node decides when to stop gossiping by flipping a coin, not by counting its messages",
   ],
-  ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
+  covers: [],
   inputs: {
     interest: {
       tex: "k",

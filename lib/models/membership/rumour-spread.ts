@@ -64,7 +64,7 @@ export const rumourSpread = defineModel({
     "each node's pushes form a Poisson process with the same mean rate as periodic gossip; periodic gossip informs all nodes about half a round sooner",
     "message delays are negligible compared with a round",
   ],
-  ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
+  covers: [],
   inputs: {
     nodes: { tex: "n", dimension: "one", integer: true, min: 2, max: 1e12, meaning: "number of nodes" },
     fanout: { tex: "f", dimension: "one", above: 0, default: 1, meaning: "peers contacted per round" },

@@ -51,7 +51,7 @@ export const swimDetection = defineModel({
     "there are many members, each member probes a random target, and failed members have not yet been removed from the membership list",
     "messages are lost independently, and an ack arrives within the protocol period or not at all",
   ],
-  ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
+  covers: [],
   inputs: {
     period: { tex: "T'", dimension: "time", above: 0, default: 1, meaning: "protocol period" },
     indirectProbes: {
@@ -148,7 +148,7 @@ export const swimMistakes = defineModel({
   assumes: [
     "each member is probed once per period on average, and a failed probe reaches all members before its refutation",
   ],
-  ignores: ["cpu", "egress bandwidth", "ingress bandwidth", "jitter"],
+  covers: [],
   inputs: {
     period: swimDetection.inputs.period,
     failedProbes: probabilityInput("p", 0, "probability that a probe of a live member fails"),

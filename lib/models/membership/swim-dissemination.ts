@@ -18,7 +18,7 @@ export const swimDissemination = defineModel({
     "there are many members, and each probes a random target",
     "no message is lost, and an informed member piggybacks the update on every message until the member reaches the retransmission limit",
   ],
-  ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
+  covers: [],
   inputs: {
     members: {
       tex: "n",

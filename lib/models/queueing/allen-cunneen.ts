@@ -7,7 +7,9 @@
  *
  * Source: Allen, Probability, Statistics, and Queueing Theory (2nd ed. 1990), §5.3.4.
  */
+
 import { defineModel } from "../../formula/model.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 import { GG1_INPUTS } from "./gg1-symbols.ts";
 import { erlangC } from "./station-wait.ts";
 
@@ -21,6 +23,7 @@ import { erlangC } from "./station-wait.ts";
 export const allenCunneen = defineModel({
   id: "allenCunneen",
   title: "G/G/c queue (Allen–Cunneen approximation)",
+  covers: [...SERVICE_COSTS, "non-Poisson arrivals"],
   cites: ["Allen 1990, §5.3.4"],
   assumes: [
     "interarrival times are independent and identically distributed, as are service times",

@@ -10,7 +10,6 @@
  */
 
 import { meanOf } from "../../core/distributions.ts";
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import { defineModel } from "../../formula/model.ts";
 import { requireThat } from "../readers/settings.ts";
 import { clientDelayOf } from "../readers/traffic.ts";
@@ -108,7 +107,7 @@ export const closedMva = defineModel({
     "utilisation = throughput * busiest(demands, servers)",
     "longestQueue = fullest(solution)",
   ],
-  ignores: allFeaturesBut("reads", "in-order links", "cpu", "cores", "non-Poisson arrivals"),
+  covers: ["reads", "in-order links", "cpu", "cores", "non-Poisson arrivals", "requests timed by replies"],
   reads: ["station"],
   predicts: { commitLatency: "responseTime", clientLatency: "responseTime", throughput: "throughput" },
   fromSystem(system, workload) {

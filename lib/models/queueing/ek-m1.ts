@@ -6,7 +6,9 @@
  *
  * Source: Kleinrock, Queueing Systems I (1975), §6.4; Gross, Shortle, Thompson, and Harris (2008), §5.3.
  */
+
 import { defineModel } from "../../formula/model.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 import { ARRIVAL_RATE, PROBABILITY, SERVICE_TIME } from "./queue-symbols.ts";
 import {
   idleRoot,
@@ -27,6 +29,7 @@ import {
 export const ekM1 = defineModel({
   id: "ekM1",
   title: "E_k/M/1 queue (round robin)",
+  covers: [...SERVICE_COSTS, "non-Poisson arrivals"],
   cites: RENEWAL_CITES,
   assumes: [
     "interarrival times are Erlang distributed, as when a server receives every k-th arrival of a Poisson stream",
@@ -75,6 +78,7 @@ export const ekM1 = defineModel({
 export const dM1 = defineModel({
   id: "dM1",
   title: "D/M/1 queue (paced arrivals)",
+  covers: [...SERVICE_COSTS, "non-Poisson arrivals"],
   cites: RENEWAL_CITES,
   assumes: ["requests arrive at constant intervals", ...RENEWAL_ASSUMES],
   inputs: { arrivalRate: ARRIVAL_RATE, serviceTime: SERVICE_TIME, probability: PROBABILITY },

@@ -7,7 +7,9 @@
  * Source: Erlang (1917). The result depends on the service time only through its mean: Sevastyanov (1957);
  * Kleinrock, Queueing Systems I (1975), §3.6; Harchol-Balter (2013), §15.4.
  */
+
 import { defineModel } from "../../formula/model.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 import { boundedQueue } from "./mmck.ts";
 import { ARRIVAL_RATE, SERVERS, SERVICE_TIME, UTILISATION } from "./queue-symbols.ts";
 
@@ -53,6 +55,7 @@ export const erlang = {
 export const erlangB = defineModel({
   id: "erlangB",
   title: "M/G/c/c loss system (Erlang B)",
+  covers: SERVICE_COSTS,
   cites: ERLANG_CITES,
   assumes: ERLANG_ASSUMES,
   inputs: { arrivalRate: ARRIVAL_RATE, serviceTime: SERVICE_TIME, servers: SERVERS },

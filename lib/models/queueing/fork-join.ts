@@ -11,7 +11,9 @@
  * λ) treats the n tasks' response times as independent. This overestimates the job's response time, because
  * the tasks' response times are positively associated.
  */
+
 import { defineModel } from "../../formula/model.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 import { ARRIVAL_RATE, PROBABILITY, QUANTILE_OUTPUTS, SERVICE_TIME } from "./queue-symbols.ts";
 
 /** Returns the harmonic number H(n) = Σ 1/i. Small terms are added first to limit rounding error. */
@@ -31,6 +33,7 @@ export function harmonic(n: number): number {
 export const forkJoin = defineModel({
   id: "forkJoin",
   title: "Fork-join queue (Nelson and Tantawi)",
+  covers: SERVICE_COSTS,
   cites: ["Flatto and Hahn 1984", "Nelson and Tantawi 1988"],
   assumes: [
     "jobs arrive as a Poisson process, and each splits into one task per server",

@@ -12,7 +12,9 @@
  * queuing formulae" (1985); Kraemer and Langenbach-Belz, "Approximate formulae for the delay in the queueing
  * system GI/G/1" (ITC 8, 1976).
  */
+
 import { defineModel } from "../../formula/model.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 import { GG1_ASSUMES, GG1_INPUTS, GG1_OUTPUTS } from "./gg1-symbols.ts";
 
 /**
@@ -28,6 +30,7 @@ import { GG1_ASSUMES, GG1_INPUTS, GG1_OUTPUTS } from "./gg1-symbols.ts";
 export const kingman = defineModel({
   id: "kingman",
   title: "G/G/1 queue (Kingman's approximation and bound)",
+  covers: [...SERVICE_COSTS, "non-Poisson arrivals"],
   cites: ["Kingman 1961", "Kingman 1962"],
   assumes: [
     ...GG1_ASSUMES,
@@ -61,6 +64,7 @@ export const kingman = defineModel({
 export const marchal = defineModel({
   id: "marchal",
   title: "G/G/1 queue (Marchal's approximation)",
+  covers: [...SERVICE_COSTS, "non-Poisson arrivals"],
   cites: ["Marchal 1985"],
   assumes: [...GG1_ASSUMES, "only the mean and variance of each distribution matter"],
   inputs: GG1_INPUTS,
@@ -85,6 +89,7 @@ export const marchal = defineModel({
 export const kraemerLangenbachBelz = defineModel({
   id: "kraemerLangenbachBelz",
   title: "G/G/1 queue (Kraemer and Langenbach-Belz's approximation)",
+  covers: [...SERVICE_COSTS, "non-Poisson arrivals"],
   cites: ["Kraemer and Langenbach-Belz 1976"],
   assumes: [...GG1_ASSUMES, "only the mean and variance of each distribution matter"],
   inputs: GG1_INPUTS,

@@ -7,9 +7,11 @@
  *
  * Source: Kleinrock, Queueing Systems I (1975), §6.2–6.4; Gross, Shortle, Thompson, and Harris (2008), §5.3.
  */
+
 import { type Distribution, type DistributionInput, toDistribution } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
 import { defineModel, type StructuredInput } from "../../formula/model.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 import { laplaceComplement } from "./laplace.ts";
 import { PROBABILITY, SERVICE_TIME } from "./queue-symbols.ts";
 import {
@@ -47,6 +49,7 @@ const interarrival: StructuredInput<Distribution, DistributionInput> = {
 export const giM1 = defineModel({
   id: "giM1",
   title: "GI/M/1 queue",
+  covers: [...SERVICE_COSTS, "non-Poisson arrivals"],
   cites: RENEWAL_CITES,
   assumes: ["interarrival times are independent and identically distributed", ...RENEWAL_ASSUMES],
   inputs: { interarrival, serviceTime: SERVICE_TIME, probability: PROBABILITY },

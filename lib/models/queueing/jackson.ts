@@ -8,8 +8,10 @@
  * Source: Jackson, "Networks of waiting lines" (Operations Research 5, 1957); Kleinrock, Queueing Systems I
  * (1975), §4.8; Harchol-Balter (2013), ch. 17–18.
  */
+
 import { DomainError } from "../../core/errors.ts";
 import { defineModel } from "../../formula/model.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 import { solveLinear } from "./linear-system.ts";
 import { listInput, matrixInput, type Numbers, sameLength } from "./queue-symbols.ts";
 import { erlangC } from "./station-wait.ts";
@@ -86,6 +88,7 @@ const total = (numbers: Numbers): number => numbers.reduce((a, b) => a + b, 0);
 export const jackson = defineModel({
   id: "jackson",
   title: "Open Jackson network",
+  covers: SERVICE_COSTS,
   cites: ["Jackson 1957", "Kleinrock 1975, §4.8", "Harchol-Balter 2013, ch. 17–18"],
   assumes: [
     "external arrivals are Poisson",

@@ -7,6 +7,7 @@
  */
 
 import { defineModel } from "../../formula/model.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 import { md1WaitQuantile } from "./md1-wait.ts";
 import { ARRIVAL_RATE, PROBABILITY, QUANTILE_OUTPUTS, QUEUE_OUTPUTS } from "./queue-symbols.ts";
 
@@ -20,6 +21,7 @@ import { ARRIVAL_RATE, PROBABILITY, QUANTILE_OUTPUTS, QUEUE_OUTPUTS } from "./qu
 export const md1 = defineModel({
   id: "md1",
   title: "M/D/1 queue",
+  covers: SERVICE_COSTS,
   cites: ["Erlang 1909", "Kleinrock 1975, §5.6", "Franx 2001"],
   assumes: [
     "arrivals are Poisson and independent of service times",

@@ -11,8 +11,10 @@
  * non-preemptive priorities; Kleinrock, Queueing Systems II (1976), §3.5, and Harchol-Balter (2013), §31.2
  * and §32.3, for preemptive resume.
  */
+
 import { DomainError } from "../../core/errors.ts";
 import { defineModel } from "../../formula/model.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 import { priorityQuantile } from "./priority-quantile.ts";
 import {
   listInput,
@@ -177,6 +179,7 @@ const LOADS = [
 export const mg1Priority = defineModel({
   id: "mg1Priority",
   title: "M/G/1 queue with non-preemptive priorities (Cobham)",
+  covers: SERVICE_COSTS,
   cites: ["Cobham 1954", "Kleinrock 1976, §3.5", "Harchol-Balter 2013, §31.2"],
   assumes: [...ASSUMES, "a job in service is never interrupted", "the total load of all classes is below 1"],
   inputs: INPUTS,
@@ -203,6 +206,7 @@ export const mg1Priority = defineModel({
 export const mg1Preemptive = defineModel({
   id: "mg1Preemptive",
   title: "M/G/1 queue with preemptive-resume priorities",
+  covers: SERVICE_COSTS,
   cites: ["Kleinrock 1976, §3.5", "Harchol-Balter 2013, §32.3"],
   assumes: [
     ...ASSUMES,

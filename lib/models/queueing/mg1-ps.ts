@@ -5,7 +5,9 @@
  * Source: Kleinrock (1967), "Time-shared systems: a theoretical treatment", J. ACM 14(2); Harchol-Balter
  * (2013), ch. 30.
  */
+
 import { defineModel } from "../../formula/model.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 
 /**
  * Computes the mean response time under processor sharing, both overall and for a job of a given size.
@@ -20,6 +22,7 @@ import { defineModel } from "../../formula/model.ts";
 export const mg1Ps = defineModel({
   id: "mg1Ps",
   title: "M/G/1 queue with processor sharing",
+  covers: SERVICE_COSTS,
   cites: ["Kleinrock 1967", "Harchol-Balter 2013, ch. 30"],
   assumes: [
     "arrivals are Poisson and independent of service times",

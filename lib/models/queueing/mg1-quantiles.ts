@@ -6,9 +6,11 @@
  * - A gamma approximation from three moments of the service time (`gamma-wait.ts`). The tests of this file
  *   measure its error.
  */
+
 import { type Distribution, type DistributionInput, toDistribution } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
 import { defineModel, type StructuredInput } from "../../formula/model.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 import { waitQuantile } from "./gamma-wait.ts";
 import { md1WaitQuantile } from "./md1-wait.ts";
 import { erlangMixture, mg1WaitDistribution, survivalQuantile } from "./mg1-wait.ts";
@@ -75,6 +77,7 @@ const MEANS = [
 export const mg1Quantiles = defineModel({
   id: "mg1Quantiles",
   title: "M/G/1 queue (exact percentiles)",
+  covers: SERVICE_COSTS,
   cites: ["Kleinrock 1975, §5.7", "Abate and Whitt 1995", "Franx 2001"],
   assumes: [
     ...ASSUMES,
@@ -139,6 +142,7 @@ export const mg1Quantiles = defineModel({
 export const mg1GammaQuantile = defineModel({
   id: "mg1GammaQuantile",
   title: "M/G/1 queue (gamma approximation of waiting-time percentiles)",
+  covers: SERVICE_COSTS,
   cites: ["Kleinrock 1975, §5.7", "Takács 1962"],
   assumes: [
     ...ASSUMES,

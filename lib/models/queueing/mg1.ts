@@ -1,8 +1,10 @@
 import { defineModel } from "../../formula/model.ts";
 import { unstableError } from "../../formula/model-point.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 
 const formula = defineModel({
   id: "mg1",
+  covers: SERVICE_COSTS,
   title: "M/G/1 queue (Pollaczek–Khinchine)",
   cites: ["Pollaczek 1930", "Khinchine 1932", "Kleinrock 1975, §5.6–5.7", "Harchol-Balter 2013, ch. 23"],
   assumes: [
@@ -101,5 +103,5 @@ export const mg1: typeof formula = Object.assign(
     throw unstableError("mg1", result.reason);
   },
   formula,
-  { evaluate },
+  { evaluate, covers: SERVICE_COSTS },
 );

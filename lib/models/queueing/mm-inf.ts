@@ -12,6 +12,7 @@
 
 import { incompleteGammaP } from "../../core/math/special.ts";
 import { defineModel } from "../../formula/model.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 import { ARRIVAL_RATE, SERVICE_TIME } from "./queue-symbols.ts";
 
 /**
@@ -32,6 +33,7 @@ export function poissonExceeds(mean: number, level: number): number {
 export const mmInf = defineModel({
   id: "mmInf",
   title: "M/M/∞ queue (M/G/∞)",
+  covers: SERVICE_COSTS,
   cites: ["Kleinrock 1975, §3.4", "Takács 1962, ch. 3", "Harchol-Balter 2013, §15.2"],
   assumes: [
     "arrivals are Poisson and independent of service times",

@@ -12,6 +12,7 @@
 
 import { logGamma } from "../../core/math/special.ts";
 import { defineModel } from "../../formula/model.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 import { ARRIVAL_RATE, SERVICE_TIME } from "./queue-symbols.ts";
 
 /** States with a probability below this are dropped. */
@@ -97,6 +98,7 @@ export function mm1MeanAt(rho: number, services: number, start: number): number 
 export const mm1Transient = defineModel({
   id: "mm1Transient",
   title: "M/M/1 queue (transient behavior)",
+  covers: SERVICE_COSTS,
   cites: ["Grassmann 1977", "Cohen 1982, §II.2.1", "Abate and Whitt 1987"],
   assumes: [
     "arrivals are Poisson and independent of service times",

@@ -9,6 +9,7 @@
  */
 
 import { defineModel } from "../../formula/model.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 import { ARRIVAL_RATE, PROBABILITY, QUANTILE_OUTPUTS, QUEUE_OUTPUTS } from "./queue-symbols.ts";
 
 /**
@@ -20,6 +21,7 @@ import { ARRIVAL_RATE, PROBABILITY, QUANTILE_OUTPUTS, QUEUE_OUTPUTS } from "./qu
 export const mm1 = defineModel({
   id: "mm1",
   title: "M/M/1 queue",
+  covers: SERVICE_COSTS,
   cites: ["Kleinrock 1975, §3.2", "Harchol-Balter 2013, ch. 13"],
   assumes: [
     "arrivals are Poisson and independent of service times",

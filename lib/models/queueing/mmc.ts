@@ -10,6 +10,7 @@
  */
 
 import { defineModel } from "../../formula/model.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 import { ARRIVAL_RATE, PROBABILITY, QUANTILE_OUTPUTS, QUEUE_OUTPUTS } from "./queue-symbols.ts";
 import { sharedQueueQuantile } from "./response-distributions.ts";
 import { erlangC } from "./station-wait.ts";
@@ -25,6 +26,7 @@ import { erlangC } from "./station-wait.ts";
 export const mmc = defineModel({
   id: "mmc",
   title: "M/M/c queue (Erlang C)",
+  covers: SERVICE_COSTS,
   cites: ["Erlang 1917", "Kleinrock 1975, §3.5", "Harchol-Balter 2013, ch. 14"],
   assumes: [
     "arrivals are Poisson and independent of service times",

@@ -10,7 +10,9 @@
  * Source: Kleinrock, Queueing Systems I (1975), §3.6; Gross, Shortle, Thompson, and Harris, Fundamentals of
  * Queueing Theory (4th ed. 2008), §2.5.
  */
+
 import { defineModel } from "../../formula/model.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 import { ARRIVAL_RATE, QUEUE_OUTPUTS, SERVERS, SERVICE_TIME, UTILISATION } from "./queue-symbols.ts";
 
 /** Steady state of a bounded queue. */
@@ -118,6 +120,7 @@ const SHARED_EQUATIONS = [
 export const mmck = defineModel({
   id: "mmck",
   title: "M/M/c/K queue (bounded)",
+  covers: SERVICE_COSTS,
   cites: ["Kleinrock 1975, §3.6", "Gross et al. 2008, §2.5"],
   assumes: ASSUMES,
   inputs: { arrivalRate: ARRIVAL_RATE, serviceTime: SERVICE_TIME, servers: SERVERS, capacity: CAPACITY },
@@ -141,6 +144,7 @@ export const mmck = defineModel({
 export const mm1k = defineModel({
   id: "mm1k",
   title: "M/M/1/K queue (bounded)",
+  covers: SERVICE_COSTS,
   cites: ["Kleinrock 1975, §3.6"],
   assumes: [...ASSUMES, "there is one server"],
   inputs: { arrivalRate: ARRIVAL_RATE, serviceTime: SERVICE_TIME, capacity: CAPACITY },

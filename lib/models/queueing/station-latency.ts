@@ -1,6 +1,5 @@
 /** Mean response time of a single `station`, from the Allen–Cunneen formula for a G/G/c queue. */
 
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import { defineModel } from "../../formula/model.ts";
 import { requireThat } from "../readers/settings.ts";
 import { CLIENT_LATENCY, clientDelayOf, LOAD_INPUTS, rateOf } from "../readers/traffic.ts";
@@ -22,7 +21,7 @@ export const stationLatency = defineModel({
     "arrivals are Poisson, and all servers share one unbounded first-come, first-served queue",
     "non-exponential service scales the wait by (1 + C²)/2, which is exact only for a single server",
   ],
-  ignores: allFeaturesBut("reads", "in-order links", "cpu", "cores"),
+  covers: ["reads", "client distance", "in-order links", "cpu", "cores", "requests timed by replies"],
   inputs: {
     arrivalRate: ARRIVAL_RATE,
     serviceTime: { tex: "S", dimension: "time", above: 0, meaning: "mean service time" },

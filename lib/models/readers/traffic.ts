@@ -5,7 +5,6 @@
  * that visit random nodes, restart, or spend most of their time outside the network.
  */
 import { meanOf } from "../../core/distributions.ts";
-import type { Feature } from "../../core/spec/features.ts";
 import { majority, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
 import type { ModelInputs } from "../../formula/model.ts";
 import { messageDelay, readMachines } from "../consensus/commit-inputs.ts";
@@ -27,18 +26,6 @@ export const CLUSTER_INPUTS = {
   fsync: { ...duration("F", "mean time of a disk write"), default: 0 },
 } as const;
 export type Cluster = ModelInputs<typeof CLUSTER_INPUTS>;
-
-/** The features that `Traffic` accounts for. */
-export const TRAFFIC_FEATURES: readonly Feature[] = [
-  ...([
-    "client distance",
-    "unequal links",
-    "in-order links",
-    "egress bandwidth",
-    "ingress bandwidth",
-  ] as const),
-  ...(["payload size", "headers", "framing", "cpu", "cores", "delay of messages"] as const),
-];
 
 /** The inputs of a model that represents message handling by its bottleneck alone. */
 export const LOAD_INPUTS = {

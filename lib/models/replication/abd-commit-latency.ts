@@ -6,6 +6,7 @@
  * rounds and 4N messages. A read that needs no write-back takes only the first round. Replicas usually
  * already have the value that a read writes back, so write-backs cause no disk write.
  */
+
 import { majority } from "../../core/spec/system.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import {
@@ -17,6 +18,7 @@ import {
   ringFrom,
   sendAll,
 } from "../flow/message-flow.ts";
+import { ANY_OPERATIONS } from "../readers/coverage.ts";
 import { READS, readRegisterInputs } from "./register-inputs.ts";
 
 /**
@@ -74,7 +76,7 @@ export const abdCommitLatency = defineFlowModel({
     "operations on the same key rarely overlap, so replicas agree and already have the value that a read writes back",
     "if the writeBack setting is `if needed`, no read ever needs to write back",
   ],
-  ignores: [],
+  covers: [...ANY_OPERATIONS, "requests timed by replies"],
   own: {
     replicas: {
       tex: "N",

@@ -87,7 +87,7 @@ function readLayout(where: string, protocol: string, system: SystemSpec, workloa
 }
 
 const COMMON = {
-  ignores: [],
+  covers: ["reads", "requests timed by replies"],
   own: LAYOUT,
   requires: ["replicas < size(oneWay)"],
   view: "0",

@@ -1,6 +1,5 @@
 /** Maximum throughput of a replication chain. The limit is set by the chain's busiest server. */
 import { DomainError, show } from "../../core/errors.ts";
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import { defineModel } from "../../formula/model.ts";
 
 const work = (tex: string, meaning: string) =>
@@ -21,7 +20,7 @@ export const chainThroughput = defineModel({
     "there are enough clients to keep the busiest server saturated",
     "no query is for an object with an uncommitted update, and queries are spread evenly over the servers that serve them",
   ],
-  ignores: allFeaturesBut("reads", "client distance", "non-Poisson arrivals"),
+  covers: ["reads", "client distance", "non-Poisson arrivals", "requests timed by replies"],
   inputs: {
     replicas: {
       tex: "t",

@@ -1,5 +1,4 @@
 /** The latency cost of consistency when there is no partition (the "else" case of PACELC). */
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import { majority } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import {
@@ -89,7 +88,7 @@ export const consistencyPrice = defineModel({
   ],
   requires: ["quorum <= size(oneWay)"],
   reads: ["quorum-store"],
-  ignores: allFeaturesBut("client distance", "reads"),
+  covers: ["client distance", "reads"],
   fromSystem(system, workload) {
     const { oneWay, clients } = readFlowInputs("consistencyPrice", "quorum-store", "any", system, workload);
     return { oneWay, clients, quorum: Number(system.settings.write) };

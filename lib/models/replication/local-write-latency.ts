@@ -1,4 +1,5 @@
 /** Latency of stores in which one node replies to a write without waiting for any other. */
+
 import { DomainError } from "../../core/errors.ts";
 import { countInput, remoteShareOf } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
@@ -11,6 +12,7 @@ import {
   ringFrom,
   sendAll,
 } from "../flow/message-flow.ts";
+import { ANY_OPERATIONS } from "../readers/coverage.ts";
 import { READS, readRegisterInputs } from "./register-inputs.ts";
 
 const PERSIST: Action = { persist: OPERATION };
@@ -34,7 +36,7 @@ export const crdtLatency = defineFlowModel({
   title: "Latency of local updates to CRDTs",
   cites: ["Shapiro et al. 2011"],
   assumes: ["the state is small, so gossip does not delay requests or replies"],
-  ignores: [],
+  covers: ANY_OPERATIONS,
   own: { reads: READS },
   flows: (nodes, { reads }) =>
     ringFrom(0, nodes, nodes).flatMap((at) => servedAt(at, reads, [PERSIST, ...ANSWER])),
@@ -65,7 +67,7 @@ export const sentinelLatency = defineFlowModel({
   title: "Latency of a primary with asynchronous replicas (Redis)",
   cites: ["Budhiraja, Marzullo, Schneider, Toueg 1993, §8.2"],
   assumes: ["node 0 is the primary and serves all requests, and the sentinels cause no load"],
-  ignores: [],
+  covers: ANY_OPERATIONS,
   own: {
     servers: countInput("N", 3, "number of nodes that store data"),
     reads: READS,

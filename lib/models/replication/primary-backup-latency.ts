@@ -75,7 +75,7 @@ export const primaryBackupLatency = defineFlowModel({
   title: "Latency of primary-backup replication",
   cites: ["Budhiraja, Marzullo, Schneider, Toueg 1993, §8.2"],
   assumes: ["there is one primary, and all operations are writes"],
-  ignores: ["reads", "overtaken appends"],
+  covers: ["uneven keys", "requests timed by replies"],
   own: {
     primary: leaderInput("index of the primary node"),
     acks: {

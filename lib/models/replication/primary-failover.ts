@@ -20,7 +20,7 @@ export const primaryFailover = defineModel({
     "each backup adds a random delay of up to half a timeout before requesting promotion",
     "only heartbeats reset the timeout; replicated writes that arrive after the last heartbeat would delay detection",
   ],
-  ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
+  covers: ["heartbeats", "disk", "client timeout"],
   inputs: {
     nodes: {
       tex: "n",

@@ -1,7 +1,6 @@
 /** Latency and staleness of a quorum store, given its message delay distributions. See `staleness-distribution.ts`. */
 import { type Distribution, type DistributionInput, distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import { defineModel, type StructuredInput } from "../../formula/model.ts";
 import { RESPONSE } from "../balancing/delay-input.ts";
 import { PROBABILITY } from "../queueing/queue-symbols.ts";
@@ -174,13 +173,7 @@ export const quorumStaleness = defineModel({
   ],
   requires: ["read <= replicas", "write <= replicas"],
   reads: ["quorum-store"],
-  ignores: allFeaturesBut(
-    "jitter",
-    "reads",
-    "client distance",
-    "interfering commands",
-    "concurrent proposers",
-  ),
+  covers: ["jitter", "reads", "client distance", "interfering commands", "concurrent proposers"],
   fromSystem({ protocol, settings, network }, { arrivals, reads, keys, clients }) {
     const where = "quorumStaleness";
     if (protocol !== "quorum-store")

@@ -1,4 +1,5 @@
 /** Latency of stores whose coordinator sends each request to all replicas and waits for R or W replies. */
+
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { ModelGiven } from "../../formula/model.ts";
 import { countInput, type FLOW_INPUTS, overClients } from "../flow/flow-inputs.ts";
@@ -12,6 +13,7 @@ import {
   OPERATION,
   ringFrom,
 } from "../flow/message-flow.ts";
+import { ANY_OPERATIONS } from "../readers/coverage.ts";
 import { round } from "./abd-commit-latency.ts";
 import { READS, readRegisterInputs, ringShares } from "./register-inputs.ts";
 
@@ -75,7 +77,7 @@ export const quorumStoreLatency = defineFlowModel({
   id: "quorumStoreLatency",
   title: "Latency of a store with read and write quorums",
   assumes: [NO_REPAIR],
-  ignores: [],
+  covers: [...ANY_OPERATIONS, "requests timed by replies"],
   own: QUORUMS,
   flows: (nodes, own) =>
     ringFrom(0, nodes, nodes).flatMap((at) =>
@@ -99,7 +101,7 @@ export const dynamoLatency = defineFlowModel({
   id: "dynamoLatency",
   title: "Latency of a Dynamo-style store",
   assumes: [NO_REPAIR, "every value carries the mean number of siblings"],
-  ignores: ["uneven keys"],
+  covers: ["reads", "requests timed by replies"],
   own: {
     ...QUORUMS,
     keys: countInput("K", 1, "number of keys; the replicas of key k start at node k, modulo the node count"),

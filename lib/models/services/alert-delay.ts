@@ -25,7 +25,7 @@ export const alertDelay = defineModel({
     "the problem starts at a random time and lasts until the notification is sent; scrapes and rule evaluations are not synchronized",
     "an alert that joins an already notified group arrives at a random time in the group interval",
   ],
-  ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
+  covers: [],
   inputs: {
     scrapeInterval: { ...time("S", 60, "interval between scrapes of a target"), above: 0 },
     evaluationInterval: { ...time("E", 60, "interval between rule evaluations"), above: 0 },

@@ -3,6 +3,7 @@
 import { type DistributionSpec, distributionFrom } from "../../core/distributions.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import { defineModel, type NumberInput } from "../../formula/model.ts";
+import { ANY_OPERATIONS } from "../readers/coverage.ts";
 import { dataOf, numbersOf, requireSystem, requireThat } from "../readers/settings.ts";
 import { CLIENT_LATENCY, clientDelayOf, LOAD_INPUTS, rateOf } from "../readers/traffic.ts";
 
@@ -28,15 +29,7 @@ export const batchedAnswers = defineModel({
     "prompt and response lengths may have any distribution, requests arrive at random, and fluctuations in the batch size are ignored",
     "all requests fit in the KV cache and run in one batch",
   ],
-  ignores: [
-    "cpu",
-    "egress bandwidth",
-    "ingress bandwidth",
-    "jitter",
-    "non-Poisson arrivals",
-    "changing load",
-    "client timeout",
-  ],
+  covers: [...ANY_OPERATIONS, "client distance", "delay of requests"],
   inputs: {
     arrivalRate: {
       tex: "\\lambda",

@@ -12,7 +12,6 @@ import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
 import type { Service, ServiceGraph } from "../../core/services/graph.ts";
 import { readGraph } from "../../core/services/read-graph.ts";
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, listInput, matrixInput, type Numbers, sameLength } from "../queueing/queue-symbols.ts";
@@ -347,6 +346,6 @@ export const layeredServices = defineModel({
   ],
   stable: ["busiest < 1"],
   reads: ["services"],
-  ignores: allFeaturesBut("in-order links", "jitter"),
+  covers: ["client distance", "in-order links", "jitter", "requests timed by replies"],
   fromSystem,
 });

@@ -27,7 +27,7 @@ export const restartHerd = defineModel({
     "all clients are waiting when the service returns, and its queue still holds abandoned attempts",
     "after a timeout, a client backs off and retries without limit, and the service still processes the abandoned attempt",
   ],
-  ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
+  covers: ["non-Poisson arrivals", "client timeout"],
   inputs: {
     clients: { tex: "N", dimension: "one", min: 1, meaning: "number of clients" },
     capacity: {

@@ -23,7 +23,7 @@ export const rolloutLimit = defineModel({
     "requests go to idle servers, so a slow server receives fewer of them",
     "the rollout upgrades one server at a time, until an alarm triggers a rollback of all upgraded servers",
   ],
-  ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
+  covers: [],
   inputs: {
     servers: { tex: "n", dimension: "one", integer: true, min: 1, max: 1e9, meaning: "number of servers" },
     load: { tex: "\\rho", dimension: "one", above: 0, below: 1, meaning: "utilization before the rollout" },

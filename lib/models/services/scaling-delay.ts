@@ -27,7 +27,7 @@ export const scalingDelay = defineModel({
     "the load rises in one step at the start of a scaling interval (other timings change the delay by up to one interval)",
     "requests are modeled as a continuous flow without randomness, spread evenly over the servers",
   ],
-  ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
+  covers: ["non-Poisson arrivals", "changing load", "client timeout"],
   inputs: {
     metricAge: time("a", 60, "age of the metrics that the autoscaler uses"),
     scaleInterval: time("I", 15, "interval between scaling decisions"),

@@ -11,7 +11,6 @@
  */
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
-import { allFeaturesBut } from "../../core/spec/features.ts";
 
 import { defineModel } from "../../formula/model.ts";
 import { requireModeledOptions } from "../flow/log-options.ts";
@@ -74,7 +73,7 @@ export const multiRaftThroughput = defineModel({
   requires: ["replicas <= nodes"],
   stable: ["cpuUtilisation < 1"],
   reads: ["multi-raft"],
-  ignores: allFeaturesBut("cpu"),
+  covers: ["cpu"],
   fromSystem({ protocol, settings, network, cpu }, workload) {
     if (protocol !== "multi-raft")
       throw new DomainError(`multiRaftThroughput: protocol must be multi-raft, got ${show(protocol)}`);

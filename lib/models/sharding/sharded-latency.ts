@@ -1,11 +1,11 @@
 /** Latency of a sharded store in which each server is an M/G/1 queue. */
 
 import { hottestShare } from "../../core/random/key-popularity.ts";
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import { serviceOf } from "../../core/spec/service-distribution.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import { listInput, type Numbers } from "../queueing/queue-symbols.ts";
+import { TRAFFIC_FEATURES } from "../readers/coverage.ts";
 import { numbersOf, requireSystem, requireThat } from "../readers/settings.ts";
 import {
   CLIENT_LATENCY,
@@ -16,7 +16,6 @@ import {
   loadOf,
   MESSAGE_LOAD,
   MESSAGE_WAIT,
-  TRAFFIC_FEATURES,
   Traffic,
 } from "../readers/traffic.ts";
 
@@ -74,7 +73,7 @@ export const shardedLatency = defineModel({
     "arrivals are Poisson, each request accesses one key, and no shard moves",
     "each server has one first-come, first-served queue",
   ],
-  ignores: allFeaturesBut(...TRAFFIC_FEATURES, "reads", "uneven keys"),
+  covers: [...TRAFFIC_FEATURES, "reads", "uneven keys", "requests timed by replies"],
   inputs: {
     ...LOAD_INPUTS,
     shares: listInput("shares", "p_{1 \\dots n}", "1", {

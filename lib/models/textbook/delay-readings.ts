@@ -9,7 +9,6 @@
  * time to reach the last follower. A quorum needs only the (q − 1)-th reply (see `quorumLatency`).
  */
 
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import type { NumberInput, Quantity } from "../../formula/model.ts";
 import { defineModel } from "../../formula/model.ts";
 
@@ -48,7 +47,7 @@ export const nicBound = defineModel({
   title: "NIC-bound broadcast: n - 1 copies sent sequentially",
   cites: ["Ongaro 2014, ch. 10"],
   assumes: ["copies are sent one after another over a single link", "no other traffic uses the link"],
-  ignores: allFeaturesBut("payload size", "egress bandwidth"),
+  covers: ["payload size", "egress bandwidth"],
   inputs: {
     nodes,
     messageSize: { tex: "s", dimension: "size", above: 0, meaning: "size of one copy" },
@@ -69,7 +68,7 @@ export const cpuBound = defineModel({
   title: "CPU-bound broadcast: n - 1 messages sent sequentially",
   cites: ["reading (iii) of d = t(n-1)/b"],
   assumes: ["one core handles one message at a time", "nothing else uses the core"],
-  ignores: allFeaturesBut("cpu"),
+  covers: ["cpu"],
   inputs: { nodes, messageTime },
   outputs: { delay, maxRate },
   equations: ["delay = (nodes - 1) * messageTime", "maxRate = 1 / delay"],
@@ -86,7 +85,7 @@ export const parallelSends = defineModel({
   title: "Parallel broadcast: n - 1 messages, b at a time",
   cites: ["reading (ii) of d = t(n-1)/b"],
   assumes: ["b threads send at the same speed and share nothing"],
-  ignores: allFeaturesBut("cpu"),
+  covers: ["cpu"],
   inputs: {
     nodes,
     messageTime,
@@ -123,7 +122,7 @@ export const treeFanOut = defineModel({
   title: "Tree broadcast: each node forwards to b others per round",
   cites: ["reading (ii) of d = t(n-1)/b, as a tree"],
   assumes: ["all rounds take the same time", "every node that has the message forwards it in every round"],
-  ignores: allFeaturesBut(),
+  covers: [],
   inputs: {
     nodes: { ...nodes, min: 1 },
     fanOut: {

@@ -9,7 +9,6 @@
  * without bound as λS approaches n.
  */
 
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import type { NumberInput, Quantity } from "../../formula/model.ts";
 import { defineModel } from "../../formula/model.ts";
 import { erlangC } from "../queueing/station-wait.ts";
@@ -52,7 +51,7 @@ export const drainTime = defineModel({
     "all operations are present at the start, and each node has so many that rounding to whole operations does not matter",
     "the busiest node's load is the mean load multiplied by the input named imbalance",
   ],
-  ignores: allFeaturesBut("cpu"),
+  covers: ["cpu"],
   inputs: {
     operations: { tex: "L", dimension: "one", min: 0, meaning: "number of operations in the batch" },
     nodes,
@@ -90,7 +89,7 @@ export const randomSplit = defineModel({
     "service times are exponential",
     "the system is in steady state",
   ],
-  ignores: allFeaturesBut("cpu"),
+  covers: ["cpu"],
   inputs: steady,
   outputs,
   equations: [
@@ -116,7 +115,7 @@ export const centralQueue = defineModel({
     "service times are exponential",
     "the system is in steady state",
   ],
-  ignores: allFeaturesBut("cpu", "cores"),
+  covers: ["cpu", "cores"],
   inputs: steady,
   outputs,
   functions: {

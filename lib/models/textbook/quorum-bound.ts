@@ -7,7 +7,6 @@
  * `nicBound` predicts. Maximum throughput still falls as 1/(n − 1), because every follower must be sent a
  * copy. For unequal or random link delays, use `quorumLatencyUnequal` or `quorumLatency`.
  */
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /**
@@ -26,7 +25,7 @@ export const quorumBound = defineModel({
     "all links have the same constant round-trip time, and replies take no time to transmit",
     "the sender counts toward the quorum",
   ],
-  ignores: allFeaturesBut("payload size", "egress bandwidth", "unequal links"),
+  covers: ["payload size", "egress bandwidth", "unequal links"],
   inputs: {
     nodes: {
       tex: "n",

@@ -9,8 +9,10 @@
  * 2012, §3. Calvin uses 10 ms epochs and grants locks in log order. Its contention index is the fraction of
  * transactions that access one hot key.
  */
+
 import { incompleteGammaP } from "../../core/math/special.ts";
 import { defineModel } from "../../formula/model.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 
 /** Returns E[max(0, N − x)] for a Poisson variable N. */
 function meanExcess(mean: number, x: number): number {
@@ -55,6 +57,7 @@ const time = (tex: string, meaning: string) => ({ tex, dimension: "time", meanin
 export const deterministicOrder = defineModel({
   id: "deterministicOrder",
   title: "Deterministic transaction ordering (Calvin)",
+  covers: SERVICE_COSTS,
   cites: ["Thomson et al. 2012, §3", "Spitzer 1956"],
   assumes: [
     "each transaction acquires all its locks in log order and holds them for a constant time",

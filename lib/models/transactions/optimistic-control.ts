@@ -11,7 +11,9 @@
  * validation; Berenson et al., "A critique of ANSI SQL isolation levels", SIGMOD 1995, §4.2, for
  * first-committer-wins under snapshot isolation.
  */
+
 import { defineModel, type NumberInput } from "../../formula/model.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 import {
   ACCESSES,
   ARRIVAL_RATE,
@@ -173,6 +175,7 @@ const COMMON = {
 export const optimisticControl = defineModel({
   id: "optimisticControl",
   title: "Optimistic concurrency control under open-loop load",
+  covers: SERVICE_COSTS,
   cites: COMMON.cites,
   assumes: COMMON.assumes,
   inputs: {

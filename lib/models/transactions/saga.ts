@@ -6,10 +6,10 @@
  * times are computed by summing over the possible positions of the failing step.
  */
 
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import { defineModel } from "../../formula/model.ts";
 import { SUMS } from "../queueing/closed-symbols.ts";
 import { listInput, type Numbers, sameLength } from "../queueing/queue-symbols.ts";
+import { TRAFFIC_FEATURES } from "../readers/coverage.ts";
 import { numbersOf, requireSystem } from "../readers/settings.ts";
 import {
   CLIENT_LATENCY,
@@ -19,7 +19,6 @@ import {
   loadOf,
   MESSAGE_LOAD,
   MESSAGE_WAIT,
-  TRAFFIC_FEATURES,
   Traffic,
 } from "../readers/traffic.ts";
 
@@ -132,7 +131,7 @@ export const saga = defineModel({
     "clientLatency = commitLatency + clientDelay",
   ],
   stable: ["messageLoad < 1"],
-  ignores: allFeaturesBut(...TRAFFIC_FEATURES, "disk", "reads"),
+  covers: [...TRAFFIC_FEATURES, "disk", "reads"],
   reads: ["saga"],
   fromSystem(system, workload) {
     requireSystem("saga", system, ["saga"]);

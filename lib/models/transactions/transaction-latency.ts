@@ -1,10 +1,10 @@
 /** Latency of multi-key transactions on a sharded store, including queueing, lock waits, and restarts. */
 
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel, type ModelFunction } from "../../formula/model.ts";
 import { leaderClock } from "../clocks/commit-wait.ts";
 import { ARRIVAL_RATE } from "../queueing/queue-symbols.ts";
+import { TRAFFIC_FEATURES } from "../readers/coverage.ts";
 import { requireSystem, requireThat } from "../readers/settings.ts";
 import {
   CLIENT_LATENCY,
@@ -15,7 +15,6 @@ import {
   LOAD_INPUTS,
   MESSAGE_LOAD,
   rateOf,
-  TRAFFIC_FEATURES,
 } from "../readers/traffic.ts";
 import {
   type Solution,
@@ -123,7 +122,7 @@ export const transactionLatency = defineModel({
     "a conflict involves two transactions, so the model is optimistic near the point of thrashing",
     "Calvin's batches never collide at a link or overlap the next epoch, so its latency is too low on busy links",
   ],
-  ignores: allFeaturesBut(...TRAFFIC_FEATURES, "disk", "reads"),
+  covers: [...TRAFFIC_FEATURES, "disk", "reads"],
   inputs: { ...INPUTS, clientDelay: LOAD_INPUTS.clientDelay },
   between: {
     solution: { tex: "\\mathcal{S}", type: "solution", meaning: "steady state of an average transaction" },

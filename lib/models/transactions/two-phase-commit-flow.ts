@@ -70,7 +70,6 @@ export const twoPhaseCommitFlow = defineFlowModel({
     "all nodes but the last form replica groups, and every participant votes yes",
     "a transaction involves the first group and a random run of consecutive other groups",
   ],
-  ignores: ["reads"],
   own: {
     replicas: {
       tex: "r",

@@ -8,7 +8,6 @@
  */
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
-import { allFeaturesBut } from "../../core/spec/features.ts";
 import { majority, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import { readFlowInputs } from "../flow/flow-inputs.ts";
@@ -236,12 +235,6 @@ export const twoPhaseCommitLatency = defineModel({
     "commitShare = (1 - noVotes) ^ participants",
   ],
   reads: ["two-phase-commit"],
-  ignores: allFeaturesBut(
-    "client distance",
-    "unequal links",
-    "disk",
-    "concurrent proposers",
-    "interfering commands",
-  ),
+  covers: ["client distance", "unequal links", "disk", "concurrent proposers", "interfering commands"],
   fromSystem: readInputs,
 });

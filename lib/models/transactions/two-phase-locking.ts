@@ -9,7 +9,9 @@
  * that N transactions with k locks on D keys thrash once k²N/D exceeds about 1.5; Thomasian, ICDE 1991, for
  * waits on blocked transactions.
  */
+
 import { defineModel } from "../../formula/model.ts";
+import { SERVICE_COSTS } from "../readers/coverage.ts";
 import {
   ACCESSES,
   ARRIVAL_RATE,
@@ -95,6 +97,7 @@ const COMMON = {
 export const twoPhaseLocking = defineModel({
   id: "twoPhaseLocking",
   title: "Two-phase locking under open-loop load",
+  covers: SERVICE_COSTS,
   cites: COMMON.cites,
   assumes: [
     ...COMMON.assumes,

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FEATURES } from "../../core/spec/features.ts";
-import { defineModel } from "../../formula/model.ts";
+import { type AnyModel, defineModel } from "../../formula/model.ts";
+import { modelIndex, models } from "../../models/index.ts";
 import { productIndex } from "../../products/index.ts";
 import { unrepresented } from "../../protocols/declarations.ts";
 import { idleSettings } from "../../protocols/idle-settings.ts";
@@ -97,4 +98,36 @@ test("a search evaluates no output that it does not need", () => {
     () => someOutputs(model, { rate: -1, work: 0.5 }, ["mean"]),
     /rate must be > 0 1\/s, got -1$/,
   );
+});
+
+const declaring = (fields: object): AnyModel =>
+  defineModel({ ...models.rttPlusFsync, ...fields } as never) as never;
+
+test("a model ignores every active feature that it does not cover, without the details", () => {
+  const { system, workload } = caseOf("raft", { cores: 2, fsync: "1 ms", diskBandwidth: "1 Gbit/s" });
+  const named = (model: AnyModel): string[] => unrepresented(model, system, workload);
+  const links = ["payload size", "egress bandwidth", "ingress bandwidth"];
+  assert.deepEqual(named(declaring({ covers: [] })), [...links, "cpu", "disk", "heartbeats"]);
+  const model = declaring({ covers: [...links, "headers", "cpu", "disk"] });
+  assert.deepEqual(named(model), ["cores", "disk bandwidth", "heartbeats"]);
+  assert.deepEqual([model.ignores?.includes("cores"), model.ignores?.includes("cpu")], [true, false]);
+  assert.deepEqual(named(declaring({ ignores: ["disk"] })), ["disk"]);
+  assert.throws(() => declaring({ covers: ["disks"] }), /unknown feature "disks"/);
+});
+
+test("every built-in model that reads a system declares what it covers", () => {
+  const silent = [...modelIndex.values()].filter((one) => (one.fromSystem ?? one.ignores) && !one.covers);
+  assert.deepEqual(
+    silent.map(({ id }) => id),
+    [],
+  );
+});
+
+test("a system without clients has no features of requests", () => {
+  const one = caseOf("gossip", {});
+  assert.deepEqual(predict(defaultModels([one])[0], one).notRepresented, [
+    "egress bandwidth",
+    "ingress bandwidth",
+    "cpu",
+  ]);
 });

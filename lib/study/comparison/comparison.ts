@@ -6,7 +6,7 @@
  */
 
 import { DomainError, refuseUnknown, show, UsageError, unknownName } from "../../core/errors.ts";
-import type { Feature } from "../../core/spec/features.ts";
+import { type Feature, omittedBy } from "../../core/spec/features.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
@@ -47,6 +47,7 @@ export interface ComparableModel {
   readonly id: string;
   readonly title: string;
   readonly outputs: Readonly<Record<string, Quantity>>;
+  readonly covers?: readonly Feature[];
   readonly ignores?: readonly Feature[];
   readonly predicts?: Readonly<Record<string, string>>;
   readonly inputs?: InputTable;
@@ -248,10 +249,11 @@ export function predict(
 ): Prediction {
   const { model } = spec;
   const { point, system, workload } = plan;
-  const ignoredAt = (busiest?: number): Feature[] =>
-    unrepresented(model, system, workload, busiest).filter(
-      (feature) => feature !== "non-Poisson arrivals" || !solvesClosedLoop(spec, plan),
-    );
+  const declared =
+    spec.protocols?.includes(system.protocol) && solvesClosedLoop(spec, plan)
+      ? withClosedLoops(model)
+      : model;
+  const ignoredAt = (busiest?: number): Feature[] => unrepresented(declared, system, workload, busiest);
   const notRepresented = ignoredAt();
   const empty = { model: model.id, outputs: null, unstable: null, inapplicable: null, notRepresented };
   if (spec.where?.(point) === false)
@@ -316,7 +318,7 @@ export function lacksClosedLoop(model: ComparableModel, { system, workload }: Ca
   if (protocolNamed(system.protocol).answers === "decision") return false;
   try {
     model.fromSystem?.(system, workload);
-    return model.ignores?.includes("non-Poisson arrivals") === true;
+    return omittedBy(model).includes("non-Poisson arrivals");
   } catch (error) {
     return error instanceof DomainError;
   }
@@ -325,6 +327,17 @@ export function lacksClosedLoop(model: ComparableModel, { system, workload }: Ca
 /** Only a default model is extended to closed loops. A user who names a model wants its own numbers. */
 const solvesClosedLoop = ({ protocols, model }: CompareSpec, one: Case): boolean =>
   protocols !== undefined && lacksClosedLoop(model, one);
+
+/** Declares that a model covers closed loops, as it does once `closedLoopOf` has extended it. */
+const withClosedLoops = ({
+  id,
+  outputs,
+  covers = [],
+}: ComparableModel): Parameters<typeof unrepresented>[0] => ({
+  id,
+  outputs,
+  covers: [...covers, "non-Poisson arrivals"],
+});
 
 /** Returns NaN if the model stops applying before it saturates, or if it ignores the batches that would form. */
 function impliedCapacity(spec: CompareSpec, one: Case): number {

@@ -1,4 +1,5 @@
 /** Latency of leader-based logs whose requests take different routes: through followers, to shards, or past the log. */
+
 import { DomainError, show } from "../../../core/errors.ts";
 import { majority, type SystemSpec, type WorkloadSpec } from "../../../core/spec/system.ts";
 import type { ModelGiven } from "../../../formula/model.ts";
@@ -25,6 +26,7 @@ import {
   ringFrom,
   sendAll,
 } from "../../flow/message-flow.ts";
+import { ANY_OPERATIONS } from "../../readers/coverage.ts";
 import { round } from "../../replication/abd-commit-latency.ts";
 import { READS, readWholeValues, ringShares } from "../../replication/register-inputs.ts";
 import { LEADER_PROTOCOLS } from "../commit-inputs.ts";
@@ -119,7 +121,7 @@ export const routedCommitLatency = defineFlowModel({
     "there is one stable leader, whose lease never lapses",
     "votes for deferred entries come too late to count",
   ],
-  ignores: ["batching", "batch delay", "limited pipeline", "overtaken appends"],
+  covers: [...ANY_OPERATIONS, "forwarding", "requests timed by replies"],
   own: {
     leader: leaderInput(),
     quorum: quorumInput("number of nodes that must store an entry, including the leader"),
@@ -183,7 +185,7 @@ export const multiRaftLatency = defineFlowModel({
   title: "Commit latency of sharded consensus groups (Multi-Raft)",
   cites: ["Huang et al. 2020, §3"],
   assumes: ["group g runs on consecutive nodes, and node g leads it, modulo the node count"],
-  ignores: ["uneven keys", "overtaken appends"],
+  covers: ["reads", "requests timed by replies"],
   own: {
     groups: countInput("G", 1, "number of groups"),
     replicas: countInput("N", 3, "number of nodes per group"),

@@ -5,7 +5,6 @@
  * The calculation is in `epaxos-pair.ts` and `epaxos-wan-distribution.ts`.
  */
 import { DomainError } from "../../../core/errors.ts";
-import { allFeaturesBut } from "../../../core/spec/features.ts";
 import { defineModel } from "../../../formula/model.ts";
 import { type ClientPlace, type Delays, FLOW_INPUTS, readFlowInputs } from "../../flow/flow-inputs.ts";
 import { COMMIT_FUNCTIONS } from "../commit-functions.ts";
@@ -88,7 +87,7 @@ export const epaxosWanCommit = defineModel({
     "Poisson arrivals, keys drawn independently, no faults",
     "a third command can force a command's dependency onto the slow path, but longer chains of dependencies are ignored. For write-only workloads, the resulting error depends on how many commands a key receives during the longest round trip. The error is within 1% for one command, +3% for two, and +7% for four (+4% with a preselected fast quorum)",
   ],
-  ignores: allFeaturesBut(
+  covers: [
     "client distance",
     "unequal links",
     "in-order links",
@@ -96,7 +95,7 @@ export const epaxosWanCommit = defineModel({
     "uneven keys",
     "interfering commands",
     "headers",
-  ),
+  ],
   inputs: {
     oneWay: FLOW_INPUTS.oneWay,
     clients: FLOW_INPUTS.clients,

@@ -4,7 +4,6 @@
  * See "delayed commit" in Mao, Junqueira, and Marzullo, "Mencius: Building Efficient Replicated State
  * Machines for WANs", OSDI 2008, §4. The calculation is in `mencius-wan-distribution.ts`.
  */
-import { allFeaturesBut } from "../../../core/spec/features.ts";
 import { majority } from "../../../core/spec/system.ts";
 import { defineModel } from "../../../formula/model.ts";
 import {
@@ -73,7 +72,7 @@ export const menciusWanCommit = defineModel({
     "arrivals are Poisson, and there are no faults",
     "the estimate of each proposer's position in the slot sequence ignores information that reaches a server indirectly through other proposers; for a remote server whose peers rarely propose, the real latency is up to 20% lower than predicted",
   ],
-  ignores: allFeaturesBut(
+  covers: [
     "client distance",
     "unequal links",
     "in-order links",
@@ -82,7 +81,7 @@ export const menciusWanCommit = defineModel({
     "uneven keys",
     "headers",
     "heartbeats",
-  ),
+  ],
   inputs: {
     oneWay: FLOW_INPUTS.oneWay,
     clients: FLOW_INPUTS.clients,
