@@ -243,7 +243,7 @@ export function allFeaturesBut(...represented: readonly Feature[]): Feature[] {
 }
 
 /** The fields of a model that decide which features it ignores. */
-interface Declaring {
+export interface Declaring {
   readonly id: string;
   readonly outputs?: object;
   readonly covers?: readonly Feature[];

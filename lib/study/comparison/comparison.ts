@@ -30,7 +30,13 @@ import { type PointSelector, readSelector } from "../planning/point-selector.ts"
 import { type PointShape, pointKey } from "../planning/points.ts";
 import { boundInputs, contradictions } from "./bound-inputs.ts";
 import { ignoredSettings } from "./ignored-settings.ts";
-import { closedLoopOf, type Metrics, type OpenModel, stabilityLimit } from "./operational-laws.ts";
+import {
+  closedLoopOf,
+  type Metrics,
+  type OpenModel,
+  stabilityLimit,
+  withClosedLoops,
+} from "./operational-laws.ts";
 import { predictedMetrics, usualMap, withImpliedMetrics } from "./predicted-metrics.ts";
 import { someOutputs } from "./some-outputs.ts";
 
@@ -327,17 +333,6 @@ export function lacksClosedLoop(model: ComparableModel, { system, workload }: Ca
 /** Only a default model is extended to closed loops. A user who names a model wants its own numbers. */
 const solvesClosedLoop = ({ protocols, model }: CompareSpec, one: Case): boolean =>
   protocols !== undefined && lacksClosedLoop(model, one);
-
-/** Declares that a model covers closed loops, as it does once `closedLoopOf` has extended it. */
-const withClosedLoops = ({
-  id,
-  outputs,
-  covers = [],
-}: ComparableModel): Parameters<typeof unrepresented>[0] => ({
-  id,
-  outputs,
-  covers: [...covers, "non-Poisson arrivals"],
-});
 
 /** Returns NaN if the model stops applying before it saturates, or if it ignores the batches that would form. */
 function impliedCapacity(spec: CompareSpec, one: Case): number {

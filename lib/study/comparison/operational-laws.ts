@@ -1,6 +1,7 @@
 /** Extends a model of Poisson arrivals to the capacity and to closed loops, by Little's law. */
 import { meanOf } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
+import type { Declaring } from "../../core/spec/features.ts";
 import type { ArrivalSpec, ClientSpec } from "../../core/spec/system.ts";
 
 /** Predicted values by the name of their metric. */
@@ -98,3 +99,10 @@ export function closedLoopOf(
   }
   return found;
 }
+
+/** Declares that a model covers closed loops, as it does once `closedLoopOf` has extended it. */
+export const withClosedLoops = ({ id, outputs = {}, covers = [] }: Declaring): Declaring => ({
+  id,
+  outputs,
+  covers: [...covers, "non-Poisson arrivals"],
+});
