@@ -147,16 +147,16 @@ export const narwhalLatency = defineCycleModel({
   reads: ["narwhal"],
   fromSystem(system, workload) {
     const { rule, batchSize, batchDelay, headerSize, headerDelay, noDelay } = system.settings;
-    requireThat(
-      "narwhalLatency",
-      noDelay === true || HELD_ROUND * longestRtt(system.network, "nodes") <= Number(headerDelay),
-      "noDelay must be true on links this long, because Nagle's algorithm lengthens the rounds",
-    );
     const {
       signTime: _,
       verifyTime: __,
       ...read
     } = readSignedInputs("narwhalLatency", "narwhal", system, workload);
+    requireThat(
+      "narwhalLatency",
+      noDelay === true || HELD_ROUND * longestRtt(system.network, "nodes") <= Number(headerDelay),
+      "noDelay must be true on links this long, because Nagle's algorithm lengthens the rounds",
+    );
     return {
       ...read,
       rule: rule as Rule,
