@@ -64,6 +64,21 @@ export abstract class EngineClients extends EngineContext {
     this.before = this.busyUntil(this.now);
     this.own?.begin(this.now);
     this.observations?.begin();
+    for (const at of (this.clients as Clients).checkpoints)
+      this.scheduleAtClients(slotColumns.CHECKPOINT, at);
+  }
+
+  protected scheduleAtClients(type: number, at: number): void {
+    this.queue.push(at, this.slots.take(type, 0, 0, null, 0, 0));
+  }
+
+  /** Handles the start or a checkpoint of a window that measures by time. */
+  protected handleWindowEvent(slot: number): void {
+    const clients = this.clients as Clients;
+    if (this.slots.type(slot) === slotColumns.WINDOW) clients.openWindow(this.now);
+    else clients.onCheckpoint(this.now);
+    this.slots.release(slot);
+    if (this.before === null) this.beginMeasuring();
   }
 
   /**

@@ -29,6 +29,7 @@ import type { Tracer } from "./tracer.ts";
 // binding on every use.
 const {
   BYTES,
+  CHECKPOINT,
   CORE_FREE,
   DEAD,
   FIRST_BIT,
@@ -43,6 +44,7 @@ const {
   SENDING,
   TAKEN_IN,
   THINKING,
+  WINDOW,
   TIMER,
   TIMERS,
   TO,
@@ -138,7 +140,9 @@ export class TimedEngine extends EngineClients {
     const clients = this.clients;
     if (clients === null) return;
     // The handler that made the protocol ready may have run ahead of the event clock.
-    const from = Math.max(this.now, this.clock);
+    const from = Math.max(this.now, this.clock, clients.idleUntil);
+    const opens = clients.start(from);
+    if (opens !== null) this.scheduleAtClients(WINDOW, opens);
     const { arrivals, users } = clients.source;
     if (arrivals !== null) this.nextArrival = from + arrivals.gap();
     for (let user = 0; user < users; user++) this.startThinkTime(user, from);
@@ -183,6 +187,10 @@ export class TimedEngine extends EngineClients {
         return;
       case DEAD:
         this.slots.release(slot);
+        return;
+      case WINDOW:
+      case CHECKPOINT:
+        this.handleWindowEvent(slot);
         return;
       default:
         this.handleClientEvent(slot);

@@ -37,8 +37,12 @@ export const DEAD = 13;
 export const SENDING = 14;
 /** Like `SENDING`, for a reply to a client. */
 export const REPLYING = 15;
+/** A window that measures by time starts. */
+export const WINDOW = 16;
+/** A window that measures by time takes a load sample, or ends. */
+export const CHECKPOINT = 17;
 /** An unused slot. */
-const IDLE = 16;
+const IDLE = 18;
 
 /**
  * Event queue entries at or above this value are not slot numbers. The entry `THINKING + user` marks the end

@@ -33,7 +33,7 @@ export function watchLoad(
   if (protocol.isSerial) clients.serial = new SerialUse();
   return () => {
     if (samples.length < SAMPLED_AT.length) return null;
-    const serial = clients.serial?.utilization(clients.lastEnd - clients.measuredFrom);
+    const serial = clients.serial?.utilization(clients.measuredSeconds);
     return { ...profileOf(samples, clients.byArrival, roleOf), ...(serial && { serial }) };
   };
 }

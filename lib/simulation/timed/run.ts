@@ -51,6 +51,13 @@ export interface SimulateOptions {
    * without a workload.
    */
   readonly operations?: number;
+  /**
+   * Virtual seconds for which to measure, after the warm-up. The run ends once the requests that were sent in that
+   * time have ended, however many they are.
+   */
+  readonly duration?: number | undefined;
+  /** Virtual time, in seconds, before which the clients send nothing. Defaults to 0. */
+  readonly idleUntil?: number | undefined;
   /** Receives each measured operation as it ends. */
   readonly completion?: Completion;
   /** Receives each sample of the protocol's `observed` metrics. */
@@ -120,6 +127,8 @@ const OPTIONS: readonly (keyof SimulateOptions)[] = [
     "watch",
     "observation",
     "warmUpUntil",
+    "duration",
+    "idleUntil",
   ] as const),
 ];
 
@@ -164,6 +173,10 @@ export interface RunResult {
   readonly load: LoadProfile | null;
   /** Number of requests sent before measuring started. */
   readonly warmUp: number;
+  /** Number of measured requests that were sent. */
+  readonly measured: number;
+  /** Whether the run ended before all requests to be measured had ended. */
+  readonly isCut: boolean;
   /** The clients that still waited in vain when the run ended. Absent if there are none. */
   readonly unserved?: readonly Unserved[];
   /** Bytes sent between each pair of sites, as a row-major matrix. Empty unless traffic has a price. */
@@ -237,10 +250,12 @@ export function simulateRun(
   if (workload !== null) checkLoad(where, protocol, system, workload);
   const streams = randomStreams(options.seed);
   const history = historyOf(options);
-  const { warmUpUntil = 0, completion = null } = options;
+  const { warmUpUntil = 0, completion = null, duration, idleUntil } = options;
+  if (duration !== undefined)
+    checkNumber(where, "duration", duration, { dimension: "time", above: 0, meaning: "duration" });
   const entry = protocol.clientMessages ? "client" : protocol.entry;
   const expected = longestRtt(system.network, "sites") + (protocol.stay?.(system.settings) ?? 0);
-  const measuring = { warmUp, warmUpUntil, measured, expected, history, completion };
+  const measuring = { warmUp, warmUpUntil, measured, duration, idleUntil, expected, history, completion };
   const clients = workload === null ? null : new Clients(system, workload, entry, streams, measuring);
   const tracer = options.attribution ? new Tracer() : null;
   const retry = workload?.retry ?? null;
@@ -431,6 +446,8 @@ function resultOf(
       disk: utilisation.disk,
     },
     warmUp: clients?.warmUp ?? 0,
+    measured: clients?.measuredSent ?? 0,
+    isCut: clients?.isCut ?? false,
     carried: Array.from(engine.network.carried ?? []),
     diskWrites: engine.disks.reduce((sum, disk) => sum + (disk?.writes ?? 0), 0),
     usedLinks: { egress: anyBusy(engine.network.egressBusy), ingress: anyBusy(engine.network.ingressBusy) },

@@ -6,23 +6,22 @@
  * depends on concurrency and not on the length of the run.
  */
 import type { RandomStreams } from "../../../core/random/random.ts";
-import type { ArrivalSpec, NodeId, RoleSpec, SystemSpec, WorkloadSpec } from "../../../core/spec/system.ts";
+import type { NodeId, RoleSpec, SystemSpec, WorkloadSpec } from "../../../core/spec/system.ts";
 import type { Plain } from "../../../semantics/semantics.ts";
 import type { GroupObserver } from "../../observations.ts";
 import type { Operation } from "../../protocol.ts";
 import { groupsByLocation, type RequestGroup } from "../../request-groups.ts";
 import { grown, NO_INTS, NO_REALS, padded, renewed } from "../event-slots.ts";
 import { type HistoryRecorder, type HistoryRow, OK } from "../history.ts";
-import { type ArrivalParts, SAMPLED_AT } from "../load-watch.ts";
 import { SamplePath } from "../sample-path.ts";
 import type { Attribution } from "../tracer.ts";
 import { CallReplies } from "./call-replies.ts";
+import { Measuring, type MeasuringOptions } from "./measuring.ts";
 import { type OperationSource, PlainSource } from "./operation-source.ts";
 import { type Place, placeOf } from "./places.ts";
 import { RoleSource } from "./role-source.ts";
 import type { SerialUse } from "./serial-use.ts";
 import { SessionVersions } from "./session-versions.ts";
-import { throughputOf } from "./throughput.ts";
 import { ClientWaits, FAR_OVERDUE, type PendingRequest, type Unserved } from "./unserved.ts";
 
 /**
@@ -41,14 +40,10 @@ export type Completion = (
 export { placeOf };
 
 const FIRST_CAPACITY = 256;
-const PARTS = 8;
-/**
- * A closed loop has no time limit, so a starved request would keep it running forever. It is checked whenever it has
- * sent this many times the planned requests, and is stopped if the measured ones have waited for these seconds.
- */
-const [OVERRUN, MIN_STARVED_SECONDS] = [10, 60];
+/** Seconds for which the measured requests must have waited before a run gives up on them. */
+const MIN_STARVED_SECONDS = 60;
 
-export class Clients {
+export class Clients extends Measuring {
   readonly places: readonly Place[];
   readonly path = new SamplePath();
   readonly marks = new SessionVersions();
@@ -61,36 +56,12 @@ export class Clients {
   private reaches = NO_REALS;
   private reachedBefore = NO_REALS;
   invoked = NO_REALS;
-  issued = 0;
   readonly ended = [0, 0, 0];
-  /** Number of measured operations that the run still waits for. */
-  measuredLeft: number;
-  /** Whether the run may stop waiting for starved operations. During a fault, a long wait can still end. */
-  private readonly mayGiveUp: boolean;
-  private hasGivenUp = false;
   private readonly waits: ClientWaits;
-  /** When the first measured operation was issued, or NaN during warm-up. */
-  measuredFrom = Number.NaN;
   /** The shortest timeout of any client, in seconds, or Infinity if no client has one. */
   readonly timeout: number;
-  /** Number of operations that succeeded at or after `measuredFrom`. */
-  private endedInWindow = 0;
-  /** Numbers of operations that were in flight, and that had ended without success, at `measuredFrom`. */
-  private backlogBefore = 0;
-  private lostBefore = 0;
-  /** Sum of the latencies of the measured operations that did not succeed. */
-  private lostSeconds = 0;
-  private readonly arrivals: ArrivalSpec;
-  /**
-   * End times of the operations that ended during the warm-up. A handler's local time can be ahead of the
-   * event queue's time, so some of these times may turn out to be after `measuredFrom`.
-   */
-  private earlyEnds: number[] = [];
   /** Latency breakdown of the operation that is ending, if tracing is on. */
   attribution: Attribution | null = null;
-  private lastInvoked = 0;
-  /** The latest end time of any operation. */
-  lastEnd = 0;
   /** Generates the operations and their arrival times. */
   readonly source: OperationSource;
   private operationAt: (Operation | null)[] = [];
@@ -100,24 +71,6 @@ export class Clients {
   private readonly tagAt: (readonly [id: number, tag: number] | undefined)[] = [];
   private readonly tagCount: number;
   private readonly free: number[] = [];
-  /**
-   * ID of the first measured request. The ID is raised for as long as the virtual time is before
-   * `warmUpUntil`, which extends the warm-up.
-   */
-  warmUp: number;
-  /** Called when the run's load should be sampled. */
-  onSample: ((time: number) => void) | null = null;
-  private samplesTaken = 0;
-  /** ID of the next request that ends the warm-up, or triggers a sample or a check for starvation. */
-  private nextMilestone: number;
-  private readonly warmUpUntil: number;
-  /**
-   * The measured requests are split into eight consecutive groups. These arrays hold each group's sum of
-   * latencies and number of successes.
-   */
-  private readonly partSeconds = new Float64Array(PARTS);
-  private readonly partCounts = new Float64Array(PARTS);
-  private readonly measured: number;
   private readonly history: HistoryRecorder | null;
   private readonly completion: Completion | null;
   readonly roles: readonly RoleSpec[];
@@ -132,23 +85,14 @@ export class Clients {
     workload: WorkloadSpec,
     entry: "leader" | "any" | "client",
     streams: RandomStreams,
-    options: {
-      readonly warmUp: number;
-      /** Virtual time, in seconds, before which no request is measured. */
-      readonly warmUpUntil?: number;
-      readonly measured: number;
+    options: MeasuringOptions & {
       /** Seconds that a request may need according to the system's description. */
       readonly expected: number;
       readonly history: HistoryRecorder | null;
       readonly completion: Completion | null;
     },
   ) {
-    this.arrivals = workload.arrivals;
-    this.warmUp = options.warmUp;
-    this.nextMilestone = options.warmUp;
-    this.warmUpUntil = options.warmUpUntil ?? 0;
-    this.measured = options.measured;
-    this.measuredLeft = options.measured;
+    super(workload.arrivals, options);
     this.history = options.history;
     this.completion = options.completion;
     if (this.history !== null) {
@@ -322,32 +266,12 @@ export class Clients {
     const index = operation.id - this.warmUp;
     if (index < 0 || index >= this.measured) return;
     this.measuredLeft--;
-    if (outcome === OK) {
-      const part = ((index * PARTS) / this.measured) | 0;
-      this.partSeconds[part] += latency;
-      this.partCounts[part]++;
-    } else this.lostSeconds += latency;
+    if (outcome === OK) this.parts.add(index, latency);
+    else this.lostSeconds += latency;
     if (this.completion !== null)
       this.completion(commitLatency, latency, isRead, outcome, this.attribution, invoked);
     if (this.ofGroup !== null && outcome === OK)
       this.ofGroup(operation.role, this.groupOf(operation), latency, commitLatency);
-  }
-
-  /** Successful operations per second, from the first measured operation onward. */
-  get throughput(): number {
-    const total = (parts: Float64Array): number => parts.reduce((sum, part) => sum + part, 0);
-    const successRate = total(this.partCounts) / this.measured;
-    const meanLatency = (total(this.partSeconds) + this.lostSeconds) / this.measured;
-    return throughputOf(this.arrivals, {
-      seconds: this.lastEnd - this.measuredFrom,
-      succeeded: this.endedInWindow,
-      lost: this.lost - this.lostBefore,
-      sent: this.issued - this.warmUp,
-      sendingSeconds: this.lastInvoked - this.measuredFrom,
-      backlog: this.backlogBefore + this.inFlight,
-      warmUp: this.warmUp,
-      measured: this.measuredLeft > 0 || this.hasGivenUp ? null : { successRate, meanLatency },
-    });
   }
 
   /** Lists the clients that still wait in vain at the end of the run. */
@@ -375,64 +299,13 @@ export class Clients {
     });
   }
 
-  /** Ends the run if all the measured operations that it waits for are starved. */
-  private giveUpIfStarved(time: number): void {
+  protected isStarved(time: number): boolean {
     const since = time - Math.max(MIN_STARVED_SECONDS, FAR_OVERDUE * this.waits.longest);
-    this.hasGivenUp = this.pending().every(({ id, invoked }) => !this.isMeasured(id) || invoked < since);
-    if (this.hasGivenUp) this.measuredLeft = 0;
+    return this.pending().every(({ id, invoked }) => !this.isMeasured(id) || invoked < since);
   }
 
-  /** Number of operations that ended without success. */
-  private get lost(): number {
+  protected get lost(): number {
     return this.issued - this.inFlight - this.ended[OK];
-  }
-
-  /** Mean latency and failure rate for each eighth of the measured requests, in send order. */
-  get byArrival(): ArrivalParts {
-    const { measured, partSeconds, partCounts } = this;
-    const firstOf = (part: number): number => Math.ceil((part * measured) / PARTS);
-    return {
-      latency: Array.from(partCounts, (count, part) => (count === 0 ? 0 : partSeconds[part] / count)),
-      lost: Array.from(partCounts, (count, part) => {
-        const size = firstOf(part + 1) - firstOf(part);
-        return size === 0 ? 0 : 1 - count / size;
-      }),
-    };
-  }
-
-  /**
-   * Ends the warm-up, takes a load sample, or checks for starvation. The tasks share this method so that
-   * `issue`, which is on the hot path, needs only one comparison to detect that one is due.
-   */
-  private onMilestone(id: number, time: number): void {
-    if (time < this.warmUpUntil) {
-      this.warmUp = id + 1;
-      this.nextMilestone = id + 1;
-      return;
-    }
-    if (id === this.warmUp) this.beginMeasuring(time);
-    if (this.samplesTaken === SAMPLED_AT.length && this.measuredLeft > 0) this.giveUpIfStarved(time);
-    while (this.nextSampleId() === id) {
-      this.samplesTaken++;
-      this.onSample?.(time);
-    }
-    this.nextMilestone = this.nextSampleId();
-    if (this.nextMilestone < 0 && this.mayGiveUp)
-      this.nextMilestone = id + OVERRUN * (this.warmUp + this.measured);
-  }
-
-  /** Returns the ID of the request that triggers the next load sample, or -1 after the last sample. */
-  private nextSampleId(): number {
-    if (this.samplesTaken === SAMPLED_AT.length) return -1;
-    return this.warmUp + Math.floor(SAMPLED_AT[this.samplesTaken] * (this.measured - 1));
-  }
-
-  private beginMeasuring(time: number): void {
-    this.measuredFrom = time;
-    this.backlogBefore = this.inFlight;
-    this.lostBefore = this.lost;
-    for (const end of this.earlyEnds) if (end >= time) this.endedInWindow++;
-    this.earlyEnds = [];
   }
 
   /** Returns a lower bound on the invocation time of any operation that has yet to end. */
@@ -468,11 +341,6 @@ export class Clients {
             },
           ],
     );
-  }
-
-  /** Returns whether an operation is among the measured ones. */
-  isMeasured(id: number): boolean {
-    return id >= this.warmUp && id < this.warmUp + this.measured;
   }
 
   private grow(): void {
