@@ -2,11 +2,18 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scenario } from "./scenario.ts";
 
-test("one machine cannot go without the disk that the others have", () => {
-  assert.throws(
-    () => scenario("raft", { fsync: "5 ms", machine: "node 1: fsync=none" }).system(),
-    /machine: fsync=none cannot remove the disk of node 1 alone; use fsync=0 ms/,
-  );
+test("a machine without a disk does not inherit the shared disk or that of its role", () => {
+  const described = [
+    scenario("raft", { fsync: "5 ms", machine: "node 1: fsync=none" }),
+    scenario("balancer", { machine: "server: fsync=5 ms; node 1: fsync=none" }),
+  ];
+  for (const one of described) {
+    const own = one
+      .system()
+      .machines?.filter(({ nodes }) => nodes.includes(1))
+      .at(-1);
+    assert.deepEqual(own?.disk?.fsync, { distribution: "deterministic", value: 0 });
+  }
 });
 
 test("one machine can have a disk without delay", () => {

@@ -206,6 +206,7 @@ export function readMachineOverrides(reader: SettingReader): MachinesGiven {
   const where = file ?? reader.where;
   const text = reader.text("machine");
   if (text === undefined) return {};
+  const hasDisks = reader.text("fsync") !== undefined || /fsync\s*=\s*(?!\s|none)/.test(text);
   const parts = text.split(";").map((part) => {
     const [, target, rest] = /^\s*([^:=]+?)\s*:\s*(.+?)\s*$/.exec(part) ?? [];
     if (rest === undefined)
@@ -218,21 +219,21 @@ export function readMachineOverrides(reader: SettingReader): MachinesGiven {
     const own = file === undefined ? used : withPathsFrom(file, used);
     const has = (part: string): boolean => overridesOf(part).some((name) => Object.hasOwn(own, name));
     const of = reader.with(own);
-    const disk = has("disk") ? readDisk(of) : null;
+    // A machine without a disk must not inherit one, so it gets a disk without delay.
+    const storage = has("disk") ? (readDisk(of) ?? (hasDisks ? disk.fsync(0) : null)) : null;
     const costs = Object.entries(readCpu(of)).filter(([name]) => !CLUSTER_WIDE_CPU.includes(name));
     const cpu = Object.fromEntries(costs) as CpuSpec;
     const name = /^\d+$/.test(target) ? `node ${target}` : target;
-    if (has("disk") && disk === null && reader.text("fsync") !== undefined)
-      throw new UsageError(
-        `${where}: machine: fsync=none cannot remove the disk of ${name} alone; use fsync=0 ms for a disk without delay`,
-      );
     const bandwidth = has("link") ? of.number("bandwidth") : null;
     if (bandwidth === undefined)
       throw new UsageError(
         `${where}: machine: bandwidth of ${name} must be a limit, got ${show(own.bandwidth)}`,
       );
     const link = bandwidth === null ? {} : { bandwidth };
-    return [name, { ...(has("cpu") ? { cpu } : {}), ...(disk === null ? {} : { disk }), ...link }] as const;
+    return [
+      name,
+      { ...(has("cpu") ? { cpu } : {}), ...(storage === null ? {} : { disk: storage }), ...link },
+    ] as const;
   });
   return Object.fromEntries(parts);
 }
