@@ -304,7 +304,7 @@ function readPoint({ systems, designs, settings, faults }: Described, point: Poi
   const implementation = isCompared ? implementationNotes(isShared ? String(label) : name, input) : [];
   const noted = withOrigin(input.system, "protocol", { notes, implementation });
   const built = notes.length + implementation.length > 0 ? noted : input.system;
-  return { ...input, system: withUnitless(built, { ...settings, ...own }, swept) };
+  return { ...input, system: withUnitless(built, { ...settings, ...swept, ...own }) };
 }
 
 /** Returns the names of the systems, and their designs if they have any. Registers users' protocols. */

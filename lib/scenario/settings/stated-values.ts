@@ -40,11 +40,11 @@ export function withNumericSettings({ protocol, system, used, stated }: Simulate
   return withOrigin(system, "network", { texts: Object.fromEntries(Object.entries(all).filter(isNumeric)) });
 }
 
-/** Records the fixed machine settings whose plain numbers were probably meant in another unit, such as `rtt: 10`. */
-export function withUnitless(system: SystemSpec, stated: PointShape, swept: PointShape): SystemSpec {
+/** Records the machine settings whose plain numbers were probably meant in another unit, such as `rtt: 10`. */
+export function withUnitless(system: SystemSpec, stated: PointShape): SystemSpec {
   const found = Object.entries(stated).filter((entry): entry is [string, number] => {
     const [key, value] = entry;
-    const row = key in MACHINE_SETTINGS && !(key in swept) ? sharedRow(key) : undefined;
+    const row = key in MACHINE_SETTINGS ? sharedRow(key) : undefined;
     if (typeof value !== "number") return false;
     return row?.dimension === "bandwidth" ? value <= SLOWEST_LINK : row?.varies === true && value >= 1;
   });
