@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { cpu } from "../core/spec/machines.ts";
 import { defineProtocol, epaxos, network, raft, workload } from "../index.ts";
 import { protocolIndex } from "../protocols/index.ts";
 import { type Contender, fairnessWarnings } from "../study/diagnosis/fairness.ts";
@@ -35,10 +36,7 @@ test("a default that handicaps a contender is named, but the same value is accep
 
 test("one system is checked only if its size varies", () => {
   assert.equal(warned("multi-raft rate=5/s", "multi-raft rate=9/s"), "");
-  assert.match(
-    warned("multi-raft nodes=3", "multi-raft nodes=6"),
-    /one node.*\n.*only one shard of multi-raft/,
-  );
+  assert.match(warned("multi-raft nodes=3", "multi-raft nodes=6"), /^.*only one shard of multi-raft.*$/);
 });
 
 test("different copies, durability, and read guarantees are stated where they matter", () => {
@@ -117,7 +115,7 @@ test("a protocol that never writes to its disk is named", async () => {
 });
 
 test("typed builders and overlays are checked like scenarios", async () => {
-  const lan = { network: network.lan({ nodes: 3, rtt: 0.001 }) };
+  const lan = { network: network.lan({ nodes: 3, rtt: 0.001 }), cpu: cpu({ receive: 5e-6, send: 5e-6 }) };
   const run = { ...RUN, operations: 40, warmUp: { rule: "fixed", operations: 5 } } as const;
   const tableOf = async (options: object): Promise<string> => {
     const both = study({

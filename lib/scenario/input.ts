@@ -89,9 +89,13 @@ export function readSimulateInput(
   const workload = readLoad(reader, system, tables.find(({ arrivals }) => arrivals)?.arrivals);
   const onTestbed = hasTestbed ? testbedNotes(reader, protocol, system) : [];
   const decidesOnce = protocol.answers === "decision";
-  const run = readRun(reader, decidesOnce ? network.placement.length : null, hasClients(workload));
+  const usual = readRun(reader, decidesOnce ? network.placement.length : null, hasClients(workload));
+  // A protocol's default length would cut its own cycle short. The capacity has runs of its own.
+  const isOwnLength = !reader.has("operations") && usual.measure?.join() !== "capacity";
+  const run = isOwnLength && protocol.cycle?.(system.settings) ? { ...usual, operations: null } : usual;
   const position = ({ key }: UsedSetting): number => (SHARED_KEYS as readonly string[]).indexOf(key);
-  const used = [...withStatedPaths(ownSettings(protocol, system, own), given, paths), ...reader.used].sort(
+  const shared = reader.used.filter(({ key }) => run === usual || key !== "operations");
+  const used = [...withStatedPaths(ownSettings(protocol, system, own), given, paths), ...shared].sort(
     (a, b) => position(a) - position(b),
   );
   const notes = [

@@ -61,6 +61,7 @@ export function questionDefaults(
     measure: input.measure,
     precision: input.precision,
     operations: input.operations,
+    duration: input.duration,
   });
   const paired = { ...seed, ...Object.fromEntries(run.filter(([, value]) => value !== null)) };
   if (method === "difference") return paired;
@@ -86,7 +87,7 @@ function describedValue({ protocol, system }: SimulateInput, key: string): strin
 
 /** Passes on the stated run settings. A search has its own precision, and chooses the number of runs. */
 function searchDefaults(method: string, stated: readonly string[], input: SimulateInput): object {
-  const idle = ["runs", "replications", "horizon"].find((key) => stated.includes(key));
+  const idle = ["runs", "replications", "horizon", "duration"].find((key) => stated.includes(key));
   if (idle !== undefined)
     throw new UsageError(
       `${method}: ${idle} has no effect here; use the precision setting to limit the runs`,

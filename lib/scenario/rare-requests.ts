@@ -43,7 +43,7 @@ export function withFewerRequests(input: SimulateInput): SimulateInput {
   const { protocol, workload, used, decidesOnce, notes } = input;
   const { arrivals } = workload;
   const isExplicit = used.some(({ key, default: isDefault }) => key === "operations" && !isDefault);
-  if (isExplicit || decidesOnce || !hasClients(workload)) return input;
+  if (isExplicit || input.duration !== null || decidesOnce || !hasClients(workload)) return input;
   if (arrivals.process === "closed" || arrivals.process === "replay" || changes(workload)) return input;
   if (arrivals.rate >= 1) return input;
   const backgroundRate = backgroundRateOf(input);

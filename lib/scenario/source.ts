@@ -183,7 +183,7 @@ const SWITCHES: Readonly<Record<string, readonly [when: boolean, flag: string]>>
   controlVariate: [true, "--control-variate"],
   simulate: [false, "--no-simulate"],
 };
-const TIMES = ["within", "piece", "before", "horizon"];
+const TIMES = ["within", "piece", "before", "horizon", "duration"];
 
 const warmUpText = (warmUp: WarmUp): number | string =>
   warmUp.rule === "fixed" ? warmUp.operations : warmUp.rule;

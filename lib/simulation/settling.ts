@@ -19,7 +19,10 @@ export interface Settling<Settings> {
    * an empty system does not bias the results.
    */
   readonly stay?: (settings: Settings) => number;
-  /** Returns the period, in seconds, with which the latency varies, as it does between two clock synchronizations. */
+  /**
+   * Returns the period, in seconds, with which the latency varies, as it does between two clock synchronizations.
+   * Studies then measure whole periods.
+   */
   readonly cycle?: (settings: Settings) => number;
   /**
    * Describes state that starts empty, such as caches. For each such piece of state, returns the number of

@@ -19,7 +19,7 @@ export interface Traits {
   readonly copies?: number;
   /** True if a write is acknowledged before a second node has it. */
   readonly isAsynchronous?: boolean;
-  /** True if the node that receives a request does most of its work, so that spread clients spread the load. */
+  /** @deprecated A short run measures whether spread clients spread the load. */
   readonly spreadsLoad?: boolean;
   /** True if concurrent requests take longer when they use the same key. */
   readonly hasKeyConflicts?: boolean;

@@ -20,7 +20,7 @@ import type { ComparableModel } from "./comparison/comparison.ts";
 import { readMetric } from "./metrics/metrics.ts";
 import { withFields, withStoredNotes } from "./older-results.ts";
 import type { RunSettings } from "./planning/options.ts";
-import { readWarmUpText } from "./planning/plan.ts";
+import { readWarmUpText } from "./planning/run-lengths.ts";
 import { checkedMeasurement, type Measurement } from "./results/measurements.ts";
 import type { StudyRow } from "./results/row.ts";
 import type { FixedSetting } from "./results/setup.ts";

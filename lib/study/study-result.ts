@@ -7,9 +7,9 @@ import type { Warning } from "../core/warning.ts";
 import { type ExportedFiles, type ExportOptions, exportResult } from "./export/result-export.ts";
 import { resultJson } from "./export/result-json.ts";
 import type { MeasureReference, MetricName } from "./metrics/metrics.ts";
-import { warmUpText } from "./planning/plan.ts";
 import { type PointSelector, readSelector } from "./planning/point-selector.ts";
 import { type PointShape, pointKey } from "./planning/points.ts";
+import { warmUpText } from "./planning/run-lengths.ts";
 import {
   type AttributionPlotOptions,
   attributionPlot,

@@ -50,14 +50,14 @@ const COMPARED =
 
 const SIMULATED =
   `{ protocol, seed, settings: { SETTING: { text, default } }, system: {…}, workload: {…}, state, reason, ${DIAGNOSIS}, assumptions: [], ${CONFIGURATIONS}, replications, ` +
-  `operations, warmUp, precisionReached, requests, answers, refused, unanswered, starved?, measures: { MEASURE: { unit, ${INTERVAL}, ${QUANTILES} } }, endpoints?: { ENDPOINT: { unit, ${INTERVAL}, ${QUANTILES} } }, unadjusted?: { MEASURE: { ${INTERVAL} } }, ` +
+  `operations, duration?, warmUp, warmUpUntil?, precisionReached, requests, answers, refused, unanswered, starved?, measures: { MEASURE: { unit, ${INTERVAL}, ${QUANTILES} } }, endpoints?: { ENDPOINT: { unit, ${INTERVAL}, ${QUANTILES} } }, unadjusted?: { MEASURE: { ${INTERVAL} } }, ` +
   COMPARED +
   "utilisation: { unit, cpu: [], egress: [], ingress: [], disk: [] }, messages: { unit, perOperation, byKind: { KIND } }, " +
   "audits: { checked, hold, laws: [] }, seen: [], outcome: { NAME } }";
 
 const MEASURES = `{ MEASURE: { ${INTERVAL}, ${QUANTILES} } }`;
 const ROW =
-  `{ point: { PARAMETER }, key, state, reason, ${DIAGNOSIS}, measures: ${MEASURES}, transient: ${MEASURES}, replications, runRanges?: { MEASURE: [] }, unadjusted?: { MEASURE: { ${INTERVAL} } }, operations, ` +
+  `{ point: { PARAMETER }, key, state, reason, ${DIAGNOSIS}, measures: ${MEASURES}, transient: ${MEASURES}, replications, runRanges?: { MEASURE: [] }, unadjusted?: { MEASURE: { ${INTERVAL} } }, operations, duration?, warmUpUntil?, ` +
   "warmUp, precisionReached, ended: { ok, failed, unknown }, requests, answers, refused, unanswered, starved?, " +
   COMPARED +
   `attribution: { parts: { PART: { ${INTERVAL} } }, model: { MODEL: { PART } }, untraced, sumError }, judged, seen: [], ` +
@@ -67,7 +67,7 @@ const MEASUREMENTS =
   "measurements?: [{ point: { PARAMETER }, metric, mean, low, high, count, label, simulated, error, predictions: [{ model, prediction, error }] }], measurementNotes?: []";
 
 const STUDY =
-  "{ format, study, title, complete, points, settings: { seed, precision, level, minReplications, maxReplications, operations, minOperations?, warmUp, " +
+  "{ format, study, title, complete, points, settings: { seed, precision, level, minReplications, maxReplications, operations, duration?, minOperations?, warmUp, " +
   "attribution, histories, quantiles: [], maxEvents, measures: [], commonRandomNumbers, controlVariate?, maxPoints }, units: { NAME }, " +
   `compared: [{ model, title, tolerance: {…}, map: { MEASURE }, tolerances: { MEASURE } }], notes: [{ code, text, model? }], ${CAVEATS}, ${CONFIGURATIONS}, ${MEASUREMENTS}, rows: [${ROW}], files: [], skipped: [] }`;
 

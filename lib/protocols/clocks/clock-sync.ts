@@ -137,6 +137,7 @@ export const clockSync: Protocol<typeof parameters, ClockNode, ClockMessage, obj
   entry: "any",
   answers: "none",
   commits: false,
+  cycle: ({ maxDrift, pollInterval }) => (maxDrift > 0 ? pollInterval : 0),
   check({ servers }, nodes) {
     if (servers >= nodes)
       throw new DomainError(`clock-sync: nodes must be > servers ${servers}, got ${nodes}`);

@@ -210,7 +210,6 @@ export const quorumStore: Protocol<
     copies: replicas,
     isAsynchronous: write === 1,
     quorumsOverlap: read + write > replicas,
-    spreadsLoad: true,
   }),
   answers: "eventual",
   measures: stalenessMeasures,

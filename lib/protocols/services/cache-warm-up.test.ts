@@ -5,7 +5,7 @@ import { type PopularitySpec, popularity } from "../../core/random/key-popularit
 import type { ServicesInput, StepInput } from "../../core/services/description.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
-import { defaultLengths } from "../../study/planning/plan.ts";
+import { defaultLengths } from "../../study/planning/run-lengths.ts";
 import { protocolNamed } from "../index.ts";
 import { services } from "./describe-services.ts";
 

@@ -16,6 +16,8 @@ export interface Run {
   readonly precision: number | null;
   /** Measured operations per run, or null to derive the number from the network and the quantiles. */
   readonly operations: number | null;
+  /** Measured seconds per run, or null if the run is measured by count. */
+  readonly duration: number | null;
   readonly warmUp: WarmUp | null;
   /** The metrics that the `precision` target applies to, or null for the study's default. */
   readonly measure: readonly string[] | null;
@@ -36,6 +38,7 @@ export function runOptionsOf(run: Run): ReadRunOptions {
     maxReplications: replications,
     precision,
     operations,
+    duration: run.duration,
     warmUp,
     measure,
     by,
@@ -67,7 +70,7 @@ export function readRun(reader: SettingReader, decision: number | null, withClie
   if (replications !== null) reader.rejectIfSet(["precision"], `with ${name}`);
   const precision = replications === null ? (reader.number("precision") ?? null) : null;
   if (decision !== null)
-    reader.rejectIfSet(["measure", "by", "horizon"], "for a protocol that decides only once");
+    reader.rejectIfSet(["measure", "by", "horizon", "duration"], "for a protocol that decides only once");
   // A run with clients ends after a number of operations, and a run without clients ends at a time limit
   // (`horizon`). Only one of these limits applies, so ignore the protocol's default for the other limit. If
   // the user explicitly set the limit that does not apply, pass it on so that the study rejects it.
@@ -81,6 +84,7 @@ export function readRun(reader: SettingReader, decision: number | null, withClie
     replications,
     precision,
     operations: applies("operations") ? (reader.number("operations", defaultOperations) ?? null) : null,
+    duration: reader.number("duration") ?? null,
     warmUp: warmUp === undefined ? null : readWarmUp(where, warmUp),
     measure: measure === undefined ? null : metricsIn(measure),
     by: reader.text("by") === undefined ? null : readGroupings(where, String(reader.text("by"))),

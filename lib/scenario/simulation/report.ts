@@ -5,7 +5,7 @@ import { measuredNotes, networkNotes } from "../../core/spec/file-notes.ts";
 import { originOf } from "../../core/spec/origin.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { columns, significant } from "../../core/text-table.ts";
-import { type Dimension, SI_UNIT } from "../../core/units.ts";
+import { type Dimension, formatQuantity, SI_UNIT } from "../../core/units.ts";
 import { configurationsOf } from "../../protocols/given-settings.ts";
 import { endpointOfMeasure, isServiceUtilization, NEAR_SATURATION } from "../../simulation/deployment.ts";
 import { readGroupMetric } from "../../simulation/request-groups.ts";
@@ -19,6 +19,7 @@ import { percentSpan } from "../../study/diagnosis/span-text.ts";
 import { warningSentences } from "../../study/diagnosis/warning-text.ts";
 import type { ShownMetric, SimulateOutcome } from "../../study/experiments/single-system.ts";
 import { GENERAL_NAMES, isCountedShare, LATENCY_NAMES } from "../../study/metrics/metrics.ts";
+import { timesOf } from "../../study/planning/plan.ts";
 import { placementText } from "../../study/sizing/zones.ts";
 import { columnUnit, headed, intervalText, plusMinus } from "../../study/tables/text-table.ts";
 import type { SimulateInput } from "../input.ts";
@@ -55,6 +56,7 @@ export function simulateJson(input: SimulateInput, outcome: SimulateOutcome): ob
     unfinished: outcome.unfinished,
     replications,
     operations,
+    ...timesOf(outcome),
     warmUp,
     precisionReached: outcome.precisionReached,
     ...outcome.requests,
@@ -146,13 +148,16 @@ export function simulateText(input: SimulateInput, outcome: SimulateOutcome): st
 
 function runText(
   { decidesOnce }: SimulateInput,
-  { replications, operations, warmUp }: SimulateOutcome,
+  { replications, operations, duration, warmUp, warmUpUntil }: SimulateOutcome,
 ): string {
-  const dropped = warmUp === 0 ? "" : `, after ${warmUp} warm-up requests`;
+  const counted = warmUp === 0 ? "" : `, after ${warmUp} warm-up requests`;
+  const dropped = warmUpUntil
+    ? `, after a warm-up of at least ${formatQuantity(warmUpUntil, "time", 3)}`
+    : counted;
   const length =
     operations === 0
       ? "without clients, each ending once the events being timed had occurred"
-      : `of ${operations} requests each${dropped}`;
+      : `of ${duration === undefined ? "" : `${formatQuantity(duration, "time", 3)} and about `}${operations} requests each${dropped}`;
   return `${replications} ${decidesOnce ? "independent decisions" : "runs"} ${length}; 95% confidence intervals`;
 }
 

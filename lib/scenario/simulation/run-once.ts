@@ -2,8 +2,9 @@
 import { UsageError } from "../../core/errors.ts";
 import { preferredName } from "../../core/settings/preferred-names.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
+import { parseQuantity, type TimeInput } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
-import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
+import { type RunResult, type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
 import type { ScenarioDefinition } from "../../study/scenario-study.ts";
 
 /**
@@ -14,7 +15,7 @@ import type { ScenarioDefinition } from "../../study/scenario-study.ts";
  */
 export function runOnce(
   described: ScenarioDefinition<unknown>,
-  options: Parameters<typeof simulateRun>[3],
+  options: Omit<SimulateOptions, "duration"> & { readonly duration?: TimeInput | undefined },
 ): RunResult {
   if (options?.seed === undefined)
     throw new UsageError("runOnce needs a seed and a length, as in { seed: 1, operations: 1000 }");
@@ -23,6 +24,10 @@ export function runOnce(
   const run = simulateRun(protocol, system, hasClients(workload) ? workload : null, {
     history: "keep",
     ...options,
+    duration:
+      options.duration === undefined
+        ? undefined
+        : parseQuantity("runOnce: duration", options.duration, "time"),
   });
   // A few metrics are stored under another name than the documented one.
   const documented = Object.entries(run.own).map(([key, value]) => [

@@ -26,7 +26,7 @@ import {
   momentsAmong,
 } from "../../study/metrics/metrics.ts";
 import { type RunOptions, readRunOptions } from "../../study/planning/options.ts";
-import { horizonOf, runTimeLimit } from "../../study/planning/plan.ts";
+import { horizonOf, runTimeLimit, timesOf } from "../../study/planning/plan.ts";
 import type { StudyRow } from "../../study/results/row.ts";
 import { Study } from "../../study/study.ts";
 import { defaultModels } from "../default-models.ts";
@@ -81,11 +81,11 @@ async function runSteady(
   // limit.
   const maxSeconds = withClients
     ? runTimeLimit({ system, workload, operations: row.operations }, row.warmUp)
-    : horizonOf(system, moments, horizon);
+    : horizonOf(system, moments, horizon ?? input.duration);
   const first = await blocking(() =>
     simulateRun(protocol, system, withClients ? workload : null, {
       seed: replicationSeed(seed, UNSWEPT_KEY, 0),
-      ...(withClients ? { warmUp: row.warmUp, operations: row.operations } : {}),
+      ...(withClients ? { warmUp: row.warmUp, operations: row.operations, ...timesOf(row) } : {}),
       moments,
       ...(maxSeconds === null ? {} : { maxSeconds }),
     }),
@@ -100,6 +100,7 @@ async function runSteady(
     comparisons: row.comparisons,
     replications: row.replications,
     operations: row.operations,
+    ...timesOf(row),
     warmUp: row.warmUp,
     precisionReached: replications === null && hasMeans(row.state) ? row.precisionReached : null,
     measure: result.mainMeasure.measure,

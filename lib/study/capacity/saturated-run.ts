@@ -3,13 +3,24 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import type { ResourceUse } from "../../simulation/timed/load-watch.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
-import { isPermanent } from "../planning/fault-cycles.ts";
+import { coveringCycles, cyclesOf, isAffordable } from "../planning/cycles.ts";
+import { type Cycle, faultCycles, isPermanent } from "../planning/fault-cycles.ts";
 
 /** A run that reveals the capacity of a system. */
 export interface SaturatedRun {
   readonly workload: WorkloadSpec;
   readonly warmUp: number;
   readonly operations: number;
+  /** Seconds for which the run measures, if it covers the system's cycles. `operations` is then an estimate. */
+  readonly duration?: number;
+  /** Time in seconds before which nothing is measured. */
+  readonly warmUpUntil?: number;
+  /** Time in seconds before which the clients send nothing, so that the run meets a later phase of a cycle. */
+  readonly idleUntil?: number;
+  /** Present if the run includes the recurring faults. */
+  readonly recurs?: true;
+  /** A cycle that could lower the capacity, but that is too long for a run to cover. */
+  readonly omits?: Cycle;
   /** Limit on the simulated time, in seconds. */
   readonly maxSeconds: number;
   /**
@@ -31,16 +42,48 @@ export function steadySystem({ faults = [], ...system }: SystemSpec): SystemSpec
   return faults.some(isPermanent) ? { ...system, faults: faults.filter(isPermanent) } : system;
 }
 
+/** Keeps the faults that are part of a steady state, because they last or recur for the whole run. */
+export const recurringSystem = (system: SystemSpec): SystemSpec => ({
+  ...system,
+  faults: (system.faults ?? []).filter(
+    (fault) => isPermanent(fault) || faultCycles({ ...system, faults: [fault] }).length > 0,
+  ),
+});
+
+export const withoutStalls = ({ cpu: { stalls: _, ...cpu }, ...system }: SystemSpec): SystemSpec => ({
+  ...system,
+  cpu,
+});
+
 export function runSaturated(
   protocol: AnyProtocol,
   system: SystemSpec,
-  { workload, warmUp, operations, maxSeconds, stalled }: SaturatedRun,
+  run: SaturatedRun,
   seed: number,
   maxEvents = MAX_EVENTS,
 ): RunResult {
-  const options = { seed, warmUp, operations, maxSeconds, maxEvents, history: "off" } as const;
-  const { stalls: _, ...cpu } = system.cpu;
-  return simulateRun(protocol, steadySystem(stalled ? { ...system, cpu } : system), workload, options);
+  const {
+    workload,
+    warmUp,
+    warmUpUntil = 0,
+    operations,
+    duration,
+    idleUntil,
+    maxSeconds,
+    stalled,
+    recurs,
+  } = run;
+  const lengths = {
+    warmUp,
+    warmUpUntil,
+    operations,
+    duration,
+    idleUntil,
+    maxSeconds: maxSeconds + (idleUntil ?? 0),
+  };
+  const steady = recurs ? recurringSystem(system) : steadySystem(system);
+  const options = { seed, ...lengths, maxEvents, history: "off" } as const;
+  return simulateRun(protocol, stalled ? withoutStalls(steady) : steady, workload, options);
 }
 
 /** Returns the capacity that a run shows, in successful requests per second. */
@@ -49,4 +92,22 @@ export function capacityIn({ background, stalled }: SaturatedRun, { throughput, 
     ({ name, role }) => name === background?.name && role === background.role,
   );
   return (throughput * (1 - (stalled?.fraction ?? 0))) / (used?.utilization || 1);
+}
+
+/**
+ * Lengthens a run so that it covers whole cycles of a system, apart from stalls. If one of them would take too many
+ * requests, the run stays as it is and names that cycle.
+ *
+ * @param rate the highest throughput during a cycle, in requests per second
+ */
+export function overCycles(run: SaturatedRun, given: SystemSpec, rate: number): SaturatedRun {
+  const system = withoutStalls(given);
+  const cycles = cyclesOf(system);
+  // A run that extrapolates from a background resource stays below the capacity, so it would hide the loss.
+  const omits = cycles.find((cycle) => run.background !== undefined || !isAffordable(cycle, system, rate));
+  if (omits !== undefined) return { ...run, omits };
+  const { operations, warmUpUntil = 0, duration = operations / rate } = coveringCycles(run, system, rate);
+  const maxSeconds = run.maxSeconds + 2 * (duration + warmUpUntil);
+  const recurs = faultCycles(system).length > 0;
+  return { ...run, warmUpUntil, operations, duration, maxSeconds, ...(recurs && { recurs }) };
 }

@@ -16,8 +16,8 @@ import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { MACHINE_RESOURCES, type ResourceUse } from "../../simulation/timed/load-watch.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { startUpOf } from "../planning/plan.ts";
-import { capacityIn, runSaturated, type SaturatedRun } from "./saturated-run.ts";
+import { startUpOf } from "../planning/run-lengths.ts";
+import { capacityIn, overCycles, runSaturated, type SaturatedRun, withoutStalls } from "./saturated-run.ts";
 
 /** A run at the capacity, and what it found. */
 export interface Saturation {
@@ -34,6 +34,8 @@ interface Subject {
   readonly protocol: AnyProtocol;
   readonly system: SystemSpec;
   readonly workload: Omit<WorkloadSpec, "arrivals">;
+  /** The phase of the protocol's cycle at which the runs start, in seconds. */
+  readonly idleUntil?: number;
 }
 
 const MAX_USERS = 2 ** 15;
@@ -60,9 +62,11 @@ const MAX_BIAS = 0.002;
 const [STALLS_PER_RUN, MAX_STALLED_OPERATIONS] = [20, 50_000];
 /** Simulated seconds within which the first, short run must finish. */
 const FIRST_SECONDS = 1e5;
+/** Fraction of a protocol's cycle after which it is probed again. */
+const LATE_PHASE = 0.9;
 
 /** A search that a worker can run. */
-export interface CapacityTask extends Task, Omit<Subject, "protocol"> {}
+export interface CapacityTask extends Task, Pick<Subject, "system" | "workload"> {}
 
 /**
  * Searches for the capacity of a system without temporary faults. If stalls are too rare for a run to span many of
@@ -70,12 +74,12 @@ export interface CapacityTask extends Task, Omit<Subject, "protocol"> {}
  */
 export function searchCapacity({ system, workload }: CapacityTask): Saturation {
   const subject = { protocol: protocolNamed(system.protocol), system, workload };
-  const { stalls, ...cpu } = system.cpu;
-  if (stalls === undefined) return refined(subject, peakOf(subject));
-  const peak = peakOf({ ...subject, system: { ...system, cpu } });
-  const { operations, maxSeconds } = peak.run;
+  const { stalls } = system.cpu;
+  const peak = peakOverCycle({ ...subject, system: withoutStalls(system) });
+  if (stalls === undefined) return refined(subject, peak);
+  const { operations } = peak.run;
   const factor = Math.ceil((STALLS_PER_RUN * stalls.every * peak.capacity) / operations);
-  if (factor <= 1) return refined(subject, peakOf(subject));
+  if (factor <= 1) return refined(subject, peakOverCycle(subject));
   if (factor * operations > MAX_STALLED_OPERATIONS) {
     const fraction = meanOf(stalls.lasts) / stalls.every;
     // With several nodes, the bottleneck may also wait for another node's stall, or not notice its own.
@@ -83,8 +87,32 @@ export function searchCapacity({ system, workload }: CapacityTask): Saturation {
     const run = { ...peak.run, stalled: { fraction, doubt } };
     return refined(subject, { ...peak, run, capacity: peak.capacity * (1 - fraction) });
   }
-  const run = { ...peak.run, operations: factor * operations, maxSeconds: factor * maxSeconds };
-  return refined(subject, { ...peak, run });
+  return refined(subject, { ...peak, run: longer(peak.run, factor) });
+}
+
+const longer = (run: SaturatedRun, factor: number): SaturatedRun => ({
+  ...run,
+  operations: factor * run.operations,
+  maxSeconds: factor * run.maxSeconds,
+  ...(run.duration !== undefined && { duration: factor * run.duration }),
+});
+
+/**
+ * Finds the peak of a protocol that slows down during its own cycle, as it does between two clock synchronizations.
+ * If short runs find the same peak late in the cycle as at its start, the cycle does not limit the capacity.
+ */
+function peakOverCycle(subject: Subject): Saturation {
+  const { protocol, system } = subject;
+  const early = peakOf(subject);
+  const period = protocol.cycle?.(system.settings) ?? 0;
+  if (period === 0) return early;
+  const isBrief = early.run.warmUp + early.run.operations < (early.capacity * period * (1 - LATE_PHASE)) / 2;
+  const late = isBrief ? peakOf({ ...subject, idleUntil: LATE_PHASE * period }) : early;
+  if (isBrief && late.capacity >= TIE * early.capacity) return early;
+  const { idleUntil: _, ...planned } = late.run;
+  const run = overCycles(planned, system, early.capacity);
+  if (run.omits !== undefined) return { ...early, run: { ...early.run, omits: run.omits } };
+  return saturationIn({ run, result: runSaturated(protocol, system, run, 0) });
 }
 
 export const runCapacityTask = (task: CapacityTask): Outcomes<Saturation> => [
@@ -92,7 +120,11 @@ export const runCapacityTask = (task: CapacityTask): Outcomes<Saturation> => [
 ];
 
 /** Plans a run with a number of requests in flight. `rate` is the best throughput so far, or 0. */
-function closedLoop({ system, workload: mix }: Subject, users: number, rate: number): SaturatedRun {
+function closedLoop(
+  { system, workload: mix, idleUntil }: Subject,
+  users: number,
+  rate: number,
+): SaturatedRun {
   const think = toDistribution("think", 0, "time").spec;
   const workload: WorkloadSpec = {
     ...mix,
@@ -101,7 +133,7 @@ function closedLoop({ system, workload: mix }: Subject, users: number, rate: num
   const operations = users * Math.max(3, Math.min(100, Math.ceil(MIN_OPERATIONS / users)));
   const warmUp = Math.ceil(Math.max(2 * users, operations / 4, startUpOf(system, workload).caches.warmUp));
   const maxSeconds = rate === 0 ? FIRST_SECONDS : 60 + (10 * (warmUp + operations)) / rate;
-  return { workload, operations, warmUp, maxSeconds };
+  return { workload, operations, warmUp, maxSeconds, ...(idleUntil && { idleUntil }) };
 }
 
 /** Returns the result of a run, or null if it collapses into retries and timeouts. */
@@ -197,7 +229,7 @@ function withoutLockstep(subject: Subject, closed: Trial): Saturation {
 }
 
 function openLoop(
-  { workload }: Subject,
+  { workload, idleUntil }: Subject,
   rate: number,
   operations: number,
   closed: SaturatedRun,
@@ -209,6 +241,7 @@ function openLoop(
     warmUp,
     operations,
     maxSeconds,
+    ...(idleUntil && { idleUntil }),
   };
 }
 
@@ -265,11 +298,11 @@ function refined(subject: Subject, found: Saturation): Saturation {
     errorOf([found.capacity, ...values]) > target()
   );
   const bias = errorOf([found.capacity, ...values]) ** 2 * (values.length + 1);
-  const { operations, maxSeconds } = found.run;
+  const { operations } = found.run;
   const affordable = Math.min(MAX_OPERATIONS / operations, (values.length * MAX_EVENTS) / events / MIN_RUNS);
   const factor = Math.floor(Math.min((2 * bias) / MAX_BIAS, affordable));
   if (factor >= 2) {
-    const run = { ...found.run, operations: factor * operations, maxSeconds: factor * maxSeconds };
+    const run = longer(found.run, factor);
     const capacity = capacityIn(run, runSaturated(protocol, system, run, 0));
     return refined(subject, { ...found, run, capacity });
   }

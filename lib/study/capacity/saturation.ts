@@ -6,7 +6,8 @@ import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/sp
 import { protocolNamed } from "../../protocols/index.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { type MeasureReference, ownMetricsOf } from "../metrics/metrics.ts";
-import { steadySystem } from "./saturated-run.ts";
+import { faultCycles } from "../planning/fault-cycles.ts";
+import { overCycles, recurringSystem, type SaturatedRun, steadySystem } from "./saturated-run.ts";
 import { type CapacityTask, type Saturation, searchCapacity } from "./saturation-search.ts";
 
 const known = new WeakMap<AnyProtocol, Memo<Saturation>>();
@@ -53,6 +54,19 @@ export function saturationOf(given: SystemSpec, stated: WorkloadSpec): Saturatio
   const workload = system.faults ? { ...mix, ...(retry && { retry }) } : { ...mix, timeout: null };
   const task = { kind: "capacity", point: protocol.name, first: 0, seeds: [0], system, workload };
   return keptCapacity(task, () => search(task));
+}
+
+/**
+ * Returns the run that measures the metric `capacity`. Unlike the capacity behind a `load`, it includes the
+ * recurring faults.
+ */
+export function capacityRunOf(system: SystemSpec, workload: WorkloadSpec): SaturatedRun {
+  const { run, capacity } = saturationOf(system, workload);
+  if (faultCycles(system).length === 0) return run;
+  const { timeout, retry } = workload;
+  const patient = { ...run, workload: { ...run.workload, timeout, ...(retry && { retry }) } };
+  const covering = overCycles(patient, recurringSystem(system), capacity);
+  return covering.omits === undefined ? covering : { ...run, omits: covering.omits };
 }
 
 /** Returns the known result of a search, or else keeps the one that `find` returns. */

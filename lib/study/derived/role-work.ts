@@ -8,7 +8,8 @@ import type { Subject } from "../../derive/subject.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
-import { defaultLengths, runTimeLimit } from "../planning/plan.ts";
+import { runTimeLimit } from "../planning/plan.ts";
+import { defaultLengths } from "../planning/run-lengths.ts";
 
 export const QUANTITIES = [
   "messages sent",

@@ -21,6 +21,7 @@ import type { Replication } from "../estimation/task.ts";
 import { isPermanent } from "../planning/fault-cycles.ts";
 import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import { STATE_WARNINGS } from "./caveats.ts";
+import { coversCycles } from "./cycles.ts";
 import { demandsOf, overloadText, provenOverload } from "./demand.ts";
 import { deploymentWarnings, isolatedMetrics } from "./deployment.ts";
 import { staysFaulty } from "./lasting-faults.ts";
@@ -45,7 +46,7 @@ import {
 } from "./resources.ts";
 import { setupWarnings } from "./setup.ts";
 import { endsOf, silenceOf } from "./silence.ts";
-import { coversCycles, missesEvents, shortWarmUp } from "./start-up.ts";
+import { missesEvents, shortWarmUp } from "./start-up.ts";
 import { starvationWarning, unmeasuredUsers } from "./starvation.ts";
 import { hasMeans, percent, type Runs, type Steadiness, unsettled, unstable } from "./state.ts";
 import { transportWarnings } from "./transport.ts";
@@ -72,6 +73,8 @@ export interface Diagnosis extends Steadiness {
   readonly isolated?: readonly string[];
   /** True if the runs end before events that would change the latency, such as a starved user's reply. */
   readonly missesEvents?: true;
+  /** True if clients starve although nearly all requests succeed, so that no metric shows it. */
+  readonly hidesStarvation?: true;
 }
 
 const STEADY: Steadiness = { state: "steady", reason: null };
@@ -110,6 +113,7 @@ export function diagnose(runs: Runs, limit: string | null = null): Diagnosis {
     bottleneck: bottleneckOf(runs, resources, cause, proven, steadiness),
     ...(steadiness.state === "unstable" ? { isolated: isolatedMetrics(runs, resources) } : {}),
     ...(((isMeasured && missesEvents(runs)) || hidesStarvation(runs)) && { missesEvents: true as const }),
+    ...(hidesStarvation(runs) && { hidesStarvation: true as const }),
     isAtCapacity: resources.some(neverRests),
     unfinished: metrics.unfinishedOf(runs),
     warnings: [

@@ -8,7 +8,8 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { type Answers, type AnyProtocol, replySemanticsOf } from "../../simulation/protocol.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
 import type { PointShape } from "../planning/points.ts";
-import { nodeSweepWarnings } from "./node-sweep.ts";
+import { wouldSpreadLoad } from "./entry-nodes.ts";
+import { sweptSizeWarnings } from "./node-sweep.ts";
 import { probe } from "./probe.ts";
 
 /** A named system at one point of a comparison. */
@@ -25,13 +26,13 @@ const namesOf = (some: readonly Contender[]): string => listed(some.map(({ name 
 
 /** Defaults that put some protocols at a disadvantage. A testbed or any of the settings removes each one. */
 const HANDICAPS: readonly (readonly [
-  affects: (one: Contender) => unknown,
+  affects: (one: Contender, all: readonly Contender[]) => unknown,
   effect: (names: string) => string,
   settings: readonly string[],
 ])[] = [
   [
-    (one) =>
-      originOf(one.workload, "clients").isDefault && nodesOf(one) > 1 && traitsOf(one.system).spreadsLoad,
+    // For the sizes of one system, `sweptSizeWarnings` decides whether this changes the trend.
+    (one, all) => all.some(({ name }) => name !== one.name) && wouldSpreadLoad(one),
     (names) => `all clients use one node, so ${names} cannot spread the load`,
     ['clients="every node"'],
   ],
@@ -208,7 +209,8 @@ export function fairnessWarnings(points: readonly (readonly Contender[])[], allo
     const remedy = allowsTestbed
       ? `${["testbed=lan", ...settings.slice(0, -1)].join(", ")}, or ${settings.at(-1)}`
       : settings.join(" or ");
-    return all.some(affects) ? `by default, ${effect(namesOf(all.filter(affects)))}; set ${remedy}` : [];
+    const affected = all.filter((one) => affects(one, all));
+    return affected.length > 0 ? `by default, ${effect(namesOf(affected))}; set ${remedy}` : [];
   });
   const slow = points.flatMap(slowReads).slice(0, 1);
   const differences = GUARANTEES.flatMap((one) =>
@@ -254,19 +256,20 @@ export function sweepFairness(cases: readonly Case[]): Warning[] {
   const warnings = fairnessWarnings(
     [...new Set(sample([...groups.values()]))].map((group) => group.map(contender)),
   );
-  // Each contender's sizes are compared at the first values of the other parameters.
-  const fixed = Object.keys(cases[0].point).filter((name) => name !== "nodes" && !choices.includes(name));
-  const sizes = cases
-    .filter(
-      ({ point }) =>
-        typeof point.nodes === "number" && fixed.every((name) => point[name] === cases[0].point[name]),
-    )
-    .map((one) => ({ ...contender(one), nodes: Number(one.point.nodes) }));
-  const ofSizes = [...new Set(sizes.map(({ name }) => name))].flatMap((name) =>
-    nodeSweepWarnings(
-      sizes.filter((one) => one.name === name),
-      warnings.length > 0,
-    ),
-  );
+  // Each contender is compared along each parameter, at the first values of the other parameters.
+  const swept = Object.keys(cases[0].point).filter((name) => !choices.includes(name));
+  const ofSizes = swept.flatMap((parameter) => {
+    const sizes = cases
+      .filter(({ point }) =>
+        swept.every((name) => name === parameter || point[name] === cases[0].point[name]),
+      )
+      .map((one) => ({ ...contender(one), parameter, value: one.point[parameter] }));
+    return [...new Set(sizes.map(({ name }) => name))].flatMap((name) =>
+      sweptSizeWarnings(
+        sizes.filter((one) => one.name === name),
+        warnings.length > 0,
+      ),
+    );
+  });
   return [...warnings, ...new Map(ofSizes.map((one) => [one.message, one])).values()];
 }

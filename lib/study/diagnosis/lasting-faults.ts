@@ -41,7 +41,7 @@ export function lateFaults(runs: Runs): Warning[] {
   const late = lastingFaults(runs).find((fault) => startOf(fault) > timeAt(runs, 0.5));
   if (late === undefined) return [];
   const at = formatQuantity(startOf(late), "time", 3);
-  const message = `the ${late.fault} fault at ${at} begins in the second half of the runs, too late to show whether the system sustains its load afterward; measure more operations`;
+  const message = `the ${late.fault} fault at ${at} begins in the second half of the runs, too late to show whether the system sustains its load afterward; set a longer duration`;
   return [{ kind: "short-run", code: "late-fault", message }];
 }
 

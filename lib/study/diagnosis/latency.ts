@@ -11,7 +11,7 @@ import { type Interval, replicationInterval } from "../../statistics/interval.ts
 import { Moments } from "../../statistics/moments.ts";
 import { requestsIn } from "../estimation/requests.ts";
 import type { Replication } from "../estimation/task.ts";
-import { queuesOf } from "../planning/plan.ts";
+import { queuesOf } from "../planning/run-lengths.ts";
 import { spanText } from "./span-text.ts";
 import { percent, type Runs, type Steadiness, unsettled } from "./state.ts";
 

@@ -52,3 +52,17 @@ test("an ordinary sweep of nodes gets no warning", () => {
     for (const settings of [{}, { testbed: "lan" }, { testbed: "zones" }, { users: 16 }])
       assert.equal(textOf(name, settings, [4, 7]), "", `${name} ${JSON.stringify(settings)}`);
 });
+
+test("a setting other than nodes gets the same checks if it adds nodes", () => {
+  const described = scenario("sharded-store", { keys: 1 });
+  const cases = [2, 6].map((servers) => {
+    const system = described.system({ servers });
+    return {
+      point: { servers },
+      protocol: system.protocol,
+      system,
+      workload: described.workload({ servers }),
+    };
+  });
+  assert.match(sweepFairness(cases)[0].message, /with servers=6, no more than with servers=2/);
+});

@@ -1,32 +1,32 @@
-/** Warns if a sweep of `nodes` changes more, or less, than the number of nodes that serve the same clients. */
+/** Warns if a swept setting that adds nodes also moves the clients, or adds nodes that serve nobody. */
 import { meanOf } from "../../core/distributions.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
-import { originOf } from "../../core/spec/origin.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
 import { counted } from "../../core/words.ts";
 import { traitsOf } from "../../protocols/declarations.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
+import type { PointValue } from "../planning/points.ts";
+import { MAX_PROBED, NOTABLE_CHANGE, spreadDemand, wouldSpreadLoad } from "./entry-nodes.ts";
 import { probe } from "./probe.ts";
 
-/** One system at one value of `nodes`. */
+/** One system at one value of a swept parameter. */
 export interface Size {
   readonly name: string;
-  readonly nodes: number;
+  readonly parameter: string;
+  readonly value: PointValue;
   readonly system: SystemSpec;
   readonly workload: WorkloadSpec;
 }
 
-/** Above this number of nodes, a probe's requests are too few to reach them all. */
-const MAX_PROBED = 40;
 /** Fraction of the busiest node's CPU time or incoming traffic from which a node counts as working on the requests. */
 const WORKING = 0.05;
-/** Factor by which spread clients must relieve the busiest node, beyond their relief at the smallest size. */
-const NOTABLE_RELIEF = 1.15;
 /** Change in the clients' mean round trip to the first node that matters: in seconds, and as a fraction. */
 const [NOTABLE_DISTANCE, NOTABLE_SHIFT] = [1e-3, 0.05];
 
+const nodesOf = ({ system }: Size): number => system.network.placement.length;
+const pointOf = ({ parameter, value }: Size): string => `${parameter}=${value}`;
 const busiestIn = ({ utilisation }: RunResult): number => Math.max(...utilisation.cpu);
 
 /** Counts the nodes that process or receive a notable part of the requests. */
@@ -34,19 +34,6 @@ function workingIn({ utilisation: { cpu, ingress } }: RunResult): number {
   const isNotable = (busy: readonly number[], node: number): boolean =>
     busy[node] > WORKING * Math.max(...busy);
   return cpu.filter((_, node) => isNotable(cpu, node) || isNotable(ingress, node)).length;
-}
-
-/** Returns the CPU time of the busiest node per successful request. */
-const demandIn = (run: RunResult): number => (busiestIn(run) * run.seconds) / run.operations.ok;
-
-/** Returns the demand on the busiest node if every node has clients, or NaN if that cannot be simulated. */
-function spreadDemand(size: Size): number {
-  const clients = size.system.network.placement.map((_, node, { length }) => ({
-    at: `node ${node}`,
-    share: 1 / length,
-  }));
-  const run = probe(size, { clients });
-  return run === undefined ? Number.NaN : demandIn(run);
 }
 
 /** Returns the mean round trip from the clients to the first node, or NaN unless all clients are at sites. */
@@ -73,10 +60,10 @@ function unusedNodes(small: Size, large: Size): Warning | undefined {
   if (run === undefined || before === undefined || busiestIn(run) === 0) return undefined;
   const isFlat = workingIn(run) <= workingIn(before);
   const asksThroughput = workload.load !== undefined || workload.arrivals.process === "closed";
-  if (originOf(workload, "clients").isDefault && (isFlat || asksThroughput)) {
-    const [few, many] = [small, large].map(spreadDemand);
+  if ((isFlat || asksThroughput) && wouldSpreadLoad(large)) {
     const message = `by default, all clients use one node, so ${name} cannot spread the load; set testbed=lan, or clients="every node"`;
-    if (demandIn(run) / many > NOTABLE_RELIEF * Math.max(1, demandIn(before) / few))
+    // Only a relief that grows with the size changes the trend.
+    if (NOTABLE_CHANGE * spreadDemand(large) < (spreadDemand(small) || 1))
       return { kind: "unfair", code: "handicap", message };
   }
   if (!isFlat) return undefined;
@@ -85,11 +72,12 @@ function unusedNodes(small: Size, large: Size): Warning | undefined {
     copies === undefined
       ? ""
       : `, and it keeps ${copies === 1 ? "one copy" : `${copies} copies`} of each value`;
-  const message = `the added nodes get no requests: ${name} uses ${counted(workingIn(run), "node")} with nodes=${large.nodes}, no more than with nodes=${small.nodes}${kept}`;
+  const message = `the added nodes get no requests: ${name} uses ${counted(workingIn(run), "node")} with ${pointOf(large)}, no more than with ${pointOf(small)}${kept}`;
   return { kind: "unfair", code: "unused-nodes", message };
 }
 
-function countedMasters({ name, nodes, system }: Size): Warning | undefined {
+function countedMasters({ name, parameter, value, system }: Size): Warning | undefined {
+  const nodes = parameter === "nodes" ? Number(value) : Number.NaN;
   const { masters = 0 } = protocolNamed(system.protocol);
   const isCounted = masters > 0 && system.network.placement.length === nodes;
   if (!isCounted || traitsOf(system).copies !== nodes - masters) return undefined;
@@ -102,10 +90,11 @@ function countedMasters({ name, nodes, system }: Size): Warning | undefined {
  *
  * @param isExplained true if another warning already describes how the system uses its nodes
  */
-export function nodeSweepWarnings(sizes: readonly Size[], isExplained: boolean): Warning[] {
-  const sorted = sizes.filter(({ workload }) => hasClients(workload)).sort((a, b) => a.nodes - b.nodes);
+export function sweptSizeWarnings(sizes: readonly Size[], isExplained: boolean): Warning[] {
+  const sorted = sizes.filter(({ workload }) => hasClients(workload)).sort((a, b) => nodesOf(a) - nodesOf(b));
   if (sorted.length < 2) return [];
   const [small, large] = [sorted[0], sorted[sorted.length - 1]];
+  if (nodesOf(small) === nodesOf(large)) return [];
   const found =
     movedClients(small, large) ??
     (isExplained ? undefined : (unusedNodes(small, large) ?? countedMasters(small)));

@@ -7,7 +7,7 @@ import { workload } from "../../core/spec/workloads.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { OK } from "../../simulation/timed/history.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
-import { MIN_OPERATIONS } from "../planning/plan.ts";
+import { MIN_OPERATIONS } from "../planning/run-lengths.ts";
 import type { StudyRow } from "../results/row.ts";
 import {
   type Configuration,

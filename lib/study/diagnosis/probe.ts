@@ -10,14 +10,26 @@ const ARRIVALS = {
 } as const;
 const OPTIONS = { seed: 1, operations: 200, maxEvents: 1e5, history: "off" } as const;
 
+/** A system with the workload that it serves. */
+export interface Probed {
+  readonly system: SystemSpec;
+  readonly workload: WorkloadSpec;
+}
+
+/** A short run, with the longest time in seconds for which a request waited. */
+export type Probe = RunResult & { readonly longest: number };
+
 /** Returns undefined if the run fails. The study's own runs report any error. */
-export function probe(
-  { system, workload }: { readonly system: SystemSpec; readonly workload: WorkloadSpec },
-  changes: Partial<WorkloadSpec> = {},
-): RunResult | undefined {
+export function probe({ system, workload }: Probed, changes: Partial<WorkloadSpec> = {}): Probe | undefined {
+  let longest = 0;
+  const completion = (_commit: number, latency: number): void => {
+    longest = Math.max(longest, latency);
+  };
   const requests = { ...workload, arrivals: ARRIVALS, ...changes };
   try {
-    return simulateRun(protocolNamed(system.protocol), { ...system, faults: [] }, requests, OPTIONS);
+    const options = { ...OPTIONS, completion };
+    const run = simulateRun(protocolNamed(system.protocol), { ...system, faults: [] }, requests, options);
+    return { ...run, longest: Math.max(longest, ...(run.unserved ?? []).map(({ seconds }) => seconds)) };
   } catch {
     return undefined;
   }

@@ -14,9 +14,10 @@ import { idleSettings } from "../../protocols/idle-settings.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { replySemanticsOf } from "../../simulation/protocol.ts";
 import { metricTitle } from "../metrics/metrics.ts";
+import { unrepresentedCycles } from "./cycles.ts";
+import { hiddenContention } from "./entry-nodes.ts";
 import { freePayloads } from "./free-payloads.ts";
 import { earlyFaults, lateFaults, startOf } from "./lasting-faults.ts";
-import { unrepresentedFaults } from "./recurring-faults.ts";
 import { isSaturated, measuredResources } from "./resources.ts";
 import { percent, type Runs } from "./state.ts";
 
@@ -34,11 +35,11 @@ export function setupWarnings(runs: Runs): Warning[] {
     ...missedFaults(runs),
     ...earlyFaults(runs),
     ...lateFaults(runs),
-    ...unrepresentedFaults(runs),
+    ...unrepresentedCycles(runs),
     ...extendedTimeouts(runs),
     ...inflatedDelays(runs),
     ...lockstep(runs),
-    ...freeConflicts(runs),
+    ...hiddenContention(runs),
     ...hiddenStaleness(runs),
     ...stragglers(runs),
     ...unevenUsers(runs),
@@ -85,7 +86,7 @@ function missedFaults({ system: { faults = [] }, replications }: Runs): Warning[
   const late = faults.find((fault) => startOf(fault) > end);
   if (late === undefined) return [];
   const [at, last] = [startOf(late), end].map((time) => formatQuantity(time, "time", 3));
-  const message = `the ${late.fault} fault at ${at} has no effect, because the runs end after ${last}; measure more operations`;
+  const message = `the ${late.fault} fault at ${at} has no effect, because the runs end after ${last}; set a longer duration`;
   return [{ kind: "no-effect", code: "missed-fault", message }];
 }
 
@@ -184,15 +185,6 @@ function unevenUsers({ system: { network }, workload: { arrivals, clients, roles
   if (!isUneven || longestRtt(network, "sites") < 1e-3) return [];
   const message = `the users cannot be divided evenly among the ${clients.length} client sites, which shifts the mean; use a multiple of ${clients.length}, or split it with by=site`;
   return [{ kind: "assumption", code: "uneven-users", message }];
-}
-
-/** Warns if keys are skewed, but the default puts all clients at one node, which orders their requests. */
-function freeConflicts({ system, workload }: Runs): Warning[] {
-  if (workload.popularity === undefined || !originOf(workload, "clients").isDefault) return [];
-  const traits = traitsOf(system);
-  if (!traits.hasKeyConflicts || !traits.spreadsLoad) return [];
-  const message = `conflicts cost ${system.protocol} almost nothing while all clients use one node; set a testbed, or clients="every node"`;
-  return [{ kind: "assumption", code: "free-conflicts", message }];
 }
 
 /** Warns if a store that permits stale reads shows none, while every message takes equally long. */

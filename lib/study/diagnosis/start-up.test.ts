@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../core/spec/faults.ts";
 import { runs, stub } from "./runs.fixture.ts";
-import { coversCycles, missesEvents, shortWarmUp } from "./start-up.ts";
+import { missesEvents, shortWarmUp } from "./start-up.ts";
 
 function warningOf(warmUp: number, requestsToFill: number, secondsToSettle: number): string | null {
   const system = stub({
@@ -18,13 +18,17 @@ test("a warm-up must last half as long as the caches or the autoscaler need, whi
   assert.deepEqual([warningOf(400, 800, 3), warningOf(450, 800, 9)], [null, null]);
 });
 
-test("runs miss a fault after their end, and a cycle of which they see less than half", () => {
+test("runs miss a fault after their end, and a cycle that they do not cover", () => {
   const crashAt = (at: number) =>
     runs({ seconds: 10 }, { system: stub({}, { faults: [fault.crash({ node: 1, at })] }) });
   assert.deepEqual([9, 11].map(crashAt).map(missesEvents), [false, true]);
-  const system = stub({ cycle: () => 30 });
-  const all = [1400, 3000, 4500, 6000].map((operations) => runs({}, { system, operations }));
-  assert.deepEqual(all.map(missesEvents), [true, false, false, false]);
-  assert.deepEqual(all.map(coversCycles), [false, true, false, true]);
-  assert.equal(coversCycles(runs({})), false);
+  const lasting = (duration: number) => runs({}, { system: stub({ cycle: () => 30 }), duration });
+  assert.deepEqual([14, 30, 45, 60].map(lasting).map(missesEvents), [true, false, true, false]);
+});
+
+test("at most a fifth of a run may lie in the protocol's first cycle", () => {
+  // The runs measure from 10 s to 110 s.
+  const warningAt = (period: number) => shortWarmUp(runs({}, { system: stub({ cycle: () => period }) }));
+  assert.equal(warningAt(25), null);
+  assert.match(String(warningAt(100 / 3)?.message), /within the first cycle of 33/);
 });

@@ -46,6 +46,8 @@ export interface Runs {
   /** Number of measured requests per run, not counting the `warmUp` requests that precede them. */
   readonly operations: number;
   readonly warmUp: number;
+  /** Seconds for which each run measured. Absent if the runs were measured by count. */
+  readonly duration?: number;
   /** The requested metrics. */
   readonly measures: readonly MeasureReference[];
   /** The smallest drift that matters, relative to the mean. */

@@ -7,7 +7,8 @@ import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { widenedByParts } from "../../statistics/parts-spread.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
-import { defaultLengths, MIN_OPERATIONS, type PointPlan } from "../planning/plan.ts";
+import type { PointPlan } from "../planning/plan.ts";
+import { defaultLengths, MIN_OPERATIONS } from "../planning/run-lengths.ts";
 import { intervalOf, partsOf } from "./estimates.ts";
 import type { Replication } from "./task.ts";
 

@@ -19,6 +19,7 @@ import {
   type ShareName,
 } from "../metrics/metrics.ts";
 import { type EndedRequests, openIn, requestsIn } from "./requests.ts";
+import { latencyValues, ownValues, scalarValues } from "./run-values.ts";
 import type { LatencySample, Replication } from "./task.ts";
 
 /**
@@ -92,7 +93,7 @@ export function estimate(
       all[name] = all[LATENCY_NAMES[0]];
       continue;
     }
-    const means = replications.map((r) => r.latencies[name].moments.mean);
+    const means = latencyValues(replications, name);
     all[name] = estimateOf(meanInterval(means, level), quantilesOf(replications, name, quantiles, level));
   }
   for (const name of SCALAR_NAMES) {
@@ -136,7 +137,7 @@ export const scalarInterval = (
   level: number,
 ): Interval =>
   meanInterval(
-    replications.map((r) => r.scalars[name]),
+    scalarValues(replications, name),
     level,
     name.includes("Utilisation") ? 1 : Number.POSITIVE_INFINITY,
   );
@@ -179,7 +180,7 @@ function ownInterval(
   if (replications.length < 2) return undefined;
   const tallies = replications.flatMap((r) => r.tallies?.[name] ?? []);
   if (tallies.length === replications.length) return countedInterval(tallies, tallies[0], level);
-  const values = replications.map((r) => r.own[name]);
+  const values = ownValues(replications, name);
   if (values.every((value) => value === undefined))
     throw unknownName("this system", "metric", name, [...SHARE_NAMES, ...Object.keys(replications[0].own)]);
   return values.some(Number.isNaN) ? undefined : meanInterval(values, level);
@@ -296,9 +297,9 @@ export function intervalOf(
   const isLatency = (LATENCY_NAMES as string[]).includes(measure);
   if (!isLatency && !(SCALAR_NAMES as string[]).includes(measure))
     return ownInterval(replications, measure, level);
-  const values = replications.map((r) =>
-    isLatency ? r.latencies[measure as LatencyName].moments.mean : r.scalars[measure as ScalarName],
-  );
+  const values = isLatency
+    ? latencyValues(replications, measure as LatencyName)
+    : scalarValues(replications, measure as ScalarName);
   return values.some(Number.isNaN) ? undefined : meanInterval(values, level);
 }
 

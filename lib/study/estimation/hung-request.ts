@@ -11,7 +11,7 @@ export function hungRequest(
   seed: number,
   run: RunResult,
 ): { readonly hung?: string } {
-  const { system, workload, operations } = task;
+  const { system, workload, operations, duration } = task;
   const { firstOpen } = run;
   if (firstOpen === undefined || system.faults?.length) return {};
   // In a backlog, the oldest request is one that has not had its turn. A dropped request has been overtaken.
@@ -22,6 +22,7 @@ export function hungRequest(
     seed,
     warmUp: run.warmUp,
     operations,
+    duration,
     maxSeconds: task.maxSeconds ?? run.seconds,
   };
   simulateRun(log.attach(protocol), system, workload, options);

@@ -29,9 +29,10 @@ export function warmUpJit(
   const { protocol } = task.system;
   if (warmedUp.has(protocol)) return;
   warmedUp.add(protocol);
+  const { duration: _, ...counted } = task;
   const operations = Math.min(task.operations, OPERATIONS);
   const maxEvents = Math.min(task.maxEvents, MAX_EVENTS);
   withEagerFeedback(() => {
-    for (const seed of [1, 2]) run({ ...task, operations, warmUp: 0, maxEvents }, seed);
+    for (const seed of [1, 2]) run({ ...counted, operations, warmUp: 0, maxEvents }, seed);
   });
 }

@@ -23,7 +23,8 @@ import { serviceDistribution, serviceOf } from "../../core/spec/service-distribu
 import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
 import { LATENCY_NAMES, type MeasureReference, quantileOfLabel } from "../metrics/metrics.ts";
 import { isPermanent } from "../planning/fault-cycles.ts";
-import { type PointPlan, queuesOf } from "../planning/plan.ts";
+import type { PointPlan } from "../planning/plan.ts";
+import { queuesOf } from "../planning/run-lengths.ts";
 import { intervalOf } from "./estimates.ts";
 import type { Replication } from "./task.ts";
 

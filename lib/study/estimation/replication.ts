@@ -275,6 +275,7 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
     warmUp: task.warmUp,
     warmUpUntil: task.warmUpUntil ?? 0,
     operations: task.operations,
+    duration: task.duration,
     attribution: task.attribution,
     maxEvents: task.maxEvents,
     ...(task.moments === undefined ? {} : { moments: task.moments }),
@@ -285,7 +286,7 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
   });
   const [ok, failed, unknown] = recorder.counts;
   const { traced, parts } = recorder;
-  const cut = withClients && ok + failed + unknown < task.operations;
+  const cut = run.isCut;
   return withTagFractions(task, {
     latencies: recorder.latencies,
     // Without clients, throughput is undefined rather than zero.
@@ -308,7 +309,7 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
     ok,
     failed,
     unknown,
-    open: withClients ? openAtEnd(task, run, ok + failed + unknown) : 0,
+    open: run.measured - (ok + failed + unknown),
     ...(run.unserved && { unserved: run.unserved }),
     parts: task.attribution && traced > 0 ? Array.from(parts, (sum) => sum / traced) : null,
     untraced: run.untraced,
@@ -330,12 +331,6 @@ function capacityOf(task: ReplicationTask, seed: number): RunResult["own"] {
     ? { capacity: capacityIn(saturated, runSaturated(protocolOf(task), system, saturated, seed)) }
     : {};
 }
-
-/**
- * Returns the number of measured requests still in flight when the run ended. Warm-up requests are excluded.
- */
-const openAtEnd = ({ operations }: ReplicationTask, run: RunResult, ended: number): number =>
-  Math.min(operations, Math.max(0, run.operations.issued - run.warmUp)) - ended;
 
 /**
  * Returns the leader at the end of the run, since the initial leader may have crashed long before. Falls back
@@ -372,6 +367,7 @@ function runPilot(task: ReplicationTask, seed: number): Pilot {
     seed,
     warmUp: 0,
     operations: task.operations,
+    duration: task.duration,
     maxEvents: task.maxEvents,
     ...(task.maxSeconds === null ? {} : { maxSeconds: task.maxSeconds }),
     completion: (_commit, client, _isRead, outcome) => {

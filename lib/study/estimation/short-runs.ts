@@ -10,11 +10,13 @@ import { protocolIndex } from "../../protocols/index.ts";
 import { criticalValue } from "../../statistics/critical-value.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { LATENCY_NAMES, type MeasureReference } from "../metrics/metrics.ts";
-import type { RunSettings } from "../planning/options.ts";
-import { defaultLengths, type PointPlan } from "../planning/plan.ts";
+import { hasFixedLength, type RunSettings } from "../planning/options.ts";
+import type { PointPlan } from "../planning/plan.ts";
+import { defaultLengths } from "../planning/run-lengths.ts";
 import { BRIEF_PRECISION_FACTOR, canBeBrief, cautiousInterval } from "./brief-runs.ts";
 import { estimate, sampleOf } from "./estimates.ts";
 import { operationsForTails } from "./rare-tails.ts";
+import { requestsIn } from "./requests.ts";
 import type { Replication } from "./task.ts";
 
 /** Minimum lengths of a short run, in operations. */
@@ -32,7 +34,7 @@ export type ShortPlan = PointPlan & { readonly warmUp: number };
 
 /** Whether the user left the length and the number of runs open. Paired points need equal lengths. */
 export const hasOpenLengths = (settings: RunSettings): boolean =>
-  settings.operations === null &&
+  !hasFixedLength(settings) &&
   settings.warmUp === null &&
   settings.minOperations === undefined &&
   settings.minReplications < settings.maxReplications &&
@@ -92,14 +94,16 @@ export function shortPlan(
 }
 
 /** Whether a short run served every request at a light load, after a sufficient warm-up. */
-export function isCalm({ load, ok, scalars, latencies }: Replication, plan: ShortPlan): boolean {
+export function isCalm(run: Replication, plan: ShortPlan): boolean {
+  const { load, ok, scalars, latencies } = run;
   const inFlight = scalars.throughput * latencies.clientLatency.moments.mean;
   const utilizations = [
     ...(load?.resources ?? []).filter(({ batches }) => !batches).map(({ utilization }) => utilization),
     ...Object.values(load?.serial ?? {}),
   ];
   return (
-    ok === plan.operations &&
+    ok === requestsIn(run) &&
+    !run.cut &&
     WARM_UP_LATENCIES * inFlight <= plan.warmUp &&
     utilizations.every((utilization) => utilization <= LIGHT_LOAD)
   );

@@ -19,6 +19,8 @@ export interface ReplicationTask extends SystemTask {
   /** Virtual time in seconds before which nothing is measured. */
   readonly warmUpUntil?: number;
   readonly operations: number;
+  /** See `PointPlan.duration`. */
+  readonly duration?: number;
   readonly attribution: boolean;
   /** Whether to record and check the history of client operations. */
   readonly histories: boolean;

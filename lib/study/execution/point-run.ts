@@ -7,15 +7,12 @@
  */
 
 import { hasClients } from "../../core/spec/no-clients.ts";
-import { mapLocations } from "../../protocols/handler-error.ts";
 import type { ProtocolCode } from "../../runs/code/protocol-code.ts";
-import { type Executor, runRetrying } from "../../runs/executor.ts";
-import { replicationSeed, type SeedPurpose } from "../../runs/seeds.ts";
-import { errorOf, type Outcome, type Work } from "../../runs/task.ts";
+import type { Executor } from "../../runs/executor.ts";
+import type { Work } from "../../runs/task.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { type PrecisionPlan, precisionPlan } from "../../statistics/sequential.ts";
-import { mser5 } from "../../statistics/warm-up.ts";
-import { saturationOf, wantsCapacity } from "../capacity/saturation.ts";
+import { wantsCapacity } from "../capacity/saturation.ts";
 import { exceedsCapacity, floodOf, provenOverload } from "../diagnosis/demand.ts";
 import { type Diagnosis, diagnose } from "../diagnosis/diagnose.ts";
 import { hasMeans, type Runs } from "../diagnosis/state.ts";
@@ -28,6 +25,7 @@ import {
 import { ControlVariates, PILOT_RUNS, supportsControlVariates } from "../estimation/control-variates.ts";
 import { intervalOf } from "../estimation/estimates.ts";
 import { operationsForTails } from "../estimation/rare-tails.ts";
+import { requestsIn } from "../estimation/requests.ts";
 import {
   coversRow,
   hasOpenLengths,
@@ -39,9 +37,12 @@ import {
 } from "../estimation/short-runs.ts";
 import type { Pilot, Replication, ReplicationTask } from "../estimation/task.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
+import { costFactorOf, cyclesOf } from "../planning/cycles.ts";
 import type { IdleMachines } from "../planning/idle-machines.ts";
-import { MIN_RUNS, type RunSettings } from "../planning/options.ts";
-import { built, type PointPlan, queuesOf, runTimeLimit } from "../planning/plan.ts";
+import { hasFixedLength, MIN_RUNS, type RunSettings } from "../planning/options.ts";
+import { built, lengthened, type PointPlan } from "../planning/plan.ts";
+import { queuesOf } from "../planning/run-lengths.ts";
+import { findWarmUp, refuseIdle, runRound, seedOf, withMeasuredRate } from "./rounds.ts";
 
 /** The study-wide state needed to run a point. */
 export interface RunContext {
@@ -90,13 +91,6 @@ export interface PointOutcome {
 }
 
 /**
- * Target number of operations per task. Large enough to amortize messaging, and small enough for regular
- * progress updates.
- */
-const TASK_OPERATIONS = 25_000;
-/** Number of pilot runs used to estimate the warm-up. */
-const WARM_UP_PILOTS = 5;
-/**
  * A relative precision that no point can reach. Requesting it leaves only the custom stopping rule and the
  * maximum number of runs to end a point.
  */
@@ -125,7 +119,7 @@ const MIN_LENGTHENED_RUNS = 13;
  * runs. If the default run length proves too short, the point restarts with longer runs.
  */
 export async function runPoint(planned: PointPlan, context: RunContext): Promise<PointOutcome> {
-  const plan = built(planned);
+  const plan = await withMeasuredRate(built(planned), context);
   const { settings } = context;
   if (floodOf(plan.system, plan.workload) !== null) {
     const warmUp = plan.warmUp ?? 0;
@@ -143,25 +137,34 @@ export async function runPoint(planned: PointPlan, context: RunContext): Promise
   if (early !== null) return early;
   let current = plan;
   for (let longer = 0; ; longer++) {
-    const canLengthen = settings.operations === null && longer < maxLengthenings(plan);
+    const isCheap = costFactorOf(plan.system, current.operations) < LENGTHEN;
+    const canLengthen = !hasFixedLength(settings) && longer < maxLengthenings(plan) && isCheap;
     const outcome = await runAtLength(current, context, LENGTHEN ** longer, canLengthen, begun.splice(0));
     if (outcome !== null) return outcome;
     const warmUp =
       settings.warmUp === null && current.warmUp !== null ? current.warmUp * LENGTHEN : plan.warmUp;
-    current = { ...current, operations: current.operations * LENGTHEN, warmUp };
+    current = { ...lengthened(current, LENGTHEN), warmUp };
   }
 }
 
 /** Collects the facts that the diagnosis of a point needs. */
 export function runsOf(
-  { system, workload, operations }: PointPlan,
+  plan: PointPlan,
   { measures, settings: { precision, level } }: RunContext,
   replications: readonly Replication[],
   warmUp: number,
   canLengthen: boolean,
 ): Runs {
-  return { replications, system, workload, operations, warmUp, measures, precision, level, canLengthen };
+  const { system, workload, duration } = plan;
+  const lengths = { operations: operationsIn(plan, replications), warmUp, ...(duration && { duration }) };
+  return { replications, system, workload, ...lengths, measures, precision, level, canLengthen };
 }
+
+/** Returns the mean number of requests that a point's runs measure. */
+export const operationsIn = ({ operations, duration }: PointPlan, runs: readonly Replication[]): number =>
+  duration === undefined || runs.length === 0
+    ? operations
+    : Math.round(runs.reduce((sum, run) => sum + requestsIn(run), 0) / runs.length);
 
 /** Adds runs until there are `count` of them, and diagnoses them. */
 async function runUpTo(
@@ -238,6 +241,7 @@ async function runBriefly(plan: PointPlan, context: RunContext): Promise<PointOu
   const { warmUp } = plan;
   if (minOperations === undefined || warmUp === null || !canBeBrief(plan, measures)) return null;
   const brief = { ...plan, warmUp, operations: briefLength(plan, minOperations, quantiles) };
+  if (cyclesOf(plan.system).length > 0) return null;
   if (brief.operations >= plan.operations) return null;
   const replications: Replication[] = [];
   const outcome = await runUpTo(minReplications, brief, context, replications);
@@ -291,7 +295,10 @@ async function runAtLength(
     minReplications,
     // When runs are longer, allow fewer of them, so that the maximum total number of operations stays the
     // same.
-    maxReplications: Math.max(minReplications, Math.ceil(maxReplications / factor)),
+    maxReplications: Math.max(
+      minReplications,
+      Math.ceil(maxReplications / Math.max(factor, costFactorOf(plan.system, plan.operations))),
+    ),
   });
   const warmUp = plan.warmUp ?? (await findWarmUp(plan, context));
   let forTails = 0;
@@ -359,140 +366,4 @@ function checkPrecision(stop: PrecisionPlan, intervals: readonly (Interval | und
   const decision = stop.decideAll(open);
   const reached = decision.reason === "precision reached" && !missing;
   return { done: decision.done, reached, next: decision.next, relative };
-}
-
-interface Round {
-  readonly first: number;
-  readonly count: number;
-  readonly warmUp: number;
-}
-
-/**
- * Executes a round and appends its runs in order. Returns the error message if a run hit a limit, or null.
- */
-export async function runRound(
-  plan: PointPlan,
-  context: RunContext,
-  round: Round,
-  replications: Replication[],
-): Promise<string | null> {
-  const { executor, work, signal } = context;
-  const each = plan.operations + round.warmUp;
-  const size = Math.max(1, Math.floor(TASK_OPERATIONS / each));
-  const tasks: ReplicationTask[] = [];
-  for (let first = round.first; first < round.first + round.count; first += size) {
-    const count = Math.min(size, round.first + round.count - first);
-    tasks.push(taskOf(plan, context, { first, count, warmUp: round.warmUp }, "replication"));
-  }
-  const results = await Promise.all(
-    tasks.map(async (task) => {
-      const result = await runRetrying(executor, work, task, signal);
-      context.finished(plan, each * task.seeds.length, task.seeds.length);
-      return result;
-    }),
-  );
-  for (const [i, outcome] of results.flat().entries()) {
-    if (outcome.is === "limit") return outcome.message;
-    if (outcome.is === "error") throw runError(outcome, plan, context, round.first + i, "replication");
-    replications.push(outcome.value as Replication);
-  }
-  return null;
-}
-
-function seedOf(
-  plan: PointPlan,
-  context: Pick<RunContext, "settings">,
-  replication: number,
-  purpose: SeedPurpose,
-): number {
-  const { seed, commonRandomNumbers } = context.settings;
-  return replicationSeed(seed, commonRandomNumbers ? "" : plan.key, replication, purpose);
-}
-
-/** Describes some runs of a point for a worker. */
-export function taskOf(
-  plan: PointPlan,
-  context: Pick<RunContext, "settings" | "codes" | "measures">,
-  round: Round,
-  purpose: SeedPurpose,
-): ReplicationTask {
-  const { settings } = context;
-  const code = context.codes.get(plan.protocol)?.text;
-  return {
-    ...(code === undefined ? {} : { code }),
-    kind: purpose === "pilot" ? "pilot" : "measure",
-    system: plan.system,
-    workload: plan.workload,
-    point: plan.key,
-    first: round.first,
-    seeds: Array.from({ length: round.count }, (_, i) => seedOf(plan, context, round.first + i, purpose)),
-    warmUp: round.warmUp,
-    ...(plan.warmUpUntil === undefined ? {} : { warmUpUntil: plan.warmUpUntil }),
-    operations: plan.operations,
-    attribution: settings.attribution,
-    histories: settings.histories,
-    ...(plan.moments.length === 0 || purpose === "pilot" ? {} : { moments: plan.moments }),
-    ...(wantsCapacity(context.measures, plan.protocol) && {
-      saturated: saturationOf(plan.system, plan.workload).run,
-    }),
-    maxEvents: settings.maxEvents,
-    maxSeconds: hasClients(plan.workload) ? runTimeLimit(plan, round.warmUp) : plan.horizon,
-  };
-}
-
-/** Builds the error for a failed run, with the point and seed needed to reproduce it. */
-function runError(
-  outcome: Extract<Outcome<unknown>, { is: "error" }>,
-  plan: PointPlan,
-  context: RunContext,
-  replication: number,
-  purpose: SeedPurpose,
-): Error {
-  const seed = seedOf(plan, context, replication, purpose);
-  const code = context.codes.get(plan.protocol);
-  const message = code === undefined ? outcome.message : mapLocations(outcome.message, code.text, code.place);
-  const { name } = outcome;
-  return errorOf({ name, message }, ` (point ${plan.key}, ${purpose} ${replication}, seed ${seed})`);
-}
-
-/**
- * Estimates a point's warm-up by applying MSER-5 to the average of pilot runs that start from an empty
- * system. All runs of the point use this warm-up, because truncating each run by its own data would bias the
- * estimate.
- */
-async function findWarmUp(plan: PointPlan, context: RunContext): Promise<number> {
-  const round = { first: 0, count: WARM_UP_PILOTS, warmUp: 0 };
-  const { executor, work, signal } = context;
-  const outcomes = await runRetrying(executor, work, taskOf(plan, context, round, "pilot"), signal);
-  context.finished(plan, WARM_UP_PILOTS * plan.operations, 0);
-  const pilots = outcomes.map((outcome, i) => {
-    if (outcome.is === "error") throw runError(outcome, plan, context, i, "pilot");
-    return outcome.is === "done" ? (outcome.value as Pilot).latencies : [];
-  });
-  const length = Math.min(...pilots.map((latencies) => latencies.length));
-  // Too few samples for MSER-5. The measured runs will reveal that the point is not in steady state.
-  if (length < 50) return plan.operations;
-  const average = Float64Array.from(
-    { length },
-    (_, i) => pilots.reduce((sum, latencies) => sum + latencies[i], 0) / pilots.length,
-  );
-  const { count, tooShort } = mser5(average);
-  return tooShort ? plan.operations : count;
-}
-
-/** Number of operations in the probe run that shows which machines a point uses. */
-const PROBE_OPERATIONS = 100;
-
-/** Rejects machine settings that have no effect, if the study enables this check. */
-export async function refuseIdle(
-  plan: PointPlan,
-  context: RunContext,
-  replications: readonly Replication[],
-): Promise<void> {
-  await context.idle?.refuse(plan, replications, async (other) => {
-    const tried: Replication[] = [];
-    const brief = { ...other, operations: Math.min(PROBE_OPERATIONS, other.operations) };
-    await runRound(brief, context, { first: 0, count: 1, warmUp: 0 }, tried);
-    return tried[0] ?? null;
-  });
 }

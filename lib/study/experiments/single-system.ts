@@ -4,6 +4,7 @@ import type { RunResult } from "../../simulation/timed/run.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import type { RequestCounts } from "../estimation/requests.ts";
 import type { RunOptions } from "../planning/options.ts";
+import type { RunTimes } from "../planning/plan.ts";
 import { pointKey } from "../planning/points.ts";
 import type { StudyRow } from "../results/row.ts";
 
@@ -21,7 +22,8 @@ export interface ShownMetric {
 
 /** The results of one simulation, over all its runs. */
 export interface SimulateOutcome
-  extends Pick<StudyRow, "warnings" | "bottleneck" | "unfinished" | "predictions" | "comparisons"> {
+  extends RunTimes,
+    Pick<StudyRow, "warnings" | "bottleneck" | "unfinished" | "predictions" | "comparisons"> {
   /**
    * How the simulation ended. The value is `steady` if a steady state was measured, and `decided` for a
    * protocol that decides only once, such as single-decree Paxos. Any other value explains why there is no

@@ -4,7 +4,7 @@ import { fileNotes } from "../../core/spec/file-notes.ts";
 import { SI_UNIT } from "../../core/units.ts";
 import { configurationsOf } from "../../protocols/given-settings.ts";
 import { metricInfo, protocolsOf, referenceText } from "../metrics/metrics.ts";
-import { warmUpText } from "../planning/plan.ts";
+import { warmUpText } from "../planning/run-lengths.ts";
 import type { ResultData } from "../results/result-data.ts";
 import { parameterNames } from "../tables/estimate-tables.ts";
 import { comparedMeasurements } from "../tables/table-lines.ts";

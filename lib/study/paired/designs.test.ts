@@ -5,7 +5,9 @@ import { networks } from "../../core/spec/networks.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { balancer, log, raft, station } from "../../protocols/builders.ts";
-import { compareDesigns } from "./designs.ts";
+import type { LoadState } from "../diagnosis/state.ts";
+import { compareDesigns, type DesignDifference, type SimulatedDesign } from "./designs.ts";
+import { DesignComparison } from "./result.ts";
 
 const QUIET = { seed: 1, workers: 1, progress: false, operations: 2000 } as const;
 
@@ -76,6 +78,19 @@ test("comparing balancing policies needs less than a fifth of the runs of indepe
   // The number of runs needed is proportional to the variance.
   for (const { difference, design } of found.differences)
     assert.ok((difference?.varianceReduction ?? 0) > 0.8, `${design}: ${difference?.varianceReduction}`);
+});
+
+test("the headline does not blame a design that only loses some requests", () => {
+  const design = (name: string, state: LoadState): SimulatedDesign =>
+    ({ design: name, state, reason: state, warnings: [] }) as unknown as SimulatedDesign;
+  const { headline } = new DesignComparison({
+    designs: [design("A", "partly answered"), design("B", "unstable")],
+    differences: [{ design: "B", than: "A", measure: "clientLatency", difference: null } as DesignDifference],
+    protocols: [],
+    level: 0.95,
+    seed: 1,
+  });
+  assert.match(headline, /^B cannot be compared with A, because it has no steady state/);
 });
 
 test("the headline reports identical designs and a design with no steady state", async () => {

@@ -8,6 +8,7 @@ import { widenedByParts } from "../../statistics/parts-spread.ts";
 import { quantileValues } from "../../statistics/quantile-values.ts";
 import { intervalOf, sampleOf } from "../estimation/estimates.ts";
 import { openIn, requestsIn } from "../estimation/requests.ts";
+import { latencyValues, scalarValues } from "../estimation/run-values.ts";
 import type { Replication } from "../estimation/task.ts";
 import {
   LATENCY_NAMES,
@@ -43,9 +44,11 @@ export function valueIn(replication: Replication, { measure, statistic }: Measur
 }
 
 /** Returns one value per run, such that their mean estimates the metric. */
-function valuesOf(replications: readonly Replication[], reference: MeasureReference): number[] {
+function valuesOf(replications: readonly Replication[], reference: MeasureReference): readonly number[] {
   const { measure, statistic } = reference;
   const p = quantileOfLabel(statistic);
+  if (p === undefined && isLatency(measure)) return latencyValues(replications, measure);
+  if ((SCALAR_NAMES as string[]).includes(measure)) return scalarValues(replications, measure as ScalarName);
   const samples = replications.flatMap((one) => sampleOf(one, measure) ?? []);
   if (p === undefined || samples.length < replications.length)
     return replications.map((one) => valueIn(one, reference));

@@ -1,7 +1,7 @@
 /**
  * Simulates several points with common random numbers to estimate the differences between them.
  *
- * All points get the same number and length of runs. The n-th run of every point has the same arrivals,
+ * All points get the same number of runs, and the same length unless they cover different cycles. The n-th run of every point has the same arrivals,
  * service times, and disk writes, so most of that noise cancels in the paired differences (A. M. Law,
  * Simulation Modeling and Analysis, 5th ed. 2015, §11.2).
  */
@@ -12,15 +12,11 @@ import { type Diagnosis, diagnose, UNDIAGNOSED } from "../diagnosis/diagnose.ts"
 import { hasMeans } from "../diagnosis/state.ts";
 import { ControlVariates, supportsControlVariates } from "../estimation/control-variates.ts";
 import type { Replication } from "../estimation/task.ts";
-import {
-  LENGTHEN,
-  LONGER_RUNS,
-  type RunContext,
-  refuseIdle,
-  runRound,
-  runsOf,
-} from "../execution/point-run.ts";
-import type { PointPlan } from "../planning/plan.ts";
+import { LENGTHEN, LONGER_RUNS, type RunContext, runsOf } from "../execution/point-run.ts";
+import { refuseIdle, runRound, withMeasuredRate } from "../execution/rounds.ts";
+import { costFactorOf } from "../planning/cycles.ts";
+import { hasFixedLength } from "../planning/options.ts";
+import { lengthened, type PointPlan } from "../planning/plan.ts";
 
 /** A point and its runs. Each run is paired with the run of the same index at every other point. */
 export interface PairedPoint {
@@ -61,19 +57,29 @@ export const targetHalfWidthOf = (precision: number, difference: number, measure
 
 /** Simulates all points until every difference is precise enough or the limit on runs is reached. */
 export async function runPaired(
-  plans: readonly PointPlan[],
+  planned: readonly PointPlan[],
   context: RunContext,
   targetsOf: PrecisionTargets,
 ): Promise<readonly PairedPoint[]> {
+  const plans = await Promise.all(planned.map((plan) => withMeasuredRate(plan, context)));
   const longest = (of: (plan: PointPlan) => number): number => Math.max(...plans.map(of));
   const operations = longest((plan) => plan.operations);
   const warmUp = longest((plan) => plan.warmUp ?? 0);
   for (let longer = 0; ; longer++) {
     const factor = LENGTHEN ** longer;
-    const lengths = { operations: operations * factor, warmUp: warmUp * factor };
-    const canLengthen = context.settings.operations === null && longer < LONGER_RUNS;
-    const alike = plans.map((plan) => ({ ...plan, ...lengths }));
-    const points = await runAtLength(alike, context, targetsOf, { factor, canLengthen });
+    const cost = longest(({ system }) => costFactorOf(system, operations * factor));
+    const canLengthen = !hasFixedLength(context.settings) && longer < LONGER_RUNS && cost < LENGTHEN;
+    // A point that is measured by time keeps its own whole cycles.
+    const alike = plans.map((plan) =>
+      lengthened(
+        { ...plan, warmUp: warmUp * factor, ...(plan.duration === undefined && { operations }) },
+        factor,
+      ),
+    );
+    const points = await runAtLength(alike, context, targetsOf, {
+      factor: Math.max(factor, cost),
+      canLengthen,
+    });
     if (points !== null) return points;
   }
 }

@@ -5,7 +5,7 @@ import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { repeatsOutcome } from "../diagnosis/caveats.ts";
 import { spanText } from "../diagnosis/span-text.ts";
-import { percent } from "../diagnosis/state.ts";
+import { hasMeans, percent } from "../diagnosis/state.ts";
 import { mergeWarnings, warningSentences, withCaveats } from "../diagnosis/warning-text.ts";
 import { metricInfo, metricTitle, readMetric, shownReference, statisticTitle } from "../metrics/metrics.ts";
 import type { FigureWords } from "../plots/figure-text.ts";
@@ -108,7 +108,7 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
   private sentenceOf({ design, than, measure, difference }: DesignDifference): string {
     if (difference === null) {
       const unsteady = this.designs.find(
-        ({ design: name, reason }) => [design, than].includes(name) && reason,
+        ({ design: name, state }) => [design, than].includes(name) && !hasMeans(state),
       );
       if (unsteady === undefined)
         return `${design} and ${than} cannot be compared: ${measure} was not measured.`;

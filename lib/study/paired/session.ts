@@ -2,6 +2,7 @@
 
 import { DomainError, refuseMisplaced, show, UsageError } from "../../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import type { TimeInput } from "../../core/units.ts";
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
 import { type Backend, openBackend } from "../../runs/backends.ts";
 import { protocolCodes } from "../../runs/code/protocol-code.ts";
@@ -11,7 +12,8 @@ import { atOnce } from "../../runs/yielding.ts";
 import { simultaneousLevel } from "../../statistics/interval.ts";
 import { replications as work } from "../estimation/replication.ts";
 import type { Replication } from "../estimation/task.ts";
-import { type RunContext, runRound } from "../execution/point-run.ts";
+import type { RunContext } from "../execution/point-run.ts";
+import { runRound, withMeasuredRate } from "../execution/rounds.ts";
 import { type MeasureReference, momentsAmong, protocolsOf, refuseForeign } from "../metrics/metrics.ts";
 import { IdleMachines } from "../planning/idle-machines.ts";
 import { JOB_KEYS, type JobOptions, readJournal, readOn } from "../planning/job-options.ts";
@@ -45,10 +47,12 @@ export interface DifferenceOptions extends JobOptions {
    * increased if the runs prove too short.
    */
   readonly operations?: number;
+  /** Simulated time for which each run measures, such as `"10 s"`. It replaces `operations`. */
+  readonly duration?: TimeInput;
 }
 
 /** Keys of `DifferenceOptions`, excluding the job options. */
-export const DIFFERENCE_KEYS = ["seed", "measure", "precision", "level", "operations"];
+export const DIFFERENCE_KEYS = ["seed", "measure", "precision", "level", "operations", "duration"];
 
 /** Builds the system and the workload for a point. */
 export interface PairedSystems {
@@ -92,6 +96,7 @@ export function readDifference(
     level,
     ...(workers === undefined ? {} : { workers }),
     ...(operations === undefined ? {} : { operations }),
+    ...(options.duration === undefined ? {} : { duration: options.duration }),
   };
   const plain = readRunOptions({ ...stated, minReplications: MIN_RUNS, commonRandomNumbers: true });
   const references = plain.measures ?? [];
@@ -183,8 +188,9 @@ export class Session {
       let next = 0;
       const run = async (at: number): Promise<void> => {
         const own = { ...context, settings: { ...context.settings, seed: points[at].seed } };
-        const round = { first: 0, count, warmUp: plans[at].warmUp ?? 0 };
-        const limit = await runRound(plans[at], own, round, found[at]);
+        const plan = await withMeasuredRate(plans[at], own);
+        const round = { first: 0, count, warmUp: plan.warmUp ?? 0 };
+        const limit = await runRound(plan, own, round, found[at]);
         if (limit !== null) throw new DomainError(`${this.where}: ${limit} (point ${plans[at].key})`);
       };
       await runConcurrently(

@@ -92,7 +92,7 @@ test("invalid options are rejected with consistent messages", () => {
   for (const [options, name, message] of cases) assert.throws(bad(options), { name, message });
   assert.throws(bad({ seed: 7, precison: 0.1 }), {
     name: "UsageError",
-    message: /^study: unknown option "precison" \(known: seed, precision, .*; did you mean precision\?\)$/,
+    message: /^study: unknown option "precison" \(known: precision, .*; did you mean precision\?\)$/,
   });
   assert.throws(bad(JSON.parse('{"seed": 7, "__proto__": {}}')), { message: /unknown option "__proto__"/ });
 });

@@ -64,13 +64,18 @@ export interface RunOptions {
    * - 20 operations per closed-loop client
    * - 20 bursts of arrivals
    * - one cache expiry cycle
-   * - recurring faults
+   * - whole cycles of recurring faults, stalls, and clock synchronization, if they are affordable
    * - an autoscaler's reaction time
    *
    * If the default proves too short, a point is rerun with 4 or 16 times as many operations. With fewer than
    * 10 operations, each run counts as a one-time event and has no warm-up.
    */
   readonly operations?: number;
+  /**
+   * Simulated time for which each run measures after its warm-up, such as `"10 s"`. It replaces `operations`.
+   * Without a workload, it means the same as `horizon`.
+   */
+  readonly duration?: TimeInput;
   /**
    * Number of operations in the short runs that are tried before full-length runs. A point is done if the
    * short runs estimate the means within half of `precision`. Otherwise, the point restarts with full-length
@@ -175,6 +180,8 @@ export interface RunSettings {
   readonly minReplications: number;
   readonly maxReplications: number;
   readonly operations: number | null;
+  /** Seconds for which each run measures. Absent unless the user gave it. */
+  readonly duration?: number;
   /** Number of operations in the short runs that are tried first. If absent, all runs have full length. */
   readonly minOperations?: number;
   readonly warmUp: WarmUp | null;
@@ -207,6 +214,7 @@ const KEYS: readonly (keyof RunOptions)[] = [
   "runs",
   "replications",
   "operations",
+  "duration",
   "minOperations",
   "warmUp",
   "workers",
@@ -229,6 +237,8 @@ const KEYS: readonly (keyof RunOptions)[] = [
   "maxPoints",
 ];
 const WHERE = "study";
+/** The options that `duration` replaces. */
+const OTHER_LENGTHS = ["operations", "minOperations", "horizon"] as const;
 /** The default and the lowest value of `minRuns`. */
 export const MIN_RUNS: number = RUN_SETTINGS.runs.min;
 export const DEFAULT_QUANTILES = [0.5, 0.9, 0.99];
@@ -263,6 +273,9 @@ export function readRunOptions(stated: RunOptions): RunSettings {
   const { minReplications, maxReplications } = readRuns(given);
   const operations = given.operations === undefined ? null : setting("operations", given.operations);
   const { minOperations } = given;
+  const rival = OTHER_LENGTHS.find((name) => given.duration !== undefined && given[name] !== undefined);
+  if (rival !== undefined)
+    throw new UsageError(`${WHERE}: duration and ${rival} both set the length of a run, so give only one`);
   if (minOperations !== undefined)
     number("minOperations", minOperations, { integer: true, min: 100, max: operations ?? MAX_OPERATIONS });
   return {
@@ -272,6 +285,7 @@ export function readRunOptions(stated: RunOptions): RunSettings {
     minReplications,
     maxReplications,
     operations,
+    ...(given.duration === undefined ? {} : { duration: setting("duration", given.duration) }),
     ...(minOperations === undefined ? {} : { minOperations }),
     warmUp: given.warmUp === undefined ? defaultWarmUp(operations) : readWarmUp(WHERE, given.warmUp),
     workers: readWorkers(WHERE, given.workers),
@@ -287,6 +301,10 @@ export function readRunOptions(stated: RunOptions): RunSettings {
     maxPoints: number("maxPoints", given.maxPoints ?? MAX_POINTS, { integer: true, min: 1 }),
   };
 }
+
+/** Whether the user has set the length of the runs. */
+export const hasFixedLength = ({ operations, duration }: RunSettings): boolean =>
+  operations !== null || duration !== undefined;
 
 /**
  * Validates the minimum and maximum number of runs per point. Errors use the option names that the caller
@@ -403,13 +421,19 @@ export function quantilesWith(settings: RunSettings, references: readonly Measur
 
 /**
  * Merges default options, such as a scenario's, with the caller's. If the caller sets a number of runs or a
- * precision, the default minimum and maximum number of runs are ignored.
+ * precision, the default minimum and maximum number of runs are ignored. Likewise, any length replaces the default one.
  */
 export function mergeRunOptions<Stated extends Partial<RunOptions>>(
   defaults: Partial<RunOptions>,
   given: Stated,
 ): Stated {
-  const [usual, stated] = [withRunLimits(defaults), withRunLimits(given)];
+  const stated = withRunLimits(given);
+  const setsLength = OTHER_LENGTHS.some((name) => stated?.[name] !== undefined);
+  const replaced: readonly string[] =
+    stated?.duration !== undefined ? OTHER_LENGTHS : setsLength ? ["duration"] : [];
+  const usual: Partial<RunOptions> = Object.fromEntries(
+    Object.entries(withRunLimits(defaults)).filter(([name]) => !replaced.includes(name)),
+  );
   const { minRuns, maxRuns, minReplications, maxReplications, ...others } = usual;
   const setsRuns = RUN_COUNT_OPTIONS.some((name) => name in (stated ?? {}));
   return { ...(setsRuns ? others : usual), ...stated };

@@ -1,6 +1,5 @@
 /**
- * Plans a study: builds each point's system and workload, chooses its run length, and rejects parameters that
- * have no effect.
+ * Plans a study: builds each point's system and workload, and rejects parameters that have no effect.
  */
 
 import { meanOf } from "../../core/distributions.ts";
@@ -16,11 +15,11 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { requireCalls } from "../../protocols/require-calls.ts";
 import { checkRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { momentsOf } from "../metrics/metrics.ts";
-import { coveringFaults, isPermanent } from "./fault-cycles.ts";
 import { IdleError } from "./idle-machines.ts";
-import { MAX_OPERATIONS, MIN_STEADY_OPERATIONS, type RunSettings, type WarmUp } from "./options.ts";
+import { MAX_OPERATIONS, MIN_STEADY_OPERATIONS, type RunSettings } from "./options.ts";
 import { pointText } from "./point-function.ts";
 import { type PointShape, type PointValue, pointKey, valuesOfParameter } from "./points.ts";
+import { plannedLengths } from "./run-lengths.ts";
 import { rejectTimerFlood } from "./timer-flood.ts";
 
 /** A point of the sweep, ready to simulate. */
@@ -48,6 +47,8 @@ export interface PointPlan {
    * proxy for the run's cost.
    */
   readonly operations: number;
+  /** Seconds for which each run measures. If present, `operations` is only the expected number. */
+  readonly duration?: number;
   /** Number of warm-up operations, or null if pilot runs will determine it. */
   readonly warmUp: number | null;
   /** Simulated time in seconds before which nothing is measured, even if the warm-up operations are done. */
@@ -57,22 +58,33 @@ export interface PointPlan {
 /** Returns a copy of a plan that holds its system and workload, for code that reads them many times. */
 export const built = (plan: PointPlan): PointPlan => ({ ...plan });
 
+/** Returns a copy of a plan whose runs measure a given number of operations, even if they were planned by time. */
+export const withOperations = ({ duration: _, ...plan }: PointPlan, operations: number): PointPlan => ({
+  ...plan,
+  operations,
+});
+
+/** The times that decide which requests a run measures, if counts alone do not. */
+export type RunTimes = Pick<PointPlan, "duration" | "warmUpUntil">;
+
+/** Returns only the times of a plan or a row, to repeat or describe its runs. */
+export const timesOf = ({ duration, warmUpUntil }: RunTimes): RunTimes => ({
+  ...(duration !== undefined && { duration }),
+  ...(warmUpUntil !== undefined && { warmUpUntil }),
+});
+
+/** Returns a copy of a plan whose runs measure `factor` times as long. */
+export const lengthened = (plan: PointPlan, factor: number): PointPlan => ({
+  ...plan,
+  operations: plan.operations * factor,
+  ...(plan.duration !== undefined && { duration: plan.duration * factor }),
+});
+
 /** Builds the system and the workload for a point. */
 export interface PointBuilder {
   system(point: PointShape): SystemSpec;
   workload(point: PointShape): WorkloadSpec;
 }
-
-export const MIN_OPERATIONS = 5000;
-const MIN_WARM_UP = 1000;
-/**
- * Number of warm-up operations for each parallel queue, such as each server behind a load balancer. Every
- * queue starts empty and needs requests of its own to reach a steady state. If this number is too low, the
- * runs are lengthened later.
- */
-const WARM_UP_PER_QUEUE = 50;
-/** Upper limit on the default warm-up for an autoscaler, in requests. */
-const MAX_AUTOSCALER_WARM_UP = 200_000;
 
 /**
  * Builds and validates the system and workload of every point before any simulation starts. Yields once per
@@ -94,19 +106,20 @@ export function* planPoints(
     const { name } = protocol;
     requireCalls("study", protocol, system.settings, workload);
     const moments = requested.filter((moment) => recoveryMetricError(moment, system, workload) === null);
-    if (!hasClients(workload) && moments.length === 0 && settings.horizon === undefined)
+    const horizon = settings.horizon ?? settings.duration;
+    if (!hasClients(workload) && moments.length === 0 && horizon === undefined)
       requireEndCondition(name, requested, system, workload);
     rejectUnusedLengthOptions(settings, workload);
     if (protocol.answers === "decision") rejectLaterRequests(name, settings, workload);
     if (protocol.readsPayload !== true) rejectUnusedPayload(system, workload);
-    const lengths = defaultLengths(system, workload, quantiles);
-    const operations = settings.operations ?? lengths.operations;
-    const warmUp = warmUpOf(settings.warmUp, lengths.warmUp);
-    rejectOverlongRun(operations + (warmUp ?? 0), system, workload, point);
     const { arrivals } = workload;
+    const rate = arrivals.process === "closed" ? null : arrivals.rate;
+    const lengths = plannedLengths({ system, workload, point }, settings, quantiles, rate);
+    const { operations, warmUp } = lengths;
+    rejectOverlongRun(operations + (warmUp ?? 0), system, workload, point);
     // A run that waits for a recovery condition or for closed-loop clients has no known duration.
     if (!hasClients(workload)) {
-      if (moments.length === 0) rejectTimerFlood(system, settings.horizon ?? 0);
+      if (moments.length === 0) rejectTimerFlood(system, horizon ?? 0);
     } else if (arrivals.process !== "closed")
       rejectTimerFlood(system, (operations + (warmUp ?? 0)) / arrivals.rate);
     plans.push({
@@ -122,9 +135,8 @@ export function* planPoints(
       protocol: name,
       nodes: system.network.placement.length,
       moments,
-      horizon: horizonOf(system, moments, settings.horizon),
-      operations,
-      warmUp,
+      horizon: horizonOf(system, moments, horizon),
+      ...lengths,
     });
   }
   return plans;
@@ -136,9 +148,13 @@ export function* planPoints(
  */
 function rejectLaterRequests(
   protocol: string,
-  { operations }: RunSettings,
+  { operations, duration }: RunSettings,
   { arrivals }: WorkloadSpec,
 ): void {
+  if (duration !== undefined)
+    throw new UsageError(
+      `study: the duration option has no effect, because ${protocol} decides one value per run`,
+    );
   if (arrivals.process !== "closed" || (operations ?? 0) > arrivals.clients)
     throw new UsageError(
       `study: ${protocol} decides one value per run, so it needs a closed-loop workload with one operation per client; scenario("${protocol}") provides one`,
@@ -234,100 +250,6 @@ export function horizonOf(
   return RECOVERY_TIMEOUT + Math.max(0, ...last);
 }
 
-function warmUpOf(rule: WarmUp | null, fallback: number): number | null {
-  if (rule === null) return fallback;
-  return rule.rule === "fixed" ? rule.operations : null;
-}
-
-/** Describes a warm-up rule for result files and reports. The wording is part of result format 1. */
-export function warmUpText(rule: WarmUp | null): string {
-  if (rule === null)
-    return `fixed: ${MIN_WARM_UP} operations, or those of 3 longest round trips, 4 closed rounds or 5 bursts if more; up to 16 times as many where runs prove too short`;
-  return rule.rule === "fixed" ? `fixed: ${rule.operations} operations` : "MSER-5 on 5 pilots of each point";
-}
-
-/** Parses the output of `warmUpText`. Returns null for the default rule. */
-export function readWarmUpText(text: string): WarmUp | null {
-  const [, operations] = /^fixed: (\d+) operations$/.exec(text) ?? [];
-  if (operations !== undefined) return { rule: "fixed", operations: Number(operations) };
-  return text.startsWith("MSER-5") ? { rule: "mser-5" } : null;
-}
-
-type RunLengths = Readonly<Record<"warmUp" | "operations", number>>;
-
-/**
- * Returns the default warm-up and run length, in operations.
- *
- * The warm-up must outlast the empty initial state. For example, at 20,000 requests per second and a round
- * trip of 200 ms, the first 4,000 requests arrive before any reply.
- *
- * @param least the lengths for a system without slow time scales
- */
-export function defaultLengths(
-  system: SystemSpec,
-  workload: WorkloadSpec,
-  quantiles: readonly number[] = [],
-  least: RunLengths = { warmUp: MIN_WARM_UP, operations: MIN_OPERATIONS },
-): RunLengths {
-  const { arrivals } = workload;
-  let { warmUp, operations } = least;
-  if (!hasClients(workload)) return { warmUp: 0, operations: system.network.placement.length };
-  // Measure a recorded trace or a load schedule exactly once, in full.
-  if (arrivals.process === "replay") return { warmUp: 0, operations: arrivals.instants.length };
-  if (arrivals.process === "schedule")
-    return { warmUp: 0, operations: Math.ceil(new LoadSchedule(arrivals).whole) };
-  const { stay, answers } = protocolNamed(system.protocol);
-  if (answers === "decision" && arrivals.process === "closed")
-    return { warmUp: 0, operations: arrivals.clients };
-  if (arrivals.process === "closed") {
-    warmUp = Math.max(warmUp, 4 * arrivals.clients);
-    operations = Math.max(operations, 20 * arrivals.clients);
-  } else {
-    const inFlight = arrivals.rate * (longestRtt(system.network, "sites") + (stay?.(system.settings) ?? 0));
-    const burst = arrivals.process === "on-off" ? arrivals.rate * (arrivals.onMean + arrivals.offMean) : 0;
-    const users = arrivals.process === "mixed" ? arrivals.clients : 0;
-    warmUp = Math.max(warmUp, 3 * inFlight, 5 * burst, 4 * users);
-    operations = Math.max(operations, 5 * inFlight, 20 * burst, 20 * users);
-  }
-  const { caches, autoscaler } = startUpOf(system, workload);
-  // Extend the warm-up to let an autoscaler adapt, but only if no fault could then occur during the warm-up.
-  // If the warm-up is too short for the autoscaler, the diagnosis gives a warning.
-  const scaling =
-    (system.faults ?? []).every(isPermanent) && autoscaler <= MAX_AUTOSCALER_WARM_UP ? autoscaler : 0;
-  warmUp = Math.max(warmUp, caches.warmUp, scaling);
-  operations = Math.max(operations, caches.cycle, scaling);
-  for (const p of quantiles) operations = Math.max(operations, 5 / Math.min(p, 1 - p) - 1e-9);
-  warmUp = Math.max(warmUp, Math.min(operations, WARM_UP_PER_QUEUE * queuesOf(system)));
-  if (arrivals.process !== "closed")
-    ({ warmUp, operations } = coveringFaults({ warmUp, operations }, system, arrivals.rate));
-  return { warmUp: Math.ceil(warmUp), operations: Math.ceil(operations) };
-}
-
-/** Number of requests that a system needs to leave its initial state. */
-interface StartUp {
-  /** Requests to fill the caches (`warmUp`), and requests in one expiry cycle of their entries (`cycle`). */
-  readonly caches: { readonly warmUp: number; readonly cycle: number };
-  /**
-   * Requests until the autoscaler has adapted to the load. Zero for a closed-loop workload, whose rate is
-   * unknown.
-   */
-  readonly autoscaler: number;
-}
-
-export function startUpOf(
-  { protocol, settings }: SystemSpec,
-  { arrivals, keys, popularity }: WorkloadSpec,
-): StartUp {
-  const { fills, adapts } = protocolNamed(protocol);
-  const rate = arrivals.process === "closed" ? Number.POSITIVE_INFINITY : arrivals.rate;
-  const caches = fills?.(settings, { rate, keys, popularity }) ?? [];
-  const longest = (part: "warmUp" | "cycle"): number => Math.max(0, ...caches.map((cache) => cache[part]));
-  return {
-    caches: { warmUp: longest("warmUp"), cycle: longest("cycle") },
-    autoscaler: Number.isFinite(rate) ? rate * (adapts?.seconds(settings) ?? 0) : 0,
-  };
-}
-
 /**
  * Returns the time limit of a run in simulated seconds, or null for closed-loop workloads and one-time
  * events.
@@ -367,14 +289,6 @@ function backlogOf(
   const messages = 4 * network.placement.length * (meanOf(cpu.receive) + meanOf(cpu.send));
   const each = Number(settings.serviceTime ?? 0) + messages + (disk === null ? 0 : meanOf(disk.fsync));
   return Number.isFinite(each) ? 4 * (count + 20) * each : 0;
-}
-
-/**
- * Returns the number of parallel queues, such as the servers behind a load balancer or in a sharded store.
- * Each queue receives only a fraction of the operations, so runs must be longer by this factor.
- */
-export function queuesOf({ settings, network }: SystemSpec): number {
-  return Math.max(1, Math.min(Number(settings.servers ?? 1), network.placement.length - 1));
 }
 
 /** Estimates the cost of one run as operations times nodes. The scheduler starts expensive points first. */

@@ -5,7 +5,7 @@ import { hasClients } from "../../core/spec/no-clients.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import { type RunResult, type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
-import { runTimeLimit } from "../planning/plan.ts";
+import { runTimeLimit, timesOf } from "../planning/plan.ts";
 import type { PlotRow, RowOrigin } from "./source.ts";
 
 const DEFAULT_RUNS = 5;
@@ -39,6 +39,7 @@ export function replayRun(
     seed: replicationSeed(seed, commonRandomNumbers ? "" : row.key, index),
     warmUp: row.warmUp,
     operations: row.operations,
+    ...timesOf(row),
     history: "off",
     maxEvents,
     ...(maxSeconds === null ? {} : { maxSeconds }),

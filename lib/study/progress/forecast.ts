@@ -13,7 +13,8 @@ import { reuseFolder } from "../../runs/reuse.ts";
 import { type ProgressReport, withRunProgress } from "../../runs/run-progress.ts";
 import type { Task } from "../../runs/task.ts";
 import type { RunSettings } from "../planning/options.ts";
-import { MIN_OPERATIONS, type PointPlan } from "../planning/plan.ts";
+import type { PointPlan } from "../planning/plan.ts";
+import { MIN_OPERATIONS } from "../planning/run-lengths.ts";
 import { ROUGH_SPEED } from "../planning/study-size.ts";
 import { isWorthNotice, longJobNotice, SETTLING_SECONDS } from "./progress.ts";
 import {

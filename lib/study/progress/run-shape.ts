@@ -4,7 +4,7 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { ProgressReport } from "../../runs/run-progress.ts";
 import { momentsOf } from "../metrics/metrics.ts";
-import { defaultLengths } from "../planning/plan.ts";
+import { defaultLengths } from "../planning/run-lengths.ts";
 
 /** The expected size of a day's task. A backlog can make the task much larger. */
 export interface DaySize {
@@ -26,6 +26,7 @@ export interface RunShape {
   readonly system?: SystemSpec;
   readonly workload?: WorkloadSpec | null;
   readonly operations?: number;
+  readonly duration?: number;
   readonly warmUp?: number | null;
   readonly moments?: readonly string[];
   /** Simulated seconds of an availability run. */
@@ -171,6 +172,11 @@ function manyRequests({ shape, purpose }: SlowJob, requests: number): string {
   const { arrivals } = workload;
   const each = `each run simulates ${roughly(requests)} requests`;
   const usual = defaultLengths(system, workload);
+  if (shape.duration !== undefined && arrivals.process !== "schedule")
+    return cause(
+      `a run length of ${formatQuantity(shape.duration, "time")}: ${each}`,
+      "set a shorter duration",
+    );
   if (operations === usual.operations && (arrivals.process === "schedule" || arrivals.process === "replay")) {
     if (arrivals.process === "replay") return cause(`replay: ${each}`, "replay a shorter trace");
     return cause(

@@ -1,8 +1,9 @@
 /** Completes the measured capacity of a row. */
 
-import { saturationOf } from "../capacity/saturation.ts";
+import { capacityRunOf, saturationOf } from "../capacity/saturation.ts";
 import { resolutionOf } from "../capacity/saturation-search.ts";
 import { type CompareSpec, compareAll } from "../comparison/comparison.ts";
+import { omittedCycleWarning } from "../diagnosis/cycles.ts";
 import { nodeText } from "../diagnosis/demand.ts";
 import type { Estimates } from "../estimation/estimates.ts";
 import { ownMetricsOf } from "../metrics/metrics.ts";
@@ -22,15 +23,19 @@ export function withCapacity(row: StudyRow, compared: readonly CompareSpec[]): S
   const estimates = { capacity } as unknown as Estimates;
   const judged = compareAll(compared, predictions, { state: "steady", estimates, unserved: 0 });
   const { limit } = saturation;
+  const { omits } = capacityRunOf(system, workload);
   return {
     ...row,
+    ...(omits && { warnings: [...row.warnings, omittedCycleWarning(omits)] }),
     limitedBy:
       limit === null
         ? "the protocol's locks, windows, or timers"
         : `${limit.name} of ${nodeText(limit.node, limit.role)}`,
     measures: { ...measures, capacity },
     comparisons: row.comparisons.map((one, i) =>
-      one.measure === "capacity" && one.unstable === null ? judged[i] : one,
+      one.measure !== "capacity" || one.unstable !== null
+        ? one
+        : { ...judged[i], ...(omits && judged[i].verdict && { verdict: "undecided" as const }) },
     ),
   };
 }

@@ -27,9 +27,10 @@ import {
 } from "../estimation/estimates.ts";
 import { countRequests, type RequestCounts, unservedShare } from "../estimation/requests.ts";
 import { type RunRange, runRangesOf } from "../estimation/run-ranges.ts";
-import type { PointOutcome } from "../execution/point-run.ts";
+import { operationsIn, type PointOutcome } from "../execution/point-run.ts";
 import { type ByMeasure, LATENCY_NAMES, SCALAR_NAMES, SHARE_NAMES } from "../metrics/metrics.ts";
 import type { RunSettings } from "../planning/options.ts";
+import { timesOf } from "../planning/plan.ts";
 import type { PointShape } from "../planning/points.ts";
 import { withCapacity } from "./capacity-estimate.ts";
 
@@ -87,7 +88,11 @@ export interface StudyRow<P = PointShape> extends RequestCounts {
   readonly unadjusted?: Readonly<Record<(typeof LATENCY_NAMES)[number], Interval>>;
   /** Number of operations measured per run, after discarding `warmUp` operations. */
   readonly operations: number;
+  /** Seconds for which each run measured, if the runs were measured by time. `operations` is then a mean. */
+  readonly duration?: number;
   readonly warmUp: number;
+  /** Simulated time in seconds before which nothing was measured, if that could extend the warm-up. */
+  readonly warmUpUntil?: number;
   readonly precisionReached: boolean;
   /** Number of measured operations that ended in each outcome, summed over all runs. */
   readonly ended: { readonly ok: number; readonly failed: number; readonly unknown: number };
@@ -160,7 +165,8 @@ function simulatedRow(
             clientLatency: intervalOnly(measured.clientLatency),
           },
         }),
-    operations: hasWorkload ? plan.operations : 0,
+    operations: hasWorkload ? operationsIn(plan, replications) : 0,
+    ...timesOf(plan),
     warmUp,
     precisionReached: outcome.precisionReached,
     ended: { ok: sum("ok"), failed: sum("failed"), unknown: sum("unknown") },

@@ -12,7 +12,7 @@ import { givenOf } from "../../protocols/given-settings.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { forbidsWriteRetry } from "../../simulation/protocol.ts";
 import { placeOf } from "../../simulation/timed/clients/clients.ts";
-import { defaultLengths } from "../planning/plan.ts";
+import { defaultLengths } from "../planning/run-lengths.ts";
 import { scaled } from "./loads.ts";
 import type { Scenario } from "./scenarios.ts";
 

@@ -43,6 +43,8 @@ export interface Evidence {
   readonly system: SystemSpec;
   /** Number of requests to measure in each run. */
   readonly operations: number;
+  /** True if the runs were measured by time, so that `operations` is only their expected number. */
+  readonly isTimed?: boolean;
   /** Control variates that reduce the sampling noise in mean latencies. */
   readonly control: ControlVariates | null;
   /**
@@ -127,15 +129,18 @@ function checkPercentile(
   p: number,
   skipsRejected: boolean,
 ): TargetVerdict {
-  const { replications, operations, lateServices } = evidence;
+  const { replications, operations, isTimed, lateServices } = evidence;
   const { reference, limit, isUpper } = requirement;
   const isEndpoint = !isLatency(reference.measure);
   const samples = replications.map(({ observed }) => observed?.[reference.measure]);
-  const fractions = replications.map(({ latencies, ok, failed }, i) => {
-    if (isEndpoint) return lateOfEndpoint(samples[i], operations - ok - (skipsRejected ? failed : 0), limit);
+  const fractions = replications.map((run, i) => {
+    const { latencies, ok, failed, cut } = run;
+    // A run that was cut short may not have sent all its requests. Those are late, too.
+    const planned = Math.max(requestsIn(run), cut || !isTimed ? operations : 0);
+    if (isEndpoint) return lateOfEndpoint(samples[i], planned - ok - (skipsRejected ? failed : 0), limit);
     const { histogram } = latencies[reference.measure as LatencyName];
     const inTime = ok === 0 ? 0 : (1 - BucketCounts.fromJSON(histogram).fractionAbove(limit)) * ok;
-    return 1 - inTime / Math.max(1, operations - (skipsRejected ? failed : 0));
+    return 1 - inTime / Math.max(1, planned - (skipsRejected ? failed : 0));
   });
   const controlled = applyControlVariate(fractions, lateServices(limit));
   const { mean, variance, count } = Moments.of(controlled);

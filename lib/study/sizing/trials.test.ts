@@ -83,7 +83,11 @@ async function scripted(
 }
 const serving =
   (mean: number, noise = 0, more: RunParts = {}): Script =>
-  (index) => ({ scalars: { throughput: mean + (index % 2 === 0 ? noise : -noise) }, ...more });
+  (index, { operations }) => {
+    const throughput = mean + (index % 2 === 0 ? noise : -noise);
+    // All runs last equally long.
+    return { scalars: { throughput }, ok: (operations * throughput) / mean, ...more };
+  };
 const MORE_LOAD = { ...NO_FAILURE, load: 1.1 };
 const within = (seconds: number): Scenario => ({ ...crashOf(1), within: seconds });
 /** The noise at which eight runs with a mean of 100/s leave a doubt of 2.5%, from t(7) = 2.364624. */

@@ -17,8 +17,9 @@ import { countRequests, lostShare } from "../estimation/requests.ts";
 import { type PointOutcome, runPoint } from "../execution/point-run.ts";
 import { momentsAmong, quantileOfLabel } from "../metrics/metrics.ts";
 import { type RunSettings, readRunOptions } from "../planning/options.ts";
-import { defaultLengths, type PointPlan, planPoints } from "../planning/plan.ts";
+import { type PointPlan, planPoints, withOperations } from "../planning/plan.ts";
 import type { PointShape } from "../planning/points.ts";
+import { defaultLengths } from "../planning/run-lengths.ts";
 import type { Requirement } from "./requirements.ts";
 import type { Scenario } from "./scenarios.ts";
 import type { ServiceTimeControl } from "./service-control.ts";
@@ -189,7 +190,7 @@ async function simulateScenario(
   const warmUp = Math.max(0, Math.floor(expected - 6 * Math.sqrt(expected)));
   const fixed = (operations: number): Promise<Measured> =>
     measure(
-      { ...planned, warmUp, warmUpUntil: measureFrom, operations },
+      withOperations({ ...planned, warmUp, warmUpUntil: measureFrom }, operations),
       { ...settings, operations },
       context,
     );
@@ -210,7 +211,14 @@ async function measure(plan: PointPlan, settings: RunSettings, context: TrialCon
     const lateServices = (limit: number): readonly number[] | null =>
       services.shares(used, warmUp, limit, replications.length);
     return checkTargets(
-      { replications, system: used.system, operations: used.operations, control, lateServices },
+      {
+        replications,
+        system: used.system,
+        operations: used.operations,
+        isTimed: used.duration !== undefined,
+        control,
+        lateServices,
+      },
       requirements,
     );
   };
@@ -318,11 +326,15 @@ export function summaryOf(
 }
 
 /** Returns the reason that the system cannot sustain its load, or null. Such a system fails every target. */
-function failureOf({ state, reason, warnings, isAtCapacity, bottleneck }: Diagnosis): string | null {
+function failureOf(diagnosis: Diagnosis): string | null {
+  const { state, reason, warnings, isAtCapacity, bottleneck, hidesStarvation } = diagnosis;
   if (!hasMeans(state) && state !== "unsettled") return reason ?? state;
   if (state === "unsettled" && isAtCapacity)
     return `the ${bottleneck?.resource} is saturated, and the runs never reach a steady state`;
-  return warnings.find(({ kind }) => kind === "overload")?.message ?? null;
+  return (
+    warnings.find(({ kind, code }) => kind === "overload" || (hidesStarvation && code === "starved"))
+      ?.message ?? null
+  );
 }
 
 /**

@@ -10,6 +10,7 @@ import { parseQuantity, type TimeInput } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
+import { timesOf } from "../planning/plan.ts";
 import type { PointShape } from "../planning/points.ts";
 import { replayRun } from "../plots/replays.ts";
 import { unsafeNotes } from "../results/fault-text.ts";
@@ -82,7 +83,7 @@ export class PointResult<P extends PointShape = PointShape> {
       hasWorkload ? row.workload : null,
       {
         seed,
-        ...(hasWorkload ? { warmUp: row.warmUp, operations: row.operations } : {}),
+        ...(hasWorkload ? { warmUp: row.warmUp, operations: row.operations, ...timesOf(row) } : {}),
         maxSeconds: to,
         record: { from, to },
       },

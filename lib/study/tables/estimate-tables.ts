@@ -4,7 +4,6 @@
 
 import { extent } from "../../charts/ticks.ts";
 import { UsageError } from "../../core/errors.ts";
-import { hasClients } from "../../core/spec/no-clients.ts";
 import { type Dimension, formatQuantity } from "../../core/units.ts";
 import { type Note, notesOn } from "../../core/warning.ts";
 import { neverName, readRecoveryMetric, timeName } from "../../simulation/recovery-metric-names.ts";
@@ -35,6 +34,7 @@ import { loadNotes } from "../results/load-notes.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { warningsOf } from "../results/row-warnings.ts";
+import { runLengthText } from "../results/run-length-text.ts";
 import { defaultColumns, limitColumn, rateColumn } from "./default-columns.ts";
 import { measuredColumns, measurementNotes, percentileNotes } from "./measured-columns.ts";
 import { type Line, recordsOf } from "./table-lines.ts";
@@ -309,10 +309,7 @@ export const seedText = (results: readonly ResultData[]): string =>
 /** Describes the runs behind some rows. The rows may come from several studies with the same confidence level. */
 export function runNotes(rows: readonly StudyRow[], results: readonly ResultData[]): Note[] {
   const settings = results.map(({ facts }) => facts.settings);
-  const rules = new Set(settings.map(({ warmUp }) => (warmUp?.rule === "mser-5" ? "MSER-5" : "fixed")));
-  const lengths = rows.every((row) => !hasClients(row.workload))
-    ? "without clients, each lasting until the events being timed had occurred"
-    : `of ${range(rows.map((row) => row.operations))} operations after a warm-up of ${range(rows.map((row) => row.warmUp))} (${[...rules].join(" or ")})`;
+  const lengths = runLengthText(rows, settings);
   const text = `${levelText(results[0])} confidence intervals over ${range(rows.map((row) => row.replications))} runs ${lengths}; ${seedText(results)}`;
   const controlled = rows.filter((row) => row.unadjusted !== undefined).length;
   const control = `Control variates reduce the noise in the mean latencies of ${controlled} of ${rows.length} points; the rows also contain the unadjusted means`;

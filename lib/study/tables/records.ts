@@ -8,7 +8,7 @@ import { countsOf, sampleOf } from "../estimation/estimates.ts";
 import { runTask } from "../estimation/replication.ts";
 import { openIn, requestsIn } from "../estimation/requests.ts";
 import type { Replication } from "../estimation/task.ts";
-import { taskOf } from "../execution/point-run.ts";
+import { taskOf } from "../execution/rounds.ts";
 import {
   isCountedShare,
   type MeasureReference,
@@ -19,7 +19,7 @@ import {
   readMetric,
   referenceText,
 } from "../metrics/metrics.ts";
-import { planPoints } from "../planning/plan.ts";
+import { planPoints, timesOf, withOperations } from "../planning/plan.ts";
 import { type PointSelector, readSelector } from "../planning/point-selector.ts";
 import { type PointShape, pointKey } from "../planning/points.ts";
 import type { ResultData } from "../results/result-data.ts";
@@ -135,7 +135,10 @@ function replayed({ facts: { settings, measures } }: ResultData, row: StudyRow):
   const round = { first: 0, count: row.replications, warmUp: row.warmUp };
   const context = { settings, measures, codes: new Map() };
   const task = taskOf(
-    { ...plan, operations: row.operations || plan.operations },
+    {
+      ...withOperations(plan, row.operations || plan.operations),
+      ...timesOf(row),
+    },
     context,
     round,
     "replication",

@@ -7,6 +7,7 @@ import { type Metrics, stabilityLimit, UNLIMITED } from "../comparison/operation
 import { demandsOf, offeredLoad } from "../diagnosis/demand.ts";
 import type { Replication } from "../estimation/task.ts";
 import type { PairedSystems } from "../paired/session.ts";
+import { withOperations } from "../planning/plan.ts";
 import type { PointShape } from "../planning/points.ts";
 import { quantityText } from "./axis.ts";
 import type { Sampled, Simulator } from "./simulator.ts";
@@ -67,7 +68,7 @@ export async function simulatedCapacity(
   const probe = (rate: number): Promise<Sampled> => {
     const plan = on.plan({ ...point, rate }, withRate(from));
     const operations = Math.min(plan.operations, Math.max(PROBE_OPERATIONS, 2 * (plan.warmUp ?? 0)));
-    return on.sample({ ...plan, operations }, RUNS);
+    return on.sample(withOperations(plan, operations), RUNS);
   };
   const first = caseAt(withRate(from), { ...point, rate: FIRST_RATE });
   const [demand] = demandsOf(first.system, first.workload);

@@ -3,11 +3,13 @@
  * compares the systems on either side of each crossing and on a coarse grid, and locates any crossing that the
  * models misplace or miss.
  */
+
 import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
 import { LATENCY_NAMES, type MeasureReference, readMetric } from "../metrics/metrics.ts";
 import { valueIn } from "../paired/differences.ts";
+import { withOperations } from "../planning/plan.ts";
 import type { PointShape } from "../planning/points.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
 import { type Fineness, LOADS, quantityText, type Span } from "./axis.ts";
@@ -240,7 +242,7 @@ export async function checkMeaning(
   const latencies = await Promise.all(
     points.map(async (point) => {
       const plan = on.plan(point);
-      const { replications } = await on.sample({ ...plan, operations: Math.min(plan.operations, 200) }, 2);
+      const { replications } = await on.sample(withOperations(plan, Math.min(plan.operations, 200)), 2);
       const mean = (name: string): number =>
         replications.length === 0 ? 0 : valueIn(replications[0], readMetric(WHERE, name));
       return { client: mean("clientLatency"), gap: mean("clientLatency") - mean("commitLatency") };

@@ -40,8 +40,15 @@ export const RUN_SETTINGS = {
   replications: { ...RUNS, meaning: "alias of the runs setting" },
   operations: {
     ...OPERATIONS,
+    replaces: ["duration"],
     meaning:
       "number of measured operations per run; by default, enough to estimate the p99 latency on the given network",
+  },
+  duration: {
+    ...PERIOD,
+    shadowable: true,
+    replaces: ["operations", "horizon"],
+    meaning: "simulated time for which each run measures after its warm-up; replaces the operations setting",
   },
   warmUp: {
     ...OPERATIONS,

@@ -243,7 +243,6 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
   entry: "any",
   traits: (_, nodes) => ({
     copies: nodes,
-    spreadsLoad: true,
     hasKeyConflicts: true,
     proneTo: ["interfering commands"],
     notes: NOTES,

@@ -175,7 +175,6 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
     entry: "any",
     traits: ({ execution }, nodes) => ({
       copies: nodes,
-      spreadsLoad: true,
       proneTo: ["concurrent proposers"],
       notes:
         execution === "in-order"

@@ -249,7 +249,7 @@ export const abd: Abd = {
   nodeLimit: "fleetNodes",
   rules: abdRules,
   entry: "any",
-  traits: ({ replicas }) => ({ copies: replicas, spreadsLoad: true }),
+  traits: ({ replicas }) => ({ copies: replicas }),
   answers: ({ writeBack }) => (writeBack === "off" ? "eventual" : "register"),
   asksOnce: true,
   derive: (settings, { nodes, longestRtt, write }) => ({

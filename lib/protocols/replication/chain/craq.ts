@@ -38,7 +38,7 @@ export const craqRules: ChainRules = { ...chainRules, queried: pickQueryServer }
  */
 export const craq: ChainProtocol = {
   ...chain,
-  traits: ({ replicas, chains }) => ({ copies: replicas, shards: chains, spreadsLoad: true }),
+  traits: ({ replicas, chains }) => ({ copies: replicas, shards: chains }),
   name: "craq",
   title: "CRAQ: chain replication with queries at any server",
   source: "Terrace & Freedman, Object Storage on CRAQ, ATC 2009",

@@ -255,7 +255,7 @@ export const crdt: Protocol<typeof parameters, CrdtNode, CrdtMessage, Map<number
   nodeLimit: "fleetNodes",
   rules: crdtRules,
   entry: "any",
-  traits: (_, nodes) => ({ copies: nodes, isAsynchronous: true, spreadsLoad: true }),
+  traits: (_, nodes) => ({ copies: nodes, isAsynchronous: true }),
   answers: "eventual",
   asksOnce: true,
   calls: ["counter", "set"],

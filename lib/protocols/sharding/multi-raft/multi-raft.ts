@@ -158,7 +158,7 @@ const own: Own<typeof parameters, MultiRaftNode, MultiRaftMessage, object, unkno
   parameters,
   nodeLimit: "groupNodes",
   entry: "any",
-  traits: ({ replicas, groups }) => ({ copies: replicas, spreadsLoad: groups > 1, shards: groups }),
+  traits: ({ replicas, groups }) => ({ copies: replicas, shards: groups }),
   calls: true,
   derive,
   check({ replicas }, nodes) {

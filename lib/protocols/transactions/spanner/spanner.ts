@@ -126,8 +126,6 @@ const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRu
   leavesOut: "follower reads; reads far in the past; moving keys between groups",
   parameters,
   nodeLimit: "groupNodes",
-  // Clock uncertainty grows during each 30 s interval between clock synchronizations, and commit wait grows
-  // with it. A run must last longer than 30 s to measure a whole interval.
   defaults: { ...TRANSACTION_LOAD, rate: "100 1/s", replications: 5, operations: 5000 },
   rules: spannerRules,
   entry: "any",

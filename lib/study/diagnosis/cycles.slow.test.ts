@@ -39,8 +39,8 @@ test("default runs give a recurring pause its long-run weight, wherever it begin
 });
 
 test("a period that is too long to simulate gets a warning", async () => {
-  const { warnings } = await paused(fault.pause({ node: 0, at: 3, lasts: 1, every: "1 h" }));
-  assert.match(warnings[0].message, /instead of 0.0278%.*measure a multiple of 1800000 operations$/);
+  const { warnings } = await paused(fault.pause({ node: 0, at: 3, lasts: 1, every: "10 h" }));
+  assert.match(warnings[0].message, /instead of 0.00278%.*which takes about 18,000,000 requests per run$/);
 });
 
 test("sizing is uncertain if its runs are too short to contain a random crash", async () => {

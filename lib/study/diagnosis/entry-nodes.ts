@@ -1,0 +1,70 @@
+/** Measures what changes if requests enter at every node, and warns if the default clients hide that. */
+import { Memo } from "../../core/collections/memo.ts";
+import { originOf } from "../../core/spec/origin.ts";
+import { canonicalJson } from "../../core/spec/system.ts";
+import type { Warning } from "../../core/warning.ts";
+import { traitsOf } from "../../protocols/declarations.ts";
+import { type Probe, type Probed, probe } from "./probe.ts";
+import { unsampledResources } from "./resources.ts";
+import type { Runs } from "./state.ts";
+
+/** Factor from which a change in the work per request could change a conclusion. */
+export const NOTABLE_CHANGE = 1.15;
+/** Utilization of a lock from which requests often wait for it. */
+const CONTENDED = 0.3;
+/** Above this number of nodes, a probe's requests are too few to reach them all. */
+export const MAX_PROBED = 40;
+
+/** Factor by which competition must lengthen the longest wait. */
+const NOTABLE_WAIT = 2;
+/** Number of keys that replaces the default, whose conflicts would hide the effect of the clients' locations. */
+const MANY_KEYS = 1000;
+
+const QUANTITIES = {
+  demand: ({ utilisation: { cpu, egress }, throughput }: Probe): number =>
+    Math.max(...cpu, ...egress) / throughput,
+  longest: (run: Probe): number => run.longest,
+};
+const known = new Memo<number>(256);
+
+/**
+ * Returns a quantity of a short run with clients at every node, divided by its value with the default clients.
+ * Returns NaN if the user has placed the clients, or if a run fails.
+ */
+function spreadRatio({ system, workload }: Probed, name: keyof typeof QUANTITIES): number {
+  const of = QUANTITIES[name];
+  const { length } = system.network.placement;
+  const isDefault = originOf(workload, "clients").isDefault && workload.clients.length === 1;
+  if (!isDefault || length === 1 || length > MAX_PROBED) return Number.NaN;
+  return known.get(canonicalJson([name, system, { ...workload, arrivals: null, load: null }]), () => {
+    const clients = Array.from({ length }, (_, node) => ({ at: `node ${node}`, share: 1 / length }));
+    const [given, spread] = [{}, { clients }].map((changes) => probe({ system, workload }, changes));
+    return given && spread ? of(spread) / of(given) : Number.NaN;
+  });
+}
+
+/** Returns the fraction of the busiest CPU's or link's time per request that remains with clients at every node. */
+export function spreadDemand({ system, workload }: Probed): number {
+  const keys = originOf(workload, "keys").isDefault ? Math.max(MANY_KEYS, workload.keys) : workload.keys;
+  return spreadRatio({ system, workload: { ...workload, keys } }, "demand");
+}
+
+/** Whether the default clients burden one node with work that clients at every node would spread. */
+export const wouldSpreadLoad = (probed: Probed): boolean => spreadDemand(probed) < 1 / NOTABLE_CHANGE;
+
+/** Warns if requests never compete for a lock or a key, only because they all enter at one node, which orders them. */
+export function hiddenContention(runs: Runs): Warning[] {
+  const { system, workload } = runs;
+  const { popularity, ...uniform } = workload;
+  if (popularity && traitsOf(system).hasKeyConflicts && wouldSpreadLoad({ system, workload: uniform })) {
+    const message = `conflicts cost ${system.protocol} almost nothing while all clients use one node; set a testbed, or clients="every node"`;
+    return [{ kind: "assumption", code: "free-conflicts", message }];
+  }
+  const isAlone = workload.arrivals.process === "closed" && workload.arrivals.clients === 1;
+  if (isAlone || runs.replications[0]?.load?.serial === undefined) return [];
+  const [lock] = unsampledResources(runs);
+  if (lock === undefined || lock.utilization.mean < CONTENDED) return [];
+  if (!(spreadRatio(runs, "longest") > NOTABLE_WAIT)) return [];
+  const message = `all requests wait their turn at one node, so they never compete for the ${lock.resource}; with clients="every node" they do, and some wait much longer`;
+  return [{ kind: "assumption", code: "free-conflicts", message }];
+}

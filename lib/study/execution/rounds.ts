@@ -1,0 +1,187 @@
+/** Submits the runs of a point in rounds, and the short pilot runs that prepare them. */
+
+import { hasClients } from "../../core/spec/no-clients.ts";
+import { mapLocations } from "../../protocols/handler-error.ts";
+import { runRetrying } from "../../runs/executor.ts";
+import { replicationSeed, type SeedPurpose } from "../../runs/seeds.ts";
+import { errorOf, type Outcome } from "../../runs/task.ts";
+import { mser5 } from "../../statistics/warm-up.ts";
+import { steadySystem, withoutStalls } from "../capacity/saturated-run.ts";
+import { capacityRunOf, wantsCapacity } from "../capacity/saturation.ts";
+import { requestsIn } from "../estimation/requests.ts";
+import type { Pilot, Replication, ReplicationTask } from "../estimation/task.ts";
+import { cyclesOf } from "../planning/cycles.ts";
+import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
+import { type PointPlan, runTimeLimit, timesOf, withOperations } from "../planning/plan.ts";
+import { plannedLengths } from "../planning/run-lengths.ts";
+
+import type { RunContext } from "./point-run.ts";
+
+/**
+ * Target number of operations per task. Large enough to amortize messaging, and small enough for regular
+ * progress updates.
+ */
+const TASK_OPERATIONS = 25_000;
+/** Number of pilot runs used to estimate the warm-up. */
+const WARM_UP_PILOTS = 5;
+interface Round {
+  readonly first: number;
+  readonly count: number;
+  readonly warmUp: number;
+}
+
+/**
+ * Executes a round and appends its runs in order. Returns the error message if a run hit a limit, or null.
+ */
+export async function runRound(
+  plan: PointPlan,
+  context: RunContext,
+  round: Round,
+  replications: Replication[],
+): Promise<string | null> {
+  const { executor, work, signal } = context;
+  const each = plan.operations + round.warmUp;
+  const size = Math.max(1, Math.floor(TASK_OPERATIONS / each));
+  const tasks: ReplicationTask[] = [];
+  for (let first = round.first; first < round.first + round.count; first += size) {
+    const count = Math.min(size, round.first + round.count - first);
+    tasks.push(taskOf(plan, context, { first, count, warmUp: round.warmUp }, "replication"));
+  }
+  const results = await Promise.all(
+    tasks.map(async (task) => {
+      const result = await runRetrying(executor, work, task, signal);
+      context.finished(plan, each * task.seeds.length, task.seeds.length);
+      return result;
+    }),
+  );
+  for (const [i, outcome] of results.flat().entries()) {
+    if (outcome.is === "limit") return outcome.message;
+    if (outcome.is === "error") throw runError(outcome, plan, context, round.first + i, "replication");
+    replications.push(outcome.value as Replication);
+  }
+  return null;
+}
+
+export function seedOf(
+  plan: PointPlan,
+  context: Pick<RunContext, "settings">,
+  replication: number,
+  purpose: SeedPurpose,
+): number {
+  const { seed, commonRandomNumbers } = context.settings;
+  return replicationSeed(seed, commonRandomNumbers ? "" : plan.key, replication, purpose);
+}
+
+/** Describes some runs of a point for a worker. */
+export function taskOf(
+  plan: PointPlan,
+  context: Pick<RunContext, "settings" | "codes" | "measures">,
+  round: Round,
+  purpose: SeedPurpose,
+): ReplicationTask {
+  const { settings } = context;
+  const code = context.codes.get(plan.protocol)?.text;
+  return {
+    ...(code === undefined ? {} : { code }),
+    kind: purpose === "pilot" ? "pilot" : "measure",
+    system: plan.system,
+    workload: plan.workload,
+    point: plan.key,
+    first: round.first,
+    seeds: Array.from({ length: round.count }, (_, i) => seedOf(plan, context, round.first + i, purpose)),
+    warmUp: round.warmUp,
+    ...timesOf(plan),
+    operations: plan.operations,
+    attribution: settings.attribution,
+    histories: settings.histories,
+    ...(plan.moments.length === 0 || purpose === "pilot" ? {} : { moments: plan.moments }),
+    ...(wantsCapacity(context.measures, plan.protocol) && {
+      saturated: capacityRunOf(plan.system, plan.workload),
+    }),
+    maxEvents: settings.maxEvents,
+    maxSeconds: hasClients(plan.workload) ? runTimeLimit(plan, round.warmUp) : plan.horizon,
+  };
+}
+
+/** Builds the error for a failed run, with the point and seed needed to reproduce it. */
+function runError(
+  outcome: Extract<Outcome<unknown>, { is: "error" }>,
+  plan: PointPlan,
+  context: RunContext,
+  replication: number,
+  purpose: SeedPurpose,
+): Error {
+  const seed = seedOf(plan, context, replication, purpose);
+  const code = context.codes.get(plan.protocol);
+  const message = code === undefined ? outcome.message : mapLocations(outcome.message, code.text, code.place);
+  const { name } = outcome;
+  return errorOf({ name, message }, ` (point ${plan.key}, ${purpose} ${replication}, seed ${seed})`);
+}
+
+/**
+ * Estimates a point's warm-up by applying MSER-5 to the average of pilot runs that start from an empty
+ * system. All runs of the point use this warm-up, because truncating each run by its own data would bias the
+ * estimate.
+ */
+export async function findWarmUp(plan: PointPlan, context: RunContext): Promise<number> {
+  const round = { first: 0, count: WARM_UP_PILOTS, warmUp: 0 };
+  const { executor, work, signal } = context;
+  const outcomes = await runRetrying(executor, work, taskOf(plan, context, round, "pilot"), signal);
+  context.finished(plan, WARM_UP_PILOTS * plan.operations, 0);
+  const pilots = outcomes.map((outcome, i) => {
+    if (outcome.is === "error") throw runError(outcome, plan, context, i, "pilot");
+    return outcome.is === "done" ? (outcome.value as Pilot).latencies : [];
+  });
+  const length = Math.min(...pilots.map((latencies) => latencies.length));
+  // Too few samples for MSER-5. The measured runs will reveal that the point is not in steady state.
+  if (length < 50) return plan.operations;
+  const average = Float64Array.from(
+    { length },
+    (_, i) => pilots.reduce((sum, latencies) => sum + latencies[i], 0) / pilots.length,
+  );
+  const { count, tooShort } = mser5(average);
+  return tooShort ? plan.operations : count;
+}
+
+/** Number of operations in the probe run that shows which machines a point uses. */
+const PROBE_OPERATIONS = 100;
+
+/** Rejects machine settings that have no effect, if the study enables this check. */
+export async function refuseIdle(
+  plan: PointPlan,
+  context: RunContext,
+  replications: readonly Replication[],
+): Promise<void> {
+  await context.idle?.refuse(plan, replications, async (other) => {
+    const tried: Replication[] = [];
+    const brief = withOperations({ ...other, warmUpUntil: 0 }, Math.min(PROBE_OPERATIONS, other.operations));
+    await runRound(brief, context, { first: 0, count: 1, warmUp: 0 }, tried);
+    return tried[0] ?? null;
+  });
+}
+
+/**
+ * Completes the plan of a closed loop whose runs must last a certain time. Its rate is unknown beforehand, so a
+ * short run of the undisturbed system measures it.
+ */
+export async function withMeasuredRate(plan: PointPlan, context: RunContext): Promise<PointPlan> {
+  const { system, workload } = plan;
+  const { settings } = context;
+  const { arrivals } = workload;
+  if (arrivals.process !== "closed" || !hasClients(workload) || settings.operations !== null) return plan;
+  if (plan.operations < MIN_STEADY_OPERATIONS || plan.warmUpUntil !== undefined) return plan;
+  if (settings.duration === undefined && cyclesOf(system).length === 0) return plan;
+  const operations = Math.max(PROBE_OPERATIONS, 4 * arrivals.clients);
+  const pilot = { ...plan, system: withoutStalls(steadySystem(system)), operations, moments: [] };
+  const runs: Replication[] = [];
+  await runRound(pilot, { ...context, measures: [] }, { first: 0, count: 1, warmUp: operations }, runs);
+  // Requests that fail take time to simulate, too.
+  const [run] = runs;
+  const rate = run?.ok
+    ? (run.scalars.throughput * requestsIn(run)) / run.ok
+    : operations / (run?.seconds ?? 1);
+  const lengths = plannedLengths(plan, settings, settings.quantiles, rate);
+  const isLonger = lengths.operations > plan.operations && lengths.duration === undefined;
+  // Under random disturbances, a fixed number of requests would end most runs in an undisturbed phase.
+  return { ...plan, ...lengths, ...(isLonger && { duration: lengths.operations / rate }) };
+}

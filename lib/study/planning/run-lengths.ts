@@ -1,0 +1,206 @@
+/** Chooses the warm-up and the length of a point's runs. */
+import { DomainError } from "../../core/errors.ts";
+import { changes } from "../../core/spec/features.ts";
+import { LoadSchedule } from "../../core/spec/load-schedule.ts";
+import { longestRtt } from "../../core/spec/longest-rtt.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { formatQuantity } from "../../core/units.ts";
+import { protocolNamed } from "../../protocols/index.ts";
+import { coveringCycles, cyclesOf, isAffordable, type RunLengths } from "./cycles.ts";
+import { isPermanent } from "./fault-cycles.ts";
+import { MIN_STEADY_OPERATIONS, type RunSettings, type WarmUp } from "./options.ts";
+import type { PointPlan } from "./plan.ts";
+import { pointText } from "./point-function.ts";
+
+export const MIN_OPERATIONS = 5000;
+const MIN_WARM_UP = 1000;
+/**
+ * Number of warm-up operations for each parallel queue, such as each server behind a load balancer. Every
+ * queue starts empty and needs requests of its own to reach a steady state. If this number is too low, the
+ * runs are lengthened later.
+ */
+const WARM_UP_PER_QUEUE = 50;
+/** Upper limit on the default warm-up for an autoscaler, in requests. */
+const MAX_AUTOSCALER_WARM_UP = 200_000;
+
+/**
+ * Returns the length of a point's runs, from the user's options or else from the defaults.
+ *
+ * @param rate requests per second, or null for a closed loop before its pilot run
+ */
+export function plannedLengths(
+  plan: Pick<PointPlan, "system" | "workload" | "point">,
+  settings: RunSettings,
+  quantiles: readonly number[],
+  rate: number | null,
+): Pick<PointPlan, "operations" | "warmUp" | "duration" | "warmUpUntil"> {
+  const { warmUpUntil, ...lengths } = lengthsAt(plan, settings, quantiles, rate);
+  const warmUp = warmUpOf(settings.warmUp, lengths.warmUp);
+  return { ...lengths, warmUp, ...(settings.warmUp === null && warmUpUntil && { warmUpUntil }) };
+}
+
+function lengthsAt(
+  plan: Pick<PointPlan, "system" | "workload" | "point">,
+  { duration, operations }: RunSettings,
+  quantiles: readonly number[],
+  rate: number | null,
+): RunLengths {
+  const { system, workload } = plan;
+  const isTimed = duration !== undefined && rate !== null && hasClients(workload);
+  if (!isTimed && operations === null)
+    return defaultLengths(system, workload, quantiles, DEFAULT_LEAST, rate);
+  const stated = isTimed
+    ? timedLengths(plan, duration, rate)
+    : {
+        warmUp: defaultLengths(system, workload, quantiles, DEFAULT_LEAST, null).warmUp,
+        operations: operations ?? 0,
+      };
+  if (!rate || changes(workload) || !hasClients(workload)) return stated;
+  // The user's length stays. The warm-up still passes the start of each cycle that such a run can represent.
+  const cycles = cyclesOf(system).filter(
+    (one) =>
+      isAffordable(one, system, rate) &&
+      (one.kind === "protocol" ? stated.operations >= (rate * one.period) / 2 : !isTimed),
+  );
+  const { warmUpUntil } = coveringCycles(stated, system, rate, cycles);
+  return countedWarmUp({ ...stated, ...(warmUpUntil && { warmUpUntil }) }, workload);
+}
+
+/** Converts the time that a warm-up must last to a number of requests, if the rate is known. */
+function countedWarmUp(lengths: RunLengths, { arrivals }: WorkloadSpec): RunLengths {
+  if (arrivals.process === "closed") return lengths;
+  const { warmUpUntil = 0, ...counted } = lengths;
+  return { ...counted, warmUp: Math.max(counted.warmUp, Math.ceil(arrivals.rate * warmUpUntil)) };
+}
+
+/** Returns the lengths of a run of a given duration. Its warm-up is short, and ends before the first fault. */
+function timedLengths(
+  { system, workload, point }: Pick<PointPlan, "system" | "workload" | "point">,
+  duration: number,
+  rate: number,
+): RunLengths {
+  const { arrivals } = workload;
+  const expected =
+    arrivals.process === "schedule" ? new LoadSchedule(arrivals).at(duration).expected : rate * duration;
+  if (expected < MIN_STEADY_OPERATIONS)
+    throw new DomainError(
+      `study: duration must be long enough for ${MIN_STEADY_OPERATIONS} requests, got ${formatQuantity(duration, "time")} for about ${Number(expected.toPrecision(2))}${pointText(point)}`,
+    );
+  const least = { warmUp: Math.min(MIN_WARM_UP, expected / 5), operations: 0 };
+  const starts = (system.faults ?? []).map(
+    ({ when }) => (when.times === "scheduled" && when.at) || Number.POSITIVE_INFINITY,
+  );
+  const { warmUp } = defaultLengths(system, workload, [], least, null);
+  const beforeFaults = Math.floor((rate * Math.min(...starts)) / 2);
+  return { warmUp: Math.min(warmUp, beforeFaults), operations: Math.ceil(expected), duration };
+}
+
+function warmUpOf(rule: WarmUp | null, fallback: number): number | null {
+  if (rule === null) return fallback;
+  return rule.rule === "fixed" ? rule.operations : null;
+}
+
+/** Describes a warm-up rule for result files and reports. The wording is part of result format 1. */
+export function warmUpText(rule: WarmUp | null): string {
+  if (rule === null)
+    return `fixed: ${MIN_WARM_UP} operations, or those of 3 longest round trips, 4 closed rounds or 5 bursts if more; up to 16 times as many where runs prove too short`;
+  return rule.rule === "fixed" ? `fixed: ${rule.operations} operations` : "MSER-5 on 5 pilots of each point";
+}
+
+/** Parses the output of `warmUpText`. Returns null for the default rule. */
+export function readWarmUpText(text: string): WarmUp | null {
+  const [, operations] = /^fixed: (\d+) operations$/.exec(text) ?? [];
+  if (operations !== undefined) return { rule: "fixed", operations: Number(operations) };
+  return text.startsWith("MSER-5") ? { rule: "mser-5" } : null;
+}
+
+const DEFAULT_LEAST: RunLengths = { warmUp: MIN_WARM_UP, operations: MIN_OPERATIONS };
+
+/**
+ * Returns the default warm-up and run length, in operations.
+ *
+ * The warm-up must outlast the empty initial state. For example, at 20,000 requests per second and a round
+ * trip of 200 ms, the first 4,000 requests arrive before any reply.
+ *
+ * @param least the lengths for a system without slow time scales
+ * @param rate requests per second, or null to leave out the system's cycles
+ */
+export function defaultLengths(
+  system: SystemSpec,
+  workload: WorkloadSpec,
+  quantiles: readonly number[] = [],
+  least: RunLengths = DEFAULT_LEAST,
+  rate: number | null = workload.arrivals.process === "closed" ? null : workload.arrivals.rate,
+): RunLengths {
+  const { arrivals } = workload;
+  let { warmUp, operations } = least;
+  if (!hasClients(workload)) return { warmUp: 0, operations: system.network.placement.length };
+  // Measure a recorded trace or a load schedule exactly once, in full.
+  if (arrivals.process === "replay") return { warmUp: 0, operations: arrivals.instants.length };
+  if (arrivals.process === "schedule") {
+    const { whole, length } = new LoadSchedule(arrivals);
+    return {
+      warmUp: 0,
+      operations: Math.ceil(whole),
+      ...(whole >= MIN_STEADY_OPERATIONS && { duration: length }),
+    };
+  }
+  const { stay, answers } = protocolNamed(system.protocol);
+  if (answers === "decision" && arrivals.process === "closed")
+    return { warmUp: 0, operations: arrivals.clients };
+  if (arrivals.process === "closed") {
+    warmUp = Math.max(warmUp, 4 * arrivals.clients);
+    operations = Math.max(operations, 20 * arrivals.clients);
+  } else {
+    const inFlight = arrivals.rate * (longestRtt(system.network, "sites") + (stay?.(system.settings) ?? 0));
+    const burst = arrivals.process === "on-off" ? arrivals.rate * (arrivals.onMean + arrivals.offMean) : 0;
+    const users = arrivals.process === "mixed" ? arrivals.clients : 0;
+    warmUp = Math.max(warmUp, 3 * inFlight, 5 * burst, 4 * users);
+    operations = Math.max(operations, 5 * inFlight, 20 * burst, 20 * users);
+  }
+  const { caches, autoscaler } = startUpOf(system, workload);
+  // Extend the warm-up to let an autoscaler adapt, but only if no fault could then occur during the warm-up.
+  // If the warm-up is too short for the autoscaler, the diagnosis gives a warning.
+  const scaling =
+    (system.faults ?? []).every(isPermanent) && autoscaler <= MAX_AUTOSCALER_WARM_UP ? autoscaler : 0;
+  warmUp = Math.max(warmUp, caches.warmUp, scaling);
+  operations = Math.max(operations, caches.cycle, scaling);
+  for (const p of quantiles) operations = Math.max(operations, 5 / Math.min(p, 1 - p) - 1e-9);
+  warmUp = Math.max(warmUp, Math.min(operations, WARM_UP_PER_QUEUE * queuesOf(system)));
+  const lengths = { warmUp: Math.ceil(warmUp), operations: Math.ceil(operations) };
+  return rate ? countedWarmUp(coveringCycles(lengths, system, rate), workload) : lengths;
+}
+
+/** Number of requests that a system needs to leave its initial state. */
+interface StartUp {
+  /** Requests to fill the caches (`warmUp`), and requests in one expiry cycle of their entries (`cycle`). */
+  readonly caches: { readonly warmUp: number; readonly cycle: number };
+  /**
+   * Requests until the autoscaler has adapted to the load. Zero for a closed-loop workload, whose rate is
+   * unknown.
+   */
+  readonly autoscaler: number;
+}
+
+export function startUpOf(
+  { protocol, settings }: SystemSpec,
+  { arrivals, keys, popularity }: WorkloadSpec,
+): StartUp {
+  const { fills, adapts } = protocolNamed(protocol);
+  const rate = arrivals.process === "closed" ? Number.POSITIVE_INFINITY : arrivals.rate;
+  const caches = fills?.(settings, { rate, keys, popularity }) ?? [];
+  const longest = (part: "warmUp" | "cycle"): number => Math.max(0, ...caches.map((cache) => cache[part]));
+  return {
+    caches: { warmUp: longest("warmUp"), cycle: longest("cycle") },
+    autoscaler: Number.isFinite(rate) ? rate * (adapts?.seconds(settings) ?? 0) : 0,
+  };
+}
+
+/**
+ * Returns the number of parallel queues, such as the servers behind a load balancer or in a sharded store.
+ * Each queue receives only a fraction of the operations, so runs must be longer by this factor.
+ */
+export function queuesOf({ settings, network }: SystemSpec): number {
+  return Math.max(1, Math.min(Number(settings.servers ?? 1), network.placement.length - 1));
+}
