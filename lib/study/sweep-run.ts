@@ -108,7 +108,12 @@ export class SweepRun<P extends PointShape> {
         options,
       });
       const ran = { complete, points: plans.length, workers: executor.workers, ended: new Date() };
-      const warned = withWarnings(rows, this.warningsAt(planned.plans));
+      // These warnings run the protocol's handlers, which may never return at a point that has no result.
+      const finished = new Set(rows.map(({ key }) => key));
+      const checked = options.signal?.aborted
+        ? planned.plans.filter(({ key }) => finished.has(key))
+        : planned.plans;
+      const warned = withWarnings(rows, this.warningsAt(checked));
       const result = this.resultOf(warned, { ...facts, ...ran }, measurements);
       if (lost !== undefined) throw Object.defineProperty(lost, "result", { value: result });
       return result;
