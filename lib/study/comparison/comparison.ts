@@ -306,9 +306,15 @@ export function predict(
 
 const evaluated = (spec: CompareSpec, one: Case): Answer => spec.model.evaluate(inputsOf(spec, one) as never);
 
-/** Returns the means that a model predicts, as a function of the rate of Poisson arrivals. */
-function openModel(spec: CompareSpec, one: Case): OpenModel {
-  const pairs = Object.entries(predictedMetrics(spec.model)).filter(([metric]) => !metric.includes("."));
+/**
+ * Returns the means that a model predicts, as a function of the rate of Poisson arrivals.
+ *
+ * @param only the one metric to compute. A latency can take minutes very close to saturation.
+ */
+function openModel(spec: CompareSpec, one: Case, only?: string): OpenModel {
+  const pairs = Object.entries(predictedMetrics(spec.model)).filter(([metric]) =>
+    only ? metric === only : !metric.includes("."),
+  );
   const names = [...new Set(pairs.map(([, name]) => name))];
   return (rate, clients = one.workload.clients) => {
     const workload: WorkloadSpec = { ...one.workload, clients, arrivals: { process: "poisson", rate } };
@@ -338,7 +344,7 @@ const solvesClosedLoop = ({ protocols, model }: CompareSpec, one: Case): boolean
 function impliedCapacity(spec: CompareSpec, one: Case): number {
   if (unrepresented(spec.model, one.system, one.workload).some(isBatching)) return Number.NaN;
   try {
-    return stabilityLimit(openModel(spec, one));
+    return stabilityLimit(openModel(spec, one, "capacity"));
   } catch (error) {
     if (error instanceof DomainError) return Number.NaN;
     throw error;

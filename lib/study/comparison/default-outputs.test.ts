@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { defaultModels } from "../../scenario/default-models.ts";
 import { scenario } from "../../scenario/scenario.ts";
 import { columnsOf } from "../export/columns.ts";
 import { withReleasedModels } from "../export/released-models.ts";
 import { study } from "../study.ts";
+import { predict } from "./comparison.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false, operations: 1000, maxRuns: 5 } as const;
 
@@ -38,3 +40,14 @@ for (const [system, model] of [
     assert.equal(cells.length, 3);
     assert.deepEqual(cells, await cellsOf(subject.compareWith(model)));
   });
+
+test("a model's capacity is found without its latencies, which take minutes near saturation", () => {
+  const described = scenario("multi-raft", { testbed: "regions" });
+  const one = { point: {}, system: described.system(), workload: described.workload() };
+  const [capacity] = defaultModels([one], ["capacity"]).flatMap((spec) =>
+    spec.map.flatMap(({ reference, output }) =>
+      reference.measure === "capacity" ? (predict(spec, one).outputs?.[output] ?? []) : [],
+    ),
+  );
+  assert.ok(capacity > 20_000 && capacity < 30_000, String(capacity));
+});
