@@ -35,6 +35,7 @@ export {
   type HeatmapValue,
   heatmapFigure,
 } from "../charts/figures/heatmap.ts";
+export { type PanelsOptions, panels } from "../charts/figures/panels.ts";
 export { type SeriesFigureInput, seriesFigure } from "../charts/figures/series.ts";
 export type {
   EstimatePoint,

@@ -89,12 +89,25 @@ test("a short axis has at least four labels, and they all fit", () => {
   }
 });
 
-test("a log axis has a logarithmic Plotly range and unlabeled minor ticks", () => {
+test("a log axis has a logarithmic Plotly range and only major gridlines", () => {
   const axis = plotlyAxis(makeAxis("t", { name: "x", scale: "log", range: [1, 1000] }, []));
   assert.equal(axis.type, "log");
   assert.deepEqual(axis.range, [0, 3]);
   assert.deepEqual(axis.ticktext, ["1", "10", "100", "1,000"]);
-  assert.ok(axis.minor?.tickvals?.includes(20));
+  assert.equal(axis.minor, undefined);
+});
+
+test("an axis has one number format, and a rate reads as in prose", () => {
+  const { ticks } = makeAxis("t", { name: "x", scale: "log", range: [1e-5, 0.01] }, []);
+  assert.deepEqual(
+    ticks.map(({ text }) => text),
+    ["10⁻⁵", "10⁻⁴", "10⁻³", "10⁻²"],
+  );
+  const rates = makeAxis("t", { name: "writes per second", dimension: "rate" }, [100, 29_400]);
+  assert.deepEqual(
+    [rates.title, valueText(rates, 29_400), rates.range[0]],
+    ["writes per second", "29,400/s", 0],
+  );
 });
 
 test("rejects invalid axis options", () => {

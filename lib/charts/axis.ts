@@ -9,8 +9,8 @@ import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts"
 import { type Dimension, parseQuantity, SI_UNIT } from "../core/units.ts";
 import { titleSize } from "./narrow.ts";
 import { INK } from "./palette.ts";
-import { escapeText, textWidth } from "./text.ts";
-import { extent, linearTicks, logMinor, logTicks, requestedTickCount, tickText } from "./ticks.ts";
+import { escapeText, joinLines, textWidth, wrapEvenly } from "./text.ts";
+import { extent, linearTicks, logTicks, requestedTickCount, tickText } from "./ticks.ts";
 
 /** Describes an axis. Values are in SI units: seconds, bytes, bits per second, or events per second. */
 export interface AxisInput {
@@ -41,7 +41,6 @@ export interface Axis {
   /** Limits in display units. These are not logarithms, even on a log axis. */
   readonly range: readonly [number, number];
   readonly ticks: readonly Tick[];
-  readonly minor: readonly number[];
   /**
    * Whether the ticks stay fixed on zoom. They do on log axes and on axes that show only a few integers. On
    * other axes, Plotly picks new ticks after each zoom.
@@ -161,8 +160,15 @@ export function makeAxis(
     ? ([input.range[0] / factor, input.range[1] / factor] as const)
     : log
       ? logRange(shown, options.pad ?? 0.04)
-      : linearRange(shown, options.pad ?? 0.04, options.fromZero ?? false);
-  const few = fewIntegers(shown, dimension === "one" && !options.fromZero && !input.range ? 1 : 2);
+      : linearRange(
+          shown,
+          options.pad ?? 0.04,
+          options.fromZero ?? (dimension === "rate" && startsLow(shown)),
+        );
+  const few =
+    dimension === "rate"
+      ? undefined
+      : fewIntegers(shown, dimension === "one" && !options.fromZero && !input.range ? 1 : 2);
   const positions = log ? logTicks(range) : (few ?? linearTicks(range));
   return {
     name: input.name,
@@ -170,17 +176,31 @@ export function makeAxis(
     factor,
     log,
     range,
-    title: unit === "" ? input.name : `${input.name} [${unit}]`,
+    title: titleWithUnit(input.name, unit),
     ticks: positions.map((at, _, all) => ({ at, text: tickText(at, all) })),
-    minor: log ? logMinor(range) : [],
     fixedTicks: log || few !== undefined,
   };
 }
 
+/** Appends a unit in brackets, unless the name spells it out, as in `requests per second`. */
+export const titleWithUnit = (name: string, unit: string): string =>
+  unit === "" || (unit === "1/s" && /per second$|\/s$/.test(name)) ? name : `${name} [${unit}]`;
+
 /** Returns a copy of the axis with the given fixed ticks. */
 export function withTicks(axis: Axis, ticks: readonly Tick[]): Axis {
-  return { ...axis, ticks, minor: [], fixedTicks: true };
+  return { ...axis, ticks, fixedTicks: true };
 }
+
+/** Largest fraction of a figure's width that the names of its rows take. */
+const MAX_NAMES_WIDTH = 0.42;
+
+/** Wraps the name of a row, so that it leaves most of a figure to the plot. */
+export const rowName = (text: string, figureWidth = 860): string =>
+  wrapEvenly(text, MAX_NAMES_WIDTH * figureWidth, 12).join("\n");
+
+/** Returns the height that each row needs for the names of an axis, in pixels. */
+export const rowHeight = ({ ticks }: Axis): number =>
+  6 + 16 * Math.max(1, ...ticks.map(({ text }) => text.split("\n").length));
 
 /** Minimum gap between tick labels, in pixels. */
 const LABEL_GAP = 8;
@@ -209,16 +229,17 @@ function axisBelow(axis: Axis, pixels: number): Partial<LayoutAxis> {
   return plotlyAxis(withoutOverlaps(axis, pixels), { pixels, each: tickWidth(axis, 12) + LABEL_GAP });
 }
 
-/** Returns the Plotly layout of both axes of a single-panel figure. */
+/** Returns the Plotly layout of both axes of a single-panel figure. Only the axis `grid` gets gridlines. */
 export function axesIn(
   area: { width: number; height: number; left: number; right: number; top: number; bottom: number },
   x: Axis,
   y: Axis,
+  grid: "x" | "y" = "y",
 ): Pick<Layout, "xaxis" | "yaxis"> {
   const height = area.height - area.top - area.bottom;
   return {
-    xaxis: axisBelow(x, area.width - area.left - area.right),
-    yaxis: plotlyAxis(y, { pixels: height }),
+    xaxis: { ...axisBelow(x, area.width - area.left - area.right), showgrid: grid === "x" },
+    yaxis: { ...plotlyAxis(y, { pixels: height }), showgrid: grid === "y" },
   };
 }
 
@@ -247,6 +268,12 @@ function checkAxisInput(where: string, input: AxisInput): void {
         `${where}: range must be two finite numbers, low < high, got ${show(input.range)}`,
       );
   }
+}
+
+/** Whether the values cover at least half of an axis that starts at zero. */
+function startsLow(values: readonly number[]): boolean {
+  const [low, high] = extent(values);
+  return low <= high / 2;
 }
 
 function logRange(values: readonly number[], pad: number): [number, number] {
@@ -286,12 +313,15 @@ export function shortened(value: number): number {
 export function valueText(axis: Axis, si: number): string {
   if (!Number.isFinite(si)) return si > 0 ? "∞" : "−∞";
   const text = tickText(shortened(si / axis.factor));
-  return axis.unit === "" ? text : `${text} ${axis.unit}`;
+  return axis.unit === "1/s" ? `${text}/s` : `${text} ${axis.unit}`.trimEnd();
 }
 
 /** Returns the width of the widest tick label, in pixels. */
 export function tickWidth(axis: Axis, size: number): number {
-  return Math.max(0, ...axis.ticks.map((tick) => textWidth(tick.text, size)));
+  return Math.max(
+    0,
+    ...axis.ticks.flatMap(({ text }) => text.split("\n").map((line) => textWidth(line, size))),
+  );
 }
 
 /** Converts a value to the coordinate that Plotly expects for ranges and annotations: log10 on a log axis. */
@@ -328,7 +358,7 @@ export function plotlyAxis(
       ? {
           tickmode: "array",
           tickvals: axis.ticks.map((tick) => tick.at),
-          ticktext: axis.ticks.map((tick) => escapeText(tick.text)),
+          ticktext: axis.ticks.map((tick) => joinLines(tick.text.split("\n"))),
         }
       : {
           tickmode: "auto",
@@ -341,19 +371,6 @@ export function plotlyAxis(
           exponentformat: "SI",
           minexponent: 5,
         }),
-    ...(axis.minor.length > 0
-      ? {
-          minor: {
-            tickmode: "array",
-            tickvals: [...axis.minor],
-            ticks: "outside",
-            ticklen: 3,
-            tickcolor: INK.axis,
-            showgrid: true,
-            gridcolor: INK.minorGrid,
-          },
-        }
-      : {}),
     showticklabels: labels,
     ticks: "outside",
     ticklen: 5,

@@ -1,13 +1,48 @@
-/** A figure's caption: its method notes, stored in `layout.meta` so that they travel with the Plotly JSON. */
+/** A figure's short caption and its setup and method. They are stored in `layout.meta`, to travel with the JSON. */
 import { latexText } from "../core/latex-text.ts";
 import type { Figure } from "./figure.ts";
 import { INK } from "./palette.ts";
-import { joinLines, plainLines, wrap } from "./text.ts";
+import { escapeText, joinLines, plainLines, wrap } from "./text.ts";
+
+/** The statements about a figure that it does not draw. */
+export interface CaptionParts {
+  /** What the marks are, unless the subtitle says so. */
+  readonly marks: readonly string[];
+  readonly note: string;
+  /** The warnings that no banner shows in full. */
+  readonly caveats: readonly string[];
+  readonly method: string;
+}
+
+/** Returns the `meta` of a layout, or nothing if there is no statement. */
+export function captionMeta(parts: CaptionParts): { meta?: object } {
+  const caption = sentences([parts.note, ...parts.marks, ...parts.caveats]);
+  return caption + parts.method === "" ? {} : { meta: { caption, ...parts } };
+}
+
+/** Returns the parts of the caption of a builder's figure. */
+export const captionParts = ({ layout }: Figure): CaptionParts => ({
+  ...{ marks: [], note: "", caveats: [], method: "" },
+  ...(layout as { meta?: object }).meta,
+});
+
+function textIn(layout: object | undefined, key: "caption" | "method"): string {
+  const text = (layout as { meta?: Readonly<Record<string, unknown>> } | undefined)?.meta?.[key];
+  return typeof text === "string" ? text : "";
+}
 
 /** Returns a figure's caption, or an empty string if it has none. */
-export function captionOf({ layout }: { readonly layout?: object }): string {
-  const caption = (layout as { meta?: { caption?: unknown } } | undefined)?.meta?.caption;
-  return typeof caption === "string" ? caption : "";
+export const captionOf = ({ layout }: { readonly layout?: object }): string => textIn(layout, "caption");
+
+/** Returns a figure's setup and method, or an empty string if it has none. */
+export const methodOf = ({ layout }: { readonly layout?: object }): string => textIn(layout, "method");
+
+/** Returns a figure's setup and method as a folded HTML element, or an empty string if it has none. */
+export function methodHtml(figure: { readonly layout?: object }): string {
+  const method = escapeText(methodOf(figure));
+  return (
+    method && `<details><summary><small>Setup and method</small></summary><small>${method}</small></details>`
+  );
 }
 
 /** Joins the non-empty parts and ends each with a period, unless it already ends a sentence. */
@@ -20,7 +55,7 @@ export function sentences(parts: readonly (string | false | undefined)[]): strin
 }
 
 /**
- * Returns the paths and contents of a figure's caption files, which are none if it has no caption. The LaTeX
+ * Returns the paths and contents of a figure's caption and method files, if it has such text. The LaTeX
  * file is meant for `\caption{\protect\input{NAME.caption.tex}}`.
  *
  * @param path the figure's path without its extension
@@ -29,12 +64,13 @@ export function captionFiles(
   path: string,
   figure: { readonly layout?: object },
 ): [path: string, text: string][] {
-  const caption = captionOf(figure);
-  if (caption === "") return [];
-  return [
-    [`${path}.caption.txt`, `${caption}\n`],
-    [`${path}.caption.tex`, `${latexText(caption)}%\n`],
+  const [caption, method] = [captionOf(figure), methodOf(figure)];
+  const files: [path: string, text: string][] = [
+    [`${path}.caption.txt`, caption && `${caption}\n`],
+    [`${path}.caption.tex`, caption && `${latexText(caption)}%\n`],
+    [`${path}.method.txt`, method && `${method}\n`],
   ];
+  return files.filter(([, text]) => text !== "");
 }
 
 const FOOTNOTE = "caption";

@@ -4,7 +4,9 @@
  * A chart keeps its input, so `save` can redraw it with the text laid out for another width, such as a
  * paper's column.
  */
-import { captionOf } from "./caption.ts";
+
+import { titleWithUnit } from "./axis.ts";
+import { captionOf, methodOf } from "./caption.ts";
 import { inspect } from "./display-symbols.ts";
 import { IS_EDITED, REDRAW } from "./drawing.ts";
 import { type SaveOptions, saveEdited, saveFigure } from "./export/save-figure.ts";
@@ -25,10 +27,12 @@ import { escapeText, plainLines } from "./text.ts";
 /** A Plotly figure that can save itself. `JSON.stringify` outputs only `data`, `layout`, and `config`. */
 export interface Chart extends Figure {
   /**
-   * The method notes, as plain text. It includes the title if the figure does not show it. `save` writes it to
+   * What a reader needs to know about the marks, as plain text. It includes the title if the figure does not show it. `save` writes it to
    * `NAME.caption.txt` and `NAME.caption.tex`.
    */
   readonly caption: string;
+  /** The setup and method, as plain text. `save` writes it to `NAME.method.txt`. */
+  readonly method?: string;
   /**
    * Returns a copy with changes to its Plotly layout. As in Plotly, a range is in the unit of the axis, and in
    * powers of ten on a log axis.
@@ -64,11 +68,26 @@ export function chart<Input extends FigureText>(
   const input = withLayoutOptions(given);
   checkInput(where, input, keys);
   const text = frameText(where, withoutDefaultTitle(where, input));
-  const { title, subtitle, note, warning, xLabel, yLabel, width, height, layout = {}, ...own } = input;
+  const {
+    title,
+    subtitle,
+    note,
+    method,
+    warning,
+    xLabel,
+    yLabel,
+    width,
+    height,
+    layout = {},
+    ...own
+  } = input;
   checkLayout(where, layout);
   const colorway = Array.isArray(layout.colorway) && { colors: layout.colorway };
-  const figure = drawAdjusted(where, text, layout, (frame) =>
-    withAxisLabels(draw(where, { ...own, ...frame, ...colorway } as Framed<Input>), xLabel, yLabel),
+  const changedAxes = (["x", "y"] as const).filter(
+    (axis) => input[`${axis}Label`] !== undefined || `${axis}axis` in layout,
+  );
+  const figure = drawAdjusted(where, { ...text, changedAxes }, layout, (frame) =>
+    withAxisLabels(draw(where, { ...own, ...colorway, ...frame } as Framed<Input>), xLabel, yLabel),
   );
   const redraw = (changes: FigureText): Chart => chart(where, keys, withOverrides(input, changes), draw);
   const isEdited = (): boolean => JSON.stringify(redraw({})) !== JSON.stringify(figure);
@@ -81,6 +100,7 @@ export function chart<Input extends FigureText>(
   // The methods are non-enumerable, so the figure is plain JSON when copied, compared, or stored.
   return Object.defineProperties(figure, {
     caption: { get: () => captionOf(figure) },
+    method: { get: () => methodOf(figure) },
     withLayout: { value: withLayout },
     save: {
       value: async (file: string, options: SaveOptions = {}) =>
@@ -102,8 +122,9 @@ function withAxisLabels(figure: Figure, x: string | undefined, y: string | undef
       const label = key.startsWith("xaxis") ? x : key.startsWith("yaxis") ? y : undefined;
       const title = (part as { title?: { text: string } } | undefined)?.title;
       if (label === undefined || title === undefined) return [key, part];
-      const unit = / \[[^\]]*\]$/.exec(title.text)?.[0] ?? "";
-      const text = `${escapeText(label)}${label.endsWith("]") ? "" : unit}`;
+      const unit =
+        / \[([^\]]*)\]$/.exec(title.text)?.[1] ?? (title.text.endsWith(" per second") ? "1/s" : "");
+      const text = titleWithUnit(escapeText(label), label.endsWith("]") ? "" : unit);
       return [key, { ...(part as object), title: { ...title, text } }];
     }),
   );

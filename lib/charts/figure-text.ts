@@ -16,8 +16,10 @@ export interface FigureText {
   readonly title?: string | false;
   /** The parameters that are held fixed, such as `3 regions, 1 Gbit/s, fsync 1 ms`. */
   readonly subtitle?: string | false;
-  /** The source of the data, such as the file, seed, and number of runs. It goes into the caption. */
+  /** The caption: a few sentences that a reader needs, such as the number of runs. False also drops the method. */
   readonly note?: string | false;
+  /** The setup and method, such as the settings and the seed. It is folded in HTML, and saved in its own file. */
+  readonly method?: string | false;
   /** Problems with the run, such as `unsafe: R+W<=N` or `audit failed`. They are drawn as a banner. */
   readonly warning?: string | readonly string[];
   /** Overrides the x-axis title. The unit is appended. */
@@ -42,6 +44,12 @@ export const DEFAULT_TITLE: unique symbol = Symbol.for("protolab.defaultTitle");
 /** The key under which an input repeats the part of its note that states the confidence level. */
 export const LEVEL_NOTE: unique symbol = Symbol.for("protolab.levelNote");
 
+/** The key of an input's warnings that need no banner. They end the caption, even if the user replaces its note. */
+export const CAVEATS: unique symbol = Symbol.for("protolab.caveats");
+
+/** The key under which `panels` tells a chart the colors of all series. The chart then leaves out its legend. */
+export const AS_PANEL: unique symbol = Symbol.for("protolab.asPanel");
+
 /** Moves a generated title into the caption if the figure is narrow, where the plot needs the space. */
 export function withoutDefaultTitle<Text extends FigureText>(where: string, text: Text): Text {
   const isDefault =
@@ -54,6 +62,7 @@ export const TEXT_KEYS = [
   "title",
   "subtitle",
   "note",
+  "method",
   "warning",
   "xLabel",
   "yLabel",
@@ -67,13 +76,22 @@ export interface FrameText {
   readonly title: string;
   readonly subtitle?: string;
   readonly note?: string;
+  readonly method?: string;
+  /** Says what the marks are, such as `Lines: model`. */
+  readonly marks?: readonly string[];
   readonly warning?: string | readonly string[];
   readonly width?: number;
   readonly height?: number;
   readonly colors?: SeriesColors;
   /** True if the user hides or positions the legend, so that the margins reserve no space for it. */
   readonly floatingLegend?: boolean;
+  /** Pixels to the right of the plot for labels at the lines. If it is set, the labels replace the legend. */
+  readonly labelRoom?: number;
+  /** The axes that the user has named or changed. */
+  readonly changedAxes?: readonly ("x" | "y")[];
   readonly [LEVEL_NOTE]?: string;
+  readonly [CAVEATS]?: readonly string[];
+  readonly [AS_PANEL]?: Readonly<Record<string, string>>;
 }
 
 /** A builder's input with its text options normalized. */
@@ -81,7 +99,7 @@ export type Framed<Input extends FigureText> = Omit<Input, keyof FigureText> & F
 
 /** Validates and normalizes a figure's text and size options. */
 export function frameText(where: string, text: FigureText): FrameText {
-  for (const key of ["title", "subtitle", "note", "xLabel", "yLabel"] as const) {
+  for (const key of ["title", "subtitle", "note", "method", "xLabel", "yLabel"] as const) {
     const value: unknown = text[key];
     const none = value === undefined || (value === false && !key.endsWith("Label"));
     if (!none && typeof value !== "string")
@@ -97,11 +115,15 @@ export function frameText(where: string, text: FigureText): FrameText {
         `${where}: ${key} must be an integer from ${least} to 8000 pixels, got ${show(value)}`,
       );
   }
-  const { title, subtitle, note, warning, height } = text;
+  const { title, subtitle, note, method, warning, height } = text;
+  const { [AS_PANEL]: colors } = text as FrameText;
   return {
     title: title || "",
     ...(subtitle ? { subtitle } : {}),
     ...(note ? { note } : {}),
+    ...(method && note !== false ? { method } : {}),
+    ...(note === false && { [CAVEATS]: [] }),
+    ...(colors && { [AS_PANEL]: colors, colors, floatingLegend: true }),
     ...(warning === undefined ? {} : { warning }),
     ...(width === undefined ? {} : { width }),
     ...(height === undefined ? {} : { height }),

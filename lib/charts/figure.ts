@@ -7,8 +7,8 @@
  * `layout.meta`.
  */
 import type { Annotations, Config, Data, Layout, Legend, Shape } from "plotly.js";
-import { sentences } from "./caption.ts";
-import type { FrameText } from "./figure-text.ts";
+import { captionMeta, sentences } from "./caption.ts";
+import { AS_PANEL, CAVEATS, type FrameText } from "./figure-text.ts";
 import { EDGE, heightBelow, isNarrow, legendBelow } from "./narrow.ts";
 import { INK } from "./palette.ts";
 import { FONT_FAMILY, joinLines, plainLines, textWidth, wrap, wrapEvenly } from "./text.ts";
@@ -55,6 +55,8 @@ export interface FrameNeeds {
   readonly barHeight?: number;
   /** Aspect ratio (height / width) of the plot in a narrow figure with no explicit height. */
   readonly shape?: number;
+  /** True if a taller plot would show no more, so that it keeps its shape however much text surrounds it. */
+  readonly isFlat?: boolean;
 }
 
 /** The figure's size and the margins around the plot, in pixels. */
@@ -93,6 +95,8 @@ interface Lines {
 /** Returns the title's font size, which is smaller in narrow figures. */
 const titleSize = (width: number): number => (isNarrow(width) ? 14 : 17);
 
+const subtitleSize = (width: number): number => (isNarrow(width) ? 11.5 : 13);
+
 /** Returns the font size of the warning banner. Each of its lines is 4 pixels taller. */
 const warningSize = (width: number): number => (isNarrow(width) ? 11 : 14);
 
@@ -111,11 +115,19 @@ function warningLines(text: FrameText, width: number, plotWidth: number): string
   return lines;
 }
 
+/** Whether the subtitle explains the marks. The caption does so in a panel, and in a figure that has a note but no title. */
+const showsMarks = (text: FrameText): boolean => !text[AS_PANEL] && (text.title !== "" || !text.note);
+
 function linesOf(text: FrameText, width: number, plotWidth: number): Lines {
   const full = width - 2 * EDGE;
+  const marks = showsMarks(text) ? (text.marks ?? []) : [];
   return {
     title: wrapEvenly(text.title, full, titleSize(width), true),
-    subtitle: wrap(text.subtitle ?? "", full, 13),
+    subtitle: wrap(
+      marks.length > 0 ? sentences([text.subtitle, ...marks]) : (text.subtitle ?? ""),
+      full,
+      subtitleSize(width),
+    ),
     warning: warningLines(text, width, plotWidth),
   };
 }
@@ -176,11 +188,11 @@ export function labelsHeight(labels: readonly PlacedLabel[]): number {
 export function areaOf(text: FrameText, data: readonly Data[], needs: FrameNeeds): Area {
   const width = text.width ?? 860;
   const narrow = isNarrow(width);
-  const keys = text.floatingLegend ? [] : data;
+  const keys = text.floatingLegend || text.labelRoom !== undefined ? [] : data;
   const names = narrow ? [] : legendTexts(keys).flatMap(plainLines);
   const legendWidth = names.length === 0 ? 0 : Math.max(...names.map((n) => textWidth(n, LEGEND_SIZE))) + 62;
   const left = Math.round(narrow ? Math.max(46, needs.tickWidth + 37) : Math.max(58, needs.tickWidth + 46));
-  const right = Math.round(Math.max(narrow ? EDGE : 24, legendWidth, needs.right ?? 0));
+  const right = Math.round(Math.max(narrow ? EDGE : 24, legendWidth, needs.right ?? 0, text.labelRoom ?? 0));
   const plotWidth = width - left - right;
   const lines = linesOf(text, width, plotWidth);
   const labels = labelsHeight(placeLabels(needs.labels ?? [], plotWidth));
@@ -199,8 +211,9 @@ export function areaOf(text: FrameText, data: readonly Data[], needs: FrameNeeds
   const across = (plotWidth + needs.tickWidth + AXIS_INK.beside) / width;
   const down = Math.min(0.99, MIN_PLOT_FRACTION / across);
   const axis = AXIS_INK.below + (needs.below ?? 0);
-  const needed = needs.right === undefined ? ((top + bottom - axis) * down) / (1 - down) - axis : 0;
-  const shaped = plotWidth * (needs.shape ?? DEFAULT_ASPECT_RATIO);
+  const needed =
+    needs.right === undefined && !needs.isFlat ? ((top + bottom - axis) * down) / (1 - down) - axis : 0;
+  const shaped = (plotWidth + (text.labelRoom ?? 0)) * (needs.shape ?? DEFAULT_ASPECT_RATIO);
   const plotHeight = Math.round(Math.max(shaped, Math.min(needed, plotWidth * MAX_ASPECT_RATIO)));
   const usual = narrow ? top + plotHeight + bottom : 500;
   const height = Math.max(text.height ?? usual, top + Math.max(beside, narrow ? 80 : 0) + bottom);
@@ -300,12 +313,18 @@ export function baseLayout(
   if (lines.subtitle.length > 0) {
     const yshift = area.top - 12 - lines.title.length * 22 - lines.subtitle.length * 17 - 2;
     const place = { x: 0, y: 1, xshift: outwards, yshift, xanchor: "left" as const };
-    annotations.push(pixelAnnotation(lines.subtitle, place, { size: 13, color: INK.muted }));
+    annotations.push(
+      pixelAnnotation(lines.subtitle, place, { size: subtitleSize(area.width), color: INK.muted }),
+    );
   }
   const warnings = isNarrow(area.width) ? warningsOf(text).map((line) => `Warning: ${line}`) : [];
-  const caption = sentences([text.note, ...warnings]);
   return {
-    ...(caption === "" ? {} : { meta: { caption } }),
+    ...captionMeta({
+      marks: showsMarks(text) ? [] : (text.marks ?? []),
+      note: sentences([text.note]),
+      caveats: [...(text[CAVEATS] ?? []), ...warnings],
+      method: text.method ?? "",
+    }),
     width: area.width,
     height: area.height,
     margin: { l: area.left, r: area.right, t: area.top, b: area.bottom, pad: 0 },
@@ -323,7 +342,7 @@ export function baseLayout(
     font: { family: FONT_FAMILY, size: 12, color: INK.text },
     paper_bgcolor: INK.paper,
     plot_bgcolor: INK.paper,
-    showlegend: legendTexts(data).length > 0,
+    showlegend: text.labelRoom === undefined && legendTexts(data).length > 0,
     legend: isNarrow(area.width) && !text.floatingLegend ? bottomLegend(data, area, needs) : LEGEND,
     hovermode: "closest",
     hoverlabel: { align: "left", font: { size: 12 } },

@@ -21,15 +21,15 @@ const chart = seriesFigure({
   ],
 });
 const textsOf = (svg: string): string[] => [...svg.matchAll(/>([^<>\n]+)<\/text>/g)].map((match) => match[1]);
-/** Returns the heights of the data points. The last two circles are legend samples. */
+/** Returns the heights of the data points. Changed axes bring back the legend, whose sample is the last circle. */
 const heightsOf = (svg: string): number[] =>
-  [...svg.matchAll(/<circle cx="[\d.]+" cy="([\d.]+)"/g)].slice(0, -2).map((match) => Number(match[1]));
+  [...svg.matchAll(/<circle cx="[\d.]+" cy="([\d.]+)"/g)].slice(0, -1).map((match) => Number(match[1]));
 
 test("a new range gets new ticks and hides the points outside it, without changing the original", () => {
   const svg = staticSvg(chart.withLayout({ yaxis: { range: [0, 14] } }));
   assert.equal(heightsOf(svg).length, 2);
   assert.ok(textsOf(svg).includes("12") && !textsOf(svg).includes("100"));
-  assert.equal(heightsOf(staticSvg(chart)).length, 3);
+  assert.equal(heightsOf(staticSvg(chart.withLayout({ showlegend: true }))).length, 3);
   assert.deepEqual(gridFigure().withLayout({ xaxis: { range: [1, 2] } }).layout.xaxis2?.range, [1, 2]);
 });
 
@@ -78,8 +78,14 @@ test("invalid layout changes are rejected", () => {
 test("the note is not drawn, and save writes it as a caption in plain text and LaTeX", async () => {
   const svg = readFileSync(await chart.save(join(folder, "b.svg")), "utf8");
   assert.doesNotMatch(svg, /a_b/);
-  assert.equal(readFileSync(join(folder, "b.caption.txt"), "utf8"), "5% of a_b & more.\n");
-  assert.equal(readFileSync(join(folder, "b.caption.tex"), "utf8"), "5\\% of a\\_b \\& more.%\n");
+  assert.equal(
+    readFileSync(join(folder, "b.caption.txt"), "utf8"),
+    "5% of a_b & more. Error bars: 95% CI.\n",
+  );
+  assert.equal(
+    readFileSync(join(folder, "b.caption.tex"), "utf8"),
+    "5\\% of a\\_b \\& more. Error bars: 95\\% CI.%\n",
+  );
 });
 
 test("a line that leaves the plot is cut at the edge", () => {

@@ -6,8 +6,9 @@ import type { Layout, LayoutAxis } from "plotly.js";
 import { DomainError, show } from "../core/errors.ts";
 import { type Axis, makeAxis, plotlyAxis, tickWidth, withoutOverlaps } from "./axis.ts";
 import type { Figure } from "./figure.ts";
-import type { FrameText } from "./figure-text.ts";
+import { AS_PANEL, type FrameText } from "./figure-text.ts";
 import { type Fields, isAxisKey, isFields, type LayoutChanges, mergeLayout } from "./layout-changes.ts";
+import { withLineLabels } from "./line-labels.ts";
 import { placeLegend } from "./svg/keys.ts";
 import { axisKey, viewOf } from "./svg/view.ts";
 import { extent, tickText } from "./ticks.ts";
@@ -20,12 +21,20 @@ export function drawAdjusted(
   where: string,
   text: FrameText,
   given: LayoutChanges,
-  draw: (text: FrameText) => Figure,
+  drawPlain: (text: FrameText) => Figure,
 ): Figure {
+  // Labels at the lines are placed for the builder's own scales.
+  const keepsLegend =
+    text[AS_PANEL] !== undefined ||
+    Object.entries(given).some(
+      ([key, part]) =>
+        key.endsWith("legend") || (isAxisKey(key) && isFields(part) && (part["range"] ?? part["type"])),
+    );
+  const draw = (frame: FrameText): Figure => withLineLabels(frame, keepsLegend, drawPlain);
   if (Object.keys(given).length === 0) return draw(text);
   const { font, legend = {}, showlegend } = given as Partial<Layout>;
   const isMoved = [legend.x, legend.y, legend.orientation].some((value) => value !== undefined);
-  const frame = { ...text, floatingLegend: isMoved || showlegend === false };
+  const frame = { ...text, floatingLegend: text.floatingLegend || isMoved || showlegend === false };
   let figure = withFontScale(frame, Number(font?.size ?? BASE_SIZE) / BASE_SIZE, draw);
   const changes = withMatchingAxes(where, figure, given as Fields);
   for (const [key, axis] of Object.entries(changes))
@@ -88,7 +97,7 @@ function withAxis(where: string, figure: Figure, key: string, change: Partial<La
 }
 
 /** The attributes of an axis that follow from its type and range. */
-const SCALE_KEYS = ["type", "range", "tickmode", "tickvals", "ticktext", "minor", "nticks", "exponentformat"];
+const SCALE_KEYS = ["type", "range", "tickmode", "tickvals", "ticktext", "nticks", "exponentformat"];
 
 function rescaled(where: string, figure: Figure, key: string, change: Partial<LayoutAxis>): Figure {
   const { layout } = figure;
@@ -126,9 +135,9 @@ function rescaled(where: string, figure: Figure, key: string, change: Partial<La
   ];
   // Plotly positions annotations on a log axis by their logarithm.
   const annotations = (layout.annotations ?? []).map((note) => {
-    if (letter === "y" || axisKey(note.xref ?? "") !== key) return note;
-    const at = toValue(old.type, note.x);
-    return { ...note, x: scale === "log" ? Math.log10(Math.max(at, 1e-300)) : at };
+    if (axisKey(note[`${letter}ref`] ?? "") !== key) return note;
+    const at = toValue(old.type, note[letter]);
+    return { ...note, [letter]: scale === "log" ? Math.log10(Math.max(at, 1e-300)) : at };
   });
   const l = key === "yaxis" ? Math.max(margin.l, Math.round(tickWidth(axis, size) + 46)) : margin.l;
   return {

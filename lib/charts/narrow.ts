@@ -34,10 +34,7 @@ export const isBareValue = (text: string): boolean =>
 /** Returns a legend entry's text on one line. A named series omits its group heading. */
 function textOf(trace: Data): string {
   const { name = "", legendgrouptitle } = trace as Entry;
-  return [
-    (trace as Entry).type === "scatter" && !isBareValue(name) ? "" : (legendgrouptitle?.text ?? ""),
-    name,
-  ]
+  return [isBareValue(name) ? (legendgrouptitle?.text ?? "") : "", name]
     .flatMap(plainLines)
     .filter((line) => line !== "")
     .join(" ");
@@ -47,6 +44,8 @@ function textOf(trace: Data): string {
 function columnWidth(texts: readonly string[], width: number, right: number): number {
   const full = width - EDGE - right;
   const widest = Math.max(0, ...texts.map((text) => textWidth(text, TEXT_SIZE)));
+  // Columns that fill a wide figure would seem to belong to its panels.
+  if (!isNarrow(width)) return Math.min(full, Math.ceil(widest) + SYMBOL_WIDTH + 2 * ENTRY_GAP);
   const fits = (columns: number): boolean => full / columns >= widest + SYMBOL_WIDTH + ENTRY_GAP;
   // Two columns of wrapped text are easier to read than one column of long lines.
   const columns = [4, 3].find((count) => count <= texts.length && fits(count)) ?? (texts.length > 1 ? 2 : 1);
@@ -55,7 +54,11 @@ function columnWidth(texts: readonly string[], width: number, right: number): nu
 
 /** Wraps the traces' legend names to the column width if the figure is narrow. */
 export function withEntries(data: readonly Data[], width: number | undefined, right = EDGE): Data[] {
-  if (width === undefined || !isNarrow(width)) return [...data];
+  return width === undefined || !isNarrow(width) ? [...data] : inColumns(data, width, right);
+}
+
+/** Wraps the traces' legend names to the width of a column of a legend below the plot. */
+export function inColumns(data: readonly Data[], width: number, right = EDGE): Data[] {
   const column = columnWidth(data.filter(isShown).map(textOf), width, right);
   return data.map((trace) => {
     if (!isShown(trace)) return trace;

@@ -109,24 +109,21 @@ test("any two series colors differ by a CIEDE2000 of at least 13, with normal or
   }
 });
 
-test("series colors are legible on white and keep their order in grayscale", () => {
-  const lightness = SERIES_COLOURS.map((hex) => 116 * Math.cbrt(luminance(hex)) - 16);
+test("series colors are legible on white, and no two have a similar hue", () => {
   for (const hex of SERIES_COLOURS) assert.ok(contrastRatio(hex, "#ffffff") >= 3, hex);
-  for (let i = 1; i < lightness.length; i++)
-    assert.ok(lightness[i] - lightness[i - 1] >= 5.5, `${lightness}`);
+  const hues = SERIES_COLOURS.map(oklab)
+    .filter(([, a, b]) => Math.hypot(a, b) > 0.03)
+    .map(([, a, b]) => (Math.atan2(b, a) * 180) / Math.PI)
+    .sort((a, b) => a - b);
+  for (let i = 1; i < hues.length; i++) assert.ok(hues[i] - hues[i - 1] >= 20, `${hues}`);
 });
 
-test("series get distinct colors (dark to light), symbols, and non-solid dashes", () => {
+test("series get distinct colors and symbols, which another series does not change", () => {
   for (let count = 1; count <= 8; count++) {
     const styles = seriesStyles(count);
-    for (const key of ["color", "symbol", "dash"] as const)
+    for (const key of ["color", "symbol"] as const)
       assert.equal(new Set(styles.map((style) => style[key])).size, count);
-    for (const style of styles) assert.match(style.dash, /^\d+px(,\d+px)+$/);
-    const light = styles.map((style) => luminance(style.color));
-    assert.deepEqual(
-      light,
-      [...light].sort((a, b) => a - b),
-    );
+    assert.deepEqual(styles, seriesStyles(8).slice(0, count));
   }
   assert.throws(
     () => seriesStyles(9),

@@ -1,16 +1,15 @@
 /**
  * The colors, dash patterns, and symbols used by all charts.
  *
- * The eight series colors were found by simulated annealing over hue and chroma, with CIE lightness fixed at
- * even steps from 18 to 60.6. The search maximized the minimum pairwise CIEDE2000 difference under normal
- * vision, protanopia, deuteranopia, and tritanopia (G. M. Machado, M. M. Oliveira, L. A. F. Fernandes, IEEE
- * TVCG 15(6), 2009). The minimum difference is 13, each color has a contrast ratio of at least 3 on white,
- * and lightness rises by 6 from one color to the next. `palette.test.ts` verifies these properties.
+ * The eight series colors have distinct hues. Their lightness and chroma were chosen so that any two differ by
+ * a CIEDE2000 of at least 13 under normal vision, protanopia, deuteranopia, and tritanopia (G. M. Machado,
+ * M. M. Oliveira, L. A. F. Fernandes, IEEE TVCG 15(6), 2009). Each has a contrast ratio of at least 3 on
+ * white. `palette.test.ts` verifies these properties.
  *
- * Color is never the only cue. Each series also has its own symbol and dash pattern.
+ * Color is never the only cue. Each series also has its own symbol.
  */
 import { DomainError, show } from "../core/errors.ts";
-import { oklch } from "./color.ts";
+import { oklab, oklch } from "./color.ts";
 
 /** The visual style of one series. */
 export interface SeriesStyle {
@@ -18,27 +17,34 @@ export interface SeriesStyle {
   readonly color: string;
   /** Plotly marker symbol for the simulated points. */
   readonly symbol: string;
-  /** Marker size in pixels. Earlier series are larger, so they stay visible under later ones. */
-  readonly size: number;
-  /** Dash pattern of the model's line, in pixels. It is never solid, because solid lines mean simulation. */
-  readonly dash: string;
 }
 
-/** Series colors from dark to light: navy, green, wine, blue, olive, magenta, azure, and ochre. */
+/** Series colors in the order of use: blue, orange, green, magenta, ochre, violet, black, and maroon. */
 export const SERIES_COLOURS: readonly string[] = [
-  "#1a138a",
-  "#004401",
-  "#8e0148",
-  "#054fb9",
-  "#456f01",
-  "#c83d7d",
-  "#477df3",
-  "#ce802c",
+  "#0067c8",
+  "#d97109",
+  "#3a9d70",
+  "#b93077",
+  "#755a02",
+  "#510076",
+  "#1d1819",
+  "#65160d",
 ];
 
-const SYMBOLS = ["circle", "square", "diamond", "triangle-up", "triangle-down", "cross", "x", "hexagon"];
+/** The symbol that goes with each color. */
+export const SYMBOLS: readonly string[] = [
+  "circle",
+  "square",
+  "diamond",
+  "triangle-up",
+  "triangle-down",
+  "cross",
+  "x",
+  "hexagon",
+];
 
-const DASHES = [
+/** Dash patterns, in pixels, for reference lines and for lines that neither markers nor labels tell apart. */
+export const DASHES: readonly string[] = [
   "7px,4px",
   "2px,3px",
   "7px,3px,2px,3px",
@@ -49,11 +55,8 @@ const DASHES = [
   "12px,3px,4px,3px",
 ];
 
-/** Order in which colors are picked for fewer than eight series. The most distinct colors come first. */
-export const PRIORITY: readonly number[] = [3, 7, 1, 5, 2, 6, 0, 4];
-
 /**
- * Returns a distinct style for each series. Colors run from dark to light, and markers from large to small.
+ * Returns a distinct style for each series. Adding a series does not change the others.
  *
  * @param count number of series, from 1 to 8
  * @param where prefix for error messages
@@ -64,13 +67,23 @@ export function seriesStyles(count: number, where = "seriesStyles"): SeriesStyle
     throw new DomainError(
       `${where}: a panel must have 1 to ${SERIES_COLOURS.length} series (use small multiples for more), got ${show(count)}`,
     );
-  const chosen = PRIORITY.slice(0, count).sort((a, b) => a - b);
-  return chosen.map((colour, i) => ({
-    color: SERIES_COLOURS[colour],
-    symbol: SYMBOLS[i],
-    size: count === 1 ? 8 : 13 - (7 * i) / (count - 1),
-    dash: DASHES[i],
-  }));
+  return SERIES_COLOURS.slice(0, count).map((color, i) => ({ color, symbol: SYMBOLS[i] }));
+}
+
+/** The OKLab lightness of the shades of a hue. The lightest has a contrast ratio of about 3 on white. */
+const SHADES = [0.36, 0.5, 0.65];
+
+/** Number of variants that shades of one hue can tell apart. */
+export const MAX_SHADES: number = SHADES.length;
+
+/** Returns a color, followed by the other shades of its hue. The most different shade comes first. */
+export function shadesOf(color: string): string[] {
+  const [lightness, a, b] = oklab(color);
+  const others = [...SHADES].sort((x, y) => Math.abs(y - lightness) - Math.abs(x - lightness)).slice(0, -1);
+  return [
+    color,
+    ...others.map((shade) => oklch(shade, Math.hypot(a, b), (Math.atan2(b, a) * 180) / Math.PI)),
+  ];
 }
 
 /** Colors of text, axes, and other non-data elements. */
@@ -78,8 +91,7 @@ export const INK = {
   text: "#222222",
   muted: "#595959",
   axis: "#444444",
-  grid: "#e2e2e2",
-  minorGrid: "#f2f2f2",
+  grid: "#e6e6e6",
   paper: "#ffffff",
   /** Background of the warning banner for unsafe runs and failed audits. */
   alarm: "#b3001b",
@@ -121,12 +133,13 @@ export const DIVERGING: Scale = scale((t) => {
 
 /** Returns the color at a position from 0 to 1, interpolating in gamma-encoded sRGB as Plotly does. */
 export function colourAt(scaleOf: Scale, position: number): string {
-  const t = Math.min(1, Math.max(0, position)) * (scaleOf.length - 1);
-  const at = Math.min(Math.floor(t), scaleOf.length - 2);
+  const t = Math.min(1, Math.max(0, position));
+  const at = Math.max(0, scaleOf.findIndex(([stop]) => stop >= t) - 1);
+  const weight = (t - scaleOf[at][0]) / (scaleOf[at + 1][0] - scaleOf[at][0]);
   const [from, to] = [scaleOf[at][1], scaleOf[at + 1][1]];
   const mixed = [1, 3, 5].map((i) => {
     const [a, b] = [from, to].map((hex) => Number.parseInt(hex.slice(i, i + 2), 16));
-    return Math.round(a + (b - a) * (t - at))
+    return Math.round(a + (b - a) * weight)
       .toString(16)
       .padStart(2, "0");
   });

@@ -1,6 +1,6 @@
 /** Chooses each series' color by its name, so that it stays the same from figure to figure. */
 import { DomainError, show, unknownName } from "../core/errors.ts";
-import { PRIORITY, SERIES_COLOURS, type SeriesStyle, seriesStyles } from "./palette.ts";
+import { SERIES_COLOURS, type SeriesStyle, SYMBOLS, seriesStyles } from "./palette.ts";
 
 /** Colors in the order of the series, or by series, as in `{ raft: "#c83d7d", 5: "black" }`. */
 export type SeriesColors = readonly string[] | Readonly<Record<string, string>>;
@@ -54,21 +54,38 @@ export function refuseRowColors(
     );
 }
 
-/** Styles the named series. A chosen color comes first, then a system's own color, and then any unused one. */
+/** Returns the color that the user chose for a series, by its name or its position. */
+export function chosenColor(
+  where: string,
+  colors: SeriesColors | undefined,
+  name: string,
+  index: number,
+): string | undefined {
+  const chosen = new Map(
+    Object.entries(colors ?? {}).map(([key, color]) => [keyOf(key), readColor(where, color)]),
+  );
+  return chosen.get(Array.isArray(colors) ? `${index}` : keyOf(name));
+}
+
+/**
+ * Styles the named series. A chosen color comes first, then a system's own color, and then any unused one. A
+ * color of the palette brings its symbol.
+ */
 export function namedStyles(
   where: string,
   names: readonly string[],
   colors: SeriesColors = {},
 ): SeriesStyle[] {
   const styles = seriesStyles(names.length, where);
-  const chosen = new Map(Object.entries(colors).map(([key, color]) => [keyOf(key), readColor(where, color)]));
-  const taken = names.map((name, i) => chosen.get(Array.isArray(colors) ? `${i}` : keyOf(name)));
-  const offer = (i: number, color: string): void => {
-    if (i >= 0 && !taken.includes(color)) taken[i] ??= color;
+  const taken = names.map((name, i) => chosenColor(where, colors, name, i));
+  const symbols: (string | undefined)[] = [];
+  const offer = (list: (string | undefined)[], i: number, value: string | undefined): void => {
+    if (i >= 0 && !list.includes(value)) list[i] ??= value;
   };
   for (const [rank, system] of SYSTEMS.split(" ").entries())
-    offer(names.map(keyOf).indexOf(keyOf(system)), SERIES_COLOURS[PRIORITY[rank % PRIORITY.length]]);
-  for (const [i, { color }] of styles.entries()) offer(i, color);
-  for (const i of names.keys()) for (const { color } of styles) offer(i, color);
-  return styles.map((style, i) => ({ ...style, color: taken[i] ?? style.color }));
+    offer(taken, names.map(keyOf).indexOf(keyOf(system)), SERIES_COLOURS[rank % SERIES_COLOURS.length]);
+  for (const i of names.keys()) for (const color of SERIES_COLOURS) offer(taken, i, color);
+  for (const [i, color] of taken.entries()) offer(symbols, i, SYMBOLS[SERIES_COLOURS.indexOf(color ?? "")]);
+  for (const i of names.keys()) for (const symbol of SYMBOLS) offer(symbols, i, symbol);
+  return styles.map((style, i) => ({ color: taken[i] ?? style.color, symbol: symbols[i] ?? style.symbol }));
 }

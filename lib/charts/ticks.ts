@@ -63,12 +63,6 @@ export function logTicks(range: readonly [number, number]): number[] {
   return choices.find((positions) => positions.length >= MIN_TICKS) ?? choices[choices.length - 1];
 }
 
-export function logMinor(range: readonly [number, number]): number[] {
-  const decades = Math.log10(range[1] / range[0]);
-  if (decades < 0.35) return [];
-  return decades > 9 ? logPositions(range, [1], 1) : logPositions(range, [1, 2, 3, 4, 5, 6, 7, 8, 9], 1);
-}
-
 function logPositions(
   [low, high]: readonly [number, number],
   digits: readonly number[],
@@ -94,13 +88,17 @@ const PREFIXES: readonly (readonly [string, number])[] = [
 
 const SUPERSCRIPT = "⁰¹²³⁴⁵⁶⁷⁸⁹";
 
-/** Formats a tick label. If any tick reaches 100,000, the whole axis uses SI prefixes: 1k, 10k, 100k. */
+/**
+ * Formats a tick label. If any tick reaches 100,000, the whole axis uses SI prefixes: 1k, 10k, 100k. If any tick
+ * needs a power of ten, all get one, except 1.
+ */
 export function tickText(value: number, all: readonly number[] = [value]): string {
   const size = Math.abs(value);
   const largest = all.length === 0 ? 0 : Math.max(...extent(all).map(Math.abs));
   const sign = value < 0 ? "−" : "";
   if (size === 0) return "0";
-  if (size < 1e-4 || size >= 1e13) {
+  const isExtreme = (one: number): boolean => one !== 0 && (Math.abs(one) < 1e-4 || Math.abs(one) >= 1e13);
+  if (size !== 1 && [value, ...all].some(isExtreme)) {
     const power = Math.floor(Math.log10(size) + 1e-9);
     const digits = Number((size / 10 ** power).toPrecision(3));
     const raised = [...String(power)].map((c) => (c === "-" ? "⁻" : SUPERSCRIPT[Number(c)])).join("");

@@ -54,6 +54,8 @@ export interface Note {
   /** The topic, such as `fit`. With `intervals`, the text is a noun phrase that a table or chart introduces. */
   readonly code: string;
   readonly text: string;
+  /** A short form for a caption, if the note changes how a chart is read. */
+  readonly brief?: string;
   /** The ID of the model concerned. */
   readonly model?: string;
 }

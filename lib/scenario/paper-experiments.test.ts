@@ -71,7 +71,7 @@ test("a role has a distribution, and a split that cannot apply is rejected", asy
   await assert.rejects(plain.run({ ...RUN, by: "kind", measure: "clientLatency(reads)" }), /unknown metric/);
 });
 
-test("tables, captions, columns, and stored results state the fixed settings", async (t) => {
+test("tables, charts' methods, columns, and stored results state the fixed settings", async (t) => {
   const designs = { Leases: "raft reads=lease", Zab: "zab" };
   const result = await study(scenario(designs, { rtt: 0.017, payload: "3KiB", readShare: 0.5, rate: 123 }))
     .sweep({ nodes: [3, 5] })
@@ -80,7 +80,7 @@ test("tables, captions, columns, and stored results state the fixed settings", a
   t.after(() => rmSync(folder, { recursive: true }));
   await result.export(folder, { formats: ["json", "tex", "svg"], onFile: () => {} });
   const stored = readStoredResult(join(folder, "result.json"));
-  const files = ["table.tex", "figures/clientLatency.caption.txt"].map((file) =>
+  const files = ["table.tex", "figures/clientLatency.method.txt"].map((file) =>
     readFileSync(join(folder, file), "utf8"),
   );
   for (const text of [String(result.table()), String(stored.table()), ...files])

@@ -103,7 +103,7 @@ test("bars relative to a baseline end at the ratios", () => {
   });
   const ends = traces(chart)
     .filter(({ fill }) => fill === "toself")
-    .map(({ x }) => x[1]);
+    .map(({ y }) => y[1]);
   assert.deepEqual(ends.map(Math.round), [1, 1, 1, 2, 2, 2]);
   assert.throws(() => result.plot({ baseline: { rate: 1 } }), /"baseline" option must match/);
 });

@@ -92,7 +92,7 @@ test("every comparison lists the features that the model ignores", async () => {
 test("charts are drawn from the rows, and invalid requests are rejected", () => {
   const figure = queue.plot({ x: "rate", y: "clientLatency", quantiles: ["p50", "p99"] });
   assert.ok(figure.data.length > 0);
-  assert.match(JSON.stringify(figure.layout.xaxis), /rate \[1\/s\]/);
+  assert.match(JSON.stringify(figure.layout.xaxis), /requests per second/);
   assert.match(
     JSON.stringify(figure.layout),
     /No steady state at 1 of 3 points \(1 unstable\), so their simulated values are not shown/,

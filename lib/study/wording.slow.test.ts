@@ -51,7 +51,8 @@ const bannerOf = ({ layout }: Chart): string => (layout.annotations ?? []).map((
 
 /** The parts of an output in which a sentence may appear. */
 function partsOf(output: Chart | string): Record<string, string> {
-  if (typeof output !== "string") return { banner: bannerOf(output), caption: output.caption };
+  if (typeof output !== "string")
+    return { banner: bannerOf(output), caption: output.caption, method: output.method ?? "" };
   const lines = output.split("\n");
   const isNote = (line: string): boolean => line.startsWith("Note: ");
   return { text: lines.filter((line) => !isNote(line)).join(), note: lines.filter(isNote).join() };
@@ -169,13 +170,17 @@ test("a small sampling error of traces goes into the caption", async () => {
   assertSameSelection(await errorWith(30, [10, 70]), /uncertain by ±\d\d%/, { latency: "banner" });
 });
 
-test("a caption has the equations and fits of the models that are drawn", async () => {
+test("a chart's method has the equations and fits of the models that are drawn", async () => {
   const result = (await study(scenario("raft"))
     .sweep({ rtt: [0.001, 0.002, 0.004] })
     .compareWith("clientLatency = rtt + overhead; overhead = ? us")
     .run(SHORT)) as never;
-  assertSameSelection(result, /= rtt/, { table: "text", latency: "caption", throughput: "none" });
-  assertSameSelection(result, /fitted to/, { latency: "caption" });
+  assertSameSelection(result, /= rtt/, { table: "text", latency: "method", throughput: "none" });
+  assertSameSelection(result, /fitted to/, { latency: "method" });
+  assert.match(
+    (result as StudyResult).plot({ y: "clientLatency" }).caption,
+    /model is fitted to these points/,
+  );
   assertSameSelection(result, /in LaTeX/, { table: "text", latency: "none" });
 });
 
@@ -201,7 +206,7 @@ test("each kind of chart keeps, drops, or introduces a note by its code", async 
       charts.cdfPlot({ runs: 2 }),
       charts.timelinePlot({ runs: 2 }),
       charts.breakdownPlot({ runs: 2 }),
-    ].map(({ caption }) => letters(caption));
+    ].map(({ caption, method }) => letters(caption + method));
   const after = captions(new Overlay({ ...source, notes }));
   const restore = (caption: string): string =>
     [...replacements].reduce((text, [real, other]) => text.replaceAll(other, letters(real)), caption);

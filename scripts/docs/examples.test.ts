@@ -4,12 +4,15 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { seriesFigure } from "../../lib/charts/figures/series.ts";
+import { staticSvg } from "../../lib/charts/svg/svg.ts";
 import { codePath } from "../../lib/files/package-paths.ts";
 import { examplesOf, isStale } from "./examples.ts";
 import { manualPages, readPage } from "./pages.ts";
 import { forScreens, pictureFiles, unusedPictures } from "./pictures.ts";
 import { writeExamples } from "./write-examples.ts";
 
+const FLAT = { x: { name: "x" }, y: { name: "y" }, series: [{ simulated: [{ x: 1, y: 1 }] }] };
 const root = codePath();
 const block = (language: string, code: string): string => `\`\`\`${language}\n${code}\n\`\`\`\n`;
 const section = (name: string): string => `<!-- npm run docs: ${name} -->\n<!-- end -->\n`;
@@ -55,6 +58,21 @@ test("an example is rerun when it or a file that it uses changes, and only then"
   assert.equal(readFileSync(picture, "utf8"), "untouched");
   await writeExamples(folder, path, true);
   assert.match(readFileSync(picture, "utf8"), /^<svg/);
+});
+
+test("an example with a warning fails the build, unless the page says that it is intended", async (context) => {
+  const folder = mkdtempSync(join(tmpdir(), "protolab-page-"));
+  context.after(() => rmSync(folder, { recursive: true }));
+  const build = (page: string): Promise<void> => {
+    writeFileSync(join(folder, "page.md"), page);
+    return writeExamples(folder, "page.md", false);
+  };
+  const warning = block("sh", "echo 'Warning: too short.'");
+  await assert.rejects(build(warning + section("output")), /the output shows a warning/);
+  await build(`${warning}<!-- warns on purpose -->\n${section("output")}`);
+  const drawn = staticSvg(seriesFigure({ ...FLAT, width: 400, warning: "unsafe" })).replaceAll("\n", "");
+  const banner = block("sh", `echo '${drawn}' | tee a.svg`) + section("picture a.svg | A chart");
+  await assert.rejects(build(banner), /a\.svg shows a warning/);
 });
 
 test("a misplaced section, a picture without a description, and a wide picture are rejected", () => {

@@ -24,6 +24,8 @@ export interface Section {
   readonly text: string;
   /** Null if the section shows the output. */
   readonly picture: Picture | null;
+  /** Whether the page says, on the line before the section, that it shows a warning on purpose. */
+  readonly mayWarn: boolean;
 }
 
 /** An `sh` or `ts` block. */
@@ -40,6 +42,7 @@ export interface Example extends Snippet {
 
 export const PICTURES = "docs/pictures";
 
+const ON_PURPOSE = "<!-- warns on purpose -->";
 const SECTION = /(<!-- npm run docs: (output|picture .*?) -->\n)(.*?)<!-- end -->/gs;
 const FILE_NAME = /^\/\/ ([\w-]+\.m?ts)(?=\s)/;
 const PATH = /\breport\/[\w-]+|[\w-]+\.(?:m?ts|csv|tsv|jsonl?|parquet|ipynb|txt|ya?ml|zip)\b/g;
@@ -74,6 +77,7 @@ export function examplesOf(path: string, page: string): Example[] {
       end: start + text.length,
       text,
       picture: name === "output" ? null : pictureOf(path, name),
+      mayWarn: page.endsWith(`${ON_PURPOSE}\n`, index),
     };
   });
   const examples: Example[] = [];
@@ -93,6 +97,19 @@ export function examplesOf(path: string, page: string): Example[] {
     examples.push({ ...block, file, needs, sections: own, onlySaved, slow });
   }
   return examples;
+}
+
+/** Rejects an output or an SVG that shows a warning, unless its section is marked as intended. */
+export function refuseWarning(
+  { where }: Pick<Example, "where">,
+  { mayWarn, picture }: Section,
+  shown: string,
+): void {
+  const warns = picture === null ? /^Warning: /m.test(shown) : shown.includes('class="warning"');
+  if (warns && !mayWarn)
+    throw new Error(
+      `${where}: ${picture?.source ?? "the output"} shows a warning; fix the example, or put ${ON_PURPOSE} before the section`,
+    );
 }
 
 /** Returns the comment that records which code produced an example's sections. */

@@ -1,7 +1,7 @@
 /** Reruns a page's examples, and stores their outputs and pictures. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { examplesOf, isStale, type Picture, sectionText, withNeeds } from "./examples.ts";
+import { examplesOf, isStale, type Picture, refuseWarning, sectionText, withNeeds } from "./examples.ts";
 import { forScreens } from "./pictures.ts";
 import { reader, runExample } from "./reader.fixture.ts";
 
@@ -35,6 +35,9 @@ export async function writeExamples(root: string, path: string, all: boolean): P
       const printed = await runExample(project, example);
       for (const section of example.sections) {
         if (section.picture !== null) copyPicture(section.picture, project.folder, root, example.where);
+        const shown =
+          section.picture === null ? printed : readFileSync(join(root, section.picture.path), "utf8");
+        refuseWarning(example, section, shown);
         const shift = page.length - originalLength;
         const text = sectionText(path, example, section, printed);
         page = page.slice(0, section.start + shift) + text + page.slice(section.end + shift);

@@ -12,8 +12,9 @@ import { chromium, type Page } from "playwright-core";
 import { descendantsOf, leftOf } from "../../../scripts/e2e/command.fixture.ts";
 import { writeAtomic } from "../../files/atomic-file.ts";
 import type { Figure } from "../figure.ts";
+import { panels } from "../figures/panels.ts";
 import { allFigures, payloadFigure } from "../figures.fixture.ts";
-import { textWidth } from "../text.ts";
+import { plainLines, textWidth } from "../text.ts";
 import { illFormed } from "../xml.fixture.ts";
 import { findBrowser, NO_BROWSER_HINT } from "./browser.ts";
 import { cleanSvg } from "./browser-images.ts";
@@ -129,11 +130,17 @@ const MEASURE = `(async (figure) => {
 })`;
 
 /** Describes the first overlap between two parts or the first part outside the figure, if any. */
-function collision(parts: readonly Part[], width: number, height: number): string | undefined {
+function collision(parts: readonly Part[], { layout }: Figure): string | undefined {
+  const { width = 0, height = 0, annotations = [] } = layout;
+  const labels = annotations.flatMap(({ name, text = "" }) =>
+    name === "label" ? plainLines(text).join("") : [],
+  );
   for (const [i, a] of parts.entries()) {
     if (a.left < 0 || a.top < 0 || a.right > width || a.bottom > height)
       return `${a.name} "${a.text}" leaves the figure`;
     for (const b of parts.slice(0, i)) {
+      // Labels at lines lie in the plot on purpose.
+      if (b.name === "plot" && labels.includes(a.text)) continue;
       const across = Math.min(a.right, b.right) - Math.max(a.left, b.left);
       const down = Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top);
       if (across > 1 && down > 1) return `${a.name} "${a.text}" touches ${b.name} "${b.text}"`;
@@ -183,6 +190,7 @@ test(DRAWN, { skip: withoutReason }, async () => {
     await page.setContent("<!DOCTYPE html>");
     await page.addScriptTag({ content: plotlyLibrary() });
     await useOneFont(page);
+    const joined = panels(Object.values(allFigures()).slice(0, 2), { title: "Two panels" });
     const titleTops: number[] = [];
     const narrow = join(folder, "narrow.json");
     const drawn = Object.entries(allFigures()).map(([name, figure]) => [name, figure] as [string, Figure]);
@@ -190,22 +198,16 @@ test(DRAWN, { skip: withoutReason }, async () => {
       await figure.save(narrow, { width: 400 });
       drawn.push([`${name} in a column`, JSON.parse(readFileSync(narrow, "utf8")) as Figure]);
     }
-    for (const [name, figure] of drawn) {
+    for (const [name, figure] of [...drawn, ["panels", joined] as const]) {
       const parts = (await page.evaluate(`${MEASURE}(${JSON.stringify(figure)})`)) as Part[];
       for (const kind of [/^plot$/, /^gtitle$/, /^x\d?tick text$/, /^ytick text$/])
         assert.ok(
           parts.some((part) => kind.test(part.name)),
           `${name} has no ${kind}`,
         );
-      assert.ok(
-        parts.some((part) => part.name === "legend" || part.name === "colorbar"),
-        name,
-      );
-      assert.equal(
-        collision(parts, Number(figure.layout.width), Number(figure.layout.height)),
-        undefined,
-        name,
-      );
+      const hasLegend = parts.some((part) => part.name === "legend");
+      assert.equal(hasLegend, figure.layout.showlegend, name);
+      assert.equal(collision(parts, figure), undefined, name);
       titleTops.push(...parts.filter((part) => part.name === "gtitle").map((part) => part.top));
     }
     // One-line and two-line titles start at the same height.

@@ -1,7 +1,7 @@
 /** Renders figures as HTML fragments or as self-contained pages that work offline. */
 import { DomainError, show } from "../../core/errors.ts";
 import { sha256Hex } from "../../core/random/sha256.ts";
-import { captionOf } from "../caption.ts";
+import { captionOf, methodHtml } from "../caption.ts";
 import type { Figure } from "../figure.ts";
 import { isNarrow } from "../narrow.ts";
 import { staticSvg } from "../svg/svg.ts";
@@ -32,14 +32,17 @@ export function figureTitle(figure: Figure): string {
   return plainLines((figure.layout.title as { text?: string } | undefined)?.text ?? "").join(" ");
 }
 
-/** Returns a figure's caption as an HTML element, or an empty string if it has none. */
+/** Returns a figure's caption and its folded method as HTML, or an empty string if it has neither. */
 export function captionHtml(
   figure: { readonly layout?: object },
   tag: "figcaption" | "p" = "figcaption",
 ): string {
   const caption = captionOf(figure);
   const style = "max-width:860px;margin:4px 0 0;font-size:13px;line-height:1.4;opacity:0.8";
-  return caption === "" ? "" : `<${tag} style="${style}">${escapeHtml(caption)}</${tag}>`;
+  const [text, method] = [escapeHtml(caption), methodHtml(figure)];
+  // A paragraph cannot contain the folded element, and a figure must end with its caption.
+  const [inside, after] = tag === "p" ? [text, method] : [text + method, ""];
+  return (inside && `<${tag} style="${style}">${inside}</${tag}>`) + after;
 }
 
 /** Encodes text as base64 UTF-8. `btoa` expects one character per byte. */

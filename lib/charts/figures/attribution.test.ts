@@ -24,7 +24,7 @@ test("each bar's components sum to its total, with the simulation next to the mo
   assert.equal(figure.layout.barmode, "stack");
   assert.deepEqual(
     bars.map((trace) => trace.name),
-    ["1: propagation", "2: egress wait", "3: transmission", "4: CPU", "5: disk (fsync)", "6: quorum wait"],
+    ["propagation", "egress wait", "transmission", "CPU", "disk (fsync)", "quorum wait"],
   );
   const totals = bars[0].x.map((_, i) => bars.reduce((sum, trace) => sum + Number(trace.y[i]), 0));
   const said = (figure.data as unknown as Bars[]).find((trace) => trace.name === "total")?.text ?? [];
@@ -34,20 +34,16 @@ test("each bar's components sum to its total, with the simulation next to the mo
   assert.equal(bars[3].y[1], 0); // the model has no CPU term
 });
 
-test("from four components on, each segment that is tall enough carries its number from the legend", () => {
-  const numbersOf = (simulated: Record<string, number>) =>
-    (figureOf([{ label: "a", simulated }]).data as unknown as Bars[]).find(
-      ({ name }) => name === "component numbers",
-    );
-  const numbers = numbersOf({ p: 2, thin: 0, q: 4, r: 2 });
+test("components are named beside the last bar, in their order and apart, instead of in a legend", () => {
+  const { layout } = figureOf([{ label: "a", simulated: { p: 2, thin: 0, thinner: 0, q: 4 } }]);
+  const names = layout.annotations ?? [];
   assert.deepEqual(
-    [numbers?.text, numbers?.y],
-    [
-      ["1", "3", "4"],
-      [1, 4, 7],
-    ],
+    names.map(({ text }) => text),
+    ["p", "thin", "thinner", "q"],
   );
-  assert.equal(numbersOf({ p: 2, q: 4, r: 2 }), undefined);
+  const plot = Number(layout.height) - Number(layout.margin?.t) - Number(layout.margin?.b);
+  for (const [i, { y }] of names.slice(1).entries()) assert.ok((Number(y) - Number(names[i].y)) * plot >= 14);
+  assert.equal(layout.showlegend, false);
 });
 
 test("hatching stays inside each component of the model's bar", () => {

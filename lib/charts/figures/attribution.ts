@@ -1,15 +1,16 @@
 /** Latency breakdown as stacked bars, with the simulation next to the model. */
-import type { Data } from "plotly.js";
+import type { Annotations, Data } from "plotly.js";
 import { DomainError, refuseUnknown, show, UsageError } from "../../core/errors.ts";
 import { type Axis, type AxisInput, makeAxis, plotlyAxis, tickWidth, valueText, withTicks } from "../axis.ts";
 import { type Chart, chart } from "../chart.ts";
 import { finite, interval, nonEmpty } from "../checks.ts";
-import { areaOf, baseLayout, CONFIG, type Figure, legendName } from "../figure.ts";
+import { areaOf, baseLayout, CONFIG, type Figure } from "../figure.ts";
 import type { FigureText, Framed } from "../figure-text.ts";
-import { isNarrow, withEntries } from "../narrow.ts";
-import { INK, seriesStyles } from "../palette.ts";
+import { isNarrow } from "../narrow.ts";
+import { INK } from "../palette.ts";
+import { namedStyles } from "../series-colors.ts";
 import { hatchLines } from "../svg/marks.ts";
-import { escapeText, joinLines, wrap } from "../text.ts";
+import { escapeText, joinLines, textWidth, wrap } from "../text.ts";
 
 /** The latency breakdown of one case, in SI units. */
 export interface AttributionGroup {
@@ -38,15 +39,21 @@ export interface AttributionFigureInput extends FigureText {
   readonly groupName?: string;
 }
 
-const KEYS = ["y", "groups", "components", "groupName"];
+const KEYS = ["y", "groups", "components", "groupName", "colors"];
 const GROUP_KEYS = ["label", "simulated", "model", "low", "high", "measured"];
 /** Offset of each bar from the center of its group, and the bar width. A group is 1 unit wide. */
 const BAR_OFFSET = 0.21;
 const BAR_WIDTH = 0.36;
-/** Minimum number of components that get numbers, because their colors are too alike in grayscale. */
-const MIN_NUMBERED = 4;
-/** Height of a component's number, in pixels. */
-const NUMBER_SIZE = 10;
+/** Font size and line height of the components' names, in pixels. */
+const NAME = { size: 11, line: 14 } as const;
+/** Largest fraction of the figure's width that the names take. */
+const MAX_NAMES_WIDTH = 0.3;
+
+/** A component and its color. */
+interface Component {
+  readonly name: string;
+  readonly color: string;
+}
 
 /** One stacked bar. `at` is the index of its group. */
 interface Bar {
@@ -59,7 +66,7 @@ interface Bar {
 
 /**
  * Draws a latency breakdown as stacked bars, solid for the simulation and hatched for the model. Each
- * component has its own color, and totals appear above the bars. Four or more components are also numbered.
+ * component has its own color and is named beside the last bar. Totals appear above the bars.
  *
  * @param input non-negative components, in SI units
  * @throws DomainError if there are no groups, a component is negative or not finite, or there are more than 8
@@ -85,41 +92,47 @@ function draw(where: string, input: Framed<AttributionFigureInput>): Figure {
     measured.map(({ mean, high }) => Math.max(finite(where, `groups[${i}].measured`, mean), high ?? 0)),
   );
   const y = makeAxis(`${where}: y`, input.y, [...tops, ...measured], { fromZero: true, pad: 0.1 });
-  const legend = withEntries(
-    [
-      ...componentTraces(bars, names, y),
-      ...whiskers(bars, y, !isNarrow(input.width)),
-      ...styleLegend(bars),
-      ...stars(bars, y),
-    ],
-    input.width,
-  );
-  const [stacks, keys] = [legend.slice(0, names.length), legend.slice(names.length)];
   const width = input.width ?? 860;
-  const roughWidth = (width - (isNarrow(width) ? 80 : 260)) / groups.length;
+  const components = namedStyles(where, names, input.colors).map(({ color }, i) => ({
+    name: names[i],
+    color,
+  }));
+  const wrapped = names.map((name) => wrap(name, MAX_NAMES_WIDTH * width, NAME.size));
+  const right = 8 + Math.max(...wrapped.flat().map((line) => textWidth(line, NAME.size)));
+  const roughWidth = (width - 60 - right) / groups.length;
   const labels = groups.map((group) => wrap(group.label, roughWidth - 6, 12).slice(0, 2));
   const twoBars = bars.some((bar) => bar.model);
   const labelBars = roughWidth * BAR_OFFSET * 2 > 58;
   const needs = {
     tickWidth: tickWidth(y, 12),
-    below: 16 * (Math.max(...labels.map((lines) => lines.length)) + (twoBars && labelBars ? 1 : 0)) - 16,
+    below:
+      16 * (Math.max(...labels.map((lines) => lines.length)) + (twoBars && labelBars ? 1 : 0)) -
+      (input.groupName ? 16 : 36),
+    right,
+    barHeight: (NAME.line + 2) * wrapped.flat().length,
+    shape: isNarrow(width) ? 0.95 : 0.62,
   };
-  const area = areaOf(input, [...stacks, ...keys], needs);
+  const marks = [
+    ...(twoBars && !labelBars ? ["Solid: simulation", "Hatched: model"] : []),
+    ...(measured.length > 0 ? ["Stars: measured"] : []),
+  ];
+  const text = { ...input, marks };
+  const area = areaOf(text, [], needs);
   const plot = { width: area.width - area.left - area.right, height: area.height - area.top - area.bottom };
   const { x, texts } = groupAxis(input, bars, labels, twoBars && labelBars);
   const lift = (3 / plot.height) * (y.range[1] - y.range[0]);
-  const layout = baseLayout(input, [...stacks, ...keys], area, needs);
+  const layout = baseLayout(text, [], area, needs);
   return {
     data: [
-      ...stacks,
-      ...hatching(bars, names, y, plot),
-      ...numbers(bars, names, y, plot.height),
-      ...keys,
+      ...componentTraces(bars, components, y),
+      ...hatching(bars, components, y, plot),
+      ...whiskers(bars, y),
+      ...stars(bars, y),
       ...totals(bars, y, roughWidth, lift),
     ],
     layout: {
       ...layout,
-      legend: { ...layout.legend, itemclick: false, itemdoubleclick: false },
+      annotations: [...(layout.annotations ?? []), ...nameLabels(bars, components, wrapped, y, plot.height)],
       barmode: "stack",
       xaxis: {
         ...plotlyAxis(x, { title: x.title !== "" }),
@@ -181,21 +194,20 @@ function barPosition(bar: Bar): number {
   return bar.at + (bar.model ? BAR_OFFSET : -BAR_OFFSET);
 }
 
-function componentTraces(bars: readonly Bar[], names: readonly string[], y: Axis): Data[] {
-  const styles = seriesStyles(names.length);
-  return names.map((name, i) => ({
+function componentTraces(bars: readonly Bar[], components: readonly Component[], y: Axis): Data[] {
+  return components.map(({ name, color }) => ({
     type: "bar",
-    name: legendName(names.length < MIN_NUMBERED ? name : `${i + 1}: ${name}`),
+    name: escapeText(name),
     x: bars.map(barPosition),
     y: bars.map((bar) => (bar.parts[name] ?? 0) / y.factor),
     xaxis: "x",
     yaxis: "y",
     width: BAR_WIDTH,
     legendgroup: name,
-    showlegend: true,
+    showlegend: false,
     marker: {
-      color: bars.map((bar) => (bar.model ? "#ffffff" : styles[i].color)),
-      line: { width: 1, color: bars.map((bar) => (bar.model ? styles[i].color : "#ffffff")) },
+      color: bars.map((bar) => (bar.model ? "#ffffff" : color)),
+      line: { width: 1, color: bars.map((bar) => (bar.model ? color : "#ffffff")) },
     },
     text: bars.map((bar) =>
       [
@@ -212,24 +224,23 @@ function componentTraces(bars: readonly Bar[], names: readonly string[], y: Axis
 
 /**
  * Draws the hatching of the model's bars as separate lines, because Plotly's fill patterns make a PDF 100
- * times larger. Clicking a legend entry would hide a component and move the bars but not these lines, so
- * legend clicks are disabled for this figure.
+ * times larger.
  */
 function hatching(
   bars: readonly Bar[],
-  names: readonly string[],
+  components: readonly Component[],
   y: Axis,
   plot: { width: number; height: number },
 ): Data[] {
   const groups = new Set(bars.map((bar) => bar.at)).size;
   const across = plot.width / groups;
   const upwards = plot.height / (y.range[1] - y.range[0]);
-  const styles = seriesStyles(names.length);
-  return names.flatMap((name, n): Data[] => {
+  return components.flatMap(({ name, color }, n): Data[] => {
     const strokes = bars
       .filter((bar) => bar.model)
       .flatMap((bar) => {
-        const below = names.slice(0, n).reduce((sum, other) => sum + (bar.parts[other] ?? 0), 0) / y.factor;
+        const below =
+          components.slice(0, n).reduce((sum, other) => sum + (bar.parts[other.name] ?? 0), 0) / y.factor;
         const box = {
           x: (barPosition(bar) - BAR_WIDTH / 2) * across,
           y: below * upwards,
@@ -252,48 +263,44 @@ function hatching(
         showlegend: false,
         hoverinfo: "skip",
         connectgaps: false,
-        line: { color: styles[n].color, width: 1.5 },
+        line: { color, width: 1.5 },
       },
     ];
   });
 }
 
-/** Writes each component's number from the legend on the segments that are tall enough for it. */
-function numbers(bars: readonly Bar[], names: readonly string[], y: Axis, height: number): Data[] {
-  if (names.length < MIN_NUMBERED) return [];
-  const styles = seriesStyles(names.length);
-  const least = (NUMBER_SIZE / height) * (y.range[1] - y.range[0]);
-  const labels = bars.flatMap((bar) => {
-    let top = 0;
-    return names.flatMap((name, i) => {
-      const size = (bar.parts[name] ?? 0) / y.factor;
-      top += size;
-      return size < least ? [] : [{ x: barPosition(bar), y: top - size / 2, i }];
-    });
+/** Names each component beside its segment of the last bar. Names that would overlap move apart, in their order. */
+function nameLabels(
+  bars: readonly Bar[],
+  components: readonly Component[],
+  wrapped: readonly (readonly string[])[],
+  y: Axis,
+  height: number,
+): Partial<Annotations>[] {
+  const last = bars[bars.length - 1];
+  const halves = wrapped.map(({ length }) => (NAME.line * length) / 2 + 1);
+  let [top, floor, ceiling] = [0, 0, height];
+  const centers = components.map(({ name }, i) => {
+    const size = (height * (last.parts[name] ?? 0)) / y.factor / (y.range[1] - y.range[0]);
+    top += size;
+    floor = Math.max(top - size / 2, floor + halves[i]) + halves[i];
+    return floor - halves[i];
   });
-  return [
-    {
-      type: "scatter",
-      // The marker gives the number a solid background on a hatched bar.
-      mode: "text+markers",
-      name: "component numbers",
-      x: labels.map((label) => label.x),
-      y: labels.map((label) => label.y),
-      text: labels.map(({ i }) => String(i + 1)),
-      textposition: "middle center",
-      textfont: { size: NUMBER_SIZE, color: "#ffffff" },
-      marker: {
-        symbol: "square",
-        size: NUMBER_SIZE,
-        color: labels.map(({ i }) => styles[i].color),
-        line: { width: 0, color: "#ffffff" },
-      },
-      xaxis: "x",
-      yaxis: "y",
-      hoverinfo: "skip",
-      showlegend: false,
+  for (let i = centers.length - 1; i >= 0; i--) {
+    centers[i] = Math.min(centers[i], ceiling - halves[i]);
+    ceiling = centers[i] - halves[i];
+  }
+  return components.map(({ color }, i) => ({
+    ...{
+      name: "label",
+      text: joinLines(wrapped[i]),
+      showarrow: false,
+      borderpad: 0,
+      font: { size: NAME.size, color },
     },
-  ];
+    ...{ xref: "x", x: barPosition(last) + BAR_WIDTH / 2, xshift: 6, xanchor: "left", align: "left" },
+    ...{ yref: "paper", y: centers[i] / height, yanchor: "middle" },
+  })) as Partial<Annotations>[];
 }
 
 /** Draws the measured totals to the left of the simulated bars. */
@@ -324,13 +331,13 @@ function stars(bars: readonly Bar[], y: Axis): Data[] {
       xaxis: "x",
       yaxis: "y",
       hoverinfo: "y",
-      showlegend: true,
+      showlegend: false,
     },
   ];
 }
 
 /** Draws the confidence intervals of the simulated totals. */
-function whiskers(bars: readonly Bar[], y: Axis, showlegend: boolean): Data[] {
+function whiskers(bars: readonly Bar[], y: Axis): Data[] {
   const own = bars.filter((bar) => !bar.model && endsOf(bar.group).length === 2);
   if (own.length === 0) return [];
   const cap = 0.05;
@@ -357,7 +364,7 @@ function whiskers(bars: readonly Bar[], y: Axis, showlegend: boolean): Data[] {
       xaxis: "x",
       yaxis: "y",
       legendgroup: "interval",
-      showlegend,
+      showlegend: false,
       hoverinfo: "skip",
       line: { color: "#000000", width: 1.5 },
     },
@@ -369,7 +376,8 @@ function whiskers(bars: readonly Bar[], y: Axis, showlegend: boolean): Data[] {
  * the bar, or above the error bar if there is one.
  */
 function totals(bars: readonly Bar[], y: Axis, groupWidth: number, lift: number): Data[] {
-  if (groupWidth * BAR_WIDTH < 40) return [];
+  const room = groupWidth * (bars.some(({ model }) => model) ? 2 * BAR_OFFSET : 1);
+  if (bars.some(({ total }) => textWidth(valueText(y, total), 11) > room)) return [];
   const top = (bar: Bar) => Math.max(bar.total, ...(bar.model ? [] : endsOf(bar.group)));
   return [
     {
@@ -388,28 +396,6 @@ function totals(bars: readonly Bar[], y: Axis, groupWidth: number, lift: number)
       cliponaxis: false,
     },
   ];
-}
-
-function styleLegend(bars: readonly Bar[]): Data[] {
-  if (!bars.some((bar) => bar.model)) return [];
-  const key = (name: string, shape: string): Data =>
-    ({
-      type: "bar",
-      x: [null],
-      y: [null],
-      name,
-      legendgroup: `key ${name}`,
-      showlegend: true,
-      hoverinfo: "skip",
-      xaxis: "x",
-      yaxis: "y",
-      marker: {
-        color: INK.muted,
-        line: { width: 1, color: "#ffffff" },
-        pattern: { shape: [shape], fillmode: "replace", bgcolor: "#ffffff", size: 6, solidity: 0.45 },
-      },
-    }) as Data;
-  return [key("simulated", ""), key("model", "/")];
 }
 
 /**

@@ -9,7 +9,7 @@ import { withOpacity } from "../color.ts";
 import { areaOf, baseLayout, CONFIG, type Figure, legendName } from "../figure.ts";
 import type { FigureText, Framed } from "../figure-text.ts";
 import { withEntries } from "../narrow.ts";
-import { INK, type SeriesStyle } from "../palette.ts";
+import { DASHES, INK, type SeriesStyle } from "../palette.ts";
 import { namedStyles } from "../series-colors.ts";
 import { escapeText } from "../text.ts";
 import { checkLevel } from "./series.ts";
@@ -90,14 +90,14 @@ function draw(where: string, input: Framed<CdfFigureInput>): Figure {
     ...series.flatMap((s, i) =>
       markerTraces(s, x, y, styles[i], series.length > 1 ? (i + 0.5) / series.length : null),
     ),
-    ...styleLegend(series, input.band),
   ];
   const data = withEntries(traces, input.width);
   const needs = { tickWidth: tickWidth(y, 12) };
-  const area = areaOf(input, data, needs);
+  const text = { ...input, marks: marksOf(series, input.band) };
+  const area = areaOf(text, data, needs);
   return {
     data,
-    layout: { ...baseLayout(input, data, area, needs), ...axesIn(area, x, y) },
+    layout: { ...baseLayout(text, data, area, needs), ...axesIn(area, x, y) },
     config: CONFIG,
   };
 }
@@ -221,7 +221,7 @@ function lineTraces(series: Distribution, x: Axis, style: SeriesStyle, y: Axis, 
       hovertemplate: `${escapeText(`${series.name} · ${source}`)}<br>${escapeText(x.name)} %{x:.4~g} ${escapeText(x.unit)}<br>${escapeText(y.name)} %{y:.4~g}<extra></extra>`,
       ...parts,
     }) as Data;
-  const dashed = { color: style.color, width: 2, dash: style.dash as Dash };
+  const dashed = { color: style.color, width: 2, dash: DASHES[0] as Dash };
   const name = legendName(series.name);
   const both = series.stairs.length > 0;
   return [
@@ -230,7 +230,7 @@ function lineTraces(series: Distribution, x: Axis, style: SeriesStyle, y: Axis, 
           trace(series.stairs, "simulated", {
             name,
             showlegend: !isMarked,
-            line: { color: style.color, width: 2 },
+            line: { color: style.color, width: 1.6 },
           }),
         ]
       : []),
@@ -272,7 +272,7 @@ function markerTraces(
       legendgroup: series.name,
       showlegend: false,
       hoverinfo: "skip",
-      marker: { symbol, size: 7, color, line: { width: 1, color } },
+      marker: { symbol, size: 6, color, line: { width: 1, color } },
       ...parts,
     }) as Data;
   const open = { symbol: `${symbol}-open`, size: 11, color, line: { width: 1.5, color } };
@@ -319,43 +319,16 @@ function bandTrace(series: Distribution, x: Axis, y: Axis, style: SeriesStyle): 
   ];
 }
 
-/** Returns the legend entries that explain the solid line, the band, and the dashed line. */
-function styleLegend(series: readonly Distribution[], band: number | undefined): Data[] {
-  const key = (name: string, parts: Partial<Data>): Data =>
-    ({
-      type: "scatter",
-      mode: "lines",
-      x: [null],
-      y: [null],
-      name,
-      legendgroup: `key ${name}`,
-      showlegend: true,
-      hoverinfo: "skip",
-      ...parts,
-    }) as Data;
-  const keys: Data[] = [];
-  if (series.some((s) => s.stairs.length > 0))
-    keys.push(key("simulated", { line: { color: INK.muted, width: 2 } }));
-  if (band !== undefined && series.some((s) => s.low.length > 0))
-    keys.push(
-      key(`${band}% band`, {
-        fill: "toself",
-        fillcolor: withOpacity(INK.muted, 0.25),
-        line: { width: 0, color: INK.muted },
-      }),
-    );
-  if (series.some((s) => s.model.length > 0))
-    keys.push(key("model", { line: { color: INK.muted, width: 2, dash: "7px,4px" as Dash } }));
-  if (series.some((s) => s.percentiles.length > 0)) {
-    const marker = {
-      symbol: "circle-open",
-      size: 11,
-      color: INK.muted,
-      line: { width: 1.5, color: INK.muted },
-    };
-    keys.push(key("model percentile", { mode: "markers", marker }));
-  }
-  if (series.some((s) => s.measured.length > 0))
-    keys.push(key("measured", { mode: "markers", marker: starOf(INK.muted) }));
-  return keys;
+/** Says what the marks are, if there are several kinds. */
+function marksOf(series: readonly Distribution[], band: number | undefined): string[] {
+  const has = (part: Exclude<keyof Distribution, "name">): boolean =>
+    series.some((one) => one[part].length > 0);
+  const marks = [
+    has("stairs") && has("model") && "Solid: simulation",
+    has("model") && "Dashed: model",
+    has("percentiles") && "Open markers: model",
+    has("measured") && "Stars: measured",
+    has("low") && `Bands: ${band}% confidence`,
+  ];
+  return marks.filter((mark): mark is string => mark !== false);
 }

@@ -1,7 +1,17 @@
 /** Model accuracy plots: simulated against predicted values, or the relative error of each point. */
 import type { Data } from "plotly.js";
 import { DomainError, refuseUnknown, show, UsageError } from "../../core/errors.ts";
-import { type Axis, type AxisInput, axesIn, makeAxis, tickWidth, valueText, withTicks } from "../axis.ts";
+import {
+  type Axis,
+  type AxisInput,
+  axesIn,
+  makeAxis,
+  rowHeight,
+  rowName,
+  tickWidth,
+  valueText,
+  withTicks,
+} from "../axis.ts";
 import { type Chart, chart } from "../chart.ts";
 import { finite, interval, nonEmpty } from "../checks.ts";
 import { withOpacity } from "../color.ts";
@@ -147,7 +157,7 @@ function verdictTraces(
         showlegend: true,
         marker: {
           symbol,
-          size: 9,
+          size: 8,
           color,
           line: {
             width: symbol.includes("open") ? 1.8 : 0.8,
@@ -183,7 +193,7 @@ function toleranceName(tolerance: number): string {
 
 const BAND = {
   fill: "toself",
-  fillcolor: withOpacity(INK.muted, 0.2),
+  fillcolor: withOpacity(INK.muted, 0.13),
   line: { width: 0, color: INK.muted },
 } as const;
 
@@ -202,6 +212,7 @@ function scatterView(where: string, input: Framed<ComparisonFigureInput>): Figur
   const traces: Data[] = [
     ...(tolerance > 0 ? [line(toleranceName(tolerance), band.x, band.y, BAND)] : []),
     line("predicted = simulated", [low, high], [low, high], {
+      showlegend: false,
       line: { color: INK.text, width: 1.2, dash: "dash" },
     }),
     ...verdictTraces(
@@ -258,18 +269,19 @@ function errorView(where: string, input: Framed<ComparisonFigureInput>): Figure 
       .filter(Number.isFinite)
       .map((end) => error(p, end)),
   ]);
-  const x = makeAxis(
-    `${where}: error`,
-    { name: "relative error (simulated − predicted)/predicted", unit: "%" },
-    [...errors, tolerance, -tolerance, 0],
-  );
+  const x = makeAxis(`${where}: error`, { name: "simulation relative to model", unit: "%" }, [
+    ...errors,
+    1.3 * tolerance,
+    -1.3 * tolerance,
+    0,
+  ]);
   const clamp = (v: number) => Math.min(x.range[1], Math.max(x.range[0], v));
   const row = (i: number) => points.length - 1 - i;
   const rows = makeAxis(`${where}: points`, { name: "point", range: [-0.6, points.length - 0.4] }, [0]);
   const y = {
     ...withTicks(
       rows,
-      points.map((point, i) => ({ at: row(i), text: point.label })),
+      points.map((point, i) => ({ at: row(i), text: rowName(point.label, input.width) })),
     ),
     title: "",
   };
@@ -292,6 +304,7 @@ function errorView(where: string, input: Framed<ComparisonFigureInput>): Figure 
         ]
       : []),
     line("predicted = simulated", [0, 0], [bottom, top], {
+      showlegend: false,
       line: { color: INK.text, width: 1.2, dash: "dash" },
     }),
     ...verdictTraces(
@@ -303,7 +316,10 @@ function errorView(where: string, input: Framed<ComparisonFigureInput>): Figure 
   ];
   const data = withEntries(traces, input.width);
   const text = {
-    height: 200 + 22 * points.length + (isNarrow(input.width) ? heightBelow(data, input.width ?? 0) : 0),
+    height:
+      (isNarrow(input.width) ? 110 : 200) +
+      rowHeight(y) * points.length +
+      (isNarrow(input.width) ? heightBelow(data, input.width ?? 0) : 0),
     ...input,
   };
   const needs = { tickWidth: tickWidth(y, 12) - 26 };
@@ -312,7 +328,7 @@ function errorView(where: string, input: Framed<ComparisonFigureInput>): Figure 
     data,
     layout: {
       ...baseLayout(text, data, area, needs),
-      ...axesIn(area, x, y),
+      ...axesIn(area, x, y, "x"),
     },
     config: CONFIG,
   };

@@ -1,25 +1,40 @@
-/** Dot plots: one row per category, with error bars and a short vertical line for the model's prediction. */
+/** Dot plots and grouped bars of categories, with error bars and a tick for the model's prediction. */
 
-import type { Data, PlotData } from "plotly.js";
-import { DomainError, show } from "../../core/errors.ts";
-import { type Axis, type AxisInput, axesIn, makeAxis, tickWidth, valueText, withTicks } from "../axis.ts";
+import type { Dash, Data, PlotData, Shape } from "plotly.js";
+import { DomainError, show, UsageError } from "../../core/errors.ts";
+import {
+  type Axis,
+  type AxisInput,
+  axesIn,
+  coordinate,
+  fractionAt,
+  makeAxis,
+  plotlyAxis,
+  rowHeight,
+  rowName,
+  tickWidth,
+  valueText,
+  withTicks,
+} from "../axis.ts";
 import { type Chart, chart } from "../chart.ts";
 import { nonEmpty } from "../checks.ts";
 import { withOpacity } from "../color.ts";
 import { areaOf, baseLayout, CONFIG, type Figure } from "../figure.ts";
 import type { FigureText, Framed } from "../figure-text.ts";
-import { withEntries } from "../narrow.ts";
+import { isBareValue, isNarrow, withEntries } from "../narrow.ts";
 import { INK, type SeriesStyle } from "../palette.ts";
-import { escapeText } from "../text.ts";
+import { hatchLines } from "../svg/marks.ts";
+import { escapeText, textWidth, wrap } from "../text.ts";
 import { overloadMarks } from "./overload-marks.ts";
 import { checkLevel } from "./series.ts";
 import { readLines, type SeriesInput, type SeriesLine, valuesOf } from "./series-input.ts";
-import { type LegendWords, legendTraces } from "./series-legend.ts";
-import { measuredMarker, rangeLine, type Styling, styleLines, styleOf } from "./series-traces.ts";
+import { legendTraces, withMarks } from "./series-legend.ts";
+import { hasPoints } from "./series-style.ts";
+import { markerOf, measuredMarker, rangeLine, type Styling, styleLines, styleOf } from "./series-traces.ts";
 
 /** Input to `dotsFigure`. All values are in SI units. */
 export interface DotsFigureInput extends FigureText {
-  /** Title of the category axis, such as `policy`. */
+  /** Title of the category axis, such as `nodes`. It is shown only if a name is a bare value, such as `3`. */
   readonly name: string;
   /** Category names, from top to bottom. */
   readonly names: readonly string[];
@@ -28,18 +43,25 @@ export interface DotsFigureInput extends FigureText {
   /** The series to plot. In each point, `x` is an index into `names`, and `y` is the metric's value. */
   readonly series: readonly SeriesInput[];
   readonly seriesName?: string;
-  /** Whether to draw a bar from zero to each dot. */
-  readonly bars?: boolean;
+  /**
+   * Whether to draw bars instead of dots. With true, they are vertical if the names fit below them, and if no
+   * option refers to the x or the y axis.
+   */
+  readonly bars?: boolean | "vertical" | "horizontal";
   /** Confidence level of the intervals, in percent. Defaults to 95. */
   readonly level?: number;
 }
 
 const KEYS = ["name", "names", "x", "series", "seriesName", "level", "colors", "bars"];
-/** Fraction of a row's height over which its dots are spread. */
-const SPREAD = 0.6;
-const ROW = 22;
-const SIZE = 9;
+/** Fraction of a category's width over which its dots or bars are spread. */
+const SPREAD = { dots: 0.6, bars: 0.82 } as const;
+/** Height that a dot or a horizontal bar needs, in pixels. */
+const SLOT = { dots: 11, bars: 15 } as const;
+const SIZE = 8;
 const MAX_NAMES = 60;
+const HATCHINGS = ["", "/", "x", "\\"];
+/** The patterns to draw in rows, whose axis points up. Turning rows into columns mirrors them back. */
+const MIRRORED: Readonly<Record<string, string>> = { "": "", "/": "\\", x: "x", "\\": "/" };
 
 /**
  * Draws a dot plot of one metric across several categories.
@@ -74,83 +96,181 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
   const x = makeAxis(`${where}: x`, input.x, input.bars && input.x.scale !== "log" ? [0, ...ys] : ys, {
     fromZero: true,
   });
-  // Negate the positions so that the first name is at the top.
-  const rows = withTicks(
-    makeAxis(`${where}: name`, { name: input.name, range: [0.5 - names.length, 0.5] }, []),
-    names.map((text, i) => ({ at: -i, text })),
-  );
-  const styling = styleLines(where, lines, input.colors);
-  const keys = keysOf(lines, styling, { series: input.seriesName ?? "", level, points: "simulated" });
-  // Measurements get a position of their own within each row.
-  const marks = lines.flatMap((line) => [
+  const form = input.bars ? "bars" : "dots";
+  const styling = styleLines(where, lines, input);
+  // Measurements get a position of their own within each category.
+  const slots = lines.flatMap((line): Slot[] => [
     { line, isMeasured: false },
     ...(line.measured.length === 0
       ? []
       : [{ line: { ...line, simulated: line.measured, model: [], overloaded: [] }, isMeasured: true }]),
   ]);
-  const data = [
-    ...withEntries(keys, input.width),
-    ...(input.bars ? marks : []).flatMap(({ line }, i) =>
-      barsOf(line, i, marks.length, { x, names, styling }),
-    ),
-    ...marks.flatMap(({ line, isMeasured }, i) =>
-      tracesOf(line, (i + 0.5) / marks.length - 0.5, { x, names, styling }, isMeasured),
-    ),
-  ];
-  const needs = { tickWidth: tickWidth(rows, 12), shape: 0.2 + 0.06 * names.length };
-  const guess = areaOf(input, data, needs);
+  const below = namesBelow(where, input);
+  const categories = categoryAxis(where, input, below);
+  const keys = withEntries(
+    legendTraces(lines, styling).map((key) => restyled(key, styling, lines, form)),
+    input.width,
+  );
+  const marked = withMarks(input, lines, styling, { level, points: "simulated", form });
+  const extra = below ? rowHeight(categories) - 22 : 0;
+  const needs = {
+    tickWidth: below ? tickWidth(x, 12) : tickWidth(categories, 12) - (categories.title === "" ? 24 : 0),
+    below: extra - (below && categories.title === "" ? 20 : 0),
+    shape: below ? 0.45 : 0.2 + 0.06 * names.length,
+    isFlat: true,
+  };
+  const guess = areaOf(marked, keys, needs);
   const height =
-    guess.top + guess.bottom + ROW * names.length * Math.max(1, marks.length / (input.bars ? 0.8 : 2));
-  const text = input.height === undefined && height > guess.height ? { ...input, height } : input;
-  const area = areaOf(text, data, needs);
+    guess.top + guess.bottom + names.length * Math.max(rowHeight(categories), SLOT[form] * slots.length + 8);
+  const text = !below && input.height === undefined && height > guess.height ? { ...marked, height } : marked;
+  const area = areaOf(text, keys, needs);
+  const plot = [area.width - area.left - area.right, area.height - area.top - area.bottom];
+  const [length, across] = below ? plot.reverse() : plot;
+  const rows: Rows = {
+    x,
+    names,
+    styling,
+    form,
+    width: SPREAD[form] / slots.length,
+    length,
+    across,
+    isUpright: below !== undefined,
+  };
+  const positionIn = (slot: number) => (row: number) => -row - (slot + 0.5 - slots.length / 2) * rows.width;
+  const traces = [
+    ...slots.flatMap(({ line, isMeasured }, i) =>
+      input.bars && !isMeasured ? barsOf(line, positionIn(i), rows) : [],
+    ),
+    ...slots.flatMap((slot, i) => tracesOf(slot, positionIn(i), rows)),
+  ];
+  const axes = below ? axesIn(area, categories, x) : axesIn(area, x, categories, "x");
+  const named = below && {
+    xaxis: {
+      ...plotlyAxis(categories),
+      ticks: "" as const,
+      tickangle: 0,
+      tickfont: { size: below.size },
+      showgrid: false,
+    },
+  };
+  const base = baseLayout(text, keys, area, needs);
   return {
-    data,
-    layout: { ...baseLayout(text, data, area, needs), ...axesIn(area, x, rows) },
+    data: [...keys, ...(below ? traces.map(upright) : traces)],
+    layout: {
+      ...base,
+      ...axes,
+      ...named,
+      shapes: [...(form === "dots" ? dividers(names.length) : []), ...(base.shapes ?? [])],
+    },
     config: CONFIG,
   };
 }
 
-/**
- * Returns the legend entries. A series that has only a model already shows the model's mark, so the general
- * entry for models appears only if another series needs it.
- */
-function keysOf(lines: readonly SeriesLine[], styling: Styling, words: LegendWords): Data[] {
-  const nameOf = (line: SeriesLine): string => styleOf(styling, line).name;
-  const withDots = new Set(lines.filter(({ simulated }) => simulated.length > 0).map(nameOf));
-  const needsModelKey = lines.some(
-    (line) => line.model.length > 0 && (nameOf(line) === "" || withDots.has(nameOf(line))),
-  );
-  return legendTraces(lines, styling, words)
-    .filter((key) => needsModelKey || (key as { legendgroup?: string }).legendgroup !== "key model")
-    .map(asDots);
+/** The names below vertical bars, and their font size. */
+interface NamesBelow {
+  readonly texts: readonly string[];
+  readonly size: number;
 }
 
-/** Restyles a legend entry for a dot plot: markers have no connecting line, and intervals are bars. */
-function asDots(key: Data): Data {
-  const trace = key as Data & { mode?: string; fill?: string; line?: object; marker?: object };
-  if (trace.mode === "lines+markers")
-    return { ...trace, mode: "markers", marker: { ...trace.marker, size: SIZE } } as Data;
-  if (trace.mode === "markers" || (trace as { legendgroup?: string }).legendgroup === "key range") return key;
-  if (trace.fill === undefined)
-    return {
-      ...trace,
-      name: `${(trace as { name: string }).name} (vertical line)`,
-      line: { color: INK.text, width: 1.6 },
-    } as Data;
-  const { fill: _, fillcolor: __, ...bar } = trace as typeof trace & { fillcolor?: string };
-  return { ...bar, line: { ...trace.line, width: 2 } } as Data;
+/** Wraps the names to fit side by side in two lines, in the largest size that allows it. Returns undefined for rows. */
+function namesBelow(where: string, input: Framed<DotsFigureInput>): NamesBelow | undefined {
+  const { bars = false, names, changedAxes = [] } = input;
+  if (![true, false, "vertical", "horizontal"].includes(bars))
+    throw new UsageError(`${where}: bars must be true, false, vertical, or horizontal, got ${show(bars)}`);
+  if (bars !== "vertical" && (bars !== true || changedAxes.length > 0)) return undefined;
+  const width = ((input.width ?? 860) - (isNarrow(input.width) ? 70 : 220)) / names.length;
+  const fits = (size: number): boolean =>
+    names.every(
+      (name) =>
+        wrap(name, width, size).length <= 2 &&
+        name.split(" ").every((word) => textWidth(word, size) <= width),
+    );
+  const size = [12, 11, 10, 9].find(fits) ?? (bars === "vertical" ? 9 : undefined);
+  return size === undefined
+    ? undefined
+    : { size, texts: names.map((name) => wrap(name, width, size).join("\n")) };
+}
+
+/** Builds the axis of the names. Rows have negative positions, so that the first is at the top. */
+function categoryAxis(
+  where: string,
+  { name, names, width, changedAxes }: Framed<DotsFigureInput>,
+  below?: NamesBelow,
+): Axis {
+  const range = below ? ([-0.5, names.length - 0.5] as const) : ([0.5 - names.length, 0.5] as const);
+  const ticks = names.map((text, i) =>
+    below ? { at: i, text: below.texts[i] } : { at: -i, text: rowName(text, width) },
+  );
+  const axis = withTicks(makeAxis(`${where}: name`, { name, range }, []), ticks);
+  return names.some(isBareValue) || changedAxes?.includes(below ? "x" : "y") ? axis : { ...axis, title: "" };
+}
+
+/** Draws the lines between rows, which tie each dot to its name. */
+const dividers = (rows: number): Partial<Shape>[] =>
+  Array.from({ length: rows - 1 }, (_, i) => ({
+    ...{ type: "line", layer: "below", xref: "paper", yref: "paper", x0: 0, x1: 1 },
+    ...{ y0: (i + 1) / rows, y1: (i + 1) / rows, line: { color: INK.grid, width: 1 } },
+  }));
+
+/** Turns a trace of rows into one of columns. */
+function upright(trace: Data): Data {
+  const { x, y } = trace as { x: (number | null)[]; y: (number | null)[] };
+  return { ...trace, x: y.map((at) => at && -at), y: x } as Data;
+}
+
+/** Restyles a legend entry of a line chart as a dot, a swatch, or a tick. */
+function restyled(key: Data, styling: Styling, lines: readonly SeriesLine[], form: Rows["form"]): Data {
+  const { mode, legendgroup = "", marker, line, ...rest } = key as Partial<PlotData>;
+  const style = styling.colours.get(legendgroup);
+  if (style === undefined) return { ...key, line: { ...line, color: INK.text } } as Data;
+  const dot = { ...rest, legendgroup, mode: "markers" };
+  if (!lines.some((one) => styleOf(styling, one).name === legendgroup && hasPoints(one)))
+    return { ...dot, marker: markerOf("line-ns-open", style.color, 10) } as Data;
+  if (mode === "markers") return key;
+  if (form === "dots") return { ...dot, marker: { ...marker, size: SIZE } } as Data;
+  const shape = hatchingOf(styling, style);
+  const pattern = {
+    shape: [shape],
+    fillmode: "overlay",
+    fgcolor: INK.paper,
+    fgopacity: 1,
+    size: 5,
+    solidity: 0.2,
+  };
+  const swatch = { color: style.color, line: { width: 0, color: style.color }, ...(shape && { pattern }) };
+  return { ...rest, legendgroup, type: "bar", marker: swatch } as Data;
+}
+
+/** The marks of one series, or its measurements, which have one position in each category. */
+interface Slot {
+  readonly line: SeriesLine;
+  readonly isMeasured: boolean;
 }
 
 interface Rows {
   readonly x: Axis;
   readonly names: readonly string[];
   readonly styling: Styling;
+  readonly form: "dots" | "bars";
+  /** Width of a slot. A category is 1 wide. */
+  readonly width: number;
+  /** Lengths of the metric's axis and of the categories' axis, in pixels. */
+  readonly length: number;
+  readonly across: number;
+  readonly isUpright: boolean;
 }
+
+/** Returns Plotly's name of the hatching that tells a series' bars apart in gray. */
+const hatchingOf = ({ colours }: Styling, style: SeriesStyle): string =>
+  HATCHINGS[[...colours.values()].indexOf(style) % HATCHINGS.length];
 
 function dotOf({ symbol, color }: SeriesStyle, fill: string): object {
   const line = { width: fill === "" ? 1 : 1.5, color: fill === "" ? INK.paper : color };
   return { symbol: `${symbol}${fill}`, size: SIZE, color, line };
 }
+
+/** The marker that carries a bar's tooltip. */
+const UNSEEN = { symbol: "circle", size: SIZE, color: "rgba(0,0,0,0)" };
 
 /** Joins line segments into the coordinates of one trace. */
 const strokes = (from: readonly (readonly [number, number, number, number])[]) => ({
@@ -160,13 +280,11 @@ const strokes = (from: readonly (readonly [number, number, number, number])[]) =
 
 /** Draws the error bars, dots, and model marks of one series. */
 function tracesOf(
-  line: SeriesLine,
-  offset: number,
-  { x, names, styling }: Rows,
-  isMeasured: boolean,
+  { line, isMeasured }: Slot,
+  position: (row: number) => number,
+  { x, names, styling, form, width, across }: Rows,
 ): Data[] {
-  const { style, fill } = styleOf(styling, line);
-  const position = (row: number): number => -row - offset * SPREAD;
+  const { name, style, fill } = styleOf(styling, line);
   const [floor, ceiling] = x.range;
   const clamp = (end: number): number => Math.min(ceiling, Math.max(floor, end / x.factor));
   const head = [line.series, line.measure].filter((word) => word !== "").join(" · ");
@@ -178,8 +296,10 @@ function tracesOf(
   const bars = line.simulated.filter((point) => point.low !== undefined && point.high !== undefined);
   const predictions = line.model.flatMap((point) => ("y" in point ? [point] : []));
   const common = { type: "scatter", showlegend: false } as const;
-  // Make the model's mark taller than a dot, because the two may overlap.
-  const half = 0.16;
+  // A tick must show beside a dot that covers it, and must not reach into the next bar.
+  const half = form === "bars" ? 0.45 * width : (7.5 * names.length) / across;
+  const isBare = name !== "" && !hasPoints(line) && !styling.extraDashes.has(line.measure);
+  const dash = (styling.extraDashes.get(line.measure) ?? "solid") as Dash;
   return [
     ...overloadMarks(line, styling, {
       x: line.overloaded.map(() => ceiling),
@@ -197,7 +317,7 @@ function tracesOf(
         ]),
       ),
       mode: "lines",
-      line: { color: style.color, width: 2 },
+      line: form === "bars" ? { color: INK.text, width: 1 } : { color: style.color, width: 2 },
       hoverinfo: "skip",
     },
     {
@@ -205,7 +325,11 @@ function tracesOf(
       x: line.simulated.map((point) => point.y / x.factor),
       y: line.simulated.map((point) => position(point.x)),
       mode: "markers",
-      marker: isMeasured ? measuredMarker(styling, style, fill) : dotOf(style, fill),
+      marker: isMeasured
+        ? measuredMarker(styling, style, fill)
+        : form === "bars"
+          ? UNSEEN
+          : dotOf(style, fill),
       hoverinfo: "text",
       hovertext: line.simulated.map((point) =>
         text(
@@ -225,20 +349,43 @@ function tracesOf(
         ]),
       ),
       mode: "lines",
-      line: { color: INK.text, width: 1.6 },
+      line: { color: isBare ? style.color : INK.text, width: 1.6, dash },
       hoverinfo: "skip",
     },
   ].filter((trace) => (trace as { x: unknown[] }).x.length > 0) as Data[];
 }
 
-/** Draws the bars of the series that has position `index` of `count` in each row. */
-function barsOf(line: SeriesLine, index: number, count: number, { x, styling }: Rows): Data[] {
+/** Draws the bars of one series, and their white hatching. */
+function barsOf(line: SeriesLine, position: (row: number) => number, rows: Rows): Data[] {
+  const { x, names, styling, width, length, across } = rows;
   const { style, fill } = styleOf(styling, line);
   const start = Math.max(0, x.range[0]);
-  return line.simulated.map(({ x: row, y }) => {
-    const [top, bottom] = [0.05, 0.95].map((edge) => -row - ((index + edge) / count - 0.5) * SPREAD);
-    return rectangle([start, y / x.factor], [top, bottom], withOpacity(style.color, fill === "" ? 0.6 : 0.3));
+  const spans = line.simulated.map(({ x: row, y }) => ({
+    end: y / x.factor,
+    side: position(row) - 0.45 * width,
+  }));
+  // Hatch in pixels, so that the lines have the same angle and distance in every chart.
+  const [low, high] = x.range.map((end) => coordinate(x, end));
+  const valueAt = (pixels: number): number => {
+    const at = low + (pixels / length) * (high - low);
+    return x.log ? 10 ** at : at;
+  };
+  const perRow = across / names.length;
+  const hatching = spans.flatMap(({ end, side }) => {
+    const [from, to] = [start, end].map((at) => fractionAt(x, at) * length).sort((a, b) => a - b);
+    const box = { x: from, y: side * perRow, width: to - from, height: 0.9 * width * perRow };
+    return hatchLines(
+      box,
+      6,
+      rows.isUpright ? hatchingOf(styling, style) : MIRRORED[hatchingOf(styling, style)],
+    ).map(([a, b]) => [valueAt(a[0]), a[1] / perRow, valueAt(b[0]), b[1] / perRow] as const);
   });
+  const color = fill === "" ? style.color : withOpacity(style.color, fill === "-open" ? 0.55 : 0.3);
+  const white = { type: "scatter", mode: "lines", line: { color: INK.paper, width: 0.9 }, showlegend: false };
+  return [
+    ...spans.map(({ end, side }) => rectangle([start, end], [side, side + 0.9 * width], color)),
+    ...(hatching.length === 0 ? [] : [{ ...white, ...strokes(hatching), hoverinfo: "skip" } as Data]),
+  ];
 }
 
 /** Draws a filled rectangle between two x values and two y values. */

@@ -1,7 +1,7 @@
 /** Heatmap color scales: maps values to scale positions, cell labels, and color bar ticks. */
 import { DomainError, show } from "../../core/errors.ts";
 import { coordinate, makeAxis, shortened, type Tick } from "../axis.ts";
-import { DIVERGING, type Scale, SEQUENTIAL } from "../palette.ts";
+import { colourAt, DIVERGING, type Scale, SEQUENTIAL } from "../palette.ts";
 import { tickText } from "../ticks.ts";
 import type { HeatmapValue } from "./heatmap.ts";
 
@@ -21,8 +21,7 @@ export interface ColourScale {
 /** Builds the color scale for a heatmap's values. */
 export function colourScale(where: string, value: HeatmapValue, values: readonly number[]): ColourScale {
   const { kind, ...axis } = value;
-  if (kind === "error")
-    return value.scale === "log" ? ratioScale(where, value, values) : errorScale(where, value, values);
+  if (kind === "error") return value.scale === "log" ? ratioScale(where, value, values) : errorScale(value);
   const valueAxis = makeAxis(`${where}: value`, axis, values, { pad: 0 });
   return {
     name: value.name,
@@ -37,34 +36,42 @@ export function colourScale(where: string, value: HeatmapValue, values: readonly
 }
 
 /** Formats a relative error, such as `+4.2%`, `−37%`, or `×12`. */
-export function errorText(error: number): string {
-  if (error >= 9.95) return `×${tickText(Number((1 + error).toPrecision(2)))}`;
+export const errorText = (error: number): string =>
+  error >= 9.95 ? `×${tickText(Number((1 + error).toPrecision(2)))}` : percentText(error);
+
+function percentText(error: number): string {
+  if (error >= 9.95) return `+${tickText(Number((100 * error).toPrecision(2)))}%`;
   const percent = Math.abs(error) * 100;
   const digits = percent < 9.95 ? percent.toFixed(1) : percent.toFixed(0);
   const sign = Number(digits) === 0 ? "" : error < 0 ? "−" : "+";
   return `${sign}${digits}%`;
 }
 
-/** Minimum half-range of an error scale, so that small errors stay pale. */
+/** Minimum half-range of a scale of ratios, so that small errors stay pale. */
 const MIN_ERROR_RANGE = 0.1;
 
-/** Builds a linear scale that is symmetric around zero and extends to the largest error. */
-function errorScale(where: string, value: HeatmapValue, values: readonly number[]): ColourScale {
-  const limit = 100 * values.reduce((most, error) => Math.max(most, Math.abs(error)), MIN_ERROR_RANGE);
-  const axis = makeAxis(`${where}: value`, { name: value.name, range: [-limit, limit] }, [
-    -limit,
-    0.5,
-    limit,
-  ]);
+/** The sizes of error at which the color changes. */
+const ERROR_CLASSES = [0.1, 0.25, 1];
+
+/** Builds a scale of fixed classes, so that one large error does not hide the others. A class is one unit wide. */
+function errorScale({ name }: HeatmapValue): ColourScale {
+  const last = ERROR_CLASSES.length;
+  const count = 2 * last + 1;
+  const colours = Array.from({ length: count }, (_, i) => colourAt(DIVERGING, i / (count - 1))).flatMap(
+    (colour, i) => [i, i + 1].map((edge) => [edge / count, colour] as const),
+  );
   return {
-    name: value.name,
+    name,
     unit: "%",
-    colours: DIVERGING,
-    low: -limit,
-    high: limit,
-    place: (v) => 100 * v,
-    text: errorText,
-    ticks: axis.ticks.map(({ at, text }) => ({ at, text: at > 0 ? `+${text}` : text })),
+    colours,
+    low: -last - 0.5,
+    high: last + 0.5,
+    place: (error) => Math.sign(error) * ERROR_CLASSES.filter((limit) => Math.abs(error) > limit).length || 0,
+    text: percentText,
+    ticks: ERROR_CLASSES.flatMap((limit, i) => [
+      { at: -i - 0.5, text: `−${100 * limit}` },
+      { at: i + 0.5, text: `+${100 * limit}` },
+    ]),
   };
 }
 

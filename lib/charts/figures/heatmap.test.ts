@@ -49,12 +49,18 @@ test("arranges cells in rows of y regardless of input order, with labels and bou
     { x: 3, y: 20, note: "unstable" },
   ]);
   assert.deepEqual(map.z, [
-    [-10, 20],
-    [null, 50],
+    [0, 1],
+    [null, 2],
   ]);
   assert.deepEqual(map.x, [2, 4, 6]);
   const texts = traces.find((trace) => trace.mode === "text");
   assert.deepEqual(texts?.text, ["−10%", "+20%", "unstable", "+50%"]);
+});
+
+test("one large error changes neither the color nor the format of the others", () => {
+  const { map, traces } = parts([-0.005, 0.33, 14].map((value, x) => ({ x, y: 1, value })));
+  assert.deepEqual(map.z, [[0, 2, 3]]);
+  assert.deepEqual(traces.find((trace) => trace.mode === "text")?.text, ["−0.5%", "+33%", "+1,400%"]);
 });
 
 test("linear and log error scales are symmetric around zero error", () => {
@@ -63,7 +69,7 @@ test("linear and log error scales are symmetric around zero error", () => {
     { x: 2, y: 1, value: 0.1 },
   ]);
   assert.equal(map.zmin, -map.zmax);
-  assert.equal(map.zmax, 30);
+  assert.equal(map.zmax, 3.5);
   const value = { name: "relative error", kind: "error", scale: "log" } as const;
   const log = parts(
     [

@@ -44,7 +44,7 @@ export interface HeatmapValue extends AxisInput {
   /**
    * Selects the color scale:
    * - `error`: signed relative error, (simulated - predicted) / predicted. Negative is blue and positive is
-   *   orange. A log scale uses the ratio simulated / predicted, so ÷2 and ×2 are equally intense.
+   *   orange, in classes that end at 10%, 25%, and 100%. A log scale uses the ratio simulated / predicted, so ÷2 and ×2 are equally intense.
    * - `amount`: a magnitude, from pale to dark.
    */
   readonly kind: "error" | "amount";
@@ -79,7 +79,7 @@ interface Grid {
  * @throws DomainError if there are no cells, a cell is duplicated, a value is not finite, or an error is
  *   below -1 on a log scale
  * @example
- * heatmapFigure({ title: "T", x: { name: "nodes" }, y: { name: "rate", dimension: "rate" }, value: { name: "error", kind: "error" }, cells: [{ x: 3, y: 10, value: 0.5 }] }).data[0].z; // => [[50]]
+ * heatmapFigure({ title: "T", x: { name: "nodes" }, y: { name: "rate", dimension: "rate" }, value: { name: "error", kind: "error" }, cells: [{ x: 3, y: 10, value: 0.5 }] }).data[0].z; // => [[2]]
  */
 export function heatmapFigure(input: HeatmapFigureInput): Chart {
   return chart("heatmapFigure", KEYS, input, draw);

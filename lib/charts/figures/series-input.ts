@@ -33,6 +33,8 @@ export interface SeriesInput {
   /** Metric name, such as `p50` or `p99`. Metrics of the same series differ in marker fill. */
   readonly measure?: string;
   readonly simulated?: readonly EstimatePoint[];
+  /** Whether the simulated points are connected in the given order, as for a curve that bends back. Defaults to false. */
+  readonly keepsOrder?: boolean;
   /** The x values at which the simulation was overloaded. They are marked at the end of the value axis. */
   readonly overloaded?: readonly number[];
   /** Measurements of a real system. They are drawn as stars, with their own error bars. */
@@ -67,7 +69,7 @@ export interface PanelInput {
   readonly target?: TargetInput;
 }
 
-/** A validated line, with its points sorted by x. */
+/** A validated line, with its points in the order in which they are connected. */
 export interface SeriesLine {
   readonly series: string;
   readonly measure: string;
@@ -92,6 +94,7 @@ const SERIES_KEYS = [
   "modelGaps",
   "modelName",
   "overloaded",
+  "keepsOrder",
 ];
 
 /** Validates a panel and returns its lines. */
@@ -150,7 +153,7 @@ function readLine(where: string, name: string, input: SeriesInput): SeriesLine {
   return {
     series,
     measure,
-    simulated: [...simulated].sort((a, b) => a.x - b.x),
+    simulated: input.keepsOrder ? simulated : [...simulated].sort((a, b) => a.x - b.x),
     model: [...model].sort((a, b) => a.x - b.x),
     measured: [...measured].sort((a, b) => a.x - b.x),
     measuredName,
@@ -163,6 +166,18 @@ function readLine(where: string, name: string, input: SeriesInput): SeriesLine {
 /** Returns true if a line has a model with at least one prediction. */
 export const hasPrediction = (line: Pick<SeriesInput, "model">): boolean =>
   (line.model ?? []).some((point) => !("unstable" in point));
+
+/** Returns the inclusive index ranges of consecutive items that pass `test`. */
+export function runs<T>(items: readonly T[], test: (item: T) => boolean): { from: number; to: number }[] {
+  const found: { from: number; to: number }[] = [];
+  for (const [i, item] of items.entries()) {
+    if (!test(item)) continue;
+    const last = found[found.length - 1];
+    if (last !== undefined && last.to === i - 1) last.to = i;
+    else found.push({ from: i, to: i });
+  }
+  return found;
+}
 
 /** Largest relative distance between a stable and an unstable point that still locates a saturation point. */
 const LIMIT_PRECISION = 1e-3;

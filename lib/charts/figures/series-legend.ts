@@ -1,44 +1,28 @@
-/** Legends for line charts, built from placeholder traces that have no data. */
+/** Explains a chart's marks: a legend entry for each series, and a few words for what all series share. */
 
 import type { Dash, Data } from "plotly.js";
-import { withOpacity } from "../color.ts";
 import { legendName } from "../figure.ts";
-import { isBareValue } from "../narrow.ts";
+import { type FrameText, LEVEL_NOTE } from "../figure-text.ts";
 import { INK } from "../palette.ts";
-import { overloadMarker } from "./overload-marks.ts";
 import { hasPrediction, limitsOf, type SeriesLine } from "./series-input.ts";
+import { hasPoints, hasSeveralSeries, labelOf, type Styling, styleOf } from "./series-style.ts";
 import {
-  connectorOf,
+  connectorWidth,
   crossesOf,
-  dashOf,
-  hasSeveralSeries,
   isBanded,
   markerOf,
-  markerSize,
   measuredMarker,
+  modelStroke,
   type PointWord,
-  PRIMARY_DASH,
-  rangeLine,
-  type Styling,
-  styleOf,
 } from "./series-traces.ts";
 
-/** The words that a legend uses. */
-export interface LegendWords {
-  /** The parameter that varies between series. */
-  readonly series: string;
-  readonly level: number;
-  readonly points: PointWord;
-  /** Whether to keep the entries short, and leave the confidence level to the caption. */
-  readonly brief?: boolean;
+/** Returns the legend entries: the series, and then the models and experiments if there are several. */
+export function legendTraces(lines: readonly SeriesLine[], styling: Styling): Data[] {
+  return [...seriesKeys(lines, styling), ...measuredKeys(lines, styling), ...modelKeys(lines, styling)];
 }
 
-/** Returns the legend entries: first the series, then the meaning of the markers and dashes. */
-export function legendTraces(lines: readonly SeriesLine[], styling: Styling, words: LegendWords): Data[] {
-  return [...seriesKeys(lines, styling, words.series), ...styleLegend(lines, styling, words)];
-}
-
-function key(name: string, group: string, parts: object, title?: string): Data {
+/** Builds a legend entry, which is a trace without data. */
+export function key(name: string, group: string, parts: object, title?: string): Data {
   return {
     type: "scatter",
     x: [null],
@@ -52,94 +36,37 @@ function key(name: string, group: string, parts: object, title?: string): Data {
   } as Data;
 }
 
-/** Returns a series' label. Bare values read `n = 3`, and names such as `Raft` stand alone. */
-function labelOf(name: string, { colours, bySeries }: Styling, parameter: string): string {
-  const areValues = [...colours.keys()].every((one) => isBareValue(one) && !one.endsWith(` ${parameter}`));
-  return bySeries && parameter !== "" && areValues ? `${parameter} = ${name}` : name;
-}
-
-function seriesKeys(lines: readonly SeriesLine[], styling: Styling, parameter: string): Data[] {
+function seriesKeys(lines: readonly SeriesLine[], styling: Styling): Data[] {
   const named = [...styling.colours].filter(([name]) => name !== "");
-  const title = styling.bySeries ? parameter : "";
+  const title = styling.bySeries ? styling.parameter : "";
   return named.map(([name, style], i) => {
     const own = lines.filter((line) => styleOf(styling, line).name === name);
     const modeled = own.find(hasPrediction);
-    const dash = (modeled === undefined ? style.dash : dashOf(modeled, styling)) as Dash;
-    const dashed = { color: style.color, width: 1.8, dash };
-    const parts = own.some((line) => line.simulated.length + line.overloaded.length > 0)
-      ? {
-          mode: "lines+markers",
-          line: modeled === undefined ? connectorOf(own[0], styling, style.color) : dashed,
-          marker: markerOf(style.symbol, style.color, markerSize(style)),
-        }
-      : modeled === undefined && own.some((line) => line.measured.length > 0)
+    const line = modeled
+      ? modelStroke(modeled, styling)
+      : { color: style.color, width: connectorWidth(own[0], styling) };
+    const parts = own.some((one) => one.simulated.length + one.overloaded.length > 0)
+      ? { mode: "lines+markers", line, marker: markerOf(style.symbol, style.color) }
+      : modeled === undefined && own.some((one) => one.measured.length > 0)
         ? { mode: "markers", marker: measuredMarker(styling, style) }
-        : { mode: "lines", line: dashed };
-    const label = labelOf(name, styling, parameter);
+        : { mode: "lines", line };
+    const label = labelOf(name, styling);
     return key(label, name, parts, i === 0 && label === name ? title : undefined);
   });
 }
 
-/**
- * Returns the legend label of the primary model. The label includes `modelName` only if all lines have the
- * same `modelName`.
- */
-function primaryModelLabel(lines: readonly SeriesLine[]): string {
-  const names = new Set(lines.map(({ modelName }) => modelName));
-  const [name] = names;
-  return names.size === 1 && name !== "" ? `${name}, model` : "model";
-}
+const experimentsIn = (lines: readonly SeriesLine[]): string[] => [
+  ...new Set(lines.flatMap(({ measured, measuredName }) => (measured.length > 0 ? [measuredName] : []))),
+];
 
-/**
- * Returns the legend entries that explain markers, bands, and dashes. If the chart has only one series, the
- * entries use that series' style. Otherwise, they are gray.
- */
-function styleLegend(lines: readonly SeriesLine[], styling: Styling, words: LegendWords): Data[] {
-  const only = [...styling.colours].length === 1 ? [...styling.colours.values()][0] : undefined;
-  const color = only?.color ?? INK.muted;
-  const simulated = lines.filter((line) => line.simulated.length > 0);
-  const estimated = simulated.filter((line) => line.simulated.some((point) => point.low !== undefined));
-  const hasBars = words.brief !== true && estimated.some((line) => !isBanded(line));
-  const source = hasBars ? `${words.points} (${words.level}% CI)` : words.points;
-  const fills = styling.bySeries ? [...styling.fills] : [["", ""] as const];
-  const keys = fills.flatMap(([measure, fill]) => {
-    // Skip metrics that have only model points, such as a second model's line.
-    const line = simulated.find((one) => !styling.bySeries || one.measure === measure);
-    if (line === undefined) return [];
-    const named = words.brief === true && fills.length > 1 ? measure : `${measure}, ${source}`;
-    return key(measure === "" ? source : named, `key simulated ${measure}`, {
-      mode: "lines+markers",
-      line: connectorOf(line, styling, color),
-      marker: markerOf(`${only?.symbol ?? "circle"}${fill}`, color, 7),
-    });
-  });
-  if (estimated.some(isBanded))
-    keys.push(
-      key(`${words.level}% interval`, "key interval", {
-        mode: "lines",
-        fill: "toself",
-        fillcolor: withOpacity(color, 0.25),
-        line: { width: 0, color },
-      }),
-    );
-  if (simulated.some((line) => line.simulated.some(({ range }) => range !== undefined)))
-    keys.push(key("range of single runs", "key range", { mode: "lines", line: rangeLine(color) }));
-  if (lines.some(({ overloaded }) => overloaded.length > 0))
-    keys.push(key("overloaded", "key overloaded", { mode: "markers", marker: overloadMarker(color) }));
-  return [
-    ...keys,
-    ...measuredKeys(lines, styling, words.series),
-    ...modelKeys(lines, styling, color, only?.dash),
-  ];
-}
-
-/** Returns an entry for the measurements of each series, because each series has its own star. */
-function measuredKeys(lines: readonly SeriesLine[], styling: Styling, parameter: string): Data[] {
+/** Returns an entry for each experiment of each series, if the stars come from several experiments. */
+function measuredKeys(lines: readonly SeriesLine[], styling: Styling): Data[] {
+  if (experimentsIn(lines).length < 2) return [];
   return [...styling.colours].flatMap(([name, style]) => {
     const own = lines.filter((line) => styleOf(styling, line).name === name);
     if (name !== "" && own.every((one) => one.simulated.length + one.model.length === 0)) return [];
     const measured = own.filter((line) => line.measured.length > 0);
-    const prefix = styling.colours.size > 1 && name !== "" ? `${labelOf(name, styling, parameter)}, ` : "";
+    const prefix = styling.colours.size > 1 && name !== "" ? `${labelOf(name, styling)}, ` : "";
     return measured
       .filter((line) => line === measured.find(({ measuredName }) => measuredName === line.measuredName))
       .map((line) =>
@@ -151,42 +78,81 @@ function measuredKeys(lines: readonly SeriesLine[], styling: Styling, parameter:
   });
 }
 
-/**
- * Returns the legend entries for the models' lines. If the chart has only one series, `ownDash` is its dash
- * pattern.
- */
-function modelKeys(lines: readonly SeriesLine[], styling: Styling, color: string, ownDash?: string): Data[] {
-  const keys: Data[] = [];
-  const first = lines.filter((line) => !styling.extraDashes.has(line.measure) && hasPrediction(line));
-  if (first.length > 0)
-    keys.push(
-      key(primaryModelLabel(first), "key model", {
-        mode: "lines",
-        line: {
-          color,
-          width: 1.8,
-          dash: (styling.extraDashes.size > 0 ? PRIMARY_DASH : (ownDash ?? PRIMARY_DASH)) as Dash,
-        },
-      }),
-    );
-  for (const [measure, dash] of styling.extraDashes)
-    if (lines.some((line) => line.measure === measure && hasPrediction(line)))
-      keys.push(
-        key(`${measure}, model`, `key ${measure}`, {
-          mode: "lines",
-          line: { color, width: 1.2, dash: dash as Dash },
-        }),
-      );
-  if (hasSeveralSeries(styling) && lines.some((line) => limitsOf(line.model).length > 0))
-    keys.push(
-      key("saturation", "key saturation", { mode: "markers", marker: markerOf("line-ns-open", color, 10) }),
-    );
-  if (lines.some((line) => crossesOf(line).length > 0))
-    keys.push(
-      key("model unstable", "key unstable", {
-        mode: "markers",
-        marker: { symbol: "x", size: 7, color, line: { width: 0, color } },
-      }),
-    );
-  return keys;
+/** Returns an entry for each model, if several predict the same series. */
+function modelKeys(lines: readonly SeriesLine[], styling: Styling): Data[] {
+  const drawn = lines.filter(hasPrediction);
+  const further = [...styling.extraDashes].filter(([measure]) =>
+    drawn.some((line) => line.measure === measure),
+  );
+  if (further.length === 0) return [];
+  const color = styling.colours.size === 1 ? [...styling.colours.values()][0].color : INK.text;
+  const entry = (name: string, group: string, dash: string): Data =>
+    key(name, `key ${group}`, { mode: "lines", line: { color, width: 1.6, dash: dash as Dash } });
+  const names = new Set(
+    drawn.flatMap((line) => (styling.extraDashes.has(line.measure) ? [] : line.modelName)),
+  );
+  return [
+    ...(names.size === 0 ? [] : [entry((names.size === 1 && [...names][0]) || "model", "model", "solid")]),
+    ...further.map(([measure, dash]) => entry(measure, measure, dash)),
+  ];
+}
+
+/** The names of a chart's marks. */
+export interface MarkWords {
+  readonly level: number;
+  readonly points: PointWord;
+  readonly form: "lines" | "dots" | "bars";
+}
+
+const FILL_WORDS = {
+  markers: ["Filled", "Open", "Open with a dot"],
+  bars: ["Dark", "Pale", "Palest"],
+} as const;
+
+/** Adds the sentences that say what the marks are, such as `Points: simulation` and `Lines: model`. */
+export function withMarks<Text extends FrameText>(
+  text: Text,
+  lines: readonly SeriesLine[],
+  styling: Styling,
+  { level, points, form }: MarkWords,
+): Text {
+  const some = (test: (line: SeriesLine) => boolean): boolean => lines.some(test);
+  const simulated = lines.filter((line) => line.simulated.length > 0);
+  const experiments = experimentsIn(lines).filter((name) => name !== "measured");
+  const isConnected = simulated.some((line) => connectorWidth(line, styling) > 0);
+  const model = form !== "lines" ? "Ticks" : isConnected ? "Thick lines" : "Lines";
+  const hasModel = some((line) => hasPrediction(line) && (form !== "lines" || hasPoints(line)));
+  const hasStars = some(({ measured }) => measured.length > 0);
+  const fills = [...styling.fills.keys()].flatMap((measure, i) =>
+    simulated.some((line) => line.measure === measure)
+      ? [`${FILL_WORDS[form === "bars" ? "bars" : "markers"][i]}: ${measure}`]
+      : [],
+  );
+  const estimated = simulated.filter((line) => line.simulated.some(({ low }) => low !== undefined));
+  // A user's own note may state the level too.
+  const isStated = [text[LEVEL_NOTE], "confidence interval"].some(
+    (part) => part && text.note?.includes(part),
+  );
+  const marks = [
+    simulated.length > 0 &&
+      (hasStars || some(hasPrediction)) &&
+      `${form === "bars" ? "Bars" : "Points"}: ${points === "simulated" ? "simulation" : "measured"}`,
+    hasModel && `${model}: model`,
+    hasStars && `Stars: measured${experiments.length === 1 ? ` (${experiments[0]})` : ""}`,
+    ...(fills.length > 1 ? fills : []),
+    estimated.length > 0 &&
+      !isStated &&
+      `${estimated.every(isBanded) ? "Bands" : "Error bars"}: ${level}% CI`,
+    some((line) => line.simulated.some(({ range }) => range !== undefined)) &&
+      "Pale bars: range of single runs",
+    some(({ overloaded }) => overloaded.length > 0) && "Triangles at the edge: overloaded",
+    hasSeveralSeries(styling) &&
+      some((line) => limitsOf(line.model).length > 0) &&
+      "Vertical lines: saturation",
+    some((line) => crossesOf(line).length > 0) && "Crosses at the edge: model unstable",
+  ];
+  return {
+    ...text,
+    marks: [...marks.filter((mark): mark is string => mark !== false), ...(text.marks ?? [])],
+  };
 }

@@ -1,7 +1,9 @@
 /** Assigns colors, markers, and dash patterns to the lines of a chart. */
 import { DomainError, show } from "../../core/errors.ts";
-import type { SeriesStyle } from "../palette.ts";
-import { namedStyles, type SeriesColors } from "../series-colors.ts";
+import type { FrameText } from "../figure-text.ts";
+import { isBareValue } from "../narrow.ts";
+import { DASHES, type SeriesStyle } from "../palette.ts";
+import { namedStyles } from "../series-colors.ts";
 import { hasPrediction, type SeriesLine } from "./series-input.ts";
 
 /**
@@ -16,7 +18,11 @@ export interface Styling {
    * metrics in the chart are simulated.
    */
   readonly extraDashes: ReadonlyMap<string, string>;
+  /** Dash pattern of each series that has only a model, unless it is solid. */
+  readonly dashes: ReadonlyMap<string, string>;
   readonly bySeries: boolean;
+  /** The parameter that varies between series. */
+  readonly parameter: string;
   /** True if any line has a model prediction. */
   readonly modelled: boolean;
 }
@@ -24,16 +30,22 @@ export interface Styling {
 /** Plotly symbol suffixes for the first, second, and third metric: filled, open, and open with a dot. */
 const MARKER_FILLS = ["", "-open", "-open-dot"];
 
-/** Dash patterns of the primary model and of additional models, in charts that compare several. */
-export const PRIMARY_DASH = "7px,4px";
-export const EXTRA_DASHES = ["1.5px,3px", "10px,3px,1.5px,3px", "1.5px,6px"];
+/** Dash patterns of the further models, in charts that compare several. */
+export const EXTRA_DASHES = DASHES.slice(0, 3);
+
+export const hasPoints = ({ simulated, measured, overloaded }: SeriesLine): boolean =>
+  simulated.length + measured.length + overloaded.length > 0;
 
 /**
  * Assigns a style to each series and metric.
  *
  * @throws DomainError if there are more than 8 series, or several series with more than 3 metrics
  */
-export function styleLines(where: string, lines: readonly SeriesLine[], colors?: SeriesColors): Styling {
+export function styleLines(
+  where: string,
+  lines: readonly SeriesLine[],
+  { colors, labelRoom, seriesName = "" }: FrameText & { readonly seriesName?: string },
+): Styling {
   const series = [...new Set(lines.map((line) => line.series))];
   const measures = [...new Set(lines.map((line) => line.measure))];
   const simulated = measures.filter((measure) =>
@@ -61,13 +73,28 @@ export function styleLines(where: string, lines: readonly SeriesLine[], colors?:
   const named = bySeries ? series : measures;
   const styles = namedStyles(where, named, colors);
   const fills = bySeries ? filled : [""];
+  const bare = named.filter(
+    (name) => !lines.some((line) => (bySeries ? line.series : line.measure) === name && hasPoints(line)),
+  );
+  // Beside points, a bare curve is a reference line. Among curves, dashes are needed only to read a legend in gray.
+  const dashed = bare.length < named.length ? bare : labelRoom === undefined ? bare.slice(1) : [];
   return {
     bySeries,
+    parameter: seriesName,
+    dashes: new Map(dashed.map((name, i) => [name, DASHES[i]])),
     modelled: lines.some(hasPrediction),
     colours: new Map(named.map((name, i) => [name, styles[i]])),
     fills: new Map(fills.map((name, i) => [name, MARKER_FILLS[i]])),
     extraDashes: new Map(further.map((name, i) => [name, EXTRA_DASHES[i]])),
   };
+}
+
+export const hasSeveralSeries = (styling: Styling): boolean => styling.bySeries && styling.colours.size > 1;
+
+/** Returns a series' label. Bare values read `n = 3`, and names such as `Raft` stand alone. */
+export function labelOf(name: string, { colours, bySeries, parameter }: Styling): string {
+  const areValues = [...colours.keys()].every((one) => isBareValue(one) && !one.endsWith(` ${parameter}`));
+  return bySeries && parameter !== "" && areValues ? `${parameter} = ${name}` : name;
 }
 
 /** Returns a line's legend group, style, and marker fill. */

@@ -3,7 +3,8 @@
 import type { Dash, Data, Shape } from "plotly.js";
 import { type Axis, coordinate, fractionAt, valueText } from "../axis.ts";
 import { withOpacity } from "../color.ts";
-import { legendName, type TopLabel } from "../figure.ts";
+import type { TopLabel } from "../figure.ts";
+import type { LineLabel } from "../line-labels.ts";
 import { INK, type SeriesStyle } from "../palette.ts";
 import { escapeText } from "../text.ts";
 import { atTop, overloadMarks } from "./overload-marks.ts";
@@ -12,11 +13,13 @@ import {
   hasPrediction,
   limitsOf,
   type PanelInput,
+  runs,
   type SeriesLine,
 } from "./series-input.ts";
-import { PRIMARY_DASH, type Styling, styleOf } from "./series-style.ts";
+import { hasSeveralSeries, labelOf, type Styling, styleOf } from "./series-style.ts";
+import { LIMIT_LINE, shade, unstableRegions, verticalLine } from "./unstable-regions.ts";
 
-export { PRIMARY_DASH, type Styling, styleLines, styleOf } from "./series-style.ts";
+export { type Styling, styleLines, styleOf } from "./series-style.ts";
 
 /** The traces, labels, and shapes of one panel. */
 export interface Panel {
@@ -113,18 +116,6 @@ function heading(line: SeriesLine, source: string): string {
   return [line.series, line.measure, source].filter((word) => word !== "").join(" · ");
 }
 
-/** Returns the inclusive index ranges of consecutive items that pass `test`. */
-function runs<T>(items: readonly T[], test: (item: T) => boolean): { from: number; to: number }[] {
-  const found: { from: number; to: number }[] = [];
-  for (const [i, item] of items.entries()) {
-    if (!test(item)) continue;
-    const last = found[found.length - 1];
-    if (last !== undefined && last.to === i - 1) last.to = i;
-    else found.push({ from: i, to: i });
-  }
-  return found;
-}
-
 /** Maximum number of points in a line with error bars. More bars would merge, so they become a band. */
 const MAX_ERROR_BARS = 40;
 
@@ -193,23 +184,27 @@ function rangeTraces(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[
 }
 
 /**
- * Returns the style of the line that connects simulated points. Points with a model are not connected, so that
- * the only curve through them is the prediction. Beside other lines' models, the connector is pale.
+ * Returns the width of the line that connects simulated points. Points that a model's curve covers are not
+ * connected, so that the only curve through them is the prediction. Beside models, the connector is thin.
  */
-export function connectorOf(
-  line: SeriesLine,
-  styling: Styling,
-  color: string,
-): { color: string; width: number } {
-  const width = hasPrediction(line) && !isBanded(line) ? 0 : 1.4;
-  return { color: styling.modelled ? withOpacity(color, 0.4) : color, width };
+export function connectorWidth(line: SeriesLine, styling: Styling): number {
+  const { simulated, model, modelGaps } = line;
+  const hasCurve = model.filter((point) => "y" in point).length > 1;
+  const isCovered = hasCurve && !simulated.some(({ x }) => modelGaps.includes(x));
+  if (simulated.length < 2 || (isCovered && !isBanded(line))) return 0;
+  return styling.modelled ? 0.9 : 1.5;
 }
 
-/** Returns a series' marker size. It is small enough to leave short error bars visible. */
-export const markerSize = (style: SeriesStyle): number => 3 + style.size * 0.4;
+/** Requests a line's label. With several metrics, it names any but the mean. */
+function labelFor(line: SeriesLine, styling: Styling): { meta?: LineLabel } {
+  const { name, style } = styleOf(styling, line);
+  const measure = styling.fills.size > 1 && line.measure !== "mean" ? line.measure : "";
+  const label = `${labelOf(name, styling)} ${measure}`.trim();
+  return label === "" ? {} : { meta: { label, color: style.color } };
+}
 
 /** Returns the Plotly marker with the given symbol. */
-export function markerOf(symbol: string, color: string, size: number): object {
+export function markerOf(symbol: string, color: string, size = 6): object {
   return { symbol, size, color, line: { width: 1.2, color } };
 }
 
@@ -231,7 +226,7 @@ function errorBars(points: readonly EstimatePoint[], { y }: PanelAxes, color: st
   };
   const array = points.map((point) => length(point, point.high, y.range[1]));
   const arrayminus = points.map((point) => length(point, point.low, y.range[0]));
-  return { error_y: { type: "data", symmetric: false, array, arrayminus, color, thickness: 1.2, width: 4 } };
+  return { error_y: { type: "data", symmetric: false, array, arrayminus, color, thickness: 1, width: 3 } };
 }
 
 /** Returns the positions and tooltips of a trace of points. */
@@ -265,7 +260,7 @@ function pointsTrace(
 function simulatedTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
   if (line.simulated.length === 0) return [];
   const { name, style, fill } = styleOf(styling, line);
-  const connector = connectorOf(line, styling, style.color);
+  const connector = { color: style.color, width: connectorWidth(line, styling) };
   return [
     {
       ...pointsTrace(heading(line, axes.points), line.simulated, axes, `${axes.level}% interval`),
@@ -273,7 +268,8 @@ function simulatedTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Da
       mode: connector.width > 0 ? "lines+markers" : "markers",
       legendgroup: name,
       line: connector,
-      marker: markerOf(`${style.symbol}${fill}`, style.color, markerSize(style)),
+      ...labelFor(line, styling),
+      marker: markerOf(`${style.symbol}${fill}`, style.color),
     } as Data,
   ];
 }
@@ -288,23 +284,28 @@ function measuredTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Dat
       mode: "markers",
       legendgroup: name,
       marker: measuredMarker(styling, style, fill),
+      ...(line.simulated.length === 0 && labelFor(line, styling)),
     } as Data,
   ];
 }
 
-/** Returns the dash pattern of a line's model. */
-export function dashOf(line: SeriesLine, styling: Styling): string {
-  const first = styling.extraDashes.size > 0 ? PRIMARY_DASH : styleOf(styling, line).style.dash;
-  return styling.extraDashes.get(line.measure) ?? first;
+/** Returns the style of a model's line. It is solid, except for further models and reference lines. */
+export function modelStroke(
+  line: SeriesLine,
+  styling: Styling,
+): { color: string; width: number; dash: Dash } {
+  const { name, style } = styleOf(styling, line);
+  const dash = (styling.extraDashes.get(line.measure) ?? styling.dashes.get(name) ?? "solid") as Dash;
+  return { color: style.color, width: dash === "solid" ? 2 : 1.5, dash };
 }
 
 /**
- * Draws the model as a dashed line, with gaps where it is unstable or does not apply. A prediction without a
- * neighbor is a short horizontal stroke.
+ * Draws the model as a line, with gaps where it is unstable or does not apply. A prediction without a neighbor is
+ * a short horizontal stroke.
  */
 function modelTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
   if (!hasPrediction(line)) return [];
-  const { name, style, fill } = styleOf(styling, line);
+  const { name, style } = styleOf(styling, line);
   const points = [
     ...line.model.map((p) => ({ x: p.x, y: "unstable" in p ? null : p.y })),
     ...line.modelGaps.map((x) => ({ x, y: null })),
@@ -327,10 +328,14 @@ function modelTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[]
   const isolated = runs(points, (p) => p.y !== null).flatMap(({ from, to }) =>
     from === to ? [points[from]] : [],
   );
-  const width = fill === "" && !styling.extraDashes.has(line.measure) ? 1.8 : 1.2;
-  const stroke = { color: style.color, width, dash: dashOf(line, styling) as Dash };
   return [
-    { ...trace(points), mode: "lines", connectgaps: false, line: stroke },
+    {
+      ...trace(points),
+      mode: "lines",
+      connectgaps: false,
+      line: modelStroke(line, styling),
+      ...labelFor(line, styling),
+    },
     ...(isolated.length === 0
       ? []
       : [{ ...trace(isolated), mode: "markers", marker: markerOf("line-ew-open", style.color, 14) }]),
@@ -366,92 +371,24 @@ function unstableMarks(line: SeriesLine, axes: PanelAxes, styling: Styling): Dat
   ];
 }
 
-/** An x range in which a model is unstable, in display units. */
-interface Region {
-  readonly from: number;
-  readonly to: number;
-  /** The ends of the range that are saturation points. */
-  readonly limits: readonly number[];
-  readonly text: string;
-  readonly color: string;
-}
-
-export const hasSeveralSeries = (styling: Styling): boolean => styling.bySeries && styling.colours.size > 1;
-
-/** The style of the vertical line at a saturation point. */
-const LIMIT_LINE = { width: 0.8, dash: "solid" } as const;
-
-/**
- * Returns the x ranges in which a model is known to be unstable. A range that includes the first or the last
- * point extends to the edge of the plot.
- */
-function unstableRegions(line: SeriesLine, axes: PanelAxes, styling: Styling): Region[] {
-  const { model } = line;
-  const { x } = axes;
-  const several = hasSeveralSeries(styling);
-  const known = limitsOf(model);
-  return runs(model, (point) => "unstable" in point).map(({ from, to }) => {
-    const limits = known.filter((at) => at === model[from].x || at === model[to].x);
-    const value = limits.length === 0 ? "" : valueText(x, limits[0]).replace(" 1/s", "/s");
-    const alone = value === "" ? "model unstable" : `saturation: ${value}`;
-    return {
-      from: from === 0 ? x.range[0] : model[from].x / x.factor,
-      to: to === model.length - 1 ? x.range[1] : model[to].x / x.factor,
-      limits: limits.map((at) => at / x.factor),
-      text: several ? value : alone,
-      color: several ? styleOf(styling, line).style.color : INK.muted,
-    };
-  });
-}
-
-/** Shades a region in translucent gray. */
-function shade(region: Region, axes: PanelAxes): Partial<Shape> {
-  return {
-    type: "rect",
-    name: "unstable",
-    xref: axes.xref as "x",
-    yref: "paper",
-    x0: region.from,
-    x1: region.to,
-    y0: axes.domain[0],
-    y1: axes.domain[1],
-    fillcolor: withOpacity(INK.muted, 0.07),
-    line: { width: 0, color: INK.muted },
-    layer: "below",
-  };
-}
-
-function verticalLine(name: string, at: number, line: Shape["line"], axes: PanelAxes): Partial<Shape> {
-  return {
-    type: "line",
-    name,
-    xref: axes.xref as "x",
-    yref: "paper",
-    x0: at,
-    x1: at,
-    y0: axes.domain[0],
-    y1: axes.domain[1],
-    line,
-    layer: "below",
-  };
-}
-
 function targetTrace(input: PanelInput, axes: PanelAxes): Data[] {
   if (input.target === undefined) return [];
   const at = input.target.y / axes.y.factor;
+  const label = `${input.target.label ?? "target"}: ${valueText(axes.y, input.target.y)}`;
   return [
     {
       type: "scatter",
       mode: "lines",
-      name: legendName(`${input.target.label ?? "target"} ${valueText(axes.y, input.target.y)}`),
+      name: escapeText(label),
+      meta: { label, color: INK.muted, isReference: true } satisfies LineLabel,
       x: [...axes.x.range],
       y: [at, at],
       xaxis: axes.xref,
       yaxis: axes.yref,
       legendgroup: "target",
-      showlegend: axes.xref === "x",
+      showlegend: false,
       hoverinfo: "skip",
-      line: { color: INK.muted, width: 1.5, dash: "longdashdot" },
-    },
+      line: { color: INK.muted, width: 1, dash: "dash" },
+    } as Data,
   ];
 }

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Figure } from "../figure.ts";
 import { nodesFigure, payloadFigure, quantileFigure } from "../figures.fixture.ts";
+import { plainLines } from "../text.ts";
 import { cdfFigure } from "./cdf.ts";
 import { type SeriesFigureInput, seriesFigure } from "./series.ts";
 import type { SeriesInput } from "./series-input.ts";
@@ -31,9 +32,14 @@ function figureOf(series: readonly SeriesInput[], extra: Partial<SeriesFigureInp
   return seriesFigure({ title: "A finding", ...axes, series, ...extra });
 }
 
+const subtitleOf = ({ layout }: Figure): string => plainLines(layout.annotations?.[0].text ?? "").join(" ");
+
+const labelsOf = ({ layout }: Figure): unknown[] =>
+  (layout.annotations ?? []).flatMap(({ name, text }) => (name === "label" ? [text] : []));
+
 const point = (x: number, y: number, half: number) => ({ x, y, low: y - half, high: y + half });
 
-test("simulated points are markers in display units, and the model is a dashed line of the same color", () => {
+test("simulated points are markers in display units, and the model is a solid line of the same color", () => {
   const figure = figureOf([
     { series: "a", simulated: [point(1, 0.01, 0.001), point(2, 0.02, 0.002)], model: [{ x: 1, y: 0.011 }] },
     { series: "b", simulated: [point(1, 0.03, 0.001)] },
@@ -43,7 +49,7 @@ test("simulated points are markers in display units, and the model is a dashed l
   assert.deepEqual(simulated.y, [10, 20]);
   assert.match(simulated.mode, /markers/);
   assert.equal(simulated.line.dash, undefined);
-  assert.match(model.line.dash ?? "", /px/);
+  assert.equal(model.line.dash, "solid");
   assert.equal(model.mode, "lines");
   assert.equal(model.line.color, simulated.marker.color);
   assert.notEqual(traces(figure, "b · simulated")[0].line.color, simulated.line.color);
@@ -94,10 +100,7 @@ test("an unstable range breaks the model's line, and only its known part is shad
   const shade = figure.layout.shapes?.find((shape) => shape.name === "unstable");
   assert.deepEqual([shade?.x0, shade?.x1], [9, figure.layout.xaxis?.range?.[1]]);
   assert.ok(!figure.layout.shapes?.some((shape) => shape.name === "saturation"));
-  assert.deepEqual(
-    figure.layout.annotations?.map((note) => note.text),
-    ["model unstable"],
-  );
+  assert.equal(figure.layout.annotations?.at(-1)?.text, "model unstable");
   const [marks] = traces(figure, "model unstable");
   assert.deepEqual(marks.x, [9]);
   assert.match(marks.text[0], /utilisation 1\.01/);
@@ -114,14 +117,14 @@ test("an unstable start is shaded from the left edge", () => {
   assert.deepEqual([shade?.x0, shade?.x1], [layout.xaxis?.range?.[0], 2]);
 });
 
-test("measurements have their own marker, error bars, and legend entry", () => {
+test("measurements have their own marker, error bars, and name in the subtitle", () => {
   const figure = figureOf([
     { simulated: [point(1, 2, 0.5)], measured: [point(3, 8, 1)], measuredName: "etcd" },
   ]);
   const [measured] = traces(figure, "etcd");
   assert.deepEqual([measured.x, measured.y, measured.error_y?.array], [[3], [8], [1]]);
   assert.notEqual(measured.marker.symbol, traces(figure, "simulated")[0].marker.symbol);
-  assert.ok((figure.data as unknown as Trace[]).some((trace) => trace.showlegend && trace.name === "etcd"));
+  assert.match(subtitleOf(figure), /Stars: measured \(etcd\)/);
   assert.ok(Number(figure.layout.yaxis?.range?.[1]) > 9);
   assert.throws(() => figureOf([{ measured: [{ x: 1, y: Number.NaN }] }]), /measured\[0\]\.y must be finite/);
 });
@@ -132,14 +135,22 @@ test("draws a model that is unstable everywhere", () => {
   assert.equal(traces(figure, "model").length, 1);
 });
 
-test("a knee is a labeled vertical line, and a target is a line with a legend entry", () => {
+test("a knee and a target are lines with labels", () => {
   const figure = payloadFigure();
   const knee = figure.layout.shapes?.find((shape) => shape.name === "knee");
   assert.deepEqual([knee?.x0, knee?.x1, knee?.type], [560, 560, "line"]);
-  const label = figure.layout.annotations?.find((note) => note.text === "knee at 100 KiB: 560 1/s");
+  const label = figure.layout.annotations?.find((note) => note.text === "knee at 100 KiB: 560/s");
   assert.ok(Math.abs(Number(label?.x) - Math.log10(560)) < 1e-12); // Plotly expects log10 here.
-  const target = (figure.data as unknown as Trace[]).find((trace) => trace.name === "target 200 ms");
-  assert.deepEqual([target?.y, target?.showlegend], [[200, 200], true]);
+  const target = (figure.data as unknown as Trace[]).find((trace) => trace.name === "target: 200 ms");
+  assert.deepEqual([target?.y, target?.showlegend], [[200, 200], false]);
+  assert.ok(labelsOf(figure).includes("target: 200 ms"));
+  const label200 = figure.withLayout({ yaxis: { type: "linear" } }).layout.annotations?.at(-1);
+  assert.ok(Math.abs(Number(label200?.y) - 200) < 1e-6, "the label follows a change of scale");
+  const long = figureOf([{ simulated: [point(1, 2, 1)] }], {
+    width: 300,
+    target: { y: 1, label: "long ".repeat(12) },
+  });
+  assert.match(subtitleOf(long), /Dashed: long long/);
 });
 
 test("metrics differ in marker fill with several series, and in color with one", () => {
@@ -155,25 +166,27 @@ test("metrics differ in marker fill with several series, and in color with one",
   assert.notEqual(a.line.color, b.line.color);
 });
 
-test("the legend lists each series once and explains markers and dashes", () => {
+test("the legend has only the series, and the subtitle explains the marks", () => {
   const names = (payloadFigure().data as unknown as Trace[])
     .filter((trace) => trace.showlegend)
     .map((trace) => trace.name);
-  assert.deepEqual(names, [
-    "payload = 1 KiB",
-    "payload = 100 KiB",
-    "payload = 1 MiB",
-    "simulated (95% CI)",
-    "model",
-    "model unstable",
-    "target 200 ms",
-  ]);
+  assert.deepEqual(names, ["payload = 1 KiB", "payload = 100 KiB", "payload = 1 MiB"]);
+  assert.match(subtitleOf(payloadFigure()), /Points: simulation\. Lines: model\. Error bars: 95% CI\./);
+});
+
+test("series are labeled at their lines, unless the labels would collide or the user asks for the legend", () => {
+  const lines = (gap: number): SeriesInput[] =>
+    [..."abcde"].map((series, i) => ({ series, simulated: [1, 2].map((x) => ({ x, y: 1 + gap * i })) }));
+  const apart = figureOf(lines(1));
+  assert.deepEqual([labelsOf(apart), apart.layout.showlegend], [[..."abcde"], false]);
+  for (const figure of [figureOf(lines(0)), figureOf(lines(1), { layout: { showlegend: true } })])
+    assert.deepEqual([labelsOf(figure), figure.layout.showlegend], [[], true]);
 });
 
 test("points can be labeled as measured, and other labels are rejected", () => {
   const series = [{ series: "a", simulated: [point(1, 0.01, 0.001)] }];
   const names = (figureOf(series, { points: "measured" }).data as unknown as Trace[]).map((t) => t.name);
-  assert.ok(names.includes("measured (95% CI)") && names.includes("a · measured"), names.join(", "));
+  assert.ok(names.includes("a · measured"), names.join(", "));
   assert.ok(!names.some((name) => name.includes("simulated")), names.join(", "));
   assert.throws(
     () => figureOf(series, { points: "guessed" as "measured" }),
@@ -193,10 +206,10 @@ test("a second model has its own dash pattern and legend entry", () => {
   const shown = (figureOf(lines).data as unknown as Trace[]).filter((trace) => trace.showlegend);
   assert.deepEqual(
     shown.map((trace) => trace.name),
-    ["a", "b", "simulated (95% CI)", "model", "rule of thumb, model"],
+    ["a", "b", "model", "rule of thumb"],
   );
   const named = lines.map((line) => (line.measure === undefined ? { ...line, modelName: "queue" } : line));
-  assert.ok(figureOf(named).data.some((trace) => trace.name === "queue, model"));
+  assert.ok(figureOf(named).data.some((trace) => trace.name === "queue"));
   const dashes = traces(figureOf(lines), "model").map((trace) => trace.line.dash);
   assert.deepEqual(
     dashes,
@@ -206,23 +219,28 @@ test("a second model has its own dash pattern and legend entry", () => {
   assert.equal(new Set(dashes).size, 2);
 });
 
-test("earlier series have larger markers, so coinciding points stay visible", () => {
+test("all series have markers of one size", () => {
   const simulated = [point(1, 0.01, 0.001)];
   const figure = figureOf(["a", "b", "c"].map((series) => ({ series, simulated })));
-  const sizes = traces(figure, "simulated").map((trace) => trace.marker.size);
-  assert.ok(sizes[0] > sizes[1] + 1 && sizes[1] > sizes[2] + 1, `${sizes}`);
+  assert.equal(new Set(traces(figure, "simulated").map((trace) => trace.marker.size)).size, 1);
 });
 
-test("points are connected only if they have no model", () => {
-  const simulated = [point(1, 0.01, 0.001), point(2, 0.02, 0.001)];
+test("points are connected at full strength, unless a model's curve covers them", () => {
+  const simulated = [1, 2, 3].map((x) => point(x, x, 0.1));
+  const curve = simulated.map(({ x, y }) => ({ x, y }));
   const figure = figureOf([
-    { series: "a", simulated, model: [{ x: 1, y: 0.01 }] },
-    { series: "b", simulated },
+    { series: "covered", simulated, model: curve },
+    { series: "stub", simulated, model: curve.slice(0, 1), modelGaps: [2, 3] },
+    { series: "partly", simulated, model: curve.slice(0, 2), modelGaps: [3] },
+    { series: "bare", simulated },
   ]);
+  const drawn = traces(figure, "simulated");
   assert.deepEqual(
-    traces(figure, "simulated").map((trace) => trace.mode),
-    ["markers", "lines+markers"],
+    drawn.map(({ mode }) => mode),
+    ["markers", "lines+markers", "lines+markers", "lines+markers"],
   );
+  assert.equal(drawn[3].line.color, drawn[3].marker.color);
+  assert.match(subtitleOf(figure), /Thick lines: model/);
 });
 
 test("points are sorted by x", () => {

@@ -62,7 +62,7 @@ test("a panel labels one unstable model, but not several", () => {
       title: "T",
       ...axes,
       panels: [{ title: "p", series: series.map(unstable) }],
-    }).layout.annotations?.filter((note) => note.text?.includes("unstable")).length;
+    }).layout.annotations?.filter((note) => note.text === "model unstable").length;
   assert.equal(labels(["a"]), 1);
   assert.equal(labels(["a", "b"]), 0);
 });

@@ -26,9 +26,9 @@ import type { FigureText, Framed, FrameText } from "../figure-text.ts";
 import { isNarrow, titleSize, withEntries } from "../narrow.ts";
 import { INK } from "../palette.ts";
 import { joinLines, textWidth, wrap } from "../text.ts";
-import { checkLevel, checkPoints, withLevel } from "./series.ts";
+import { checkLevel, checkPoints } from "./series.ts";
 import { type PanelInput, readLines, type SeriesLine, valuesOf } from "./series-input.ts";
-import { legendTraces } from "./series-legend.ts";
+import { legendTraces, withMarks } from "./series-legend.ts";
 import { drawPanel, type Panel, type PointWord, styleLines } from "./series-traces.ts";
 
 /** One panel of `smallMultiples`: a title, such as `payload 100 KiB`, and its lines. */
@@ -46,7 +46,7 @@ export interface SmallMultiplesInput extends FigureText {
   readonly seriesName?: string;
   /** Confidence level of the intervals, in percent. Defaults to 95. */
   readonly level?: number;
-  /** Legend label for the data points. Defaults to `simulated`. */
+  /** The origin of the data points. Defaults to `simulated`. */
   readonly points?: PointWord;
 }
 
@@ -97,7 +97,7 @@ function draw(where: string, input: Framed<SmallMultiplesInput>): Figure {
     true,
   );
   const all = panels.flatMap((panel) => panel.lines);
-  const styling = styleLines(where, all, input.colors);
+  const styling = styleLines(where, all, input);
   const draw = (domains: readonly (readonly [number, number])[]) =>
     panels.map((panel, i) =>
       drawPanel(
@@ -108,15 +108,13 @@ function draw(where: string, input: Framed<SmallMultiplesInput>): Figure {
       ),
     );
 
-  const keys = legendTraces(all, styling, {
-    series: input.seriesName ?? "",
-    level,
-    points,
-    brief: isNarrow(input.width),
-  });
+  const keys = legendTraces(all, styling);
   const drawn = draw(panels.map(() => [0, 1] as const)).map(withoutManyLabels);
   const data: Data[] = [...withEntries(keys, input.width), ...drawn.flatMap((panel) => panel.data)];
-  const { columns, rows, text } = dimensions(where, input);
+  const { columns, rows, text } = dimensions(
+    where,
+    withMarks(input, all, styling, { level, points, form: "lines" }),
+  );
   const width = Math.max(...y.map((axis) => tickWidth(axis, 12)));
   // A panel with its own range needs space for its own tick labels.
   const gap = isShared(y) ? GAP : Math.round(width) + GAP;
@@ -139,7 +137,7 @@ function draw(where: string, input: Framed<SmallMultiplesInput>): Figure {
     data,
     layout: {
       ...withPanels(
-        baseLayout(withLevel(text, all, level), data, area, needs),
+        baseLayout(text, data, area, needs),
         { placed, labelsHeight: highest, shapes, grid },
         input.panels,
       ),
@@ -201,11 +199,6 @@ function withoutManyLabels(panel: Panel): Panel {
   return regions.length > 1 ? { ...panel, labels: others } : panel;
 }
 
-/** Removes the minor ticks from the axes of small panels. */
-function coarse(axis: Axis, panelWidth: number): Axis {
-  return panelWidth < 300 ? { ...axis, minor: [] } : axis;
-}
-
 function axisNames(i: number): { xref: string; yref: string } {
   const suffix = i === 0 ? "" : String(i + 1);
   return { xref: `x${suffix}`, yref: `y${suffix}` };
@@ -249,8 +242,8 @@ function panelAxes(xs: readonly Axis[], ys: readonly Axis[], grid: Grid): Partia
       : null;
   for (let i = 0; i < count; i++) {
     const suffix = i === 0 ? "" : String(i + 1);
-    const x = withoutOverlaps(coarse(xs[i], grid.panelWidth), grid.panelWidth);
-    const y = coarse(ys[i], grid.panelWidth);
+    const x = withoutOverlaps(xs[i], grid.panelWidth);
+    const y = ys[i];
     const lowest = i + grid.columns >= count;
     const leftmost = i % grid.columns === 0;
     axes[`xaxis${suffix}`] = {
@@ -260,6 +253,7 @@ function panelAxes(xs: readonly Axis[], ys: readonly Axis[], grid: Grid): Partia
         pixels: grid.panelWidth,
         each: tickWidth(x, 12) + 8,
       }),
+      showgrid: false,
       domain: [...grid.x(i)],
       anchor: `y${suffix}` as "y",
       ...(i > 0 && isShared(xs) ? { matches: "x" } : {}),

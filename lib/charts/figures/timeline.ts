@@ -15,7 +15,7 @@ import {
 } from "../figure.ts";
 import type { FigureText, Framed } from "../figure-text.ts";
 import { withEntries } from "../narrow.ts";
-import { INK, type SeriesStyle } from "../palette.ts";
+import { DASHES, INK, type SeriesStyle } from "../palette.ts";
 import { namedStyles } from "../series-colors.ts";
 import type { EstimatePoint } from "./series-input.ts";
 
@@ -117,7 +117,13 @@ function stackedAxes(x: Axis, ys: readonly Axis[], width: number, height: number
     return [
       [
         `xaxis${id}`,
-        { ...horizontal, domain: [0, 1], anchor: `y${id}`, ...(panel === 0 ? {} : { matches: "x" }) },
+        {
+          ...horizontal,
+          showgrid: false,
+          domain: [0, 1],
+          anchor: `y${id}`,
+          ...(panel === 0 ? {} : { matches: "x" }),
+        },
       ],
       [`yaxis${id}`, { ...vertical, domain: [Math.max(0, top - share), top], anchor: `x${id}` }],
     ];
@@ -134,7 +140,7 @@ function curveOf(line: Course, x: Axis, y: Axis, style: SeriesStyle, index: numb
     x: line.map((point) => point && point.x / x.factor),
     y: line.map((point) => point && point.y / y.factor),
     connectgaps: false,
-    line: { color: style.color, width: 1.6, dash: (index === 0 ? "solid" : style.dash) as Dash },
+    line: { color: style.color, width: 1.6, dash: (DASHES[index - 1] ?? "solid") as Dash },
     marker: { symbol: style.symbol, size: 3.5, color: style.color, line: { width: 0, color: style.color } },
   };
 }

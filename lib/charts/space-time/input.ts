@@ -11,7 +11,7 @@ import { timeScale } from "./axis.ts";
 import { type KindStyles, kindStyles } from "./style.ts";
 
 /** Options for `spaceTime` that override the trace's time window and text. */
-export interface SpaceTimeOptions extends Omit<FigureText, "xLabel" | "yLabel" | "layout"> {
+export interface SpaceTimeOptions extends Omit<FigureText, "method" | "xLabel" | "yLabel" | "layout"> {
   /**
    * `from` and `to` select a narrower time window, in seconds. The selected window must lie within the
    * trace's window.
@@ -131,7 +131,7 @@ function textOf(
     title: textOptions.title ?? trace.title,
   };
   // The axes are always time and process, so they cannot be relabeled.
-  const known = TEXT_KEYS.filter((key) => key !== "xLabel" && key !== "yLabel" && key !== "layout");
+  const known = TEXT_KEYS.filter((key) => !["method", "xLabel", "yLabel", "layout"].includes(key));
   refuseUnknown(WHERE, "option", Object.keys(text), known);
   return frameText(WHERE, text);
 }

@@ -3,7 +3,7 @@
 import { INK } from "../palette.ts";
 import { plainLines, textWidth } from "../text.ts";
 import { linearTicks, tickText } from "../ticks.ts";
-import { element, num, textAt } from "./marks.ts";
+import { element, num, textAt, textHeight } from "./marks.ts";
 import type { AxisView, LayoutView } from "./view.ts";
 
 /** A rectangle in pixels. */
@@ -65,11 +65,8 @@ export function backdrop({ x, y, box, toX, toY }: PanelView, layout: LayoutView)
     positions.map((at) => `M${num(box.left)},${num(toY(at))}h${num(box.width)}`);
   const grid = (axis: AxisView, strokes: (positions: readonly number[]) => string[]) => {
     if (axis.showgrid === false) return "";
-    const [minor, major] = [axis.minor?.tickvals ?? [], ticksOf(axis).map((tick) => tick.at)].map(strokes);
-    return [
-      minor.length > 0 ? element("path", { d: minor.join(""), stroke: INK.minorGrid }) : "",
-      major.length > 0 ? element("path", { d: major.join(""), stroke: INK.grid }) : "",
-    ].join("");
+    const lines = strokes(ticksOf(axis).map((tick) => tick.at));
+    return lines.length > 0 ? element("path", { d: lines.join(""), stroke: INK.grid }) : "";
   };
   const background = {
     x: box.left,
@@ -87,22 +84,16 @@ export function drawAxes(panel: PanelView): string {
   const bottom = box.top + box.height;
   const marks = [
     `M${num(box.left)},${num(box.top)}V${num(bottom)}H${num(box.left + box.width)}`,
-    ...tickMarks(x).map(([at, length]) => `M${num(toX(at))},${num(bottom)}v${length}`),
-    ...tickMarks(y).map(([at, length]) => `M${num(box.left)},${num(toY(at))}h${-length}`),
+    ...tickMarks(x).map((at) => `M${num(toX(at))},${num(bottom)}v5`),
+    ...tickMarks(y).map((at) => `M${num(box.left)},${num(toY(at))}h-5`),
   ];
   return (
     element("path", { d: marks.join(""), stroke: INK.axis, fill: "none" }) + xTexts(panel) + yTexts(panel)
   );
 }
 
-/** Returns each tick's position and its length in pixels. */
-function tickMarks(axis: AxisView): [number, number][] {
-  if (axis.ticks !== "outside") return [];
-  return [
-    ...ticksOf(axis).map((tick): [number, number] => [tick.at, 5]),
-    ...(axis.minor?.tickvals ?? []).map((at): [number, number] => [at, 3]),
-  ];
-}
+const tickMarks = (axis: AxisView): number[] =>
+  axis.ticks === "outside" ? ticksOf(axis).map(({ at }) => at) : [];
 
 const TITLE = { color: INK.text, anchor: "middle" } as const;
 const TITLE_SIZE = 13;
@@ -136,7 +127,9 @@ function yTexts({ y, box, toY }: PanelView): string {
   );
   const baseline = box.left - 8 - widest - 14;
   return [
-    ...ticks.map((tick) => textAt(tick.text, box.left - 8, toY(tick.at) + size * 0.35, style)),
+    ...ticks.map(({ text, at }) =>
+      textAt(text, box.left - 8, toY(at) + size - textHeight(text, size) / 2, style),
+    ),
     y.title === undefined
       ? ""
       : textAt(y.title.text, baseline, box.top + box.height / 2, {

@@ -120,6 +120,11 @@ function barSample(
 ): string {
   const hatched = (marker.pattern?.shape[0] ?? "") !== "";
   const color = pick(marker.color, 0);
+  if (marker.pattern?.fillmode === "overlay")
+    return (
+      element("rect", { ...box, fill: color }) +
+      element("path", { d: hatch(box, 6, marker.pattern.shape[0]), stroke: INK.paper, "stroke-width": 0.9 })
+    );
   const frame = {
     stroke: hatched ? color : pick(marker.line.color, 0),
     "stroke-width": Math.max(0.5, marker.line.width),
@@ -134,7 +139,7 @@ const STEPS = 64;
 export function colourBar({ colorbar: bar, colorscale, zmin, zmax }: TraceView, plot: Box): string {
   if (bar === undefined) return "";
   const x = plot.left + bar.x * plot.width + bar.xpad;
-  const bottom = plot.top + plot.height;
+  const bottom = plot.top + (1 - bar.y) * plot.height;
   const { size } = bar.title.font;
   const titleHeight = textHeight(bar.title.text, size) + 8;
   const height = bar.len - titleHeight;

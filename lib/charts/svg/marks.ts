@@ -195,23 +195,27 @@ interface HatchBox {
   readonly height: number;
 }
 
-/** Returns the endpoints of diagonal hatch lines that fill a box, `step` pixels apart along its edges. */
-export function hatchLines(box: HatchBox, step: number): [Point, Point][] {
+/**
+ * Returns the endpoints of diagonal hatch lines that fill a box, `step` pixels apart along its edges.
+ *
+ * @param shape Plotly's name of the pattern: `/`, `\`, `x`, or empty for none
+ */
+export function hatchLines(box: HatchBox, step: number, shape = "/"): [Point, Point][] {
   const lines: [Point, Point][] = [];
-  for (let c = step / 2; c < box.width + box.height; c += step) {
-    const from: Point = c <= box.height ? [0, c] : [c - box.height, box.height];
-    const to: Point = c <= box.width ? [c, 0] : [box.width, c - box.width];
-    lines.push([
-      [box.x + from[0], box.y + from[1]],
-      [box.x + to[0], box.y + to[1]],
-    ]);
-  }
+  const mirrors = { "/": [false], "\\": [true], x: [false, true] }[shape] ?? [];
+  for (const isMirrored of mirrors)
+    for (let c = step / 2; c < box.width + box.height; c += step) {
+      const from: Point = c <= box.height ? [0, c] : [c - box.height, box.height];
+      const to: Point = c <= box.width ? [c, 0] : [box.width, c - box.width];
+      const placed = ([x, y]: Point): Point => [box.x + x, box.y + (isMirrored ? box.height - y : y)];
+      lines.push([placed(from), placed(to)]);
+    }
   return lines;
 }
 
 /** Returns hatch lines as path data, which avoids an SVG `<pattern>` element. */
-export function hatch(box: HatchBox, step: number): string {
-  return hatchLines(box, step)
+export function hatch(box: HatchBox, step: number, shape = "/"): string {
+  return hatchLines(box, step, shape)
     .map((line) => pathOf(line))
     .join("");
 }

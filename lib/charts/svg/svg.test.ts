@@ -62,10 +62,10 @@ test("renders the title, axes, ticks, labels, and legend", () => {
     "10,000",
     "payload",
     "100 KiB",
-    "simulated (95% CI)",
+    "Points: simulation. Lines: model.",
     "model unstable",
-    "target 200 ms",
-    "knee at 100 KiB: 560 1/s",
+    "target: 200 ms",
+    "knee at 100 KiB: 560/s",
     "unsafe: R+W&lt;=N",
   ];
   for (const word of words) assert.ok(svg.includes(word), word);

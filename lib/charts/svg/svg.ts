@@ -12,7 +12,7 @@ import { type Box, backdrop, drawAxes, type PanelView, panelOf } from "./axes.ts
 import { colourBar, legend } from "./keys.ts";
 import { dashArray, element, escapeXml, num, paint, pathOf, textAt, textHeight } from "./marks.ts";
 import { drawTraces } from "./traces.ts";
-import { axisKey, type LayoutView, type TraceView, viewOf } from "./view.ts";
+import { axisKey, type LayoutView, plotBox, type TraceView, viewOf } from "./view.ts";
 
 /**
  * Renders a Protolab figure as SVG without a browser.
@@ -32,13 +32,8 @@ export const svgWithTips = (figure: Figure): string => drawSvg(figure, true);
 
 function drawSvg(figure: Figure, tips: boolean): string {
   const { traces, layout } = viewOf(figure);
-  const { width, height, margin } = layout;
-  const plot: Box = {
-    left: margin.l,
-    top: margin.t,
-    width: width - margin.l - margin.r,
-    height: height - margin.t - margin.b,
-  };
+  const { width, height } = layout;
+  const plot = plotBox(layout);
   const panels = panelsOf(traces, layout, plot);
   const shapes = (below: boolean) =>
     layout.shapes
@@ -88,8 +83,8 @@ function panelsOf(traces: readonly TraceView[], layout: LayoutView, plot: Box): 
 type ShapeView = LayoutView["shapes"][number];
 type NoteView = LayoutView["annotations"][number];
 
-const panelAt = (xref: string, panels: ReadonlyMap<string, PanelView>): PanelView | undefined =>
-  [...panels].find(([key]) => key.split(" ")[0] === xref)?.[1];
+const panelAt = (ref: string, panels: ReadonlyMap<string, PanelView>): PanelView | undefined =>
+  [...panels].find(([key]) => key.split(" ").includes(ref))?.[1];
 
 /** Converts an x value in axis or paper coordinates to pixels. */
 function xOf(ref: string, value: number, panels: ReadonlyMap<string, PanelView>, plot: Box): number {
@@ -129,7 +124,7 @@ function shapeOf(
     width: Math.abs(x1 - x0),
     height: Math.abs(y1 - y0),
   };
-  return element("rect", { ...box, fill: color, "fill-opacity": opacity });
+  return element("rect", { ...box, fill: color, "fill-opacity": opacity, class: shape.name });
 }
 
 function annotation(note: NoteView, panels: ReadonlyMap<string, PanelView>, plot: Box): string {
@@ -138,8 +133,14 @@ function annotation(note: NoteView, panels: ReadonlyMap<string, PanelView>, plot
   // On a log axis, Plotly positions annotations by their logarithm but shapes by their value.
   const x = xOf(note.xref, panel?.x.type === "log" ? 10 ** note.x : note.x, panels, plot) + note.xshift;
   const { size, color, weight } = note.font;
-  const top = plot.top + (1 - note.y) * plot.height - note.yshift - textHeight(note.text, size);
-  const anchor = note.xanchor === "left" ? "start" : "middle";
+  const scaled = panelAt(note.yref ?? "paper", panels);
+  const [low, high] = scaled?.y.range ?? [0, 1];
+  if (scaled !== undefined && (note.y < low || note.y > high)) return "";
+  const box = scaled?.box ?? plot;
+  const above = { top: 0, middle: 0.5 }[note.yanchor ?? ""] ?? 1;
+  const y = box.top + (1 - (note.y - low) / (high - low)) * box.height;
+  const top = y - note.yshift - above * textHeight(note.text, size);
+  const anchor = note.xanchor === "left" ? "start" : note.xanchor === "right" ? "end" : "middle";
   return textAt(note.text, x, top + size, { size, color, anchor, bold: weight === "bold" });
 }
 

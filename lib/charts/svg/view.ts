@@ -1,7 +1,9 @@
 /** The subset of Plotly's figure schema that the static SVG renderer reads, with defaults filled in. */
 import type { Figure } from "../figure.ts";
+import type { LineLabel } from "../line-labels.ts";
 import { INK, type Scale, SEQUENTIAL } from "../palette.ts";
 import { FONT_FAMILY } from "../text.ts";
+import type { Box } from "./axes.ts";
 
 type Values = readonly (number | null)[];
 /** Either one value for all points or one value per point. */
@@ -44,7 +46,7 @@ export interface TraceView {
     readonly color: PerPoint;
     readonly size: number;
     readonly line: { readonly width: number; readonly color: PerPoint };
-    readonly pattern?: { readonly shape: readonly string[] };
+    readonly pattern?: { readonly shape: readonly string[]; readonly fillmode?: string };
   };
   readonly error_y?: {
     readonly array: readonly number[];
@@ -57,6 +59,8 @@ export interface TraceView {
   readonly cliponaxis?: boolean;
   readonly width: number;
   readonly showlegend: boolean;
+  readonly legendgroup?: string;
+  readonly meta?: LineLabel;
   readonly legendgrouptitle?: { readonly text: string };
   readonly showscale?: boolean;
   readonly colorscale: Scale;
@@ -64,6 +68,7 @@ export interface TraceView {
   readonly zmax: number;
   readonly colorbar?: {
     readonly x: number;
+    readonly y: number;
     readonly xpad: number;
     readonly ypad: number;
     readonly len: number;
@@ -89,7 +94,6 @@ export interface AxisView {
   readonly tickmode?: string;
   readonly tickvals: readonly number[];
   readonly ticktext: readonly string[];
-  readonly minor?: { readonly tickvals: readonly number[] };
   readonly ticks: string;
   readonly showticklabels: boolean;
   readonly showgrid?: boolean;
@@ -125,6 +129,8 @@ export interface LayoutView {
     readonly x: number;
     readonly y: number;
     readonly xref: string;
+    readonly yref?: string;
+    readonly yanchor?: string;
     readonly xshift: number;
     readonly yshift: number;
     readonly xanchor: string;
@@ -132,6 +138,7 @@ export interface LayoutView {
   }[];
   readonly shapes: readonly {
     readonly type: string;
+    readonly name?: string;
     readonly layer?: string;
     readonly xref: string;
     readonly x0: number;
@@ -144,6 +151,14 @@ export interface LayoutView {
     readonly line: { readonly color: string; readonly width: number; readonly dash?: string };
   }[];
 }
+
+/** Returns the area within a figure's margins, in pixels. */
+export const plotBox = ({ width, height, margin }: LayoutView): Box => ({
+  left: margin.l,
+  top: margin.t,
+  width: width - margin.l - margin.r,
+  height: height - margin.t - margin.b,
+});
 
 /** An untyped part of a figure. The casts below assume that the figure came from a builder in this folder. */
 type Loose = Readonly<Record<string, unknown>>;

@@ -83,6 +83,6 @@ function sourceOf({ rows, columns, source }: PublishedTable): PlotSource {
     },
     // The points keep the table's units, so labels show them as plain numbers.
     unitOf: () => "one",
-    notes: () => [`Source: ${source}`],
+    notes: () => [{ code: "source", text: `Source: ${source}`, brief: `Source: ${source}` }],
   };
 }

@@ -1,5 +1,5 @@
 /** Renders a notebook chart as SVG with tooltips, for pages that do not load Plotly. */
-import { captionOf, withoutFootnote } from "../../charts/caption.ts";
+import { captionOf, methodHtml, withoutFootnote } from "../../charts/caption.ts";
 import type { Figure } from "../../charts/figure.ts";
 import { svgWithTips } from "../../charts/svg/svg.ts";
 import { isBuilderFigure, isPlotlyFigure, type MimeBundle, PLOTLY_MIME } from "../../notebook/mime.ts";
@@ -18,7 +18,7 @@ export function figureHtml(data: MimeBundle): string | null {
       `<svg aria-label="${name}" `,
     );
     const caption = escapeHtml(captionOf(figure));
-    return `<div class="figure">${svg}${caption === "" ? "" : `<p><small>${caption}</small></p>`}</div>\n`;
+    return `<div class="figure">${svg}${caption === "" ? "" : `<p><small>${caption}</small></p>`}${methodHtml(figure)}</div>\n`;
   } catch {
     return null;
   }

@@ -1,7 +1,7 @@
 /** Renders cell outputs as HTML, using the richest MIME type that works offline. */
 
 import { stripVTControlCharacters } from "node:util";
-import { captionOf, withoutFootnote } from "../../charts/caption.ts";
+import { captionOf, methodHtml, withoutFootnote } from "../../charts/caption.ts";
 import { isPlotlyFigure, type MimeBundle, PLOTLY_MIME, type PlotlyFigure } from "../mime.ts";
 import { joined, type MultilineText, type Output } from "../notebook-file.ts";
 import { FALSE_CLAIM } from "../summary-outputs.ts";
@@ -123,8 +123,8 @@ function stillFigure(figure: PlotlyFigure, data: MimeBundle): string {
 }
 
 function figcaption(figure: PlotlyFigure): string {
-  const caption = captionOf(figure);
-  return caption === "" ? "" : `<figcaption>${escapeHtml(caption)}</figcaption>`;
+  const caption = escapeHtml(captionOf(figure)) + methodHtml(figure);
+  return caption === "" ? "" : `<figcaption>${caption}</figcaption>`;
 }
 
 function titleOf(figure: PlotlyFigure): string | undefined {

@@ -127,7 +127,7 @@ async function writeAll(
   if (wanted.length === 0 && !wants("html")) return { skipped: [] };
   const onDrawFailure = (name: string, error: unknown): void => {
     into.recordFailure(join("figures", name), `cannot be drawn (${messageOf(error)})`);
-    for (const end of [...FIGURES, "caption.txt", "caption.tex"])
+    for (const end of [...FIGURES, "caption.txt", "caption.tex", "method.txt"])
       into.markStale(join("figures", `${name}.${end}`));
   };
   const onOmitted = (name: string, error: unknown): void =>

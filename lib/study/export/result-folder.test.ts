@@ -100,6 +100,7 @@ test("files that fail are listed in the error, and the others are still written"
       "provenance.json",
       join("figures", "good.caption.txt"),
       join("figures", "good.caption.tex"),
+      join("figures", "good.method.txt"),
       join("figures", "good.svg"),
     ],
   );

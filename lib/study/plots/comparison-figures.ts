@@ -27,7 +27,7 @@ import {
   fixedText,
   modelTitle,
   parameterTitle,
-  pointText,
+  pointLabel,
   requireDistinct,
   requireNumbers,
   rowsAt,
@@ -128,6 +128,9 @@ export function errorMap(result: ResultData, options: ErrorMapOptions): Chart {
   });
 }
 
+const varyingParameters = (rows: readonly StudyRow[]): string[] =>
+  parameterNames(rows).filter((name) => new Set(rows.map((row) => row.point[name])).size > 1);
+
 /** Options of `StudyResult.comparisonPlot`, which charts predicted against simulated values. */
 export interface ComparisonPlotOptions extends FigureWords, ComparisonChoice {
   readonly view?: "scatter" | "error";
@@ -147,12 +150,13 @@ export function comparisonPlot(result: ResultData, options: ComparisonPlotOption
   ]);
   const { model, reference, tolerance } = chooseComparison(where, result, options);
   const wanted = referenceText(reference);
+  const varying = varyingParameters(result.rows);
   const points = result.rows.flatMap((row): ComparisonPoint[] => {
     const comparison = row.comparisons.find((c) => c.model === model && c.measure === wanted);
     const simulated = simulatedAt(row, reference);
     if (comparison?.prediction == null || comparison.verdict === null || simulated === undefined) return [];
     const { mean, low, high } = simulated;
-    const label = pointText(result, row.point) || result.study.name;
+    const label = pointLabel(result.study, row.point, varying) || result.study.name;
     return [
       { label, simulated: mean, low, high, predicted: comparison.prediction, verdict: comparison.verdict },
     ];
@@ -188,23 +192,25 @@ export interface AttributionPlotOptions extends FigureWords {
   readonly model?: string;
 }
 
-/** Legend labels for the latency components in `PARTS`. */
-const COMPONENT_LABELS: Readonly<Record<Part, string>> = {
-  clientPropagation: "client to leader and back",
-  ingress: "ingress link",
-  cpuWait: "CPU wait",
-  cpu: "CPU time",
-  egressWait: "egress wait",
-  egressTransmission: "egress transmission",
-  propagation: "nearest follower",
-  quorumWait: "rest of the quorum",
-  diskWait: "disk wait",
-  disk: "disk write",
-  batchWait: "batch or pipeline wait",
+/** The name and color of each latency component in `PARTS`. Waits are darker than the work that they precede. */
+const COMPONENTS: Readonly<Record<Part, readonly [name: string, color: string]>> = {
+  clientPropagation: ["client to leader and back", "#8a6fc4"],
+  ingress: ["ingress link", "#755a02"],
+  cpuWait: ["CPU wait", "#65160d"],
+  cpu: ["CPU time", "#d97109"],
+  egressWait: ["egress wait", "#14523a"],
+  egressTransmission: ["egress transmission", "#3a9d70"],
+  propagation: ["nearest follower", "#0067c8"],
+  quorumWait: ["rest of the quorum", "#1b97b8"],
+  diskWait: ["disk wait", "#510076"],
+  disk: ["disk write", "#b93077"],
+  batchWait: ["batch or pipeline wait", "#1d1819"],
 };
 
 /** Maximum number of components that a chart can distinguish. The smallest ones are merged into "other". */
 const MAX_COMPONENTS = 8;
+/** A component is a sliver if it is below this fraction of every bar. Several slivers are merged into "other". */
+const SLIVER = 0.03;
 
 /** Draws each point's latency as a stacked bar of components, beside the model's prediction of them. */
 export function attributionPlot(result: ResultData, options: AttributionPlotOptions): Chart {
@@ -219,7 +225,7 @@ export function attributionPlot(result: ResultData, options: AttributionPlotOpti
   const model = options.model ?? ids[0];
   if (model !== undefined && !ids.includes(model))
     throw unknownName(where, "model with latency components", model, ids);
-  const varying = parameterNames(rows).filter((name) => new Set(rows.map((row) => row.point[name])).size > 1);
+  const varying = varyingParameters(rows);
   const bars = rows.map((row) => ({
     label:
       varying.map((name) => valueLabel(result.study, name, row.point[name])).join(", ") || result.study.name,
@@ -246,25 +252,31 @@ export interface BreakdownBar {
 
 /** Draws stacked bars of latency components. */
 export function breakdownFigure(text: FigureText, bars: readonly BreakdownBar[], groupName = ""): Chart {
-  const size = (part: Part): number =>
-    Math.max(...bars.map(({ parts, model }) => Math.max(parts[part].mean, model?.[part] ?? 0)));
-  const present = PARTS.filter((part) => size(part) > 0);
-  const ranked = [...present].sort((a, b) => size(b) - size(a));
-  const kept =
-    present.length <= MAX_COMPONENTS
-      ? present
-      : present.filter((p) => ranked.indexOf(p) < MAX_COMPONENTS - 1);
+  const share = (part: Part): number =>
+    Math.max(
+      ...bars.map(({ parts, model }) => {
+        const total = PARTS.reduce((sum, one) => sum + parts[one].mean, 0);
+        return Math.max(parts[part].mean, model?.[part] ?? 0) / (total || 1);
+      }),
+    );
+  const present = PARTS.filter((part) => share(part) > 0);
+  const large = present.filter((part) => share(part) >= SLIVER).sort((a, b) => share(b) - share(a));
+  const isWhole = present.length <= Math.min(MAX_COMPONENTS, large.length + 1);
+  const kept = isWhole
+    ? present
+    : present.filter((part) => large.slice(0, MAX_COMPONENTS - 1).includes(part));
   const labeledComponents = (given: (part: Part) => number): Record<string, number> => {
     // Rounding can make a component slightly negative.
     const value = (part: Part): number => Math.max(0, given(part));
     const parts: Record<string, number> = Object.fromEntries(
-      kept.map((part) => [COMPONENT_LABELS[part], value(part)]),
+      kept.map((part) => [COMPONENTS[part][0], value(part)]),
     );
     const rest = present.filter((part) => !kept.includes(part));
     if (rest.length > 0) parts["other"] = rest.reduce((sum, part) => sum + value(part), 0);
     return parts;
   };
   return attributionFigure({
+    colors: { ...Object.fromEntries(Object.values(COMPONENTS)), other: "#808080" },
     ...text,
     y: { name: "client latency", dimension: "time" },
     groups: bars.map(({ label, parts, model, halfWidth, measured = [] }) => {

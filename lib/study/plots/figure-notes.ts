@@ -4,28 +4,21 @@ import { chooseUnit, shortened, unitFactor } from "../../charts/axis.ts";
 import { limitsOf, type ModelPoint, type SeriesInput } from "../../charts/figures/series-input.ts";
 import { extent, tickText } from "../../charts/ticks.ts";
 import type { Dimension } from "../../core/units.ts";
-import type { Note } from "../../core/warning.ts";
+import { type Note, notesOn } from "../../core/warning.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import type { StudyRow } from "../results/row.ts";
+import { introduced } from "./figure-text.ts";
 import type { PlotRow } from "./source.ts";
 
-/** Returns the sentence that explains the stars, given the names of their experiments. */
-export function starNotes(experiments: readonly string[]): string[] {
+/** Returns the note that explains the stars, given the names of their experiments. */
+export function starNotes(experiments: readonly string[]): Note[] {
   const names = [...new Set(experiments)].filter((name) => name !== "measured");
   const which = names.length === 0 ? "" : ` (${names.join(", ")})`;
-  return experiments.length === 0 ? [] : [`Stars are measurements of a real system${which}`];
+  return notesOn(
+    "stars",
+    experiments.length === 0 ? [] : [`Stars are measurements of a real system${which}`],
+  );
 }
-
-/** Returns the sentences that explain the points and the stars. */
-export const markNotes = (lines: readonly SeriesInput[]): string[] => [
-  ...(lines.some(({ simulated = [] }) => simulated.length > 0) ? ["Points are simulated"] : []),
-  ...(lines.some(({ overloaded }) => overloaded)
-    ? ["Open triangles at the edge mark overloaded simulations"]
-    : []),
-  ...starNotes(
-    lines.flatMap(({ measured = [], measuredName = "measured" }) => measured.map(() => measuredName)),
-  ),
-];
 
 /** A model's line. `label` names its series, and is empty if the chart has only one. */
 export interface ModelLine {
@@ -74,7 +67,7 @@ export function barNotes(
   notes: readonly Note[],
   lines: readonly SeriesInput[],
   stars: readonly Star[],
-): string[] {
+): Note[] {
   const counts = stars.flatMap(({ low, count = 1 }) => (typeof low === "number" ? [count] : []));
   const repeated = counts.filter((count) => count > 1);
   const origins = [
@@ -82,13 +75,13 @@ export function barNotes(
     ...(repeated.length < counts.length ? ["show the reported error"] : []),
   ];
   const hasPoints = lines.some(({ simulated = [] }) => simulated.length > 0);
-  const hasRanges = lines.some(({ simulated = [] }) => simulated.some(({ range }) => range !== undefined));
-  return notes.flatMap(({ code, text }) => {
-    if (code !== "intervals") return text;
+  return notes.flatMap((note) => {
+    if (note.code !== "intervals") return note;
     return [
-      ...(hasPoints ? [`Error bars ${stars.length === 0 ? "" : "of simulated points "}show ${text}`] : []),
-      ...(hasRanges ? ["Pale bars show the range of single simulated runs"] : []),
-      ...(origins.length > 0 ? [`Error bars of stars ${origins.join(" or ")}`] : []),
+      ...(hasPoints
+        ? [introduced(`Error bars ${stars.length === 0 ? "" : "of simulated points "}show`, note)]
+        : []),
+      ...notesOn("stars", origins.length > 0 ? [`Error bars of stars ${origins.join(" or ")}`] : []),
     ];
   });
 }
@@ -120,7 +113,7 @@ export function modelNotes(
   lines: readonly ModelLine[],
   { dimension, unit }: AxisUnit = { dimension: "one", unit: "" },
   marks = "Lines",
-): string[] {
+): Note[] {
   const factor = unitFactor("plot", unit, dimension);
   const limitText = (at: number): string =>
     `${tickText(shortened(at / factor))} ${unit}`.replace(" 1/s", "/s").trim();
@@ -135,7 +128,7 @@ export function modelNotes(
     );
     const [whose, link] = names[0] === "" ? ["", ", which"] : [` for ${listed(names)}`, ". It"];
     const saturation = limits.length === 0 ? "" : `${link} saturates ${listed(limits)}`;
-    return `${marks} show the model “${title}”${whose}${saturation}`;
+    return { code: "model", text: `${marks} show the model “${title}”${whose}${saturation}` };
   });
 }
 

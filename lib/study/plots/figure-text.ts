@@ -1,13 +1,19 @@
 /** Helpers that all charts of a result share: titles and notes, axis scales, and row selection. */
 
 import { sentences } from "../../charts/caption.ts";
-import { DEFAULT_TITLE, type FigureText, TEXT_KEYS, withOverrides } from "../../charts/figure-text.ts";
+import {
+  CAVEATS,
+  DEFAULT_TITLE,
+  type FigureText,
+  TEXT_KEYS,
+  withOverrides,
+} from "../../charts/figure-text.ts";
 import { isBareValue } from "../../charts/narrow.ts";
 import { extent } from "../../charts/ticks.ts";
 import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import { type Dimension, formatQuantity } from "../../core/units.ts";
-import type { Warning } from "../../core/warning.ts";
+import { asNote, type Note, notesOn, type Warning } from "../../core/warning.ts";
 import { findProtocol } from "../../protocols/index.ts";
 import { isAboutStalls, isMinor } from "../diagnosis/caveats.ts";
 import { hasMeans } from "../diagnosis/state.ts";
@@ -89,7 +95,7 @@ export function requireDistinct(where: string, rows: readonly StudyRow[], used: 
 
 /** Additional notes for a chart. */
 export interface ExtraText {
-  readonly notes?: readonly string[];
+  readonly notes?: readonly (Note | string)[];
   /** Limits the notes to this model. By default, they cover all compared models. */
   readonly model?: string;
 }
@@ -187,11 +193,10 @@ export function chartText(
     notes: [
       ...downsamplingNotes(result),
       ...notes,
-      ...stallNotes(result.rows),
-      ...minorNotes(drawnWarnings(result)),
       ...methodNotes(result, model),
-      ...setupNotes(result.facts.setup),
+      ...notesOn("setup", setupNotes(result.facts.setup)),
     ],
+    caveats: [...stallNotes(result.rows), ...minorNotes(drawnWarnings(result))],
     warnings,
   });
 }
@@ -200,17 +205,42 @@ export function chartText(
 interface Generated {
   readonly title: string;
   readonly fixed: string;
-  readonly notes: readonly string[];
+  /** A plain sentence goes into the caption. A note goes into the method, and its short form into the caption. */
+  readonly notes: readonly (Note | string)[];
+  /** Warnings that need no banner. */
+  readonly caveats: readonly string[];
   readonly warnings: readonly string[];
 }
 
+/** The topics of notes that warn about plotted values. They are never folded. */
+const CAVEAT_CODES = ["unsteady", "censored", "lost-requests", "downsampled"];
+
+/** The short forms of notes whose full text can be long. */
+const BRIEFS: Readonly<Record<string, string>> = {
+  fit: "The model is fitted to these points",
+  faults: "The runs include faults",
+};
+
 /** Applies the caller's overrides to generated text. A narrow figure moves the title into its caption. */
-export function generatedText(given: FigureWords, { title, fixed, notes, warnings }: Generated): FigureText {
+export function generatedText(
+  given: FigureWords,
+  { title, fixed, notes, caveats, warnings }: Generated,
+): FigureText {
+  const isCaveat = (note: Note | string): boolean => CAVEAT_CODES.includes(asNote(note).code);
+  const others = notes.filter((note) => !isCaveat(note));
+  const briefs = others.map((note) =>
+    typeof note === "string" ? note : (note.brief ?? BRIEFS[note.code] ?? ""),
+  );
+  const method = others.flatMap((note) =>
+    typeof note === "string" || note.brief === note.text ? [] : note.text,
+  );
   const own = {
     title,
     [DEFAULT_TITLE]: title,
     ...(fixed === "" ? {} : { subtitle: fixed }),
-    note: sentences(notes),
+    note: sentences([...new Set(briefs)].map(capitalized)),
+    method: sentences(method.map(capitalized)),
+    [CAVEATS]: [...notes.filter(isCaveat).map((note) => capitalized(asNote(note).text)), ...caveats],
     ...(warnings.length > 0 ? { warning: warnings } : {}),
   };
   const words = Object.entries(given).filter(
@@ -220,19 +250,33 @@ export function generatedText(given: FigureWords, { title, fixed, notes, warning
 }
 
 /** Words the notes of a result's table for a caption. Only the shown models are named, by their titles. */
-function methodNotes(result: ResultData, shown: string | undefined): string[] {
+function methodNotes(result: ResultData, shown: string | undefined): Note[] {
   return notesOf(result, ({ title }) => `“${title}”`)
     .filter(({ model }) => shown === undefined || model === undefined || model === shown)
-    .map(({ code, text }) => (code === "intervals" ? `Estimates have ${text}` : capitalized(text)));
+    .map((note) => (note.code === "intervals" ? introduced("Estimates have", note) : note));
 }
+
+/** Turns the noun phrases of a note on confidence intervals into sentences. */
+export const introduced = (start: string, { code, text, brief = text }: Note): Note => ({
+  code,
+  text: `${start} ${text}`,
+  brief: `${start} ${brief}`,
+});
 
 /** Capitalizes a sentence, unless it starts with a tag such as `unsafe:`. */
 export const capitalized = (text: string): string =>
   text.replace(/^[a-z](?!\w*:)/, (first) => first.toUpperCase());
 
+/** Returns a study's title for its charts. It is empty if it is a default, or only lists the systems that they name. */
+export function subjectOf({ study: { title }, rows }: ResultData): string {
+  const systems = new Set(rows.map(({ point }) => point.system));
+  const isList = systems.size > 1 && title === [...systems].join(", ");
+  return title === "study" || isList ? "" : protocolTitle(title);
+}
+
 /** Prefixes a chart's title with the study's title, if the study has one. */
-export const studyTitle = ({ study }: ResultData, text: string): string =>
-  study.title === "study" ? capitalized(text) : `${protocolTitle(study.title)}: ${text}`;
+export const studyTitle = (result: ResultData, text: string): string =>
+  subjectOf(result) === "" ? capitalized(text) : `${subjectOf(result)}: ${text}`;
 
 /** Spells a parameter's name as words, such as `service time` for `serviceTime` and `RTT` for `rtt`. */
 export function parameterTitle(name: string): string {
@@ -291,8 +335,15 @@ export function fixedText(result: ResultData, rows: readonly StudyRow[], used: r
     .join(", ");
 }
 
-/** Chooses an axis scale. It is logarithmic if the values are positive and span more than a factor of 20. */
-export function scaleOf(values: readonly number[]): "linear" | "log" {
+/**
+ * Chooses an axis scale. It is logarithmic if the values are positive and span more than a factor of 20. Rates
+ * must span two decades, because a log axis distorts the ratios of capacities.
+ */
+export function scaleOf(values: readonly number[], dimension?: Dimension): "linear" | "log" {
   const [low, high] = extent(values);
-  return low > 0 && high / low > 20 ? "log" : "linear";
+  return low > 0 && (dimension === "rate" ? high / low >= 100 : high / low > 20) ? "log" : "linear";
 }
+
+/** Names the axis of a parameter. */
+export const axisName = (name: string, dimension: Dimension): string =>
+  name === "rate" && dimension === "rate" ? "requests per second" : parameterTitle(name);

@@ -1,7 +1,11 @@
 /** The standard charts that need the latency of single requests: the distribution and the breakdown. */
 
+import { makeAxis } from "../../charts/axis.ts";
 import type { Chart } from "../../charts/chart.ts";
 import { type CdfSeries, cdfFigure } from "../../charts/figures/cdf.ts";
+import { panels } from "../../charts/figures/panels.ts";
+import { SERIES_COLOURS } from "../../charts/palette.ts";
+import { extent } from "../../charts/ticks.ts";
 import { UsageError } from "../../core/errors.ts";
 import { asNote, type Note } from "../../core/warning.ts";
 import { OUTCOMES } from "../../simulation/timed/history.ts";
@@ -13,9 +17,27 @@ import { predictedParts } from "../results/row.ts";
 import { seedText } from "../tables/estimate-tables.ts";
 import { type BreakdownBar, breakdownFigure } from "./comparison-figures.ts";
 import { countRange, modelNotes, starNotes } from "./figure-notes.ts";
-import { type FigureWords, type FixedValues, modelTitle, pointLabel, protocolTitle } from "./figure-text.ts";
+import {
+  type FigureWords,
+  type FixedValues,
+  modelTitle,
+  parameterTitle,
+  pointLabel,
+  protocolTitle,
+  valueLabel,
+} from "./figure-text.ts";
 import { refuseCrowded, replayRun, runsToReplay } from "./replays.ts";
-import { type PlotRow, type PlotSource, percentOf, selectMeasured, textOf, varyingIn } from "./source.ts";
+import {
+  countValues,
+  groupRows,
+  isNumeric,
+  type PlotRow,
+  type PlotSource,
+  percentOf,
+  selectMeasured,
+  textOf,
+  varyingIn,
+} from "./source.ts";
 import { metricBehind } from "./split-rows.ts";
 import { percentilesOf, studyRows } from "./standard-plots.ts";
 import { checkOptions } from "./sweep-options.ts";
@@ -49,6 +71,8 @@ type SimulatedRow = ReturnType<typeof studyRows>[number];
 
 const OK = OUTCOMES.indexOf("ok");
 const MAX_BARS = 12;
+const MAX_PANELS = 8;
+const PANEL_HEIGHT = 180;
 /** The probabilities at which a model's distribution is drawn. */
 const PROBABILITIES = [
   0.001,
@@ -73,14 +97,18 @@ export const labelsOf = (source: PlotSource, rows: readonly PlotRow[]): string[]
 
 /** Returns the notes of a study with the part about error bars replaced by a chart's own sentences. */
 export const notesWith = (
-  own: readonly string[],
+  own: readonly (Note | string)[],
   rows: readonly SimulatedRow[],
   notes: readonly (Note | string)[],
-): string[] => [
+): (Note | string)[] => [
   ...own,
   ...notes
     .map(asNote)
-    .map(({ code, text }) => (code === "intervals" ? seedText(rows.map(({ study }) => study.result)) : text)),
+    .map((note) =>
+      note.code === "intervals"
+        ? { code: "seed", text: seedText(rows.map(({ study }) => study.result)) }
+        : note,
+    ),
 ];
 
 /** Returns the measurements at a row's point. */
@@ -101,8 +129,13 @@ export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart
   );
   if (rows.length === 0)
     throw new UsageError(`${where}: ${key} must have a value for at least 1 point, got none`);
-  refuseCrowded(where, rows);
-  const labels = labelsOf(source, rows);
+  // Points that are too many for one chart get a panel for each value of the first parameter.
+  const [outer, ...inner] = varyingIn(rows);
+  const isSplit =
+    rows.length > SERIES_COLOURS.length && inner.length > 0 && countValues(rows, outer) <= MAX_PANELS;
+  const groups = groupRows(rows, isSplit ? [outer] : []);
+  for (const group of groups) refuseCrowded(where, group);
+  const labels = isSplit ? rows.map(({ point }) => pointLabel(source, point, inner)) : labelsOf(source, rows);
   const series = rows.map((row, i) => {
     const samples = samplesOf(where, row.study, metricBehind(row.study.row, key), options.runs);
     const name = labels[i] || protocolTitle(row.study.row.system.protocol);
@@ -125,7 +158,7 @@ export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart
     .filter((one) => percentilesOf(one, key).length > 0);
   const notes = notesWith(
     [
-      `Solid lines show ${count} simulated successful requests each`,
+      `Each curve has ${count} simulated successful requests`,
       ...starNotes(stars.flatMap(({ experiment }) => experiment ?? [])),
       ...modelNotes(
         modelLines,
@@ -140,13 +173,32 @@ export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart
   const isPositive = series.every(({ samples }) => samples.every((sample) => sample > 0));
   const highest = series.reduce((most, { samples }) => samples.reduce((a, b) => Math.max(a, b), most), 0);
   const scale = options.xScale ?? (isPositive && highest > 20 * Math.min(...means) ? "log" : "linear");
-  return cdfFigure({
-    yLabel: options.tail ? "fraction of slower requests" : "fraction of requests",
-    ...textOf(source, options, { quantity: `distribution of ${title}`, rows, notes }),
-    x: { name: title, dimension, scale },
-    series,
-    tail: options.tail ?? false,
+  const text = textOf(source, options, { quantity: `distribution of ${title}`, rows, notes });
+  const {
+    tail = false,
+    xLabel,
+    yLabel = tail ? "fraction of slower requests" : "fraction of requests",
+  } = options;
+  const x = { name: title, dimension, scale };
+  if (!isSplit) return cdfFigure({ ...text, yLabel, x, series, tail });
+  const { range, factor, unit } = makeAxis(
+    where,
+    x,
+    series.flatMap(({ samples }) => extent(samples)),
+  );
+  const shared = { ...x, unit, range: [range[0] * factor, range[1] * factor] as const };
+  const charts = groups.map((group) => {
+    const own = series.filter((_, i) => group.includes(rows[i]));
+    return cdfFigure({
+      ...(xLabel && { xLabel }),
+      yLabel,
+      height: PANEL_HEIGHT,
+      x: shared,
+      series: own,
+      tail,
+    });
   });
+  return panels(charts, { ...text, titles: groups.map(([{ point }]) => pointLabel(source, point, [outer])) });
 }
 
 /** Replays a point's first runs, and returns every value of a metric. */
@@ -181,7 +233,11 @@ export function breakdownPlot(source: PlotSource, options: BreakdownPlotOptions 
   const selected = studyRows(where, source, options.at);
   const rows = steadyRows(where, selected);
   refuseCrowded(where, rows, MAX_BARS);
-  const labels = labelsOf(source, rows);
+  const [swept, ...more] = varyingIn(rows);
+  const isNumbered = swept !== undefined && more.length === 0 && isNumeric(rows, swept);
+  const labels = isNumbered
+    ? rows.map(({ point }) => valueLabel(source, swept, point[swept]))
+    : labelsOf(source, rows);
   const stars = rows.map((row) => measuredAt(source, row).filter((one) => one.estimate("clientLatency")));
   const bars = rows.map(({ study }, i) => ({
     label: labels[i] || protocolTitle(study.row.system.protocol),
@@ -195,15 +251,22 @@ export function breakdownPlot(source: PlotSource, options: BreakdownPlotOptions 
   );
   const notes = notesWith(
     [
-      "Solid bars show the simulated mean time on the critical path of a request, stacked in the order of the legend",
+      "Bars show the simulated mean time on the critical path of a request",
       `Error bars show the ${percentOf(source)}% confidence interval of the total`,
       ...starNotes(stars.flat().flatMap(({ experiment }) => experiment ?? [])),
-      ...[...new Set(titles)].map((title) => `Hatched bars show the model “${title}”`),
+      ...[...new Set(titles)].map((title) => ({
+        code: "model",
+        text: `Hatched bars show the model “${title}”`,
+      })),
     ],
     selected,
     source.notes(selected, modeled),
   );
-  return breakdownFigure(textOf(source, options, { quantity: "latency breakdown", rows, notes }), bars);
+  return breakdownFigure(
+    textOf(source, options, { quantity: "latency breakdown", rows, notes }),
+    bars,
+    isNumbered ? parameterTitle(swept) : "",
+  );
 }
 
 function partsOf(

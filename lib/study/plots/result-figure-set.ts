@@ -53,7 +53,7 @@ type OnError = (name: string, error: unknown) => void;
  * - The latency of each group and its distribution, if latencies are split.
  * - The throughput of a scenario's closed loop, and the timeline around its fault.
  * - Latency against throughput, if the users were swept, or if both were measured and the load was swept.
- * - Predicted against simulated values, for each model.
+ * - The errors of each model, or predicted against simulated values if the points are many.
  * - The latency breakdown, if attribution was enabled.
  *
  * @param onFailure called if a chart cannot be drawn. Without it, the error is thrown.
@@ -128,6 +128,7 @@ const VALUE_KEYS = [
   "transform",
   "yDimension",
   "bars",
+  "whisker",
   "unequal",
   "baseline",
 ] as const;
@@ -410,7 +411,17 @@ function comparisons(result: ResultData, specs = result.study.compared): Suggest
     if (shown === undefined) return [];
     const { measure, statistic } = shown.reference;
     const text = statistic === "mean" ? measure : `${measure}.${statistic}`;
-    return [[`comparison-${model.id}`, () => comparisonPlot(result, { model: model.id, measure: text })]];
+    const predicted = rows.flatMap((row) =>
+      row.comparisons.filter(
+        (one) => one.model === model.id && one.measure === text && one.prediction !== null,
+      ),
+    );
+    // A few points are easier to judge by their errors, which also names them.
+    const view =
+      predicted.length <= MAX_BARS && predicted.every(({ prediction }) => prediction) ? "error" : "scatter";
+    return [
+      [`comparison-${model.id}`, () => comparisonPlot(result, { model: model.id, measure: text, view })],
+    ];
   });
 }
 

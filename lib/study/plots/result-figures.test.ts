@@ -60,11 +60,14 @@ test("a model is a dense curve that ends at its saturation point, without flatte
   assert.ok(highest > 0.35 * Number(chart.layout.yaxis?.range?.[1]));
 });
 
-test("the caption names exactly the models that have a line, and no identifier appears", () => {
+test("the method names exactly the models that have a line, and no identifier appears", () => {
   assert.equal(named(chart, "Fast · model"), undefined);
-  assert.ok(chart.caption.includes(`Lines show the model “${mm1.title}” for Slow. It saturates at 500/s.`));
-  assert.doesNotMatch(staticSvg(chart) + chart.caption, /Other metric|otherMetric|mm1|must be|commitLatency/);
-  assert.doesNotMatch(result.plot({ ...ALONG_RATE, models: false }).caption, /model/);
+  assert.ok(chart.method?.includes(`Lines show the model “${mm1.title}” for Slow. It saturates at 500/s.`));
+  assert.doesNotMatch(
+    staticSvg(chart) + chart.caption + chart.method ?? "",
+    /Other metric|otherMetric|mm1|must be|commitLatency/,
+  );
+  assert.doesNotMatch(result.plot({ ...ALONG_RATE, models: false }).method ?? "", /model/);
   assert.deepEqual(legendOf(result.plot({ ...ALONG_RATE, width: "column" })).slice(0, 2), ["Fast", "Slow"]);
 });
 
@@ -75,7 +78,7 @@ test("at column width, the axes take at least 70% of the figure, and the data re
     const numbers = (pattern: RegExp): number[] => (pattern.exec(svg) ?? []).slice(1).map(Number);
     const [width, height] = numbers(/viewBox="0 0 (\d+) (\d+)"/);
     const [left, top, across, down] = numbers(/<rect x="([1-9]\d*)" y="(\d+)" width="(\d+)" height="(\d+)"/);
-    const [bottom] = numbers(/y="([\d.]+)"[^>]*>rate \[1\/s\]</);
+    const [bottom] = numbers(/y="([\d.]+)"[^>]*>requests per second</);
     const [baseline, size] = numbers(/<text x="([\d.]+)" y="[\d.]+" font-size="(\d+)"[^>]*rotate/);
     const axes = ((left + across - (baseline - 0.75 * size)) * (bottom - top)) / (width * height);
     const data = (across * down) / (width * height);
@@ -103,7 +106,7 @@ test("labels and warnings spell identifiers as words", () => {
 });
 
 test("notebooks show the caption as text", () => {
-  assert.match(String(figureBundle(chart)["text/html"]), /<p [^>]*>Points are simulated\./);
+  assert.match(String(figureBundle(chart)["text/html"]), /<p [^>]*>Error bars show 95%[^<]*<\/p><details>/);
 });
 
 test("measurements are drawn at their own x values, and only for the plotted metric", () => {
@@ -114,7 +117,7 @@ test("measurements are drawn at their own x values, and only for the plotted met
   const points = named(figure, "Slow · measured");
   assert.deepEqual([points?.x, points?.y], [[50], [2.5]]);
   assert.equal(named(figure, "Slow · model")?.x[0], 50);
-  assert.ok(legendOf(figure).includes("Slow, measured"));
+  assert.match(staticSvg(figure), /Stars: measured/);
   assert.equal(named(measured.plot({ ...ALONG_RATE, at: { server: "Fast" } }), "measured"), undefined);
   const dots = tracesOf(
     measured.plot({ x: "server", y: "commitLatency", at: { rate: [50, 100] }, series: "rate" }),
@@ -168,7 +171,7 @@ test("a warning says why measurements are not drawn", async () => {
   );
 });
 
-test("in a dot plot, the models of different systems share one key, and the caption ties each to its system", async () => {
+test("in a dot plot, the models of different systems share one mark, and the method ties each to its system", async () => {
   const both = await twoServers
     .resweep({ server: ["Fast", "Slow"], rate: [100] })
     .compareWith(mm1, { ...AS_FAST, where: { server: "Fast" } })
@@ -178,17 +181,14 @@ test("in a dot plot, the models of different systems share one key, and the capt
     both.plot({ x: "server", y: "commitLatency", quantiles: ["mean", "p99"] }),
     both.plot({ x: "server", y: ["commitLatency"] }),
   ]) {
-    assert.deepEqual(
-      legendOf(figure).filter((name) => /vertical/.test(name)),
-      ["model (vertical line)"],
-    );
+    assert.match(staticSvg(figure), /Ticks: model/);
     assert.equal(
       tracesOf(figure).filter(({ x }) => x.length === 6 && x[0] === x[1] && x[0] === x[3]).length,
       1,
     );
     assert.ok(
-      figure.caption.includes(`“${mm1.title}” for Fast. Lines show the model “Other metric” for Slow.`),
-      figure.caption,
+      figure.method?.includes(`“${mm1.title}” for Fast. Lines show the model “Other metric” for Slow.`),
+      String(figure.method),
     );
   }
 });
@@ -198,21 +198,20 @@ test("without x, a chart uses the same axis as the default chart", () => {
   assert.deepEqual(result.plot({ yScale: "log" }).layout.xaxis, result.plot().layout.xaxis);
 });
 
-test("with one series and two models, the legend names the simulated points and each model", async () => {
+test("with one series and two models, the legend names each model", async () => {
   const both = await twoServers
     .resweep({ server: ["Fast"], rate: [100, 200] })
     .compareWith(mm1, AS_FAST)
     .compareWith(other, AS_FAST)
     .run(QUICK);
   const figure = both.plot(ALONG_RATE);
-  const [first, second] = [`${mm1.title}, model`, "Other metric, model"];
-  assert.deepEqual(legendOf(figure), ["simulated (95% CI)", first, second]);
+  const [first, second] = [mm1.title, "Other metric"];
+  assert.deepEqual(legendOf(figure), [first, second]);
   const dashOf = (name: string): unknown =>
     (figure.data.find((trace) => trace.name === name) as { line: { dash: string } }).line.dash;
   assert.notEqual(dashOf(first), dashOf(second));
-  assert.deepEqual(legendOf(both.plot({ ...ALONG_RATE, quantiles: ["mean", "p99"] })).slice(0, 3), [
-    "mean, simulated (95% CI)",
-    "p99, simulated (95% CI)",
-    first,
-  ]);
+  assert.match(
+    staticSvg(both.plot({ ...ALONG_RATE, quantiles: ["mean", "p99"] })),
+    /Filled: mean\. Open: p99/,
+  );
 });

@@ -186,7 +186,8 @@ export function groupRows(rows: readonly PlotRow[], names: readonly string[]): P
 export interface Shown {
   readonly quantity: string;
   readonly rows: readonly PlotRow[];
-  readonly notes: readonly string[];
+  /** Sentences for the caption, and notes for the method. */
+  readonly notes: readonly (Note | string)[];
   /** The parameters to name in the subtitle if they are fixed. Defaults to those that vary in the source. */
   readonly parameters?: readonly string[];
   /** The plotted metrics. Without them, the chart shows the warnings about every metric. */
@@ -230,8 +231,8 @@ export function textOf(
   return generatedText(given, {
     title: source.title === "" ? alone : `${source.title}: ${quantity}`,
     fixed: pointLabel(source, rows[0].point, fixed),
-    notes: [
-      ...notes.map(capitalized),
+    notes,
+    caveats: [
       ...intended.map(({ message }) => capitalized(message)),
       ...stallNotes([source, ...rows]),
       ...minorNotes(labeled, source.warnings),

@@ -45,7 +45,7 @@ test("latency is drawn against the achieved throughput, and the model up to its 
     model.y.slice(0, stable.length),
     stable.map((rate) => 1e3 / (1000 - rate)),
   );
-  assert.match(chart.caption, /Lines show the model “[^”]+”, which saturates at 1,000\/s\./);
+  assert.match(chart.method ?? "", /Lines show the model “[^”]+”, which saturates at 1,000\/s\./);
   assertClose([Number(chart.layout.shapes?.find(({ name }) => name === "saturation")?.x0)], [1000], 1e-4);
 });
 
@@ -150,7 +150,7 @@ test("measurements appear in every plot whose axes can hold them", () => {
   const load = measured.latencyThroughputPlot();
   assertClose(stars(load), [100, 480, 1.5, 2.5]);
   assert.equal(tracesNamed(load, "model")[0].x[0], 100);
-  assert.match(load.caption, /Stars are measurements.*drawn at the offered rate/);
+  assert.match(load.caption, /Stars .* drawn at the offered rate/);
   const one = { at: { rate: 500 } };
   assertClose(stars(measured.tailPlot(one)), [100, 11]);
   assertClose(stars(measured.cdfPlot({ ...one, runs: 2 }), "station · measured"), [11, 0.99]);
@@ -158,7 +158,7 @@ test("measurements appear in every plot whose axes can hold them", () => {
   const both = overlay({ a: queue, b: measured });
   assertClose(stars(both.plot(), "b · measured"), [100, 500, 1.5, 2.5]);
   assertClose(stars(both.plot({ panels: "system", y: "clientLatency.p99" })), [500, 11]);
-  assert.doesNotMatch(both.plot({ at: { system: "a" } }).caption, /Stars/);
+  assert.doesNotMatch(both.plot({ at: { system: "a" } }).method ?? "", /Stars/);
 });
 
 test("`where` limits a model's line, and a narrow plot moves its title into the caption", async () => {
@@ -180,7 +180,7 @@ test("`where` limits a model's line, and a narrow plot moves its title into the 
     assertClose([drawn[0], drawn[drawn.length - 1]], [300, 500], 1e-4);
     assert.match(
       chart.withLayout({ width: 336 }).caption,
-      /^\w[\w ]+ by (rate|throughput)\. Points are simulated\./,
+      /^\w[\w ]+ by (rate|throughput)\. .*Points: simulation\./,
     );
   }
 });

@@ -1,5 +1,6 @@
 /** Presents the result of a study to the charts. */
 
+import type { Feature } from "../../core/spec/features.ts";
 import { originOf } from "../../core/spec/origin.ts";
 import { type Note, notesOn, type Warning } from "../../core/warning.ts";
 import { causeOf } from "../../formula/model-point.ts";
@@ -26,7 +27,7 @@ import type { StudyRow } from "../results/row.ts";
 import { mergeSetups, setupNotes } from "../results/setup.ts";
 import { failureNotes, runNotes, simulatedAt, simulatedOrTransient } from "../tables/estimate-tables.ts";
 import { unsteadyNotes } from "./figure-notes.ts";
-import { downsamplingNotes, parameterTitle, protocolTitle } from "./figure-text.ts";
+import { downsamplingNotes, parameterTitle, subjectOf } from "./figure-text.ts";
 import { evaluatorOf } from "./model-curve.ts";
 import type { ModelValue, PlotEstimate, PlotMetric, PlotRow, PlotSource, RowOrigin } from "./source.ts";
 
@@ -50,7 +51,7 @@ export function studySource(result: ResultData, { everyModel = false } = {}): Pl
     study: origin,
   });
   return {
-    title: result.study.title === "study" ? "" : protocolTitle(result.study.title),
+    title: subjectOf(result),
     rows: result.rows.map((row) => ({
       ...plotRow({ result, row }),
       warnings: rowWarnings(result, row),
@@ -162,7 +163,24 @@ const storedIn = (row: StudyRow, spec: CompareSpec): Prediction | undefined =>
 
 /** Finds the first compared model that predicts a metric and applies to a row. */
 const predictorOf = (origin: RowOrigin, metric: string): Predictor | undefined =>
-  predictorsOf(origin, metric).find(({ spec }) => storedIn(origin.row, spec)?.inapplicable === null);
+  predictorsOf(origin, metric).find(({ spec }) =>
+    applies(spec, storedIn(origin.row, spec), origin.row.point),
+  );
+
+/** The features that a model must represent to follow a sweep of a setting with another name. */
+const FEATURE_OF: Readonly<Record<string, Feature>> = {
+  machine: "unequal machines",
+  batchMax: "batching",
+  batchDelay: "batch delay",
+};
+
+/** Whether a chart shows a prediction. A default model that ignores a swept setting would only look wrong. */
+const applies = (spec: CompareSpec, prediction: Prediction | undefined, point: PointShape): boolean =>
+  prediction?.inapplicable === null &&
+  !(
+    spec.protocols &&
+    Object.keys(point).some((name) => ignoredBy(prediction).includes(FEATURE_OF[name] ?? name))
+  );
 
 function predictAt(origin: RowOrigin, metric: string, changes: PointShape, evaluate: Evaluate): ModelValue {
   const { result, row } = origin;
@@ -172,7 +190,7 @@ function predictAt(origin: RowOrigin, metric: string, changes: PointShape, evalu
   if (metric === OFFERED_RATE) return isSwept ? rateOf(row.workload) : offeredAt(study, point)?.mean;
   for (const { spec, output, probability } of predictorsOf(origin, metric)) {
     const prediction = isSwept ? storedIn(row, spec) : evaluate(spec, point);
-    if (prediction?.inapplicable !== null) {
+    if (prediction === undefined || !applies(spec, prediction, point)) {
       // A model that applies to no row cannot be evaluated, and the next one takes its place.
       if (prediction === undefined && !isSwept && storedIn(row, spec)?.inapplicable === null)
         return undefined;

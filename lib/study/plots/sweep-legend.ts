@@ -1,8 +1,8 @@
 /** The colors of a sweep's series, and the names of its metrics. */
-import { SERIES_COLOURS } from "../../charts/palette.ts";
-import { namedStyles, refuseUnusedColors } from "../../charts/series-colors.ts";
+import { MAX_SHADES, SERIES_COLOURS, shadesOf } from "../../charts/palette.ts";
+import { chosenColor, namedStyles, refuseUnusedColors } from "../../charts/series-colors.ts";
 import { parameterTitle, pointLabel } from "./figure-text.ts";
-import type { PlotMetric, PlotSource } from "./source.ts";
+import { groupRows, type PlotMetric, type PlotSource } from "./source.ts";
 import type { SweepPlotOptions } from "./sweep-options.ts";
 
 /** Assigns colors to all series of the result, so that leaving some out does not recolor the others. */
@@ -16,8 +16,32 @@ export function stableColors(
   const all = [...names, ...Object.keys(options.curves ?? {})];
   if (Array.isArray(options.colors) || names.length < 2 || all.length > SERIES_COLOURS.length) return {};
   refuseUnusedColors(where, all, options.colors);
-  const styles = namedStyles(where, all, options.colors);
+  const variants = variantColors(where, source, series);
+  const chosen = all.map((name, i) => chosenColor(where, options.colors, name, i) ?? variants.get(name));
+  const given = Object.fromEntries(
+    all.flatMap((name, i) => (chosen[i] === undefined ? [] : [[name, chosen[i]]])),
+  );
+  const styles = namedStyles(where, all, given);
   return { colors: Object.fromEntries(all.map((name, i) => [name, styles[i].color])) };
+}
+
+/**
+ * Gives the variants of each protocol shades of its hue. The result is empty if the series have only one protocol,
+ * or if one has too many variants.
+ */
+function variantColors(where: string, source: PlotSource, series: readonly string[]): Map<string, string> {
+  const families = new Map<string, string[]>();
+  for (const group of groupRows(source.rows, series)) {
+    const [protocol, ...more] = new Set(group.map(({ study }) => study?.row.system.protocol));
+    if (protocol === undefined || more.length > 0) return new Map();
+    families.set(protocol, [...(families.get(protocol) ?? []), pointLabel(source, group[0].point, series)]);
+  }
+  const most = Math.max(...[...families.values()].map(({ length }) => length));
+  if (families.size < 2 || most < 2 || most > MAX_SHADES) return new Map();
+  const hues = namedStyles(where, [...families.keys()]).map(({ color }) => shadesOf(color));
+  return new Map(
+    [...families.values()].flatMap((names, i) => names.map((name, j) => [name, hues[i][j]] as const)),
+  );
 }
 
 /** Names the y axis. With several metrics, it names their common part, and the legend tells them apart. */

@@ -48,8 +48,13 @@ export interface SweepPlotOptions extends FigureWords {
   readonly yScale?: "linear" | "log";
   /** The unit of the metric's axis, such as `ms`. By default, it is chosen from the values. */
   readonly yUnit?: string;
-  /** Whether to draw horizontal bars, with one group for each value of `x`. */
-  readonly bars?: boolean;
+  /**
+   * Whether to draw bars, with one group for each value of `x`. With true, they are vertical if the names fit
+   * below them, and if no option such as `xLabel` refers to an axis.
+   */
+  readonly bars?: boolean | "vertical" | "horizontal";
+  /** A percentile such as `p99`. A whisker from each value to it replaces the confidence interval. */
+  readonly whisker?: string;
   /** Divides each value by that of the same point with these parameters, such as `{ system: "raft" }`. */
   readonly baseline?: PointShape;
   /** Whether the systems differ in their guarantees on purpose. The warning about that then moves to the caption. */
@@ -105,6 +110,7 @@ const KEYS = [
     "transient",
     "yUnit",
     "bars",
+    "whisker",
     "baseline",
     "unequal",
   ],

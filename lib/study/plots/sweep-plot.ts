@@ -17,6 +17,7 @@ import { refuseRowColors } from "../../charts/series-colors.ts";
 import { UnstableError, UsageError } from "../../core/errors.ts";
 import { asNote, type Note } from "../../core/warning.ts";
 import { hasMeans } from "../diagnosis/state.ts";
+import { metricIn } from "../metrics/metrics.ts";
 import { type PointShape, type PointValue, pointKey } from "../planning/points.ts";
 import { relativeTo } from "./baseline.ts";
 import {
@@ -24,11 +25,11 @@ import {
   barNotes,
   hiddenStarWarnings,
   type ModelLine,
-  markNotes,
   missingPointWarnings,
   modelNotes,
+  starNotes,
 } from "./figure-notes.ts";
-import { parameterSymbol, parameterTitle, pointLabel, scaleOf, valueLabel } from "./figure-text.ts";
+import { axisName, parameterSymbol, parameterTitle, pointLabel, scaleOf, valueLabel } from "./figure-text.ts";
 import { curveOf, denseSamples, type Sample } from "./model-curve.ts";
 import { type Rival, rivalsOf, rowsFor } from "./rival-models.ts";
 import {
@@ -106,10 +107,18 @@ export function sweepPlot(
   const drawn = panels.flatMap(({ series }) => series);
   const swept = rows.map(({ point }) => point[x] as number);
   const along = axisUnit(xAxis.dimension ?? "one", xScale, drawn, swept);
-  const method = methodNotes(context);
+  const described = methodNotes(context);
+  const intervals = described.find(({ code }) => code === "intervals");
+  const whiskers = `Whiskers reach the ${options.whisker}`;
+  // Whiskers take the place of the error bars.
+  const method = described.flatMap((note) =>
+    options.whisker && note.code === "intervals"
+      ? { code: "runs", text: `Estimates have ${note.text}`, brief: whiskers }
+      : note,
+  );
   const stars = context.measured.flatMap((row) => metrics.flatMap(({ key }) => row.estimate(key) ?? []));
   const notes = [
-    ...(source.isMeasured ? [] : markNotes(drawn)),
+    ...starNotes(source.isMeasured ? [] : context.measured.flatMap(({ experiment }) => experiment ?? [])),
     ...(derived?.notes?.(context.measured) ?? []),
     ...modelNotes(
       lines.flatMap((own, i) => modelLines(own, titles[i])),
@@ -128,7 +137,7 @@ export function sweepPlot(
     ...textOf(source, options, shown),
     ...stableColors(where, source, context.series, options),
     level: percentOf(source),
-    [LEVEL_NOTE]: method.find(({ code }) => code === "intervals")?.text,
+    [LEVEL_NOTE]: intervals && (options.whisker ? whiskers : (intervals.brief ?? intervals.text)),
     ...(heading && { seriesName: parameterSymbol(heading) }),
   };
   if (categories !== null) {
@@ -138,7 +147,7 @@ export function sweepPlot(
     return dotsFigure({ ...common, name: xAxis.name, names, x: y, series, bars: options.bars ?? false });
   }
   const axes = {
-    x: { ...xAxis, ...along, scale: xScale },
+    x: { ...xAxis, ...along, name: axisName(xAxis.name, along.dimension), scale: xScale },
     y,
     ...(source.isMeasured ? { points: "measured" as const } : {}),
   };
@@ -159,7 +168,9 @@ const metricAxis = (
 ): AxisInput & { scale: "linear" | "log" } => ({
   name: axisTitle(metrics),
   dimension: options.yDimension ?? metrics[0].dimension,
-  scale: options.yScale ?? (categories === null ? scaleOf(heights) : "linear"),
+  scale:
+    options.yScale ??
+    (categories === null ? scaleOf(heights, options.yDimension ?? metrics[0].dimension) : "linear"),
   ...(options.yUnit && { unit: options.yUnit }),
 });
 
@@ -187,11 +198,15 @@ const legendParameter = ({ source, series, options }: Context): string | undefin
   source.hasLegendHeading && series.length === 1 && options.curves === undefined ? series[0] : undefined;
 
 /** Describes the runs behind the lines that are drawn. */
-function methodNotes({ source, options, rows, metrics, rivals }: Context): Note[] {
+function methodNotes({ source, options, rows, metrics, rivals, derived }: Context): Note[] {
   const keys = metrics.map(({ key }) => key);
   const modeled = options.models === false || options.model ? [] : keys;
   const byRival = [...rivals.values()].flat().flatMap((rival) => rowsFor(rival, rows));
-  return source.notes([...rows, ...byRival], modeled, keys).map(asNote);
+  const notes = source.notes([...rows, ...byRival], modeled, keys).map(asNote);
+  // An axis of rates already shows that equal loads are different rates.
+  return notes.map(({ brief, ...note }) =>
+    brief === undefined || (derived && note.code === "load") ? note : { ...note, brief },
+  );
 }
 
 function contextOf(
@@ -228,6 +243,11 @@ function contextOf(
       ? [TRANSIENT]
       : []),
   ];
+  const whisker = options.whisker && source.metric(where, whiskerOf(metrics[0], options.whisker)).key;
+  if (whisker && rows.some((row) => hasY(row) && !row.estimate(whisker)))
+    throw new UsageError(
+      `${where}: whisker needs ${whisker} at every point; a percentile needs enough operations per run`,
+    );
   // The caller's curves take the place of further models.
   const rivals = options.models === false || options.model || options.curves ? new Map() : rivalsOf(chosen);
   const choice = { ...chosen, rows, measured, warnings, rivals };
@@ -238,7 +258,10 @@ function contextOf(
     throw new UsageError(`${where}: columns needs the "panels" option, got none`);
   if (isNumeric(rows, x) && !options.bars) {
     const positions = derived ? rows.flatMap((row) => derived.simulated(row) ?? []) : (values as number[]);
-    const xScale = options.xScale ?? derived?.axis.scale ?? scaleOf(positions);
+    const xScale =
+      options.xScale ??
+      derived?.axis.scale ??
+      scaleOf(positions, derived?.axis.dimension ?? source.unitOf(x));
     return { ...choice, source, options, derived, categories: null, xScale };
   }
   for (const name of ["xScale", "knees", "target", "panels", "along", "curves"] as const)
@@ -293,8 +316,11 @@ function metricLines(context: Context, group: readonly PlotRow[], metric: PlotMe
     const value = options.models === false ? undefined : row.predict?.(metric.key, changes);
     return typeof value === "number" ? valueOrUnstable(() => transform(value, point)) : value;
   };
+  // On a derived axis, a curve may bend back, so its points are connected in the order of the swept values.
+  const swept = ({ point }: PlotRow): number => Number(point[context.x]);
+  const inOrder = context.derived ? [...group].sort((a, b) => swept(a) - swept(b)) : group;
   const pointsOf = (name?: string): EstimatePoint[] =>
-    group.filter((row) => row.experiment === name).flatMap((row) => estimatePoint(context, row, metric));
+    inOrder.filter((row) => row.experiment === name).flatMap((row) => estimatePoint(context, row, metric));
   const [first, ...further] = [...new Set(group.flatMap(({ experiment }) => experiment ?? []))]
     .map((measuredName) => ({ measuredName, measured: pointsOf(measuredName) }))
     .filter(({ measured }) => measured.length > 0);
@@ -314,6 +340,7 @@ function metricLines(context: Context, group: readonly PlotRow[], metric: PlotMe
       {
         measure,
         simulated: pointsOf(),
+        keepsOrder: context.derived !== undefined,
         ...overloadsOf(context, group, metric),
         ...first,
         ...(primary && { modelName: primary.title }),
@@ -354,6 +381,8 @@ function overloadsOf(context: Context, group: readonly PlotRow[], metric: PlotMe
   return overloaded.length > 0 && metric === context.metrics[0] ? { overloaded } : {};
 }
 
+const whiskerOf = ({ key }: PlotMetric, percentile: string): string => `${metricIn(key)}.${percentile}`;
+
 function estimatePoint(context: Context, row: PlotRow, metric: PlotMetric): EstimatePoint[] {
   const { options } = context;
   const x = positionIn(context, row);
@@ -361,6 +390,11 @@ function estimatePoint(context: Context, row: PlotRow, metric: PlotMetric): Esti
   if (x === undefined || estimate === undefined) return [];
   const convert = (given: number): number => options.transform?.(given, row.point) ?? given;
   const y = convert(estimate.mean);
+  if (options.whisker !== undefined) {
+    const end = row.estimate(whiskerOf(metric, options.whisker));
+    const ends = [y, convert(end?.mean ?? estimate.mean)];
+    return [{ x, y, low: Math.min(...ends), high: Math.max(...ends) }];
+  }
   if (estimate.low === undefined || estimate.high === undefined) return [{ x, y }];
   const ends = [convert(estimate.low), convert(estimate.high)];
   const isMeasured = context.measured.some(

@@ -77,9 +77,14 @@ export function timelinePlot(source: PlotSource, options: TimelinePlotOptions = 
     binned(own, starts, interval, quantileOfLabel(metric.statistic), source.level),
   );
   const counts = [...new Set(runs.map(({ length }) => length))].join(" or ");
-  const method = `Lines show the mean of ${counts} simulated runs, and bands its ${percentOf(source)}% confidence interval. Successful requests are counted at the time of the reply, in intervals of ${formatQuantity(interval, "time")}`;
-  const relevant = source.notes(rows, []).filter((note) => asNote(note).code !== "unsteady");
-  const notes = notesWith([method], rows, relevant);
+  const method = `Lines show the mean of ${counts} simulated runs, and bands its ${percentOf(source)}% confidence interval`;
+  const counting = `Successful requests are counted at the time of the reply, in intervals of ${formatQuantity(interval, "time")}`;
+  const relevant = source
+    .notes(rows, [])
+    .map(asNote)
+    .filter(({ code }) => code !== "unsteady")
+    .map((note) => (note.code === "faults" ? { ...note, brief: "" } : note));
+  const notes = notesWith([method, { code: "counting", text: counting }], rows, relevant);
   const latencies = lines.flatMap(({ latency }) => latency.flatMap((point) => point?.y ?? []));
   const isWide = Math.min(...latencies) > 0 && Math.max(...latencies) > 20 * Math.min(...latencies);
   const ends = all.map(({ lasts }) => lasts);

@@ -100,8 +100,8 @@ test("a single point is drawn with its model", async () => {
     .sweep({ rate: [100] })
     .compareWith(mm1, AS_FAST)
     .run(SHORT);
-  assert.match(staticSvg(single.plot()), />model \(/);
-  assert.doesNotMatch(staticSvg(single.plot({ models: false })), />model \(/);
+  assert.match(staticSvg(single.plot()), /Ticks: model/);
+  assert.doesNotMatch(staticSvg(single.plot({ models: false })), /Ticks: model/);
 });
 
 test("a dot plot that cannot tell points apart does not suggest panels", () => {
@@ -112,7 +112,7 @@ test("a metric gives the same chart as a list that holds only that metric", () =
   const [alone, inList] = [grid.plot(LATENCY), grid.plot({ x: "rate", y: ["commitLatency"] })];
   assert.equal(countPoints(alone), 8);
   assert.deepEqual([alone.data, alone.caption], [inList.data, inList.caption]);
-  assert.match(alone.caption, /runs of 200 operations after a warm-up of \d+/);
+  assert.match(alone.method ?? "", /runs of 200 operations after a warm-up of \d+/);
 });
 
 test("panels can show the points without a steady state", () => {
@@ -136,7 +136,7 @@ test("panels show rival models, unless there are too few line styles or the call
     Array.from({ length: count }, (_, i) => ({ ...mm1, id: `copy${i}`, title: `Model ${i}` }))
       .reduce((all, model) => all.compareWith(model, AS_FAST), queue.sweep({ nodes: [3, 5], rate: [10, 20] }))
       .run(SHORT);
-  const countModels = ({ caption }: Chart): number => caption.split("Lines show the model").length - 1;
+  const countModels = ({ method = "" }: Chart): number => method.split("Lines show the model").length - 1;
   const [two, nine] = [await withModels(2), await withModels(9)];
   assert.equal(countModels(two.plot({ ...LATENCY, panels: "nodes" })), 2);
   assert.equal(countModels(two.plot({ ...LATENCY, curves: { SLO: () => 0.003 } })), 1);
@@ -156,7 +156,10 @@ test("an error about overlapping points suggests an option that works", () => {
 test("the standard plots give each combination of parameters a series", () => {
   const load = grid.latencyThroughputPlot({ y: "commitLatency" });
   assert.equal(tracesNamed(load, "tikv, n = 5 · simulated")[0].x.length, 2);
-  assert.match(load.caption, /” for etcd \(n = 3\), etcd \(n = 5\), tikv \(n = 3\), and tikv \(n = 5\)\./);
+  assert.match(
+    load.method ?? "",
+    /” for etcd \(n = 3\), etcd \(n = 5\), tikv \(n = 3\), and tikv \(n = 5\)\./,
+  );
   const tail = grid.tailPlot({ at: { rate: 200 } });
   assert.equal(tracesNamed(tail, "etcd, n = 5 · simulated").length, 1);
   const { tickvals = [], ticktext = [] } = tail.layout.xaxis ?? {};
@@ -179,15 +182,19 @@ test("a caption calls a point hidden only if it is", () => {
   }
 });
 
-test("a caption describes the error bars of points and of stars separately", () => {
+test("the method describes the error bars of points and of stars separately", () => {
   for (const extra of [{}, { curves: {} }]) {
     assert.match(
-      measured.plot({ ...LATENCY, ...extra }).caption,
+      measured.plot({ ...LATENCY, ...extra }).method ?? "",
       /Error bars of simulated points show .* over 5 runs.*Error bars of stars are based on 3 measured runs/,
     );
-    const { caption } = measured.plot({ ...LATENCY, ...extra, at: { server: "Slow", rate: 700 } });
-    assert.match(caption, /Error bars of stars/);
-    assert.doesNotMatch(caption, /5 runs|simulated points/);
+    const { caption, method = "" } = measured.plot({
+      ...LATENCY,
+      ...extra,
+      at: { server: "Slow", rate: 700 },
+    });
+    assert.match(method, /Error bars of stars/);
+    assert.doesNotMatch(caption + method, /5 runs|simulated points/);
   }
 });
 
@@ -206,13 +213,13 @@ test("a narrow figure has no generated title, and its caption suits a paper", as
     free.latencyThroughputPlot({ width }),
   ]) {
     assert.ok(!chart.layout.title?.text);
-    assert.match(chart.caption, / free here\./);
+    assert.match(chart.method ?? "", / free here\./);
   }
   const labeled = free.plot({ curves: {}, yLabel: "etcd latency", width });
   assert.match(labeled.caption, /^etcd latency by rate\./);
 });
 
-test("the figure and its caption give a saturation point in the same unit", async () => {
+test("the figure and its method give a saturation point in the same unit", async () => {
   const result = await study({
     system: server(),
     workload: (p) => workload.poisson(10 + nudge(p)),
@@ -226,6 +233,6 @@ test("the figure and its caption give a saturation point in the same unit", asyn
   for (const extra of [{}, { curves: {} }]) {
     const chart = result.plot({ x: "payload", y: "commitLatency", ...extra });
     assert.match(staticSvg(chart), /saturation: 2\.98 MiB/);
-    assert.match(chart.caption, /saturates at 2\.98 MiB/);
+    assert.match(chart.method ?? "", /saturates at 2\.98 MiB/);
   }
 });

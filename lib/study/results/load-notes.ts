@@ -1,26 +1,34 @@
 /** Explains how the load of a result's rows was set. */
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
+import type { Note } from "../../core/warning.ts";
 import type { StudyRow } from "./row.ts";
 
 /** Round-trip time from which sites count as far apart, in seconds. */
 const FAR = 5e-3;
 
-export function loadNotes(rows: readonly StudyRow[]): string[] {
-  const notes: string[] = [];
+export function loadNotes(rows: readonly StudyRow[]): Note[] {
+  const notes: Note[] = [];
   if (rows.some(({ limitedBy }) => limitedBy !== undefined))
-    notes.push(
-      "Capacity is the peak rate of successful requests, at any latency, in separate runs; its interval includes the resolution of the search",
-    );
+    notes.push({
+      code: "capacity",
+      brief: "Capacity is the peak rate at any latency",
+      text: "Capacity is the peak rate of successful requests, at any latency, in separate runs; its interval includes the resolution of the search",
+    });
   else if (new Set(rows.flatMap(({ workload }) => workload.load?.capacity ?? [])).size > 1)
-    notes.push(
-      "Load is a fraction of each point's own measured capacity, so equal loads are different rates",
-    );
+    notes.push({
+      code: "load",
+      brief: "Equal loads are different rates",
+      text: "Load is a fraction of each point's own measured capacity, so equal loads are different rates",
+    });
   const isUneven = ({ system, workload: { arrivals, clients } }: StudyRow): boolean =>
     arrivals.process === "closed" &&
     arrivals.clients > 1 &&
     clients.length > 1 &&
     longestRtt(system.network, "sites") > FAR;
   if (rows.some((row) => row.comparisons.length > 0 && row.warmUp > 0 && isUneven(row)))
-    notes.push("Near users send more requests, so the mean latency per request is below the mean over sites");
+    notes.push({
+      code: "uneven-users",
+      text: "Near users send more requests, so the mean latency per request is below the mean over sites",
+    });
   return notes;
 }

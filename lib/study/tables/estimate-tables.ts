@@ -314,9 +314,13 @@ export function runNotes(rows: readonly StudyRow[], results: readonly ResultData
   const controlled = rows.filter((row) => row.unadjusted !== undefined).length;
   const control = `Control variates reduce the noise in the mean latencies of ${controlled} of ${rows.length} points; the rows also contain the unadjusted means`;
   return [
-    { code: "intervals", text },
+    {
+      code: "intervals",
+      text,
+      brief: `${levelText(results[0])} confidence intervals over ${range(rows.map((row) => row.replications))} runs`,
+    },
     ...notesOn("control-variates", controlled > 0 ? [control] : []),
-    ...notesOn("load", loadNotes(rows)),
+    ...loadNotes(rows),
   ];
 }
 

@@ -1,0 +1,250 @@
+/**
+ * Writes the names of lines beside them. A builder requests a label through a trace's `meta`. If the names of
+ * the series do not all fit, the figure keeps its legend.
+ */
+import type { Annotations } from "plotly.js";
+import type { Figure } from "./figure.ts";
+import type { FrameText } from "./figure-text.ts";
+import { isNarrow } from "./narrow.ts";
+import { type Box, type PanelView, panelOf } from "./svg/axes.ts";
+import { clipLine, isInside } from "./svg/clip.ts";
+import type { Point } from "./svg/marks.ts";
+import { axisKey, plotBox, type TraceView, viewOf } from "./svg/view.ts";
+import { escapeText, textWidth } from "./text.ts";
+
+/** The `meta` of a trace that has a label. Traces with the same text in one panel share their label. */
+export interface LineLabel {
+  readonly label: string;
+  readonly color: string;
+  /** True for a horizontal line such as a target. It has no legend entry, and the subtitle names it if no label fits. */
+  readonly isReference?: boolean;
+}
+
+const SIZE = 12;
+const HEIGHT = 13;
+const MAX_LABELS = 8;
+/** Largest fraction of a figure's width that is given up for labels to the right of the plot. */
+const MAX_ROOM = 0.22;
+/** Limit on the positions that are tried for all labels together. */
+const MAX_TRIES = 3000;
+/** Pixels that a label keeps from the marks of its own line, and from others. */
+const CLEARANCE = { own: 1, other: 4, marker: 3 } as const;
+
+/** Offsets from a line's end to the near edge of its label, in pixels. A negative x puts the label to the left. */
+const AFTER: readonly Point[] = [0, -4, 4, -8, 8, -13, 13].map((dy) => [9, dy]);
+const AROUND: readonly Point[] = [...AFTER, [-1, -13], [-1, 14], [-10, 0], [-10, -7], [-1, 20], [-1, -19]];
+
+/** A possible position of a label. */
+interface Spot {
+  readonly box: Box;
+  /** The height of the labeled point, in pixels. */
+  readonly level: number;
+  readonly note: Partial<Annotations>;
+}
+
+/** The marks of a trace, in pixels. */
+interface Ink {
+  readonly trace: TraceView | undefined;
+  readonly strokes: readonly (Point | undefined)[];
+  readonly markers: readonly Point[];
+}
+
+/** A panel, its marks, and the area that its labels may take. */
+interface Scene {
+  readonly panel: PanelView;
+  readonly plot: Box;
+  readonly bounds: Box;
+  readonly inks: readonly Ink[];
+}
+
+/** Draws a figure with labels at its lines, or with its legend if they do not fit or `keepsLegend` is true. */
+export function withLineLabels(
+  text: FrameText,
+  keepsLegend: boolean,
+  draw: (text: FrameText) => Figure,
+): Figure {
+  const usual = draw(text);
+  if (!usual.data.some((trace) => "meta" in trace)) return usual;
+  const { traces, layout } = viewOf(usual);
+  const named = traces.filter(({ meta }) => meta !== undefined && !meta.isReference);
+  const names = [...new Set(named.map(({ meta }) => meta?.label ?? ""))];
+  const replacesLegend = traces.every(
+    ({ showlegend, legendgroup }) => !showlegend || named.some((one) => one.legendgroup === legendgroup),
+  );
+  if (!keepsLegend && replacesLegend && names.length > 0 && names.length <= MAX_LABELS) {
+    const room = Math.ceil(Math.max(...names.map((name) => textWidth(name, SIZE)))) + 10;
+    const tight = draw({ ...text, labelRoom: 0 });
+    const isSmall = isNarrow(layout.width);
+    const roomy = (): Figure | undefined =>
+      room <= MAX_ROOM * layout.width ? labeled(draw({ ...text, labelRoom: room }), AROUND) : undefined;
+    // A narrow figure needs its width for the plot.
+    const found = labeled(tight, isSmall ? AROUND : AFTER) ?? roomy() ?? labeled(tight, AROUND);
+    if (found !== undefined) return found;
+  }
+  const references = new Set(
+    traces.flatMap(({ meta }) => (meta?.isReference ? [`Dashed: ${meta.label}`] : [])),
+  );
+  return labeled(usual, undefined) ?? draw({ ...text, marks: [...references] });
+}
+
+/**
+ * Adds the labels, or returns undefined if they collide.
+ *
+ * @param offsets the positions to try around the end of a series; without them, only reference lines get labels
+ */
+function labeled(figure: Figure, offsets: readonly Point[] | undefined): Figure | undefined {
+  const choices = scenesOf(figure).flatMap((scene) => {
+    const labels = new Map(
+      scene.inks.flatMap(({ trace }) => (trace?.meta ? [[trace.meta.label, trace.meta]] : [])),
+    );
+    return [...labels.values()].flatMap((label) => {
+      if (label.isReference) return spotsAlong(scene, label);
+      return offsets === undefined ? [] : [spotsAtEnd(scene, label, offsets)];
+    });
+  });
+  const spots = choices.some(({ length }) => length === 0) ? undefined : arranged(choices);
+  if (spots === undefined) return undefined;
+  const annotations = [...(figure.layout.annotations ?? []), ...spots.map(({ note }) => note)];
+  return { ...figure, layout: { ...figure.layout, annotations } };
+}
+
+function scenesOf(figure: Figure): Scene[] {
+  const { traces, layout } = viewOf(figure);
+  const plot = plotBox(layout);
+  const pairs = new Map(traces.filter(({ meta }) => meta).map(({ xaxis, yaxis }) => [xaxis, yaxis]));
+  return [...pairs].flatMap(([xref, yref]) => {
+    const [x, y] = [xref, yref].map((ref) => layout.axes[axisKey(ref)]);
+    if (x === undefined || y === undefined) return [];
+    const panel = panelOf(x, y, plot);
+    const { left, top, width, height } = panel.box;
+    const right = x.domain[1] > 0.999 ? layout.width - 2 : left + width;
+    const verticals = layout.shapes
+      .filter((shape) => shape.type === "line" && shape.xref === xref)
+      .map(
+        ({ x0 }): Ink => ({
+          trace: undefined,
+          strokes: [top, top + height].map((at) => [panel.toX(x0), at]),
+          markers: [],
+        }),
+      );
+    const own = traces.filter((trace) => trace.xaxis === xref && trace.fill === undefined);
+    const bounds = { left: left + 2, top: top - 5, width: right - left - 2, height: height + 4 };
+    return [{ panel, plot, bounds, inks: [...own.map((trace) => inkOf(trace, panel)), ...verticals] }];
+  });
+}
+
+function inkOf(trace: TraceView, { toX, toY, box }: PanelView): Ink {
+  const at = (i: number, rise = 0): Point | undefined => {
+    const [x, y] = [trace.x[i], trace.y[i]];
+    return x === null || y === null ? undefined : [toX(x), toY(y + rise)];
+  };
+  const points = trace.x.map((_, i) => at(i));
+  const { array = [], arrayminus = array } = trace.error_y ?? {};
+  const bars = array.flatMap((up, i) => [undefined, at(i, up), at(i, -arrayminus[i])]);
+  const markers = trace.mode.includes("markers") ? points : [];
+  return {
+    trace,
+    strokes: clipLine(box, [...(trace.mode.includes("lines") ? points : []), ...bars]),
+    markers: markers.filter((point): point is Point => point !== undefined && isInside(box, point, 1)),
+  };
+}
+
+const grown = ({ left, top, width, height }: Box, by: number): Box => ({
+  left: left - by,
+  top: top - by,
+  width: width + 2 * by,
+  height: height + 2 * by,
+});
+
+/** Counts the traces and vertical lines that a label would touch. */
+const touched = ({ inks }: Scene, box: Box, label: string): number =>
+  inks.filter(({ trace, strokes, markers }) => {
+    const clear = grown(
+      box,
+      trace === undefined || trace.meta?.label === label ? CLEARANCE.own : CLEARANCE.other,
+    );
+    return (
+      markers.some((at) => isInside(clear, at, CLEARANCE.marker)) || clipLine(clear, strokes).some(Boolean)
+    );
+  }).length;
+
+/** Returns the position at an offset from a point, or none if the label would leave its bounds there. */
+function spotAt(scene: Scene, { label, color }: LineLabel, [x, y]: Point, [dx, dy]: Point): Spot[] {
+  const { panel, plot, bounds, inks } = scene;
+  const width = textWidth(label, SIZE);
+  const box = { left: x + dx - (dx < 0 ? width : 0), top: y + dy - HEIGHT / 2, width, height: HEIGHT };
+  const corners = [0, 1].map((far): Point => [box.left + far * width, box.top + far * HEIGHT]);
+  if (!corners.every((corner) => isInside(bounds, corner, 0))) return [];
+  const coordinate = ([low, high]: readonly number[], fraction: number): number =>
+    low + fraction * (high - low);
+  const { xaxis, yaxis, meta } = inks.find(({ trace }) => trace?.meta?.label === label)?.trace ?? {};
+  const note = {
+    name: "label",
+    text: escapeText(label),
+    showarrow: false,
+    // The label of a reference line stays in view when the x axis is zoomed.
+    ...(meta?.isReference
+      ? { xref: "paper", x: (x - plot.left) / plot.width }
+      : { xref: xaxis, x: coordinate(panel.x.range, Math.min(1, (x - panel.box.left) / panel.box.width)) }),
+    yref: yaxis,
+    y: coordinate(panel.y.range, Math.min(1, 1 - (y - panel.box.top) / panel.box.height)),
+    xshift: dx,
+    yshift: -dy || 0,
+    xanchor: dx < 0 ? "right" : "left",
+    yanchor: "middle",
+    borderpad: 0,
+    font: { size: SIZE, color },
+  } as Partial<Annotations>;
+  return [{ box, level: y, note }];
+}
+
+/** Lists the free positions around the last marker of a series, and then around the end of its line. */
+function spotsAtEnd(scene: Scene, label: LineLabel, offsets: readonly Point[]): Spot[] {
+  const own = scene.inks.filter(({ trace }) => trace?.meta?.label === label.label);
+  const ends = [
+    ...own.map(({ markers }) => markers.at(-1)),
+    ...own.map(({ markers, strokes }) => (markers.length > 0 ? undefined : strokes.filter(Boolean).at(-1))),
+  ];
+  return offsets
+    .flatMap((offset) => ends.flatMap((end) => (end ? spotAt(scene, label, end, offset) : [])))
+    .filter(({ box }) => touched(scene, box, label.label) === 0);
+}
+
+/** Lists the positions along a reference line, unless it is out of range. Those that touch the fewest marks come first. */
+function spotsAlong(scene: Scene, label: LineLabel): Spot[][] {
+  const { left, width } = scene.panel.box;
+  const [, y] =
+    scene.inks.find(({ trace }) => trace?.meta?.label === label.label)?.strokes.find(Boolean) ?? [];
+  if (y === undefined) return [];
+  const spots = [1, 0, 0.8, 0.2, 0.6, 0.4]
+    .flatMap((fraction) =>
+      [-9, 10].flatMap((dy) =>
+        spotAt(scene, label, [left + fraction * width, y], [fraction > 0.5 ? -2 : 5, dy]),
+      ),
+    )
+    .map((spot) => [spot, touched(scene, spot.box, label.label)] as const)
+    .sort((a, b) => a[1] - b[1])
+    .map(([spot]) => spot);
+  return [spots];
+}
+
+/** Whether two labels overlap, or lie above each other in another order than their lines. */
+function clash({ box: a, level }: Spot, { box: b, level: other }: Spot): boolean {
+  if (a.left >= b.left + b.width + 4 || b.left >= a.left + a.width + 4) return false;
+  return Math.abs(a.top - b.top) < HEIGHT || (a.top - b.top) * (level - other) < 0;
+}
+
+/** Picks one position for each label by backtracking. */
+function arranged(choices: readonly (readonly Spot[])[]): Spot[] | undefined {
+  let tries = 0;
+  const extend = (chosen: Spot[]): Spot[] | undefined => {
+    if (chosen.length === choices.length) return chosen;
+    for (const spot of choices[chosen.length]) {
+      if (tries++ > MAX_TRIES) break;
+      const all = chosen.some((other) => clash(spot, other)) ? undefined : extend([...chosen, spot]);
+      if (all !== undefined) return all;
+    }
+    return undefined;
+  };
+  return extend([]);
+}
