@@ -100,6 +100,13 @@ export function fixedSettings(
     .map(([name, given]) => {
       const text = rounded(withoutFolders(given)).replace(/ 1\/s$/, "/s");
       const isShort = text.length <= MAX_LENGTH && !text.includes("\n");
-      return { name, text: isShort ? text : "…", ...numberIn(given, units[name] ?? "one") };
+      const isImplied =
+        "testbed" in stated && name !== "nodes" && !(name in stated) && sharedRow(name) !== undefined;
+      return {
+        name,
+        text: isShort ? text : "…",
+        ...(isImplied && { isImplied }),
+        ...numberIn(given, units[name] ?? "one"),
+      };
     });
 }

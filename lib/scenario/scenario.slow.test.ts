@@ -34,7 +34,7 @@ test("each system is compared with its own model, and with no other", async () =
       ["saga agrees"],
     ],
   );
-  assert.match(String(result.table()), /^system .* model +predicted +error +verdict/);
+  assert.match(String(result.table()), /^system .* model \[\w+\] +error +verdict/);
 });
 
 test("a study's own model and options replace those of the scenario", async () => {

@@ -69,7 +69,7 @@ const chartOf =
   (y: string): View =>
   (result) =>
     result.plot({ y });
-const table: View = (result) => String(result.table());
+const table: View = (result) => String(result.table({ verbose: true }));
 const VIEWS: Readonly<Record<string, View>> = {
   table,
   print: (result) => result.table().markdown(),

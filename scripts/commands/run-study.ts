@@ -24,6 +24,7 @@ export interface StudyRun {
   /** Output folder for the result files. */
   readonly out?: string | undefined;
   readonly json?: boolean | undefined;
+  readonly verbose?: boolean | undefined;
   /** Line to print after the table if there is no output folder. */
   readonly hint: string;
 }
@@ -34,7 +35,7 @@ export interface StudyRun {
  * @throws the error that stopped a point or the export, after printing the partial results
  */
 export async function runStudy(terminal: Terminal, progress: Progress, run: StudyRun): Promise<void> {
-  const { study, json = false } = run;
+  const { study, json = false, verbose = false } = run;
   const { result, lost } = await resultOf(terminal, run, {
     ...run.options,
     signal: terminal.signal,
@@ -54,7 +55,7 @@ export async function runStudy(terminal: Terminal, progress: Progress, run: Stud
     : `${terminal.signal.aborted ? ", stopped" : ""}: ${result.rows.length} of ${result.facts.points} points are finished`;
   if (!json) {
     terminal.out(`${study.title}: seed ${seed}${part === undefined ? "" : `, part ${part}`}${stopped}\n\n`);
-    if (result.rows.length > 0) terminal.out(`${result.table().toString()}\n`);
+    if (result.rows.length > 0) terminal.out(`${result.table({ verbose }).toString()}\n`);
   }
   const exported = result.rows.length === 0 ? null : await exportTo(terminal, result, run.out);
   if (json) terminal.out(`${JSON.stringify({ ...result.toJSON(), ...filesJson(exported) }, null, 2)}\n`);

@@ -106,6 +106,7 @@ function addSweep(add: Add, choose: Choose): void {
       "with --on slurm: number of tasks in the job array (default: one per point, at most 100)",
     )
     .option("--max-running <count>", "with --on slurm: maximum number of parts that run at once")
+    .option("--verbose", "print all notes and settings below the table")
     .option(...WORKERS_OPTION)
     .option(...QUIET_OPTION)
     .option(...JSON_OPTION)

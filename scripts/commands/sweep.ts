@@ -39,6 +39,7 @@ export interface SweepFlags extends NamedSweepFlags, MeasurementFlags {
   readonly maxRunning?: string;
   readonly slurm?: string;
   readonly quiet?: boolean;
+  readonly verbose?: true;
   readonly json?: boolean;
 }
 
@@ -158,7 +159,7 @@ async function sweepStudy(
 ): Promise<number> {
   const stated = readFlags(flags);
   const progress = progressOf(terminal, flags.quiet ?? false);
-  const { out, json, journal } = flags;
+  const { out, json, verbose, journal } = flags;
   if (flags.on === SLURM) return sweepOnSlurm(terminal, slurmRun(file, flags, stated));
   for (const [name, value] of Object.entries({
     slurm: flags.slurm,
@@ -169,7 +170,7 @@ async function sweepStudy(
   if (flags.part !== undefined && out !== undefined) {
     const { part, into } = await preparePart(terminal, file, out, flags, stated);
     const hint = `Part ${flags.part} is saved in ${into}. When all parts are done, run: npx protolab collect ${out}`;
-    await runStudy(terminal, progress, { file, ...part, json, hint });
+    await runStudy(terminal, progress, { file, ...part, json, verbose, hint });
     return 0;
   }
   const { endingAtOnce = (work) => work() } = terminal;
@@ -181,7 +182,7 @@ async function sweepStudy(
   const used = seed ?? randomInt(2 ** 47);
   if (seed === undefined) progress.note(`seed ${used} (chosen)`);
   const options = { ...run, seed: used, ...stated.options, ...(journal === undefined ? {} : { journal }) };
-  await runStudy(terminal, progress, { file, study, options, out, json, hint: NO_FILES_HINT });
+  await runStudy(terminal, progress, { file, study, options, out, json, verbose, hint: NO_FILES_HINT });
   return 0;
 }
 

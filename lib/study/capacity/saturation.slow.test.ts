@@ -62,7 +62,7 @@ test("load is a fraction of the capacity of a protocol without a model", async (
   for (const { point, measures } of result.rows)
     assert.ok(Math.abs(Number(measures.cpuUtilisation?.mean) / Number(point.load) - 1) < 0.05);
   assert.match(
-    String(result.table()),
+    String(result.table({ verbose: true })),
     /rate \[1\/s\].*No model of commitLatency for echo: none is built in/s,
   );
   assert.match(JSON.stringify(result.plot({ x: "rate" }).data), /"x":\[50,150\]/);

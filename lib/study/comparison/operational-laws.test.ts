@@ -56,7 +56,7 @@ test("A23: a large point takes the model only from its own row, and says so", as
     ["agrees", undefined],
   );
   assert.match(
-    String(result.table()),
+    String(result.table({ verbose: true })),
     /No model of commitLatency for raft at 1 of 2 points: .* above 50 nodes/,
   );
 });

@@ -49,7 +49,7 @@ test("control variates cut the runs for M/M/4 at 90% load tenfold and cover the 
   assert.equal(row.replications, PILOT_RUNS);
   assert.equal(n, row.replications);
   assert.match(
-    String(result.table()),
+    String(result.table({ verbose: true })),
     /Control variates reduce the noise in the mean latencies of 1 of 1 points/,
   );
   // The row keeps the unadjusted estimate, whose confidence interval is wider.

@@ -14,20 +14,20 @@ import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts
 import { canonicalJson } from "../../core/spec/system.ts";
 import { type Dimension, formatQuantity } from "../../core/units.ts";
 import { asNote, type Note, notesOn, type Warning } from "../../core/warning.ts";
-import { findProtocol } from "../../protocols/index.ts";
 import { isAboutStalls, isMinor } from "../diagnosis/caveats.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { firstWarnings, type Labeled, mergeWarnings } from "../diagnosis/warning-text.ts";
 import { readSelector } from "../planning/point-selector.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { unsafeNotes } from "../results/fault-text.ts";
+import { protocolTitle } from "../results/protocol-title.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { pointText, valueText } from "../results/row-warnings.ts";
 import { setupNotes } from "../results/setup.ts";
 import { notesOf, parameterNames } from "../tables/estimate-tables.ts";
 
-export { pointText, valueText };
+export { pointText, protocolTitle, valueText };
 
 /** Text and size options that a caller may set for a chart. Warnings always come from the result. */
 export type FigureWords = Omit<FigureText, "warning">;
@@ -290,12 +290,6 @@ export function parameterTitle(name: string): string {
 /** Gives the dimensions of parameters. */
 interface Units {
   unitOf(parameter: string): Dimension;
-}
-
-/** Spells a protocol's name as its title does, such as `Raft` for `raft`. Other text is returned unchanged. */
-export function protocolTitle(name: string): string {
-  const start = findProtocol(name)?.title.slice(0, name.length) ?? name;
-  return start.toLowerCase().replaceAll(" ", "-") === name ? start : name;
 }
 
 /** Formats a parameter's value for a legend or a caption. */

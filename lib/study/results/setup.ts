@@ -10,6 +10,8 @@ export interface FixedSetting {
   readonly unit?: string;
   /** The only system or design that has this value. Absent if all have it. */
   readonly system?: string;
+  /** True for a default of a scenario that names a testbed. */
+  readonly isImplied?: true;
 }
 
 /** Returns the setup line, or nothing for a result that has no setup. */
@@ -22,6 +24,10 @@ export function setupNotes(setup: readonly FixedSetting[] = []): string[] {
   });
   return parts.length === 0 ? [] : [`Setup: ${parts.join("; ")}`];
 }
+
+/** Like `setupNotes`, but lets the name of a testbed stand for the defaults that all systems share. */
+export const briefSetupNotes = (setup: readonly FixedSetting[] = []): string[] =>
+  setupNotes(setup.filter(({ isImplied, system }) => !isImplied || system !== undefined));
 
 /** Combines the setups of several named systems. A setting that all of them share appears once, and first. */
 export function mergeSetups(setups: readonly (readonly [string, readonly FixedSetting[]])[]): FixedSetting[] {

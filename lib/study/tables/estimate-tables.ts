@@ -37,6 +37,7 @@ import { warningsOf } from "../results/row-warnings.ts";
 import { runLengthText } from "../results/run-length-text.ts";
 import { defaultColumns, limitColumn, rateColumn } from "./default-columns.ts";
 import { measuredColumns, measurementNotes, percentileNotes } from "./measured-columns.ts";
+import { screenNotes } from "./screen-notes.ts";
 import { type Line, recordsOf } from "./table-lines.ts";
 import {
   type ColumnUnit,
@@ -120,7 +121,8 @@ export function resultTable(
   result: ResultData,
   lines: readonly Line[],
   references: readonly MeasureReference[],
-  forPrint: () => TextTable,
+  forPrint: (names: "titles" | "ids") => TextTable,
+  verbose = false,
 ): TextTable {
   const rows = lines.flatMap(({ row }) => row ?? []);
   // A point that was only measured has no row, so it gets `filler` in the columns of the simulation.
@@ -144,14 +146,18 @@ export function resultTable(
     ...[
       limitColumn(result, rows),
       stateColumn(rows) ?? [],
-      { heading: "n", cells: rows.map((row) => String(row.replications)) },
+      { heading: "runs", cells: rows.map((row) => String(row.replications)) },
     ]
       .flat()
       .map((column) => spread(column)),
   ];
-  const notes = [...new Set([...tableNotes(result, references), ...percentileNotes(result, references)])];
-  if (firstLatency !== undefined) notes.push(...unseenNotes(rows));
-  return new TextTable(columns, transposed(columns), recordsOf(lines), notes, { forPrint });
+  const more = [
+    ...percentileNotes(result, references),
+    ...(firstLatency === undefined ? [] : unseenNotes(rows)),
+  ];
+  const notes = [...new Set([...tableNotes(result, references), ...more])];
+  const screen = screenNotes(result, shownNotes(result, references), notes, verbose);
+  return new TextTable(columns, transposed(columns), recordsOf(lines), notes, { forPrint, screen });
 }
 
 /** Chooses a metric's display unit from its simulated, predicted, and measured values. */
@@ -223,25 +229,34 @@ function measureColumns(
   };
   const compared = models.filter((model) => rows.some((row) => found(row, model) !== undefined));
   const columnsOf = (heading: string, list: readonly (Comparison | undefined)[], none: string): Column[] => [
-    { heading, cells: list.map((c) => predictionText(c, unit)) },
+    { heading: headed(heading, unit), cells: list.map((c) => predictionText(c, unit)) },
     { heading: "error", cells: list.map((c) => (c?.error == null ? EMPTY : signedPercent(c.error))) },
     { heading: "verdict", align: "left", cells: list.map((c) => c?.verdict ?? none) },
   ];
   const applying = rows.map((row) => row.comparisons.filter((c) => c.measure === text && c.verdict !== null));
-  // If at most one model applies to each row, all models share one set of columns.
+  // If at most one model applies to each row, all models share one set of columns. They are named in a column only
+  // if the rows of one protocol have different ones.
+  const pairs = new Set(
+    rows.flatMap(({ system }, i) => applying[i].map(({ model }) => `${system.protocol} ${model}`)),
+  );
+  const modeled = protocolsOf(rows.filter((_, i) => applying[i].length > 0));
+  const names: Column[] =
+    pairs.size > modeled.length
+      ? [{ heading: "model name", align: "left", cells: applying.map(([c]) => c?.model ?? EMPTY) }]
+      : [];
   const modelColumns: Column[] =
     compared.length > 1 && applying.every(({ length }) => length <= 1)
       ? [
-          { heading: "model", align: "left", cells: applying.map(([c]) => c?.model ?? EMPTY) },
+          ...names,
           ...columnsOf(
-            "predicted",
+            "model",
             applying.map(([c]) => c),
             "no model",
           ),
         ]
       : compared.flatMap((model) =>
           columnsOf(
-            model,
+            compared.length === 1 ? "model" : model,
             rows.map((row) => found(row, model)),
             "does not apply",
           ),
@@ -292,11 +307,15 @@ const hiddenModels = ({ study }: ResultData, metrics?: readonly MeasureReference
       : model.id,
   );
 
-/** Returns the notes below a table. Unlike a chart's notes, they also explain how input files were parsed. */
-export const tableNotes = (result: ResultData, metrics?: readonly MeasureReference[]): string[] => [
-  ...notesOf(result)
+/** Returns the notes on the runs and on the models of some metrics. */
+const shownNotes = (result: ResultData, metrics?: readonly MeasureReference[]): Note[] =>
+  notesOf(result)
     .filter(({ model }) => !hiddenModels(result, metrics).some((id) => id === model))
-    .map(({ code, text }) => (code === "intervals" ? `± ${text}` : text)),
+    .map((note) => (note.code === "intervals" ? { ...note, text: `± ${note.text}` } : note));
+
+/** Returns all notes of a table. Unlike a chart's notes, they also explain how input files were parsed. */
+export const tableNotes = (result: ResultData, metrics?: readonly MeasureReference[]): string[] => [
+  ...shownNotes(result, metrics).map(({ text }) => text),
   ...(result.facts.modelNotes ?? []),
   ...measurementNotes(result),
   ...warningSentences(warningsOf(result)),
@@ -425,7 +444,7 @@ export function comparisonTable(result: ResultData): TextTable {
     simulated: simulated[i] ?? null,
     state: row.state,
   }));
-  return new TextTable(columns, transposed(columns), records, tableNotes(result));
+  return withNotes(result, columns, records);
 }
 
 /** Builds a table with one column per latency component. Omits components that are zero at every point. */
@@ -449,7 +468,13 @@ export function attributionTable(result: ResultData): TextTable {
     })),
   ];
   const records = rows.map((row) => ({ point: row.point, ...row.attribution }));
-  return new TextTable(columns, transposed(columns), records, tableNotes(result));
+  return withNotes(result, columns, records);
+}
+
+function withNotes(result: ResultData, columns: readonly Column[], records: readonly object[]): TextTable {
+  const notes = tableNotes(result);
+  const screen = screenNotes(result, shownNotes(result), notes, false);
+  return new TextTable(columns, transposed(columns), records, notes, { screen });
 }
 
 const toleranceText = (tolerance: Tolerance): string =>

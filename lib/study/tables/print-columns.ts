@@ -56,6 +56,8 @@ export interface PrintContext {
   readonly references: readonly MeasureReference[];
   readonly headings: Readonly<Record<string, string>>;
   readonly intervals: boolean;
+  /** Whether systems appear under their titles, such as `Raft`, or under the names that programs use. */
+  readonly names: "titles" | "ids";
   /** The name of each model in headings, by ID. Null if no line has two models, which then share a column. */
   readonly modelNames: ReadonlyMap<string, string> | null;
 }

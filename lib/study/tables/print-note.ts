@@ -1,5 +1,6 @@
 /** Writes the one note below a table for print. */
 
+import { originOf } from "../../core/spec/origin.ts";
 import type { Tolerance } from "../../statistics/verdict.ts";
 import type { CompareSpec, Comparison } from "../comparison/comparison.ts";
 import { hasMeans } from "../diagnosis/state.ts";
@@ -7,8 +8,9 @@ import { warningSentences } from "../diagnosis/warning-text.ts";
 import { referenceText } from "../metrics/metrics.ts";
 import type { PointValue } from "../planning/points.ts";
 import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
+import { loadNotes } from "../results/load-notes.ts";
 import { warningsOf } from "../results/row-warnings.ts";
-import { setupNotes } from "../results/setup.ts";
+import { briefSetupNotes } from "../results/setup.ts";
 import { levelText, range } from "./estimate-tables.ts";
 import { applying, capitalized, type MetricBlock, type Part, type PrintContext } from "./print-columns.ts";
 import { type Parameter, valueTitle } from "./print-parameters.ts";
@@ -128,6 +130,15 @@ function caveats({ result, lines }: PrintContext, { cells }: Shown): string[] {
     ...Object.entries(STATES).flatMap(([state, meaning]) =>
       cells.includes(state) ? [`${capitalized(state)}: ${meaning}`] : [],
     ),
+    ...loadNotes(rows).map(({ text }) => text),
+    ...new Set(
+      rows.flatMap(({ system }) => {
+        const { notes = [], implementation = [] } = originOf(system, "protocol");
+        return [...(originOf(system, "settings").notes ?? []), ...notes, ...implementation].map((note) =>
+          capitalized(note.replace(/\.$/, "")),
+        );
+      }),
+    ),
     ...faultNotes(rows),
     ...unsafeNotes(rows).map(capitalized),
     ...warningSentences(warnings, 1).map((sentence) => sentence.slice(0, -1)),
@@ -153,7 +164,7 @@ export function printNote(context: PrintContext, shown: Shown): string {
     ...(hasModels ? context.result.study.compared.flatMap((spec) => modelNote(context, shown, spec)) : []),
     ...blocks.flatMap(({ notes }) => notes),
     ...caveats(context, shown),
-    ...setupNotes(context.result.facts.setup),
+    ...briefSetupNotes(context.result.facts.setup),
   ];
   return sentences.map((sentence) => `${sentence}.`).join(" ");
 }

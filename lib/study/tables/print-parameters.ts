@@ -1,5 +1,6 @@
 /** Formats swept parameters and their values in a table for print. */
 import type { PointValue } from "../planning/points.ts";
+import { protocolTitle } from "../results/protocol-title.ts";
 import { capitalized, type PrintContext, unitText } from "./print-columns.ts";
 import { fixed, parameterDecimals } from "./print-numbers.ts";
 import { type ColumnUnit, columnUnit } from "./text-table.ts";
@@ -24,7 +25,7 @@ function titleOf(name: string): string {
 }
 
 /** Chooses the unit and format of a swept parameter. */
-export function parameterOf({ result, lines, headings }: PrintContext, name: string): Parameter {
+export function parameterOf({ result, lines, headings, names }: PrintContext, name: string): Parameter {
   const values = [...new Set(lines.map(({ point }) => point[name]))];
   const numbers = values.filter((value): value is number => typeof value === "number");
   const unit = columnUnit(numbers.length === 0 ? "one" : result.study.unitOf(name), numbers);
@@ -32,6 +33,8 @@ export function parameterOf({ result, lines, headings }: PrintContext, name: str
   const text = (value: PointValue): string => {
     if (typeof value === "number") return fixed(value / unit.factor, decimals);
     if (Object.hasOwn(headings, String(value))) return headings[String(value)];
+    if (typeof value === "string" && names === "titles" && /^(protocol|system)$/.test(name))
+      return protocolTitle(value);
     return typeof value === "string" ? value : value ? "yes" : "no";
   };
   return { name, title: Object.hasOwn(headings, name) ? headings[name] : titleOf(name), unit, values, text };

@@ -14,6 +14,7 @@ import {
 } from "../metrics/metrics.ts";
 import { type PointValue, pointKey } from "../planning/points.ts";
 import type { ResultData } from "../results/result-data.ts";
+import { rateColumn } from "./default-columns.ts";
 import { parameterNames, tableNotes } from "./estimate-tables.ts";
 import { missingPercentile } from "./measured-columns.ts";
 import {
@@ -30,7 +31,7 @@ import { printNote } from "./print-note.ts";
 import { type Parameter, parameterOf } from "./print-parameters.ts";
 import { type Line, recordsOf } from "./table-lines.ts";
 import { MISSING } from "./table-text.ts";
-import { type TableColumn, TextTable } from "./text-table.ts";
+import { digits, type TableColumn, TextTable } from "./text-table.ts";
 
 /** The options of `StudyResult.table` that ask for the print layout. */
 export interface PrintOptions {
@@ -203,6 +204,7 @@ export function printTable(
   lines: readonly Line[],
   defaults: readonly MeasureReference[],
   options: PrintOptions,
+  names: "titles" | "ids",
 ): TextTable {
   const { headings = {}, intervals = true } = options;
   const choice = readChoice(result, options.columns);
@@ -213,7 +215,7 @@ export function printTable(
   checkHeadings(result, lines, metrics, headings);
   const overlaps = lines.some((line) => metrics.some((metric) => applying(line, metric).length > 1));
   const modelNames = overlaps ? modelNamesOf(result, lines, headings) : null;
-  const context = { result, lines, references, headings, intervals, modelNames };
+  const context = { result, lines, references, headings, intervals, modelNames, names };
   const parameters = [...new Set([...choice.parameters, ...parameterNames(lines)])].map((name) =>
     parameterOf(context, name),
   );
@@ -243,7 +245,7 @@ export function printTable(
         cells: groups.map(([{ point }]) => text(point[name])),
       }),
     ),
-    ...blocks.flatMap((block) => laidOut(block, groups, across)),
+    ...[...rateBlocks(lines, references), ...blocks].flatMap((block) => laidOut(block, groups, across)),
   ];
   // A point that was measured only for other metrics would be an empty row.
   const cells = groups
@@ -253,13 +255,31 @@ export function printTable(
     );
   const constants = others.filter((parameter) => !keys.includes(parameter));
   const footnote = printNote(context, { blocks, metrics, parameters, constants, cells: cells.flat() });
-  return new TextTable(
+  const table: TextTable = new TextTable(
     columns.map(({ cells: _, ...column }) => column),
     cells,
     recordsOf(lines),
     tableNotes(result),
-    { footnote },
+    {
+      footnote,
+      forPrint: (wanted) => (wanted === names ? table : printTable(result, lines, defaults, options, wanted)),
+    },
   );
+  return table;
+}
+
+/** Returns the column of the rates that result from the setting `load`, if the table on the screen has one. */
+function rateBlocks(lines: readonly Line[], shown: readonly MeasureReference[]): MetricBlock[] {
+  const cell = ({ row }: Line): string => (row?.rate === undefined ? "" : digits(row.rate));
+  const columns = [{ path: [], part: "simulated", cell } as const];
+  const rows = lines.flatMap(({ row }) => row ?? []);
+  return rateColumn(rows, shown).map(() => ({
+    name: "Rate",
+    heading: "Rate (1/s)",
+    columns,
+    notes: [],
+    uncertainty: 0,
+  }));
 }
 
 /** Groups the lines that share a row of the table. */

@@ -18,6 +18,8 @@ export interface TableOptions<P = PointShape> extends PrintOptions {
   readonly where?: PointSelector<P>;
   /** Maximum number of points to show. */
   readonly first?: number;
+  /** Whether to show all notes and settings below the table. By default, text omits routine ones, and HTML folds them. */
+  readonly verbose?: boolean;
 }
 
 const PRINT_OPTIONS = ["columns", "across", "headings", "intervals"] as const;
@@ -28,6 +30,7 @@ export function studyTable(result: ResultData, options: TableOptions): TextTable
     "measures",
     "first",
     "where",
+    "verbose",
     ...PRINT_OPTIONS,
   ]);
   const { measures, first, where = () => true } = options;
@@ -40,8 +43,9 @@ export function studyTable(result: ResultData, options: TableOptions): TextTable
   if (lines.length === 0)
     throw new UsageError(`study: table: where must match at least 1 point, got 0 of ${result.rows.length}`);
   const references = shownMeasures(result, measures);
-  const forPrint = (): TextTable => printTable(result, lines, references, options);
+  const forPrint = (names: "titles" | "ids"): TextTable =>
+    printTable(result, lines, references, options, names);
   return PRINT_OPTIONS.some((name) => options[name] !== undefined)
-    ? forPrint()
-    : resultTable(result, lines, references, forPrint);
+    ? forPrint("titles")
+    : resultTable(result, lines, references, forPrint, options.verbose);
 }

@@ -29,13 +29,25 @@ export interface TableFileOptions {
   readonly note?: boolean;
 }
 
-/** The relation of a table to its layout for print. */
+/** The notes of a table in their order on a screen. */
+export interface ScreenNotes {
+  /** These come first, and stand out. */
+  readonly warnings: readonly string[];
+  readonly shown: readonly string[];
+  /** HTML folds these, and text omits them. */
+  readonly folded: readonly string[];
+}
+
+/** The layouts of a table for a screen and for print. */
 interface PrintLayout {
+  readonly screen?: ScreenNotes;
   /** The one note that a table for print shows instead of all its notes. */
   readonly footnote?: string;
-  /** Builds the table that LaTeX, Markdown, and CSV show instead of this one. */
-  readonly forPrint?: () => TextTable;
+  /** Builds the table that LaTeX, Markdown, and CSV show instead of this one. CSV keeps the IDs of systems. */
+  readonly forPrint?: (names: "titles" | "ids") => TextTable;
 }
+
+const WARNING_STYLE = "border-left:3px solid #b3001b;padding-left:8px;max-width:46rem";
 
 /** Points per CSS pixel, reduced by 5% because the columns of USENIX and ACM are narrower than `"column"`. */
 const POINTS_PER_PIXEL = 0.75 * 0.95;
@@ -65,7 +77,7 @@ export function shownAs<Row>(rows: Row[], table: () => TextTable): Row[] {
 export class TextTable {
   readonly columns: readonly TableColumn[];
   readonly cells: readonly (readonly string[])[];
-  /** Notes to show below the table. */
+  /** All notes. Text may show only the main ones. */
   readonly notes: readonly string[];
   private readonly records: readonly object[];
   readonly #layout: PrintLayout;
@@ -84,18 +96,20 @@ export class TextTable {
     this.notes = notes;
   }
 
-  private get shownNotes(): readonly string[] {
-    const { footnote } = this.#layout;
-    return footnote === undefined ? this.notes : [footnote].filter((note) => note !== "");
+  private get screenNotes(): ScreenNotes {
+    const { footnote, screen } = this.#layout;
+    const shown = footnote === undefined ? this.notes : [footnote].filter((note) => note !== "");
+    return screen ?? { warnings: [], shown, folded: [] };
   }
 
   private get printed(): TextTable {
-    return this.#layout.forPrint?.() ?? this;
+    return this.#layout.forPrint?.("titles") ?? this;
   }
 
   /** Returns the table as aligned text, with one line per row. */
   toString(): string {
-    const { columns, cells, shownNotes: notes } = this;
+    const { columns, cells } = this;
+    const { warnings, shown } = this.screenNotes;
     const head = headingRows(columns);
     const widths = columns.map((_, i) =>
       [...head, ...cells].reduce((widest, row) => Math.max(widest, [...row[i]].length), 0),
@@ -107,7 +121,9 @@ export class TextTable {
     const line = (texts: readonly string[]): string => texts.map(pad).join("  ").trimEnd();
     const rule = widths.map((width) => "-".repeat(width)).join("  ");
     const body = [...head.map(line), rule, ...cells.map(line)];
-    return [...body, ...(notes.length > 0 ? ["", ...notes] : [])].join("\n");
+    return [body, warnings, shown]
+      .flatMap((lines) => (lines.length > 0 ? [lines.join("\n")] : []))
+      .join("\n\n");
   }
 
   /** Returns the table as HTML. */
@@ -119,7 +135,17 @@ export class TextTable {
     const head = headingRows(this.columns)
       .map((texts) => row("th", texts))
       .join("");
-    const notes = this.shownNotes.map((note) => `<p class="note">${escapeHtml(note)}</p>`).join("\n");
+    const { warnings, shown, folded } = this.screenNotes;
+    const small = (note: string): string => `<p class="note">${escapeHtml(note)}</p>`;
+    const notes = [
+      ...warnings.map((text) => `<p class="warning" style="${WARNING_STYLE}"><b>${escapeHtml(text)}</b></p>`),
+      ...shown.map(small),
+      ...(folded.length === 0
+        ? []
+        : [
+            `<details><summary><small>Setup and method</small></summary>${folded.map(small).join("")}</details>`,
+          ]),
+    ].join("\n");
     return `<table class="protolab-table">\n<thead>${head}</thead>\n<tbody>\n${this.cells
       .map((texts) => row("td", texts))
       .join("\n")}\n</tbody>\n</table>${notes === "" ? "" : `\n${notes}`}`;
@@ -135,13 +161,13 @@ export class TextTable {
   /** Returns the table as Markdown. */
   markdown(options: Pick<TableFileOptions, "note"> = {}): string {
     const { note } = readFileOptions("table.markdown", options);
-    const { columns, cells, shownNotes } = this.printed;
-    return markdownTable(columns, cells, note ? shownNotes : []);
+    const { columns, cells, screenNotes } = this.printed;
+    return markdownTable(columns, cells, note ? [...screenNotes.warnings, ...screenNotes.shown] : []);
   }
 
   /** Returns the table as CSV, with the numbers rounded as in print and without notes. */
   csv(): string {
-    const { columns, cells } = this.printed;
+    const { columns, cells } = this.#layout.forPrint?.("ids") ?? this;
     return csvTable(columns, cells);
   }
 
@@ -228,13 +254,13 @@ export const PERCENT: ColumnUnit = { unit: "%", factor: 0.01 };
 
 /**
  * Chooses a column's display unit. It takes the median of the nonzero absolute values, and picks the largest
- * unit in which that median is at least 1.
+ * unit in which that median is at least 1. A column of times without any value is in milliseconds.
  */
 export function columnUnit(dimension: Dimension, values: readonly number[]): ColumnUnit {
   const ladder = DISPLAY_UNITS[dimension];
   const sizes = values.map(Math.abs).filter((value) => value > 0);
   sizes.sort((a, b) => a - b);
-  const median = sizes[Math.floor(sizes.length / 2)] ?? 0;
+  const median = sizes[Math.floor(sizes.length / 2)] ?? (dimension === "time" ? 1e-3 : 0);
   const [unit, factor] = ladder.find(([, size]) => median >= size) ?? ladder[ladder.length - 1];
   return { unit, factor };
 }

@@ -1,0 +1,48 @@
+/** Arranges the notes below a study's table, so that warnings come first and routine notes take few lines. */
+import { sentences } from "../../charts/caption.ts";
+import type { Note } from "../../core/warning.ts";
+import { isCaveat } from "../diagnosis/caveats.ts";
+import { warningSentences } from "../diagnosis/warning-text.ts";
+import type { ResultData } from "../results/result-data.ts";
+import { warningsOf } from "../results/row-warnings.ts";
+import { briefSetupNotes, setupNotes } from "../results/setup.ts";
+import type { ScreenNotes } from "./text-table.ts";
+
+/** The topics that change no conclusion. */
+const ROUTINE = ["control-variates", "latex", "no-model"];
+/** The topics that stand out like warnings. */
+const ALARMING = ["unsafe", "stopped", "factor-of-8"];
+/** Most notes that share one line. A longer paragraph would be harder to read than a list. */
+const MAX_JOINED = 3;
+
+const joined = (texts: readonly string[]): readonly string[] =>
+  texts.length < 2 || texts.length > MAX_JOINED ? texts : [sentences(texts)];
+
+/**
+ * Shows one line each for the runs, the models, other caveats, and the setup.
+ *
+ * @param method the notes on the runs and the models
+ * @param all the texts of all notes, including those of `method`
+ */
+export function screenNotes(
+  result: ResultData,
+  method: readonly Note[],
+  all: readonly string[],
+  verbose: boolean,
+): ScreenNotes {
+  const { notes = [], setup } = result.facts;
+  const about = (...codes: string[]): string[] =>
+    [...method, ...notes].flatMap(({ code, text }) => (codes.includes(code) ? text : []));
+  const problems = warningSentences(warningsOf(result).filter((warning) => !isCaveat(warning)));
+  const warnings = [...problems, ...about(...ALARMING)];
+  const rest = all.filter((text) => !warnings.includes(text));
+  if (verbose) return { warnings, shown: rest, folded: [] };
+  const [runs, models, full] = [about("intervals"), about("tolerance"), setupNotes(setup)];
+  const placed = [...runs, ...models, ...full, ...about(...ROUTINE)];
+  const brief = briefSetupNotes(setup);
+  return {
+    warnings,
+    shown: [...runs, ...joined(models), ...joined(rest.filter((text) => !placed.includes(text))), ...brief],
+    folded: [...about(...ROUTINE), ...full.filter((text) => !brief.includes(text))],
+  };
+}
