@@ -21,7 +21,8 @@ export interface LineLabel {
 }
 
 const SIZE = 12;
-const HEIGHT = 13;
+/** Height of a label's letters, and the least distance of two labels above each other, in pixels. */
+const [HEIGHT, LINE] = [13, 16];
 const MAX_LABELS = 8;
 /** Largest fraction of a figure's width that is given up for labels to the right of the plot. */
 const MAX_ROOM = 0.22;
@@ -31,7 +32,7 @@ const MAX_TRIES = 3000;
 const CLEARANCE = { own: 1, other: 4, marker: 3 } as const;
 
 /** Offsets from a line's end to the near edge of its label, in pixels. A negative x puts the label to the left. */
-const AFTER: readonly Point[] = [0, -4, 4, -8, 8, -13, 13].map((dy) => [9, dy]);
+const AFTER: readonly Point[] = [0, -4, 4, -8, 8, -12, 12, -16, 16].map((dy) => [9, dy]);
 const AROUND: readonly Point[] = [...AFTER, [-1, -13], [-1, 14], [-10, 0], [-10, -7], [-1, 20], [-1, -19]];
 
 /** A possible position of a label. */
@@ -231,7 +232,7 @@ function spotsAlong(scene: Scene, label: LineLabel): Spot[][] {
 /** Whether two labels overlap, or lie above each other in another order than their lines. */
 function clash({ box: a, level }: Spot, { box: b, level: other }: Spot): boolean {
   if (a.left >= b.left + b.width + 4 || b.left >= a.left + a.width + 4) return false;
-  return Math.abs(a.top - b.top) < HEIGHT || (a.top - b.top) * (level - other) < 0;
+  return Math.abs(a.top - b.top) < LINE - 0.01 || (a.top - b.top) * (level - other) < 0;
 }
 
 /** Picks one position for each label by backtracking. */

@@ -28,7 +28,7 @@ const result = await sweep.run(short);
 const near = (got: number, expected: number, within: number): void =>
   assert.ok(Math.abs(got / expected - 1) < within, `${got} is not ${expected}`);
 const traces = ({ data }: Chart) =>
-  data as { name?: string; x: number[]; fill?: string; marker?: { color: string } }[];
+  data as { name?: string; x: number[]; y: number[]; fill?: string; marker?: { color: string } }[];
 const colorOf = (chart: Chart, name: string): string =>
   traces(chart).find((one) => one.name === name)?.marker?.color ?? assert.fail(name);
 const textOf = ({ layout }: Chart): string =>

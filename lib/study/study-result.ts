@@ -53,7 +53,7 @@ import type { Study } from "./study.ts";
 import { capacitiesOf, type KneeRequest, type KneeRow } from "./sweep/capacity.ts";
 import { capacityTable } from "./sweep/capacity-table.ts";
 import { PointResult } from "./sweep/replay.ts";
-import { attributionTable, comparisonTable } from "./tables/estimate-tables.ts";
+import { attributionTable, comparisonTable } from "./tables/detail-tables.ts";
 import { extremeOf } from "./tables/record-methods.ts";
 import {
   longRecords,

@@ -132,8 +132,8 @@ const MEASURE = `(async (figure) => {
 /** Describes the first overlap between two parts or the first part outside the figure, if any. */
 function collision(parts: readonly Part[], { layout }: Figure): string | undefined {
   const { width = 0, height = 0, annotations = [] } = layout;
-  const labels = annotations.flatMap(({ name, text = "" }) =>
-    name === "label" ? plainLines(text).join("") : [],
+  const labels = annotations.flatMap((note) =>
+    "name" in note && note.name === "label" ? plainLines(note.text ?? "").join("") : [],
   );
   for (const [i, a] of parts.entries()) {
     if (a.left < 0 || a.top < 0 || a.right > width || a.bottom > height)

@@ -315,23 +315,12 @@ function errorView(where: string, input: Framed<ComparisonFigureInput>): Figure 
     ),
   ];
   const data = withEntries(traces, input.width);
-  const text = {
-    height:
-      (isNarrow(input.width) ? 110 : 200) +
-      rowHeight(y) * points.length +
-      (isNarrow(input.width) ? heightBelow(data, input.width ?? 0) : 0),
-    ...input,
-  };
+  const around = isNarrow(input.width) ? 110 + heightBelow(data, input.width ?? 0) : 200;
+  const text = { height: around + rowHeight(y) * points.length, ...input };
   const needs = { tickWidth: tickWidth(y, 12) - 26 };
   const area = areaOf(text, data, needs);
-  return {
-    data,
-    layout: {
-      ...baseLayout(text, data, area, needs),
-      ...axesIn(area, x, y, "x"),
-    },
-    config: CONFIG,
-  };
+  const layout = { ...baseLayout(text, data, area, needs), ...axesIn(area, x, y, "x") };
+  return { data, layout, config: CONFIG };
 }
 
 function checkErrorPoints(where: string, points: readonly ComparisonPoint[]): void {

@@ -74,8 +74,7 @@ export function dotsFigure(input: DotsFigureInput): Chart {
   return chart("dotsFigure", KEYS, input, draw);
 }
 
-function draw(where: string, input: Framed<DotsFigureInput>): Figure {
-  const level = checkLevel(where, input.level);
+function checkedLines(where: string, input: Framed<DotsFigureInput>): SeriesLine[] {
   const names = nonEmpty(where, "names", input.names, "name");
   if (names.length > MAX_NAMES)
     throw new DomainError(`${where}: names must have at most ${MAX_NAMES} entries, got ${names.length}`);
@@ -92,6 +91,13 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
     throw new DomainError(
       `${where}: x must be an index into names, 0 to ${names.length - 1}, got ${show(invalid)}`,
     );
+  return lines;
+}
+
+function draw(where: string, input: Framed<DotsFigureInput>): Figure {
+  const level = checkLevel(where, input.level);
+  const { names } = input;
+  const lines = checkedLines(where, input);
   const { ys } = valuesOf([{ lines, input: { series: input.series } }], input.x);
   const x = makeAxis(`${where}: x`, input.x, input.bars && input.x.scale !== "log" ? [0, ...ys] : ys, {
     fromZero: true,
@@ -126,16 +132,8 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
   const area = areaOf(text, keys, needs);
   const plot = [area.width - area.left - area.right, area.height - area.top - area.bottom];
   const [length, across] = below ? plot.reverse() : plot;
-  const rows: Rows = {
-    x,
-    names,
-    styling,
-    form,
-    width: SPREAD[form] / slots.length,
-    length,
-    across,
-    isUpright: below !== undefined,
-  };
+  const width = SPREAD[form] / slots.length;
+  const rows: Rows = { x, names, styling, form, width, length, across, isUpright: below !== undefined };
   const positionIn = (slot: number) => (row: number) => -row - (slot + 0.5 - slots.length / 2) * rows.width;
   const traces = [
     ...slots.flatMap(({ line, isMeasured }, i) =>
@@ -144,26 +142,17 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
     ...slots.flatMap((slot, i) => tracesOf(slot, positionIn(i), rows)),
   ];
   const axes = below ? axesIn(area, categories, x) : axesIn(area, x, categories, "x");
-  const named = below && {
-    xaxis: {
-      ...plotlyAxis(categories),
-      ticks: "" as const,
-      tickangle: 0,
-      tickfont: { size: below.size },
-      showgrid: false,
-    },
-  };
   const base = baseLayout(text, keys, area, needs);
-  return {
-    data: [...keys, ...(below ? traces.map(upright) : traces)],
-    layout: {
-      ...base,
-      ...axes,
-      ...named,
-      shapes: [...(form === "dots" ? dividers(names.length) : []), ...(base.shapes ?? [])],
-    },
-    config: CONFIG,
+  const unmarked = below && {
+    ticks: "" as const,
+    tickangle: 0,
+    tickfont: { size: below.size },
+    showgrid: false,
   };
+  const named = unmarked && { xaxis: { ...plotlyAxis(categories), ...unmarked } };
+  const shapes = [...(form === "dots" ? dividers(names.length) : []), ...(base.shapes ?? [])];
+  const data = [...keys, ...(below ? traces.map(upright) : traces)];
+  return { data, layout: { ...base, ...axes, ...named, shapes }, config: CONFIG };
 }
 
 /** The names below vertical bars, and their font size. */
@@ -294,11 +283,14 @@ function tracesOf(
       .map(escapeText)
       .join("<br>");
   const bars = line.simulated.filter((point) => point.low !== undefined && point.high !== undefined);
-  const predictions = line.model.flatMap((point) => ("y" in point ? [point] : []));
+  const predictions = line.model.flatMap((point) =>
+    "y" in point ? [{ ...point, y: point.y / x.factor }] : [],
+  );
   const common = { type: "scatter", showlegend: false } as const;
   // A tick must show beside a dot that covers it, and must not reach into the next bar.
   const half = form === "bars" ? 0.45 * width : (7.5 * names.length) / across;
   const isBare = name !== "" && !hasPoints(line) && !styling.extraDashes.has(line.measure);
+  const dot = form === "bars" ? UNSEEN : dotOf(style, fill);
   const dash = (styling.extraDashes.get(line.measure) ?? "solid") as Dash;
   return [
     ...overloadMarks(line, styling, {
@@ -325,11 +317,7 @@ function tracesOf(
       x: line.simulated.map((point) => point.y / x.factor),
       y: line.simulated.map((point) => position(point.x)),
       mode: "markers",
-      marker: isMeasured
-        ? measuredMarker(styling, style, fill)
-        : form === "bars"
-          ? UNSEEN
-          : dotOf(style, fill),
+      marker: isMeasured ? measuredMarker(styling, style, fill) : dot,
       hoverinfo: "text",
       hovertext: line.simulated.map((point) =>
         text(
@@ -340,14 +328,7 @@ function tracesOf(
     },
     {
       ...common,
-      ...strokes(
-        predictions.map(({ x: row, y }) => [
-          y / x.factor,
-          position(row) - half,
-          y / x.factor,
-          position(row) + half,
-        ]),
-      ),
+      ...strokes(predictions.map(({ x: row, y }) => [y, position(row) - half, y, position(row) + half])),
       mode: "lines",
       line: { color: isBare ? style.color : INK.text, width: 1.6, dash },
       hoverinfo: "skip",

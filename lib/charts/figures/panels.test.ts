@@ -41,6 +41,12 @@ test("panels have letters, their own axes and warnings, one legend, and one capt
   assert.equal(figure.method, "(a) Seed 1. (b) Seed 2.");
 });
 
+test("a series without a name has none of the legend's colors", () => {
+  const { traces } = viewOf(panels([latency, chartOf("cost", [""])]));
+  const alone = traces.find(({ xaxis }) => xaxis === "x2");
+  assert.ok(traces.every(({ showlegend, marker }) => !showlegend || marker.color !== alone?.marker.color));
+});
+
 test("panels stack in a column, and take the options of other charts", () => {
   const figure = panels([latency, capacity], { title: "Both", titles: ["x", "y"], colors: { B: "black" } });
   const narrow = printed("test", figure, { width: "column", height: 500, title: false, fontSize: 9 }).figure;

@@ -98,7 +98,8 @@ function sharedColors(
     const free = [own, ...SERIES_COLOURS].find((color) => ![...colors.values()].includes(color));
     colors.set(legendgroup, chosenColor(where, chosen, legendgroup, colors.size) ?? free ?? own);
   }
-  return Object.fromEntries(colors);
+  // A series without a name must not look like one in the legend.
+  return { ...(colors.size > 0 && { "": INK.muted }), ...Object.fromEntries(colors) };
 }
 
 function columnsOf(where: string, { charts: { length }, columns, width = 860 }: Framed<PanelsInput>): number {

@@ -2,7 +2,7 @@
 
 import type { Dash, Data } from "plotly.js";
 import { legendName } from "../figure.ts";
-import { type FrameText, LEVEL_NOTE } from "../figure-text.ts";
+import { BARS_NOTE, type FrameText, LEVEL_NOTE } from "../figure-text.ts";
 import { INK } from "../palette.ts";
 import { hasPrediction, limitsOf, type SeriesLine } from "./series-input.ts";
 import { hasPoints, hasSeveralSeries, labelOf, type Styling, styleOf } from "./series-style.ts";
@@ -121,7 +121,9 @@ export function withMarks<Text extends FrameText>(
   const experiments = experimentsIn(lines).filter((name) => name !== "measured");
   const isConnected = simulated.some((line) => connectorWidth(line, styling) > 0);
   const model = form !== "lines" ? "Ticks" : isConnected ? "Thick lines" : "Lines";
-  const hasModel = some((line) => hasPrediction(line) && (form !== "lines" || hasPoints(line)));
+  const hasModel = some(
+    (line) => hasPrediction(line) && (form !== "lines" || hasPoints(line) || !some(hasPoints)),
+  );
   const hasStars = some(({ measured }) => measured.length > 0);
   const fills = [...styling.fills.keys()].flatMap((measure, i) =>
     simulated.some((line) => line.measure === measure)
@@ -140,9 +142,10 @@ export function withMarks<Text extends FrameText>(
     hasModel && `${model}: model`,
     hasStars && `Stars: measured${experiments.length === 1 ? ` (${experiments[0]})` : ""}`,
     ...(fills.length > 1 ? fills : []),
-    estimated.length > 0 &&
-      !isStated &&
-      `${estimated.every(isBanded) ? "Bands" : "Error bars"}: ${level}% CI`,
+    text[BARS_NOTE] ??
+      (estimated.length > 0 &&
+        !isStated &&
+        `${estimated.every(isBanded) ? "Bands" : "Error bars"}: ${level}% CI`),
     some((line) => line.simulated.some(({ range }) => range !== undefined)) &&
       "Pale bars: range of single runs",
     some(({ overloaded }) => overloaded.length > 0) && "Triangles at the edge: overloaded",

@@ -35,7 +35,7 @@ function figureOf(series: readonly SeriesInput[], extra: Partial<SeriesFigureInp
 const subtitleOf = ({ layout }: Figure): string => plainLines(layout.annotations?.[0].text ?? "").join(" ");
 
 const labelsOf = ({ layout }: Figure): unknown[] =>
-  (layout.annotations ?? []).flatMap(({ name, text }) => (name === "label" ? [text] : []));
+  (layout.annotations ?? []).flatMap((note) => ("name" in note && note.name === "label" ? [note.text] : []));
 
 const point = (x: number, y: number, half: number) => ({ x, y, low: y - half, high: y + half });
 

@@ -68,7 +68,7 @@ interface Grid {
 /**
  * Draws a grid of line charts with shared units, colors, and legend. Use it to show one more swept parameter
  * than `seriesFigure` can. The panels share the range of an axis, unless that would squeeze the data of one
- * of them into less than half of it. An axis with a `range` is always shared.
+ * of them into less than half of it, or a quarter for rates. An axis with a `range` is always shared.
  *
  * @param input one panel per value of that parameter
  * @throws DomainError if there are more than 16 panels, or for a panel that `seriesFigure` would reject
@@ -151,8 +151,10 @@ function draw(where: string, input: Framed<SmallMultiplesInput>): Figure {
 function axesOf(where: string, input: AxisInput, values: readonly number[][], fromZero: boolean): Axis[] {
   const shared = makeAxis(where, input, values.flat(), { fromZero });
   const own = values.map((list) => makeAxis(where, { ...input, unit: shared.unit }, list, { fromZero }));
+  // Readers compare capacities across panels, which needs one scale.
+  const least = input.dimension === "rate" ? 0.25 : 0.499;
   const isSqueezed = ({ range: [low, high] }: Axis): boolean =>
-    fractionAt(shared, high) - fractionAt(shared, low) < 0.499;
+    fractionAt(shared, high) - fractionAt(shared, low) < least;
   return own.some(isSqueezed) ? own : values.map(() => shared);
 }
 

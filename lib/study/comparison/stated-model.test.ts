@@ -77,7 +77,7 @@ test("a fitted constant is labeled, and each point is judged by the others", asy
   // This value minimizes (c/1 − 1)² + (c/2 − 1)².
   near(result.rows[0].predictions[0].fitted?.c, 0.0012, 1e-5);
   assert.match(
-    String(result.table()),
+    String(result.table({ verbose: true })),
     /LaTeX: \\mathit\{commitLatency\} = c\nfitted: c = 1.2 ms \(1 ms to 2 ms\)/,
   );
   await assert.rejects(

@@ -54,7 +54,9 @@ test("an edited chart stays, and other formats stay only for the same result", a
 
 test("a sweep that leads with client latency also exports its commit latency", async () => {
   const folder = join(root, "both");
-  await pair.export(folder, QUIET);
+  await pair.export(join(root, "stored"), QUIET);
+  await readStoredResult(join(root, "stored", "result.json")).export(folder, QUIET);
+  assert.deepEqual(chartsIn(folder), chartsIn(join(root, "stored")));
   assert.match(readFileSync(join(folder, "figures", "commitLatency.svg"), "utf8"), /commit latency/i);
 });
 

@@ -9,7 +9,7 @@ import type { Figure } from "../../charts/figure.ts";
 import { FONT_FAMILY } from "../../charts/text.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import type { ResultData } from "../results/result-data.ts";
-import { attributionTable } from "../tables/estimate-tables.ts";
+import { attributionTable } from "../tables/detail-tables.ts";
 import { studyTable } from "../tables/study-table.ts";
 import { resultJson } from "./result-json.ts";
 import { resultProvenance } from "./result-provenance.ts";

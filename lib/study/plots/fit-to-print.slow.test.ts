@@ -129,7 +129,8 @@ test("a whisker reaches from each bar to a percentile", async () => {
   const chart = result.plot({ x: "rate", bars: true, whisker: "p99", models: false, yUnit: "s" });
   const { mean, quantiles } = result.rows[0].measures.commitLatency ?? assert.fail();
   assert.ok(viewOf(chart).traces.some(({ y }) => y[0] === mean && y[1] === quantiles["p99"].mean));
-  assert.equal(chart.caption, "Whiskers reach the p99.");
+  assert.equal(chart.layout.annotations?.[0].text, "Whiskers: p99.");
+  assert.doesNotMatch(chart.caption, /confidence/);
 });
 
 test("a latency component has the same color in every breakdown, and slivers are merged", () => {

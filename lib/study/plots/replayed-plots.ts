@@ -2,7 +2,8 @@
 
 import { makeAxis } from "../../charts/axis.ts";
 import type { Chart } from "../../charts/chart.ts";
-import { type CdfSeries, cdfFigure } from "../../charts/figures/cdf.ts";
+import type { FigureText } from "../../charts/figure-text.ts";
+import { type CdfFigureInput, type CdfSeries, cdfFigure } from "../../charts/figures/cdf.ts";
 import { panels } from "../../charts/figures/panels.ts";
 import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { extent } from "../../charts/ticks.ts";
@@ -133,8 +134,7 @@ export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart
   const [outer, ...inner] = varyingIn(rows);
   const isSplit =
     rows.length > SERIES_COLOURS.length && inner.length > 0 && countValues(rows, outer) <= MAX_PANELS;
-  const groups = groupRows(rows, isSplit ? [outer] : []);
-  for (const group of groups) refuseCrowded(where, group);
+  for (const group of groupRows(rows, isSplit ? [outer] : [])) refuseCrowded(where, group);
   const labels = isSplit ? rows.map(({ point }) => pointLabel(source, point, inner)) : labelsOf(source, rows);
   const series = rows.map((row, i) => {
     const samples = samplesOf(where, row.study, metricBehind(row.study.row, key), options.runs);
@@ -174,31 +174,33 @@ export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart
   const highest = series.reduce((most, { samples }) => samples.reduce((a, b) => Math.max(a, b), most), 0);
   const scale = options.xScale ?? (isPositive && highest > 20 * Math.min(...means) ? "log" : "linear");
   const text = textOf(source, options, { quantity: `distribution of ${title}`, rows, notes });
-  const {
-    tail = false,
-    xLabel,
-    yLabel = tail ? "fraction of slower requests" : "fraction of requests",
-  } = options;
-  const x = { name: title, dimension, scale };
-  if (!isSplit) return cdfFigure({ ...text, yLabel, x, series, tail });
-  const { range, factor, unit } = makeAxis(
-    where,
-    x,
-    series.flatMap(({ samples }) => extent(samples)),
-  );
-  const shared = { ...x, unit, range: [range[0] * factor, range[1] * factor] as const };
-  const charts = groups.map((group) => {
-    const own = series.filter((_, i) => group.includes(rows[i]));
-    return cdfFigure({
-      ...(xLabel && { xLabel }),
-      yLabel,
+  const { tail = false } = options;
+  const yLabel = options.yLabel ?? (tail ? "fraction of slower requests" : "fraction of requests");
+  const figure = { yLabel, x: { name: title, dimension, scale }, series, tail };
+  if (!isSplit) return cdfFigure({ ...text, ...figure });
+  const titles = rows.map(({ point }) => pointLabel(source, point, [outer]));
+  return cdfPanels({ ...figure, ...(options.xLabel && { xLabel: options.xLabel }) }, titles, text);
+}
+
+/**
+ * Spreads distributions over panels that share the range of their x axis.
+ *
+ * @param titles the title of each series' panel
+ */
+function cdfPanels(figure: CdfFigureInput, titles: readonly string[], text: FigureText): Chart {
+  const ends = figure.series.flatMap(({ samples = [] }) => extent(Array.from(samples)));
+  const { range, factor, unit } = makeAxis("cdfPlot", figure.x, ends);
+  const x = { ...figure.x, unit, range: [range[0] * factor, range[1] * factor] as const };
+  const distinct = [...new Set(titles)];
+  const charts = distinct.map((title) =>
+    cdfFigure({
+      ...figure,
+      x,
       height: PANEL_HEIGHT,
-      x: shared,
-      series: own,
-      tail,
-    });
-  });
-  return panels(charts, { ...text, titles: groups.map(([{ point }]) => pointLabel(source, point, [outer])) });
+      series: figure.series.filter((_, i) => titles[i] === title),
+    }),
+  );
+  return panels(charts, { ...text, titles: distinct });
 }
 
 /** Replays a point's first runs, and returns every value of a metric. */

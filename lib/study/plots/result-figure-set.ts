@@ -11,7 +11,6 @@ import type { PointShape, PointValue } from "../planning/points.ts";
 import { plotEstimates } from "../presentation/common.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import { leadsAtClient } from "../tables/default-columns.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
 import { attributionPlot, comparisonPlot } from "./comparison-figures.ts";
 import { listed } from "./figure-notes.ts";
@@ -88,10 +87,12 @@ export function releasedFigures(
   released: ResultData,
   onFailure: OnError,
 ): Record<string, Chart> {
-  const atLeader = Object.create(result, { mainMeasure: { value: result.facts.measures[1] } }) as ResultData;
+  const [first, second] = result.facts.measures;
+  const leadsAtClient = first.measure === "clientLatency" && second?.measure === "commitLatency";
+  const atLeader = Object.create(result, { mainMeasure: { value: second } }) as ResultData;
   const replaced = released.study.compared.slice(result.study.compared.length);
   const suggestions = [
-    ...(leadsAtClient(result) ? alongParameters(downsample(atLeader)) : []),
+    ...(leadsAtClient ? alongParameters(downsample(atLeader)) : []),
     ...comparisons(downsample(released), replaced),
   ];
   return drawAll(suggestions, onFailure);

@@ -64,7 +64,7 @@ test("the method names exactly the models that have a line, and no identifier ap
   assert.equal(named(chart, "Fast · model"), undefined);
   assert.ok(chart.method?.includes(`Lines show the model “${mm1.title}” for Slow. It saturates at 500/s.`));
   assert.doesNotMatch(
-    staticSvg(chart) + chart.caption + chart.method ?? "",
+    staticSvg(chart) + chart.caption + chart.method,
     /Other metric|otherMetric|mm1|must be|commitLatency/,
   );
   assert.doesNotMatch(result.plot({ ...ALONG_RATE, models: false }).method ?? "", /model/);

@@ -2,7 +2,7 @@
 
 import type { AxisInput } from "../../charts/axis.ts";
 import type { Chart } from "../../charts/chart.ts";
-import { LEVEL_NOTE } from "../../charts/figure-text.ts";
+import { BARS_NOTE, LEVEL_NOTE } from "../../charts/figure-text.ts";
 import { dotsFigure } from "../../charts/figures/dots.ts";
 import { seriesFigure } from "../../charts/figures/series.ts";
 import {
@@ -17,8 +17,7 @@ import { refuseRowColors } from "../../charts/series-colors.ts";
 import { UnstableError, UsageError } from "../../core/errors.ts";
 import { asNote, type Note } from "../../core/warning.ts";
 import { hasMeans } from "../diagnosis/state.ts";
-import { metricIn } from "../metrics/metrics.ts";
-import { type PointShape, type PointValue, pointKey } from "../planning/points.ts";
+import type { PointShape, PointValue } from "../planning/points.ts";
 import { relativeTo } from "./baseline.ts";
 import {
   axisUnit,
@@ -47,6 +46,7 @@ import {
 } from "./source.ts";
 import { axisTitle, metricLabel, stableColors } from "./sweep-legend.ts";
 import { chooseSweep, type SweepChoice, type SweepPlotOptions } from "./sweep-options.ts";
+import { estimatePoint, overloadsOf, whiskerOf } from "./sweep-points.ts";
 
 /** An x axis that shows a quantity other than the swept parameter, such as the achieved throughput. */
 export interface DerivedAxis {
@@ -57,7 +57,7 @@ export interface DerivedAxis {
   predicted(row: PlotRow, changes: PointShape): ModelValue;
 }
 
-interface Context extends SweepChoice {
+export interface SweepContext extends SweepChoice {
   readonly source: PlotSource;
   readonly options: SweepPlotOptions;
   readonly derived: DerivedAxis | undefined;
@@ -107,23 +107,14 @@ export function sweepPlot(
   const drawn = panels.flatMap(({ series }) => series);
   const swept = rows.map(({ point }) => point[x] as number);
   const along = axisUnit(xAxis.dimension ?? "one", xScale, drawn, swept);
-  const described = methodNotes(context);
-  const intervals = described.find(({ code }) => code === "intervals");
-  const whiskers = `Whiskers reach the ${options.whisker}`;
-  // Whiskers take the place of the error bars.
-  const method = described.flatMap((note) =>
-    options.whisker && note.code === "intervals"
-      ? { code: "runs", text: `Estimates have ${note.text}`, brief: whiskers }
-      : note,
-  );
+  const method = methodNotes(context);
+  const intervals = method.find(({ code }) => code === "intervals");
   const stars = context.measured.flatMap((row) => metrics.flatMap(({ key }) => row.estimate(key) ?? []));
+  const models = lines.flatMap((own, i) => modelLines(own, titles[i]));
   const notes = [
     ...starNotes(source.isMeasured ? [] : context.measured.flatMap(({ experiment }) => experiment ?? [])),
     ...(derived?.notes?.(context.measured) ?? []),
-    ...modelNotes(
-      lines.flatMap((own, i) => modelLines(own, titles[i])),
-      along,
-    ),
+    ...modelNotes(models, along),
     ...barNotes(method, drawn, stars),
   ];
   const quantity = source.subject ?? `${options.yLabel ?? y.name} by ${options.xLabel ?? xAxis.name}`;
@@ -137,7 +128,8 @@ export function sweepPlot(
     ...textOf(source, options, shown),
     ...stableColors(where, source, context.series, options),
     level: percentOf(source),
-    [LEVEL_NOTE]: intervals && (options.whisker ? whiskers : (intervals.brief ?? intervals.text)),
+    [LEVEL_NOTE]: intervals?.brief ?? intervals?.text,
+    [BARS_NOTE]: options.whisker && `Whiskers: ${options.whisker}`,
     ...(heading && { seriesName: parameterSymbol(heading) }),
   };
   if (categories !== null) {
@@ -163,7 +155,7 @@ export function sweepPlot(
 }
 
 const metricAxis = (
-  { metrics, options, categories }: Context,
+  { metrics, options, categories }: SweepContext,
   heights: number[],
 ): AxisInput & { scale: "linear" | "log" } => ({
   name: axisTitle(metrics),
@@ -194,19 +186,22 @@ const modelLines = (lines: readonly Line[], panel: string): ModelLine[] =>
   );
 
 /** Returns the parameter that heads the legend, if every series is one of its values. */
-const legendParameter = ({ source, series, options }: Context): string | undefined =>
+const legendParameter = ({ source, series, options }: SweepContext): string | undefined =>
   source.hasLegendHeading && series.length === 1 && options.curves === undefined ? series[0] : undefined;
 
 /** Describes the runs behind the lines that are drawn. */
-function methodNotes({ source, options, rows, metrics, rivals, derived }: Context): Note[] {
+function methodNotes({ source, options, rows, metrics, rivals, derived }: SweepContext): Note[] {
   const keys = metrics.map(({ key }) => key);
   const modeled = options.models === false || options.model ? [] : keys;
   const byRival = [...rivals.values()].flat().flatMap((rival) => rowsFor(rival, rows));
   const notes = source.notes([...rows, ...byRival], modeled, keys).map(asNote);
-  // An axis of rates already shows that equal loads are different rates.
-  return notes.map(({ brief, ...note }) =>
-    brief === undefined || (derived && note.code === "load") ? note : { ...note, brief },
-  );
+  return notes.map((note) => {
+    // Whiskers take the place of the error bars.
+    if (options.whisker && note.code === "intervals")
+      return { code: "runs", text: `Estimates have ${note.text}` };
+    // An axis of rates already shows that equal loads are different rates.
+    return derived && note.code === "load" ? { ...note, brief: "" } : note;
+  });
 }
 
 function contextOf(
@@ -214,7 +209,7 @@ function contextOf(
   source: PlotSource,
   options: SweepPlotOptions,
   derived: DerivedAxis | undefined,
-): Context {
+): SweepContext {
   const chosen = chooseSweep(where, source, options);
   const { x, series, panels, metrics } = chosen;
   const rows = chosen.rows.map(
@@ -292,7 +287,7 @@ function unstableReason(value: ModelValue): string | null {
 const isSimulated = ({ experiment }: PlotRow): boolean => experiment === undefined;
 
 /** Builds the lines of one panel from its simulated and measured rows. */
-function linesOf(context: Context, rows: readonly PlotRow[]): Line[] {
+function linesOf(context: SweepContext, rows: readonly PlotRow[]): Line[] {
   const own = groupRows(rows, context.series).flatMap((group) =>
     context.metrics.flatMap((metric) => metricLines(context, group, metric)),
   );
@@ -307,7 +302,7 @@ function linesOf(context: Context, rows: readonly PlotRow[]): Line[] {
 }
 
 /** Builds the line of one series and metric. Each model and experiment after the first gets a separate line. */
-function metricLines(context: Context, group: readonly PlotRow[], metric: PlotMetric): Line[] {
+function metricLines(context: SweepContext, group: readonly PlotRow[], metric: PlotMetric): Line[] {
   const { source, options, metrics } = context;
   const { model, transform = (value: number): number => value } = options;
   const evaluate = (row: PlotRow, changes: PointShape): ModelValue => {
@@ -356,7 +351,7 @@ function metricLines(context: Context, group: readonly PlotRow[], metric: PlotMe
 }
 
 function modelTitles(
-  { source, categories, x }: Context,
+  { source, categories, x }: SweepContext,
   group: readonly PlotRow[],
   { key }: PlotMetric,
 ): NonNullable<Line["titles"]> {
@@ -369,57 +364,12 @@ function modelTitles(
   return distinct.length === 0 ? [] : [{ title: distinct.join("” or “") }];
 }
 
-const positionIn = ({ derived, categories, x }: Context, row: PlotRow): number | undefined =>
-  derived ? derived.simulated(row) : (categories?.indexOf(row.point[x]) ?? (row.point[x] as number));
-
-/** Finds the points that have no value because of overload. Only the line of the first metric marks them. */
-function overloadsOf(context: Context, group: readonly PlotRow[], metric: PlotMetric): SeriesInput {
-  const overloaded = group
-    .filter((row) => row.study?.row.state === "unstable" && row.estimate(metric.key) === undefined)
-    .flatMap((row) => positionIn(context, row) ?? [])
-    .filter((x) => x > 0 || context.xScale === "linear");
-  return overloaded.length > 0 && metric === context.metrics[0] ? { overloaded } : {};
-}
-
-const whiskerOf = ({ key }: PlotMetric, percentile: string): string => `${metricIn(key)}.${percentile}`;
-
-function estimatePoint(context: Context, row: PlotRow, metric: PlotMetric): EstimatePoint[] {
-  const { options } = context;
-  const x = positionIn(context, row);
-  const estimate = row.estimate(metric.key);
-  if (x === undefined || estimate === undefined) return [];
-  const convert = (given: number): number => options.transform?.(given, row.point) ?? given;
-  const y = convert(estimate.mean);
-  if (options.whisker !== undefined) {
-    const end = row.estimate(whiskerOf(metric, options.whisker));
-    const ends = [y, convert(end?.mean ?? estimate.mean)];
-    return [{ x, y, low: Math.min(...ends), high: Math.max(...ends) }];
-  }
-  if (estimate.low === undefined || estimate.high === undefined) return [{ x, y }];
-  const ends = [convert(estimate.low), convert(estimate.high)];
-  const isMeasured = context.measured.some(
-    (one) => pointKey(one.point) === pointKey(row.point) && one.estimate(metric.key),
-  );
-  const runs = isMeasured ? row.study?.row.runRanges?.[metric.key]?.map(convert) : undefined;
-  const range = runs && { range: [Math.min(...runs), Math.max(...runs)] as const };
-  return [
-    {
-      x,
-      y,
-      low: Math.min(...ends),
-      high: Math.max(...ends),
-      ...range,
-      ...(estimate.note && { note: estimate.note }),
-    },
-  ];
-}
-
 /**
  * Samples the model of one line. It is evaluated between the swept values only if no other parameter changes
  * along the line, because the values of that parameter would be unknown there.
  */
 function modelOf(
-  context: Context,
+  context: SweepContext,
   group: readonly PlotRow[],
   evaluate: (row: PlotRow, changes: PointShape) => ModelValue,
   dependsOnXOnly = false,

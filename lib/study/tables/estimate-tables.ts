@@ -1,14 +1,12 @@
 /**
- * Builds the tables of a study's result: estimates, model comparisons, and latency breakdown.
+ * Builds the main table of a study's result, and the notes that all its tables share.
  */
 
 import { extent } from "../../charts/ticks.ts";
-import { UsageError } from "../../core/errors.ts";
 import { type Dimension, formatQuantity } from "../../core/units.ts";
 import { type Note, notesOn } from "../../core/warning.ts";
 import { neverName, readRecoveryMetric, timeName } from "../../simulation/recovery-metric-names.ts";
 import { readGroupMetric } from "../../simulation/request-groups.ts";
-import { PARTS } from "../../simulation/timed/tracer.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import type { Tolerance } from "../../statistics/verdict.ts";
 import type { ComparableModel, Comparison } from "../comparison/comparison.ts";
@@ -198,7 +196,7 @@ export function missingEstimateText({ state, measures }: StudyRow, { measure }: 
  * Returns columns for the fractions of requests that got no reply or were rejected, which latencies exclude.
  * Omits a column that is zero in every row.
  */
-function shareColumns(rows: readonly StudyRow[]): Column[] {
+export function shareColumns(rows: readonly StudyRow[]): Column[] {
   return SHARE_NAMES.flatMap((name): Column[] => {
     if (rows.every((row) => !row.measures[name]?.mean)) return [];
     const hasNote = unseenIn(rows, name).length > 0;
@@ -308,7 +306,7 @@ const hiddenModels = ({ study }: ResultData, metrics?: readonly MeasureReference
   );
 
 /** Returns the notes on the runs and on the models of some metrics. */
-const shownNotes = (result: ResultData, metrics?: readonly MeasureReference[]): Note[] =>
+export const shownNotes = (result: ResultData, metrics?: readonly MeasureReference[]): Note[] =>
   notesOf(result)
     .filter(({ model }) => !hiddenModels(result, metrics).some((id) => id === model))
     .map((note) => (note.code === "intervals" ? { ...note, text: `± ${note.text}` } : note));
@@ -392,89 +390,6 @@ function censoringNotes(rows: readonly StudyRow[]): string[] {
     (name) =>
       `${metricInfo(timeName(name)).title}: some runs ended before this event (right-censored), so the fraction of such runs is shown instead of a mean`,
   );
-}
-
-/** Builds a table with one row for each point, model, and compared metric. */
-export function comparisonTable(result: ResultData): TextTable {
-  const { rows } = result;
-  const lines = rows.flatMap((row) =>
-    row.comparisons.map((comparison) => ({ row, comparison, point: row.point })),
-  );
-  if (lines.length === 0)
-    throw new UsageError("study: comparison needs a model to compare, got none; add one with compareWith");
-  const references = lines.map(({ comparison }) => readMetric("study", comparison.measure));
-  const protocols = protocolsOf(rows);
-  const quantity = (value: number | null | undefined, i: number): string =>
-    value == null ? EMPTY : formatQuantity(value, metricInfo(references[i].measure, protocols).dimension);
-  const simulated = lines.map(({ row }, i) => simulatedAt(row, references[i]));
-  const columns: Column[] = [
-    ...parameterColumns(result, lines),
-    {
-      heading: "metric",
-      align: "left",
-      cells: lines.map(({ row }, i) => shownReference(references[i], [row.system.protocol])),
-    },
-    { heading: "simulated", cells: lines.map((l, i) => quantity(simulated[i]?.mean, i) || l.row.state) },
-    { heading: "low", cells: lines.map((_, i) => quantity(simulated[i]?.low, i)) },
-    { heading: "high", cells: lines.map((_, i) => quantity(simulated[i]?.high, i)) },
-    ...shareColumns(lines.map(({ row }) => row)),
-    { heading: "model", align: "left", cells: lines.map((l) => l.comparison.model) },
-    {
-      heading: "predicted",
-      cells: lines.map(({ comparison: c }, i) =>
-        c.unstable === null ? quantity(c.prediction, i) : "unstable",
-      ),
-    },
-    {
-      heading: "error",
-      cells: lines.map(({ comparison: c }) => (c.error === null ? EMPTY : signedPercent(c.error))),
-    },
-    { heading: "verdict", align: "left", cells: lines.map((l) => l.comparison.verdict ?? "does not apply") },
-    {
-      heading: "not modeled",
-      align: "left",
-      cells: lines.map(({ row, comparison }) =>
-        ignoredBy(row.predictions.find(({ model }) => model === comparison.model)).join(", "),
-      ),
-    },
-  ];
-  const records = lines.map(({ row, comparison }, i) => ({
-    point: row.point,
-    ...comparison,
-    simulated: simulated[i] ?? null,
-    state: row.state,
-  }));
-  return withNotes(result, columns, records);
-}
-
-/** Builds a table with one column per latency component. Omits components that are zero at every point. */
-export function attributionTable(result: ResultData): TextTable {
-  const rows = result.rows.filter((row) => row.attribution !== null && hasMeans(row.state));
-  if (rows.length === 0)
-    throw new UsageError(
-      "study: attributionTable needs a steady point from a study run with attribution: true, got none",
-    );
-  const parts = PARTS.filter((part) => rows.some((row) => (row.attribution?.parts[part].mean ?? 0) !== 0));
-  const all = rows.flatMap((row) => parts.map((part) => row.attribution?.parts[part].mean ?? 0));
-  const unit = columnUnit("time", all);
-  const columns: Column[] = [
-    ...parameterColumns(result, rows),
-    ...parts.map((part) => ({
-      heading: headed(part, unit),
-      cells: rows.map((row) => {
-        const time = row.attribution?.parts[part];
-        return time === undefined ? EMPTY : plusMinus(time.mean, time.halfWidth, unit);
-      }),
-    })),
-  ];
-  const records = rows.map((row) => ({ point: row.point, ...row.attribution }));
-  return withNotes(result, columns, records);
-}
-
-function withNotes(result: ResultData, columns: readonly Column[], records: readonly object[]): TextTable {
-  const notes = tableNotes(result);
-  const screen = screenNotes(result, shownNotes(result), notes, false);
-  return new TextTable(columns, transposed(columns), records, notes, { screen });
 }
 
 const toleranceText = (tolerance: Tolerance): string =>

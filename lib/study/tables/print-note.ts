@@ -134,7 +134,7 @@ function caveats({ result, lines }: PrintContext, { cells }: Shown): string[] {
     ...new Set(
       rows.flatMap(({ system }) => {
         const { notes = [], implementation = [] } = originOf(system, "protocol");
-        return [...(originOf(system, "settings").notes ?? []), ...notes, ...implementation].map((note) =>
+        return [...(originOf(system, "network").notes ?? []), ...notes, ...implementation].map((note) =>
           capitalized(note.replace(/\.$/, "")),
         );
       }),

@@ -38,11 +38,19 @@ export function screenNotes(
   const rest = all.filter((text) => !warnings.includes(text));
   if (verbose) return { warnings, shown: rest, folded: [] };
   const [runs, models, full] = [about("intervals"), about("tolerance"), setupNotes(setup)];
-  const placed = [...runs, ...models, ...full, ...about(...ROUTINE)];
+  // A user's equation and its fitted constants are part of the answer, so each keeps its own line.
+  const equations = about("equation", "fit").filter((text) => rest.includes(text));
+  const placed = [...runs, ...models, ...equations, ...full, ...about(...ROUTINE)];
   const brief = briefSetupNotes(setup);
   return {
     warnings,
-    shown: [...runs, ...joined(models), ...joined(rest.filter((text) => !placed.includes(text))), ...brief],
+    shown: [
+      ...runs,
+      ...joined(models),
+      ...equations,
+      ...joined(rest.filter((text) => !placed.includes(text))),
+      ...brief,
+    ],
     folded: [...about(...ROUTINE), ...full.filter((text) => !brief.includes(text))],
   };
 }

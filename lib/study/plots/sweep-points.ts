@@ -1,0 +1,58 @@
+/** Turns the rows of a sweep into the points of a chart. */
+import type { EstimatePoint, SeriesInput } from "../../charts/figures/series-input.ts";
+import { metricIn } from "../metrics/metrics.ts";
+import { pointKey } from "../planning/points.ts";
+import type { PlotMetric, PlotRow } from "./source.ts";
+import type { SweepContext } from "./sweep-plot.ts";
+
+const positionIn = ({ derived, categories, x }: SweepContext, row: PlotRow): number | undefined =>
+  derived ? derived.simulated(row) : (categories?.indexOf(row.point[x]) ?? (row.point[x] as number));
+
+/** Finds the points that have no value because of overload. Only the line of the first metric marks them. */
+export function overloadsOf(
+  context: SweepContext,
+  group: readonly PlotRow[],
+  metric: PlotMetric,
+): SeriesInput {
+  const overloaded = group
+    .filter((row) => row.study?.row.state === "unstable" && row.estimate(metric.key) === undefined)
+    .flatMap((row) => positionIn(context, row) ?? [])
+    .filter((x) => x > 0 || context.xScale === "linear");
+  return overloaded.length > 0 && metric === context.metrics[0] ? { overloaded } : {};
+}
+
+/** Returns the name of the percentile that a metric's whisker reaches. */
+export const whiskerOf = ({ key }: PlotMetric, percentile: string): string =>
+  `${metricIn(key)}.${percentile}`;
+
+/** Returns a row's point with its interval, or none if the row has no estimate. */
+export function estimatePoint(context: SweepContext, row: PlotRow, metric: PlotMetric): EstimatePoint[] {
+  const { options } = context;
+  const x = positionIn(context, row);
+  const estimate = row.estimate(metric.key);
+  if (x === undefined || estimate === undefined) return [];
+  const convert = (given: number): number => options.transform?.(given, row.point) ?? given;
+  const y = convert(estimate.mean);
+  if (options.whisker !== undefined) {
+    const end = row.estimate(whiskerOf(metric, options.whisker));
+    const ends = [y, convert(end?.mean ?? estimate.mean)];
+    return [{ x, y, low: Math.min(...ends), high: Math.max(...ends) }];
+  }
+  if (estimate.low === undefined || estimate.high === undefined) return [{ x, y }];
+  const ends = [convert(estimate.low), convert(estimate.high)];
+  const isMeasured = context.measured.some(
+    (one) => pointKey(one.point) === pointKey(row.point) && one.estimate(metric.key),
+  );
+  const runs = isMeasured ? row.study?.row.runRanges?.[metric.key]?.map(convert) : undefined;
+  const range = runs && { range: [Math.min(...runs), Math.max(...runs)] as const };
+  return [
+    {
+      x,
+      y,
+      low: Math.min(...ends),
+      high: Math.max(...ends),
+      ...range,
+      ...(estimate.note && { note: estimate.note }),
+    },
+  ];
+}

@@ -1,0 +1,103 @@
+/** Builds the tables of a study's model comparisons and of its latency breakdown. */
+import { UsageError } from "../../core/errors.ts";
+import { formatQuantity } from "../../core/units.ts";
+import { PARTS } from "../../simulation/timed/tracer.ts";
+import { ignoredBy } from "../comparison/comparison.ts";
+import { hasMeans } from "../diagnosis/state.ts";
+import { metricInfo, protocolsOf, readMetric, shownReference } from "../metrics/metrics.ts";
+import type { ResultData } from "../results/result-data.ts";
+import {
+  type Column,
+  EMPTY,
+  parameterColumns,
+  shareColumns,
+  shownNotes,
+  simulatedAt,
+  tableNotes,
+  transposed,
+} from "./estimate-tables.ts";
+import { screenNotes } from "./screen-notes.ts";
+import { columnUnit, headed, plusMinus, signedPercent, TextTable } from "./text-table.ts";
+
+/** Builds a table with one row for each point, model, and compared metric. */
+export function comparisonTable(result: ResultData): TextTable {
+  const { rows } = result;
+  const lines = rows.flatMap((row) =>
+    row.comparisons.map((comparison) => ({ row, comparison, point: row.point })),
+  );
+  if (lines.length === 0)
+    throw new UsageError("study: comparison needs a model to compare, got none; add one with compareWith");
+  const references = lines.map(({ comparison }) => readMetric("study", comparison.measure));
+  const protocols = protocolsOf(rows);
+  const quantity = (value: number | null | undefined, i: number): string =>
+    value == null ? EMPTY : formatQuantity(value, metricInfo(references[i].measure, protocols).dimension);
+  const simulated = lines.map(({ row }, i) => simulatedAt(row, references[i]));
+  const columns: Column[] = [
+    ...parameterColumns(result, lines),
+    {
+      heading: "metric",
+      align: "left",
+      cells: lines.map(({ row }, i) => shownReference(references[i], [row.system.protocol])),
+    },
+    { heading: "simulated", cells: lines.map((l, i) => quantity(simulated[i]?.mean, i) || l.row.state) },
+    { heading: "low", cells: lines.map((_, i) => quantity(simulated[i]?.low, i)) },
+    { heading: "high", cells: lines.map((_, i) => quantity(simulated[i]?.high, i)) },
+    ...shareColumns(lines.map(({ row }) => row)),
+    { heading: "model", align: "left", cells: lines.map((l) => l.comparison.model) },
+    {
+      heading: "predicted",
+      cells: lines.map(({ comparison: c }, i) =>
+        c.unstable === null ? quantity(c.prediction, i) : "unstable",
+      ),
+    },
+    {
+      heading: "error",
+      cells: lines.map(({ comparison: c }) => (c.error === null ? EMPTY : signedPercent(c.error))),
+    },
+    { heading: "verdict", align: "left", cells: lines.map((l) => l.comparison.verdict ?? "does not apply") },
+    {
+      heading: "not modeled",
+      align: "left",
+      cells: lines.map(({ row, comparison }) =>
+        ignoredBy(row.predictions.find(({ model }) => model === comparison.model)).join(", "),
+      ),
+    },
+  ];
+  const records = lines.map(({ row, comparison }, i) => ({
+    point: row.point,
+    ...comparison,
+    simulated: simulated[i] ?? null,
+    state: row.state,
+  }));
+  return withNotes(result, columns, records);
+}
+
+/** Builds a table with one column per latency component. Omits components that are zero at every point. */
+export function attributionTable(result: ResultData): TextTable {
+  const rows = result.rows.filter((row) => row.attribution !== null && hasMeans(row.state));
+  if (rows.length === 0)
+    throw new UsageError(
+      "study: attributionTable needs a steady point from a study run with attribution: true, got none",
+    );
+  const parts = PARTS.filter((part) => rows.some((row) => (row.attribution?.parts[part].mean ?? 0) !== 0));
+  const all = rows.flatMap((row) => parts.map((part) => row.attribution?.parts[part].mean ?? 0));
+  const unit = columnUnit("time", all);
+  const columns: Column[] = [
+    ...parameterColumns(result, rows),
+    ...parts.map((part) => ({
+      heading: headed(part, unit),
+      cells: rows.map((row) => {
+        const time = row.attribution?.parts[part];
+        return time === undefined ? EMPTY : plusMinus(time.mean, time.halfWidth, unit);
+      }),
+    })),
+  ];
+  const records = rows.map((row) => ({ point: row.point, ...row.attribution }));
+  return withNotes(result, columns, records);
+}
+
+function withNotes(result: ResultData, columns: readonly Column[], records: readonly object[]): TextTable {
+  const notes = tableNotes(result);
+  const screen = screenNotes(result, shownNotes(result), notes, false);
+  return new TextTable(columns, transposed(columns), records, notes, { screen });
+}
