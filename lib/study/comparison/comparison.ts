@@ -6,6 +6,7 @@
  */
 
 import { DomainError, refuseUnknown, show, UsageError, unknownName } from "../../core/errors.ts";
+import { withEqualMachines } from "../../core/spec/equal-machines.ts";
 import { type Feature, omittedBy } from "../../core/spec/features.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
@@ -30,6 +31,7 @@ import { type PointSelector, readSelector } from "../planning/point-selector.ts"
 import { type PointShape, pointKey } from "../planning/points.ts";
 import { boundInputs, contradictions } from "./bound-inputs.ts";
 import { ignoredSettings } from "./ignored-settings.ts";
+import { isBatching, majorGap } from "./major-gap.ts";
 import {
   closedLoopOf,
   type Metrics,
@@ -222,6 +224,13 @@ function readMap(
   });
 }
 
+/** A default model reads one kind of machine. A user's equations may name the shared settings, so they keep those. */
+const seenBy = ({ protocols }: CompareSpec, { point, system, workload }: Case): Case => ({
+  point,
+  system: protocols === undefined ? system : withEqualMachines(system),
+  workload,
+});
+
 const excludedText = ({ id }: ComparableModel, point: PointShape): string =>
   `the where option of ${id} excludes ${pointKey(point)}`;
 
@@ -231,10 +240,9 @@ const excludedText = ({ id }: ComparableModel, point: PointShape): string =>
  * @throws DomainError if `where` excludes the point, or if the inputs must be derived from a workload whose
  *   roles have different arrival processes
  */
-export function inputsOf(
-  { inputs, model, where }: CompareSpec,
-  { point, system, workload }: Pick<PointPlan, "point" | "system" | "workload">,
-): object | undefined {
+export function inputsOf(spec: CompareSpec, one: Case): object | undefined {
+  const { inputs, model, where } = spec;
+  const { point, system, workload } = seenBy(spec, one);
   if (where?.(point) === false) throw new DomainError(excludedText(model, point));
   const given = inputs?.(point, system, workload);
   if (given == null && workload.arrivals.process === "mixed")
@@ -249,10 +257,8 @@ export function inputsOf(
  * why the model does not apply.
  * @throws UsageError if an input has an unknown name
  */
-export function predict(
-  spec: CompareSpec,
-  plan: Pick<PointPlan, "point" | "system" | "workload">,
-): Prediction {
+export function predict(spec: CompareSpec, stated: Case): Prediction {
+  const plan = seenBy(spec, stated);
   const { model } = spec;
   const { point, system, workload } = plan;
   const declared =
@@ -285,7 +291,8 @@ export function predict(
       ...(unread.length > 0 && given === null && { ignoredSettings: unread }),
       ...(wrong.length > 0 && { contradictions: wrong }),
     };
-    const gap = spec.protocols === undefined ? undefined : majorGap(spec, known, workload, result.stable);
+    const gap =
+      spec.protocols === undefined ? undefined : majorGap(spec, ignoredBy(known), workload, result.stable);
     if (gap !== undefined) return { ...empty, inapplicable: `${model.id} does not model ${gap}` };
     if (!result.stable) return { ...known, unstable: result.reason };
     const { outputs } = result;
@@ -350,8 +357,6 @@ function impliedCapacity(spec: CompareSpec, one: Case): number {
     throw error;
   }
 }
-
-const isBatching = (feature: string): boolean => /^batch(ing|es)/.test(feature);
 
 /** Evaluates a model, and adds the compared metrics that follow from its outputs. */
 function answerOf(spec: CompareSpec, one: Case): Answer {
@@ -496,26 +501,4 @@ function unstableVerdict(state: LoadState): Verdict {
 /** Returns the verdict when the model predicts a steady state but the simulation has no estimate. */
 function steadyVerdict(state: LoadState): Verdict {
   return state === "unstable" ? "differs" : "undecided";
-}
-
-/**
- * Names a feature that a model ignores and that can change the latency several times over. If there is such a
- * feature, a model that was selected by default is not compared with the simulation. A model that the user
- * chose is always compared.
- */
-function majorGap(
-  { map }: CompareSpec,
-  prediction: Prediction,
-  { reads }: PointPlan["workload"],
-  isStable: boolean,
-): string | undefined {
-  const ignored = ignoredBy(prediction);
-  // A model of a recovery time, or of a protocol's own metric, may describe the fault without reading it.
-  const isOfRequests = map.some(({ reference }) => GENERAL_NAMES.includes(reference.measure));
-  if (isOfRequests && ignored.includes("faults")) return "faults";
-  if (ignored.includes("disk")) return "disk writes";
-  if (ignored.includes("forwarding")) return "forwarding to the leader";
-  if (ignored.includes("concurrent proposers")) return "collisions of concurrent proposers";
-  if (!isStable && ignored.some(isBatching)) return "the batches that form at this rate";
-  return reads > 0 && ignored.some((name) => /^reads?\b/.test(name)) ? "these reads" : undefined;
 }

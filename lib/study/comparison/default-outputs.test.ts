@@ -51,3 +51,17 @@ test("a model's capacity is found without its latencies, which take minutes near
   );
   assert.ok(capacity > 20_000 && capacity < 30_000, String(capacity));
 });
+
+test("a default model predicts the same for shared hardware and for equal overrides of every node", () => {
+  const predicted = (settings: Record<string, string>): unknown => {
+    const described = scenario("raft", { rate: 200, ...settings });
+    const one = { point: {}, system: described.system(), workload: described.workload() };
+    const { outputs, notRepresented } = predict(defaultModels([one])[0], one);
+    return [outputs?.commitLatency, notRepresented.includes("unequal machines")];
+  };
+  const machines = (nodes: number[]): string =>
+    nodes.map((node) => `node ${node}: fsync=5 ms, bandwidth=100 Mbit/s, cpuSend=9 us`).join("; ");
+  const shared = predicted({ fsync: "5 ms", bandwidth: "100 Mbit/s", cpuSend: "9 us" });
+  assert.deepEqual(predicted({ machine: machines([0, 1, 2]) }), shared);
+  assert.equal((predicted({ machine: machines([0, 1]) }) as unknown[])[1], true);
+});
