@@ -206,9 +206,11 @@ export function fairnessWarnings(points: readonly (readonly Contender[])[], allo
     return [unfair("one-copy", ONE_COPY)];
   if (new Set(all.map((one) => `${one.name} ${nodesOf(one)}`)).size < 2) return [];
   const handicaps = HANDICAPS.flatMap(([affects, effect, settings]) => {
-    const remedy = allowsTestbed
-      ? `${["testbed=lan", ...settings.slice(0, -1)].join(", ")}, or ${settings.at(-1)}`
-      : settings.join(" or ");
+    // The testbed would replace a network of several sites.
+    const remedy =
+      allowsTestbed && all.every(({ system }) => system.network.sites.length === 1)
+        ? `${["testbed=lan", ...settings.slice(0, -1)].join(", ")}, or ${settings.at(-1)}`
+        : settings.join(" or ");
     const affected = all.filter((one) => affects(one, all));
     return affected.length > 0 ? `by default, ${effect(namesOf(affected))}; set ${remedy}` : [];
   });

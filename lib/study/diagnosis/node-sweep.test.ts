@@ -31,9 +31,17 @@ test("local reads that all enter at one node are named, although the protocol de
 test("nodes that get no requests are named, with the number of copies", () => {
   assert.match(
     textOf("kafka", { testbed: "zones" }, [3, 6]),
-    /^unused-nodes: .*kafka uses .* with nodes=6, no more than with nodes=3, and it keeps one copy of each value$/,
+    /^unused-nodes: .*kafka uses 1 node with nodes=6, no more than with nodes=3, and it keeps one copy of each value; check .*partitions=1/,
   );
   assert.equal(textOf("kafka", { testbed: "zones", "num.partitions": 12, keys: 1000 }, [3, 6]), "");
+});
+
+test("added nodes that only run clients do not count as servers", () => {
+  for (const sizes of [
+    [3, 6],
+    [4, 8],
+  ])
+    assert.match(textOf("log", {}, sizes), /^unused-nodes: .*log uses 3 nodes .*brokers=3/);
 });
 
 test("a master among the nodes is named, unless a testbed adds it on top", () => {

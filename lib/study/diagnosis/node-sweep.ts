@@ -3,7 +3,7 @@ import { meanOf } from "../../core/distributions.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
-import { counted } from "../../core/words.ts";
+import { counted, listed } from "../../core/words.ts";
 import { traitsOf } from "../../protocols/declarations.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
@@ -22,6 +22,10 @@ export interface Size {
 
 /** Fraction of the busiest node's CPU time or incoming traffic from which a node counts as working on the requests. */
 const WORKING = 0.05;
+/** A node with a smaller fraction of the incoming traffic only exchanges heartbeats. */
+const RECEIVING = 0.01;
+/** The settings with which protocols divide their data. The warning only quotes them. */
+const SPREADING_SETTINGS = ["brokers", "servers", "partitions", "shards", "groups", "chains"];
 /** Change in the clients' mean round trip to the first node that matters: in seconds, and as a fraction. */
 const [NOTABLE_DISTANCE, NOTABLE_SHIFT] = [1e-3, 0.05];
 
@@ -29,11 +33,29 @@ const nodesOf = ({ system }: Size): number => system.network.placement.length;
 const pointOf = ({ parameter, value }: Size): string => `${parameter}=${value}`;
 const busiestIn = ({ utilisation }: RunResult): number => Math.max(...utilisation.cpu);
 
-/** Counts the nodes that process or receive a notable part of the requests. */
-function workingIn({ utilisation: { cpu, ingress } }: RunResult): number {
-  const isNotable = (busy: readonly number[], node: number): boolean =>
-    busy[node] > WORKING * Math.max(...busy);
-  return cpu.filter((_, node) => isNotable(cpu, node) || isNotable(ingress, node)).length;
+/** Counts the servers that receive a notable part of the requests, or that process one and receive some. */
+function workingIn({ protocol, settings }: SystemSpec, { utilisation }: RunResult): number {
+  const { role } = protocolNamed(protocol);
+  const [cpu, ingress] = [utilisation.cpu, utilisation.ingress].map((busy) =>
+    busy.filter((_, node) => role?.(node, settings) !== "client"),
+  );
+  const isAbove = (busy: readonly number[], node: number, fraction: number): boolean =>
+    busy[node] > fraction * Math.max(...busy);
+  const receives = (node: number): boolean => Math.max(...ingress) === 0 || isAbove(ingress, node, RECEIVING);
+  return cpu.filter(
+    (_, node) => isAbove(ingress, node, WORKING) || (isAbove(cpu, node, WORKING) && receives(node)),
+  ).length;
+}
+
+/** Names the settings that decide how many nodes work, apart from the swept one. */
+function remedyOf({ system, workload, parameter }: Size): string {
+  const { parameters } = protocolNamed(system.protocol);
+  const names = SPREADING_SETTINGS.filter((name) => name in parameters && name !== parameter);
+  const values = [
+    ...names.map((name) => `${name}=${system.settings[name]}`),
+    ...(workload.keys === 1 ? ["keys=1"] : []),
+  ];
+  return values.length === 0 ? "" : `; check ${listed(values)}`;
 }
 
 /** Returns the mean round trip from the clients to the first node, or NaN unless all clients are at sites. */
@@ -58,7 +80,7 @@ function unusedNodes(small: Size, large: Size): Warning | undefined {
   const run = system.network.placement.length > MAX_PROBED ? undefined : probe(large);
   const before = run && probe(small);
   if (run === undefined || before === undefined || busiestIn(run) === 0) return undefined;
-  const isFlat = workingIn(run) <= workingIn(before);
+  const isFlat = workingIn(system, run) <= workingIn(small.system, before);
   const asksThroughput = workload.load !== undefined || workload.arrivals.process === "closed";
   if ((isFlat || asksThroughput) && wouldSpreadLoad(large)) {
     const message = `by default, all clients use one node, so ${name} cannot spread the load; set testbed=lan, or clients="every node"`;
@@ -72,7 +94,7 @@ function unusedNodes(small: Size, large: Size): Warning | undefined {
     copies === undefined
       ? ""
       : `, and it keeps ${copies === 1 ? "one copy" : `${copies} copies`} of each value`;
-  const message = `the added nodes get no requests: ${name} uses ${counted(workingIn(run), "node")} with ${pointOf(large)}, no more than with ${pointOf(small)}${kept}`;
+  const message = `the added nodes get no requests: ${name} uses ${counted(workingIn(system, run), "node")} with ${pointOf(large)}, no more than with ${pointOf(small)}${kept}${remedyOf(large)}`;
   return { kind: "unfair", code: "unused-nodes", message };
 }
 

@@ -233,7 +233,7 @@ function derive(settings: Settings, { nodes }: SystemFacts): Settings {
 function defaultLayout(given: Readonly<Record<string, unknown>>): UsualSettings {
   const [brokers, consumers] = [Number(given["brokers"]) || 3, Number(given["consumers"] ?? 1) || 0];
   if ((given["zones"] ?? "none") === "none" && Math.max(brokers, consumers) <= 5)
-    return { nodes: 5, clients: "node 3" };
+    return { nodes: 5, clients: `node ${Math.min(3, (Number(given["nodes"]) || 5) - 1)}` };
   const placed = [...String(given["place"]).matchAll(/=\s*(\d+)/g)].reduce(
     (sum, [, n]) => sum + Number(n),
     0,
