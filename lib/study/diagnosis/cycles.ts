@@ -22,6 +22,9 @@ const MIN_EXPECTED_FAULTS = 10;
 /** Runs that are planned for exactly that many end a little earlier by chance. */
 const ALLOWED_SHORTFALL = 0.9;
 
+/** Fraction of a run's duration within which its last requests must end, if it has no backlog. */
+const DRAINED = 0.002;
+
 const timeText = (seconds: number): string => formatQuantity(seconds, "time", 2);
 const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
 
@@ -87,6 +90,17 @@ export const coversCycles = (runs: Runs): boolean =>
   cyclesOf(runs.system).some(
     ({ kind, period }) => kind === "protocol" && isWhole(measuredSeconds(runs) / period, 0.02),
   );
+
+/** Whether every run that was measured by time ended with no backlog to speak of. */
+export const hasDrained = ({ duration, replications }: Runs): boolean =>
+  duration !== undefined &&
+  replications.every(
+    ({ cut, load, seconds }) => !cut && load && Number(seconds) - load.from < (1 + DRAINED) * duration,
+  );
+
+/** Returns how many periods of a repeating schedule the runs measured by time, or NaN if they did not. */
+export const periodsOf = ({ duration, workload: { arrivals } }: Runs): number =>
+  arrivals.process === "schedule" && arrivals.every !== null ? Number(duration) / arrivals.every : Number.NaN;
 
 const isWhole = (count: number, tolerance: number): boolean =>
   Math.abs(count - Math.round(count)) < tolerance * count;

@@ -21,7 +21,7 @@ import type { Replication } from "../estimation/task.ts";
 import { isPermanent } from "../planning/fault-cycles.ts";
 import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import { STATE_WARNINGS } from "./caveats.ts";
-import { coversCycles } from "./cycles.ts";
+import { coversCycles, hasDrained, periodsOf } from "./cycles.ts";
 import { demandsOf, overloadText, provenOverload } from "./demand.ts";
 import { deploymentWarnings, isolatedMetrics } from "./deployment.ts";
 import { staysFaulty } from "./lasting-faults.ts";
@@ -202,10 +202,19 @@ function loadState(
   const isFull = resources.some(isSaturated);
   const isBacklogged = busiest !== undefined && isOverloaded(busiest, runs.level);
   if (!isStationary(runs)) {
+    const periods = periodsOf(runs);
     const growth =
       latency.starvation(runs) ??
       (isFull ? latency.manyTimeouts(runs) : null) ??
-      latency.growingThroughFaults(runs);
+      (hasDrained(runs)
+        ? null
+        : periods >= 2
+          ? latency.growingOverPeriods(runs, periods)
+          : latency.growingThroughFaults(runs));
+    if (periods < 2 && (growth !== null || (runs.canLengthen && !hasDrained(runs))))
+      return unsettled(
+        "a backlog remains after the schedule's first period, which cannot show whether it keeps growing",
+      );
     if (growth !== null || !staysFaulty(runs)) return overload(growth);
     // These faults are permanent, so the degraded system must sustain the load.
     return isBacklogged ? overload(latency.risingLatency(runs)) : nearCapacity(runs, resources);

@@ -161,7 +161,19 @@ export function growingThroughFaults(runs: Runs): string | null {
   const least = OVERLOAD_SLOPE / Math.sqrt(Math.max(...runs.replications.map(({ ok }) => ok / 2)));
   if (slope <= least || steps.some(({ low, mean }) => low <= 0 || mean < MIN_STEP_FRACTION * slope))
     return null;
-  return `latency grows by ${formatQuantity(slope, "time")} per second, both during and between faults`;
+  return `latency grows by ${formatQuantity(slope, "time")} per second${runs.system.faults?.length ? ", both during and between faults" : ""}`;
+}
+
+/**
+ * Describes latency that grows from one period of a schedule to the next, or returns null. Unless each half of a run
+ * has whole periods, the halves also differ by a part of the swing within a period.
+ */
+export function growingOverPeriods(runs: Runs, periods: number): string | null {
+  const exceedsSwing = (run: Replication): boolean => {
+    const eighths = eighthsOf(run) ?? [0];
+    return growthOf(run) > (Math.max(...eighths) - Math.min(...eighths)) / periods;
+  };
+  return periods % 2 === 0 || runs.replications.every(exceedsSwing) ? growingLatency(runs) : null;
 }
 
 /** Describes runs that hit their time limit after serving less than half of the load, or returns null. */

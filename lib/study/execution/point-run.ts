@@ -142,10 +142,16 @@ export async function runPoint(planned: PointPlan, context: RunContext): Promise
     const outcome = await runAtLength(current, context, LENGTHEN ** longer, canLengthen, begun.splice(0));
     if (outcome !== null) return outcome;
     const warmUp =
-      settings.warmUp === null && current.warmUp !== null ? current.warmUp * LENGTHEN : plan.warmUp;
+      settings.warmUp === null && current.warmUp !== null
+        ? longerWarmUp(current, current.warmUp)
+        : plan.warmUp;
     current = { ...lengthened(current, LENGTHEN), warmUp };
   }
 }
+
+/** A repeating schedule starts without a warm-up, and then gets one period. */
+const longerWarmUp = ({ workload: { arrivals }, operations }: PointPlan, warmUp: number): number =>
+  warmUp === 0 && arrivals.process === "schedule" && arrivals.every !== null ? operations : warmUp * LENGTHEN;
 
 /** Collects the facts that the diagnosis of a point needs. */
 export function runsOf(

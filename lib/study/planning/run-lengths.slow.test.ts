@@ -98,3 +98,21 @@ test("duration measures the requests of that time, and its warm-up ends before a
   );
   await assert.rejects(rowOf("raft", { operations: 50, duration: 5 }), /give only one/);
 });
+
+test("a burst that drains is steady wherever it lies in the period, and a lasting overload is not", async () => {
+  const burst = (from: number, rate: number): string =>
+    `0 s=0/s,${from} s=0/s,${from} s=${rate}/s,${from + 1} s=${rate}/s,${from + 1} s=0/s`;
+  const rowAt = (from: number, rate: number): Promise<StudyRow> =>
+    rowOf("raft", { ...SERVER, schedule: burst(from, rate), every: "6 s" });
+  for (const from of [1, 5]) {
+    // The request that arrives t seconds into the burst waits for 2 t.
+    const row = await rowAt(from, 3000);
+    assert.equal(row.state, "steady");
+    assertNear(row, "throughput", 500, 0.03);
+    assertNear(row, "clientLatency", 1, 0.05);
+  }
+  for (const from of [1, 5]) assert.equal((await rowAt(from, 6600)).state, "unstable");
+  const stateOf = async (rate: number): Promise<string> =>
+    (await rowOf("raft", { ...SERVER, schedule: burst(5, rate), every: "6 s", duration: "18 s" })).state;
+  assert.deepEqual([await stateOf(3000), await stateOf(9000)], ["steady", "unstable"]);
+});

@@ -67,6 +67,7 @@ export abstract class Measuring {
   /** When the clients began to send, and when a timed window ended. */
   private startedAt = 0;
   private windowEnd = 0;
+  private endedByWindowEnd = 0;
   /** Virtual time before which the clients send nothing. */
   readonly idleUntil: number;
 
@@ -92,9 +93,11 @@ export abstract class Measuring {
   get throughput(): number {
     const successRate = this.parts.successes / this.measured;
     const meanLatency = (this.parts.totalSeconds + this.lostSeconds) / this.measured;
+    // After a warm-up, the backlog at the start of a timed window makes up for the one at its end.
+    const isExact = this.windowEnd > 0 && this.warmUp > 0 && this.arrivals.process === "schedule";
     return throughputOf(this.arrivals, {
-      seconds: this.measuredSeconds,
-      succeeded: this.endedInWindow,
+      seconds: isExact ? this.windowEnd - this.measuredFrom : this.measuredSeconds,
+      succeeded: isExact ? this.endedByWindowEnd : this.endedInWindow,
       lost: this.lost - this.lostBefore,
       sent: this.issued - this.warmUp,
       sendingSeconds: Math.max(this.lastInvoked, this.windowEnd) - this.measuredFrom,
@@ -187,6 +190,7 @@ export abstract class Measuring {
     this.measuredLeft -= this.measured - sent;
     this.measured = sent;
     this.windowEnd = time;
+    this.endedByWindowEnd = this.endedInWindow;
     this.planStarvationCheck(this.issued);
   }
 
