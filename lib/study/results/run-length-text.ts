@@ -6,7 +6,7 @@ import type { RunSettings } from "../planning/options.ts";
 import type { StudyRow } from "./row.ts";
 
 /** Returns the range of some counts, such as `5 to 13`. */
-function range(values: readonly number[]): string {
+export function range(values: readonly number[]): string {
   const [low, high] = extent(values);
   return low === high ? String(low) : `${low} to ${high}`;
 }

@@ -2,7 +2,6 @@
  * Builds the main table of a study's result, and the notes that all its tables share.
  */
 
-import { extent } from "../../charts/ticks.ts";
 import { type Dimension, formatQuantity } from "../../core/units.ts";
 import { type Note, notesOn } from "../../core/warning.ts";
 import { neverName, readRecoveryMetric, timeName } from "../../simulation/recovery-metric-names.ts";
@@ -32,7 +31,7 @@ import { loadNotes } from "../results/load-notes.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { warningsOf } from "../results/row-warnings.ts";
-import { runLengthText } from "../results/run-length-text.ts";
+import { range, runLengthText } from "../results/run-length-text.ts";
 import { defaultColumns, limitColumn, rateColumn } from "./default-columns.ts";
 import { measuredColumns, measurementNotes, percentileNotes } from "./measured-columns.ts";
 import { screenNotes } from "./screen-notes.ts";
@@ -222,7 +221,7 @@ function measureColumns(
   const simulatedColumn: Column = {
     heading: headed(titleOf(reference, rows), unit),
     cells: simulated.map((e, i) =>
-      e === undefined ? missingEstimateText(rows[i], reference) : estimateText(e, reference, unit, protocols),
+      e === undefined ? missingEstimateText(rows[i], reference) : estimateCell(e, reference, unit, protocols),
     ),
   };
   const compared = models.filter((model) => rows.some((row) => found(row, model) !== undefined));
@@ -262,14 +261,17 @@ function measureColumns(
   return [simulatedColumn, ...(withShares ? shareColumns(rows) : []), ...modelColumns];
 }
 
-/** Formats an estimate. Quantiles always use the ± notation, even if their intervals are asymmetric. */
-const estimateText = (
+/** Relative half-width up to which a quantile's interval is written with ±, even if it is asymmetric. */
+const NARROW = 0.25;
+
+/** Formats an estimate. */
+export const estimateCell = (
   estimate: Interval,
   { measure, statistic }: MeasureReference,
   unit: ColumnUnit,
   protocols: readonly string[],
 ): string =>
-  statistic === "mean"
+  statistic === "mean" || estimate.halfWidth > NARROW * estimate.mean
     ? intervalText(estimate, unit, isCountedShare(measure, protocols))
     : plusMinus(estimate.mean, estimate.halfWidth, unit);
 
@@ -286,11 +288,6 @@ function stateColumn(rows: readonly StudyRow[]): Column | null {
     return row.precisionReached ? EMPTY : "precision not reached";
   });
   return cells.every((cell) => cell === EMPTY) ? null : { heading: "state", align: "left", cells };
-}
-
-export function range(values: readonly number[]): string {
-  const [low, high] = extent(values);
-  return low === high ? String(low) : `${low} to ${high}`;
 }
 
 /** Returns the confidence level, such as `95%`. */
