@@ -11,5 +11,5 @@ test("a quantile with a wide, one-sided interval is written as a range", () => {
       columnUnit("time", [0.002]),
       [],
     );
-  assert.deepEqual([0.0021, 0.1].map(cellOf), ["2.00 ± 0.10", "2 (2 to 100)"]);
+  assert.deepEqual([0.0022, 0.1].map(cellOf), ["2.00 ± 0.20", "2 (2 to 100)"]);
 });
