@@ -182,7 +182,7 @@ export function gridSource(
       return test === "" ? [read] : [read, `if (!(${test})) return ${at} - $n;`];
     }),
     ...inside(`return ${at} - $n`),
-    `const $all = ${[...summed, ...outputs].join(" + ")};`,
+    `const $all = ${[...summed, ...outputs].join(" + ") || "0"};`,
     "$finite += $all - $all;",
     ...outputs.map((name, i) => `$out${i}[${skip ? "$k" : at}] = ${name};`),
     ...(skip ? [`$rows[$k] = ${at};`, "$k++;"] : []),

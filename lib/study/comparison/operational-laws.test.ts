@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { models } from "../../models/index.ts";
 import { defaultModels } from "../../scenario/default-models.ts";
 import { scenario } from "../../scenario/scenario.ts";
 import type { StudyRow } from "../results/row.ts";
 import { study } from "../study.ts";
 import { predict } from "./comparison.ts";
 import { closedLoopOf, type OpenModel, stabilityLimit } from "./operational-laws.ts";
+import { someOutputs } from "./some-outputs.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false, operations: 500, maxRuns: 5 } as const;
 
@@ -89,4 +91,9 @@ test("a balancer with many users has a model, whose servers are saturated", () =
   const { outputs } = predict(spec, one);
   near(outputs?.impliedThroughput, 2000, 0.01);
   near(outputs?.clientLatency, 64 / 2000, 0.01);
+});
+
+test("a model can be asked for its stability alone", () => {
+  const at = (arrivalRate: number) => someOutputs(models.mm1, { arrivalRate, serviceTime: 0.001 }, []);
+  assert.deepEqual([at(900), at(1100)], [{}, null]);
 });
