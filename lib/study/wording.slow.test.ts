@@ -122,7 +122,7 @@ test("the other warnings about latencies stay out of a chart of throughput", asy
   const lossy = { packetLoss: 0.001, transport: "tcp" };
   assertSameSelection(await sweep("raft", lossy, [100, 200]), /under packetLoss/, LATENCY_ONLY);
   const stalling = { stalls: "100 ms every 600 s" };
-  assertSameSelection(await sweep("raft", stalling, [100, 200]), /omit the stalls/, LATENCY_ONLY);
+  assertSameSelection(await sweep("raft", stalling, [100, 200]), /a node stalls about every/, LATENCY_ONLY);
 });
 
 test("a product's permanent caveat is a note", async () => {

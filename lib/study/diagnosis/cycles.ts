@@ -6,7 +6,7 @@ import { changes } from "../../core/spec/features.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { LoadProfile } from "../../simulation/timed/load-watch.ts";
-import { momentsAmong } from "../metrics/metrics.ts";
+import { LATENCY_NAMES, momentsAmong } from "../metrics/metrics.ts";
 import { cyclesOf, secondsFor } from "../planning/cycles.ts";
 import type { Cycle } from "../planning/fault-cycles.ts";
 import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
@@ -73,7 +73,11 @@ export function unrepresentedCycles(runs: Runs): Warning[] {
     const requests = Number(((needed * operations) / seconds).toPrecision(2)).toLocaleString("en-US");
     const advice = `set duration to ${first === null ? "at least" : "a multiple of"} ${timeText(needed)}, which takes about ${requests} requests per run`;
     const message = `${cause}, so the results do not hold in the long run; ${advice}`;
-    return [{ kind: "short-run", code: CODES[cycle.kind], message }];
+    // An open loop keeps its throughput through a stall or a slow phase.
+    const onlyDelays = ["stalls", "protocol"].includes(cycle.kind) && workload.arrivals.process !== "closed";
+    return [
+      { kind: "short-run", code: CODES[cycle.kind], ...(onlyDelays && { metrics: LATENCY_NAMES }), message },
+    ];
   });
 }
 

@@ -117,7 +117,7 @@ function simulatedRow(
   compared: readonly CompareSpec[],
   settings: Pick<RunSettings, "quantiles" | "level" | "histories">,
 ): StudyRow {
-  const { plan, replications, diagnosis, warmUp } = outcome;
+  const { plan, replications, diagnosis } = outcome;
   const { state, reason, warnings, bottleneck, unfinished, isolated = [] } = diagnosis;
   const hasSuccesses = replications.length >= 2 && replications.every((r) => r.ok > 0);
   const hasWorkload = hasClients(plan.workload);
@@ -165,9 +165,7 @@ function simulatedRow(
             clientLatency: intervalOnly(measured.clientLatency),
           },
         }),
-    operations: hasWorkload ? operationsIn(plan, replications) : 0,
-    ...timesOf(plan),
-    warmUp,
+    ...lengthsOf(outcome),
     precisionReached: outcome.precisionReached,
     ended: { ok: sum("ok"), failed: sum("failed"), unknown: sum("unknown") },
     ...requests,
@@ -182,6 +180,16 @@ function simulatedRow(
     workload: plan.workload,
   };
 }
+
+const lengthsOf = ({
+  plan,
+  replications,
+  warmUp,
+}: PointOutcome): Pick<StudyRow, "operations" | "warmUp"> => ({
+  operations: hasClients(plan.workload) ? operationsIn(plan, replications) : 0,
+  ...timesOf(plan),
+  warmUp,
+});
 
 const inputWarnings = (predictions: readonly Prediction[]): Warning[] =>
   predictions.flatMap(({ contradictions = [] }) =>
