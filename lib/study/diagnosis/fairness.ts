@@ -270,6 +270,7 @@ export function sweepFairness(cases: readonly Case[]): Warning[] {
       sweptSizeWarnings(
         sizes.filter((one) => one.name === name),
         warnings.length > 0,
+        choices.length === 0,
       ),
     );
   });

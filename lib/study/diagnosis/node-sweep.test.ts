@@ -74,3 +74,7 @@ test("a setting other than nodes gets the same checks if it adds nodes", () => {
   });
   assert.match(sweepFairness(cases)[0].message, /with servers=6, no more than with servers=2/);
 });
+
+test("a default key does not hide that all clients use one node", () => {
+  assert.match(textOf("epaxos", { users: 64 }, [3, 5]), /one key.*\n.*all clients use one node/);
+});

@@ -75,7 +75,8 @@ function movedClients(small: Size, large: Size): Warning | undefined {
   return { kind: "unfair", code: "moved-clients", metrics: ["clientLatency", "commitLatency"], message };
 }
 
-function unusedNodes(small: Size, large: Size): Warning | undefined {
+/** @param isExplained true if only the clients' location remains to be checked */
+function unusedNodes(small: Size, large: Size, isExplained: boolean): Warning | undefined {
   const { name, system, workload } = large;
   const run = system.network.placement.length > MAX_PROBED ? undefined : probe(large);
   const before = run && probe(small);
@@ -88,7 +89,7 @@ function unusedNodes(small: Size, large: Size): Warning | undefined {
     if (NOTABLE_CHANGE * spreadDemand(large) < (spreadDemand(small) || 1))
       return { kind: "unfair", code: "handicap", message };
   }
-  if (!isFlat) return undefined;
+  if (!isFlat || isExplained) return undefined;
   const { copies } = traitsOf(system);
   const kept =
     copies === undefined
@@ -111,14 +112,16 @@ function countedMasters({ name, parameter, value, system }: Size): Warning | und
  * Compares the smallest and the largest size of one system, and returns at most one warning.
  *
  * @param isExplained true if another warning already describes how the system uses its nodes
+ * @param isAlone true if the system has no contender, so that no other warning names the clients' location
  */
-export function sweptSizeWarnings(sizes: readonly Size[], isExplained: boolean): Warning[] {
+export function sweptSizeWarnings(sizes: readonly Size[], isExplained: boolean, isAlone: boolean): Warning[] {
   const sorted = sizes.filter(({ workload }) => hasClients(workload)).sort((a, b) => nodesOf(a) - nodesOf(b));
   if (sorted.length < 2) return [];
   const [small, large] = [sorted[0], sorted[sorted.length - 1]];
   if (nodesOf(small) === nodesOf(large)) return [];
   const found =
     movedClients(small, large) ??
-    (isExplained ? undefined : (unusedNodes(small, large) ?? countedMasters(small)));
+    (isExplained && !isAlone ? undefined : unusedNodes(small, large, isExplained)) ??
+    (isExplained ? undefined : countedMasters(small));
   return found ? [found] : [];
 }
