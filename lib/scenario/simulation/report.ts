@@ -205,7 +205,7 @@ function answerLines(
     ...capacityLines(input, outcome),
     "",
     ...(hasZones ? [`replicas by zone: ${placementText(system)}`] : []),
-    ...bottleneckLines(outcome),
+    ...bottleneckLines(input, outcome),
   ];
 }
 
@@ -319,21 +319,23 @@ function saturationLines({ protocol }: SimulateInput, outcome: SimulateOutcome):
   if (protocol.deployment === undefined || outcome.bottleneck === null) return [];
   const { resource, demand, utilization } = outcome.bottleneck;
   if ((demand ?? utilization?.mean ?? 0) <= NEAR_SATURATION) return [];
-  if (demand === null) return [...bottleneckLines(outcome), ""];
+  if (demand === null) return [...bottleneckLines(input, outcome), ""];
   return [
     `bottleneck: ${resource}, overloaded with at least ${significant(100 * demand, 3)}% of its capacity`,
     "",
   ];
 }
 
-function bottleneckLines({ bottleneck, first }: SimulateOutcome): string[] {
+function bottleneckLines({ workload }: SimulateInput, { bottleneck, first }: SimulateOutcome): string[] {
   if (!bottleneck?.utilization) return [];
   const { utilization } = bottleneck;
   const { low, high } = utilization;
   // A mostly idle resource is not called the bottleneck, even if it is the busiest. The real limit may be
   // a window or a transaction's locks, which are not measured.
   const isSyncing = first.utilisation.disk.some((busy) => busy > high);
-  const aside = isSyncing ? " (fsyncs do not count, because more writes can share each one)" : "";
+  const when =
+    workload.arrivals.process === "schedule" ? " while the second half of the requests arrive" : "";
+  const aside = `${when}${isSyncing ? " (fsyncs do not count, because more writes can share each one)" : ""}`;
   return [
     `${mayLimit({ utilization }) ? "bottleneck" : "busiest resource"}: ${bottleneck.resource}, ${percentSpan(low, high)} busy${aside}`,
   ];

@@ -93,6 +93,8 @@ const NOTABLE_LOSS = 0.001;
  * a long time to fill.
  */
 const NEARLY_FULL = 0.9;
+/** Utilization from which no run of a practical length reaches a steady state. */
+const ALWAYS_BUSY = 0.99;
 
 /**
  * Diagnoses the runs of one point. Requires at least 2 runs, unless a run hit a limit or the overload is
@@ -166,12 +168,25 @@ function stateOf(
   if (!hasClients(runs.workload)) return STEADY;
   const silence = silenceOf(runs.replications, runs);
   if (silence !== null) return silence;
-  const load = isOneOff || isBatch(runs) ? null : loadState(runs, resources, busiest);
+  const load =
+    isOneOff || isBatch(runs) ? null : atCapacity(loadState(runs, resources, busiest), runs, busiest);
   const starved = starvationWarning(runs);
   // Longer runs would not serve a starved client.
   if (starved !== null && (load === null || load.state === "unsettled"))
     return { state: "partly answered", reason: starved.message };
   return load ?? partlyAnswered(runs) ?? STEADY;
+}
+
+/** Adds to an unsettled state that an open loop keeps a resource busy all the time, so that longer runs may not help. */
+function atCapacity(
+  found: Steadiness | null,
+  { workload }: Runs,
+  busiest?: MeasuredResource,
+): Steadiness | null {
+  const isFull = busiest !== undefined && !busiest.batches && busiest.utilization.mean >= ALWAYS_BUSY;
+  if (found?.state !== "unsettled" || !isFull || workload.arrivals.process === "closed") return found;
+  const advice = `or lower the rate, because the ${busiest.resource} is at its capacity`;
+  return { ...found, reason: `${found.reason}, ${advice}` };
 }
 
 /** Whether clients starve although nearly all requests succeed, as when the starved users send no more. */

@@ -145,7 +145,7 @@ export interface RunOptions {
    * The metric or metrics that `precision` applies to, such as `commitLatency` or `clientLatency.p99`. Tables
    * and charts show them first. Recovery times are metrics too, such as `leaderElectedAfterCrash` or
    * `everyoneServedAfterPartitionEnd`. Defaults to `commitLatency`, preceded by `clientLatency` if clients
-   * are remote from the node that serves them, if protocols are compared, or if a fault is injected.
+   * are remote from the node that serves them, if protocols are compared, if clients retry, or if a fault is injected.
    */
   readonly measure?: MetricName | readonly MetricName[];
   /**

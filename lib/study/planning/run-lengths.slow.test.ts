@@ -116,3 +116,11 @@ test("a burst that drains is steady wherever it lies in the period, and a lastin
     (await rowOf("raft", { ...SERVER, schedule: burst(5, rate), every: "6 s", duration: "18 s" })).state;
   assert.deepEqual([await stateOf(3000), await stateOf(9000)], ["steady", "unstable"]);
 });
+
+test("a rate at the capacity is told to be lowered, and retries put the client latency first", async () => {
+  const { state, reason } = await rowOf("raft", { ...SERVER, rate: 999 });
+  assert.equal(state, "unsettled");
+  assert.match(String(reason), /lower the rate, because the CPU of node 0.* is at its capacity$/);
+  const retrying = await study(scenario("raft", { retry: "500 ms", operations: 100 })).run(QUIET);
+  assert.equal(retrying.mainMeasure.measure, "clientLatency");
+});

@@ -213,7 +213,8 @@ function slowRequests({ shape, pulse, purpose }: SlowJob, seconds: number): stri
   const events = pulse === null || pulse.issued === 0 ? null : pulse.events / pulse.issued;
   const time = requestTime(seconds);
   const each = events === null ? time : `${time} (${roughly(events)} events)`;
-  const orShorter = purpose !== null ? "" : ", or lower operations and warmUp";
+  const shorter = shape.duration === undefined ? "lower operations and warmUp" : "set a shorter duration";
+  const orShorter = purpose !== null ? "" : `, or ${shorter}`;
   const rate = rateOf(shape);
   if (rate !== null && isMostlyIdle(pulse))
     return cause(
@@ -226,7 +227,7 @@ function slowRequests({ shape, pulse, purpose }: SlowJob, seconds: number): stri
   if (large !== null) return cause(`${large[0]}: ${each}`, large[1] + orShorter);
   return purpose === "derivation"
     ? cause(`the protocol: ${each}`, "simulate only the points that you need")
-    : cause(`operations=${shape.operations}: ${each}`, "lower operations and warmUp");
+    : cause(`operations=${shape.operations}: ${each}`, shorter);
 }
 
 function slowRun({ shape }: SlowJob): string {

@@ -93,7 +93,11 @@ export function withClientLatencies(
   const isRemote = plans.some((plan, i) => i % stride === 0 && planHasRemoteClients(plan));
   const differs =
     isFree &&
-    plans.some(({ system }) => system.protocol !== plans[0].system.protocol || system.faults?.length);
+    // The commit latency omits the attempts before a retry.
+    plans.some(
+      ({ system, workload }) =>
+        system.protocol !== plans[0].system.protocol || system.faults?.length || workload.retry,
+    );
   return isRemote || differs ? [CLIENT, ...measures] : measures;
 }
 
