@@ -6,7 +6,6 @@ import { CAMPAIGN, notebookFiles, testFiles } from "./test-files.ts";
 /** Test files that have one test per notebook. Each notebook is a part, whose name has the prefix given here. */
 const BY_NOTEBOOK: Readonly<Record<string, string>> = {
   "scripts/e2e/notebooks.campaign.test.ts": "",
-  "scripts/e2e/workbench-notebooks.campaign.test.ts": "workbench-",
   "scripts/e2e/other-parameters.campaign.test.ts": "other-parameters-",
 };
 
