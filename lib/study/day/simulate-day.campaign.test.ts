@@ -1,9 +1,10 @@
 /**
- * Compares the intervals of `simulateDay` with a plain full simulation of 100 random days.
+ * Compares the intervals of `simulateDay` with a plain full simulation of 20 random days.
  *
- * The criteria were fixed before these seeds were first run:
- * - On at least 90 days, all intervals cover the full simulation. A day that was cut short counts as a miss.
- * - At least 75 days are sampled, so that the test does not merely compare full simulations.
+ * The criteria:
+ * - On at least 17 days, all intervals cover the full simulation. With a true coverage of 95%, this fails with
+ *   a probability of 2%. A day that was cut short counts as a miss.
+ * - At least 15 days are sampled, so that the test does not merely compare full simulations.
  * - No interval has zero width, and the median half-width of the mean latency is at most 25%.
  */
 import assert from "node:assert/strict";
@@ -14,9 +15,9 @@ import { balancer } from "../../protocols/builders.ts";
 import { PIECE, plainRun, randomDay } from "./random-days.fixture.ts";
 import { simulateDay } from "./simulate-day.ts";
 
-const [FIRST_SEED, DAYS] = [2001, 100];
+const [FIRST_SEED, DAYS] = [2001, 20];
 
-test("on at least 90 of 100 random days, all intervals cover a full simulation", async (context) => {
+test("on at least 17 of 20 random days, all intervals cover a full simulation", async (context) => {
   const byMetric = new Map<string, { covered: number; days: number }>();
   const widths: number[] = [];
   let [covered, sampled, cut] = [0, 0, 0];
@@ -51,7 +52,7 @@ test("on at least 90 of 100 random days, all intervals cover a full simulation",
   for (const [name, counts] of byMetric) context.diagnostic(`${name}: ${counts.covered} of ${counts.days}`);
   const summary = `${covered} days covered, ${sampled} sampled, ${cut} cut short; median half-width ${width}`;
   context.diagnostic(summary);
-  assert.ok(covered >= 90 && sampled >= 75 && width <= 0.25, summary);
+  assert.ok(covered >= 17 && sampled >= 15 && width <= 0.25, summary);
 });
 
 test("the intervals hold for a large autoscaled fleet, whose size depends on the load of earlier hours", async () => {

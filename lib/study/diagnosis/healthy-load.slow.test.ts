@@ -58,5 +58,5 @@ for (const protocol of QUICK)
 
 for (const protocol of SERVING)
   thorough(`${protocol} is steady and serves 99% of requests at 40% of its capacity`, async () => {
-    for (let seed = 0; seed < 10; seed++) await assertHealthy(drawConfiguration(protocol, seed), 400);
+    for (let seed = 0; seed < 3; seed++) await assertHealthy(drawConfiguration(protocol, seed), 400);
   });

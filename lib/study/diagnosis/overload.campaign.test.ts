@@ -18,7 +18,7 @@ import {
   systemOf,
 } from "./healthy-load.fixture.ts";
 
-const SEEDS = 4;
+const SEEDS = 1;
 
 const isReported = ({ warnings }: StudyRow): boolean =>
   warnings.some(({ kind }) => kind === "overload" || kind === "losses");

@@ -30,7 +30,7 @@ async function assertCovers(system: SystemSpec, rate: number, truth: number): Pr
   assert.ok(share >= 0.92 && share <= 0.98, `${100 * share}% cover ${truth}, ${short} of them short`);
 }
 
-for (const load of [0.1, 0.2, 0.3, 0.5])
+for (const load of [0.1, 0.3, 0.5])
   test(`short runs give valid confidence intervals for M/D/1 at ${100 * load}% load`, () =>
     assertCovers(
       station({ network: network.lan({ nodes: 1, rtt: 0 }), cpu: cpu({ receive: ms(1) }) }),

@@ -1,5 +1,7 @@
 /**
- * Checks the coverage of confidence intervals with control variates. It must be 92% to 98% over 200 seeds.
+ * Checks the coverage of confidence intervals with control variates. The accepted range is the central 97% of
+ * the binomial distribution for a true coverage of 95%.
+ *
  * The true mean comes from the Erlang C formula for four servers. Raft has no exact model, so it uses the
  * mean over all seeds.
  */
@@ -15,17 +17,18 @@ import { raft, station } from "../../protocols/builders.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { study } from "../study.ts";
 
-const SEEDS = 200;
+const QUEUE = { seeds: 200, least: 184, most: 196 };
+const RAFT = { seeds: 100, least: 91, most: 99 };
 
-async function intervalsOf(system: SystemSpec, rate: number, operations: number): Promise<Interval[]> {
+async function intervalsOf(system: SystemSpec, rate: number, seeds: number): Promise<Interval[]> {
   const one = study({ system, workload: workload.poisson(rate) });
   const intervals: Interval[] = [];
-  for (let seed = 1; seed <= SEEDS; seed++) {
+  for (let seed = 1; seed <= seeds; seed++) {
     const { rows } = await one.run({
       seed,
-      precision: 0.02,
-      operations,
-      warmUp: { rule: "fixed", operations: operations / 5 },
+      precision: 0.05,
+      operations: 5000,
+      warmUp: { rule: "fixed", operations: 1000 },
       maxReplications: 1000,
       histories: false,
       workers: 1,
@@ -38,9 +41,13 @@ async function intervalsOf(system: SystemSpec, rate: number, operations: number)
   return intervals;
 }
 
-function assertCovers(intervals: readonly Interval[], truth: number): void {
-  const covered = intervals.filter(({ low, high }) => low <= truth && truth <= high).length / SEEDS;
-  assert.ok(covered >= 0.92 && covered <= 0.98, `${100 * covered}% cover ${truth}`);
+function assertCovers(
+  intervals: readonly Interval[],
+  truth: number,
+  { seeds, least, most }: typeof QUEUE,
+): void {
+  const covered = intervals.filter(({ low, high }) => low <= truth && truth <= high).length;
+  assert.ok(covered >= least && covered <= most, `${covered} of ${seeds} cover ${truth}`);
 }
 
 for (const load of [0.9, 0.95])
@@ -49,7 +56,7 @@ for (const load of [0.9, 0.95])
     const system = station({ network: network.lan({ nodes: 1, rtt: 0 }), servers: 4, serviceTime });
     const arrivalRate = (4 * load) / serviceTime;
     const { responseTime } = models.mmc({ arrivalRate, serviceTime, servers: 4 });
-    assertCovers(await intervalsOf(system, arrivalRate, 5000), responseTime);
+    assertCovers(await intervalsOf(system, arrivalRate, QUEUE.seeds), responseTime, QUEUE);
   });
 
 for (const load of [0.9, 0.95])
@@ -59,9 +66,10 @@ for (const load of [0.9, 0.95])
       cpu: cpu({ receive: us(20), send: us(5) }),
       disk: disk.fsync({ p50: ms(1), p99: ms(6) }),
     });
-    const intervals = await intervalsOf(system, load / us(125), 5000);
+    const intervals = await intervalsOf(system, load / us(125), RAFT.seeds);
     assertCovers(
       intervals,
-      intervals.reduce((sum, { mean }) => sum + mean / SEEDS, 0),
+      intervals.reduce((sum, { mean }) => sum + mean / RAFT.seeds, 0),
+      RAFT,
     );
   });

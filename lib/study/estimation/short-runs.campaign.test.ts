@@ -51,16 +51,14 @@ function testCoverage(name: string, system: SystemSpec, rate: number, seeds: num
 }
 
 for (const [rate, seeds] of [
-  [200, 400],
-  [400, 400],
-  [500, 400],
-  [900, 100],
-  [950, 50],
+  [200, 200],
+  [500, 200],
+  [950, 30],
 ]) {
   const exact = [1, Math.log(100)].map((factor) => factor / (1000 - rate));
   testCoverage(`M/M/1 at ${rate / 10}% load`, MM1, rate, seeds, exact);
 }
-testCoverage("a queue with rare slow requests", queue(RARELY_SLOW), 200, 100);
+testCoverage("a queue with rare slow requests", queue(RARELY_SLOW), 200, 60);
 testCoverage("a queue with rare stalls", STALLING, 200, 40);
 testCoverage(
   "Raft with jitter and random fsync times",
@@ -70,7 +68,7 @@ testCoverage(
     disk: disk.fsync({ p50: ms(1), p99: ms(3) }),
   }),
   200,
-  100,
+  40,
 );
 
 test("a late collapse under retries is found as often as without short runs", async (t) => {

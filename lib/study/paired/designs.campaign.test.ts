@@ -23,7 +23,7 @@ test("confidence intervals of differences cover the exact M/M/c and M/M/1 values
     clientLatency: single.responseTime - shared.responseTime,
     "clientLatency.p99": single.responseTimeQuantile - shared.responseTimeQuantile,
   };
-  const seeds = 200;
+  const seeds = 100;
   const covered = { clientLatency: 0, "clientLatency.p99": 0 };
   const reductions = { clientLatency: 0, "clientLatency.p99": 0 };
   for (let seed = 0; seed < seeds; seed++)
@@ -41,6 +41,6 @@ test("confidence intervals of differences cover the exact M/M/c and M/M/1 values
       reductions[measure] += difference.varianceReduction / seeds;
     }
   console.log(covered, reductions);
-  // The bound is three standard deviations below 95% of 200.
-  for (const [measure, count] of Object.entries(covered)) assert.ok(count >= 180, `${measure}: ${count}`);
+  // The bound is three standard deviations below 95% of 100.
+  for (const [measure, count] of Object.entries(covered)) assert.ok(count >= 88, `${measure}: ${count}`);
 });

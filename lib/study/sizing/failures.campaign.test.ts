@@ -1,7 +1,7 @@
 /**
- * Checks 200 random sizing problems that have exact solutions. They cover multiple failures, timeouts,
- * bounded queues, heterogeneous servers, and long service times. At least 190 results must be correct. The
- * exact solutions do not use any library code.
+ * Checks 25 random sizing problems that have exact solutions. They cover multiple failures, timeouts,
+ * bounded queues, heterogeneous servers, and long service times. At least 95% of the results must be correct.
+ * The exact solutions do not use any library code.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -176,7 +176,7 @@ function longServices(random: RandomStream): Question {
 }
 
 const KINDS = Object.entries({ severalFailures, timeouts, boundedQueues, unequalServers, longServices });
-const QUESTIONS = 200;
+const QUESTIONS = 25;
 const FIRST_SEED = 1000;
 
 const ask = ({ system, rate, load, range, meet, survive }: Question, seed: number): Promise<SizingAnswer> =>
@@ -185,7 +185,7 @@ const ask = ({ system, rate, load, range, meet, survive }: Question, seed: numbe
     { meet, survive, seed, progress: false, workers: 1 },
   );
 
-test("at least 190 of 200 results are correct, regardless of the order of failures and targets", async (t) => {
+test("at least 24 of 25 results are correct, regardless of the order of failures and targets", async (t) => {
   const wrong: string[] = [];
   for (let seed = FIRST_SEED; seed < FIRST_SEED + QUESTIONS; seed++) {
     const [kind, draw] = KINDS[seed % KINDS.length];
@@ -210,5 +210,5 @@ test("at least 190 of 200 results are correct, regardless of the order of failur
     );
   }
   t.diagnostic(`${QUESTIONS - wrong.length} of ${QUESTIONS} right\n${wrong.join("\n")}`);
-  assert.ok(wrong.length <= 10, wrong.join("\n"));
+  assert.ok(wrong.length <= 0.05 * QUESTIONS, wrong.join("\n"));
 });

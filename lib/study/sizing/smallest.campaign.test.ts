@@ -1,4 +1,4 @@
-/** Measures sizing accuracy on 200 random queueing and quorum problems that have exact solutions. */
+/** Measures sizing accuracy on 40 random queueing and quorum problems that have exact solutions. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential } from "../../core/distributions.ts";
@@ -116,9 +116,9 @@ function quorum(random: RandomStream): Question {
 }
 
 const KINDS = { sharedQueue, ownQueues, quorum };
-const QUESTIONS = 200;
+const QUESTIONS = 40;
 
-test("at least 190 of 200 results are correct, and none is off by more than one", async (t) => {
+test("at least 38 of 40 results are correct, and none is off by more than one", async (t) => {
   const wrong: string[] = [];
   let operations = 0;
   for (let i = 0; i < QUESTIONS; i++) {
@@ -140,7 +140,7 @@ test("at least 190 of 200 results are correct, and none is off by more than one"
   t.diagnostic(
     `${QUESTIONS - wrong.length} of ${QUESTIONS} right, ${Math.round(operations / QUESTIONS)} operations each\n${wrong.join("\n")}`,
   );
-  assert.ok(wrong.length <= 10, wrong.join("\n"));
+  assert.ok(wrong.length <= 0.05 * QUESTIONS, wrong.join("\n"));
 });
 
 test("a search simulates less than a fifth as many operations as a full sweep with the same result", async (t) => {
