@@ -315,8 +315,8 @@ function spanText(interval: Interval, dimension: Dimension): string {
 }
 
 /** Opens the report of a nearly saturated deployment, whose bottleneck is more reliable than its latency. */
-function saturationLines({ protocol }: SimulateInput, outcome: SimulateOutcome): string[] {
-  if (protocol.deployment === undefined || outcome.bottleneck === null) return [];
+function saturationLines(input: SimulateInput, outcome: SimulateOutcome): string[] {
+  if (input.protocol.deployment === undefined || outcome.bottleneck === null) return [];
   const { resource, demand, utilization } = outcome.bottleneck;
   if ((demand ?? utilization?.mean ?? 0) <= NEAR_SATURATION) return [];
   if (demand === null) return [...bottleneckLines(input, outcome), ""];
