@@ -23,11 +23,11 @@ test("a live chart shows the model first, then the finished points, and leaves n
   const image = (): string => String(shown.at(-1)?.["image/svg+xml"]);
   const chart = liveChart(sweeps[0], (data) => shown.push(data));
   assert.match(image(), /0 of 6 points/);
-  assert.doesNotMatch(image(), /simulated/);
+  assert.doesNotMatch(image(), /Points: simulation/);
   for (const row of rows.slice(0, 2)) chart.add(row);
   await setTimeout(5);
   assert.match(image(), /2 of 6 points/);
-  assert.match(image(), /simulated/);
+  assert.match(image(), /Points: simulation/);
   chart.add(rows[2]);
   chart.end();
   await setTimeout(400);

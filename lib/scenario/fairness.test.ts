@@ -85,7 +85,7 @@ test("a measured latency without a kind is the main one, unless another column n
 
 test("a fault shows in the main metric, and in an overlay in either order", async () => {
   const run = (...faults: string[]) =>
-    study(scenario("raft", { ...SHORT, retry: 0.2 }, faults))
+    study(scenario("raft", { ...SHORT, timeout: 0.2 }, faults))
       .sweep({ nodes: [3, 5] })
       .run(RUN);
   const [calm, crash] = [await run(), await run("crash node=leader at=1s")];
