@@ -79,7 +79,7 @@ test("a story's picture shows its subject, with one line for each alternative th
   for (const policy of ["Random", "Power of two choices", "Least connections"])
     assert.ok(picture("two-choices").includes(policy), policy);
   assert.match(picture("regions"), /crash: 8 s/);
-  assert.match(picture("machines"), /target 60 ms/);
+  assert.match(picture("machines"), /target: 60 ms/);
   assert.match(picture("retries"), /pause starts/);
 });
 
