@@ -140,7 +140,8 @@ function inkOf(trace: TraceView, { toX, toY, box }: PanelView): Ink {
     return x === null || y === null ? undefined : [toX(x), toY(y + rise)];
   };
   const points = trace.x.map((_, i) => at(i));
-  const { array = [], arrayminus = array } = trace.error_y ?? {};
+  const array = trace.error_y?.array ?? [];
+  const arrayminus = trace.error_y?.arrayminus ?? array;
   const bars = array.flatMap((up, i) => [undefined, at(i, up), at(i, -arrayminus[i])]);
   const markers = trace.mode.includes("markers") ? points : [];
   return {

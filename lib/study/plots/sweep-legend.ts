@@ -19,7 +19,7 @@ export function stableColors(
   const variants = variantColors(where, source, series);
   const chosen = all.map((name, i) => chosenColor(where, options.colors, name, i) ?? variants.get(name));
   const given = Object.fromEntries(
-    all.flatMap((name, i) => (chosen[i] === undefined ? [] : [[name, chosen[i]]])),
+    chosen.flatMap((color, i) => (color === undefined ? [] : [[all[i], color] as const])),
   );
   const styles = namedStyles(where, all, given);
   return { colors: Object.fromEntries(all.map((name, i) => [name, styles[i].color])) };
