@@ -82,6 +82,7 @@ figcaption { margin-top: 0.25rem; font-size: 0.85em; opacity: 0.8; }
 .key-findings ul { margin: 0; padding-left: 1.1rem; }
 .key-findings li { margin-bottom: 0.5rem; }
 .key-findings li:first-child { font-weight: 600; }
+.key-equation { align-self: start; }
 .key-equation .html { padding: 0.2rem 0.9rem 0.7rem; background: var(--shade); border-radius: 6px; }
 .key-equation .formula { margin: 0.6rem 0; font-size: 0.95rem; }
 .key-equation ul { margin: 0; padding: 0; list-style: none; font-size: 0.82rem; color: var(--soft); }
