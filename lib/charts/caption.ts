@@ -6,7 +6,7 @@ import { escapeText, joinLines, plainLines, wrap } from "./text.ts";
 
 /** The statements about a figure that it does not draw. */
 export interface CaptionParts {
-  /** What the marks are, unless the subtitle says so. */
+  /** Sentences that explain the marks. Omits the marks that the subtitle explains. */
   readonly marks: readonly string[];
   readonly note: string;
   /** The warnings that no banner shows in full. */

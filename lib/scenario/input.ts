@@ -90,7 +90,8 @@ export function readSimulateInput(
   const onTestbed = hasTestbed ? testbedNotes(reader, protocol, system) : [];
   const decidesOnce = protocol.answers === "decision";
   const usual = readRun(reader, decidesOnce ? network.placement.length : null, hasClients(workload));
-  // A protocol's default length would cut its own cycle short. The capacity has runs of its own.
+  // Drop the protocol's default number of operations, so that the study can measure whole cycles. Keep the
+  // default for measure=capacity, which uses separate runs.
   const isOwnLength = !reader.has("operations") && usual.measure?.join() !== "capacity";
   const run = isOwnLength && protocol.cycle?.(system.settings) ? { ...usual, operations: null } : usual;
   const position = ({ key }: UsedSetting): number => (SHARED_KEYS as readonly string[]).indexOf(key);

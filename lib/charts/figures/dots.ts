@@ -249,7 +249,7 @@ interface Rows {
   readonly isUpright: boolean;
 }
 
-/** Returns Plotly's name of the hatching that tells a series' bars apart in gray. */
+/** Returns the Plotly fill pattern that distinguishes a series' bars in grayscale. */
 const hatchingOf = ({ colours }: Styling, style: SeriesStyle): string =>
   HATCHINGS[[...colours.values()].indexOf(style) % HATCHINGS.length];
 

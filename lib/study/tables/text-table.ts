@@ -31,7 +31,7 @@ export interface TableFileOptions {
 
 /** The notes of a table in their order on a screen. */
 export interface ScreenNotes {
-  /** These come first, and stand out. */
+  /** Warnings, which are highlighted and printed before the other notes. */
   readonly warnings: readonly string[];
   readonly shown: readonly string[];
   /** HTML folds these, and text omits them. */
