@@ -30,9 +30,9 @@ test("only the parts of a fault that fall in the measured time count", () => {
   assert.match(warningsOf(periodic(106, 20, 80))[0].message, /covers 4% /);
 });
 
-test("a memoryless fault needs nine occurrences over all runs and nodes, and runs of five times its length", () => {
-  startsAt(20 / 0.9, (period) => warningsOf(random(period, 1)));
-  startsAt(60 / 0.9, (period) => warningsOf(random(period, 1, "each")));
+test("a memoryless fault needs ten occurrences over all runs and nodes, and runs of five times its length", () => {
+  startsAt(20, (period) => warningsOf(random(period, 1)));
+  startsAt(60, (period) => warningsOf(random(period, 1, "each")));
   startsAt(20, (lasts) => warningsOf(random(50, lasts, "each")));
   assert.deepEqual(warningsOf(random(60, 20, "each")), []);
   assert.match(warningsOf(random(200, 1))[0].message, /duration to at least 1,?000 s/);
@@ -52,7 +52,7 @@ test("only runs that measure a steady state are checked", () => {
 test("stalls must occur as often as a memoryless fault", () => {
   const stalling = (every: number) =>
     stub({}, { cpu: cpu({ receive: 1e-6, stalls: { lasts: 0.1, every } }) });
-  startsAt(60 / 0.9, (every) => unrepresentedCycles(runs({}, { system: stalling(every) })));
+  startsAt(60, (every) => unrepresentedCycles(runs({}, { system: stalling(every) })));
   assert.equal(unrepresentedCycles(runs({}, { system: stalling(600) }))[0].code, "unseen-stalls");
 });
 

@@ -19,8 +19,6 @@ const NOTABLE = 0.15;
  * all runs.
  */
 const MIN_EXPECTED_FAULTS = 10;
-/** Runs that are planned for exactly that many end a little earlier by chance. */
-const ALLOWED_SHORTFALL = 0.9;
 
 /** Fraction of a run's duration within which its last requests must end, if it has no backlog. */
 const DRAINED = 0.002;
@@ -115,7 +113,7 @@ const neededSeconds = (cycle: Cycle, runs: number): number =>
 function isTooRare(cycle: Cycle, seconds: number, runs: number): boolean {
   const { period, lasts, sources, isMemoryless } = cycle;
   return isMemoryless
-    ? seconds < 5 * lasts || (runs * seconds * sources) / period < ALLOWED_SHORTFALL * MIN_EXPECTED_FAULTS
+    ? seconds < 5 * lasts || (runs * seconds * sources) / period < MIN_EXPECTED_FAULTS
     : seconds < secondsFor(cycle) / 2;
 }
 

@@ -23,6 +23,8 @@ const CHEAP_REQUESTS = 200_000;
 const [MAX_REQUESTS, MAX_COST] = [2.5e6, 5e6];
 /** If a run spans this many periods, it does not matter that the last one is incomplete. */
 export const MANY_PERIODS = 20;
+/** Expected memoryless faults in a run. Five runs must see ten, also if they end a little early by chance. */
+const FAULTS_PER_RUN = 2.2;
 
 const periodic = (kind: Cycle["kind"], period: number): Cycle[] =>
   period > 0 ? [{ kind, name: kind, period, lasts: 0, first: 0, sources: 1, isMemoryless: false }] : [];
@@ -54,7 +56,9 @@ export function cyclesOf(system: SystemSpec, workload?: WorkloadSpec): Cycle[] {
  * biases the result of a random one. The run must be long enough to make that bias negligible.
  */
 export const secondsFor = ({ period, lasts, first, sources, isMemoryless }: Cycle): number =>
-  first !== null ? period : Math.max(10 * lasts, isMemoryless ? (2 * period) / sources : 3 * period);
+  first !== null
+    ? period
+    : Math.max(10 * lasts, isMemoryless ? (FAULTS_PER_RUN * period) / sources : 3 * period);
 
 /** Whether a run at a rate can cover a cycle within the limits on its requests. */
 export function isAffordable(cycle: Cycle, { network }: SystemSpec, rate: number): boolean {
