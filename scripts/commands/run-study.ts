@@ -45,7 +45,7 @@ export async function runStudy(terminal: Terminal, progress: Progress, run: Stud
     },
     onProgress: (report) =>
       report.notice === undefined
-        ? progress.update(report.done / Math.max(1, report.total), progressText(report, study.name))
+        ? progress.update(report.fraction ?? 0, progressText(report, study.name))
         : progress.note(report.notice),
   });
   progress.end();

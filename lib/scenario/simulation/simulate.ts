@@ -27,6 +27,7 @@ import {
 } from "../../study/metrics/metrics.ts";
 import { type RunOptions, readRunOptions } from "../../study/planning/options.ts";
 import { horizonOf, runTimeLimit, timesOf } from "../../study/planning/plan.ts";
+import { timeLeft } from "../../study/progress/progress.ts";
 import type { StudyRow } from "../../study/results/row.ts";
 import { Study } from "../../study/study.ts";
 import { defaultModels } from "../default-models.ts";
@@ -57,11 +58,10 @@ async function runSteady(
   const options: RunOptions = {
     seed,
     ...given,
-    onProgress: ({ done, total, rate, secondsLeft, notice }) => {
+    onProgress: ({ done, total, rate, fraction = 0, secondsLeft, notice }) => {
       if (notice !== undefined) return note?.(notice);
-      const left = secondsLeft === null ? "" : `, ${Math.ceil(secondsLeft)} s left`;
-      const text = `${protocol.name}: run ${done} of about ${total}, ${Math.round(rate)} operations/s${left}`;
-      progress(done / Math.max(1, total), text);
+      const text = `${protocol.name}: run ${done} of about ${total}, ${Math.round(rate)} operations/s${timeLeft(secondsLeft)}`;
+      progress(fraction, text);
     },
     ...runOptionsOf(input),
   };

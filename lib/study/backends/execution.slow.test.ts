@@ -183,12 +183,12 @@ test("progress reports count all points and estimate the remaining time", async 
       points: { done: 1, total: 4 },
       rate: 123_456.7,
       secondsLeft: 30.2,
-      current: { point: '{"rate":100}', measure: "commit latency", precision: 0.0712 },
+      current: { point: '{"rate":100}', label: "rate 100/s", measure: "commit latency", precision: 0.0712 },
     },
     "load",
   );
   assert.equal(
     text,
-    'load: 1 of 4 points, 123,457 operations/s, 30 s left; {"rate":100}: commit latency ± 7.1%',
+    "load: 1 of 4 points, 123,457 operations/s, 30 s left; rate 100/s: commit latency ± 7.1%",
   );
 });

@@ -94,6 +94,15 @@ export interface ProgressReport extends JobProgress {
   readonly points: { readonly done: number; readonly total: number };
   /** Operations simulated per second of wall-clock time. */
   readonly rate: number;
+  /** Estimated fraction of the operations that are done. It is 1 only once all points are finished. */
+  readonly fraction?: number;
   /** The most recently checked point, with the relative half-width of its widest confidence interval. */
-  readonly current: { readonly point: string; readonly measure: string; readonly precision: number } | null;
+  readonly current: {
+    /** The swept values as JSON, in SI units. */
+    readonly point: string;
+    /** The swept values with their units, such as `bandwidth 100 Mbit/s, nodes 11`. */
+    readonly label?: string;
+    readonly measure: string;
+    readonly precision: number;
+  } | null;
 }

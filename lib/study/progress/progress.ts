@@ -12,6 +12,12 @@ function duration(seconds: number): string {
   return `${(seconds / 3600).toFixed(1)} h`;
 }
 
+/** Formats the remaining time as the end of a progress line. Returns "" if it is unknown or no time is left. */
+export const timeLeft = (seconds: number | null): string => (seconds ? `, ${duration(seconds)} left` : "");
+
+/** The largest fraction that an unfinished study reports. Any of its points may still need more runs. */
+const NEARLY_DONE = 0.99;
+
 /** Number of seconds above which a job announces its duration. */
 export const LONG_SECONDS = 60;
 /** Number of seconds for which a job is watched before its duration is estimated. */
@@ -34,18 +40,18 @@ export function longJobNotice(name: string, seconds: number, certainty: Certaint
 }
 
 /**
- * Formats a report, such as `study: 12 of 36 points, 410,000 operations/s, 9 s left; {"rate":100}: commit
+ * Formats a report, such as `study: 12 of 36 points, 410,000 operations/s, 9 s left; rate 100/s: commit
  * latency ± 7.1%`.
  */
 export function progressText(report: ProgressReport, name: string): string {
   const { points, rate, secondsLeft, current } = report;
-  const left = secondsLeft === null ? "" : `, ${duration(secondsLeft)} left`;
+  const place = current?.label ? `${current.label}: ` : "";
   const at =
     current === null
       ? ""
-      : `; ${current.point}: ${current.measure} ± ${Number((100 * current.precision).toPrecision(2))}%`;
+      : `; ${place}${current.measure} ± ${Number((100 * current.precision).toPrecision(2))}%`;
   const perSecond = Math.round(rate).toLocaleString("en-US");
-  return `${name}: ${points.done} of ${points.total} points, ${perSecond} operations/s${left}${at}`;
+  return `${name}: ${points.done} of ${points.total} points, ${perSecond} operations/s${timeLeft(secondsLeft)}${at}`;
 }
 
 /** Returns the number of operations per run, including the warm-up. */
@@ -86,9 +92,10 @@ export class ProgressMeter {
     this.replications += replications;
   }
 
-  checked(plan: PointPlan, precision: number, expected: number): void {
+  /** @param label the point's swept values with their units */
+  checked(plan: PointPlan, precision: number, expected: number, label = ""): void {
     this.expect(plan, expected);
-    this.current = { point: plan.key, measure: this.measure, precision };
+    this.current = { point: plan.key, label, measure: this.measure, precision };
   }
 
   ended(plan: PointPlan, replications: number): void {
@@ -118,12 +125,15 @@ export class ProgressMeter {
     const work = this.knownWork + this.restWork * mean;
     const seconds = (performance.now() - this.started) / 1000;
     const rate = seconds > 0 ? this.operations / seconds : 0;
+    const isDone = this.pointsDone === this.points;
+    const left = isDone ? 0 : Math.max(0, work - this.operations);
     return {
       done: this.replications,
       total: Math.max(this.replications, Math.round(total)),
       points: { done: this.pointsDone, total: this.points },
       rate,
-      secondsLeft: rate > 0 ? Math.max(0, work - this.operations) / rate : null,
+      fraction: isDone ? 1 : Math.min(NEARLY_DONE, this.operations / Math.max(1, work)),
+      secondsLeft: rate > 0 ? left / rate : null,
       current: this.current,
     };
   }
@@ -173,7 +183,7 @@ export function runCounter(
       count = done;
       const secondsLeft = ((performance.now() - started) / 1000) * (total / done - 1);
       onProgress?.({ done, total, secondsLeft });
-      line?.update(`${name}: ${done} of ${total}, ${duration(secondsLeft)} left`);
+      line?.update(`${name}: ${done} of ${total}${timeLeft(secondsLeft)}`);
     },
     announce(notice) {
       onProgress?.({ done: count, total, secondsLeft: null, notice });

@@ -7,13 +7,17 @@ import type { ResultData } from "./result-data.ts";
 import type { StudyRow } from "./row.ts";
 
 /** Formats a parameter's value for legends and labels. */
-export function valueText(result: ResultData, name: string, value: PointValue): string {
+export function valueText(result: Pick<ResultData, "study">, name: string, value: PointValue): string {
   if (typeof value !== "number") return String(value);
   const dimension = result.study.unitOf(name);
   return dimension === "one" ? `${value}` : formatQuantity(value, dimension).replace(" 1/s", "/s");
 }
 
-export function pointText(result: ResultData, point: PointShape, leave: readonly string[] = []): string {
+export function pointText(
+  result: Pick<ResultData, "study">,
+  point: PointShape,
+  leave: readonly string[] = [],
+): string {
   return Object.entries(point)
     .filter(([name]) => !leave.includes(name))
     .map(([name, value]) => `${name} ${valueText(result, name, value)}`)

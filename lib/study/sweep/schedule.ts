@@ -22,6 +22,7 @@ import { stopSignal } from "../progress/stop-signal.ts";
 import { type Preview, previewOf } from "../results/preview.ts";
 import type { StudyDescription } from "../results/result-data.ts";
 import { makeRow, type StudyRow } from "../results/row.ts";
+import { pointText } from "../results/row-warnings.ts";
 
 /** The inputs of `runPlans`. */
 export interface Schedule {
@@ -133,7 +134,8 @@ async function runAllPoints(
       listener.update(meter.report());
     },
     looked: (plan, precision, expected) => {
-      meter.checked(plan, precision, expected);
+      const { study } = schedule;
+      meter.checked(plan, precision, expected, study && pointText({ study }, plan.point));
       ahead.looked(plan.key, precision);
     },
   };
