@@ -13,8 +13,8 @@ import type { CheckFlags } from "./commands/check.ts";
 import { toUsageError } from "./commands/command-errors.ts";
 import type { CoverageFlags } from "./commands/coverage.ts";
 import { describeError } from "./commands/describe-error.ts";
-import { jsonHelp } from "./commands/json-shapes.ts";
-import type { LabFlags } from "./commands/lab.ts";
+import { JSON_SHAPES } from "./commands/json-shapes.ts";
+import { addLab } from "./commands/lab-commands.ts";
 import { addNotebooks } from "./commands/notebook-commands.ts";
 import type { PolicyFlags } from "./commands/policies.ts";
 import {
@@ -22,6 +22,7 @@ import {
   type Add,
   type Choose,
   collect,
+  examplesHelp,
   JSON_OPTION,
   ON_OPTION,
   QUIET_OPTION,
@@ -38,11 +39,10 @@ import {
   addSizing,
   addValidity,
 } from "./commands/simulate-commands.ts";
-import type { SiteFlags } from "./commands/site.ts";
 import { addSweeps } from "./commands/sweep-commands.ts";
 import { interruptionCode, killable, processTerminal, type Terminal } from "./commands/terminal.ts";
 import type { McpFlags } from "./mcp/server.ts";
-import { asMeant } from "./normalize-arguments.ts";
+import { asMeant, helpTopic } from "./normalize-arguments.ts";
 
 /** Runs the command line of this process and sets its exit code. */
 export async function main(): Promise<void> {
@@ -68,7 +68,12 @@ export async function runCli(argv: readonly string[], terminal: Terminal): Promi
       terminal.err(program.helpInformation());
       return 2;
     }
-    program.parse(asMeant(program, argv), { from: "user" });
+    const words = asMeant(program, argv);
+    const topic = helpTopic(program, words);
+    if (topic !== undefined && (await (await import("./commands/catalog.ts")).describe(terminal, topic)))
+      return 0;
+    // With --help, Commander would print the general help instead of rejecting an unknown topic.
+    program.parse(topic === undefined ? words : [topic], { from: "user" });
     const run = async (): Promise<number> => (await chosen?.(terminal)) ?? 0;
     const code = await (mayBlock(program.args) ? killable(terminal, run) : run());
     return terminal.signal.aborted ? interruptionCode(terminal.signal) : code;
@@ -105,6 +110,12 @@ function report(error: unknown, terminal: Terminal): number {
 const EXIT_CODES =
   "Exit codes: 0 success; 1 invalid value or file, or a failed run or check; 2 unknown name or\noption, or incorrect usage; 130 after Ctrl-C; 143 after SIGTERM.";
 
+const FIRST_EXAMPLES = [
+  "lab",
+  "simulate raft nodes=5 rtt=10ms",
+  "sweep raft --over nodes=3,5,7 measure=capacity",
+];
+
 const MAINTAINER_COMMANDS = ["policies", "coverage", "bench"];
 
 /** Builds the command tree. Parsing a command line passes the selected action to `choose`. */
@@ -114,17 +125,19 @@ export function buildProgram(terminal: Terminal, choose: Choose): Command {
     .version(protolabVersion(), "--version", "print the version")
     .helpOption("--help", "print this help")
     .helpCommand(false)
-    .addHelpText(
-      "after",
-      `\n${EXIT_CODES}\n\nExample:\n  npx protolab simulate raft --set nodes=5 --set rtt="10 ms"`,
-    );
-  const add: Add = (name, summary, example) =>
-    program
-      .command(name)
+    .addHelpText("before", examplesHelp(FIRST_EXAMPLES))
+    .addHelpText("after", `\n${EXIT_CODES}`);
+  const add: Add = (usage, summary, ...examples) => {
+    const [name] = usage.split(" ");
+    const fields = `\nThe manual lists the fields of --json, in docs/reference/commands.md#${name}.`;
+    return program
+      .command(usage)
       .description(summary)
-      .helpGroup(MAINTAINER_COMMANDS.includes(name.split(" ")[0]) ? "Commands for maintainers:" : "Commands:")
+      .helpGroup(MAINTAINER_COMMANDS.includes(name) ? "Commands for maintainers:" : "Commands:")
       .helpOption("--help", "print this help")
-      .addHelpText("after", `${jsonHelp(name.split(" ")[0])}\nExample:\n  npx protolab ${example}`);
+      .addHelpText("before", examplesHelp(examples))
+      .addHelpText("after", Object.hasOwn(JSON_SHAPES, name) ? fields : "");
+  };
   addSimulation(add, choose);
   addSweeps(add, choose);
   addSizing(add, choose);
@@ -233,25 +246,6 @@ function addModelCommands(add: Add, choose: Choose): void {
     .option(...JSON_OPTION)
     .action((law: string, file: string, others: readonly string[], options: { readonly json?: boolean }) =>
       choose(async (t) => (await import("./commands/catalog.ts")).fit(t, law, [file, ...others], options)),
-    );
-}
-
-function addLab(add: Add, choose: Choose): void {
-  add("lab [folder]", "open the browser workbench for a folder, a notebook, or your own protocol file", "lab")
-    .option("--port <number>", "local port (default: a fixed port for each folder)")
-    .option("--no-open", "print the address without opening a browser")
-    .option(
-      "--app",
-      "with a notebook instead of a folder: open it as an app, with sliders and results but no code",
-    )
-    .action((folder: string | undefined, options: LabFlags) =>
-      choose(async (t) => (await import("./commands/lab.ts")).lab(t, folder ?? ".", options)),
-    );
-  add("site <folder>", "export the workbench's Explore page and notebooks as a static website", "site public")
-    .option("--notebook <file>", "also publish this notebook, with its outputs; repeatable", collect, [])
-    .option("--protocol <file>", "also offer this file's protocol in Explore; repeatable", collect, [])
-    .action((folder: string, options: SiteFlags) =>
-      choose(async (t) => (await import("./commands/site.ts")).site(t, folder, options)),
     );
 }
 

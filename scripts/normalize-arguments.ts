@@ -81,3 +81,9 @@ function asOption(word: string, options: ReadonlyMap<string, unknown>): string[]
   const name = `--${word.slice(0, Math.max(0, equals))}`;
   return options.has(name) ? [name, word.slice(equals + 1)] : [word];
 }
+
+/** Returns the subject of a request for help, such as `raft --help`, unless it is a command. */
+export function helpTopic({ commands }: Command, [first, ...others]: readonly string[]): string | undefined {
+  const isKnown = first.startsWith("-") || first === "help" || commands.some((one) => one.name() === first);
+  return !isKnown && others.includes("--help") ? first : undefined;
+}

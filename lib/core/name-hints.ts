@@ -21,6 +21,11 @@ const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   tps: ["rate"],
   load: ["rate"],
   throughput: ["rate"],
+  maxthroughput: ["capacity"],
+  peakthroughput: ["capacity"],
+  maxrate: ["capacity"],
+  maxload: ["capacity"],
+  saturation: ["capacity"],
   requests: ["rate"],
   lambda: ["rate", "arrivalRate"],
   mu: ["serviceRate"],
@@ -111,7 +116,7 @@ const OPTION_OWNERS: Readonly<Record<string, string>> = {
 
 /** Returns the member of `known` that `name` is a synonym for, or undefined if there is none. */
 export function synonym(name: string, known: readonly string[]): string | undefined {
-  const key = name.toLowerCase();
+  const key = name.toLowerCase().replace(/[-_ ]/g, "");
   const meant = Object.hasOwn(SYNONYMS, key) ? SYNONYMS[key] : [];
   return meant.find((candidate) => known.includes(candidate));
 }

@@ -26,6 +26,13 @@ export async function list(
   return 0;
 }
 
+/** Prints the protocol, product, or model with this name. Returns false if there is none. */
+export async function describe(terminal: Terminal, name: string): Promise<boolean> {
+  for (const kind of ["protocols", "products", "models"] as const)
+    if ((await CATALOGS[kind]()).all.has(name)) return (await list(terminal, kind, name, {})) === 0;
+  return false;
+}
+
 export async function model(terminal: Terminal, name: string, flags: ModelQuery & Flags): Promise<number> {
   const { queryModel } = await import("../../lib/scenario/model-query.ts");
   checkOutputFile(flags.out);

@@ -12,19 +12,28 @@ const COMMAND_GUESSES: Readonly<Record<string, RegExp>> = {
   "sweep or difference": /^(?:compare|diff|vs)$/,
   lab: /^(?:ui|gui|serve|open|start|explore|docs|manual|examples|notebooks|gallery|tutorial)$/,
   "notebook NAME -p KEY=VALUE, which lists the parameters if one is unknown": /^param(?:eter)?s$/,
+  "sweep or simulate with measure=capacity": /^(?:capacity|saturat(?:e|ion)|(?:max-?|peak-?)?[tT]hroughput)$/,
+  "simulate --help, which lists the settings": /^(?:settings?|testbeds?|faults?|metrics?|measures?)$/,
   new: /^(?:init|create)$/,
   check: /^(?:test|fuzz|verify)$/,
 };
 
+const OUTPUT_GUESSES =
+  /^(?:-o|--(?:out(?:put)?(?:-?(?:dir|file|folder))?|plot|chart|figure|csv|pdf|png|svg|save|export))$/;
+
 /** The words that newcomers try for each option. */
 const OPTION_GUESSES: Readonly<Record<string, RegExp>> = {
-  "--out to write files": /^(?:-o|--(?:plot|chart|figure|csv|pdf|png|svg|save|export))$/,
-  "--json, or sweep with --out FOLDER to write files":
-    /^--(?:plot|chart|figure|csv|pdf|png|svg|save|export)$/,
+  "--out to write files": OUTPUT_GUESSES,
+  "--json, or sweep with --out FOLDER to write files": OUTPUT_GUESSES,
   "--over KEY=VALUES": /^--(?:vary|sweep)$/,
   '--fault, such as --fault "crash node=leader at=5s"': /^--(?:crash|kill)$/,
   "--json": /^--format$/,
   "--set nodes=COUNT": /^-n$/,
+};
+
+/** Advice for a command without arguments, if its name suggests another task. */
+const OTHER_TASKS: Readonly<Record<string, string>> = {
+  notebook: "; to open or create a notebook, use lab, or kernel install for Jupyter and VS Code",
 };
 
 /** Returns advice for an unknown option, if the command has the option that it stands for. */
@@ -42,7 +51,7 @@ export function toUsageError(command: Command, error: CommanderError): Error {
   const quoted = /'([^']*)'/.exec(error.message)?.[1] ?? "";
   const options = command.options.map((o) => o.long ?? o.flags);
   const guessed = Object.keys(COMMAND_GUESSES).find((name) => COMMAND_GUESSES[name].test(quoted));
-  const meant = options.includes("--set") ? meantOption(quoted, options) : undefined;
+  const meant = meantOption(quoted, options);
   switch (error.code) {
     case "commander.unknownCommand":
       if (guessed !== undefined && command.parent === null)
@@ -61,7 +70,7 @@ export function toUsageError(command: Command, error: CommanderError): Error {
     case "commander.missingArgument":
     case "commander.missingMandatoryOptionValue":
       return new UsageError(
-        `${where}: ${quoted.split(" ")[0]} is missing (see: npx protolab ${where} --help)`,
+        `${where}: ${quoted.split(" ")[0]} is missing (see: npx protolab ${where} --help)${OTHER_TASKS[where] ?? ""}`,
       );
     case "commander.optionMissingArgument":
       return new UsageError(`${where}: ${quoted} needs a value`);

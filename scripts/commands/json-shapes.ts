@@ -1,6 +1,6 @@
 /**
- * Declares the fields of each command's `--json` output. `--help` prints these shapes, and a test checks them
- * against the real output.
+ * Declares the fields of each command's `--json` output. The manual prints these shapes, and a test checks
+ * them against the real output.
  *
  * Numbers are in SI units. The notation is:
  * - `name`: a number, string, boolean, or null
@@ -237,8 +237,8 @@ const WIDTH = 96;
 const INDENT = "  ";
 
 /**
- * Returns the JSON section of a command's help, or an empty string if the command has no documented JSON
- * output.
+ * Returns the JSON section of a command's reference, or an empty string if the command has no documented
+ * JSON output.
  */
 export function jsonHelp(command: string): string {
   if (!Object.hasOwn(JSON_SHAPES, command)) return "";

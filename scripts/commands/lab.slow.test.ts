@@ -49,3 +49,16 @@ test("--app is rejected without a notebook", async () => {
     /lab: --app needs a notebook, got .*; run npx protolab lab FILE\.ipynb --app/,
   );
 });
+
+test("--story opens the story's page first", async (context) => {
+  const child = startCommand(["lab", folder, "--no-open", "--story", "dead-leader"]);
+  context.after(() => child.kill("SIGINT"));
+  const said = await new Promise<string>((resolve) =>
+    child.stdout?.once("data", (text) => resolve(`${text}`)),
+  );
+  const page = await fetch(/http\S+/.exec(said)?.[0] ?? "", { redirect: "manual" });
+  assert.match(
+    `${page.headers.get("location")} ${await page.text()}`,
+    /\/explore\?system=raft.*story=dead-leader/,
+  );
+});

@@ -2,7 +2,8 @@
 import { spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { DomainError, UsageError } from "../../lib/core/errors.ts";
+import { DomainError, UsageError, unknownName } from "../../lib/core/errors.ts";
+import { queryOf, STORIES } from "../../lib/lab/explore/stories.ts";
 import { startLab } from "../../lib/lab/server/server.ts";
 import type { Pages } from "../../lib/lab/site/pages.ts";
 import { pagesWith } from "./site.ts";
@@ -14,6 +15,8 @@ export interface LabFlags {
   readonly port?: string;
   /** Whether to open the notebook as an app, with its code hidden. */
   readonly app?: true;
+  /** The ID of the story to open first. */
+  readonly story?: string;
 }
 
 const SOURCE_FILE = /\.[cm]?[jt]s$/;
@@ -53,10 +56,23 @@ function resolveTarget(given: string, isApp: boolean): { readonly folder: string
   return { folder: dirname(given), first: `/${page}?path=${encodeURIComponent(basename(given))}` };
 }
 
+/** Returns the address of a story's page. */
+function storyPage(id: string): string {
+  const story = STORIES.find((one) => one.id === id);
+  if (story !== undefined) return `/explore?${queryOf(story)}`;
+  throw unknownName(
+    "lab",
+    "story",
+    id,
+    STORIES.map((one) => one.id),
+  );
+}
+
 /** Serves the workbench. `given` is a folder of notebooks, or a notebook or protocol file to open first. */
 export async function lab(terminal: Terminal, given: string, flags: LabFlags): Promise<number> {
   const port = flags.port === undefined ? {} : { port: readPort(flags.port) };
   const target = resolveTarget(given, flags.app === true);
+  const story = flags.story === undefined ? {} : { first: storyPage(flags.story) };
   const { names, build } = await pagesWith(isSourceFile(given) ? [given] : [], target.folder);
   const first = names.length === 0 ? {} : { first: `/explore?system=${names[0]}` };
   let pages: Promise<Pages> | undefined;
@@ -69,7 +85,7 @@ export async function lab(terminal: Terminal, given: string, flags: LabFlags): P
   };
   // Bundle a user's file before the server starts, so that a failure ends the command.
   if (names.length > 0) await getPages();
-  const server = await startLab({ ...target, ...first, ...port, pages: getPages });
+  const server = await startLab({ ...target, ...first, ...story, ...port, pages: getPages });
   const hints = names.length === 0 ? protocolHints(target.folder) : [];
   terminal.out(`Workbench: ${server.address}\n${hints.join("")}Press Ctrl-C to stop.\n`);
   if (flags.open) openBrowser(server.address);

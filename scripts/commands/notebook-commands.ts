@@ -1,6 +1,6 @@
 /** Declares the `notebook`, `export`, and `kernel` commands. */
 import type { NotebookFlags } from "./notebook.ts";
-import { type Add, type Choose, collect, JSON_OPTION, QUIET_OPTION } from "./shared-options.ts";
+import { type Add, type Choose, collect, examplesHelp, JSON_OPTION, QUIET_OPTION } from "./shared-options.ts";
 
 export function addNotebooks(add: Add, choose: Choose): void {
   const notebook = "notebook start-here -p nodes=7 --report report/start-here";
@@ -56,7 +56,7 @@ function addKernel(add: Add, choose: Choose): void {
       .command(name)
       .description(summary)
       .helpOption("--help", "print this help")
-      .addHelpText("after", `\nExample:\n  npx protolab kernel ${name}`)
+      .addHelpText("before", examplesHelp([`kernel ${name}`]))
       .option("--folder <folder>", "kernelspec folder (default: in your Jupyter data folder)")
       .action((options: { readonly folder?: string }) =>
         choose(async (t) => (await import("./kernel.ts")).kernel(t, name, options)),

@@ -5,7 +5,11 @@ import type { Terminal } from "./terminal.ts";
 /** Runs a command and returns its exit code. */
 export type Action = (terminal: Terminal) => Promise<number>;
 export type Choose = (action: Action) => void;
-export type Add = (name: string, summary: string, example: string) => Command;
+export type Add = (name: string, summary: string, ...examples: readonly string[]) => Command;
+
+/** Formats the examples with which a help text begins. */
+export const examplesHelp = (examples: readonly string[]): string =>
+  `Example${examples.length === 1 ? "" : "s"}:\n${examples.map((line) => `  npx protolab ${line}\n`).join("")}`;
 
 export const collect = (text: string, before: readonly string[]): string[] => [...before, text];
 export const JSON_OPTION = ["--json", "print JSON instead of text"] as const;

@@ -58,6 +58,8 @@ export function addSimulation(add: Add, choose: Choose): void {
     "simulate <protocol> [settings...]",
     "simulate a protocol, product, protocol file, or .json file of services, and compare it with its analytical model",
     "simulate raft nodes=5 rtt=10ms fsync=1ms rate=2000/s",
+    "simulate raft testbed=regions load=50%",
+    "simulate raft measure=capacity",
   )
     .option("--verbose", "print all settings and metrics, and the utilization and messages of the first run")
     .option(...CONTROL_VARIATE_OPTION);

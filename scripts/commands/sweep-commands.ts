@@ -51,6 +51,9 @@ function addSweep(add: Add, choose: Choose): void {
     "sweep [target] [settings...]",
     "simulate systems, such as raft,etcd,./mine.ts, over a range of settings, or run a study file",
     'sweep raft --over nodes=3,5,7 --over "rate=log(100/s,20000/s,6)" --seed 7 --out report/raft',
+    "sweep raft,epaxos testbed=regions --over nodes=3,5",
+    "sweep raft --over load=10%,50%,90%",
+    "sweep raft,chain --over nodes=3,5,7 measure=capacity",
   )
     .option(
       "--over <key=values>",

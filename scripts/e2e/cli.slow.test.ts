@@ -82,7 +82,7 @@ test("every command has help with an example, and help loads nothing heavy", asy
     assert.match(all.out, new RegExp(`^ {2}${name}\\b`, "m"));
     const { code, out, err } = await run(name, "--help");
     assert.deepEqual([code, err], [0, ""], name);
-    assert.ok(out.includes("Example:") && out.includes(`npx protolab ${name}`), out);
+    assert.ok(new RegExp(`^Examples?:\n  npx protolab ${name}`).test(out), out);
     assert.match(out, /[^\n]\n$/, name);
     assert.doesNotMatch(out, /\n\n\n/, name);
     assert.doesNotMatch(out, /default:\s+\[\]/, name);

@@ -1,4 +1,4 @@
-/** Checks that a command's JSON output has exactly the fields that its help documents. */
+/** Checks that a command's JSON output has exactly the fields that the manual documents. */
 
 import assert from "node:assert/strict";
 import { isAnyName, readShape, type Shape } from "../../lib/core/json-shape.ts";
@@ -21,7 +21,7 @@ function hold(value: unknown, shape: Shape, path: string): void {
     const [only] = shape.keys();
     for (const [name, inner] of Object.entries(given)) {
       const said = isAnyName(only) ? only : shape.has(name) ? name : `${name}?`;
-      assert.ok(shape.has(said), `${path}.${name} is printed but not documented in --help`);
+      assert.ok(shape.has(said), `${path}.${name} is printed but not documented in json-shapes.ts`);
       hold(inner, shape.get(said) as Shape, `${path}.${said}`);
     }
     for (const name of shape.keys())

@@ -20,6 +20,7 @@ import { warningSentences } from "../../study/diagnosis/warning-text.ts";
 import type { ShownMetric, SimulateOutcome } from "../../study/experiments/single-system.ts";
 import { GENERAL_NAMES, isCountedShare, LATENCY_NAMES } from "../../study/metrics/metrics.ts";
 import { timesOf } from "../../study/planning/plan.ts";
+import { offeredRateNotes } from "../../study/results/load-notes.ts";
 import { placementText } from "../../study/sizing/zones.ts";
 import { columnUnit, headed, intervalText, plusMinus } from "../../study/tables/text-table.ts";
 import type { SimulateInput } from "../input.ts";
@@ -190,6 +191,7 @@ function answerLines(
 ): string[] {
   const { protocol, system } = input;
   const billed = billingOf(system, outcome.measures);
+  const throughput = outcome.measures.find(({ name }) => name === "throughput")?.estimate.mean;
   const hasZones =
     protocol.deployment !== undefined && (system.faults !== undefined || system.network.sites.length > 1);
   return [
@@ -203,6 +205,7 @@ function answerLines(
     ...(billed === null ? [] : [billed]),
     ...modelLines(outcome),
     ...capacityLines(input, outcome),
+    ...offeredRateNotes(outcome.measure, [[input.workload, throughput]]).map(({ text }) => text),
     "",
     ...(hasZones ? [`replicas by zone: ${placementText(system)}`] : []),
     ...bottleneckLines(input, outcome),

@@ -12,6 +12,7 @@ import {
   SCALARS,
   SHARES,
 } from "../../core/general-metrics.ts";
+import { synonym } from "../../core/name-hints.ts";
 import { preferredName, storedKey } from "../../core/settings/preferred-names.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { findProtocol, protocolIndex } from "../../protocols/index.ts";
@@ -40,6 +41,9 @@ export const COSTS = {
     meaning: "US dollars per million requests served, if the system has prices",
   },
 } as const satisfies Readonly<Record<string, MetricInfo>>;
+
+/** Advice for a user who looks for the maximum throughput. */
+export const CAPACITY_HINT = "measure=capacity finds the maximum throughput";
 
 /** Metrics that need runs of their own, and so are measured only on request. */
 const ON_REQUEST = {
@@ -344,9 +348,10 @@ export function readMetric(where: string, text: unknown): MeasureReference {
   const isNamed = (roleOfMeasure(measure) ?? deploymentInfo(measure) ?? groupInfo(measure)) !== undefined;
   if (!names.includes(measure) && moment === undefined && !isNamed) {
     // Listing all protocol-specific metrics would fill a page, so list only the closest match.
-    const meant = nearest(measure, names);
-    const own = meant !== undefined && !GENERAL_NAMES.includes(meant) ? [meant] : [];
-    throw unknownName(where, "metric", measure, [...GENERAL_NAMES, ...own]);
+    const known = [...new Set([...GENERAL_NAMES, "capacity", nearest(measure, names) ?? "capacity"])];
+    const error = unknownName(where, "metric", measure, known);
+    if (synonym(measure, known) === "capacity") error.message += `; ${CAPACITY_HINT}`;
+    throw error;
   }
   if (statistic === "mean") return { measure, statistic };
   if (!hasQuantiles(measure) && moment?.never !== false)

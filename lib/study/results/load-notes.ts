@@ -1,6 +1,8 @@
 /** Explains how the load of a result's rows was set. */
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
+import type { WorkloadSpec } from "../../core/spec/system.ts";
 import type { Note } from "../../core/warning.ts";
+import { CAPACITY_HINT } from "../metrics/metrics.ts";
 import type { StudyRow } from "./row.ts";
 
 /** Round-trip time from which sites count as far apart, in seconds. */
@@ -31,4 +33,17 @@ export function loadNotes(rows: readonly StudyRow[]): Note[] {
       text: "Near users send more requests, so the mean latency per request is below the mean over sites",
     });
   return notes;
+}
+
+/** Relative difference up to which a throughput counts as equal to the offered rate. */
+const SAME_RATE = 0.1;
+
+type Throughput = readonly [workload: WorkloadSpec, mean: number | undefined];
+
+/** Returns a note if the main metric is the throughput, and every row only repeats its offered rate. */
+export function offeredRateNotes(main: string | undefined, rows: readonly Throughput[]): Note[] {
+  const keepsUp = ([{ arrivals }, throughput = 0]: Throughput): boolean =>
+    "rate" in arrivals && Math.abs(throughput / arrivals.rate - 1) <= SAME_RATE;
+  const text = `Throughput equals the offered rate here; ${CAPACITY_HINT}`;
+  return main === "throughput" && rows.every(keepsUp) ? [{ code: "offered-rate", text }] : [];
 }

@@ -27,7 +27,7 @@ import {
 } from "../metrics/metrics.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
-import { loadNotes } from "../results/load-notes.ts";
+import { loadNotes, offeredRateNotes } from "../results/load-notes.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { warningsOf } from "../results/row-warnings.ts";
@@ -335,6 +335,10 @@ export function runNotes(rows: readonly StudyRow[], results: readonly ResultData
     },
     ...notesOn("control-variates", controlled > 0 ? [control] : []),
     ...loadNotes(rows),
+    ...offeredRateNotes(
+      results[0].facts.measures[0]?.measure,
+      rows.map((row) => [row.workload, row.measures.throughput?.mean]),
+    ),
   ];
 }
 
