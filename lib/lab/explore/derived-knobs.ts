@@ -54,7 +54,7 @@ const labeled = (choices: readonly string[]): Record<string, string> =>
   Object.fromEntries(choices.map((choice) => [choice, choice]));
 
 /** Returns the sliders for the machines and the workload, starting at the scenario's defaults. */
-export function sharedKnobs({ used, protocol }: SimulateInput): Knob[] {
+export function sharedKnobs({ used, protocol, system }: SimulateInput): Knob[] {
   const knobs = Object.entries(SHARED_SLIDERS).flatMap(([key, slider]): Knob[] => {
     const name = key as keyof typeof SHARED_SLIDERS;
     const start = used.find((one) => one.key === name)?.text;
@@ -68,8 +68,16 @@ export function sharedKnobs({ used, protocol }: SimulateInput): Knob[] {
     return [{ ...slider, name, meaning, dimension, min, max, start, optional: true, ...off }];
   });
   const hasNetwork = ["nodes", "rtt"].every((name) => knobs.some((knob) => knob.name === name));
-  return hasNetwork ? [locationKnob(protocol, knobs), ...knobs] : knobs;
+  if (!hasNetwork) return knobs;
+  const all = [...knobs, transportKnob(system.network.transport ?? "ideal")];
+  return [locationKnob(protocol, all), ...all];
 }
+
+/** Returns the list of transports. The page shows the choice, so runs state it and need not warn about a default. */
+const transportKnob = (start: string): Knob => ({
+  ...choiceKnob("transport", "Transport", start, { ideal: "Ideal links", tcp: "TCP" }),
+  meaning: SHARED_SETTINGS.transport.meaning,
+});
 
 /** Returns the list of locations. It includes the testbeds, unless the protocol has roles other than masters. */
 function locationKnob({ role, masters }: AnyProtocol, knobs: readonly Knob[]): Knob {

@@ -24,7 +24,7 @@ import { readState, stateText, variantsOf } from "./table.ts";
 
 test("the full state round-trips through the URL", () => {
   const text =
-    "system=raft&place=world&nodes=7&rtt=2ms&bandwidth=10Gbit/s&payload=4kB&fsync=1ms&cpuReceive=5us&cpuSend=0s&seed=3&v=1";
+    "system=raft&place=world&nodes=7&rtt=2ms&bandwidth=10Gbit/s&transport=tcp&payload=4kB&fsync=1ms&cpuReceive=5us&cpuSend=0s&seed=3&v=1";
   const state = readState(text);
   assert.equal(stateText(state), text);
   assert.equal(numberOf(state.system, state.system.knobs[2], state.values["rtt"]), 0.002);
@@ -79,7 +79,7 @@ test("every protocol and product is offered, with sliders from its table of sett
     assert.equal(new Set(knobs.map((knob) => knob.name)).size, knobs.length, name);
     assert.ok(knobs.length >= 4, name);
   }
-  const asDefault = library.study(library.scenario("tendermint")).systemAt({});
+  const asDefault = library.study(library.scenario("tendermint", { transport: "ideal" })).systemAt({});
   assert.deepEqual(new Explored(readState("system=tendermint")).system, asDefault);
   assert.equal(new Explored(readState("system=kafka&linger.ms=20ms")).system.settings["linger"], 0.02);
   assert.equal(new Explored(readState("system=vllm&tensor-parallel-size=2")).system.settings["gpus"], 2);

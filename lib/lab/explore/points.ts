@@ -5,6 +5,7 @@ import type { Answer, ExploredPoint } from "../messages.ts";
 import { TOLERANCE } from "./knobs.ts";
 import { Explored } from "./study.ts";
 import { type ExploreState, variantsOf } from "./table.ts";
+import { forExplore } from "./warnings.ts";
 
 /** Options for a quick preview at the lowest rate. Its result is shown until the full runs finish. */
 const PREVIEW_OPTIONS = {
@@ -39,7 +40,7 @@ async function pointAt(
     model: prediction,
     error,
     verdict,
-    warnings: isPreview ? [] : row.warnings,
+    warnings: isPreview ? [] : row.warnings.map(forExplore),
   };
 }
 

@@ -23,6 +23,7 @@ const cluster = (title: string): Preset => ({
     nodes: { start: "5" },
     rtt: {},
     bandwidth: {},
+    transport: {},
     payload: { start: "1 kB" },
     fsync: { start: "1 ms" },
     cpuReceive: {},

@@ -229,6 +229,7 @@ const SHARED = [
   "serviceTime",
   "rtt",
   "bandwidth",
+  "transport",
   "payload",
   "fsync",
   "cpuReceive",
