@@ -232,6 +232,7 @@ export interface ListedNotebook {
    * this holds the error message instead.
    */
   readonly answer: string;
+  /** The heading under which the notebook is listed. */
   readonly topic: string;
   readonly broken: boolean;
 }
@@ -333,3 +334,6 @@ export interface ManualSection {
   readonly title: string;
   readonly text: string;
 }
+
+/** The heading of the introductory notebooks. */
+export const FIRST_TOPIC = "Start here";

@@ -3,6 +3,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { codePath } from "../../lib/files/package-paths.ts";
 import { summarize } from "../../lib/lab/server/notebook-list.ts";
+import { TOPICS, topicOf } from "../../lib/lab/server/notebook-topics.ts";
 import { readNotebook } from "../../lib/notebook/notebook-file.ts";
 import { escapeHtml } from "../../lib/notebook/report/sanitize-html.ts";
 import { keyChartOf } from "../../lib/notebook/summary-outputs.ts";
@@ -11,29 +12,12 @@ import { notebookFiles } from "../test-runner/test-files.ts";
 const root = codePath();
 const FOLDER = "pictures/gallery";
 
-/** The heading for each folder of notebooks, in the gallery's order. Folders can share a heading. */
-const HEADINGS: Readonly<Record<string, string>> = {
-  notebooks: "Start here",
-  formulas: "Start here",
-  consensus: "Consensus",
-  replication: "Replication",
-  transactions: "Transactions, locks, and clocks",
-  locks: "Transactions, locks, and clocks",
-  clocks: "Transactions, locks, and clocks",
-  balancing: "Load balancing and scaling",
-  queueing: "Load balancing and scaling",
-  services: "Services",
-  applications: "Logs, storage, and batch jobs",
-  sharding: "Sharding and membership",
-  membership: "Sharding and membership",
-  ledger: "Blockchains and Byzantine consensus",
-};
-
 const pictureOf = (file: string): string => `${FOLDER}/${basename(file, ".ipynb")}.svg`;
 
 function headingOf(file: string): string {
-  const heading: string | undefined = HEADINGS[basename(dirname(file))];
-  if (heading === undefined) throw new Error(`docs: ${dirname(file)} must have a heading in gallery.ts`);
+  const heading = topicOf(file);
+  if (heading === undefined)
+    throw new Error(`docs: ${dirname(file)} must have a heading in notebook-topics.ts`);
   return heading;
 }
 
@@ -48,7 +32,7 @@ function card(file: string): string {
 
 /** Returns a table for each topic, with two notebooks per row. */
 export function gallery(): string {
-  const sections = [...new Set(Object.values(HEADINGS))].map((heading) => {
+  const sections = TOPICS.map((heading) => {
     const cards = notebookFiles()
       .filter((file) => headingOf(file) === heading)
       .sort((a, b) => a.split("/").length - b.split("/").length)

@@ -52,7 +52,9 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
       await page.waitForSelector(".figure svg");
       assert.equal(page.url(), `${lab.origin}/`, "the token is removed from the URL");
       await page.waitForSelector('.stories a:has-text("What happens when the leader dies?") img');
+      assert.equal(await page.isVisible('.questions a:has-text("why do two choices work?")'), false);
       await page.fill("#filter", "two choices");
+      assert.ok(await page.isVisible('.questions a:has-text("why do two choices work?")'));
       assert.match(
         await textOf(page, ".questions"),
         /why do two choices work\?Least connections is the fastest/,

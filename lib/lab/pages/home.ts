@@ -2,7 +2,7 @@
 
 import { capitalized, numberOf } from "../explore/knobs.ts";
 import { FIRST_SYSTEM, readState, stateText } from "../explore/table.ts";
-import { type ListedNotebook, OWN_TOPIC, type StoryCard } from "../messages.ts";
+import { FIRST_TOPIC, type ListedNotebook, OWN_TOPIC, type StoryCard } from "../messages.ts";
 import { CurveScheduler } from "./curve-scheduler.ts";
 import { element, fetchJson, reasonOf, showDrawing } from "./dom.ts";
 import { navigationBar } from "./hosting.ts";
@@ -64,24 +64,18 @@ function item(notebook: ListedNotebook): HTMLElement {
   );
 }
 
-/**
- * Returns the heading under which a notebook is listed, which is normally its topic. If the list includes
- * notebooks that ship with Protolab, all of the user's own notebooks go under one heading.
- */
-function groupOf({ topic, shipped }: ListedNotebook): string {
-  if (!shipped && notebooks.some((other) => other.shipped)) return "In your folder";
-  return topic === "" ? "Start here" : topic[0].toUpperCase() + topic.slice(1);
-}
-
+/** Lists the notebooks by topic. The user's own and the introductory ones start unfolded, as do search results. */
 function list(): void {
   const words = filter.value.toLowerCase().split(/\s+/);
   const shown = notebooks.filter(({ title, answer, path }) => {
     const text = `${title} ${answer} ${path}`.toLowerCase();
     return words.every((word) => text.includes(word));
   });
-  const groups = [...new Set(shown.map(groupOf))].map((name) => {
-    const items = shown.filter((notebook) => groupOf(notebook) === name).map(item);
-    return element("section", {}, element("h2", {}, name), element("ul", {}, ...items));
+  const groups = [...new Set(shown.map(({ topic }) => topic))].map((name, i) => {
+    const items = shown.filter(({ topic }) => topic === name).map(item);
+    const summary = element("summary", {}, element("h2", {}, name), ` (${items.length})`);
+    const isOpen = i === 0 || name === FIRST_TOPIC || filter.value.trim() !== "";
+    return element("details", { open: isOpen }, summary, element("ul", {}, ...items));
   });
   const none = element("p", {}, notebooks.length === 0 ? "" : "No notebooks match your search.");
   questions.replaceChildren(...(groups.length === 0 ? [none] : groups));
@@ -167,10 +161,6 @@ document.body.append(
       element("div", { class: "controls" }, ...sliders),
       element("p", {}, explore),
       ...own,
-      element("h2", {}, "Stories"),
-      stories,
-      element("h2", {}, "All systems"),
-      systemList(false),
     ),
     element(
       "section",
@@ -179,6 +169,14 @@ document.body.append(
       element("p", {}, create),
       problem,
       questions,
+    ),
+    element(
+      "section",
+      { class: "tour" },
+      element("h2", {}, "Stories"),
+      stories,
+      element("h2", {}, "All systems"),
+      systemList(false),
     ),
   ),
 );

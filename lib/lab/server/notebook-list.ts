@@ -7,6 +7,7 @@ import { joined, type Notebook, readNotebook } from "../../notebook/notebook-fil
 import { findingsOf } from "../../notebook/summary-outputs.ts";
 import type { ListedNotebook } from "../messages.ts";
 import { type Folder, notebooksIn } from "./folder.ts";
+import { TOPICS, topicOf } from "./notebook-topics.ts";
 
 /** The `notebooks` directory of the checkout or the installed package. */
 export const SHIPPED = [packagePath("notebooks")].find(existsSync);
@@ -18,8 +19,8 @@ function isPartOfSources(path: string): boolean {
 }
 
 /**
- * Lists the user's notebooks and those that ship with Protolab. Yields after each notebook, so that a large
- * folder does not block the server.
+ * Lists the user's notebooks, and then those that ship with Protolab in the gallery's order. Yields after each
+ * notebook, so that a large folder does not block the server.
  */
 export function* listNotebooks(folder: Folder): Generator<void, ListedNotebook[]> {
   const own = notebooksIn(folder.root).filter((path) => !isPartOfSources(path));
@@ -34,12 +35,12 @@ export function* listNotebooks(folder: Folder): Generator<void, ListedNotebook[]
     notebooks.push(listEntry(SHIPPED as string, path, true));
     yield;
   }
-  return notebooks;
+  return notebooks.sort((a, b) => TOPICS.indexOf(a.topic) - TOPICS.indexOf(b.topic));
 }
 
 function listEntry(root: string, file: string, shipped: boolean): ListedNotebook {
   const path = relative(root, file).replaceAll(sep, "/");
-  const topic = dirname(path).replace(/^notebooks\/?|^\.$/, "");
+  const topic = (isShipped(file) ? topicOf(file) : undefined) ?? "In your folder";
   try {
     return { path, shipped, topic, broken: false, ...summarize(readNotebook(file), path) };
   } catch (error) {

@@ -1,4 +1,5 @@
 /** Tests the server's access control and file handling in temporary folders. No kernel is started. */
+
 import assert from "node:assert/strict";
 import {
   mkdirSync,
@@ -20,6 +21,7 @@ import { exploredNotebook } from "../explore/explored-notebook.ts";
 import { readState } from "../explore/table.ts";
 import type { ListedNotebook, OpenedNotebook } from "../messages.ts";
 import { firstSentence } from "./notebook-list.ts";
+import { TOPICS } from "./notebook-topics.ts";
 import { type Lab, startLab } from "./server.ts";
 
 const outside = mkdtempSync(join(tmpdir(), "protolab-outside-"));
@@ -151,6 +153,9 @@ test("paths outside the folder are rejected", async () => {
 
 test("Home lists notebooks by title, and explains why one cannot be opened", async () => {
   const { notebooks } = JSON.parse((await ask("/api/notebooks")).text) as { notebooks: ListedNotebook[] };
+  const topics = notebooks.map(({ topic }) => topic).filter((topic, i, all) => topic !== all[i - 1]);
+  assert.deepEqual(topics, ["In your folder", ...TOPICS]);
+  assert.equal(notebooks.find(({ shipped }) => shipped)?.path, "start-here.ipynb");
   const own = notebooks.filter(({ shipped }) => !shipped);
   assert.deepEqual(
     own.map(({ path, title, broken }) => [path, title, broken]),
