@@ -30,7 +30,7 @@ const isReal = (all: Cases): boolean => !["theory", "computed"].includes(headerO
 const predictions = (): Cases => cases().filter(GROUPS["simulations against published measurements"]);
 const ownMeasurements = (): Cases =>
   cases().filter(GROUPS["simulations against Protolab's own measurements"]);
-const percent = (fraction: number | null): string =>
+export const percent = (fraction: number | null): string =>
   fraction === null ? "" : `${Number((100 * fraction).toPrecision(2))}%`;
 
 function score(all: Cases, field: "agree" | "constant" = "agree"): string {
@@ -63,7 +63,7 @@ export function accuracyFigures() {
 }
 
 /** States the scores that do not depend on a tolerance. */
-export function skillHeadline(): string {
+function skillHeadline(): string {
   const { counted, error, constantError, ranked } = accuracyFigures();
   return (
     `On ${counted} published measurements of real systems, simulations have a median error of ${percent(error)} and rank ${percent(ranked)} of the pairs of configurations correctly. ` +

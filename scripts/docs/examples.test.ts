@@ -30,6 +30,11 @@ test("every picture is shown, and together they take at most 3 MB", () => {
   assert.ok(bytes <= 3e6, `the pictures take ${bytes} bytes`);
 });
 
+test("the README shows the workbench, in a picture of at most 250 kB", () => {
+  assert.ok(readPage("README.md").includes("(docs/pictures/workbench.png)"));
+  assert.ok(statSync(`${root}docs/pictures/workbench.png`).size <= 250e3);
+});
+
 test("an example is rerun when it or a file that it uses changes, and only then", async (context) => {
   const folder = mkdtempSync(join(tmpdir(), "protolab-page-"));
   context.after(() => rmSync(folder, { recursive: true }));

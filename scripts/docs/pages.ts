@@ -28,10 +28,12 @@ import { dataTypes, limitTable } from "./options.ts";
 import { productSections } from "./products.ts";
 import { protocolList, protocolSettings, resultKeys, simulateSettings } from "./protocols.ts";
 import { engineTable, speedTables, waitTable } from "./speed.ts";
+import { storyTable } from "./stories.ts";
 
 const GENERATORS: Readonly<Record<string, () => string>> = {
   headlines,
   gallery,
+  stories: storyTable,
   "protocol list": protocolList,
   "protocol settings": protocolSettings,
   products: productSections,

@@ -47,8 +47,8 @@ export function withLinks(html: string, source: string, sources: readonly string
         ? `<a href="${rootFrom(source)}${pagePath(resolved(file))}${anchor}">${text}</a>`
         : text,
     )
-    .replace(/(<img [^>]*?src=")(?![a-z]+:)([^"]+\.svg)"/g, (_, start: string, file: string) => {
-      const svg = Buffer.from(readSource(resolved(file)));
-      return `${start}data:image/svg+xml;base64,${svg.toString("base64")}"`;
+    .replace(/(<img [^>]*?src=")(?![a-z]+:)([^"]+\.(?:svg|png))"/g, (_, start: string, file: string) => {
+      const bytes = readFileSync(join(PACKAGE_ROOT, resolved(file)), "base64");
+      return `${start}data:image/${file.endsWith(".svg") ? "svg+xml" : "png"};base64,${bytes}"`;
     });
 }
