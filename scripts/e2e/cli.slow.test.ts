@@ -109,6 +109,7 @@ test("every command has help with an example, and help loads nothing heavy", asy
     "scripts/commands/command-errors.ts",
     "scripts/commands/describe-error.ts",
     "scripts/commands/json-shapes.ts",
+    "scripts/commands/lab-commands.ts",
     "scripts/commands/notebook-commands.ts",
     "scripts/commands/shared-options.ts",
     "scripts/commands/simulate-commands.ts",
