@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { test } from "node:test";
 import { sources } from "../../scripts/conventions/sources.ts";
 import { cachePath, codePath, modulePath, packagePath } from "./package-paths.ts";
@@ -14,6 +14,11 @@ test("in a checkout, code, data, and caches are below the project's root", () =>
     [codePath("lib"), packagePath("data"), modulePath("lib/index"), cachePath("cells")],
     ["lib", "data", "lib/index.ts", ".protolab/cells"].map((path) => resolve(path)),
   );
+});
+
+test("an installed package caches in the nearest node_modules/.cache, which tslab does not watch", () => {
+  for (const packages of ["/app/node_modules", "/app/node_modules/.pnpm/protolab@1/node_modules"])
+    assert.equal(cachePath("cells", `${packages}/protolab/build/`), join(packages, ".cache/protolab/cells"));
 });
 
 test("no other module derives a path from its own location", () => {

@@ -11,12 +11,15 @@ const { createRequire } = require("node:module");
 const { basename, join, relative } = require("node:path");
 const { pathToFileURL } = require("node:url");
 const vm = require("node:vm");
+const { crc32 } = require("node:zlib");
 const { runCached, writeWhole } = require("./code-cache.cjs");
 
 /** The directory that contains `lib`: the repository root, or `build` in the package. */
 const ROOT = join(__dirname, "..", "..", "..");
-/** Holds all cached files. Archives skip it, so that they do not depend on the commands that have run. */
-const FOLDER = join(ROOT, ".protolab", "program");
+/** The `node_modules` folder that contains an installed package. */
+const PACKAGES = /^.*[\\/]node_modules(?=[\\/])/.exec(ROOT)?.[0];
+/** Holds all cached files. It equals `cachePath("program")` of `files/package-paths.ts`. */
+const FOLDER = join(...(PACKAGES ? [PACKAGES, ".cache", "protolab"] : [ROOT, ".protolab"]), "program");
 const MANIFEST = join(FOLDER, "program.json");
 /** The prebuilt bundle that the package ships with. */
 const BUILT = join(ROOT, "program.cjs");
@@ -190,8 +193,10 @@ function run(file, command) {
     /^[a-z]+$/.test(command) &&
     ["ts", "js"].some((ending) => fs.existsSync(join(ROOT, "scripts", "commands", `${command}.${ending}`)));
   const use = isCommand || NOT_COMMANDS.includes(command) ? command : "help";
-  const cache = join(FOLDER, `${basename(file, ".cjs")}-${use}`);
-  const text = fs.readFileSync(file, "latin1");
+  const bytes = fs.readFileSync(file);
+  // The cache outlives an upgrade of the package, whose bundle always has the same name.
+  const cache = join(FOLDER, `${file === BUILT ? `built-${crc32(bytes)}` : basename(file, ".cjs")}-${use}`);
+  const text = bytes.toString("latin1");
   // With an intact code cache, V8 would find the damage only when it compiles that part.
   if (text.includes("\0")) throw new Error(`${file} is damaged`);
   return callWrapper(runCached(text, file, cache), file);
