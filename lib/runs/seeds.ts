@@ -29,6 +29,9 @@ export function replicationSeed(
   return first * 32 + (digest[6] >> 3);
 }
 
+/** Picks a random seed. */
+export const chooseSeed = (): number => Math.floor(Math.random() * 2 ** 47);
+
 /** Validates a study's seed, which is required and must be an integer from 0 to 2^53 - 1. */
 export function checkSeed(seed: unknown): number {
   const rule = { dimension: "one", integer: true, min: 0, max: Number.MAX_SAFE_INTEGER } as const;

@@ -1,5 +1,6 @@
 /** Describes a system by its name and settings, with the same names and defaults as the command line. */
 
+import { inspect } from "../charts/display-symbols.ts";
 import { show, UsageError } from "../core/errors.ts";
 import { readSettings } from "../core/settings/setting-texts.ts";
 import { RUN_SETTINGS } from "../core/settings/shared-settings.ts";
@@ -15,6 +16,7 @@ import type { StudyQuestion } from "../study/presets.ts";
 import type { Source } from "../study/results/origin.ts";
 import { type FixedSetting, mergeSetups } from "../study/results/setup.ts";
 import type { ScenarioDefinition } from "../study/scenario-study.ts";
+import { setupLines } from "../study/study-grid.ts";
 import { defaultModels, whyNoModel } from "./default-models.ts";
 import { splitDesign, systemsOf } from "./designs.ts";
 import { fixedSettings, implementationNotes } from "./fixed-settings.ts";
@@ -111,7 +113,7 @@ export function scenario<Name extends string = string>(
   // Register the protocols again before each use, in case another protocol with the same name has been
   // defined in the meantime.
   const register = (): unknown => contendersOf(systems);
-  return {
+  return withDescription(labels, {
     name: (names.length > MAX_NAMED ? [...new Set(names)] : names)
       .map((name) => name.replace(/^(?:.*[\\/])?(.*)\.json$/, "$1"))
       .join("-"),
@@ -154,7 +156,22 @@ export function scenario<Name extends string = string>(
       },
       source: (question) => sourceOf(described, question),
     },
-  };
+  });
+}
+
+/** Makes a scenario display as its setup line in consoles and notebooks. */
+function withDescription<Settings>(
+  labels: readonly string[],
+  definition: ScenarioDefinition<Settings>,
+): ScenarioDefinition<Settings> {
+  const setup = (): string[] =>
+    setupLines(
+      definition,
+      labels.map((label) => ({ [SYSTEM]: label })),
+    );
+  const value = (): string =>
+    [`Scenario of ${definition.title}`, ...setup(), "Run it with await study(…).run()"].join("\n");
+  return Object.defineProperty(definition, inspect.custom, { value });
 }
 
 function statedAt(described: Described, point: PointShape): PointShape {

@@ -7,11 +7,13 @@ import { refuseUnknown, show, UsageError } from "../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { canonicalJson } from "../core/spec/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
+import { withSeed } from "./chosen-seed.ts";
 import type { DayOptions } from "./day/setup.ts";
 import type { DeriveOptions } from "./derive-study.ts";
 import { fairnessWarnings, sweepFairness } from "./diagnosis/fairness.ts";
 import type { DifferenceOptions } from "./paired/session.ts";
 import type { PlaceOptions } from "./place-study.ts";
+import type { Seedless } from "./planning/options.ts";
 import type { GridFactor, PointShape } from "./planning/points.ts";
 import type { StudyPresets, StudyQuestion } from "./presets.ts";
 import { originOf, withOrigin, withSource } from "./results/origin.ts";
@@ -41,7 +43,7 @@ export class StudyAnalyses {
     this.presets = presets;
   }
 
-  async size(where: string, given: Subject<Range | string>, options: SizingOptions) {
+  async size(where: string, given: Subject<Range | string>, options: Seedless<SizingOptions>) {
     const { findSmallest } = await import("./sizing/smallest.ts");
     const ranges: Record<string, Range> = {};
     const units: Record<string, Dimension> = {};
@@ -54,7 +56,7 @@ export class StudyAnalyses {
     );
   }
 
-  async sensitivity(ranges: Subject<UncertainRange>, options: SensitivityOptions) {
+  async sensitivity(ranges: Subject<UncertainRange>, options: Seedless<SensitivityOptions>) {
     const { findSensitivity } = await import("./sensitivity/sensitivity.ts");
     return this.runWithPresets(
       { method: "sensitivity", subject: ranges, options },
@@ -73,7 +75,7 @@ export class StudyAnalyses {
     );
   }
 
-  async difference(designs: Subject<PointShape>, options: DifferenceOptions) {
+  async difference(designs: Subject<PointShape>, options: Seedless<DifferenceOptions>) {
     const { comparePaired } = await import("./paired/designs.ts");
     const points = Object.entries(isObject(designs) ? designs : {});
     if (points.length < 2 || !points.every(([, point]) => isObject(point)))
@@ -106,13 +108,16 @@ export class StudyAnalyses {
     );
   }
 
-  async day(options: Omit<DayOptions, "system" | "workload">) {
+  async day(options: Seedless<Omit<DayOptions, "system" | "workload">>) {
     const { simulateDay } = await import("./day/simulate-day.ts");
     const { study } = this;
     const [point, ...others] = study.points();
     if (others.length > 0) throw new UsageError(`day: the study must have 1 point, got ${others.length + 1}`);
-    return this.runWithPresets({ method: "day", subject: point, options }, point, (all: typeof options) =>
-      simulateDay({ ...all, system: study.systemAt(point), workload: study.workloadAt(point) }),
+    return this.runWithPresets(
+      { method: "day", subject: point, options },
+      point,
+      (all: Omit<DayOptions, "system" | "workload">) =>
+        simulateDay({ ...all, system: study.systemAt(point), workload: study.workloadAt(point) }),
     );
   }
 
@@ -164,14 +169,14 @@ export class StudyAnalyses {
     );
   }
 
-  async whereItHolds(options: ValidityOptions) {
+  async whereItHolds(options: Seedless<ValidityOptions>) {
     const { findValidity } = await import("./validity/holds.ts");
     return this.search("whereItHolds", options, 2, findValidity);
   }
 
-  async crossover(options: CrossoverOptions) {
+  async crossover(options: Seedless<CrossoverOptions>) {
     const { findCrossover } = await import("./validity/crossover.ts");
-    return this.search("crossover", options, 1, async (from, [span], all) => {
+    return this.search("crossover", options, 1, async (from, [span], all: CrossoverOptions) => {
       const { name, values, unit } = span;
       const ends = values.map((value) => this.withUnits({ [name]: value }, unit ? { [name]: unit } : {}));
       const points = from.points.flatMap((point) =>
@@ -186,7 +191,7 @@ export class StudyAnalyses {
   /** Runs a search over at most `most` parameters. */
   private async search<Options extends SearchOptions, Result extends object>(
     method: "whereItHolds" | "crossover",
-    options: Options,
+    options: Pick<SearchOptions, "over">,
     most: 1 | 2,
     find: (from: Searched, spans: readonly Span[], options: Options) => Promise<Result>,
   ): Promise<Result> {
@@ -214,11 +219,14 @@ export class StudyAnalyses {
   }
 
   private async runWithPresets<Options, Result extends object>(
-    question: StudyQuestion,
+    given: StudyQuestion,
     point: PointShape,
     run: (options: Options) => Promise<Result>,
   ): Promise<Result> {
     const { presets, study } = this;
+    // A derivation has a default seed, so that its fitted factors do not change from call to call.
+    const derives = given.method === "derive" || given.method === "perRequest";
+    const question = derives ? given : { ...given, options: withSeed(given.options, study.statedSeed) };
     if (presets === undefined) return run(question.options as Options);
     const unprintable = study.compared.length > 0 ? "compareWith" : undefined;
     const defaults = presets.optionsFor(question, point) as Pick<SensitivityOptions, "at">;

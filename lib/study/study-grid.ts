@@ -1,5 +1,6 @@
 /** Describes a study: its definition, its points, and the system and workload at each point. */
 
+import { inspect } from "../charts/display-symbols.ts";
 import { refuseUnknown } from "../core/errors.ts";
 import { sharedRow } from "../core/settings/shared-settings.ts";
 import { NO_CLIENTS } from "../core/spec/no-clients.ts";
@@ -20,6 +21,7 @@ import {
 import { unitByName } from "./planning/units-by-name.ts";
 import type { StudyPresets } from "./presets.ts";
 import type { MeasurementOptions, MeasurementSource } from "./results/measurements.ts";
+import { setupNotes } from "./results/setup.ts";
 
 /**
  * The system and workload of a study. `P` is the type of a point, whose parameters are numbers by default.
@@ -54,6 +56,26 @@ export interface Parts {
   readonly defaultMachines?: readonly IdlePart[];
   /** True if a scenario chose the models, so that the user has not tied the study to a metric. */
   readonly hasDefaultModels?: boolean;
+}
+
+/** A larger grid is not expanded just to display it. */
+const MAX_DESCRIBED_POINTS = 10_000;
+
+/** Returns the setup line of a scenario at some points, without simulating. Returns nothing if there is none. */
+export function setupLines(
+  { presets }: Pick<StudyDefinition<PointShape>, "presets">,
+  points: readonly PointShape[],
+): string[] {
+  if (presets === undefined || points.length === 0) return [];
+  try {
+    if (!presets.needsCapacities?.(points[0])) return setupNotes(presets.setup?.(points));
+    // The defaults are known only once the system is built, which would measure its capacity.
+    const stated = Object.entries(presets.stated?.(points[0]) ?? {}).filter(([name]) => !(name in points[0]));
+    return setupNotes(stated.map(([name, value]) => ({ name, text: String(value) })));
+  } catch {
+    // The settings may depend on a later sweep. If they are invalid, running the study reports it.
+    return [];
+  }
 }
 
 /** The members of `Study` that describe it without simulating anything. */
@@ -133,6 +155,17 @@ export abstract class StudyGrid<P extends PointShape> {
   get units(): Readonly<Record<string, Dimension>> {
     const swept = this.parts.factors.flatMap(({ names }) => names.map((name) => [name, this.unitOf(name)]));
     return { ...Object.fromEntries(swept), ...this.definition.units };
+  }
+
+  /** Describes the study in a console or a notebook: its points, its fixed settings, and how to run it. */
+  [inspect.custom](): string {
+    const { factors } = this.parts;
+    const size = factors.reduce((product, { values }) => product * values[0].length, 1);
+    const points = size <= MAX_DESCRIBED_POINTS ? this.points() : [];
+    const count = size <= MAX_DESCRIBED_POINTS ? points.length : `up to ${size}`;
+    const swept = factors.length === 0 ? "" : ` over ${factors.flatMap(({ names }) => names).join(", ")}`;
+    const head = `Study of ${this.title}: ${count} ${count === 1 ? "point" : "points"}${swept}`;
+    return [head, ...setupLines(this.definition, points), "Run it with await ….run()"].join("\n");
   }
 
   /** The seed that the study's scenario states, if any. */

@@ -9,6 +9,7 @@ import { refuseUnknown, show, UsageError } from "../core/errors.ts";
 import type { Executor } from "../runs/executor.ts";
 import type { Outcomes, Task } from "../runs/task.ts";
 import { StudyAnalyses } from "./analyses.ts";
+import { withSeed } from "./chosen-seed.ts";
 import { type ComparableModel, type CompareOptions, readCompare } from "./comparison/comparison.ts";
 import {
   functionModel,
@@ -28,7 +29,7 @@ import type { DesignComparison } from "./paired/result.ts";
 import type { DifferenceOptions } from "./paired/session.ts";
 import type { PlaceOptions } from "./place-study.ts";
 import { checkDefinition } from "./planning/check-definition.ts";
-import type { RunOptions } from "./planning/options.ts";
+import type { RunOptions, Seedless } from "./planning/options.ts";
 import type { PointPlan } from "./planning/plan.ts";
 import {
   type Axes,
@@ -75,7 +76,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
   }
 
   /**
-   * Adds axes to the grid, such as `{ rate: perSecond.logspace(10, 1000, 5), payload: [KiB(1), MiB(1)] }`.
+   * Adds axes to the grid, such as `{ nodes: [3, 5], rtt: ["1 ms", "10 ms"] }`.
    */
   sweep(axes: Axes<P>): Study<P> {
     return this.with({ factors: [...this.parts.factors, ...gridFactors(this.read(axes))] });
@@ -160,16 +161,16 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
 
   /**
    * Simulates every point until its confidence intervals reach the requested precision, and compares the
-   * results with the models.
+   * results with the models. Without a `seed`, it picks one and prints it.
    *
    * @returns the result. If the signal aborts, it contains only the finished points and has `complete:
    *   false`.
-   * @throws UsageError for a missing seed or an unknown option
+   * @throws UsageError for an unknown option, or a journal without a seed
    * @throws DomainError for an invalid option, grid, or system, or a parameter that has no effect
    * @throws WorkerError if a task loses its worker twice. The error's `result` contains the other points.
    */
-  run(options: RunOptions): Promise<StudyResult<P>> {
-    return this.runWith(options, null);
+  async run(options: Partial<RunOptions> = {}): Promise<StudyResult<P>> {
+    return this.runWith(withSeed(options, this.statedSeed) as RunOptions, null);
   }
 
   /**
@@ -212,17 +213,20 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    * @param ranges the range of each parameter, such as `{ servers: [1, 200] }` or `{ timeout: "10 ms:1 s" }`
    * @throws UsageError for unknown metrics and options; DomainError for invalid values
    */
-  size(ranges: Readonly<Record<string, Range | string>>, options: SizingOptions): Promise<SizingAnswer> {
+  size(
+    ranges: Readonly<Record<string, Range | string>>,
+    options: Seedless<SizingOptions>,
+  ): Promise<SizingAnswer> {
     return this.analyses.size("size", ranges, options);
   }
 
   /** Alias of `size`. */
-  smallest(range: Readonly<Record<string, Range>>, options: SizingOptions): Promise<SizingAnswer> {
+  smallest(range: Readonly<Record<string, Range>>, options: Seedless<SizingOptions>): Promise<SizingAnswer> {
     return this.analyses.size("study: smallest", range, options);
   }
 
   /** Alias of `size`. */
-  cheapest(ranges: Readonly<Record<string, Range>>, options: SizingOptions): Promise<SizingAnswer> {
+  cheapest(ranges: Readonly<Record<string, Range>>, options: Seedless<SizingOptions>): Promise<SizingAnswer> {
     return this.analyses.size("study: cheapest", ranges, options);
   }
 
@@ -235,7 +239,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    */
   sensitivity(
     ranges: Readonly<Record<string, UncertainRange>>,
-    options: SensitivityOptions,
+    options: Seedless<SensitivityOptions> = {},
   ): Promise<SensitivityAnswer> {
     return this.analyses.sensitivity(ranges, options);
   }
@@ -246,7 +250,10 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    * @param designs a point for each design, such as `{ three: { nodes: 3 }, five: { nodes: 5 } }`
    * @throws UsageError for fewer than two designs, or for designs with different workloads
    */
-  difference(designs: Readonly<Record<string, P>>, options: DifferenceOptions): Promise<DesignComparison> {
+  difference(
+    designs: Readonly<Record<string, P>>,
+    options: Seedless<DifferenceOptions> = {},
+  ): Promise<DesignComparison> {
     return this.analyses.difference(designs, options);
   }
 
@@ -255,7 +262,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    *
    * @throws UsageError if the study has more than one point, and any error that `simulateDay` throws
    */
-  day(options: Omit<DayOptions, "system" | "workload">): Promise<DayAnswer> {
+  day(options: Seedless<Omit<DayOptions, "system" | "workload">> = {}): Promise<DayAnswer> {
     return this.analyses.day(options);
   }
 
@@ -264,7 +271,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    *
    * @throws UsageError for unknown options, or if no single model is given; DomainError for invalid ranges
    */
-  whereItHolds(options: ValidityOptions): Promise<ValidityResult> {
+  whereItHolds(options: Seedless<ValidityOptions>): Promise<ValidityResult> {
     return this.analyses.whereItHolds(options);
   }
 
@@ -273,7 +280,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    *
    * @throws UsageError unless the study sweeps two systems with the same workload
    */
-  crossover(options: CrossoverOptions): Promise<CrossoverResult> {
+  crossover(options: Seedless<CrossoverOptions>): Promise<CrossoverResult> {
     return this.analyses.crossover(options);
   }
 
@@ -318,14 +325,14 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
 }
 
 /**
- * Creates a study of a system under a workload, which can then be swept, compared with models, and run.
+ * Creates a study of a scenario, which can then be swept, compared with models, and run.
  *
  * The values of a point are untyped, so a sweep can mix numbers, strings, and booleans. To have them checked,
  * annotate the point: `(p: { rate: number }) => …`.
  *
- * @param definition a system and a workload, or functions that build them from a point
+ * @param definition a scenario, a system and a workload, or functions that build them from a point
  * @example
- * study({ system: raft({ network: network.lan({ nodes: 3, rtt: ms(1) }) }), workload: (p) => workload.poisson(p.rate) }).sweep({ rate: [100, 200] }).points(); // => [{ rate: 100 }, { rate: 200 }]
+ * study(scenario("raft", { rtt: "1 ms" })).sweep({ rate: [100, 200] }).points(); // => [{ rate: 100 }, { rate: 200 }]
  */
 export function study<
   // biome-ignore lint/suspicious/noExplicitAny: the sweep comes later, and no other type allows both `p.n * 2` and `p.name === "Zab"`

@@ -262,9 +262,9 @@ test("too little data for a confidence interval and invalid seeds are rejected",
       'sessions: history[0].invoked must be a number, got "0 s"',
     ],
     [
-      () => load.sweep({ rate: [1] }).run({} as never),
+      () => load.sweep({ rate: [1] }).run({ journal: "runs.journal" }),
       2,
-      "study: seed is missing (an integer from 0 to 2^53 - 1)",
+      "study: journal needs a seed, because saved runs can be reused only with the same seed",
     ],
   ]);
 });

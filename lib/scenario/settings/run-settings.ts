@@ -1,8 +1,10 @@
 /** Reads the seed, the length, and the number of runs from settings. */
+
 import { DomainError, UsageError } from "../../core/errors.ts";
 import type { Settings } from "../../core/settings/setting-texts.ts";
 import type { SharedKey } from "../../core/settings/shared-settings.ts";
 import type { Grouping } from "../../core/spec/system.ts";
+import { chooseSeed } from "../../runs/seeds.ts";
 import { readGroupings } from "../../study/planning/groupings.ts";
 import { metricsIn, type ReadRunOptions, readWarmUp, type WarmUp } from "../../study/planning/options.ts";
 import { SettingReader } from "../setting-reader.ts";
@@ -92,8 +94,7 @@ export function readRun(reader: SettingReader, decision: number | null, withClie
   };
 }
 
-/** Picks a random seed. */
-export const chooseSeed = (): number => Math.floor(Math.random() * 2 ** 47);
+export { chooseSeed };
 
 /** Parses a seed. Returns null if none was given. */
 export function readSeed(where: string, text: string | undefined): number | null {

@@ -26,7 +26,11 @@ import { MAX_POINTS } from "./points.ts";
  */
 export type WarmUp = { readonly rule: "fixed"; readonly operations: number } | { readonly rule: "mser-5" };
 
-/** Options of `Study.run`. Only `seed` is required. */
+/** Options whose seed may be omitted. The study then uses its scenario's seed, or picks one and prints it. */
+export type Seedless<Options extends { readonly seed: number }> = Omit<Options, "seed"> &
+  Partial<Pick<Options, "seed">>;
+
+/** Options of `Study.run`. */
 export interface RunOptions {
   /** Random seed, an integer from 0 to 2^53 − 1. The same seed gives byte-identical results. */
   readonly seed: number;
