@@ -4,7 +4,7 @@
  * This is the package's only entry point. The files in `api/` list every public name.
  */
 import { useNotebookCheck } from "./formula/model-outputs.ts";
-import { cellSignal, studyProgress } from "./notebook/display.ts";
+import { cellSignal, displayOnStockKernel, studyProgress } from "./notebook/display.ts";
 import { notebookPreview } from "./notebook/live-chart.ts";
 import { useProgressLines } from "./study/progress/progress-line.ts";
 import { useStopSignal } from "./study/progress/stop-signal.ts";
@@ -22,3 +22,4 @@ useProgressLines(studyProgress);
 usePreviews(notebookPreview);
 useStopSignal(cellSignal);
 useNotebookCheck(() => "__tslab__" in globalThis);
+displayOnStockKernel();

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import * as math from "mathjs";
 import { RICH_DISPLAY } from "../charts/display-symbols.ts";
 import { cdfFigure } from "../charts/figures/cdf.ts";
 import { displayBundle, displayFigure, inNotebook, progressDisplay } from "./display.ts";
@@ -62,6 +63,17 @@ test("distinguishes Plotly figures and rich values from other values", async () 
     { "text/html": "<b>1</b>" },
     "a value's own display method takes precedence",
   );
+});
+
+test("mathjs values and promises display briefly, and a displayed bundle is not shown again", () => {
+  assert.deepEqual(asMimeBundle(math.evaluate("12.7 cm to inch")), { "text/plain": "5 inch" });
+  assert.deepEqual(asMimeBundle(math.derivative("x^2+x", "x")), {
+    "text/plain": "2 * x + 1",
+    "text/latex": "$$2\\cdot x+1$$",
+  });
+  assert.equal(asMimeBundle({ type: "Leader", isLeader: true }), undefined);
+  assert.match(JSON.stringify(asMimeBundle(Promise.resolve(1))), /put await before it/);
+  assert.deepEqual(asMimeBundle(displayBundle({ "text/plain": "x" })), {});
 });
 
 test("progress is one truncated line on a terminal, and silent otherwise", () => {

@@ -6,13 +6,14 @@
  */
 import { randomUUID } from "node:crypto";
 import { createRequire } from "node:module";
+import { RICH_DISPLAY } from "../charts/display-symbols.ts";
 import {
   onTerminal,
   type ProgressLine,
   terminalLine,
   throttledLine,
 } from "../study/progress/progress-line.ts";
-import { figureBundle, type MimeBundle, type PlotlyFigure, PROGRESS_MIME } from "./mime.ts";
+import { asMimeBundle, figureBundle, type MimeBundle, type PlotlyFigure, PROGRESS_MIME } from "./mime.ts";
 
 type WriteDisplay = (
   display: {
@@ -61,7 +62,33 @@ export function displayBundle(data: MimeBundle): MimeBundle {
     ]),
   );
   notebookWriter()?.({ data: bundle, metadata: {}, transient: {} }, false);
-  return bundle;
+  // A cell that ends with this call must not show the bundle again, as text.
+  return Object.defineProperty(bundle, RICH_DISPLAY, { value: () => ({}) });
+}
+
+/**
+ * Makes the stock tslab kernel display a cell's value as Protolab's kernel does. Does nothing elsewhere.
+ *
+ * tslab stores that value in `exports.tsLastExpr`, and then prints it as text unless it is undefined.
+ */
+export function displayOnStockKernel(): void {
+  const { __tslab__: scope } = globalThis as { readonly __tslab__?: { readonly exports?: object } };
+  if (scope?.exports === undefined || "signal" in scope) return;
+  const show = (bundle: MimeBundle): unknown => Object.keys(bundle).length > 0 && displayBundle(bundle);
+  let printed: unknown;
+  // The accessor is on the prototype, because tslab deletes the property after each cell.
+  Reflect.deleteProperty(scope.exports, "tsLastExpr");
+  Object.setPrototypeOf(scope.exports, {
+    get tsLastExpr(): unknown {
+      return printed;
+    },
+    set tsLastExpr(value: unknown) {
+      const bundle = inNotebook() ? asMimeBundle(value) : undefined;
+      printed = bundle === undefined ? value : undefined;
+      if (bundle instanceof Promise) bundle.then(show, console.error);
+      else if (bundle !== undefined) show(bundle);
+    },
+  });
 }
 
 /**

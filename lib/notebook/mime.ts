@@ -44,12 +44,23 @@ export function isPlotlyFigure(value: unknown): value is PlotlyFigure {
   );
 }
 
-/** Returns the MIME bundle of a `RichValue` or Plotly figure, or `undefined` for any other value. */
+/** Returns the bundle of a mathjs value, or undefined. Each has a `type`, such as `Unit`, and a flag `isUnit`. */
+function mathjsBundle(value: { readonly type?: unknown; toTex?(): string }): MimeBundle | undefined {
+  const isMathjs = typeof value.type === "string" && Reflect.get(value, `is${value.type}`) === true;
+  if (!isMathjs || [undefined, Object.prototype.toString].includes(value.toString)) return undefined;
+  return { "text/plain": String(value), ...(value.toTex && { "text/latex": `$$${value.toTex()}$$` }) };
+}
+
+/**
+ * Returns the MIME bundle of a cell's value: a `RichValue`, a Plotly figure, a mathjs value, or a promise. An
+ * empty bundle displays nothing. Returns `undefined` for any other value.
+ */
 export function asMimeBundle(value: unknown): MimeBundle | Promise<MimeBundle> | undefined {
   if (value === null || typeof value !== "object") return undefined;
   const rich = value as Partial<RichValue>;
   if (typeof rich[RICH_DISPLAY] === "function") return rich[RICH_DISPLAY]();
-  return isPlotlyFigure(value) ? figureBundle(value) : undefined;
+  if (value instanceof Promise) return { "text/plain": "Promise: put await before it to get its value" };
+  return isPlotlyFigure(value) ? figureBundle(value) : mathjsBundle(value);
 }
 
 /** Returns a figure's plain-text fallback: its title and trace names. */

@@ -8,7 +8,7 @@ import { before, test } from "node:test";
 import { unzipSync } from "fflate";
 import * as legacy from "../../lib/api/legacy.ts";
 import { startScript } from "../../lib/lab/explore/worker.fixture.ts";
-import { KernelClient } from "../../lib/notebook/kernel/client.ts";
+import { type CellOutput, stockKernel } from "../../lib/notebook/kernel/stock-kernel.fixture.ts";
 import { joined, readNotebook } from "../../lib/notebook/notebook-file.ts";
 import { deprecatedImports } from "../conventions/deprecated-imports.fixture.ts";
 import { environment, tarball, userProject } from "./user-project.fixture.ts";
@@ -19,6 +19,32 @@ const protolab = (...words: string[]): string => output("npx", "--no-install", "
 
 before(async () => {
   output("npm", "install", "--prefer-offline", "--no-audit", "--no-fund", await tarball(), "typescript@5");
+});
+
+// This test must come first. A cache that an earlier command created would hide a failure.
+test("start-here draws its chart on the stock tslab kernel, as the first thing in a new installation", async (t) => {
+  const installed = (): string[] =>
+    readdirSync(join(app, "node_modules", "protolab"), { recursive: true, encoding: "utf8" });
+  const [files, cache] = [installed(), join(app, "node_modules", ".cache", "protolab")];
+  assert.ok(!existsSync(cache));
+  const run = await stockKernel(t, app);
+  const outputs: CellOutput[] = [];
+  for (const { cell_type, source } of readNotebook("notebooks/start-here.ipynb").cells)
+    if (cell_type === "code") outputs.push(...(await run(joined(source))));
+  assert.ok(outputs.some(({ data }) => data?.["image/svg+xml"] !== undefined));
+  assert.deepEqual(installed(), files);
+  assert.ok(existsSync(join(cache, "program")));
+  // TypeScript's watcher reports a new folder after a delay, and the cell after that would fail.
+  await run("await new Promise((resolve) => setTimeout(resolve, 4000));");
+  assert.deepEqual(await run("1 + 1"), [{ name: "stdout", text: "2\n" }]);
+  await run(`import * as all from "protolab";
+const drawn = all.cdfFigure({ x: { name: "latency" }, series: [{ name: "a", samples: [1, 2] }] });`);
+  for (const code of ["drawn", "all.displayFigure(drawn);"])
+    assert.deepEqual(
+      (await run(code)).map(({ data }) => typeof data?.["image/svg+xml"]),
+      ["string"],
+      code,
+    );
 });
 
 test("no dependency of Protolab shadows the user's tsc", () => {
@@ -233,22 +259,6 @@ test("a bundled notebook runs and writes its report", () => {
 test("a notebook uses mathjs, simple-statistics, and Plotly without installing them", () => {
   const printed = protolab("notebook", "notebooks/formulas/your-own-analysis.ipynb", "--quiet");
   assert.match(printed, /The equation gives 16 ns/);
-});
-
-test("start-here draws its chart on the stock tslab kernel", async (t) => {
-  const launcher = join(app, "stock-tslab.cjs");
-  writeFileSync(
-    launcher,
-    'process.argv.splice(2, 0, "kernel", "--config-path"); require("tslab/bin/tslab");',
-  );
-  const kernel = await KernelClient.start({ folder: app, launcher });
-  t.after(() => kernel.kill());
-  const shown: string[] = [];
-  kernel.onMessage = ({ content }) => void shown.push(JSON.stringify(content));
-  for (const { cell_type, source } of readNotebook("notebooks/start-here.ipynb").cells)
-    if (cell_type === "code")
-      assert.equal((await kernel.execute(joined(source)))["status"], "ok", shown.at(-2));
-  assert.ok(shown.some((text) => /<svg.*Latency rises/.test(text)));
 });
 
 test("a new project runs without changes", () => {
