@@ -1,8 +1,9 @@
 /** Compiles cells with tslab's converter, and reuses the results until a file that they depend on changes. */
 import { type PreparedCell, prepareCell } from "./cell-source.ts";
 import { CompiledCells } from "./compiled-cells.ts";
+import { CellHints } from "./hints.ts";
 import type { TslabParts } from "./tslab-parts.ts";
-import { forgetChangedInputs, startReadingDocumentation } from "./typescript.ts";
+import { checkedCell, forgetChangedInputs, startReadingDocumentation } from "./typescript.ts";
 
 type Converter = import("tslab/dist/converter.js").Converter;
 type ConvertResult = import("tslab/dist/converter.js").ConvertResult;
@@ -10,6 +11,8 @@ type ConvertResult = import("tslab/dist/converter.js").ConvertResult;
 export interface Compilation {
   readonly cell: PreparedCell;
   readonly result: ConvertResult;
+  /** Advice on how to fix the errors. */
+  readonly hints?: readonly string[];
 }
 
 /** Matches calls that may create a file for a later cell to import. */
@@ -72,8 +75,8 @@ export class CellCompiler {
   /** @param declarations the type declarations of the cells that ran before */
   compile(declarations: string, text: string): Compilation {
     this.#dropIfStale();
-    const checked = this.#checked.get(JSON.stringify([declarations, text]));
-    if (checked !== undefined) return checked;
+    const known = this.#checked.get(JSON.stringify([declarations, text]));
+    if (known !== undefined) return known;
     const cached = this.#cache.find(declarations, text);
     if (cached !== undefined) {
       const column = (line: number, at: number): number => prepareCell(text).column(line, at);
@@ -82,6 +85,11 @@ export class CellCompiler {
     const cell = prepareCell(text, this.#prefixOf);
     if (!this.isRunnable(text)) return { cell, result: { diagnostics: [] } };
     const converted = this.converter().convert(declarations, cell.code);
+    const checked = checkedCell();
+    const advice = checked && new CellHints(checked, (before, after) => this.#namesBetween(before, after));
+    const diagnostics = [...converted.diagnostics, ...(advice?.emptySelections() ?? [])];
+    if (diagnostics.length > 0)
+      return { cell, result: { diagnostics }, hints: advice?.forErrors(diagnostics) ?? [] };
     const result = cell.awaitsInLoop ? { ...converted, hasToplevelAwait: true } : converted;
     if (!cell.importsFiles) this.#cache.keep(declarations, text, { prepared: cell, result });
     return { cell, result };
@@ -109,6 +117,10 @@ export class CellCompiler {
     this.#converter?.close();
     this.#converter = undefined;
     this.#checked.clear();
+  }
+
+  #namesBetween(before: string, after: string): string[] {
+    return this.converter().complete("", before + after, before.length).candidates;
   }
 
   #dropIfStale(): void {

@@ -216,6 +216,24 @@ export function sourcesOfCell(): readonly string[] | undefined {
   return files.some(isOwn) ? undefined : files.map(({ fileName }) => fileName);
 }
 
+/** The syntax tree and the types of a compiled cell. */
+export interface CheckedCell {
+  readonly file: ts.SourceFile;
+  readonly checker: ts.TypeChecker;
+  /** The offset of the cell's code in `file`, after the line that tslab prepends. */
+  readonly start: number;
+  readonly hasSyntaxErrors: boolean;
+}
+
+/** Returns the cell that was compiled last. */
+export function checkedCell(): CheckedCell | undefined {
+  const program = latest?.getProgram();
+  const file = program?.getSourceFiles().find(({ fileName }) => fileName.endsWith("/__tslab__.ts"));
+  if (program === undefined || file === undefined) return undefined;
+  const hasSyntaxErrors = program.getSyntacticDiagnostics(file).length > 0;
+  return { file, checker: program.getTypeChecker(), start: file.text.indexOf("\n") + 1, hasSyntaxErrors };
+}
+
 /** Intercepts the builder that tslab receives, so that it lists no file on disk as a dependency. */
 function withCellsOnly(host: WatchHost): WatchHost {
   let callback: AfterProgramCreate | undefined;

@@ -8,8 +8,9 @@ export interface CellFailure {
   readonly traceback: readonly string[];
 }
 
-/** Matches the source line and caret that Node prints first for an error in the bundled program. */
-const BUNDLE_SOURCE_EXCERPT = /^.*[\\/]program[-\w]*\.cjs:\d+\n.*\n *\^+\n\s*/;
+/** Matches the source line and caret that Node prints first for an error in the bundled program or a loader. */
+const BUNDLE_SOURCE_EXCERPT =
+  /^(?:.*[\\/](?:program[-\w]*|tsx[\\/]dist[\\/].*)\.cjs|node:internal.*):\d+\n.*\n *\^+\n\s*/;
 
 /** Describes any thrown value. Errors from another realm, such as a worker, fail `instanceof Error`. */
 export function describeThrown(thrown: unknown): CellFailure {
@@ -27,7 +28,7 @@ export function describeThrown(thrown: unknown): CellFailure {
  */
 export function readableStack(thrown: unknown): string[] {
   const kernelFrame =
-    /^\s+at .*(?:[\\/]tslab[\\/]dist[\\/]|node:(?:internal|vm)|[\\/]notebook[\\/]kernel|[\\/]program[-\w]*\.cjs:)/;
+    /^\s+at .*(?:[\\/](?:tslab|tsx)[\\/]dist[\\/]|node:(?:internal|vm)|[\\/]notebook[\\/]kernel|[\\/]program[-\w]*\.cjs:)/;
   return stripVTControlCharacters(inspect(thrown))
     .replace(BUNDLE_SOURCE_EXCERPT, "")
     .split("\n")

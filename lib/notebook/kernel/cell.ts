@@ -5,6 +5,7 @@ import { format } from "node:util";
 import { warnOfTextComparisons } from "../../study/planning/text-comparisons.ts";
 import { CellCompiler, type Compilation } from "../compiler/cell-compiler.ts";
 import type { PreparedCell } from "../compiler/cell-source.ts";
+import { packageAdvice } from "../compiler/habits.ts";
 import { ImportedFiles } from "../compiler/imported-files.ts";
 import { loadTslab, type TslabParts } from "../compiler/tslab-parts.ts";
 import { shareVariables } from "../compiler/variables.ts";
@@ -13,6 +14,7 @@ import { withPlotlyPage } from "../report/figures.ts";
 import { type CellFailure, describeThrown, readableStack } from "./cell-failure.ts";
 import { type CellContext, CellStreams } from "./cell-streams.ts";
 import { SHARED } from "./control.ts";
+import { enclosingCall, namesInResult } from "./enclosing-call.ts";
 import type { WireContent } from "./jupyter-wire.ts";
 import { charactersBefore, unitsBefore } from "./positions.ts";
 import { documentedAt, withinQuotes } from "./quoted-names.ts";
@@ -118,14 +120,14 @@ export class CellRunner {
       this.#compiler.close();
     }
     if (failed === undefined) return undefined;
-    const { at, cell, result } = failed;
+    const { at, result } = failed;
     const messages = result.diagnostics.map(({ fileName = "", start, messageText }) => ({
       file: fileName,
       line: start.line + 1,
       column: start.character + 1,
       message: messageText,
     }));
-    return { at, ...compileFailure(messages, cells[at], cell) };
+    return { at, ...compileFailure(messages, cells[at], failed) };
   }
 
   /** Runs one cell. Resolves to its failure, or to `undefined` if it succeeded. */
@@ -216,8 +218,11 @@ export class CellRunner {
       signal.throwIfAborted();
       try {
         cellScope().require(name);
-      } catch {
+      } catch (error) {
         // The cell's own import will fail too and report the error.
+        const isMissing = (error as NodeJS.ErrnoException | undefined)?.code === "MODULE_NOT_FOUND";
+        const hint = packageAdvice(name, isMissing);
+        if (hint !== undefined) this.#compiled = { ...this.#compiled, hints: [hint] };
       }
     }
     await drainSignals();
@@ -305,16 +310,27 @@ export class CellRunner {
    */
   inspect(code: string, cursor: number): WireContent {
     const at = unitsBefore(code, cursor);
-    const info: unknown =
-      this.#executor.inspect(code, at) ?? this.#executor.inspect(...documentedAt(code, at));
-    const found = info !== undefined && info !== null;
-    const data = found ? { "text/plain": this.#tslab.inspect.printQuickInfo(info) } : {};
-    return { status: "ok", found, data, metadata: {} };
+    const info =
+      this.#executor.inspect(code, at) ??
+      this.#executor.inspect(...documentedAt(code, at)) ??
+      this.#executor.inspect(code, enclosingCall(code, at)?.nameAt ?? at);
+    if (!info) return { status: "ok", found: false, data: {}, metadata: {} };
+    // The documentation comes first, because a generic signature can fill the whole tooltip.
+    const { displayParts, ...documentation } = info;
+    const parts = [documentation, { displayParts }].map((part) =>
+      this.#tslab.inspect.printQuickInfo(part).trim(),
+    );
+    return { status: "ok", found: true, data: { "text/plain": parts.join("\n\n").trim() }, metadata: {} };
   }
 
   complete(code: string, cursor: number): WireContent {
     const position = unitsBefore(code, cursor);
-    const { start, end, candidates } = withinQuotes(code, position, this.#executor.complete(code, position));
+    const { start, end, candidates } = withinQuotes(
+      code,
+      position,
+      (closed) => this.#executor.complete(closed, position),
+      (names) => namesInResult(names, enclosingCall(code, position) ?? {}, cellScope().exports),
+    );
     const [cursor_start, cursor_end] = [start, end].map((at) => charactersBefore(code, at));
     return { status: "ok", cursor_start, cursor_end, matches: candidates, metadata: {} };
   }
@@ -327,6 +343,7 @@ export class CellRunner {
     const context = this.#context;
     if (context === undefined || this.#compiled.cell.endsInAssignment) return;
     const publish = (data: MimeBundle): void => {
+      if (Object.keys(data).length === 0) return;
       this.#streams?.flush();
       context.publish("execute_result", {
         execution_count: context.count,
@@ -346,16 +363,26 @@ export class CellRunner {
     if (this.#interrupted || this.#problems.some(isSignalInterrupt))
       return { ename: "Interrupted", evalue: "the cell was interrupted", traceback: ["Interrupted"] };
     const thrown = this.#problems.find((problem) => "thrown" in problem);
-    if (thrown !== undefined && "thrown" in thrown) return describeThrown(thrown.thrown);
+    if (thrown !== undefined && "thrown" in thrown)
+      return withHints(describeThrown(thrown.thrown), this.#compiled);
     const messages = this.#problems.filter((problem): problem is Diagnostic => "message" in problem);
-    return compileFailure(messages, this.#source, this.#compiled.cell);
+    return compileFailure(messages, this.#source, this.#compiled);
   }
 }
 
-function compileFailure(messages: readonly Diagnostic[], source: string, cell: PreparedCell): CellFailure {
+function compileFailure(messages: readonly Diagnostic[], source: string, compiled: Compilation): CellFailure {
   const evalue = messages[0]?.message ?? "the cell failed without a message";
-  const traceback = describeDiagnostics(messages, source, cell);
-  return { ename: "TypeScriptError", evalue, traceback: traceback.length > 0 ? traceback : [evalue] };
+  const traceback = describeDiagnostics(messages, source, compiled.cell);
+  const failure = {
+    ename: "TypeScriptError",
+    evalue,
+    traceback: traceback.length > 0 ? traceback : [evalue],
+  };
+  return withHints(failure, compiled);
+}
+
+function withHints(failure: CellFailure, { hints = [] }: Compilation): CellFailure {
+  return { ...failure, traceback: [...failure.traceback, ...hints.map((hint) => `Hint: ${hint}`)] };
 }
 
 /** Returns the global from which tslab's cells get `exports` and `require`. */

@@ -13,13 +13,27 @@ function quotedSpan(code: string, at: number): readonly [start: number, end: num
   return typed === undefined ? undefined : [at - typed.length, at + code.slice(at).search(/[^\w.-]|$/)];
 }
 
-/** In a string, keeps the candidates that continue the typed text, and makes them replace it. */
-export function withinQuotes(code: string, at: number, found: Completion): Completion {
+/**
+ * Completes the code at a position. In a string, it keeps the candidates that continue the typed text, and makes
+ * them replace it.
+ *
+ * @param adapt changes the candidates in a string
+ */
+export function withinQuotes(
+  code: string,
+  at: number,
+  complete: (code: string) => Completion,
+  adapt: (names: readonly string[]) => readonly string[],
+): Completion {
   const span = quotedSpan(code, at);
-  if (span === undefined) return found;
+  if (span === undefined) return complete(code);
   const [start, end] = span;
+  // The compiler offers nothing after a lone quote, so close the string.
+  const quote = code[start - 1];
+  const isOpen = !code.slice(end).split("\n")[0].includes(quote);
+  const names = adapt(complete(isOpen ? code.slice(0, end) + quote + code.slice(end) : code).candidates);
   const typed = code.slice(start, at).toLowerCase();
-  return { start, end, candidates: found.candidates.filter((name) => name.toLowerCase().startsWith(typed)) };
+  return { start, end, candidates: names.filter((name) => name.toLowerCase().startsWith(typed)) };
 }
 
 /** Returns code, and a position in it, that has the documentation of the quoted system or metric at the cursor. */

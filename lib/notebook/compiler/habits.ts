@@ -1,0 +1,130 @@
+/**
+ * The equivalents of habits from Python, pandas, matplotlib, NumPy, and IPython, for the hints of `hints.ts`.
+ *
+ * Each key lists names, in lowercase and without underscores. In the advice, `RESULT` stands for a study's
+ * result, `ROWS` for its records, and `CHART` for a chart.
+ */
+
+type Habits = Readonly<Record<string, string>>;
+
+export const RUN_A_STUDY = 'await study(scenario("raft")).sweep({ nodes: [3, 5] }).run()';
+const HELP = "Press Shift+Tab on a name for its documentation, or Tab after a dot for its members.";
+const PLOTLY = "End the cell with ({ data, layout }) to display a Plotly figure. It needs no import.";
+
+/** Advice for a library, by its name or its usual alias. */
+export const LIBRARIES: Habits = {
+  "pd pandas polars df dataframe":
+    "There are no data frames: RESULT.records() is an array of plain objects, and dataTable(rows) displays one.",
+  "plt matplotlib pyplot sns seaborn ax fig":
+    "End the cell with RESULT.plot({ title, xLabel, yLabel }), or with a Plotly figure, ({ data, layout }).",
+  "np numpy scipy":
+    'Use arrays and Math, or import * as math from "mathjs". Protolab exports linspace and logspace.',
+  "math mathjs sympy": 'Add: import * as math from "mathjs"',
+  "plotly px go": PLOTLY,
+  protolab: 'Add: import * as protolab from "protolab"',
+};
+
+/** Advice for an unknown function or constant. */
+export const GLOBALS: Habits = {
+  "print display pprint": "Use console.log(value), or end the cell with the value.",
+  len: "Use array.length, such as ROWS.length.",
+  "range arange": "Use Array.from({ length: 5 }, (_, i) => i), or Protolab's linspace(from, to, count).",
+  "true false none nan inf": "Write true, false, null, NaN, and Infinity.",
+  "help dir": HELP,
+  "type isinstance": "Use typeof value, or value instanceof Class.",
+  "str int float": "Use String(value), Number(value), or Math.trunc(value).",
+  "list array dict": "Write [1, 2] for an array, [...values] to copy one, and { key: value } for an object.",
+  "zip enumerate": "Use array.map((value, i) => [value, other[i]]).",
+  "zeros ones": "Use Array(5).fill(0).",
+  "simulate sim": `Use ${RUN_A_STUDY}, and import both names from "protolab".`,
+  "readcsv open": 'Use RESULT.withMeasurements("file.csv"), or import { readFileSync } from "node:fs".',
+};
+
+/** Advice for an unknown method, property, or option. It also applies to a function of that name. */
+export const MEMBERS: Habits = {
+  "head tail iloc sample": "Use ROWS.slice(0, 5), ROWS[0], or ROWS.at(-1).",
+  "describe info summary":
+    "Use RESULT.table() for estimates with confidence intervals, or RESULT.comparison().",
+  "columns keys dtypes": "Use Object.keys(ROWS[0]).",
+  "shape size len count empty": "Use ROWS.length.",
+  "loc query where dropna":
+    "Use ROWS.filter((row) => row.nodes > 3), or RESULT.record({ nodes: 3 }) for one point.",
+  "groupby agg valuecounts": "Use Object.groupBy(ROWS, (row) => row.nodes).",
+  "pivot pivottable unstack": 'Use RESULT.table({ across: "nodes" }).',
+  "sortvalues sortby sorted": "Use ROWS.toSorted((a, b) => a.estimate - b.estimate).",
+  "apply assign rename drop": "Use ROWS.map((row) => ({ ...row, ms: 1000 * row.estimate })).",
+  "iterrows itertuples items": "Use for (const row of ROWS) { … }.",
+  "topandas todataframe toframe todict tolist tonumpy dataframe df data values":
+    "Use ROWS, an array of plain objects.",
+  "unique nunique": "Use new Set(ROWS.map((row) => row.nodes)).",
+  "min idxmin argmin nsmallest max idxmax argmax nlargest":
+    "Use RESULT.lowest() or RESULT.highest(), or Math.max(...numbers).",
+  "mean median std var sum quantile percentile corr":
+    'Use import * as math from "mathjs", and then, for example, math.mean(ROWS.map((row) => row.estimate)).',
+  "append extend concat merge":
+    "Use array.push(value), or [...first, ...second]. Protolab's overlay charts several results.",
+  "tocsv writecsv toexcel":
+    'Use await RESULT.table().save("table.csv"), or RESULT.table().csv() for the text.',
+  "savefig writeimage writehtml": 'Use await CHART.save("figure.pdf"). It also writes svg, png, and html.',
+  "show figure tightlayout": "A cell displays its last value. Elsewhere in a cell, use displayFigure(CHART).",
+  "title suptitle xlabel ylabel labels": 'Use RESULT.plot({ title: "…", xLabel: "…", yLabel: "…" }).',
+  "xscale yscale logx logy loglog semilogx semilogy": 'Use RESULT.plot({ xScale: "log", yScale: "log" }).',
+  "xlim ylim grid legend xticks yticks updatelayout":
+    "Use CHART.withLayout({ yaxis: { range: [0, 10] } }), which takes a Plotly layout.",
+  "figsize sizeinches dpi": "Use RESULT.plot({ width: 600, height: 400 }).",
+  "kind bar barh line scatter errorbar":
+    'Use RESULT.plot({ x: "nodes" }) for points and lines. Add bars: true for bars.',
+  "hue color col": 'Use RESULT.plot({ series: "nodes" }) for one line per value, or panels: "nodes".',
+  "hist histogram boxplot kde ecdf": "Use RESULT.cdfPlot() or RESULT.tailPlot().",
+  "axhline hlines": "Use RESULT.plot({ curves: { limit: () => 0.01 } }).",
+  "subplot subplots": 'Use panels([first, second]) from "protolab" to join charts.',
+};
+
+/** Advice for a line that is not TypeScript. The patterns see the line with its strings emptied. */
+export const SYNTAX: readonly (readonly [RegExp, string])[] = [
+  [/^%%?time/, "Use console.time() before the code, and console.timeEnd() after it."],
+  [/^[%!]?(?:pip|conda|npm) /, "Install packages in a terminal, with npm install NAME."],
+  [/^[%!]/, "There are no magics or shell escapes. A cell displays its last value, including a chart."],
+  [/^(?:npx )?protolab /, `That is a shell command. In a cell, use ${RUN_A_STUDY}.`],
+  [/^\?|[\w)]\?+$/, HELP],
+  [/(?:^|\s)#/, "Start a comment with //."],
+  [
+    /^from \S+ import |^import [\w.]+(?: as \w+)?;?$/,
+    'Write an import as: import { scenario, study } from "protolab"',
+  ],
+  [/^def |\blambda\b/, "Write a function as (p) => 2 * p.nodes."],
+  [/\S +for [\w, ]+ in /, "Write a comprehension as array.filter((x) => x > 0).map((x) => 2 * x)."],
+  [/^for [\w, ]+ in /, "Write a loop as for (const x of array) { … }."],
+  [/^(?:if|elif|else|while)\b.*:/, "Write if (condition) { … } else { … }, and while (condition) { … }."],
+  [/\bf""/, "Write an f-string as a template string, in backticks, and format a number with x.toFixed(2)."],
+  [/\[[-\w ]*:[-\w :]*\]/, "Write a slice as array.slice(from, to), such as ROWS.slice(0, 5)."],
+  [/ (?:and|or) |\bnot /, "Write &&, ||, and ! for and, or, and not."],
+];
+
+/** Returns the advice for a name, in any spelling: `set_title`, `setTitle`, and `title` are the same. */
+export function habitIn(habits: Habits, name: string): string | undefined {
+  const word = name.toLowerCase().replaceAll("_", "").replace(/^set/, "");
+  return Object.entries(habits).find(([names]) => names.split(" ").includes(word))?.[1];
+}
+
+/** Returns advice for a package that cannot be imported. */
+export function packageAdvice(specifier: string, isMissing: boolean): string | undefined {
+  const name = specifier.split("/", specifier.startsWith("@") ? 2 : 1).join("/");
+  const advice = habitIn(LIBRARIES, name.split(".")[0]);
+  return advice
+    ? filledIn(advice)
+    : isMissing && specifier === name
+      ? `Install it in your project: npm install ${name}`
+      : undefined;
+}
+
+/** Replaces the placeholders of advice. */
+export const filledIn = (
+  advice: string,
+  result = "result",
+  rows = `${result}.records()`,
+  chart = `${result}.plot()`,
+): string =>
+  advice.replace(/RESULT|ROWS|CHART/g, (word) =>
+    word === "RESULT" ? result : word === "ROWS" ? rows : chart,
+  );

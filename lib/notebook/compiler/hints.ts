@@ -1,0 +1,292 @@
+/**
+ * Adds advice to a cell's compiler errors: a missing import, a forgotten `await`, or the equivalent of a Python
+ * habit. The rules read the codes of the errors, the syntax tree, and the types, but never a message.
+ */
+import type ts from "typescript";
+import { nearest } from "../../core/errors.ts";
+import {
+  filledIn,
+  GLOBALS,
+  habitIn,
+  LIBRARIES,
+  MEMBERS,
+  packageAdvice,
+  RUN_A_STUDY,
+  SYNTAX,
+} from "./habits.ts";
+import { isRelative } from "./imported-files.ts";
+import { type CheckedCell, loadKernelTypeScript } from "./typescript.ts";
+
+type Diagnostic = import("tslab/dist/converter.js").Diagnostic;
+
+/** Returns the completions between two pieces of code. */
+type NamesBetween = (before: string, after: string) => readonly string[];
+
+/** TypeScript's error codes. */
+const CODES = {
+  name: [2304, 2552, 2686],
+  export: [2305, 2724],
+  module: [2307],
+  member: [2339, 2551],
+  notCallable: [2349, 6234],
+  argument: [2322, 2345, 2353, 2554, 2555, 2559, 2560, 2769],
+};
+/** The cell is rarely wrong in more ways than this. Later errors tend to follow from the first ones. */
+const MAX_HINTS = 3;
+/** The methods of a result whose values have the members that users look for on the result itself. */
+const STEPS = ["table", "plot", "records"];
+const COLUMN = "Use ROWS.map((row) => row.estimate) for a column. Object.keys(ROWS[0]) lists the columns.";
+
+/** Finds the advice for one cell. */
+export class CellHints {
+  readonly #ts: typeof ts = loadKernelTypeScript();
+  readonly #cell: CheckedCell;
+  readonly #namesBetween: NamesBetween;
+  readonly #imports = new Set<string>();
+
+  constructor(cell: CheckedCell, namesBetween: NamesBetween) {
+    this.#cell = cell;
+    this.#namesBetween = namesBetween;
+  }
+
+  /** Returns a line of advice for each distinct mistake. */
+  forErrors(diagnostics: readonly Diagnostic[]): string[] {
+    const { file, start: offset } = this.#cell;
+    const lines = file.text.slice(offset).split("\n");
+    const own = diagnostics.filter(({ fileName }) => fileName === undefined);
+    const foreign = own.flatMap(({ start }) => syntaxAdvice(lines[start.line] ?? "") ?? []);
+    // The tree of a cell in another language means little.
+    const isForeign = foreign.length > 0 && this.#cell.hasSyntaxErrors;
+    const found = isForeign
+      ? foreign
+      : own.flatMap(({ code, start }) => this.#advice(code, this.#nodeAt(start.offset + offset)) ?? []);
+    const imports = [...this.#imports].sort((a, b) => a.localeCompare(b)).join(", ");
+    const added = imports === "" ? [] : [`Add: import { ${imports} } from "protolab"`];
+    return [...new Set([...added, ...found.map((advice) => filledIn(advice))])].slice(0, MAX_HINTS);
+  }
+
+  /** Returns an error for each `result["x"]` that selects nothing. A cell's compiler is not strict, and allows it. */
+  emptySelections(): Diagnostic[] {
+    const { file, checker, start: prefix } = this.#cell;
+    const found: Diagnostic[] = [];
+    const visit = (node: ts.Node): void => {
+      this.#ts.forEachChild(node, visit);
+      if (!this.#ts.isElementAccessExpression(node) || !this.#ts.isLiteralExpression(node.argumentExpression))
+        return;
+      const [key, type] = [node.argumentExpression, checker.getTypeAtLocation(node.expression)];
+      const isRecords =
+        has(type.getNumberIndexType(), "estimate", "isBelow") && Number.isNaN(Number(key.text));
+      const isTabular = isRecords || has(type, "rows", "toCommand") || has(type, "cells", "latex");
+      const isAssigned =
+        this.#ts.isBinaryExpression(node.parent) &&
+        node.parent.left === node &&
+        this.#isAssignment(node.parent);
+      if (!isTabular || isAssigned || has(type, key.text)) return;
+      const { line, character } = file.getLineAndCharacterOfPosition(key.getStart());
+      const start = { offset: key.getStart() - prefix, line: line - 1, character };
+      const messageText = `Property ${key.getText()} does not exist on '${node.expression.getText()}'.`;
+      found.push({ start, end: start, messageText, category: 1, code: CODES.member[0] });
+    };
+    visit(file);
+    return found;
+  }
+
+  #nodeAt(position: number, within: ts.Node = this.#cell.file): ts.Node {
+    const child = this.#ts.forEachChild(within, (one) =>
+      one.getStart() <= position && position < one.end ? one : undefined,
+    );
+    return child === undefined ? within : this.#nodeAt(position, child);
+  }
+
+  #isAssignment(node: ts.Node): node is ts.BinaryExpression {
+    return this.#ts.isBinaryExpression(node) && node.operatorToken.kind === this.#ts.SyntaxKind.EqualsToken;
+  }
+
+  #advice(code: number, node: ts.Node): string | undefined {
+    const { parent } = node;
+    if (parent === undefined) return undefined;
+    const name = (node as Partial<ts.Identifier>).text ?? "";
+    const call = this.#ts.findAncestor(node, this.#ts.isCallExpression);
+    const keywords =
+      call?.arguments.filter((one): one is ts.BinaryExpression => this.#isAssignment(one)) ?? [];
+    if (keywords.some(({ left }) => left === node)) {
+      const pairs = keywords.map(({ left, right }) => `${left.getText()}: ${right.getText()}`);
+      return `Pass named arguments as one object: { ${pairs.join(", ")} }`;
+    }
+    if (CODES.module.includes(code)) return isRelative(name) ? undefined : packageAdvice(name, true);
+    if (CODES.name.includes(code)) return this.#unknownName(name, node, code === CODES.name[1]);
+    const source = this.#ts.findAncestor(node, this.#ts.isImportDeclaration)?.moduleSpecifier.getText();
+    if (CODES.export.includes(code))
+      return source?.slice(1, -1) === "protolab" ? this.#equivalent(name) : undefined;
+    const isAccess =
+      this.#ts.isPropertyAccessExpression(parent) || this.#ts.isElementAccessExpression(parent);
+    if (CODES.member.includes(code) && isAccess)
+      return this.#unknownMember(name, parent.expression, code === CODES.member[1]);
+    if (CODES.notCallable.includes(code) && isAccess)
+      return `${name} is not a method, so omit the parentheses.`;
+    // An error starts at its expression's first token, so try every expression that starts there.
+    for (let at = node; at.getStart() === node.getStart() && !this.#ts.isSourceFile(at); at = at.parent) {
+      const type = this.#cell.checker.getTypeAtLocation(at);
+      if (has(type, "then")) return awaitAdvice(at);
+      if (this.#ts.isArrayLiteralExpression(at) && this.#ts.isElementAccessExpression(at.parent))
+        return this.#about(at.parent.expression, COLUMN);
+    }
+    if (!CODES.argument.includes(code) || call === undefined) return undefined;
+    return this.#unknownOption(name, parent) ?? this.#usage(call);
+  }
+
+  /** @param hasSuggestion whether TypeScript's message already names a similar one */
+  #unknownName(name: string, node: ts.Node, hasSuggestion: boolean): string | undefined {
+    const { parent } = node;
+    const assigns = (one: ts.Node): boolean =>
+      this.#ts.isExpressionStatement(one) &&
+      this.#isAssignment(one.expression) &&
+      one.expression.left.getText() === name;
+    if (this.#cell.file.statements.some(assigns) || assigns(parent.parent))
+      return `Declare a new variable: const ${name} = …`;
+    const exported = this.#namesBetween("import { ", ' } from "protolab"');
+    const library = habitIn(LIBRARIES, name);
+    if (library !== undefined) {
+      const member = this.#ts.isPropertyAccessExpression(parent) && name !== "math" ? parent.name.text : "";
+      if (/^(?:lin|log)space$/.test(member))
+        return `Use ${member}(from, to, count), after import { ${member} } from "protolab"`;
+      return mathAdvice(member) ?? habitIn(GLOBALS, member) ?? habitIn(MEMBERS, member) ?? library;
+    }
+    // Protolab's `log` and `show` are not the ones that a newcomer means, unless they get settings.
+    const habit = mathAdvice(name) ?? (name === "show" ? habitIn(MEMBERS, name) : undefined);
+    const hasSettings =
+      this.#ts.isCallExpression(parent) && parent.arguments.some(this.#ts.isObjectLiteralExpression);
+    if (exported.includes(name) && (habit === undefined || hasSettings)) return void this.#imports.add(name);
+    const known = habit ?? this.#equivalent(name);
+    if (known !== undefined || hasSuggestion) return known;
+    const near = name.length > 4 ? nearest(name, exported) : undefined;
+    if (near !== undefined) return `Did you mean ${near}? Add: import { ${near} } from "protolab"`;
+    return `Run the cell that declares ${name} first. A cell that fails declares nothing.`;
+  }
+
+  /** Returns advice for a function that Protolab does not export. */
+  #equivalent(name: string): string | undefined {
+    const isMethodOf = (type: string): boolean =>
+      this.#namesBetween(`(0 as any as import("protolab").${type}).`, "").includes(name);
+    const habit = habitIn(GLOBALS, name) ?? habitIn(MEMBERS, name) ?? habitIn(LIBRARIES, name);
+    if (habit !== undefined) return habit;
+    const method = { compare: "compareWith", holds: "whereItHolds" }[name] ?? name;
+    if (method !== name || isMethodOf("Study"))
+      return `${method} is a method of a study, as in ${RUN_A_STUDY}.`;
+    return isMethodOf("StudyResult")
+      ? `Use result.${name}(), after const result = ${RUN_A_STUDY}.`
+      : undefined;
+  }
+
+  #unknownMember(name: string, owner: ts.Expression, hasSuggestion: boolean): string | undefined {
+    const { checker } = this.#cell;
+    const [type, text] = [checker.getTypeAtLocation(owner), shortText(owner)];
+    if (has(type, "then")) return awaitAdvice(owner);
+    if (has(type, "settingTypes"))
+      return `A scenario only describes a system. Use await study(${text}).sweep({ … }).run().`;
+    if (this.#ts.isIdentifier(owner) && type.symbol?.flags & this.#ts.SymbolFlags.ValueModule)
+      return has(type, "scenario") ? this.#equivalent(name) : undefined;
+    // `to_latex` and `toLatex` both stand for `latex`.
+    const spellings = [name, name.replace(/^to_?/, "")].map((one) => one.replaceAll("_", "").toLowerCase());
+    const spelledIn = (within: ts.Type | undefined): string | undefined =>
+      membersOf(within).find((member) => spellings.includes(member.toLowerCase()));
+    if (spelledIn(type) !== undefined) return `Use ${text}.${spelledIn(type)}.`;
+    const returned = (from: ts.Type, method: string): ts.Type | undefined => {
+      const symbol = from.getProperty(method);
+      return (
+        symbol && checker.getTypeOfSymbolAtLocation(symbol, owner).getCallSignatures()[0]?.getReturnType()
+      );
+    };
+    const habit = habitIn(MEMBERS, name);
+    if (has(type, "sweep", "run")) {
+      const isOfResult =
+        habit !== undefined || spelledIn(checker.getAwaitedType(returned(type, "run") ?? type));
+      if (isOfResult) return `Run the study first: const result = await ${text}.run()`;
+    } else if (habit !== undefined) return this.#about(owner, habit);
+    const step = STEPS.find((one) => spelledIn(returned(type, one)) !== undefined);
+    if (step !== undefined) return `Use ${text}.${step}().${spelledIn(returned(type, step))}.`;
+    if (hasSuggestion) return undefined;
+    if (type.getCallSignatures().length > 0)
+      return `${text} is a function, so call it first: ${text}(…).${name}`;
+    const isRecords = has(type.getNumberIndexType(), "estimate");
+    if (STEPS.includes(name) && (isRecords || has(type, "cells")))
+      return `Use the result itself: RESULT.${name}().`;
+    const isCalled =
+      this.#ts.isCallExpression(owner.parent.parent) && owner.parent.parent.expression === owner.parent;
+    if (!isCalled && (isRecords || has(type, "records"))) return this.#about(owner, COLUMN);
+    const members = type.getNumberIndexType() === undefined ? membersOf(type) : [];
+    return members.length === 0 ? undefined : `${text} has: ${members.join(", ")}`;
+  }
+
+  /** Fills in advice with the user's own expression, in the role that its type has. */
+  #about(owner: ts.Expression, advice: string): string {
+    const [type, text] = [this.#cell.checker.getTypeAtLocation(owner), shortText(owner)];
+    if (has(type, "rows", "table"))
+      return filledIn(advice, text, has(type, "records") ? undefined : `${text}.rows`);
+    return filledIn(
+      advice,
+      undefined,
+      has(type, "slice") ? text : undefined,
+      has(type, "withLayout") ? text : undefined,
+    );
+  }
+
+  /** Returns advice for an option that a call does not have. */
+  #unknownOption(name: string, property: ts.Node): string | undefined {
+    if (!this.#ts.isPropertyAssignment(property)) return undefined;
+    const wanted = this.#cell.checker.getContextualType(property.parent);
+    const known = [...new Set((wanted?.isUnion() ? wanted.types : [wanted]).flatMap(membersOf))];
+    if (known.length === 0 || known.includes(name)) return undefined;
+    const near = nearest(name, known);
+    const habit = known.includes("xLabel") ? habitIn(MEMBERS, name) : undefined;
+    return habit ?? (near === undefined ? `The options are: ${known.join(", ")}` : `Did you mean ${near}?`);
+  }
+
+  /** Returns the example in the documentation of a called function, or else its first paragraph. */
+  #usage({ expression }: ts.CallExpression): string | undefined {
+    const { checker } = this.#cell;
+    const [signature] = checker.getTypeAtLocation(expression).getCallSignatures();
+    const example = signature?.getJsDocTags().find(({ name }) => name === "example")?.text;
+    const text = this.#ts.displayPartsToString(example ?? signature?.getDocumentationComment(checker));
+    const [first] = text.split(example === undefined ? "\n\n" : "; // =>");
+    return first === ""
+      ? undefined
+      : `${example === undefined ? "" : "Example: "}${first.replace(/\s+/g, " ")}`;
+  }
+}
+
+/** Returns advice for a line of Python or IPython. */
+function syntaxAdvice(line: string): string | undefined {
+  const code = line
+    .replace(/(["'`]).*?\1/g, '""')
+    .replace(/\/\/.*/, "")
+    .trim();
+  const imported = /^(?:from|import) (?!protolab)(\w+)/.exec(code)?.[1] ?? "";
+  return habitIn(LIBRARIES, imported) ?? SYNTAX.find(([pattern]) => pattern.test(code))?.[1];
+}
+
+function mathAdvice(name: string): string | undefined {
+  const member = Object.getOwnPropertyNames(Math).find(
+    (one) => one === name || (name.length > 1 && one === name.toUpperCase()),
+  );
+  return member && `Use Math.${member}.`;
+}
+
+const awaitAdvice = (promise: ts.Node): string =>
+  `That is a promise, so add await: (await ${shortText(promise)})`;
+
+const has = (type: ts.Type | undefined, ...names: readonly string[]): boolean =>
+  names.every((name) => type?.getProperty(name) !== undefined);
+
+/** Returns the names of a type's public members. */
+function membersOf(type: ts.Type | undefined): string[] {
+  const { getCombinedModifierFlags, ModifierFlags } = loadKernelTypeScript();
+  const isHidden = ({ name, valueDeclaration: declared }: ts.Symbol): boolean =>
+    /^(?:__|#)/.test(name) ||
+    (declared !== undefined &&
+      (getCombinedModifierFlags(declared) & ModifierFlags.NonPublicAccessibilityModifier) !== 0);
+  return (type?.getProperties() ?? []).filter((member) => !isHidden(member)).map(({ name }) => name);
+}
+
+/** Returns an expression's text, or an ellipsis if it is too long to quote. */
+const shortText = (node: ts.Node): string => (/^.{1,50}$/.test(node.getText()) ? node.getText() : "…");
