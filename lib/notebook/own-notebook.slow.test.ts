@@ -23,6 +23,10 @@ result.rows.filter(({ point }) => point.nodes > 3);`;
     "raft.sweep({ no": /^nodes\b/,
     "result.rows[0].point.": /^nodes rate$/,
     'result.plot({ y: "comm': /commitLatency\.p99/,
+    'scenario("raft", { transport: "': /^ideal tcp$/,
+    'scenario("raft", { measure: "': /\bcommitLatency\b/,
+    'result.plot({ x: "': /^nodes rate$/,
+    'result.plot({ y: "': /^clientLatency(?: \S+){5,30}$/,
   };
   const missed: string[] = [];
   for (const [code, pattern] of Object.entries(wanted)) {
@@ -34,6 +38,9 @@ result.rows.filter(({ point }) => point.nodes > 3);`;
     "raft.sweep({ no|des: [3] })": /Number of nodes/,
     'scenario("ra|ft")': /Raft/,
     'result.plot({ y: "through|put" })': /operations per second/,
+    "result.plot(|": /Charts a metric/,
+    'study(scenario("raft", { nodes: 3 }, |))': /Creates a study definition/,
+    "stu|dy": /^\{"text\/plain":"Creates a study of a scenario.*study\(scenario\(/,
   };
   for (const [text, pattern] of Object.entries(help)) {
     const { data } = await kernel.request("inspect_request", {

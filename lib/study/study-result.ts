@@ -239,7 +239,10 @@ export class StudyResult<P extends PointShape = PointShape>
     return attributionTable(this);
   }
 
-  /** Charts a metric over a swept parameter, with the models as dashed lines. By default, it charts the main metric. */
+  /**
+   * Charts a metric over a swept parameter, as in `plot({ x: "nodes", y: "commitLatency.p99" })`. Models are
+   * dashed lines. By default, it charts the main metric.
+   */
   plot(options?: (PlotOptions | SweepPlotOptions) & SplitOption): Chart {
     return studyPlot(...splitFor<SweepPlotOptions>(this, options));
   }

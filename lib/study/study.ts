@@ -161,7 +161,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
 
   /**
    * Simulates every point until its confidence intervals reach the requested precision, and compares the
-   * results with the models. Without a `seed`, it picks one and prints it.
+   * results with the models. Call it as `await ….run({ seed: 1 })`. Without a seed, it picks one and prints it.
    *
    * @returns the result. If the signal aborts, it contains only the finished points and has `complete:
    *   false`.

@@ -1,7 +1,7 @@
 /** Compiles cells with tslab's converter, and reuses the results until a file that they depend on changes. */
 import { type PreparedCell, prepareCell } from "./cell-source.ts";
 import { CompiledCells } from "./compiled-cells.ts";
-import { CellHints } from "./hints.ts";
+import { CellHints, type Lookups } from "./hints.ts";
 import type { TslabParts } from "./tslab-parts.ts";
 import { checkedCell, forgetChangedInputs, startReadingDocumentation } from "./typescript.ts";
 
@@ -86,7 +86,13 @@ export class CellCompiler {
     if (!this.isRunnable(text)) return { cell, result: { diagnostics: [] } };
     const converted = this.converter().convert(declarations, cell.code);
     const checked = checkedCell();
-    const advice = checked && new CellHints(checked, (before, after) => this.#namesBetween(before, after));
+    const lookups: Lookups = {
+      namesBetween: (before, after) =>
+        this.converter().complete("", before + after, before.length).candidates,
+      documentationAt: (offset) =>
+        this.inspect(declarations, cell.code, offset) as ReturnType<Lookups["documentationAt"]>,
+    };
+    const advice = checked && new CellHints(checked, lookups);
     const diagnostics = [...converted.diagnostics, ...(advice?.emptySelections() ?? [])];
     if (diagnostics.length > 0)
       return { cell, result: { diagnostics }, hints: advice?.forErrors(diagnostics) ?? [] };
@@ -117,10 +123,6 @@ export class CellCompiler {
     this.#converter?.close();
     this.#converter = undefined;
     this.#checked.clear();
-  }
-
-  #namesBetween(before: string, after: string): string[] {
-    return this.converter().complete("", before + after, before.length).candidates;
   }
 
   #dropIfStale(): void {

@@ -60,7 +60,7 @@ export const MEMBERS: Habits = {
   "min idxmin argmin nsmallest max idxmax argmax nlargest":
     "Use RESULT.lowest() or RESULT.highest(), or Math.max(...numbers).",
   "mean median std var sum quantile percentile corr":
-    'Use import * as math from "mathjs", and then, for example, math.mean(ROWS.map((row) => row.estimate)).',
+    'Add import * as math from "mathjs", and pass an array of numbers to math.mean, std, sum, or quantileSeq.',
   "append extend concat merge":
     "Use array.push(value), or [...first, ...second]. Protolab's overlay charts several results.",
   "tocsv writecsv toexcel":
@@ -79,6 +79,13 @@ export const MEMBERS: Habits = {
   "axhline hlines": "Use RESULT.plot({ curves: { limit: () => 0.01 } }).",
   "subplot subplots": 'Use panels([first, second]) from "protolab" to join charts.',
 };
+
+/** The methods of a study, by the shell's verbs that differ from them. */
+export const METHODS: ReadonlyMap<string, string> = new Map([
+  ["simulate", "run"],
+  ["compare", "compareWith"],
+  ["holds", "whereItHolds"],
+]);
 
 /** Advice for a line that is not TypeScript. The patterns see the line with its strings emptied. */
 export const SYNTAX: readonly (readonly [RegExp, string])[] = [
@@ -101,9 +108,11 @@ export const SYNTAX: readonly (readonly [RegExp, string])[] = [
   [/ (?:and|or) |\bnot /, "Write &&, ||, and ! for and, or, and not."],
 ];
 
+export const plainWord = (name: string): string => name.toLowerCase().replaceAll("_", "");
+
 /** Returns the advice for a name, in any spelling: `set_title`, `setTitle`, and `title` are the same. */
 export function habitIn(habits: Habits, name: string): string | undefined {
-  const word = name.toLowerCase().replaceAll("_", "").replace(/^set/, "");
+  const word = plainWord(name).replace(/^set/, "");
   return Object.entries(habits).find(([names]) => names.split(" ").includes(word))?.[1];
 }
 
@@ -118,13 +127,9 @@ export function packageAdvice(specifier: string, isMissing: boolean): string | u
       : undefined;
 }
 
-/** Replaces the placeholders of advice. */
-export const filledIn = (
-  advice: string,
-  result = "result",
-  rows = `${result}.records()`,
-  chart = `${result}.plot()`,
-): string =>
-  advice.replace(/RESULT|ROWS|CHART/g, (word) =>
-    word === "RESULT" ? result : word === "ROWS" ? rows : chart,
-  );
+/** Replaces the placeholders of advice, given the code of a result. */
+export const filledIn = (advice: string, result = "result"): string =>
+  advice
+    .replaceAll("ROWS", "RESULT.records()")
+    .replaceAll("CHART", "RESULT.plot()")
+    .replaceAll("RESULT", () => result);

@@ -4,13 +4,16 @@
  */
 import type ts from "typescript";
 import { nearest } from "../../core/errors.ts";
+import { synonym } from "../../core/name-hints.ts";
 import {
   filledIn,
   GLOBALS,
   habitIn,
   LIBRARIES,
   MEMBERS,
+  METHODS,
   packageAdvice,
+  plainWord,
   RUN_A_STUDY,
   SYNTAX,
 } from "./habits.ts";
@@ -19,8 +22,13 @@ import { type CheckedCell, loadKernelTypeScript } from "./typescript.ts";
 
 type Diagnostic = import("tslab/dist/converter.js").Diagnostic;
 
-/** Returns the completions between two pieces of code. */
-type NamesBetween = (before: string, after: string) => readonly string[];
+/** Questions to the compiler. Each replaces its current program. */
+export interface Lookups {
+  /** Returns the completions between two pieces of code. */
+  namesBetween(before: string, after: string): readonly string[];
+  /** Returns the documentation of the name at an offset in the cell. */
+  documentationAt(offset: number): ts.QuickInfo | undefined;
+}
 
 /** TypeScript's error codes. */
 const CODES = {
@@ -35,18 +43,19 @@ const CODES = {
 const MAX_HINTS = 3;
 /** The methods of a result whose values have the members that users look for on the result itself. */
 const STEPS = ["table", "plot", "records"];
-const COLUMN = "Use ROWS.map((row) => row.estimate) for a column. Object.keys(ROWS[0]) lists the columns.";
+const SELECTION =
+  "Use ROWS.map((row) => row.estimate) for a column, and filter for rows. Object.keys(ROWS[0]) lists the columns.";
 
 /** Finds the advice for one cell. */
 export class CellHints {
   readonly #ts: typeof ts = loadKernelTypeScript();
   readonly #cell: CheckedCell;
-  readonly #namesBetween: NamesBetween;
+  readonly #lookups: Lookups;
   readonly #imports = new Set<string>();
 
-  constructor(cell: CheckedCell, namesBetween: NamesBetween) {
+  constructor(cell: CheckedCell, lookups: Lookups) {
     this.#cell = cell;
-    this.#namesBetween = namesBetween;
+    this.#lookups = lookups;
   }
 
   /** Returns a line of advice for each distinct mistake. */
@@ -62,7 +71,10 @@ export class CellHints {
       : own.flatMap(({ code, start }) => this.#advice(code, this.#nodeAt(start.offset + offset)) ?? []);
     const imports = [...this.#imports].sort((a, b) => a.localeCompare(b)).join(", ");
     const added = imports === "" ? [] : [`Add: import { ${imports} } from "protolab"`];
-    return [...new Set([...added, ...found.map((advice) => filledIn(advice))])].slice(0, MAX_HINTS);
+    return [...new Set([...added, ...found.map((advice) => filledIn(advice, this.#resultName()))])].slice(
+      0,
+      MAX_HINTS,
+    );
   }
 
   /** Returns an error for each `result["x"]` that selects nothing. A cell's compiler is not strict, and allows it. */
@@ -74,14 +86,12 @@ export class CellHints {
       if (!this.#ts.isElementAccessExpression(node) || !this.#ts.isLiteralExpression(node.argumentExpression))
         return;
       const [key, type] = [node.argumentExpression, checker.getTypeAtLocation(node.expression)];
-      const isRecords =
-        has(type.getNumberIndexType(), "estimate", "isBelow") && Number.isNaN(Number(key.text));
-      const isTabular = isRecords || has(type, "rows", "toCommand") || has(type, "cells", "latex");
+      const isIndex = has(type, "flatMap") && !Number.isNaN(Number(key.text));
       const isAssigned =
         this.#ts.isBinaryExpression(node.parent) &&
         node.parent.left === node &&
         this.#isAssignment(node.parent);
-      if (!isTabular || isAssigned || has(type, key.text)) return;
+      if (!isTabular(type) || isIndex || isAssigned || has(type, key.text)) return;
       const { line, character } = file.getLineAndCharacterOfPosition(key.getStart());
       const start = { offset: key.getStart() - prefix, line: line - 1, character };
       const messageText = `Property ${key.getText()} does not exist on '${node.expression.getText()}'.`;
@@ -129,7 +139,7 @@ export class CellHints {
       const type = this.#cell.checker.getTypeAtLocation(at);
       if (has(type, "then")) return awaitAdvice(at);
       if (this.#ts.isArrayLiteralExpression(at) && this.#ts.isElementAccessExpression(at.parent))
-        return this.#about(at.parent.expression, COLUMN);
+        return this.#about(at.parent.expression, SELECTION);
     }
     if (!CODES.argument.includes(code) || call === undefined) return undefined;
     return this.#unknownOption(name, parent) ?? this.#usage(call);
@@ -144,7 +154,7 @@ export class CellHints {
       one.expression.left.getText() === name;
     if (this.#cell.file.statements.some(assigns) || assigns(parent.parent))
       return `Declare a new variable: const ${name} = …`;
-    const exported = this.#namesBetween("import { ", ' } from "protolab"');
+    const exported = this.#lookups.namesBetween("import { ", ' } from "protolab"');
     const library = habitIn(LIBRARIES, name);
     if (library !== undefined) {
       const member = this.#ts.isPropertyAccessExpression(parent) && name !== "math" ? parent.name.text : "";
@@ -167,10 +177,10 @@ export class CellHints {
   /** Returns advice for a function that Protolab does not export. */
   #equivalent(name: string): string | undefined {
     const isMethodOf = (type: string): boolean =>
-      this.#namesBetween(`(0 as any as import("protolab").${type}).`, "").includes(name);
+      this.#lookups.namesBetween(`(0 as any as import("protolab").${type}).`, "").includes(name);
     const habit = habitIn(GLOBALS, name) ?? habitIn(MEMBERS, name) ?? habitIn(LIBRARIES, name);
     if (habit !== undefined) return habit;
-    const method = { compare: "compareWith", holds: "whereItHolds" }[name] ?? name;
+    const method = METHODS.get(name) ?? name;
     if (method !== name || isMethodOf("Study"))
       return `${method} is a method of a study, as in ${RUN_A_STUDY}.`;
     return isMethodOf("StudyResult")
@@ -183,37 +193,36 @@ export class CellHints {
     const [type, text] = [checker.getTypeAtLocation(owner), shortText(owner)];
     if (has(type, "then")) return awaitAdvice(owner);
     if (has(type, "settingTypes"))
-      return `A scenario only describes a system. Use await study(${text}).sweep({ … }).run().`;
-    if (this.#ts.isIdentifier(owner) && type.symbol?.flags & this.#ts.SymbolFlags.ValueModule)
-      return has(type, "scenario") ? this.#equivalent(name) : undefined;
-    // `to_latex` and `toLatex` both stand for `latex`.
-    const spellings = [name, name.replace(/^to_?/, "")].map((one) => one.replaceAll("_", "").toLowerCase());
-    const spelledIn = (within: ts.Type | undefined): string | undefined =>
-      membersOf(within).find((member) => spellings.includes(member.toLowerCase()));
-    if (spelledIn(type) !== undefined) return `Use ${text}.${spelledIn(type)}.`;
+      return `A scenario only describes a system. Use await study(${text}).run().`;
+    if (has(type, "scenario", "study")) return this.#equivalent(name);
     const returned = (from: ts.Type, method: string): ts.Type | undefined => {
       const symbol = from.getProperty(method);
       return (
         symbol && checker.getTypeOfSymbolAtLocation(symbol, owner).getCallSignatures()[0]?.getReturnType()
       );
     };
-    const habit = habitIn(MEMBERS, name);
-    if (has(type, "sweep", "run")) {
-      const isOfResult =
-        habit !== undefined || spelledIn(checker.getAwaitedType(returned(type, "run") ?? type));
-      if (isOfResult) return `Run the study first: const result = await ${text}.run()`;
-    } else if (habit !== undefined) return this.#about(owner, habit);
+    // `to_latex` and `toLatex` both stand for `latex`.
+    const spellings = [name, name.replace(/^to_?/, ""), METHODS.get(name) ?? name].map(plainWord);
+    const spelledIn = (within: ts.Type | undefined): string | undefined => {
+      const member = membersOf(within).find((one) => spellings.includes(plainWord(one)));
+      return member && within && returned(within, member) ? `${member}()` : member;
+    };
+    const [habit, own] = [habitIn(MEMBERS, name), spelledIn(type)];
+    const isFunction = type.getCallSignatures().length > 0;
+    const isData = isTabular(type) || isFunction || has(type, "withLayout") || has(type, "flatMap");
+    if (isData && habit !== undefined) return this.#about(owner, habit);
+    if (own !== undefined) return `Use ${text}.${own}.`;
+    const outcome = has(type, "sweep") ? checker.getAwaitedType(returned(type, "run") ?? type) : undefined;
+    if (outcome && (habit ?? spelledIn(outcome)))
+      return `Run the study first: const result = await ${text}.run()`;
     const step = STEPS.find((one) => spelledIn(returned(type, one)) !== undefined);
     if (step !== undefined) return `Use ${text}.${step}().${spelledIn(returned(type, step))}.`;
     if (hasSuggestion) return undefined;
-    if (type.getCallSignatures().length > 0)
-      return `${text} is a function, so call it first: ${text}(…).${name}`;
-    const isRecords = has(type.getNumberIndexType(), "estimate");
-    if (STEPS.includes(name) && (isRecords || has(type, "cells")))
-      return `Use the result itself: RESULT.${name}().`;
-    const isCalled =
-      this.#ts.isCallExpression(owner.parent.parent) && owner.parent.parent.expression === owner.parent;
-    if (!isCalled && (isRecords || has(type, "records"))) return this.#about(owner, COLUMN);
+    if (isFunction) return `${text} is a function, so call it first: ${text}(…).${name}`;
+    if (isTabular(type) && STEPS.includes(name)) return `Use the result itself: RESULT.${name}().`;
+    const use = owner.parent.parent;
+    const isCalled = this.#ts.isCallExpression(use) && use.expression === owner.parent;
+    if (isTabular(type) && !isCalled) return this.#about(owner, SELECTION);
     const members = type.getNumberIndexType() === undefined ? membersOf(type) : [];
     return members.length === 0 ? undefined : `${text} has: ${members.join(", ")}`;
   }
@@ -221,14 +230,24 @@ export class CellHints {
   /** Fills in advice with the user's own expression, in the role that its type has. */
   #about(owner: ts.Expression, advice: string): string {
     const [type, text] = [this.#cell.checker.getTypeAtLocation(owner), shortText(owner)];
-    if (has(type, "rows", "table"))
-      return filledIn(advice, text, has(type, "records") ? undefined : `${text}.rows`);
-    return filledIn(
-      advice,
-      undefined,
-      has(type, "slice") ? text : undefined,
-      has(type, "withLayout") ? text : undefined,
-    );
+    if (isResult(type))
+      return filledIn(has(type, "records") ? advice : advice.replaceAll("ROWS", "RESULT.rows"), text);
+    const role = has(type, "withLayout")
+      ? "CHART"
+      : has(type, "cells")
+        ? "RESULT.table()"
+        : has(type, "flatMap")
+          ? "ROWS"
+          : undefined;
+    return role === undefined ? advice : advice.replaceAll(role, () => text);
+  }
+
+  /** Returns the name of a variable that holds a study's result, if there is one. */
+  #resultName(): string | undefined {
+    const { checker, file } = this.#cell;
+    return checker
+      .getSymbolsInScope(file, this.#ts.SymbolFlags.BlockScopedVariable)
+      .find((one) => has(checker.getTypeOfSymbolAtLocation(one, file), "records", "toCommand"))?.name;
   }
 
   /** Returns advice for an option that a call does not have. */
@@ -237,21 +256,18 @@ export class CellHints {
     const wanted = this.#cell.checker.getContextualType(property.parent);
     const known = [...new Set((wanted?.isUnion() ? wanted.types : [wanted]).flatMap(membersOf))];
     if (known.length === 0 || known.includes(name)) return undefined;
-    const near = nearest(name, known);
+    const near = synonym(name, known) ?? nearest(name, known);
     const habit = known.includes("xLabel") ? habitIn(MEMBERS, name) : undefined;
     return habit ?? (near === undefined ? `The options are: ${known.join(", ")}` : `Did you mean ${near}?`);
   }
 
   /** Returns the example in the documentation of a called function, or else its first paragraph. */
   #usage({ expression }: ts.CallExpression): string | undefined {
-    const { checker } = this.#cell;
-    const [signature] = checker.getTypeAtLocation(expression).getCallSignatures();
-    const example = signature?.getJsDocTags().find(({ name }) => name === "example")?.text;
-    const text = this.#ts.displayPartsToString(example ?? signature?.getDocumentationComment(checker));
-    const [first] = text.split(example === undefined ? "\n\n" : "; // =>");
-    return first === ""
-      ? undefined
-      : `${example === undefined ? "" : "Example: "}${first.replace(/\s+/g, " ")}`;
+    const { tags, documentation } =
+      this.#lookups.documentationAt(expression.end - 1 - this.#cell.start) ?? {};
+    const example = this.#ts.displayPartsToString(tags?.find(({ name }) => name === "example")?.text);
+    if (example !== "") return `Example: ${example.split(/; \/\/ =>|\n/)[0]}`;
+    return this.#ts.displayPartsToString(documentation).split("\n\n")[0].replace(/\s+/g, " ") || undefined;
   }
 }
 
@@ -277,6 +293,12 @@ const awaitAdvice = (promise: ts.Node): string =>
 
 const has = (type: ts.Type | undefined, ...names: readonly string[]): boolean =>
   names.every((name) => type?.getProperty(name) !== undefined);
+
+const isResult = (type: ts.Type): boolean => has(type, "rows", "toCommand");
+
+/** Returns true for the types that users mistake for a data frame: a result, its table, and its records. */
+const isTabular = (type: ts.Type): boolean =>
+  isResult(type) || has(type, "cells", "latex") || has(type.getNumberIndexType(), "estimate", "isBelow");
 
 /** Returns the names of a type's public members. */
 function membersOf(type: ts.Type | undefined): string[] {

@@ -10,7 +10,7 @@ export interface CellFailure {
 
 /** Matches the source line and caret that Node prints first for an error in the bundled program or a loader. */
 const BUNDLE_SOURCE_EXCERPT =
-  /^(?:.*[\\/](?:program[-\w]*|tsx[\\/]dist[\\/].*)\.cjs|node:internal.*):\d+\n.*\n *\^+\n\s*/;
+  /^(?:.*[\\/](?:program[-\w]*|tsx[\\/]dist[\\/].*)\.cjs|node:internal.*):\d+\n.*\n[ ^]*\n\s*/;
 
 /** Describes any thrown value. Errors from another realm, such as a worker, fail `instanceof Error`. */
 export function describeThrown(thrown: unknown): CellFailure {

@@ -1,0 +1,118 @@
+/** Tries a newcomer's guesses in a real kernel. */
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { KernelClient } from "../kernel/client.ts";
+import { topic } from "../notebook-run.fixture.ts";
+import { filledIn, GLOBALS, MEMBERS } from "./habits.ts";
+
+let kernel: KernelClient;
+before(async () => {
+  kernel = await KernelClient.start({ folder: topic });
+});
+after(() => kernel.shutdown());
+
+async function errorOf(code: string): Promise<string[]> {
+  const { traceback = [] } = await kernel.execute(code);
+  return traceback as string[];
+}
+
+/** Asserts that each guess fails with one hint, which contains the given text. */
+async function assertHints(guesses: Readonly<Record<string, string>>): Promise<void> {
+  const missed: string[] = [];
+  for (const [code, wanted] of Object.entries(guesses)) {
+    const lines = await errorOf(code);
+    const hints = lines.filter((line) => line.startsWith("Hint: "));
+    if (hints.length !== 1 || !hints[0].includes(wanted)) missed.push(`${code} gives ${lines.join("\n")}`);
+  }
+  assert.deepEqual(missed, []);
+}
+
+test("a new notebook names the missing imports, and the study behind the shell's verbs", () =>
+  assertHints({
+    'await study(scenario("raft")).run()': 'import { scenario, study } from "protolab"',
+    "let result: StudyResult": "import { StudyResult }",
+    "cdfFigur({})": "import { cdfFigure }",
+    'simulate("raft")': 'await study(scenario("raft")).sweep(',
+    'import { sweep } from "protolab"': 'await study(scenario("raft")).sweep(',
+    "log(2)": "Math.log",
+  }));
+
+test("habits from pandas, matplotlib, and NumPy lead to their equivalents", async () => {
+  const start = `import { scenario, study, displayFigure, panels } from "protolab";
+const sizes = study(scenario("raft", { operations: 100, warmUp: 10 })).sweep({ nodes: [3, 5] });
+const r = await sizes.run({ seed: 1, workers: 1 });
+const df = r.records(), chart = r.plot(), table = r.table(), pending = Promise.resolve(r);`;
+  assert.deepEqual(await errorOf(start), []);
+  await assertHints({
+    "r.head()": "r.records().slice(0, 5)",
+    "df.shape": "df.length",
+    'r.groupby("nodes")': "Object.groupBy(r.records()",
+    'r["commitLatency"]': "r.records().map(",
+    'df["estimate"]': "df.map(",
+    'df[["nodes", "estimate"]]': "df.map(",
+    "r.to_latex()": "r.table().latex()",
+    'table.to_csv("a.csv")': 'await table.save("table.csv")',
+    "r.map((row) => row)": "r.records().map()",
+    "r.rows()": "omit the parentheses",
+    "df.plot()": "r.plot()",
+    'chart.savefig("a.pdf")': 'await chart.save("figure.pdf")',
+    'chart.set_title("a")': "r.plot({ title:",
+    'r.plot({ kind: "bar" })': "bars: true",
+    'r.plot("nodes", "commitLatency")': 'plot({ x: "nodes"',
+    'plt.xlabel("a")': "xLabel",
+    "np.linspace(1, 2, 3)": "import { linspace }",
+    "r.nonsense()": "records, record,",
+    "({ a: 1 }).title": "has: a",
+  });
+});
+
+test("Python's syntax leads to TypeScript's", () =>
+  assertHints({
+    "print(r)": "console.log",
+    "const on = True": "true, false, null",
+    "n = 5\nn": "const n =",
+    'r.plot(x="nodes", y="throughput")': '{ x: "nodes", y: "throughput" }',
+    "study?": "Shift+Tab",
+    "%time sizes.run()": "console.time",
+    "import pandas as pd": "r.records()",
+    "from protolab import *": 'import { scenario, study } from "protolab"',
+    "const n = 5 # nodes": "//",
+    "[row.estimate for row in df]": ".map(",
+  }));
+
+test("a forgotten step or a misspelled name leads to the fix", () =>
+  assertHints({
+    "await sizes.run().plot()": "(await sizes.run())",
+    "for (const row of pending) row": "(await pending)",
+    "sizes.plot()": "await sizes.run()",
+    'sizes.compare("mm1")': "sizes.compareWith()",
+    'scenario("raft").run()': 'study(scenario("raft"))',
+    'study("raft")': 'study(scenario("raft"',
+    'scenario("raft", { bandwith: 1 })': "Did you mean bandwidth?",
+    'scenario("raft", { replicas: 3 })': "Did you mean nodes?",
+  }));
+
+test("Plotly leads to a figure as a value, and a missing module does not print the loader", async () => {
+  await assertHints({
+    'Plotly.newPlot("d", [])': "({ data, layout })",
+    'import Plotly from "plotly.js"': "({ data, layout })",
+    'import nothing from "no-such-package"': "npm install no-such-package",
+  });
+  const text = (await errorOf('require("no-such-package")')).join("\n");
+  assert.ok(/^Error: Cannot find module/.test(text) && text.length < 500, text);
+});
+
+test("valid selections still compile, and displayFigure shows only its figure", async () => {
+  assert.deepEqual(await errorOf('df[0]["nodes"]; r["rows"]; df["length"]; ({})["a"]; df["note"] = 1;'), []);
+  const shown: string[] = [];
+  kernel.onMessage = ({ header, content }) => void ("data" in content && shown.push(header.msg_type));
+  await kernel.execute("displayFigure(chart);");
+  assert.deepEqual(shown, ["display_data"]);
+});
+
+test("the calls that the advice quotes compile", async () => {
+  const advice = [...Object.values(GLOBALS), ...Object.values(MEMBERS)].join("\n");
+  const calls = advice.match(/(?:RESULT|ROWS|CHART)(?:\.\w+(?:\((?:[^()]|\([^()]*\))*\))?)+/g) ?? [];
+  assert.ok(calls.length > 25);
+  assert.deepEqual(await errorOf(`() => [${filledIn(calls.join(",\n"), "r")}];`), []);
+});
