@@ -8,7 +8,7 @@ import { withOrigin } from "../core/spec/origin.ts";
 import { formatQuantity } from "../core/units.ts";
 import type { OwnSystemBuilder } from "../protocols/define-protocol.ts";
 import { registerProtocol } from "../protocols/registry.ts";
-import type { SharedSettings, SystemSettings } from "../protocols/settings/names.ts";
+import type { OtherSettingNames, SharedSettings, SystemSettings } from "../protocols/settings/names.ts";
 import type { ReadRunOptions } from "../study/planning/options.ts";
 import type { PointShape, PointValue } from "../study/planning/points.ts";
 import type { AnyPoint } from "../study/plots/sweep-options.ts";
@@ -59,6 +59,21 @@ type SystemName<Name> =
 export type NamedSettings<Name> = SharedSettings &
   (Name extends keyof SystemSettings ? SystemSettings[Name] : unknown);
 
+/** Settings whose values may also be lists, objects, or distributions. */
+type WithStructures<Settings> = { readonly [Key in keyof Settings]?: Settings[Key] | object | undefined };
+
+/**
+ * The type of the settings, by the name of a scenario's only system. For a shipped system, a misspelled setting is
+ * a type error. Unlike a conditional type, this table also works if the name is a type parameter.
+ */
+type SettingsByName<Name> = {
+  readonly [Only in keyof SystemSettings]:
+    | (WithStructures<NamedSettings<Only>> & { readonly [Key in OtherSettingNames[Only]]?: unknown })
+    | SettingsAt<Only>;
+} & Readonly<
+  Record<string, (ScenarioSettings & NamedSettings<Name>) | StructuredSettings | SettingsAt<Name>>
+>;
+
 /** Computes the settings from the swept values. It replaces a swept setting, or omits it by returning undefined. */
 type SettingsAt<Name> = (
   point: AnyPoint,
@@ -94,17 +109,21 @@ const CACHE_SIZE = 64;
  * @example
  * study(scenario("etcd", { nodes: 5, rtt: "10 ms" })).sweep({ rate: [500, 1000] }).points(); // => [{ rate: 500 }, { rate: 1000 }]
  */
-export function scenario<Name extends string = string>(
+export function scenario<Name extends string = string, Only extends string = string>(
   systems:
+    | (Only extends keyof SystemSettings ? Only : never)
     | SystemName<Name>
     | OwnSystemBuilder
     | readonly (SystemName<Name> | OwnSystemBuilder)[]
     | ScenarioDesigns,
-  settings: (ScenarioSettings & NamedSettings<Name>) | StructuredSettings | SettingsAt<Name> = {},
+  settings: SettingsByName<Name>[Only] = {},
   faults: readonly string[] | ((point: AnyPoint) => readonly string[]) = [],
 ): ScenarioDefinition<NamedSettings<Name>> {
   const contenders = contendersOf(systems);
-  const described = { ...contenders, ...statedIn(contenders.systems, settings, faults) };
+  const described = {
+    ...contenders,
+    ...statedIn(contenders.systems, settings as StructuredSettings, faults),
+  };
   const { seed: statedSeed } = described.settings;
   checkArguments(described);
   const { systems: names, designs } = described;

@@ -37,7 +37,7 @@ export const protocolOf = (name: string): AnyProtocol =>
 const CONFIG_SETTINGS = ["config", "configText", "configSection"];
 
 /** Lists the names of all settings that a protocol or product accepts. */
-function settingNames(name: string): string[] {
+export function settingNames(name: string): string[] {
   const product = productIndex.get(name);
   const own =
     product === undefined

@@ -6,7 +6,7 @@
 
 import { readFileSync } from "node:fs";
 import { type Parameter, valuesText } from "../../lib/core/settings/parameters.ts";
-import { preferredName } from "../../lib/core/settings/preferred-names.ts";
+import { preferredName, preferredNames } from "../../lib/core/settings/preferred-names.ts";
 import type { SharedRow } from "../../lib/core/settings/shared/row.ts";
 import { SHARED_SETTINGS } from "../../lib/core/settings/shared-settings.ts";
 import { SI_UNIT } from "../../lib/core/units.ts";
@@ -14,6 +14,7 @@ import { codePath } from "../../lib/files/package-paths.ts";
 import { productIndex } from "../../lib/products/index.ts";
 import { protocolIndex } from "../../lib/protocols/index.ts";
 import { TESTBEDS, YCSB } from "../../lib/scenario/settings/presets.ts";
+import { protocolOf, settingNames } from "../../lib/scenario/systems.ts";
 import { settingText } from "../../lib/scenario/value-text.ts";
 import type { AnyProtocol } from "../../lib/simulation/protocol.ts";
 import { hasQuantiles, MEASURES } from "../../lib/study/metrics/metrics.ts";
@@ -87,8 +88,27 @@ export function generatedSources(): Readonly<Record<string, string>> {
 const member = (name: string, help: string, type: string): string =>
   `  /** ${help[0].toUpperCase()}${help.slice(1).replaceAll("*/", "* /")} */\n  readonly ${JSON.stringify(name)}${type};\n`;
 
-const settingMember = (name: string, help: string, choices: readonly string[] = []): string =>
-  member(name, help, `?: ${[...choices.map((choice) => JSON.stringify(choice)), "Value"].join(" | ")}`);
+const settingMember = (name: string, help: string, choices: readonly string[] = []): string => {
+  const listed =
+    name === "measure" ? ["keyof MetricSuffixes"] : choices.map((choice) => JSON.stringify(choice));
+  return member(name, help, `?: ${[...listed, "Value"].join(" | ")}`);
+};
+
+/** Generates the names that a system accepts besides the documented ones, such as the older names of settings. */
+function otherNames(system: string): string {
+  const { parameters, deployment } = protocolOf(system);
+  const { settings = {} } = productIndex.get(system) ?? {};
+  const documented = Object.keys({ ...SHARED_SETTINGS, ...settings }).concat(preferredNames(parameters));
+  const aliases = Object.values(settings).flatMap((setting) => setting.aliases ?? []);
+  const others = [...settingNames(system), ...Object.keys(parameters), ...aliases].filter(
+    (name) => !documented.includes(name),
+  );
+  const type =
+    deployment === undefined
+      ? ["never", ...others.map((name) => JSON.stringify(name))].join(" | ")
+      : "string";
+  return `  readonly "${system}": ${type};\n`;
+}
 
 const helpMembers = (table: Readonly<Record<string, SharedRow>>): string =>
   Object.entries(table)
@@ -132,6 +152,9 @@ export interface SharedSettings {\n${shared}}
 
 /** The settings that each protocol and product adds, by its name. */
 export interface SystemSettings {\n${[...protocols, ...products].join("")}}
+
+/** The other names that each system accepts. A deployment also accepts any path in its description. */
+export interface OtherSettingNames {\n${[...protocolIndex.keys(), ...productIndex.keys()].map(otherNames).join("")}}
 
 /** The usual suffixes of each metric, by its name. */
 export interface MetricSuffixes {\n${metrics.join("")}}
