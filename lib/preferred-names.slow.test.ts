@@ -45,6 +45,7 @@ test("builders accept either name, reject both at once, and report the documente
     message: "abd: rpcTimeout must be given once, got it also as patience",
   });
   assert.throws(() => abd({ network: lan, rpcTimeout: -1 }), { message: /^abd: rpcTimeout must be >= 0/ });
+  // @ts-expect-error
   assert.throws(() => scenario("abd", { rpcTimeot: 1 }), { message: /did you mean rpcTimeout\?/ });
 });
 

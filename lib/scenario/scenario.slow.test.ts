@@ -61,6 +61,7 @@ test("a product's own setting can be swept, in the units of its manual", () => {
 });
 
 test("bad arguments are rejected before anything runs", async () => {
+  // @ts-expect-error
   assert.throws(() => scenario("raft", { node: 5 }), /unknown setting "node".*did you mean nodes/);
   assert.throws(
     () => scenario("raft", { nodes: [3, 5] } as never),

@@ -56,5 +56,6 @@ test("a list for a single value points to sweep, and other objects are rejected"
   assert.throws(() => scenario("raft", { nodes: [3, 5] }), /use study\(…\)\.sweep\(\{ nodes:/);
   assert.throws(() => scenario("raft", { nodes: { count: 3 } }), /nodes must be a number, a string/);
   assert.throws(() => scenario("raft", { fsync: { p50: 2, p99: 1 } }), /scenario: fsync: .*p99/);
+  // @ts-expect-error
   assert.throws(() => scenario("raft", { site: ["Tokyo"] }), /unknown setting "site".*sites/);
 });
