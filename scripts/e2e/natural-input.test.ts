@@ -34,6 +34,11 @@ for (const [line, code, expected] of [
   ["simulate raft measure=max_throughput", 2, /measure=capacity/],
   [`sweep raft --over nodes=3 measure=throughput ${SHORT}`, 0, /offered rate here; measure=capacity/],
   [`simulate raft measure=throughput ${SHORT}`, 0, /offered rate here; measure=capacity/],
+  [
+    `simulate station serviceTime=1ms rate=1050/s measure=throughput ${SHORT}`,
+    0,
+    /^(?!.*offered rate here)/s,
+  ],
   [`sweep raft --over nodes=3 ${SHORT}`, 0, /^(?!.*offered rate)/s],
   ["sweep raft --over nodes=3,5 --output x.csv", 2, /use --out/],
   ["simulate raft --out x.csv", 2, /sweep with --out/],

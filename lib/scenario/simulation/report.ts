@@ -205,7 +205,9 @@ function answerLines(
     ...(billed === null ? [] : [billed]),
     ...modelLines(outcome),
     ...capacityLines(input, outcome),
-    ...offeredRateNotes(outcome.measure, [[input.workload, throughput]]).map(({ text }) => text),
+    ...offeredRateNotes(outcome.measure, [[input.workload, outcome.state, throughput]]).map(
+      ({ text }) => text,
+    ),
     "",
     ...(hasZones ? [`replicas by zone: ${placementText(system)}`] : []),
     ...bottleneckLines(input, outcome),

@@ -38,12 +38,12 @@ export function loadNotes(rows: readonly StudyRow[]): Note[] {
 /** Relative difference up to which a throughput counts as equal to the offered rate. */
 const SAME_RATE = 0.1;
 
-type Throughput = readonly [workload: WorkloadSpec, mean: number | undefined];
+type Throughput = readonly [workload: WorkloadSpec, state: string | null, mean: number | undefined];
 
 /** Returns a note if the main metric is the throughput, and every row only repeats its offered rate. */
 export function offeredRateNotes(main: string | undefined, rows: readonly Throughput[]): Note[] {
-  const keepsUp = ([{ arrivals }, throughput = 0]: Throughput): boolean =>
-    "rate" in arrivals && Math.abs(throughput / arrivals.rate - 1) <= SAME_RATE;
+  const keepsUp = ([{ arrivals }, state, throughput = 0]: Throughput): boolean =>
+    state === "steady" && "rate" in arrivals && Math.abs(throughput / arrivals.rate - 1) <= SAME_RATE;
   const text = `Throughput equals the offered rate here; ${CAPACITY_HINT}`;
   return main === "throughput" && rows.every(keepsUp) ? [{ code: "offered-rate", text }] : [];
 }

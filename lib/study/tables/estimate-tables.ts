@@ -337,7 +337,7 @@ export function runNotes(rows: readonly StudyRow[], results: readonly ResultData
     ...loadNotes(rows),
     ...offeredRateNotes(
       results[0].facts.measures[0]?.measure,
-      rows.map((row) => [row.workload, row.measures.throughput?.mean]),
+      rows.map((row) => [row.workload, row.state, row.measures.throughput?.mean]),
     ),
   ];
 }
