@@ -34,6 +34,17 @@ export function typeset(
   }
 }
 
+const ENTITIES: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', "#39": "'" };
+
+/** Typesets the formulas that a table's HTML marks, in place of their text. */
+export const withTypesetFormulas = (html: string): string =>
+  html.replace(/<span class="tex" title="([^"]*)">[^<]*<\/span>/g, (_, tex: string) =>
+    typeset(
+      tex.replace(/&(amp|lt|gt|quot|#39);/g, (_, name: string) => ENTITIES[name]),
+      true,
+    ),
+  );
+
 /**
  * Fonts that are embedded in every report that has math. `BY_CLASS` lists the fonts that are embedded only if
  * the page uses a particular KaTeX CSS class.

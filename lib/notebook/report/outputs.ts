@@ -6,7 +6,7 @@ import { isPlotlyFigure, type MimeBundle, PLOTLY_MIME, type PlotlyFigure } from 
 import { joined, type MultilineText, type Output } from "../notebook-file.ts";
 import { FALSE_CLAIM } from "../summary-outputs.ts";
 import { pageFigure } from "./figures.ts";
-import { typeset } from "./formulas.ts";
+import { typeset, withTypesetFormulas } from "./formulas.ts";
 import type { MarkdownRenderer } from "./markdown.ts";
 import { ignoredAttributes } from "./older-figures.ts";
 import { escapeHtml, sanitizeHtml } from "./sanitize-html.ts";
@@ -56,7 +56,7 @@ export class OutputRenderer {
       const clean = sanitizeHtml(html);
       // Script-generated HTML is empty after sanitizing. In that case, fall through to another MIME type.
       if (/<img/.test(clean) || clean.replace(/<[^>]*>/g, "").trim() !== "")
-        return `<div class="html">${clean}</div>\n`;
+        return `<div class="html">${withTypesetFormulas(clean)}</div>\n`;
     }
     const image = imageOf(data);
     if (image !== undefined) return `<figure class="picture">${image}</figure>\n`;

@@ -8,7 +8,7 @@ import type { ResultData } from "../results/result-data.ts";
 import { resultTable, shownMeasures } from "./estimate-tables.ts";
 import { type PrintOptions, printTable } from "./print-table.ts";
 import { linesOf } from "./table-lines.ts";
-import type { TextTable } from "./text-table.ts";
+import { TextTable } from "./text-table.ts";
 
 /** Options of `StudyResult.table`. */
 export interface TableOptions<P = PointShape> extends PrintOptions {
@@ -45,7 +45,14 @@ export function studyTable(result: ResultData, options: TableOptions): TextTable
   const references = shownMeasures(result, measures);
   const forPrint = (names: "titles" | "ids"): TextTable =>
     printTable(result, lines, references, options, names);
-  return PRINT_OPTIONS.some((name) => options[name] !== undefined)
-    ? forPrint("titles")
-    : resultTable(result, lines, references, forPrint, options.verbose);
+  if (PRINT_OPTIONS.some((name) => options[name] !== undefined)) return forPrint("titles");
+  const formulas = result.study.compared.flatMap(({ model: { text, latex } }) =>
+    text && latex ? { text, latex: latex() } : [],
+  );
+  const sources = (result.facts.notes ?? []).flatMap(({ code, text }) => (code === "latex" ? text : []));
+  return TextTable.withFormulas(
+    resultTable(result, lines, references, forPrint, options.verbose),
+    formulas,
+    sources,
+  );
 }

@@ -38,9 +38,16 @@ export interface ScreenNotes {
   readonly folded: readonly string[];
 }
 
+/** A user's equations, which one of a table's notes quotes. */
+export interface QuotedFormula {
+  readonly text: string;
+  readonly latex: string;
+}
+
 /** The layouts of a table for a screen and for print. */
 interface PrintLayout {
   readonly screen?: ScreenNotes;
+  readonly formulas?: readonly QuotedFormula[];
   /** The one note that a table for print shows instead of all its notes. */
   readonly footnote?: string;
   /** Builds the table that LaTeX, Markdown, and CSV show instead of this one. CSV keeps the IDs of systems. */
@@ -96,6 +103,23 @@ export class TextTable {
     this.notes = notes;
   }
 
+  /** Returns a copy whose HTML marks the formulas for a report to typeset, and omits the notes in `sources`. */
+  static withFormulas(
+    table: TextTable,
+    formulas: readonly QuotedFormula[],
+    sources: readonly string[],
+  ): TextTable {
+    const screen = {
+      ...table.screenNotes,
+      folded: table.screenNotes.folded.filter((note) => !sources.includes(note)),
+    };
+    return new TextTable(table.columns, table.cells, table.records, table.notes, {
+      ...table.#layout,
+      screen,
+      formulas,
+    });
+  }
+
   private get screenNotes(): ScreenNotes {
     const { footnote, screen } = this.#layout;
     const shown = footnote === undefined ? this.notes : [footnote].filter((note) => note !== "");
@@ -136,7 +160,11 @@ export class TextTable {
       .map((texts) => row("th", texts))
       .join("");
     const { warnings, shown, folded } = this.screenNotes;
-    const small = (note: string): string => `<p class="note">${escapeHtml(note)}</p>`;
+    const small = (note: string): string => {
+      const { text = "", latex = "" } = this.#layout.formulas?.find((one) => note.endsWith(one.text)) ?? {};
+      const formula = text && `<span class="tex" title="${escapeHtml(latex)}">${escapeHtml(text)}</span>`;
+      return `<p class="note">${escapeHtml(note.slice(0, note.length - text.length))}${formula}</p>`;
+    };
     const notes = [
       ...warnings.map((text) => `<p class="warning" style="${WARNING_STYLE}"><b>${escapeHtml(text)}</b></p>`),
       ...shown.map(small),
