@@ -82,7 +82,7 @@ const UNIT_THRESHOLDS: { readonly [D in Dimension]: readonly (readonly [string, 
   timePerByte: [
     ["s/B", 1],
     ["ms/B", 1e-3],
-    ["us/B", 1e-6],
+    ["µs/B", 1e-6],
     ["ns/B", 0],
   ],
   one: [["", 0]],
@@ -313,7 +313,7 @@ export function shortened(value: number): number {
 export function valueText(axis: Axis, si: number): string {
   if (!Number.isFinite(si)) return si > 0 ? "∞" : "−∞";
   const text = tickText(shortened(si / axis.factor));
-  return axis.unit === "1/s" ? `${text}/s` : `${text} ${axis.unit}`.trimEnd();
+  return axis.unit === "%" ? `${text}%` : `${text} ${axis.unit}`.trimEnd().replace(" 1/s", "/s");
 }
 
 /** Returns the width of the widest tick label, in pixels. */

@@ -9,20 +9,23 @@ export interface CaptionParts {
   /** Sentences that explain the marks. Omits the marks that the subtitle explains. */
   readonly marks: readonly string[];
   readonly note: string;
-  /** The warnings that no banner shows in full. */
+  /** Statements that limit what the values show. */
   readonly caveats: readonly string[];
+  /** Reasons to distrust the values. */
+  readonly warnings: readonly string[];
   readonly method: string;
 }
 
 /** Returns the `meta` of a layout, or nothing if there is no statement. */
 export function captionMeta(parts: CaptionParts): { meta?: object } {
-  const caption = sentences([parts.note, ...parts.marks, ...parts.caveats]);
+  const warnings = parts.warnings.map((text) => `Warning: ${text}`);
+  const caption = sentences([parts.note, ...parts.marks, ...parts.caveats, ...warnings]);
   return caption + parts.method === "" ? {} : { meta: { caption, ...parts } };
 }
 
 /** Returns the parts of the caption of a builder's figure. */
 export const captionParts = ({ layout }: Figure): CaptionParts => ({
-  ...{ marks: [], note: "", caveats: [], method: "" },
+  ...{ marks: [], note: "", caveats: [], warnings: [], method: "" },
   ...(layout as { meta?: object }).meta,
 });
 

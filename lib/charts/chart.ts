@@ -22,6 +22,8 @@ import {
 } from "./figure-text.ts";
 import { drawAdjusted } from "./layout-adjust.ts";
 import { checkLayout, isStaticLayout, type LayoutChanges, mergeLayout } from "./layout-changes.ts";
+import { titleSize } from "./narrow.ts";
+import { plotBox, viewOf } from "./svg/view.ts";
 import { escapeText, plainLines } from "./text.ts";
 
 /** A Plotly figure that can save itself. `JSON.stringify` outputs only `data`, `layout`, and `config`. */
@@ -125,7 +127,10 @@ function withAxisLabels(figure: Figure, x: string | undefined, y: string | undef
       const unit =
         / \[([^\]]*)\]$/.exec(title.text)?.[1] ?? (title.text.endsWith(" per second") ? "1/s" : "");
       const text = titleWithUnit(escapeText(label), label.endsWith("]") ? "" : unit);
-      return [key, { ...(part as object), title: { ...title, text } }];
+      const [from, to] = (part as { domain?: number[] }).domain ?? [0, 1];
+      const { width, height } = plotBox(viewOf(figure).layout);
+      const font = { size: titleSize(text, (to - from) * (key.startsWith("x") ? width : height)) };
+      return [key, { ...(part as object), title: { ...title, text, font } }];
     }),
   );
   return { ...figure, layout };

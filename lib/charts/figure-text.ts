@@ -47,8 +47,11 @@ export const LEVEL_NOTE: unique symbol = Symbol.for("protolab.levelNote");
 /** The key under which an input says what its error bars show, if they are not confidence intervals. */
 export const BARS_NOTE: unique symbol = Symbol.for("protolab.barsNote");
 
-/** The key of an input's warnings that need no banner. They end the caption, even if the user replaces its note. */
+/** The key of an input's caveats. They end the caption, even if the user replaces its note. */
 export const CAVEATS: unique symbol = Symbol.for("protolab.caveats");
+
+/** The key of a result's warnings. They end the caption, and no option removes them. */
+export const WARNINGS: unique symbol = Symbol.for("protolab.warnings");
 
 /** The key under which `panels` tells a chart the colors of all series. The chart then leaves out its legend. */
 export const AS_PANEL: unique symbol = Symbol.for("protolab.asPanel");
@@ -95,6 +98,7 @@ export interface FrameText {
   readonly [LEVEL_NOTE]?: string;
   readonly [BARS_NOTE]?: string;
   readonly [CAVEATS]?: readonly string[];
+  readonly [WARNINGS]?: readonly string[];
   readonly [AS_PANEL]?: Readonly<Record<string, string>>;
 }
 

@@ -115,13 +115,10 @@ test("rejects invalid text and size options", () => {
   for (const [change, message] of cases) assert.throws(() => seriesFigure({ ...small, ...change }), message);
 });
 
-test("a narrow figure shortens a long warning, and its caption has all of it", () => {
+test("a narrow figure never cuts off a banner, and repeats it in the caption", () => {
   const warning = `unsafe: ${"the quorums do not overlap ".repeat(8)}at all`;
   const { layout, caption } = seriesFigure({ ...small, warning, width: "column" });
   const lines = plainLines(layout.annotations?.[0].text ?? "");
-  assert.equal(lines.length, 2);
-  assert.match(lines.join(" "), /^unsafe: the quorums .* \(see caption\)$/);
+  assert.equal(lines.join(" "), warning);
   assert.equal(caption, `Warning: ${warning}.`);
-  const two = seriesFigure({ ...small, warning: [warning, "audit failed"], width: "column" });
-  assert.match(plainLines(two.layout.annotations?.[0].text ?? "").join(" "), /more warnings in caption/);
 });

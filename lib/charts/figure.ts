@@ -8,7 +8,7 @@
  */
 import type { Annotations, Config, Data, Layout, Legend, Shape } from "plotly.js";
 import { captionMeta, sentences } from "./caption.ts";
-import { AS_PANEL, CAVEATS, type FrameText } from "./figure-text.ts";
+import { AS_PANEL, CAVEATS, type FrameText, WARNINGS } from "./figure-text.ts";
 import { EDGE, heightBelow, isNarrow, legendBelow } from "./narrow.ts";
 import { INK } from "./palette.ts";
 import { FONT_FAMILY, joinLines, plainLines, textWidth, wrap, wrapEvenly } from "./text.ts";
@@ -78,7 +78,6 @@ const DEFAULT_ASPECT_RATIO = 0.62;
 const MIN_PLOT_FRACTION = 0.705;
 /** Height of the tallest plot that is drawn to reach that fraction, relative to its width. */
 const MAX_ASPECT_RATIO = 1.1;
-const MAX_NARROW_WARNING_LINES = 2;
 const LEGEND_SIZE = 12;
 const LEGEND_TEXT_WIDTH = 170;
 const LABEL_SIZE = 11;
@@ -102,19 +101,6 @@ const warningSize = (width: number): number => (isNarrow(width) ? 11 : 14);
 
 const warningsOf = ({ warning = [] }: FrameText): string[] => [warning].flat().filter((line) => line !== "");
 
-/** Wraps the warnings. A narrow figure shows only their start and refers to the caption for the rest. */
-function warningLines(text: FrameText, width: number, plotWidth: number): string[] {
-  const words = warningsOf(text).join(" · ").split(" ");
-  const wrapped = (parts: readonly string[]): string[] =>
-    wrap(parts.join(" "), plotWidth - 8, warningSize(width), true);
-  if (!isNarrow(width)) return wrapEvenly(words.join(" "), plotWidth - 24, warningSize(width), true);
-  const rest = warningsOf(text).length > 1 ? "… (more warnings in caption)" : "… (see caption)";
-  let lines = wrapped(words);
-  for (let count = Math.min(30, words.length); lines.length > MAX_NARROW_WARNING_LINES && count > 0; count--)
-    lines = wrapped([...words.slice(0, count - 1), rest]);
-  return lines;
-}
-
 /** Whether the subtitle explains the marks. The caption does so in a panel, and in a figure that has a note but no title. */
 const showsMarks = (text: FrameText): boolean => !text[AS_PANEL] && (text.title !== "" || !text.note);
 
@@ -128,7 +114,7 @@ function linesOf(text: FrameText, width: number, plotWidth: number): Lines {
       full,
       subtitleSize(width),
     ),
-    warning: warningLines(text, width, plotWidth),
+    warning: wrapEvenly(warningsOf(text).join(" · "), plotWidth - 16, warningSize(width), true),
   };
 }
 
@@ -317,12 +303,12 @@ export function baseLayout(
       pixelAnnotation(lines.subtitle, place, { size: subtitleSize(area.width), color: INK.muted }),
     );
   }
-  const warnings = isNarrow(area.width) ? warningsOf(text).map((line) => `Warning: ${line}`) : [];
   return {
     ...captionMeta({
       marks: showsMarks(text) ? [] : (text.marks ?? []),
       note: sentences([text.note]),
-      caveats: [...(text[CAVEATS] ?? []), ...warnings],
+      caveats: text[CAVEATS] ?? [],
+      warnings: [...(isNarrow(area.width) ? warningsOf(text) : []), ...(text[WARNINGS] ?? [])],
       method: text.method ?? "",
     }),
     width: area.width,

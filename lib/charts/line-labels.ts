@@ -2,7 +2,7 @@
  * Writes the names of lines beside them. A builder requests a label through a trace's `meta`. If the names of
  * the series do not all fit, the figure keeps its legend.
  */
-import type { Annotations } from "plotly.js";
+import type { Annotations, Shape } from "plotly.js";
 import type { Figure } from "./figure.ts";
 import type { FrameText } from "./figure-text.ts";
 import { isNarrow } from "./narrow.ts";
@@ -31,16 +31,23 @@ const MAX_TRIES = 3000;
 /** Pixels that a label keeps from the marks of its own line, and from others. */
 const CLEARANCE = { own: 1, other: 4, marker: 3 } as const;
 
+/** Horizontal extent of the stroke that ties a displaced label to its line, in pixels from the end of the line. */
+const LEADER = { from: 6, to: 13 } as const;
+
 /** Offsets from a line's end to the near edge of its label, in pixels. A negative x puts the label to the left. */
-const AFTER: readonly Point[] = [0, -4, 4, -8, 8, -12, 12, -16, 16].map((dy) => [9, dy]);
+const AFTER: readonly Point[] = [0, -4, 4, -8, 8, -12, 12, -16, 16].map((dy) => [
+  Math.abs(dy) < 8 ? 9 : LEADER.to + 2,
+  dy,
+]);
 const AROUND: readonly Point[] = [...AFTER, [-1, -13], [-1, 14], [-10, 0], [-10, -7], [-1, 20], [-1, -19]];
 
 /** A possible position of a label. */
 interface Spot {
   readonly box: Box;
-  /** The height of the labeled point, in pixels. */
-  readonly level: number;
+  /** The labeled point, in pixels. */
+  readonly end: Point;
   readonly note: Partial<Annotations>;
+  readonly leaders: readonly Partial<Shape>[];
 }
 
 /** The marks of a trace, in pixels. */
@@ -73,7 +80,7 @@ export function withLineLabels(
     ({ showlegend, legendgroup }) => !showlegend || named.some((one) => one.legendgroup === legendgroup),
   );
   if (!keepsLegend && replacesLegend && names.length > 0 && names.length <= MAX_LABELS) {
-    const room = Math.ceil(Math.max(...names.map((name) => textWidth(name, SIZE)))) + 10;
+    const room = Math.ceil(Math.max(...names.map((name) => textWidth(name, SIZE)))) + LEADER.to;
     const tight = draw({ ...text, labelRoom: 0 });
     const isSmall = isNarrow(layout.width);
     const roomy = (): Figure | undefined =>
@@ -83,7 +90,9 @@ export function withLineLabels(
     if (found !== undefined) return found;
   }
   const references = new Set(
-    traces.flatMap(({ meta }) => (meta?.isReference ? [`Dashed: ${meta.label}`] : [])),
+    traces.flatMap(({ meta, line }) =>
+      meta?.isReference ? [`${line.dash === "dash" ? "Dashed" : "Band"}: ${meta.label}`] : [],
+    ),
   );
   return labeled(usual, undefined) ?? draw({ ...text, marks: [...references] });
 }
@@ -106,7 +115,8 @@ function labeled(figure: Figure, offsets: readonly Point[] | undefined): Figure 
   const spots = choices.some(({ length }) => length === 0) ? undefined : arranged(choices);
   if (spots === undefined) return undefined;
   const annotations = [...(figure.layout.annotations ?? []), ...spots.map(({ note }) => note)];
-  return { ...figure, layout: { ...figure.layout, annotations } };
+  const shapes = [...(figure.layout.shapes ?? []), ...spots.flatMap(({ leaders }) => leaders)];
+  return { ...figure, layout: { ...figure.layout, annotations, shapes } };
 }
 
 function scenesOf(figure: Figure): Scene[] {
@@ -197,43 +207,65 @@ function spotAt(scene: Scene, { label, color }: LineLabel, [x, y]: Point, [dx, d
     borderpad: 0,
     font: { size: SIZE, color },
   } as Partial<Annotations>;
-  return [{ box, level: y, note }];
+  const from: Point = [x + LEADER.from, y + dy / 4];
+  const leaders = dx > LEADER.to ? [strokeIn(plot, from, [x + LEADER.to, y + dy], color)] : [];
+  return [{ box, end: [x, y], note, leaders }];
 }
 
-/** Lists the free positions around the last marker of a series, and then around the end of its line. */
+/** Draws a straight line between two positions in pixels, which may lie outside the plot. */
+export const strokeIn = (
+  plot: Box,
+  [x0, y0]: Point,
+  [x1, y1]: Point,
+  color: string,
+  width = 0.8,
+): Partial<Shape> => ({
+  ...{ type: "line", name: "leader", xref: "paper", yref: "paper", line: { color, width } },
+  ...{ x0: (x0 - plot.left) / plot.width, y0: 1 - (y0 - plot.top) / plot.height },
+  ...{ x1: (x1 - plot.left) / plot.width, y1: 1 - (y1 - plot.top) / plot.height },
+});
+
+/**
+ * Lists the free positions around the last marker of a series, and then around the end of its line. The line comes
+ * first if it runs well beyond the marker and ends within the plot.
+ */
 function spotsAtEnd(scene: Scene, label: LineLabel, offsets: readonly Point[]): Spot[] {
   const own = scene.inks.filter(({ trace }) => trace?.meta?.label === label.label);
-  const ends = [
-    ...own.map(({ markers }) => markers.at(-1)),
-    ...own.map(({ markers, strokes }) => (markers.length > 0 ? undefined : strokes.filter(Boolean).at(-1))),
-  ];
-  return offsets
-    .flatMap((offset) => ends.flatMap((end) => (end ? spotAt(scene, label, end, offset) : [])))
+  const marked = own.flatMap(({ markers }) => markers.slice(-1));
+  const bare = own.flatMap(({ markers, strokes }) =>
+    markers.length > 0 ? [] : strokes.filter(Boolean).slice(-1),
+  );
+  const leads = bare.some(
+    (end) => end && end[1] > scene.panel.box.top + 1 && marked.every(([x]) => end[0] > x + 2 * LINE),
+  );
+  const ends = leads ? [...bare, ...marked] : [...marked, ...bare];
+  return ends
+    .flatMap((end) => offsets.flatMap((offset) => (end ? spotAt(scene, label, end, offset) : [])))
     .filter(({ box }) => touched(scene, box, label.label) === 0);
 }
 
-/** Lists the positions along a reference line, unless it is out of range. Those that touch the fewest marks come first. */
+/** Lists the free positions along a reference line, unless it is out of range. */
 function spotsAlong(scene: Scene, label: LineLabel): Spot[][] {
   const { left, width } = scene.panel.box;
   const [, y] =
     scene.inks.find(({ trace }) => trace?.meta?.label === label.label)?.strokes.find(Boolean) ?? [];
   if (y === undefined) return [];
-  const spots = [1, 0, 0.8, 0.2, 0.6, 0.4]
+  const spots = [1, 0, 0.9, 0.1, 0.8, 0.2, 0.7, 0.3, 0.6, 0.4, 0.5]
     .flatMap((fraction) =>
       [-9, 10].flatMap((dy) =>
         spotAt(scene, label, [left + fraction * width, y], [fraction > 0.5 ? -2 : 5, dy]),
       ),
     )
-    .map((spot) => [spot, touched(scene, spot.box, label.label)] as const)
-    .sort((a, b) => a[1] - b[1])
-    .map(([spot]) => spot);
+    .filter(({ box }) => touched(scene, box, label.label) === 0);
   return [spots];
 }
 
 /** Whether two labels overlap, or lie above each other in another order than their lines. */
-function clash({ box: a, level }: Spot, { box: b, level: other }: Spot): boolean {
-  if (a.left >= b.left + b.width + 4 || b.left >= a.left + a.width + 4) return false;
-  return Math.abs(a.top - b.top) < LINE - 0.01 || (a.top - b.top) * (level - other) < 0;
+function clash({ box: a, end }: Spot, { box: b, end: other }: Spot): boolean {
+  const isSwapped = (a.top - b.top) * (end[1] - other[1]) < 0;
+  if (a.left >= b.left + b.width + 4 || b.left >= a.left + a.width + 4)
+    return isSwapped && Math.abs(end[0] - other[0]) < LINE;
+  return Math.abs(a.top - b.top) < LINE - 0.01 || isSwapped;
 }
 
 /** Picks one position for each label by backtracking. */

@@ -29,7 +29,7 @@ const isShown = (trace: Data): boolean => (trace as Entry).showlegend === true;
 
 /** Returns true for a text that means nothing without its parameter's name, such as `3`, `1 KiB`, or `on`. */
 export const isBareValue = (text: string): boolean =>
-  /^(?:[−-]?\d[\d.,e+-]*(?:$|[\s%/×])|(?:true|false|on|off|yes|no)$)/.test(text);
+  /^(?:[−-]?\d[\d.,e+-]*(?:$|[\s%/×])|(?:true|false|on|off|yes|no|all|none|auto)$)/.test(text);
 
 /** Returns a legend entry's text on one line. A named series omits its group heading. */
 function textOf(trace: Data): string {

@@ -29,9 +29,12 @@ function boxesIn(svg: string): TextBox[] {
 }
 
 /** Describes each collision in the static SVG of a figure, assuming the widest fallback font. */
-export function textCollisions(figure: Figure): string[] {
-  const { width = 0, height = 0 } = figure.layout;
-  const boxes = boxesIn(staticSvg(figure));
+export const textCollisions = (figure: Figure): string[] => svgCollisions(staticSvg(figure));
+
+/** Like `textCollisions`, for a figure that is already rendered. */
+export function svgCollisions(svg: string): string[] {
+  const [width, height] = (/viewBox="0 0 (\S+) (\S+)"/.exec(svg) ?? []).slice(1).map(Number);
+  const boxes = boxesIn(svg);
   const overlap = (a: readonly number[], b: readonly number[]): boolean =>
     Math.min(a[1], b[1]) - Math.max(a[0], b[0]) > 1;
   return boxes.flatMap(({ text, x, y }, i) => [

@@ -21,7 +21,12 @@ const CSS_COLORS: Readonly<Record<string, string>> = {
 };
 
 /** Reduces a label such as `n = 3` or `Multi-Paxos` to its value, regardless of spelling. */
-const keyOf = (label: string): string => label.toLowerCase().replace(/[^,]* = |(?<=[a-z])-| /g, "");
+const keyOf = (label: string): string =>
+  label
+    .toLowerCase()
+    .replace(/[^,]* = |(?<=[a-z])-| /g, "")
+    .replace("µ", "u")
+    .replace(/[\d.]+%/g, (percent) => `${Number((Number.parseFloat(percent) / 100).toPrecision(12))}`);
 
 function readColor(where: string, color: string): string {
   const hex = CSS_COLORS[color] ?? color;

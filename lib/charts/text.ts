@@ -46,7 +46,7 @@ export function textWidth(text: string, size: number, bold = false): number {
   return (sum / 1000) * size * (bold ? WIDEST.bold : WIDEST.plain);
 }
 
-/** Wraps text into lines at most `width` pixels wide. A word longer than a line is split. */
+/** Wraps text into lines at most `width` pixels wide. A word longer than a line is split, at a hyphen if it has one. */
 export function wrap(text: string, width: number, size: number, bold = false): string[] {
   const lines: string[] = [];
   let line = "";
@@ -61,6 +61,7 @@ export function wrap(text: string, width: number, size: number, bold = false): s
     while (textWidth(line, size, bold) > width && line.length > 1) {
       let cut = line.length - 1;
       while (cut > 1 && textWidth(line.slice(0, cut), size, bold) > width) cut--;
+      cut = line.lastIndexOf("-", cut - 1) + 1 || cut;
       lines.push(line.slice(0, cut));
       line = line.slice(cut);
     }
@@ -69,10 +70,14 @@ export function wrap(text: string, width: number, size: number, bold = false): s
   return lines;
 }
 
+/** Returns the width of a text's longest word, in pixels. */
+export const wordWidth = (text: string, size: number, bold = false): number =>
+  Math.max(...text.split(/\s+/).map((word) => textWidth(word, size, bold)));
+
 /** Like `wrap`, but balances the line lengths so that the last line is not a single word. */
 export function wrapEvenly(text: string, width: number, size: number, bold = false): string[] {
   const lines = wrap(text, width, size, bold);
-  let [narrow, wide] = [width / 2, width];
+  let [narrow, wide] = [Math.min(width, Math.max(width / 2, wordWidth(text, size, bold))), width];
   for (let i = 0; i < 8 && lines.length > 1; i++) {
     const middle = (narrow + wide) / 2;
     if (wrap(text, middle, size, bold).length > lines.length) narrow = middle;
@@ -80,6 +85,10 @@ export function wrapEvenly(text: string, width: number, size: number, bold = fal
   }
   return lines.length > 1 ? wrap(text, wide, size, bold) : lines;
 }
+
+/** Spells the units of formatted quantities for print, such as `800 µs` and `200/s`. */
+export const withPrintUnits = (text: string): string =>
+  text.replace(/(?<=\d) 1\/s/g, "/s").replace(/(?<=\d) us\b/g, " µs");
 
 /** Escapes user text so that Plotly does not interpret it as tags or entities. */
 export function escapeText(text: string): string {

@@ -39,12 +39,14 @@ export function requestedTickCount(
   usual: number,
   maxLabels: number,
 ): number {
-  for (let count = usual; count <= 3 * MIN_TICKS; count++) {
-    const found = linearTicks(range, count).length;
-    if (found > Math.max(maxLabels, usual)) break;
-    if (found >= MIN_TICKS) return count;
+  const ticksAt = (count: number): number => linearTicks(range, count).length;
+  let best = usual;
+  for (let count = usual + 1; count <= 3 * MIN_TICKS && ticksAt(best) < MIN_TICKS; count++) {
+    // A single tick gives no scale, so a second one is worth crowding.
+    if (ticksAt(count) > Math.max(maxLabels, usual) && ticksAt(best) > 1) break;
+    if (ticksAt(count) > ticksAt(best)) best = count;
   }
-  return usual;
+  return best;
 }
 
 /** Sets of mantissas that a log axis may label in each decade, from sparsest to densest. */

@@ -46,6 +46,7 @@ export const ASSUMED_FSYNC = "1 ms";
 
 export const assumedDisk = (cause: string): Omission => ({
   what: "the speed of your disk",
+  code: "instant-disk",
   effect: `with ${cause}, each write takes an assumed ${ASSUMED_FSYNC} unless you set fsync`,
   when: ({ system, setting }) => system.disk !== null && setting("fsync") === "",
 });
@@ -69,6 +70,7 @@ const LARGE_PAYLOAD = 10_000;
 /** Declares that a product has no measured cost per byte. `fitted` names it if `fit` can measure that cost. */
 export const freeBytes = (fitted?: string): Omission => ({
   what: "the CPU time per byte",
+  code: "free-bytes",
   effect: `with payloads of 10 kB or more, latencies are lower bounds until you set cpuPerByte${fitted === undefined ? "" : ` or run fit ${fitted} with large=FILE`}`,
   when: ({ system, workload }) => system.cpu.perByte === 0 && meanOf(workload.payload) >= LARGE_PAYLOAD,
 });

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { inspect } from "node:util";
 import type { Chart } from "../charts/chart.ts";
 import { lossWarning } from "../study/estimation/requests.ts";
-import { bannerOf } from "../study/plots/figure-text.ts";
+import { captionWarnings } from "../study/plots/figure-text.ts";
 import { defaultFigures } from "../study/plots/result-figure-set.ts";
 import { study } from "../study/study.ts";
 import { StudyResult } from "../study/study-result.ts";
@@ -115,15 +115,15 @@ test("exported panels are labeled and share a unit", () => {
   assert.match(textOf(figures["commitLatency-2"]), /RTT = 20 ms.*\[ms\]/);
 });
 
-test("a latency warning covers only latency charts, and a minor one goes into the caption", () => {
+test("a latency warning covers only latency charts, and a minor one is only a caveat", () => {
   const plot = (refused: number, y: string): Chart => {
     const lost = lossWarning({ requests: 1000, answers: 1000 - refused, refused, unanswered: 0 });
     const rows = result.rows.map((row) => ({ ...row, warnings: [lost] }));
     return new StudyResult(sweep, rows, result.facts).plot({ y, models: false });
   };
-  assert.match(textOf(plot(50, "commitLatency")), /rejected/);
-  assert.doesNotMatch(textOf(plot(50, "throughput")), /rejected/);
-  assert.doesNotMatch(textOf(plot(2, "commitLatency")), /rejected/);
+  assert.match(plot(50, "commitLatency").caption, /Warning: .*rejected/);
+  assert.doesNotMatch(plot(50, "throughput").caption, /rejected/);
+  assert.doesNotMatch(plot(2, "commitLatency").caption, /Warning/);
   assert.match(plot(2, "commitLatency").caption, /rejected/);
 });
 
@@ -157,11 +157,11 @@ test("a chart states a warning of several points once", () => {
   const warnings = [{ kind: "assumption", message: "it rains" }] as const;
   const points = [[], warnings, warnings, warnings].map((own, i) => ({ label: `day ${i}`, warnings: own }));
   assert.deepEqual(
-    bannerOf(points).map(({ message }) => message),
+    captionWarnings(points).map(({ message }) => message),
     ["at day 1, it rains (also at 2 more points)"],
   );
   assert.deepEqual(
-    bannerOf(points.slice(1)).map(({ message }) => message),
+    captionWarnings(points.slice(1)).map(({ message }) => message),
     ["it rains"],
   );
 });

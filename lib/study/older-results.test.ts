@@ -22,8 +22,8 @@ test("the warnings of an older result get fields, and keep their place in tables
   );
   assert.match(String(result.table()), /^Note: kafka: treat the p99 as a lower bound/m);
   const warns = (y: string): boolean[] => {
-    const banner = JSON.stringify(result.plot({ y }).layout.annotations);
-    return [banner.includes("88.6%"), banner.includes("90.5%")];
+    const { caption } = result.plot({ y });
+    return [caption.includes("88.6%"), caption.includes("90.5%")];
   };
   assert.deepEqual(warns("throughput"), [false, false]);
   assert.deepEqual(warns("clientLatency"), [true, false]);

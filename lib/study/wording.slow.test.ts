@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { captionParts } from "../charts/caption.ts";
 import type { Chart } from "../charts/chart.ts";
 import type { Note, Warning } from "../core/warning.ts";
 import { scenario } from "../scenario/scenario.ts";
@@ -47,12 +48,14 @@ function storedCopy(result: StudyResult): StudyResult {
 /** Removes the line breaks, spaces, and capitals that charts change. */
 const letters = (text: string): string => text.toLowerCase().replace(/<br>| 1(?=\/s)|[^a-z\d]/g, "");
 
-const bannerOf = ({ layout }: Chart): string => (layout.annotations ?? []).map(({ text }) => text).join(" ");
-
 /** The parts of an output in which a sentence may appear. */
 function partsOf(output: Chart | string): Record<string, string> {
   if (typeof output !== "string")
-    return { banner: bannerOf(output), caption: output.caption, method: output.method ?? "" };
+    return {
+      warning: captionParts(output).warnings.join(" "),
+      caption: output.caption,
+      method: output.method ?? "",
+    };
   const lines = output.split("\n");
   const isNote = (line: string): boolean => line.startsWith("Note: ");
   return { text: lines.filter((line) => !isNote(line)).join(), note: lines.filter(isNote).join() };
@@ -110,7 +113,7 @@ const sweep = (systems: string | string[], settings: object, rate: number[], fau
     .run(SHORT) as Promise<never>;
 
 const IMPATIENT = { serviceTime: "exponential(mean=1 ms)", timeout: "8 ms" };
-const LATENCY_ONLY = { table: "text", latency: "banner", median: "banner", throughput: "none" };
+const LATENCY_ONLY = { table: "text", latency: "warning", median: "warning", throughput: "none" };
 
 test("lost requests concern only latencies, and few of them go into the caption", async () => {
   const result: StudyResult = await sweep("station", IMPATIENT, [300, 600, 1200]);
@@ -120,9 +123,18 @@ test("lost requests concern only latencies, and few of them go into the caption"
 
 test("the other warnings about latencies stay out of a chart of throughput", async () => {
   const lossy = { packetLoss: 0.001, transport: "tcp" };
-  assertSameSelection(await sweep("raft", lossy, [100, 200]), /under packetLoss/, LATENCY_ONLY);
-  const stalling = { stalls: "100 ms every 600 s" };
-  assertSameSelection(await sweep("raft", stalling, [100, 200]), /a node stalls about every/, LATENCY_ONLY);
+  for (const [settings, about] of [
+    [lossy, /under packetLoss/],
+    [{ stalls: "100 ms every 600 s" }, /a node stalls about every/],
+  ] as const) {
+    const result: StudyResult = await sweep("raft", settings, [100, 200]);
+    // The caption has the finding, and the method has the full message.
+    assertSameSelection(result, about, { ...LATENCY_ONLY, latency: "method", median: "method" });
+    assert.deepEqual(
+      ["clientLatency", "throughput"].map((y) => result.plot({ y }).caption.includes("Warning: ")),
+      [true, false],
+    );
+  }
 });
 
 test("a product's permanent caveat is a note", async () => {
@@ -136,8 +148,8 @@ test("intended differences between systems go into the caption", async () => {
     { readShare: 0.5, replicas: 1, read: 1, write: 1 },
     [100, 200],
   );
-  assertSameSelection(result, /systems differ/, { latency: "banner", unequal: "caption" });
-  assertSameSelection(result, /by default/, { unequal: "banner" });
+  assertSameSelection(result, /systems differ/, { latency: "warning", unequal: "caption" });
+  assertSameSelection(result, /by default/, { unequal: "method" });
 });
 
 test("a chart of lost work does not also warn of it", async () => {
@@ -146,7 +158,7 @@ test("a chart of lost work does not also warn of it", async () => {
   assertSameSelection(
     result,
     /work was lost/,
-    { latency: "banner", lost: "none" },
+    { latency: "warning", lost: "none" },
     { lost: chartOf("lostWrites") },
   );
 });
@@ -156,7 +168,7 @@ test("unfinished measurements concern only their own metric", async () => {
   // Charts leave out the warnings of an overloaded point, so move them to a steady one.
   const warnings = rows[2].warnings.filter(({ kind }) => kind === "unfinished");
   const result = new StudyResult(study, [rows[0], { ...rows[1], warnings }], facts);
-  const expected = { latency: "none", own: "banner", ownMedian: "banner" };
+  const expected = { latency: "none", own: "warning", ownMedian: "warning" };
   const views = { own: chartOf("untilConsumed"), ownMedian: chartOf("untilConsumed.p50") };
   assertSameSelection(result, /end-to-end latency never finished/, expected, views);
 });
@@ -167,7 +179,7 @@ test("a small sampling error of traces goes into the caption", async () => {
     return sweep("services", { services: { api: { workers: 1, endpoints: { get: { traces } } } } }, rates);
   };
   assertSameSelection(await errorWith(150, [10, 70]), /uncertain by ±\d%/, { latency: "caption" });
-  assertSameSelection(await errorWith(30, [10, 70]), /uncertain by ±\d\d%/, { latency: "banner" });
+  assertSameSelection(await errorWith(30, [10, 70]), /uncertain by ±\d\d%/, { latency: "warning" });
 });
 
 test("a chart's method has the equations and fits of the models that are drawn", async () => {
@@ -244,6 +256,6 @@ test("a warning with only a kind and a message appears everywhere, whatever it s
     rows.map((row) => ({ ...row, warnings })),
     facts,
   );
-  assertSameSelection(result, /guesses/, { table: "text", throughput: "banner" });
+  assertSameSelection(result, /guesses/, { table: "text", throughput: "warning" });
   assert.deepEqual(storedCopy(result).warnings, warnings);
 });

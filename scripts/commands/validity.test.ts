@@ -52,7 +52,7 @@ thorough("holds reads a model from a file and writes the map", async () => {
     `holds raft --over nodes=3,5 --model ${file} --tolerance 50% operations=60 warmUp=10 seed=1 --out ${chart}`,
   );
   assert.match(out, /^mine is within 50% of the simulated commit latency over the whole range/, err);
-  assert.match(readFileSync(chart, "utf8"), /Where mine is within 50%/);
+  assert.match(readFileSync(chart, "utf8"), /Where “Round trip \+ fsync” is within 50%/);
 });
 
 test("mistakes get one line", async () => {

@@ -1,14 +1,16 @@
 /** Latency breakdown as stacked bars, with the simulation next to the model. */
-import type { Annotations, Data } from "plotly.js";
+import type { Annotations, Data, Shape } from "plotly.js";
 import { DomainError, refuseUnknown, show, UsageError } from "../../core/errors.ts";
 import { type Axis, type AxisInput, makeAxis, plotlyAxis, tickWidth, valueText, withTicks } from "../axis.ts";
 import { type Chart, chart } from "../chart.ts";
 import { finite, interval, nonEmpty } from "../checks.ts";
 import { areaOf, baseLayout, CONFIG, type Figure } from "../figure.ts";
-import type { FigureText, Framed } from "../figure-text.ts";
+import { AS_PANEL, type FigureText, type Framed } from "../figure-text.ts";
+import { strokeIn } from "../line-labels.ts";
 import { isNarrow } from "../narrow.ts";
 import { INK } from "../palette.ts";
 import { namedStyles } from "../series-colors.ts";
+import type { Box } from "../svg/axes.ts";
 import { hatchLines } from "../svg/marks.ts";
 import { escapeText, joinLines, textWidth, wrap } from "../text.ts";
 
@@ -46,6 +48,8 @@ const BAR_OFFSET = 0.21;
 const BAR_WIDTH = 0.36;
 /** Font size and line height of the components' names, in pixels. */
 const NAME = { size: 11, line: 14 } as const;
+/** Pixels from the last bar to the end of a leader, and to the end of the swatch after it. */
+const KEY = { leader: 13, swatch: 20 } as const;
 /** Largest fraction of the figure's width that the names take. */
 const MAX_NAMES_WIDTH = 0.3;
 
@@ -76,7 +80,10 @@ interface Bar {
  * attributionFigure({ title: "T", y: { name: "latency", dimension: "time" }, groups: [{ label: "1 KiB", simulated: { disk: 0.001, network: 0.002 } }] }).data.slice(0, 2).map((trace) => trace.y[0]); // => [1, 2]
  */
 export function attributionFigure(input: AttributionFigureInput): Chart {
-  return chart("attributionFigure", KEYS, input, draw);
+  // The colors that panels share are those of series, not of components.
+  return chart("attributionFigure", KEYS, input, (where, framed) =>
+    draw(where, framed[AS_PANEL] ? { ...framed, colors: input.colors ?? {} } : framed),
+  );
 }
 
 function draw(where: string, input: Framed<AttributionFigureInput>): Figure {
@@ -98,11 +105,11 @@ function draw(where: string, input: Framed<AttributionFigureInput>): Figure {
     color,
   }));
   const wrapped = names.map((name) => wrap(name, MAX_NAMES_WIDTH * width, NAME.size));
-  const right = 8 + Math.max(...wrapped.flat().map((line) => textWidth(line, NAME.size)));
+  const right = KEY.swatch + Math.max(...wrapped.flat().map((line) => textWidth(line, NAME.size)));
   const roughWidth = (width - 60 - right) / groups.length;
   const labels = groups.map((group) => wrap(group.label, roughWidth - 6, 12).slice(0, 2));
   const twoBars = bars.some((bar) => bar.model);
-  const labelBars = roughWidth * BAR_OFFSET * 2 > 58;
+  const labelBars = roughWidth * BAR_OFFSET * 2 > 32;
   const needs = {
     tickWidth: tickWidth(y, 12),
     below:
@@ -122,6 +129,7 @@ function draw(where: string, input: Framed<AttributionFigureInput>): Figure {
   const { x, texts } = groupAxis(input, bars, labels, twoBars && labelBars);
   const lift = (3 / plot.height) * (y.range[1] - y.range[0]);
   const layout = baseLayout(text, [], area, needs);
+  const keys = nameLabels(bars, components, wrapped, y, { left: 0, top: 0, ...plot });
   return {
     data: [
       ...componentTraces(bars, components, y),
@@ -132,7 +140,8 @@ function draw(where: string, input: Framed<AttributionFigureInput>): Figure {
     ],
     layout: {
       ...layout,
-      annotations: [...(layout.annotations ?? []), ...nameLabels(bars, components, wrapped, y, plot.height)],
+      annotations: [...(layout.annotations ?? []), ...keys.map(({ note }) => note)],
+      shapes: [...(layout.shapes ?? []), ...keys.flatMap(({ shapes }) => shapes)],
       barmode: "stack",
       xaxis: {
         ...plotlyAxis(x, { title: x.title !== "" }),
@@ -269,38 +278,43 @@ function hatching(
   });
 }
 
-/** Names each component beside its segment of the last bar. Names that would overlap move apart, in their order. */
+/** Names each component beside its segment of the last bar. Names move apart in their order, and a leader ties each to its segment. */
 function nameLabels(
   bars: readonly Bar[],
   components: readonly Component[],
   wrapped: readonly (readonly string[])[],
   y: Axis,
-  height: number,
-): Partial<Annotations>[] {
+  plot: Box,
+): { note: Partial<Annotations>; shapes: Partial<Shape>[] }[] {
+  const { width, height } = plot;
+  const middles: number[] = [];
   const last = bars[bars.length - 1];
   const halves = wrapped.map(({ length }) => (NAME.line * length) / 2 + 1);
   let [top, floor, ceiling] = [0, 0, height];
   const centers = components.map(({ name }, i) => {
     const size = (height * (last.parts[name] ?? 0)) / y.factor / (y.range[1] - y.range[0]);
     top += size;
+    middles.push(top - size / 2);
     floor = Math.max(top - size / 2, floor + halves[i]) + halves[i];
     return floor - halves[i];
   });
+  // Keep the names below the total, if they fit there.
+  ceiling = Math.min(height, Math.max(top + NAME.line / 2, 2 * halves.reduce((sum, half) => sum + half)));
   for (let i = centers.length - 1; i >= 0; i--) {
     centers[i] = Math.min(centers[i], ceiling - halves[i]);
     ceiling = centers[i] - halves[i];
   }
-  return components.map(({ color }, i) => ({
-    ...{
-      name: "label",
-      text: joinLines(wrapped[i]),
-      showarrow: false,
-      borderpad: 0,
-      font: { size: NAME.size, color },
-    },
-    ...{ xref: "x", x: barPosition(last) + BAR_WIDTH / 2, xshift: 6, xanchor: "left", align: "left" },
-    ...{ yref: "paper", y: centers[i] / height, yanchor: "middle" },
-  })) as Partial<Annotations>[];
+  const edge = (width * (barPosition(last) + BAR_WIDTH / 2 + 0.5)) / (last.at + 1);
+  return components.map(({ color }, i) => {
+    const bend = [edge + KEY.leader, height - centers[i]] as const;
+    const note = {
+      ...{ name: "label", text: joinLines(wrapped[i]), font: { size: NAME.size, color: INK.text } },
+      ...{ xref: "paper", x: edge / width, xshift: KEY.swatch + 3, xanchor: "left", align: "left" },
+      ...{ yref: "paper", y: centers[i] / height, yanchor: "middle", showarrow: false, borderpad: 0 },
+    } as Partial<Annotations>;
+    const leader = strokeIn(plot, [edge + 1, height - middles[i]], bend, INK.muted);
+    return { note, shapes: [leader, strokeIn(plot, bend, [edge + KEY.swatch, bend[1]], color, 8)] };
+  });
 }
 
 /** Draws the measured totals to the left of the simulated bars. */
@@ -399,7 +413,7 @@ function totals(bars: readonly Bar[], y: Axis, groupWidth: number, lift: number)
 }
 
 /**
- * Builds the x-axis, with one label per group. If `labelBars` is true, each bar is also labeled "simulated"
+ * Builds the x-axis, with one label per group. If `labelBars` is true, each bar is also labeled "sim."
  * or "model". The returned `texts` are already escaped for Plotly.
  */
 function groupAxis(
@@ -412,9 +426,7 @@ function groupAxis(
   const axis = makeAxis("attributionFigure: x", { name: "case", range }, [0]);
   const ticks = [
     ...labels.map((lines, at) => ({ at, text: joinLines(labelBars ? ["", ...lines] : lines) })),
-    ...(labelBars
-      ? bars.map((bar) => ({ at: barPosition(bar), text: bar.model ? "model" : "simulated" }))
-      : []),
+    ...(labelBars ? bars.map((bar) => ({ at: barPosition(bar), text: bar.model ? "model" : "sim." })) : []),
   ];
   return {
     x: { ...withTicks(axis, ticks), title: input.groupName ?? "" },

@@ -14,13 +14,13 @@ import {
 } from "../axis.ts";
 import { type Chart, chart } from "../chart.ts";
 import { finite, interval, nonEmpty } from "../checks.ts";
-import { withOpacity } from "../color.ts";
 import { areaOf, baseLayout, CONFIG, type Figure } from "../figure.ts";
 import type { FigureText, Framed } from "../figure-text.ts";
 import { heightBelow, isNarrow, withEntries } from "../narrow.ts";
 import { INK, VERDICT_STYLE } from "../palette.ts";
 import { escapeText } from "../text.ts";
 import { errorText } from "./heatmap-scale.ts";
+import { BAND, toleranceName } from "./reference-traces.ts";
 
 /** One point of a sweep, with its simulated value, predicted value, and verdict. Values are in SI units. */
 export interface ComparisonPoint {
@@ -187,16 +187,6 @@ function line(name: string, xs: readonly number[], ys: readonly number[], parts:
   } as Data;
 }
 
-function toleranceName(tolerance: number): string {
-  return `tolerance ±${Number((100 * tolerance).toPrecision(3))}%`;
-}
-
-const BAND = {
-  fill: "toself",
-  fillcolor: withOpacity(INK.muted, 0.13),
-  line: { width: 0, color: INK.muted },
-} as const;
-
 function scatterView(where: string, input: Framed<ComparisonFigureInput>): Figure {
   const { points, tolerance, quantity } = input;
   const log = quantity.scale === "log";
@@ -269,7 +259,7 @@ function errorView(where: string, input: Framed<ComparisonFigureInput>): Figure 
       .filter(Number.isFinite)
       .map((end) => error(p, end)),
   ]);
-  const x = makeAxis(`${where}: error`, { name: "simulation relative to model", unit: "%" }, [
+  const x = makeAxis(`${where}: error`, { name: `error in ${input.quantity.name}`, unit: "%" }, [
     ...errors,
     1.3 * tolerance,
     -1.3 * tolerance,

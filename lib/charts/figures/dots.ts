@@ -34,7 +34,7 @@ import { markerOf, measuredMarker, rangeLine, type Styling, styleLines, styleOf 
 
 /** Input to `dotsFigure`. All values are in SI units. */
 export interface DotsFigureInput extends FigureText {
-  /** Title of the category axis, such as `nodes`. It is shown only if a name is a bare value, such as `3`. */
+  /** Title of the category axis, such as `nodes`. It is shown only if at least half of the names are bare values, such as `3`. */
   readonly name: string;
   /** Category names, from top to bottom. */
   readonly names: readonly string[];
@@ -134,7 +134,7 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
   const [length, across] = below ? plot.reverse() : plot;
   const width = SPREAD[form] / slots.length;
   const rows: Rows = { x, names, styling, form, width, length, across, isUpright: below !== undefined };
-  const positionIn = (slot: number) => (row: number) => -row - (slot + 0.5 - slots.length / 2) * rows.width;
+  const positionIn = (slot: number) => (row: number) => -row - offsetOf(slots, slot, row) * rows.width;
   const traces = [
     ...slots.flatMap(({ line, isMeasured }, i) =>
       input.bars && !isMeasured ? barsOf(line, positionIn(i), rows) : [],
@@ -153,6 +153,15 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
   const shapes = [...(form === "dots" ? dividers(names.length) : []), ...(base.shapes ?? [])];
   const data = [...keys, ...(below ? traces.map(upright) : traces)];
   return { data, layout: { ...base, ...axes, ...named, shapes }, config: CONFIG };
+}
+
+/** Returns a slot's distance from the middle of a category, in slots. Those without a mark there take no space. */
+function offsetOf(slots: readonly Slot[], slot: number, row: number): number {
+  const used = slots.filter(
+    ({ line }) =>
+      line.overloaded.includes(row) || [...line.simulated, ...line.model].some(({ x }) => x === row),
+  );
+  return used.indexOf(slots[slot]) + 0.5 - used.length / 2;
 }
 
 /** The names below vertical bars, and their font size. */
@@ -191,7 +200,10 @@ function categoryAxis(
     below ? { at: i, text: below.texts[i] } : { at: -i, text: rowName(text, width) },
   );
   const axis = withTicks(makeAxis(`${where}: name`, { name, range }, []), ticks);
-  return names.some(isBareValue) || changedAxes?.includes(below ? "x" : "y") ? axis : { ...axis, title: "" };
+  return 2 * names.filter((text) => isBareValue(text) || /^[a-z]$/.test(text)).length >= names.length ||
+    changedAxes?.includes(below ? "x" : "y")
+    ? axis
+    : { ...axis, title: "" };
 }
 
 /** Draws the lines between rows, which tie each dot to its name. */

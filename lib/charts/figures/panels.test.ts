@@ -37,7 +37,7 @@ test("panels have letters, their own axes and warnings, one legend, and one capt
   assert.equal(new Set(keys.map(({ marker }) => marker.color)).size, 3);
   for (const { legendgroup, marker } of traces)
     assert.deepEqual(marker, keys.find(({ name }) => name === legendgroup)?.marker);
-  assert.equal(figure.caption, "Means of 5 runs. (b) Warning: unsafe.");
+  assert.equal(figure.caption, "Means of 5 runs. Warning: (b) unsafe.");
   assert.equal(figure.method, "(a) Seed 1. (b) Seed 2.");
 });
 

@@ -6,7 +6,7 @@ import { type Chart, chart } from "../chart.ts";
 import { nonEmpty } from "../checks.ts";
 import { isAsBuilt, REDRAW } from "../drawing.ts";
 import { areaOf, baseLayout, CONFIG, type Figure } from "../figure.ts";
-import { AS_PANEL, CAVEATS, type FigureText, type Framed, withOverrides } from "../figure-text.ts";
+import { AS_PANEL, CAVEATS, type FigureText, type Framed, WARNINGS, withOverrides } from "../figure-text.ts";
 import { type Fields, isAxisKey } from "../layout-changes.ts";
 import { EDGE, heightBelow, inColumns, isNarrow, legendBelow } from "../narrow.ts";
 import { INK, SERIES_COLOURS } from "../palette.ts";
@@ -132,9 +132,15 @@ function draw(where: string, input: Framed<PanelsInput>): Figure {
   const natural = charts.map((_, i) => drawAt(i));
   const keys = sharedKeys(natural, width);
   const parts = natural.map(captionParts);
-  const marks = [...new Set(parts.flatMap((part) => part.marks))];
-  const caveats = [...(input[CAVEATS] ?? []), ...byPanel(parts.map((part) => part.caveats))];
-  const text = { ...input, marks, [CAVEATS]: caveats, width, floatingLegend: true };
+  const joint = (key: "marks" | "caveats" | "warnings"): string[] => byPanel(parts.map((part) => part[key]));
+  const text = {
+    ...input,
+    marks: joint("marks"),
+    [CAVEATS]: [...(input[CAVEATS] ?? []), ...joint("caveats")],
+    [WARNINGS]: [...(input[WARNINGS] ?? []), ...joint("warnings")],
+    width,
+    floatingLegend: true,
+  };
   const top = areaOf(text, [], { tickWidth: 0 }).top - 8;
   const bottom = heightBelow(keys, width);
   const rows = Array.from({ length: Math.ceil(charts.length / columns) }, (_, row) => {
@@ -191,11 +197,15 @@ const HEADING = {
 } as Partial<Annotations>;
 
 /** States once what all panels share, and names the panels of every other statement. */
-const byPanel = (texts: readonly (readonly string[])[]): string[] =>
-  [...new Set(texts.flat())].filter(Boolean).map((text) => {
+function byPanel(texts: readonly (readonly string[])[]): string[] {
+  const groups = new Map<string, string[]>([["", []]]);
+  for (const text of new Set(texts.flat().filter(Boolean))) {
     const having = texts.flatMap((own, i) => (own.includes(text) ? [letter(i)] : []));
-    return having.length === texts.length ? text : `${having.join(", ")} ${text}`;
-  });
+    const key = having.length === texts.length ? "" : `${having.join(", ")} `;
+    groups.set(key, [...(groups.get(key) ?? []), text]);
+  }
+  return [...groups].flatMap(([key, own]) => own.map((text, i) => (i === 0 ? key + text : text)));
+}
 
 /** Moves the traces, axes, annotations, and shapes of each chart to its place within `whole`. */
 function join(placed: readonly Placed[], whole: Box): { data: Data[]; layout: Partial<Layout> } {

@@ -2,6 +2,7 @@
 import { DomainError, refuseStray, refuseUnknown, show } from "../../core/errors.ts";
 import type { AxisInput } from "../axis.ts";
 import { finite, interval, nonEmpty } from "../checks.ts";
+import { clipLine } from "../svg/clip.ts";
 import { extent } from "../ticks.ts";
 
 /**
@@ -17,6 +18,8 @@ export interface EstimatePoint {
   readonly range?: readonly [low: number, high: number];
   /** Extra tooltip text, such as `90% got no reply`. */
   readonly note?: string;
+  /** Whether a warning concerns this point. It is then circled. */
+  readonly warned?: boolean;
 }
 
 /** A model's prediction at one point, in SI units, or the reason why the model is unstable there. */
@@ -67,6 +70,8 @@ export interface PanelInput {
   readonly series: readonly SeriesInput[];
   readonly knees?: readonly KneeInput[];
   readonly target?: TargetInput;
+  /** A gray band around zero, for a chart of errors. `edge` gives its positive edge in the order of x. */
+  readonly tolerance?: { readonly label: string; readonly edge: readonly { x: number; y: number }[] };
 }
 
 /** A validated line, with its points in the order in which they are connected. */
@@ -82,7 +87,7 @@ export interface SeriesLine {
   readonly modelName: string;
 }
 
-const POINT_KEYS = ["x", "y", "low", "high", "range", "note"];
+const POINT_KEYS = ["x", "y", "low", "high", "range", "note", "warned"];
 const SERIES_KEYS = [
   "name",
   "series",
@@ -192,6 +197,21 @@ export function limitsOf(model: readonly ModelPoint[]): number[] {
   });
 }
 
+/** The largest distances at which a curve covers a point, as fractions of the x range and of the point's value. */
+const REACH = { x: 0.03, y: 0.12 } as const;
+
+/** Whether a model's curve passes by every simulated point or its interval, so that it shows which belong together. */
+export function isCovered({ simulated, model, modelGaps }: SeriesLine): boolean {
+  const curve = model.flatMap((point) => ("y" in point ? [point] : []));
+  const [from, to] = extent(simulated.map(({ x }) => x));
+  return simulated.every(({ x, y, low = y, high = y }) => {
+    const [across, up] = [REACH.x * (to - from), REACH.y * Math.abs(y) + (high - low) / 2];
+    const scaled = curve.map((at) => [(100 * (at.x - x)) / across, (100 * (at.y - y)) / (up || 1)] as const);
+    const around = { left: -100, top: -100, width: 200, height: 200 };
+    return curve.length > 1 && !modelGaps.includes(x) && clipLine(around, scaled).some(Boolean);
+  });
+}
+
 /** Collects all x and y values that the panels' axes must cover, in SI units. */
 export function valuesOf(
   panels: readonly { lines: readonly SeriesLine[]; input: PanelInput }[],
@@ -209,6 +229,7 @@ export function valuesOf(
       for (const value of predictionsToShow(evenlyWeighted(model, xScale), observed, y)) ys.push(value);
     for (const knee of input.knees ?? []) xs.push(knee.x);
     if (input.target !== undefined) ys.push(input.target.y);
+    for (const { y } of input.tolerance?.edge ?? []) ys.push(1.4 * y, -1.4 * y);
   }
   return { xs, ys };
 }

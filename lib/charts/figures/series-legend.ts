@@ -148,6 +148,9 @@ export function withMarks<Text extends FrameText>(
         `${estimated.every(isBanded) ? "Bands" : "Error bars"}: ${level}% CI`),
     some((line) => line.simulated.some(({ range }) => range !== undefined)) &&
       "Pale bars: range of single runs",
+    form === "lines" &&
+      some((line) => line.simulated.some(({ warned }) => warned)) &&
+      "Circled: see the warning",
     some(({ overloaded }) => overloaded.length > 0) && "Triangles at the edge: overloaded",
     hasSeveralSeries(styling) &&
       some((line) => limitsOf(line.model).length > 0) &&

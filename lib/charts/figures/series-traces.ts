@@ -8,9 +8,11 @@ import type { LineLabel } from "../line-labels.ts";
 import { INK, type SeriesStyle } from "../palette.ts";
 import { escapeText } from "../text.ts";
 import { atTop, overloadMarks } from "./overload-marks.ts";
+import { targetTrace, toleranceTraces } from "./reference-traces.ts";
 import {
   type EstimatePoint,
   hasPrediction,
+  isCovered,
   limitsOf,
   type PanelInput,
   runs,
@@ -61,12 +63,16 @@ export function drawPanel(
     at: knee.x / axes.x.factor,
     text: `${knee.label ?? "knee"}: ${valueText(axes.x, knee.x)}`,
   }));
+  const rankOf = (i: number, hides: (other: SeriesLine) => boolean = () => true): number =>
+    isBanded(lines[i]) ? 0 : Math.min(2, hiddenBy(lines[i], lines.slice(i + 1).filter(hides), axes));
   return {
     data: [
+      ...toleranceTraces(input, axes),
       ...lines.flatMap((line) => bandTraces(line, axes, styling)),
       ...lines.flatMap((line) => rangeTraces(line, axes, styling)),
-      ...lines.flatMap((line) => modelTrace(line, axes, styling)),
-      ...lines.flatMap((line) => simulatedTrace(line, axes, styling)),
+      ...lines.flatMap((line, i) => modelTrace(line, axes, styling, rankOf(i, hasPrediction))),
+      ...lines.flatMap((line, i) => simulatedTrace(line, axes, styling, rankOf(i))),
+      ...lines.flatMap((line) => warningMarks(line, axes)),
       ...lines.flatMap((line) => measuredTrace(line, axes, styling)),
       ...lines.flatMap((line) => unstableMarks(line, axes, styling)),
       ...lines.flatMap((line, i) =>
@@ -188,10 +194,7 @@ function rangeTraces(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[
  * connected, so that the only curve through them is the prediction. Beside models, the connector is thin.
  */
 export function connectorWidth(line: SeriesLine, styling: Styling): number {
-  const { simulated, model, modelGaps } = line;
-  const hasCurve = model.filter((point) => "y" in point).length > 1;
-  const isCovered = hasCurve && !simulated.some(({ x }) => modelGaps.includes(x));
-  if (simulated.length < 2 || (isCovered && !isBanded(line))) return 0;
+  if (line.simulated.length < 2 || (!isBanded(line) && isCovered(line))) return 0;
   return styling.modelled ? 0.9 : 1.5;
 }
 
@@ -257,7 +260,10 @@ function pointsTrace(
   };
 }
 
-function simulatedTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
+/** Number of points from which markers are small, so that they do not merge. */
+const CROWDED = 25;
+
+function simulatedTrace(line: SeriesLine, axes: PanelAxes, styling: Styling, rank: number): Data[] {
   if (line.simulated.length === 0) return [];
   const { name, style, fill } = styleOf(styling, line);
   const connector = { color: style.color, width: connectorWidth(line, styling) };
@@ -269,7 +275,11 @@ function simulatedTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Da
       legendgroup: name,
       line: connector,
       ...labelFor(line, styling),
-      marker: markerOf(`${style.symbol}${fill}`, style.color),
+      marker: markerOf(
+        `${style.symbol}${fill}`,
+        style.color,
+        (line.simulated.length < CROWDED ? 6 : 3) + 4 * rank,
+      ),
     } as Data,
   ];
 }
@@ -303,7 +313,7 @@ export function modelStroke(
  * Draws the model as a line, with gaps where it is unstable or does not apply. A prediction without a neighbor is
  * a short horizontal stroke.
  */
-function modelTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
+function modelTrace(line: SeriesLine, axes: PanelAxes, styling: Styling, rank: number): Data[] {
   if (!hasPrediction(line)) return [];
   const { name, style } = styleOf(styling, line);
   const points = [
@@ -311,6 +321,7 @@ function modelTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[]
     ...line.modelGaps.map((x) => ({ x, y: null })),
   ].sort((a, b) => a.x - b.x);
   const head = heading(line, "model");
+  const stroke = modelStroke(line, styling);
   const trace = (part: typeof points): object => ({
     type: "scatter",
     name: escapeText(head),
@@ -333,7 +344,7 @@ function modelTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[]
       ...trace(points),
       mode: "lines",
       connectgaps: false,
-      line: modelStroke(line, styling),
+      line: { ...stroke, width: stroke.width + 2.5 * rank },
       ...labelFor(line, styling),
     },
     ...(isolated.length === 0
@@ -371,24 +382,31 @@ function unstableMarks(line: SeriesLine, axes: PanelAxes, styling: Styling): Dat
   ];
 }
 
-function targetTrace(input: PanelInput, axes: PanelAxes): Data[] {
-  if (input.target === undefined) return [];
-  const at = input.target.y / axes.y.factor;
-  const label = `${input.target.label ?? "target"}: ${valueText(axes.y, input.target.y)}`;
-  return [
-    {
-      type: "scatter",
-      mode: "lines",
-      name: escapeText(label),
-      meta: { label, color: INK.muted, isReference: true } satisfies LineLabel,
-      x: [...axes.x.range],
-      y: [at, at],
-      xaxis: axes.xref,
-      yaxis: axes.yref,
-      legendgroup: "target",
-      showlegend: false,
-      hoverinfo: "skip",
-      line: { color: INK.muted, width: 1, dash: "dash" },
-    } as Data,
-  ];
+/** Circles the points that a warning concerns. */
+function warningMarks(line: SeriesLine, axes: PanelAxes): Data[] {
+  const points = line.simulated.filter(({ warned }) => warned);
+  const marker = {
+    symbol: "circle",
+    size: 16,
+    color: "rgba(0,0,0,0)",
+    line: { width: 0.8, color: INK.text },
+  };
+  const parts = { mode: "markers", marker, hoverinfo: "skip" };
+  return points.length === 0 ? [] : [{ ...pointsTrace("warning", points, axes, ""), ...parts } as Data];
+}
+
+/** Distance within which one marker hides another, as a fraction of each axis. */
+const HIDING = 0.012;
+
+/** Counts the later lines that hide most points of a line. The line then gets larger marks, which show around theirs. */
+function hiddenBy({ simulated }: SeriesLine, later: readonly SeriesLine[], axes: PanelAxes): number {
+  const isNear = (a: EstimatePoint, b: EstimatePoint): boolean =>
+    (["x", "y"] as const).every((key) => {
+      const [one, other] = [a, b].map((point) => fractionAt(axes[key], point[key] / axes[key].factor));
+      return Math.abs(one - other) < HIDING;
+    });
+  return later.filter(
+    (other) =>
+      simulated.filter((a) => other.simulated.some((b) => isNear(a, b))).length > simulated.length / 2,
+  ).length;
 }

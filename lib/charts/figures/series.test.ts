@@ -171,7 +171,7 @@ test("the legend has only the series, and the subtitle explains the marks", () =
     .filter((trace) => trace.showlegend)
     .map((trace) => trace.name);
   assert.deepEqual(names, ["payload = 1 KiB", "payload = 100 KiB", "payload = 1 MiB"]);
-  assert.match(subtitleOf(payloadFigure()), /Points: simulation\. Lines: model\. Error bars: 95% CI\./);
+  assert.match(subtitleOf(payloadFigure()), /Points: simulation\. Thick lines: model\. Error bars: 95% CI\./);
 });
 
 test("series are labeled at their lines, unless the labels would collide or the user asks for the legend", () => {
@@ -220,8 +220,7 @@ test("a second model has its own dash pattern and legend entry", () => {
 });
 
 test("all series have markers of one size", () => {
-  const simulated = [point(1, 0.01, 0.001)];
-  const figure = figureOf(["a", "b", "c"].map((series) => ({ series, simulated })));
+  const figure = figureOf([..."abc"].map((series, i) => ({ series, simulated: [point(1, 1 + i, 0.1)] })));
   assert.equal(new Set(traces(figure, "simulated").map((trace) => trace.marker.size)).size, 1);
 });
 

@@ -21,7 +21,7 @@ export interface SeriesFigureInput extends FigureText, PanelInput {
   readonly points?: PointWord;
 }
 
-const KEYS = ["x", "y", "series", "seriesName", "level", "points", "knees", "target", "colors"];
+const KEYS = ["x", "y", "series", "seriesName", "level", "points", "knees", "target", "tolerance", "colors"];
 
 /**
  * Draws a line chart of simulated points, measurements, and model predictions. Each series has its own color

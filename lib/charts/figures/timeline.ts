@@ -29,7 +29,7 @@ export interface TimelineFigureInput extends FigureText {
   readonly names: readonly string[];
   /** The panels, from top to bottom. */
   readonly panels: readonly { readonly y: AxisInput; readonly lines: readonly Course[] }[];
-  /** The event, which is shaded if it has a duration. */
+  /** The event, which is shaded if it ends within the range of the x axis. */
   readonly event: { readonly label: string; readonly from: number; readonly to: number };
 }
 
@@ -50,18 +50,20 @@ function draw(where: string, input: Framed<TimelineFigureInput>): Figure {
   const { names, panels, event } = input;
   const times = panels.flatMap(({ lines }) => pointsOf(lines).map((point) => point.x));
   const x = makeAxis(`${where}: x`, input.x, times);
+  // The bands of several lines would hide each other.
+  const hasBands = names.length === 1;
   const ys = panels.map(({ y, lines }) =>
     makeAxis(
       `${where}: y`,
       y,
-      pointsOf(lines).map((point) => point.y),
+      pointsOf(lines).flatMap(({ y, high = y }) => (hasBands ? [y, high] : y)),
       { fromZero: true, pad: 0.08 },
     ),
   );
   const styles = namedStyles(where, names, input.colors);
   const traces = panels.flatMap(({ lines }, panel) => {
     const refs = { xaxis: `x${suffix(panel)}`, yaxis: `y${suffix(panel)}` };
-    const bands = lines.flatMap((line, i) => bandsOf(line, x, ys[panel], styles[i]));
+    const bands = hasBands ? bandsOf(lines[0], x, ys[panel], styles[0]) : [];
     const curves = lines.map((line, i) => ({
       ...curveOf(line, x, ys[panel], styles[i], i),
       name: legendName(names[i]),
@@ -71,7 +73,8 @@ function draw(where: string, input: Framed<TimelineFigureInput>): Figure {
     return [...bands, ...curves].map((trace) => ({ ...trace, ...refs }) as Data);
   });
   const data = withEntries(traces, input.width);
-  const [from, to] = [event.from, event.to].map((time) => Math.min(x.range[1], time / x.factor));
+  const from = event.from / x.factor;
+  const to = event.to / x.factor > x.range[1] ? from : event.to / x.factor;
   const middle = (from + to) / 2;
   const label = {
     text: event.label,
@@ -83,6 +86,8 @@ function draw(where: string, input: Framed<TimelineFigureInput>): Figure {
   const needs = {
     tickWidth: Math.max(...ys.map((y) => tickWidth(y, 12))),
     labels: [label],
+    // The last tick may lie on the edge of the plot.
+    right: tickWidth(x, 12) / 2 + 2,
     shape: 0.45 * panels.length,
   };
   const area = areaOf(input, data, needs);
@@ -136,7 +141,7 @@ function curveOf(line: Course, x: Axis, y: Axis, style: SeriesStyle, index: numb
   return {
     type: "scatter",
     // Markers keep a point between two gaps visible.
-    mode: "lines+markers",
+    mode: line.some((point, i) => point && !line[i - 1] && !line[i + 1]) ? "lines+markers" : "lines",
     x: line.map((point) => point && point.x / x.factor),
     y: line.map((point) => point && point.y / y.factor),
     connectgaps: false,

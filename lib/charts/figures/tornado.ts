@@ -51,7 +51,7 @@ const BAR_HEIGHT = 0.56;
 const ROW = 34;
 const TEXT = 11;
 /** Pixels between a bar and its label. */
-const GAP = 5;
+const GAP = 7;
 
 /** One drawn bar. It runs from the baseline to `end.value`, and vertically from `bottom` to `top`. */
 interface DrawnBar {

@@ -6,6 +6,7 @@
  * error bars, text, stacked bars, heatmaps, linear and log axes, legends, annotations, and shapes.
  */
 import { UsageError } from "../../core/errors.ts";
+import { captionParts, sentences } from "../caption.ts";
 import { type Figure, titlePad } from "../figure.ts";
 import { FONT_FAMILY, plainLines } from "../text.ts";
 import { type Box, backdrop, drawAxes, type PanelView, panelOf } from "./axes.ts";
@@ -57,10 +58,18 @@ function drawSvg(figure: Figure, tips: boolean): string {
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" ${size} font-family="${FONT_FAMILY}" role="img" aria-label="${name}">`,
     `<title>${name}</title>`,
+    ...descriptions(figure),
     ...parts.filter((part) => part !== ""),
     "</svg>",
     "",
   ].join("\n");
+}
+
+/** Keeps the caption's explanation and its warnings with the image, for screen readers and for checks. */
+function descriptions(figure: Figure): string[] {
+  const { note, marks, warnings } = captionParts(figure);
+  const texts = [["caption", sentences([note, ...marks])], ...warnings.map((text) => ["warning", text])];
+  return texts.map(([kind, text]) => text && `<desc class="${kind}">${escapeXml(text)}</desc>`);
 }
 
 function keyOf(trace: TraceView): string {

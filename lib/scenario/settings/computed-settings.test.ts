@@ -90,12 +90,10 @@ test("one run keeps its history, and ideal hardware keeps a stated cost", () => 
   assert.equal((completed - invoked).toFixed(6), "0.005000");
 });
 
-test("a difference in guarantees that is intended moves to the caption", async () => {
+test("a difference in guarantees that is intended is no warning", async () => {
   const result = await study(scenario(["raft", "pbft"], { rate: 100 })).run(short);
-  const banner = (unequal: boolean): string =>
-    JSON.stringify(result.plot({ unequal }).layout.annotations ?? []);
-  assert.match(banner(false), /the systems differ/);
-  assert.doesNotMatch(banner(true), /the systems differ/);
+  assert.match(result.plot().caption, /Warning: the systems differ/);
+  assert.doesNotMatch(result.plot({ unequal: true }).caption, /Warning: the systems differ/);
   assert.match(JSON.stringify(result.plot({ unequal: true })), /The systems differ in tolerated faults/);
 });
 

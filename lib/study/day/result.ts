@@ -8,10 +8,10 @@ import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { percent } from "../diagnosis/state.ts";
-import { warningMessages, warningSentences } from "../diagnosis/warning-text.ts";
+import { warningSentences } from "../diagnosis/warning-text.ts";
 import type { ExportedFiles } from "../export/result-export.ts";
 import type { RowExportOptions } from "../export/row-export.ts";
-import { type FigureWords, WORD_KEYS } from "../plots/figure-text.ts";
+import { type FigureWords, WORD_KEYS, warned } from "../plots/figure-text.ts";
 import { asResult, type Result } from "../presentation/common.ts";
 import {
   type ColumnUnit,
@@ -160,7 +160,7 @@ function plotOf({ timeline, warnings, runs, isFull, seed }: DayData, options: Fi
     title: "Mean latency over the day",
     note: `${runs} runs of ${isFull ? "the whole day" : "the time slices shown"}, seed ${seed}`,
     ...options,
-    ...(warnings.length === 0 ? {} : { warning: warningMessages(warnings) }),
+    ...warned(warnings),
     x: { name: "time of day [h]" },
     y: { name: "client latency", dimension: "time" },
     series: [{ simulated }],

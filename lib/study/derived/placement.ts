@@ -4,8 +4,7 @@ import { dotsFigure } from "../../charts/figures/dots.ts";
 import { refuseUnknown } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { Statistic } from "../../derive/causal/sampling.ts";
-import { warningMessages } from "../diagnosis/warning-text.ts";
-import { type FigureWords, WORD_KEYS } from "../plots/figure-text.ts";
+import { type FigureWords, WORD_KEYS, warned } from "../plots/figure-text.ts";
 import { BaseResult, type Result } from "../presentation/common.ts";
 import { TextTable } from "../tables/text-table.ts";
 import { intervalText, largestMiss, type SiteLatency, timeText } from "./sites.ts";
@@ -145,7 +144,7 @@ export class PlacementResult extends BaseResult implements Result<PlacementRow> 
       title: "Each system at its own best placement",
       subtitle: [...best.map((row) => `${row.system}: ${placementText(row)}.`), ...this.conditions].join(" "),
       ...words,
-      ...(warnings.length === 0 ? {} : { warning: warningMessages(warnings) }),
+      ...warned(warnings),
       name: "client site",
       bars: true,
       names: best[0].sites.map(({ site }) => site),

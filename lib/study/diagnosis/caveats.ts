@@ -22,6 +22,36 @@ export const isAboutStalls = ({ code }: Warning): boolean => code === "no-stalls
 /** Whether a warning is a permanent property of a product's costs, and not a problem of one result. */
 export const isCaveat = (warning: Warning): boolean => isAboutStalls(warning) || warning.code === "paced";
 
-/** Whether a warning belongs in the caption: under 1% of requests were lost, or an error rounds to under 10%. */
+/** The findings of the warnings whose messages also advise on settings, which a paper's reader cannot change. */
+const FINDINGS: Readonly<Record<string, string>> = {
+  "ideal-transport": "the network is idealized, and the values would differ by more than 10% over TCP",
+  "packet-loss": "latencies are lower bounds, because retransmission timeouts are not simulated",
+  "free-payloads": "latencies are lower bounds, because payloads travel for free",
+  "free-conflicts": "requests hardly compete, because all clients use one node",
+  "hidden-staleness": "equal, constant delays can hide stale reads",
+  "one-copy": "each value has only one copy, so waiting for replication costs nothing",
+  handicap: "the default setup handicaps some of the compared systems",
+  lockstep: "the users move in lockstep, so the same requests share every batch or fsync",
+  "uneven-users": "the users are divided unevenly among the client sites, which shifts the mean",
+  "short-warm-up": "the warm-up is too short, so the values may not be those of the steady state",
+  "too-short": "the runs are short, so the values may not be those of the steady state",
+  "free-bytes": "latencies are lower bounds, because the CPU time per byte is not simulated",
+  "instant-disk": "write latencies are lower bounds, because disk writes take no time",
+  "early-fault": "a fault ends during the warm-up, so the values show only its aftermath",
+  "recurring-fault": "the runs misrepresent a recurring fault, so the values do not hold in the long run",
+  "unseen-stalls": "the runs see too few stalls, so the values do not hold in the long run",
+  "partial-cycle": "the runs do not cover whole cycles, so the values do not hold in the long run",
+  "missed-fault": "the runs end before a fault begins",
+  "late-fault": "a fault begins too late to show whether the system sustains its load afterward",
+  paced: "large messages are paced as by TCP's BBR",
+};
+
+/** Returns a warning as a caption states it, without advice if its cause has such a form. */
+export const briefly = (warning: Warning): Warning => ({
+  ...warning,
+  message: FINDINGS[warning.code ?? ""] ?? warning.message,
+});
+
+/** Whether a warning is only a caveat in a caption: under 1% of requests were lost, or an error rounds to under 10%. */
 export const isMinor = ({ code, fraction = 1 }: Warning): boolean =>
   (code === "lost-requests" && fraction < 0.01) || (code === "few-traces" && fraction < 0.095);

@@ -56,9 +56,10 @@ test("a fine grid is downsampled, and the chart says so", () => {
   assert.match(caption, /500 of 6000 points are shown/);
 });
 
-test("a sweep over strings gives a dot plot with confidence intervals", () => {
+test("a sweep over strings gives bars, or dots on request, with confidence intervals", () => {
   const points = ["random", "round-robin", "join-shortest-queue"].map((policy) => ({ policy }));
-  const figure = defaultFigures(at(points))["clientLatency"];
+  assert.ok(defaultFigures(at(points))["clientLatency"].data.some((trace) => "fill" in trace));
+  const figure = at(points).plot({ bars: false });
   const { ticktext } = figure.layout.yaxis as { ticktext: string[] };
   assert.deepEqual(ticktext, ["random", "round-robin", "join-shortest-queue"]);
   const { mean, low, high } = one.rows[0].measures.clientLatency as {

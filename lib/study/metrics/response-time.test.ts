@@ -43,7 +43,7 @@ test("a queue's latency is called response time in tables, charts, and targets, 
   ] as const)
     assert.equal(result.plot({ x: "rate", quantiles }).layout.yaxis?.title?.text, title);
   const predicted = result.comparisonPlot({ measure: "responseTime" }).layout;
-  assert.equal(predicted.xaxis?.title?.text, "predicted response time [ms]");
+  assert.equal(predicted.xaxis?.title?.text, "error in response time [%]");
   assert.equal(result.knee({ p99: "1 s" })[0].target, "p99 of responseTime <= 1 s");
   const shown = [result.table(), result.comparison(), result.kneeTable({ p99: "1 s" })].join("\n");
   assert.doesNotMatch(shown, /commit/i);

@@ -5,7 +5,11 @@ import type { FigureText } from "../../charts/figure-text.ts";
 import { type AttributionGroup, attributionFigure } from "../../charts/figures/attribution.ts";
 import { type ComparisonPoint, comparisonFigure } from "../../charts/figures/comparison.ts";
 import { type HeatmapCell, heatmapFigure } from "../../charts/figures/heatmap.ts";
+import { toleranceName } from "../../charts/figures/reference-traces.ts";
+import { seriesFigure } from "../../charts/figures/series.ts";
+import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { refuseUnknown, UsageError, unknownName } from "../../core/errors.ts";
+import { notesOn } from "../../core/warning.ts";
 import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
 import type { Comparison } from "../comparison/comparison.ts";
 import { hasMeans } from "../diagnosis/state.ts";
@@ -20,14 +24,18 @@ import {
 import type { ResultData } from "../results/result-data.ts";
 import type { RowAttribution, StudyRow } from "../results/row.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
+import { unsteadyNotes } from "./figure-notes.ts";
 import {
+  axisName,
   chartText,
   type FigureWords,
   type FixedValues,
   fixedText,
+  isFraction,
   modelTitle,
   parameterTitle,
   pointLabel,
+  protocolTitle,
   requireDistinct,
   requireNumbers,
   rowsAt,
@@ -36,10 +44,11 @@ import {
   valueLabel,
   WORD_KEYS,
 } from "./figure-text.ts";
+import { ignoredSettingNotes } from "./study-source.ts";
 
 /** Selects the model and the metric that a chart compares. */
 export interface ComparisonChoice {
-  /** The model's ID. Defaults to the first compared model. */
+  /** The model's ID. Defaults to the first compared model. `comparisonPlot` shows all default models together. */
   readonly model?: string;
   /**
    * The metric to compare. Defaults to the study's main metric if the model predicts that metric. Otherwise,
@@ -59,12 +68,15 @@ function chooseComparison(where: string, result: ResultData, choice: ComparisonC
   if (compared.length === 0)
     throw new UsageError(`${where} needs a model to compare, got none; add one with compareWith`);
   const ids = compared.map((spec) => spec.model.id);
-  const spec = compared.find(({ model }) => model.id === (choice.model ?? ids[0]));
+  const requested =
+    choice.measure === undefined ? undefined : referenceText(readMetric(where, choice.measure));
+  const first = compared.find(({ map }) =>
+    map.some(({ reference }) => referenceText(reference) === requested),
+  );
+  const spec = compared.find(({ model }) => model.id === (choice.model ?? first?.model.id ?? ids[0]));
   if (spec === undefined) throw unknownName(where, "model", String(choice.model), ids);
   const measures = spec.map.map((m) => referenceText(m.reference));
   const main = referenceText(result.mainMeasure);
-  const requested =
-    choice.measure === undefined ? undefined : referenceText(readMetric(where, choice.measure));
   const wanted = requested ?? (measures.includes(main) ? main : measures[0]);
   if (!measures.includes(wanted)) throw unknownName(where, "compared metric", wanted, measures);
   const { tolerance } = spec.map[measures.indexOf(wanted)];
@@ -131,15 +143,25 @@ export function errorMap(result: ResultData, options: ErrorMapOptions): Chart {
 const varyingParameters = (rows: readonly StudyRow[]): string[] =>
   parameterNames(rows).filter((name) => new Set(rows.map((row) => row.point[name])).size > 1);
 
-/** Options of `StudyResult.comparisonPlot`, which charts predicted against simulated values. */
+/** Options of `StudyResult.comparisonPlot`, which charts the errors of a model. */
 export interface ComparisonPlotOptions extends FigureWords, ComparisonChoice {
+  /**
+   * `error` gives each point a row, and `scatter` plots simulated against predicted values. By default, the errors
+   * are drawn over a numeric parameter, or else in rows if they are few.
+   */
   readonly view?: "scatter" | "error";
 }
 
-/**
- * Plots the predicted against the simulated value, or the relative error, for every steady point that has a
- * prediction.
- */
+/** Numbers of points that get a row each: if they could also form lines, and if they could not. */
+const MAX_ROWS = { numeric: 4, other: 16 } as const;
+
+/** Whether the compared models are the defaults of different systems, so that a point has only one of them. */
+export const takeTurns = ({ study: { compared } }: ResultData): boolean =>
+  compared.length > 1 && compared.every(({ protocols }) => protocols !== undefined);
+
+type ComparedRow = readonly [row: StudyRow, model: string, point: ComparisonPoint];
+
+/** Plots the relative error, or the simulated against the predicted value, of every steady point with a prediction. */
 export function comparisonPlot(result: ResultData, options: ComparisonPlotOptions): Chart {
   const where = "study: comparisonPlot";
   refuseUnknown(where, "option", Object.getOwnPropertyNames(options), [
@@ -150,38 +172,98 @@ export function comparisonPlot(result: ResultData, options: ComparisonPlotOption
   ]);
   const { model, reference, tolerance } = chooseComparison(where, result, options);
   const wanted = referenceText(reference);
-  const varying = varyingParameters(result.rows);
-  const points = result.rows.flatMap((row): ComparisonPoint[] => {
-    const comparison = row.comparisons.find((c) => c.model === model && c.measure === wanted);
+  const isJoint = options.model === undefined && takeTurns(result);
+  const found = result.rows.flatMap((row) => {
+    const comparison = row.comparisons.find(
+      (one) =>
+        (isJoint || one.model === model) &&
+        one.measure === wanted &&
+        one.prediction !== null &&
+        one.verdict !== null,
+    );
     const simulated = simulatedAt(row, reference);
-    if (comparison?.prediction == null || comparison.verdict === null || simulated === undefined) return [];
-    const { mean, low, high } = simulated;
-    const label = pointLabel(result.study, row.point, varying) || result.study.name;
-    return [
-      { label, simulated: mean, low, high, predicted: comparison.prediction, verdict: comparison.verdict },
-    ];
+    return comparison && simulated ? [{ row, comparison, simulated }] : [];
   });
-  if (points.length === 0)
+  if (found.length === 0)
     throw new UsageError(`${where} needs a steady point with a prediction of ${wanted}, got none`);
-  const info = metricInfo(reference.measure, protocolsOf(result.rows));
-  const values = points.flatMap((p) => [p.simulated, p.predicted]);
-  return comparisonFigure({
-    ...chartText(
-      result,
-      options,
-      studyTitle(result, `“${modelTitle(result, model)}” versus simulation`),
-      "",
-      { model },
-    ),
-    quantity: {
-      name: statisticTitle(reference, protocolsOf(result.rows)),
-      dimension: info.dimension,
-      scale: scaleOf(values),
+  const varying = varyingParameters(result.rows);
+  const compared = found.map(
+    ({ row, comparison: { model, prediction, verdict }, simulated: { mean, low, high } }): ComparedRow => {
+      const label = pointLabel(result.study, row.point, varying) || protocolTitle(result.study.name);
+      return [
+        row,
+        model,
+        { label, simulated: mean, low, high, predicted: prediction, verdict } as ComparisonPoint,
+      ];
     },
-    points,
-    tolerance,
-    ...(options.view === undefined ? {} : { view: options.view }),
-  });
+  );
+  const points = compared.map(([, , point]) => point);
+  const subject = isJoint ? "each system's model" : `“${modelTitle(result, model)}”`;
+  const unmodeled = result.rows.filter(({ state }) => hasMeans(state)).length - points.length;
+  const notes = [
+    "Errors are those of the simulation relative to the model",
+    ...notesOn(
+      "unsteady",
+      unsteadyNotes(result.rows, (row) => found.some((one) => one.row === row)),
+    ),
+    ...notesOn(
+      "unsteady",
+      unmodeled > 0 ? [`No prediction at ${unmodeled} of ${result.rows.length} points`] : [],
+    ),
+    ...ignoredSettingNotes(compared.map(([row, id]) => [row, id])),
+  ];
+  const title = studyTitle(result, `${subject} versus simulation`);
+  const text = chartText(result, options, title, "", { notes, ...(!isJoint && { model }) });
+  const name = statisticTitle(reference, protocolsOf(result.rows));
+  const hasErrors = points.every(({ predicted }) => predicted !== 0);
+  const lines = hasErrors && options.view === undefined && errorLines(result, compared, tolerance);
+  if (lines) return seriesFigure({ ...text, ...lines, y: { name: `error in ${name}`, unit: "%" } });
+  const { dimension } = metricInfo(reference.measure, protocolsOf(result.rows));
+  const scale = scaleOf(points.flatMap((point) => [point.simulated, point.predicted]));
+  const view = options.view ?? (hasErrors && points.length <= MAX_ROWS.other ? "error" : "scatter");
+  return comparisonFigure({ ...text, quantity: { name, dimension, scale }, points, tolerance, view });
+}
+
+/** Arranges the errors as lines over the numeric parameter with the most values. Returns undefined if rows suit them better. */
+function errorLines(
+  { study, facts }: ResultData,
+  compared: readonly ComparedRow[],
+  tolerance: number,
+): Omit<Parameters<typeof seriesFigure>[0], "y"> | undefined {
+  const rows = compared.map(([row]) => row);
+  const varying = varyingParameters(rows);
+  const count = (name: string): number => new Set(rows.map(({ point }) => point[name])).size;
+  const [x] = varying
+    .filter((name) => count(name) > 2 && rows.every(({ point }) => typeof point[name] === "number"))
+    .sort((a, b) => count(b) - count(a));
+  const labels = rows.map(({ point }) =>
+    pointLabel(
+      study,
+      point,
+      varying.filter((name) => name !== x),
+    ),
+  );
+  const names = [...new Set(labels)];
+  if (x === undefined || rows.length <= MAX_ROWS.numeric || names.length > SERIES_COLOURS.length)
+    return undefined;
+  const errors = compared.map(
+    ([{ point }, , { simulated, low = simulated, high = simulated, predicted }]) => {
+      const [y, from, to] = [simulated, low, high].map((value) => (value - predicted) / Math.abs(predicted));
+      return { x: point[x] as number, y, low: from, high: to };
+    },
+  );
+  const [xs, dimension] = [errors.map((error) => error.x), study.unitOf(x)];
+  return {
+    x: {
+      name: axisName(x, dimension),
+      dimension,
+      scale: scaleOf(xs, dimension),
+      ...(isFraction(x) && { unit: "%" }),
+    },
+    series: names.map((name) => ({ name, simulated: errors.filter((_, i) => labels[i] === name) })),
+    tolerance: { label: toleranceName(tolerance), edge: [{ x: xs[0], y: tolerance }] },
+    level: 100 * facts.settings.level,
+  };
 }
 
 /** Options of `StudyResult.attributionPlot`, which charts the components of latency. */
@@ -192,19 +274,22 @@ export interface AttributionPlotOptions extends FigureWords {
   readonly model?: string;
 }
 
-/** The name and color of each latency component in `PARTS`. Waits are darker than the work that they precede. */
+/**
+ * The name and color of each latency component in `PARTS`. Dark and light alternate, so that neighbors differ in
+ * gray. No color is that of a series, which may share the figure.
+ */
 const COMPONENTS: Readonly<Record<Part, readonly [name: string, color: string]>> = {
-  clientPropagation: ["client to leader and back", "#8a6fc4"],
-  ingress: ["ingress link", "#755a02"],
-  cpuWait: ["CPU wait", "#65160d"],
-  cpu: ["CPU time", "#d97109"],
-  egressWait: ["egress wait", "#14523a"],
-  egressTransmission: ["egress transmission", "#3a9d70"],
-  propagation: ["nearest follower", "#0067c8"],
-  quorumWait: ["rest of the quorum", "#1b97b8"],
-  diskWait: ["disk wait", "#510076"],
-  disk: ["disk write", "#b93077"],
-  batchWait: ["batch or pipeline wait", "#1d1819"],
+  clientPropagation: ["client to leader and back", "#7a68a6"],
+  ingress: ["ingress link", "#d9c9a0"],
+  cpuWait: ["CPU wait", "#7a3b2e"],
+  cpu: ["CPU time", "#f2c14e"],
+  egressWait: ["egress wait", "#1f4d3a"],
+  egressTransmission: ["egress transmission", "#a5d6b4"],
+  propagation: ["nearest follower", "#4f8296"],
+  quorumWait: ["rest of the quorum", "#b5dbe8"],
+  diskWait: ["disk wait", "#4a2545"],
+  disk: ["disk write", "#dd9bb5"],
+  batchWait: ["batch or pipeline wait", "#33383d"],
 };
 
 /** Maximum number of components that a chart can distinguish. The smallest ones are merged into "other". */
@@ -228,7 +313,8 @@ export function attributionPlot(result: ResultData, options: AttributionPlotOpti
   const varying = varyingParameters(rows);
   const bars = rows.map((row) => ({
     label:
-      varying.map((name) => valueLabel(result.study, name, row.point[name])).join(", ") || result.study.name,
+      varying.map((name) => valueLabel(result.study, name, row.point[name])).join(", ") ||
+      protocolTitle(result.study.name),
     parts: (row.attribution as RowAttribution).parts,
     model: model === undefined ? undefined : row.attribution?.model[model],
   }));
@@ -276,7 +362,7 @@ export function breakdownFigure(text: FigureText, bars: readonly BreakdownBar[],
     return parts;
   };
   return attributionFigure({
-    colors: { ...Object.fromEntries(Object.values(COMPONENTS)), other: "#808080" },
+    colors: { ...Object.fromEntries(Object.values(COMPONENTS)), other: "#6e6e6e" },
     ...text,
     y: { name: "client latency", dimension: "time" },
     groups: bars.map(({ label, parts, model, halfWidth, measured = [] }) => {

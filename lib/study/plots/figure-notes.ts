@@ -116,7 +116,7 @@ export function modelNotes(
 ): Note[] {
   const factor = unitFactor("plot", unit, dimension);
   const limitText = (at: number): string =>
-    `${tickText(shortened(at / factor))} ${unit}`.replace(" 1/s", "/s").trim();
+    `${tickText(shortened(at / factor))} ${unit}`.replace(" 1/s", "/s").replace(" %", "%").trim();
   return [...new Set(lines.map(({ title }) => title))].map((title) => {
     const own = [
       ...new Map(lines.filter((one) => one.title === title).map((one) => [one.label, one])).values(),

@@ -6,20 +6,23 @@ import {
   DEFAULT_TITLE,
   type FigureText,
   TEXT_KEYS,
+  WARNINGS,
   withOverrides,
 } from "../../charts/figure-text.ts";
 import { isBareValue } from "../../charts/narrow.ts";
+import { withPrintUnits } from "../../charts/text.ts";
 import { extent } from "../../charts/ticks.ts";
 import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import { type Dimension, formatQuantity } from "../../core/units.ts";
 import { asNote, type Note, notesOn, type Warning } from "../../core/warning.ts";
-import { isAboutStalls, isMinor } from "../diagnosis/caveats.ts";
+import { briefly, isAboutStalls, isMinor } from "../diagnosis/caveats.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { firstWarnings, type Labeled, mergeWarnings } from "../diagnosis/warning-text.ts";
 import { readSelector } from "../planning/point-selector.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { unsafeNotes } from "../results/fault-text.ts";
+import { originNotes } from "../results/origin-notes.ts";
 import { protocolTitle } from "../results/protocol-title.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
@@ -100,7 +103,7 @@ export interface ExtraText {
   readonly model?: string;
 }
 
-/** Maximum number of warnings of one kind to show above a chart. */
+/** Maximum number of warnings of one kind in a caption. */
 const MAX_WARNINGS_PER_KIND = 2;
 
 /**
@@ -120,10 +123,26 @@ function drawnWarnings(result: ResultData): Labeled[] {
 
 /** Words the minor warnings for a caption. */
 export const minorNotes = (points: readonly Labeled[], general: readonly Warning[] = []): string[] =>
-  bannerOf(points, general, true).map(({ message }) => capitalized(message));
+  captionWarnings(points, general, true).map(({ message }) => capitalized(message));
 
 const ofRank = (warnings: readonly Warning[], minor: boolean): Warning[] =>
-  warnings.filter((warning) => !isAboutStalls(warning) && isMinor(warning) === minor);
+  warnings.filter((warning) => !isAboutStalls(warning) && isMinor(warning) === minor).map(briefly);
+
+/** Returns the full messages of the warnings that a caption shortens, for the method. */
+export const warningDetails = (points: readonly Labeled[], general: readonly Warning[] = []): Note[] =>
+  notesOn("warning", [
+    ...new Set(
+      [...general, ...points.flatMap(({ warnings }) => warnings)].flatMap((warning) =>
+        briefly(warning).message === warning.message ? [] : warning.message,
+      ),
+    ),
+  ]);
+
+/** Puts the warnings of a result that has no points into a chart's caption. */
+export const warned = (warnings: readonly Warning[], most = MAX_WARNINGS_PER_KIND): FigureText =>
+  ({
+    [WARNINGS]: firstWarnings(warnings.map(briefly), most).map(({ message }) => withPrintUnits(message)),
+  }) as FigureText;
 
 /** Reports a repeated warning once, at its first point, and counts the other points. Leaves one that all points have. */
 function withoutRepeats(points: readonly Labeled[]): Labeled[] {
@@ -146,7 +165,7 @@ function withoutRepeats(points: readonly Labeled[]): Labeled[] {
 }
 
 /** Words the warnings of several points for a chart. The names of settings are spelled as words. */
-export const bannerOf = (
+export const captionWarnings = (
   points: readonly Labeled[],
   general: readonly Warning[] = [],
   minor = false,
@@ -162,9 +181,9 @@ export const bannerOf = (
   ).map((warning) => ({ ...warning, message: inWords(warning.message) }));
 
 const inWords = (message: string): string =>
-  message.replace(/\b[a-z]{2,}(?:[A-Z][a-z]+)+\b/g, parameterTitle).replace(/(?<=\d) 1\/s/g, "/s");
+  withPrintUnits(message.replace(/\b[a-z]{2,}(?:[A-Z][a-z]+)+\b/g, parameterTitle));
 
-/** Returns the caption's note about stalls. It applies to nearly every product, so it gets no banner. */
+/** Returns the caption's note about stalls. It applies to nearly every product, so it is only a caveat. */
 export const stallNotes = (rows: readonly { readonly warnings?: readonly Warning[] }[]): string[] =>
   rows.some(({ warnings = [] }) => warnings.some(isAboutStalls))
     ? ["No stalls are simulated, so tail latencies are lower bounds"]
@@ -184,8 +203,7 @@ export function chartText(
 ): FigureText {
   const warnings = [
     ...(result.complete ? [] : [`stopped after ${result.rows.length} of ${result.facts.points} points`]),
-    ...unsafeNotes(result.rows),
-    ...bannerOf(drawnWarnings(result)).map(({ message }) => message),
+    ...captionWarnings(drawnWarnings(result)).map(({ message }) => message),
   ];
   return generatedText(given, {
     title: fallback,
@@ -194,10 +212,13 @@ export function chartText(
       ...downsamplingNotes(result),
       ...notes,
       ...methodNotes(result, model),
+      ...originNotes(result.rows),
+      ...warningDetails(drawnWarnings(result)),
       ...notesOn("setup", setupNotes(result.facts.setup)),
     ],
     caveats: [...stallNotes(result.rows), ...minorNotes(drawnWarnings(result))],
     warnings,
+    alarms: unsafeNotes(result.rows),
   });
 }
 
@@ -207,24 +228,33 @@ interface Generated {
   readonly fixed: string;
   /** A plain sentence goes into the caption. A note goes into the method, and its short form into the caption. */
   readonly notes: readonly (Note | string)[];
-  /** Warnings that need no banner. */
   readonly caveats: readonly string[];
   readonly warnings: readonly string[];
+  /** The unsafe settings, which get a banner. */
+  readonly alarms: readonly string[];
 }
 
 /** The topics of notes that warn about plotted values. They are never folded. */
-const CAVEAT_CODES = ["unsteady", "censored", "lost-requests", "downsampled"];
+const CAVEAT_CODES = [
+  "unsteady",
+  "censored",
+  "lost-requests",
+  "downsampled",
+  "implementation",
+  "ignored-setting",
+  "ranking",
+];
 
 /** The short forms of notes whose full text can be long. */
 const BRIEFS: Readonly<Record<string, string>> = {
   fit: "The model is fitted to these points",
-  faults: "The runs include faults",
+  faults: "The runs include faults, so the values can depend on the run length",
 };
 
 /** Applies the caller's overrides to generated text. A narrow figure moves the title into its caption. */
 export function generatedText(
   given: FigureWords,
-  { title, fixed, notes, caveats, warnings }: Generated,
+  { title, fixed, notes, caveats, warnings, alarms }: Generated,
 ): FigureText {
   const isCaveat = (note: Note | string): boolean => CAVEAT_CODES.includes(asNote(note).code);
   const others = notes.filter((note) => !isCaveat(note));
@@ -241,7 +271,8 @@ export function generatedText(
     note: sentences([...new Set(briefs)].map(capitalized)),
     method: sentences(method.map(capitalized)),
     [CAVEATS]: [...notes.filter(isCaveat).map((note) => capitalized(asNote(note).text)), ...caveats],
-    ...(warnings.length > 0 ? { warning: warnings } : {}),
+    [WARNINGS]: warnings,
+    ...(alarms.length > 0 ? { warning: alarms } : {}),
   };
   const words = Object.entries(given).filter(
     ([key, value]) => WORD_KEYS.includes(key) && value !== undefined,
@@ -278,9 +309,21 @@ export function subjectOf({ study: { title }, rows }: ResultData): string {
 export const studyTitle = (result: ResultData, text: string): string =>
   subjectOf(result) === "" ? capitalized(text) : `${subjectOf(result)}: ${text}`;
 
+/** The settings whose names do not read as words. */
+const PLAIN_TITLES: ReadonlyMap<string, string> = new Map([
+  ["batchMax", "maximum batch size"],
+  ["electionTimeoutMin", "shortest election timeout"],
+  ["electionTimeoutMax", "longest election timeout"],
+  ["serviceScv", "SCV of the service time"],
+  ["ycsb", "YCSB workload"],
+]);
+
+/** Whether charts show a setting or a metric in percent. */
+export const isFraction = (name: string): boolean => /(?:Share|^packetLoss|^conflictRate)$/.test(name);
+
 /** Spells a parameter's name as words, such as `service time` for `serviceTime` and `RTT` for `rtt`. */
 export function parameterTitle(name: string): string {
-  return name
+  return (PLAIN_TITLES.get(name) ?? name)
     .replace(/(?<=[a-z\d])[A-Z](?![A-Z])/g, (letter) => ` ${letter.toLowerCase()}`)
     .replace(/(?<=[a-z])(?=[A-Z])|_/g, " ")
     .replace(/\b(?:rtt|cpu|gpu|ttl)\b/g, (word) => word.toUpperCase())
@@ -297,7 +340,8 @@ export function valueLabel(units: Units, name: string, value: PointValue): strin
   if (typeof value !== "number")
     return /^(protocol|system)$/.test(name) ? protocolTitle(String(value)) : String(value);
   const dimension = units.unitOf(name);
-  return dimension === "one" ? `${value}` : formatQuantity(value, dimension).replace(/ 1\/s$/, "/s");
+  if (dimension !== "one") return withPrintUnits(formatQuantity(value, dimension));
+  return isFraction(name) && value <= 1 ? `${Number((100 * value).toPrecision(12))}%` : `${value}`;
 }
 
 /** Labels a point by some of its parameters, such as `Raft, n = 3`. */
@@ -330,12 +374,16 @@ export function fixedText(result: ResultData, rows: readonly StudyRow[], used: r
 }
 
 /**
- * Chooses an axis scale. It is logarithmic if the values are positive and span more than a factor of 20. Rates
- * must span two decades, because a log axis distorts the ratios of capacities.
+ * Chooses an axis scale. It is logarithmic if the values are positive and span more than a factor of 20. With
+ * `prefersLinear`, they must span two decades. Rates default to that, because a log axis distorts the ratios of capacities.
  */
-export function scaleOf(values: readonly number[], dimension?: Dimension): "linear" | "log" {
+export function scaleOf(
+  values: readonly number[],
+  dimension?: Dimension,
+  prefersLinear = dimension === "rate",
+): "linear" | "log" {
   const [low, high] = extent(values);
-  return low > 0 && (dimension === "rate" ? high / low >= 100 : high / low > 20) ? "log" : "linear";
+  return low > 0 && (prefersLinear ? high / low >= 100 : high / low > 20) ? "log" : "linear";
 }
 
 /** Names the axis of a parameter. */

@@ -6,19 +6,22 @@ import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
-import { hasQuantiles, metricIn } from "../metrics/metrics.ts";
+import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
+import { hasQuantiles, metricIn, referenceText } from "../metrics/metrics.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { plotEstimates } from "../presentation/common.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
+import { defaultColumns } from "../tables/default-columns.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
-import { attributionPlot, comparisonPlot } from "./comparison-figures.ts";
+import { attributionPlot, comparisonPlot, takeTurns } from "./comparison-figures.ts";
 import { listed } from "./figure-notes.ts";
 import {
   type FixedValues,
   parameterTitle,
   pointLabel,
   rowsAt,
+  scaleOf,
   studyTitle,
   WORD_KEYS,
 } from "./figure-text.ts";
@@ -50,9 +53,9 @@ type OnError = (name: string, error: unknown) => void;
  * - The main metric over one parameter, with a second parameter as the series. Each combination of the
  *   remaining parameters gets its own chart, and a panel in a chart of the whole sweep.
  * - The latency of each group and its distribution, if latencies are split.
- * - The throughput of a scenario's closed loop, and the timeline around its fault.
+ * - The throughput of a scenario's closed loop, and the outage and the timeline of its fault.
  * - Latency against throughput, if the users were swept, or if both were measured and the load was swept.
- * - The errors of each model, or predicted against simulated values if the points are many.
+ * - The errors of each model in the main metric. The default models of several systems share a chart.
  * - The latency breakdown, if attribution was enabled.
  *
  * @param onFailure called if a chart cannot be drawn. Without it, the error is thrown.
@@ -69,9 +72,13 @@ export function defaultFigures(
     ...overRate(shown),
     ...ofGroups(shown),
     ...throughputs(shown),
+    ...outages(shown),
     ...timelines(result),
     ...loadCurves(shown),
-    ...comparisons(shown),
+    ...comparisons(shown, result.study.compared, takeTurns(result)).slice(
+      0,
+      takeTurns(result) ? 1 : undefined,
+    ),
     ...attributions(result),
   ];
   return drawAll(suggestions, onFailure, onOmitted);
@@ -93,6 +100,7 @@ export function releasedFigures(
   const replaced = released.study.compared.slice(result.study.compared.length);
   const suggestions = [
     ...(leadsAtClient ? alongParameters(downsample(atLeader)) : []),
+    ...(takeTurns(result) ? comparisons(downsample(result), result.study.compared, true).slice(1) : []),
     ...comparisons(downsample(released), replaced),
   ];
   return drawAll(suggestions, onFailure);
@@ -158,8 +166,11 @@ export function studyPlot(result: ResultData, options: SweepPlotOptions = {}): C
   const along = x === "rate" && parts[0].x === "load" ? "load" : x;
   const keepsLayout = along === parts[0].x && !sets(["series", "panels", "at"]);
   if (!keepsLayout || parts.length === 1 || fitsPalette(shown.rows, along)) return plot(result, given);
-  const withoutP99 = parts.map(({ quantiles: _, ...part }) => ({ ...part, x }));
-  return wholeSweep(shown, withoutP99, given);
+  return wholeSweep(
+    shown,
+    parts.map((part) => ({ ...part, x })),
+    given,
+  );
 }
 
 /** Makes the groups rows of dots, or lines along a numeric axis. If other lines are needed, each group gets a panel. */
@@ -253,7 +264,6 @@ function panelLayout(rows: readonly StudyRow[], parts: readonly PlotOptions[]): 
     ...options,
     ...(swaps ? { series: panels, panels: series } : { panels }),
     ...(overRates && { x: "rate" }),
-    ...(overRates && options.quantiles && { quantiles: ["mean"] }),
   };
 }
 
@@ -284,11 +294,25 @@ function downsample(result: ResultData): ResultData {
   }) as ResultData;
 }
 
+/**
+ * Whether a numeric x axis has too little to show for lines. That is so with two values for several series, and with a
+ * zero among values that need a log axis.
+ */
+function isCoarse(rows: readonly StudyRow[], { x, series }: PlotOptions): boolean {
+  const values = valuesOf(rows, x).map(Number);
+  if (values.length === 2) return series !== undefined;
+  return values.length <= MAX_BARS / 2 && values.includes(0) && scaleOf(values.filter(Boolean)) === "log";
+}
+
 function alongParameters(result: ResultData): Suggestion[] {
   const parts = sweepParts(result);
   const { measure } = result.mainMeasure;
-  if (parts.length < 2) return parts.map((part) => [measure, () => plot(result, part)]);
   const { rows } = result;
+  if (parts.length < 2)
+    return parts.map((part) => [
+      measure,
+      () => plot(result, { ...part, ...(isCoarse(rows, part) && { bars: true }) }),
+    ]);
   const means = rows.flatMap(({ measures }) => measures[measure]?.mean ?? []);
   const yUnit = chooseUnit(means, studyMetric("study: plot", measure, rows).dimension);
   const labeled = ({ at = {}, ...part }: PlotOptions): Chart => {
@@ -317,7 +341,10 @@ function sweepParts(result: ResultData): PlotOptions[] {
   const x = ["rate", "load"].find((name) => numeric.includes(name)) ?? finest(numeric) ?? finest(varying);
   if (x === undefined || !rows.some((row) => simulatedAt(row, reference) !== undefined)) return [];
   const [series, ...fixed] = varying.filter((name) => name !== x);
+  // The p99 would double several series, and a measured mean could be mistaken for it.
   const p99 =
+    series === undefined &&
+    result.measurements.every(({ metric }) => metric !== measure) &&
     hasQuantiles(measure) &&
     rows.some((row) => simulatedAt(row, { measure, statistic: "p99" }) !== undefined);
   const combinations = new Map<string, Record<string, PointValue>>();
@@ -375,6 +402,16 @@ const throughputs = (result: ResultData): Suggestion[] =>
     ? [["throughput", () => studyPlot(result, { y: "throughput" }), "optional"]]
     : [];
 
+function outages(result: ResultData): Suggestion[] {
+  const y = defaultColumns(result).find(
+    (name) => readRecoveryMetric(name) && result.rows.some(({ measures }) => measures[name]),
+  );
+  const isNew = y !== undefined && y !== result.mainMeasure.measure && result.rows.length > 1;
+  if (!isNew) return [];
+  const subtitle = `The outage is the ${studyMetric("study: plot", y, result.rows).title}`;
+  return [["outage", () => studyPlot(result, { y, yLabel: "outage", subtitle }), "optional"]];
+}
+
 const timelines = (result: ResultData): Suggestion[] =>
   result.facts.setup !== undefined && result.rows.every(({ system }) => system.faults?.length)
     ? [["timeline", () => timelinePlot(studySource(result)), "optional"]]
@@ -399,30 +436,22 @@ function loadCurves(result: ResultData): Suggestion[] {
   return isDrawable ? [["latency-throughput", () => latencyThroughputPlot(source, { load })]] : [];
 }
 
-function comparisons(result: ResultData, specs = result.study.compared): Suggestion[] {
-  const { rows } = result;
+/** @param isJoint whether each model's chart also shows the models of the other systems */
+function comparisons(
+  result: ResultData,
+  specs: ResultData["study"]["compared"],
+  isJoint = false,
+): Suggestion[] {
+  const leading = result.facts.measures.map(referenceText);
   return specs.flatMap(({ model, map }): Suggestion[] => {
-    const shown = map.find(({ reference }) =>
-      rows.some(
-        (row) =>
-          simulatedAt(row, reference) !== undefined &&
-          row.comparisons.some((c) => c.model === model.id && c.prediction !== null && c.verdict !== null),
-      ),
-    );
-    if (shown === undefined) return [];
-    const { measure, statistic } = shown.reference;
-    const text = statistic === "mean" ? measure : `${measure}.${statistic}`;
-    const predicted = rows.flatMap((row) =>
-      row.comparisons.filter(
-        (one) => one.model === model.id && one.measure === text && one.prediction !== null,
-      ),
-    );
-    // A few points are easier to judge by their errors, which also names them.
-    const view =
-      predicted.length <= MAX_BARS && predicted.every(({ prediction }) => prediction) ? "error" : "scatter";
-    return [
-      [`comparison-${model.id}`, () => comparisonPlot(result, { model: model.id, measure: text, view })],
-    ];
+    const isCompared = (name: string): boolean =>
+      result.rows.some((row) =>
+        row.comparisons.some((one) => one.model === model.id && one.measure === name && one.error !== null),
+      );
+    const measure = [...leading, ...map.map(({ reference }) => referenceText(reference))].find(isCompared);
+    if (measure === undefined) return [];
+    const draw = (): Chart => comparisonPlot(result, { measure, ...(!isJoint && { model: model.id }) });
+    return [[`comparison-${model.id}`, draw]];
   });
 }
 

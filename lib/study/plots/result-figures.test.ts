@@ -13,7 +13,7 @@ import { AS_FAST, QUICK, twoServers } from "../results/two-systems.fixture.ts";
 import { readStoredResult } from "../stored-result.ts";
 import { server } from "../study.fixture.ts";
 import { study } from "../study.ts";
-import { bannerOf, pointLabel } from "./figure-text.ts";
+import { captionWarnings, pointLabel } from "./figure-text.ts";
 import { assertSmooth } from "./plots.fixture.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-figures-"));
@@ -102,7 +102,10 @@ test("labels and warnings spell identifiers as words", () => {
   const label = pointLabel(result.study, point, Object.keys(point));
   assert.equal(label, "Multi-Paxos, n = 3, batch size = 4 KiB, rate = 200/s");
   const warnings = [{ kind: "no-effect", message: "maxBatchSize has no effect at 200 1/s" }] as const;
-  assert.equal(bannerOf([{ label: "", warnings }])[0].message, "max batch size has no effect at 200/s");
+  assert.equal(
+    captionWarnings([{ label: "", warnings }])[0].message,
+    "max batch size has no effect at 200/s",
+  );
 });
 
 test("notebooks show the caption as text", () => {
@@ -178,8 +181,8 @@ test("in a dot plot, the models of different systems share one mark, and the met
     .compareWith(other, { ...AS_FAST, where: { server: "Slow" } })
     .run(QUICK);
   for (const figure of [
-    both.plot({ x: "server", y: "commitLatency", quantiles: ["mean", "p99"] }),
-    both.plot({ x: "server", y: ["commitLatency"] }),
+    both.plot({ x: "server", y: "commitLatency", quantiles: ["mean", "p99"], bars: false }),
+    both.plot({ x: "server", y: ["commitLatency"], bars: false }),
   ]) {
     assert.match(staticSvg(figure), /Ticks: model/);
     assert.equal(

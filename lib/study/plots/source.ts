@@ -6,20 +6,22 @@ import { canonicalJson } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Note, Warning } from "../../core/warning.ts";
 import type { CompareSpec } from "../comparison/comparison.ts";
+import { isAboutStalls, isMinor } from "../diagnosis/caveats.ts";
 import { LATENCY_NAMES } from "../metrics/metrics.ts";
 import { readSelector } from "../planning/point-selector.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import {
-  bannerOf,
   capitalized,
+  captionWarnings,
   type FigureWords,
   type FixedValues,
   generatedText,
   minorNotes,
   pointLabel,
   stallNotes,
+  warningDetails,
 } from "./figure-text.ts";
 
 /** A value in SI units, with its confidence interval if it has one. */
@@ -211,6 +213,19 @@ function isRelevant({ code, metrics }: Warning, plotted: readonly PlotMetric[]):
   return code === "lost-work" ? !isPlotted : isPlotted;
 }
 
+/** Returns the rows that a chart circles: those with a warning about a plotted metric that not all rows share. */
+export function warnedRows(rows: readonly PlotRow[], plotted: readonly PlotMetric[]): Set<PlotRow> {
+  const causes = rows.map(({ warnings = [] }) =>
+    warnings
+      .filter((warning) => isRelevant(warning, plotted) && !isMinor(warning) && !isAboutStalls(warning))
+      .map(({ code, message }) => code ?? message),
+  );
+  const valued = causes.filter((_, i) => plotted.some(({ key }) => rows[i].estimate(key)));
+  return new Set(
+    rows.filter((_, i) => causes[i].some((cause) => valued.some((own) => !own.includes(cause)))),
+  );
+}
+
 /** Builds a chart's title, subtitle, note, and warnings, and applies the caller's overrides. */
 export function textOf(
   source: PlotSource,
@@ -224,21 +239,23 @@ export function textOf(
     label: pointLabel(source, point, varying),
     warnings: warnings.filter((warning) => !shown.plotted || isRelevant(warning, shown.plotted)),
   }));
-  const banner = bannerOf(labeled, source.warnings);
-  const intended = banner.filter(({ code, at }) => given.unequal && code === "unequal-guarantees" && !at);
+  const all = captionWarnings(labeled, source.warnings);
+  const alarms = all.filter(({ code }) => code === "unsafe");
+  const intended = all.filter(({ code, at }) => given.unequal && code === "unequal-guarantees" && !at);
   // The caller's label keeps its spelling, as in `etcd latency`.
   const alone = given.yLabel && quantity.startsWith(given.yLabel) ? quantity : capitalized(quantity);
   return generatedText(given, {
     title: source.title === "" ? alone : `${source.title}: ${quantity}`,
     fixed: pointLabel(source, rows[0].point, fixed),
-    notes,
+    notes: [...notes, ...warningDetails(labeled, source.warnings)],
+    alarms: alarms.map(({ message }) => message),
     caveats: [
       ...intended.map(({ message }) => capitalized(message)),
       ...stallNotes([source, ...rows]),
       ...minorNotes(labeled, source.warnings),
     ],
     warnings: [
-      ...banner.flatMap((one) => (intended.includes(one) ? [] : one.message)),
+      ...all.flatMap((one) => ([...intended, ...alarms].includes(one) ? [] : one.message)),
       ...(shown.warnings ?? []),
     ],
   });

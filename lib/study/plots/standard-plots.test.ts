@@ -51,10 +51,10 @@ test("latency is drawn against the achieved throughput, and the model up to its 
 
 test("the CDF replays the study's runs, and shows the model's whole distribution", () => {
   const chart = queue.cdfPlot({ at: { rate: 500 } });
-  const [empirical] = tracesNamed(chart, "station");
+  const [empirical] = tracesNamed(chart, "Station");
   const median = empirical.x[empirical.y.findIndex((p) => p >= 0.5)];
   assertClose([median], [1e3 * (steady[1].measures.clientLatency?.quantiles.p50.mean ?? 0)], 0.02);
-  const [model] = tracesNamed(chart, "station · model");
+  const [model] = tracesNamed(chart, "Station · model");
   assertClose(
     model.y,
     model.x.map((latency) => 1 - Math.exp(-latency / 2)),
@@ -119,10 +119,11 @@ test("the timeline shows a pause as an outage and then a backlog", async () => {
     const [throughput, latency] = tracesNamed(chart, name);
     const start = throughput.x.findIndex((time) => time > 0);
     assert.deepEqual(throughput.y.slice(start, start + 2), [0, 0]);
-    assert.deepEqual(latency.y.slice(start, start + 2), [null, null]);
+    // A request that is sent during the pause waits for its end.
+    assertClose(latency.y.slice(start, start + 2), [400, 200], 0.2);
     // The 100 requests of the pause and 50 new ones are served in the next interval.
     assertClose([throughput.y[start - 1], throughput.y[start + 2]], [200, 600], 0.2);
-    assert.ok(latency.y[start + 2] > 100 * latency.y[start - 1]);
+    assert.ok(latency.y[start] > 100 * latency.y[start - 1]);
   }
   const shade = chart.layout.shapes?.find(({ type }) => type === "rect");
   assert.deepEqual([shade?.x0, shade?.x1], [0, 0.5]);
@@ -153,7 +154,7 @@ test("measurements appear in every plot whose axes can hold them", () => {
   assert.match(load.caption, /Stars .* drawn at the offered rate/);
   const one = { at: { rate: 500 } };
   assertClose(stars(measured.tailPlot(one)), [100, 11]);
-  assertClose(stars(measured.cdfPlot({ ...one, runs: 2 }), "station · measured"), [11, 0.99]);
+  assertClose(stars(measured.cdfPlot({ ...one, runs: 2 }), "Station · measured"), [11, 0.99]);
   assertClose(stars(measured.breakdownPlot({ ...one, runs: 2 })).slice(1), [2.5]);
   const both = overlay({ a: queue, b: measured });
   assertClose(stars(both.plot(), "b · measured"), [100, 500, 1.5, 2.5]);

@@ -1,7 +1,6 @@
 /** Presents the result of a study to the charts. */
 
 import type { Feature } from "../../core/spec/features.ts";
-import { originOf } from "../../core/spec/origin.ts";
 import { type Note, notesOn, type Warning } from "../../core/warning.ts";
 import { causeOf } from "../../formula/model-point.ts";
 import { withKnownCapacities } from "../capacity/saturation.ts";
@@ -11,6 +10,7 @@ import { hasMeans } from "../diagnosis/state.ts";
 import { sharesText } from "../estimation/requests.ts";
 import {
   LATENCY_NAMES,
+  metricIn,
   metricInfo,
   metricTitle,
   protocolsOf,
@@ -22,11 +22,12 @@ import {
 import { type PointShape, pointKey } from "../planning/points.ts";
 import { unsafeNotes } from "../results/fault-text.ts";
 import type { Measurement } from "../results/measurements.ts";
+import { originNotes } from "../results/origin-notes.ts";
 import type { ResultData, StudyDescription } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { mergeSetups, setupNotes } from "../results/setup.ts";
 import { failureNotes, runNotes, simulatedAt, simulatedOrTransient } from "../tables/estimate-tables.ts";
-import { unsteadyNotes } from "./figure-notes.ts";
+import { listed, unsteadyNotes } from "./figure-notes.ts";
 import { downsamplingNotes, parameterTitle, subjectOf } from "./figure-text.ts";
 import { evaluatorOf } from "./model-curve.ts";
 import type { ModelValue, PlotEstimate, PlotMetric, PlotRow, PlotSource, RowOrigin } from "./source.ts";
@@ -171,16 +172,42 @@ const predictorOf = (origin: RowOrigin, metric: string): Predictor | undefined =
 const FEATURE_OF: Readonly<Record<string, Feature>> = {
   machine: "unequal machines",
   batchMax: "batching",
-  batchDelay: "batch delay",
+  arrivals: "non-Poisson arrivals",
 };
+
+/** Lists the swept settings that a prediction does not depend on, although the simulation does. */
+const ignoredSettings = (prediction: Prediction | undefined, point: PointShape): string[] =>
+  Object.keys(point).filter((name) =>
+    ignoredBy(prediction).includes(FEATURE_OF[name] ?? parameterTitle(name)),
+  );
+
+/** Returns a caveat if a model ignores a swept setting. */
+export function ignoredSettingNotes(used: readonly (readonly [row: StudyRow, model: string])[]): Note[] {
+  const names = used.flatMap(([{ predictions, point }, id]) =>
+    ignoredSettings(
+      predictions.find(({ model }) => model === id),
+      point,
+    ),
+  );
+  const titles = unique(names).map(parameterTitle);
+  return notesOn("ignored-setting", titles.length === 0 ? [] : [`The model ignores the ${listed(titles)}`]);
+}
+
+/** Warns that the commit latency can mislead in a study that leads with the client latency. */
+function rankingNotes(results: readonly ResultData[], plotted: readonly string[]): Note[] {
+  const measures = plotted.map(metricIn);
+  if (!measures.includes("commitLatency") || measures.includes("clientLatency")) return [];
+  if (results.every(({ facts }) => facts.measures[0].measure !== "clientLatency")) return [];
+  const hasFaults = results.some(({ rows }) => rows.some(({ system }) => system.faults?.length));
+  const omitted = hasFaults
+    ? "the time that clients wait during an outage"
+    : "the trip from the client to the serving node, so it can rank systems differently than client latency";
+  return notesOn("ranking", [`Commit latency omits ${omitted}`]);
+}
 
 /** Whether a chart shows a prediction. A default model that ignores a swept setting would only look wrong. */
 const applies = (spec: CompareSpec, prediction: Prediction | undefined, point: PointShape): boolean =>
-  prediction?.inapplicable === null &&
-  !(
-    spec.protocols &&
-    Object.keys(point).some((name) => ignoredBy(prediction).includes(FEATURE_OF[name] ?? name))
-  );
+  prediction?.inapplicable === null && !(spec.protocols && ignoredSettings(prediction, point).length > 0);
 
 function predictAt(origin: RowOrigin, metric: string, changes: PointShape, evaluate: Evaluate): ModelValue {
   const { result, row } = origin;
@@ -230,7 +257,13 @@ export function studyNotes(
     metrics.flatMap((metric) => {
       const model = predictorOf(origin, metric)?.spec.model;
       return model
-        ? [{ model, ignored: ignoredBy(origin.row.predictions.find((p) => p.model === model.id)) }]
+        ? [
+            {
+              model,
+              row: origin.row,
+              ignored: ignoredBy(origin.row.predictions.find((p) => p.model === model.id)),
+            },
+          ]
         : [];
     }),
   );
@@ -245,9 +278,6 @@ export function studyNotes(
     return added.map((name) => point[name]).join(", ") || result.study.title;
   };
   const setup = mergeSetups(results.map((result) => [labelOf(result), result.facts.setup ?? []]));
-  const implementation = unique(
-    rows.flatMap(({ system }) => originOf(system, "protocol").implementation ?? []),
-  );
   return [
     ...notesOn("downsampled", results.flatMap(downsamplingNotes)),
     ...runNotes(rows, results),
@@ -255,6 +285,8 @@ export function studyNotes(
       "unsteady",
       unsteadyNotes(rows, (row) => drawn.has(row)),
     ),
+    ...rankingNotes(results, plotted),
+    ...ignoredSettingNotes(used.map(({ row, model }) => [row, model.id])),
     ...notesOn("ignored-features", limits),
     ...results
       .flatMap(({ facts }) => facts.notes ?? [])
@@ -263,7 +295,7 @@ export function studyNotes(
       ),
     ...failureNotes(rows),
     ...notesOn("free-resources", freeResourceClauses(rows)),
-    ...notesOn("implementation", implementation),
+    ...originNotes(rows),
     ...notesOn("setup", setupNotes(setup)),
   ];
 }

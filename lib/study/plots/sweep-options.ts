@@ -29,7 +29,7 @@ export type AnyPoint = Readonly<Record<string, any>>;
 export interface SweepPlotOptions extends FigureWords {
   /**
    * The parameter for the x axis. Defaults to the numeric one with the most values. A non-numeric parameter
-   * gives a dot plot.
+   * gives bars.
    */
   readonly x?: string;
   /** The metric, or several metrics of the same dimension. Defaults to the main metric. */
@@ -50,14 +50,14 @@ export interface SweepPlotOptions extends FigureWords {
   readonly yUnit?: string;
   /**
    * Whether to draw bars, with one group for each value of `x`. With true, they are vertical if the names fit
-   * below them, and if no option such as `xLabel` refers to an axis.
+   * below them, and if no option such as `xLabel` refers to an axis. With false, a non-numeric `x` gets dots.
    */
   readonly bars?: boolean | "vertical" | "horizontal";
   /** A percentile such as `p99`. A whisker from each value to it replaces the confidence interval. */
   readonly whisker?: string;
   /** Divides each value by that of the same point with these parameters, such as `{ system: "raft" }`. */
   readonly baseline?: PointShape;
-  /** Whether the systems differ in their guarantees on purpose. The warning about that then moves to the caption. */
+  /** Whether the systems differ in their guarantees on purpose. The caption then states that as a plain fact. */
   readonly unequal?: boolean;
   readonly knees?: readonly KneeInput[];
   readonly target?: TargetInput;

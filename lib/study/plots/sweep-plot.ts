@@ -43,8 +43,10 @@ import {
   selectMeasured,
   textOf,
   varyingIn,
+  warnedRows,
 } from "./source.ts";
-import { axisTitle, metricLabel, stableColors } from "./sweep-legend.ts";
+import { inPercent, metricAxis } from "./sweep-axes.ts";
+import { metricLabel, stableColors } from "./sweep-legend.ts";
 import { chooseSweep, type SweepChoice, type SweepPlotOptions } from "./sweep-options.ts";
 import { estimatePoint, overloadsOf, whiskerOf } from "./sweep-points.ts";
 
@@ -64,6 +66,8 @@ export interface SweepContext extends SweepChoice {
   readonly measured: readonly PlotRow[];
   /** Warnings about the measurements that cannot be drawn, and about transient values. */
   readonly warnings: readonly string[];
+  /** The rows to circle, because a warning concerns them. */
+  readonly warned: ReadonlySet<PlotRow>;
   readonly rivals: ReadonlyMap<string, readonly Rival[]>;
   /** The values of a non-numeric x parameter. A point's position is the index of its value. */
   readonly categories: readonly PointValue[] | null;
@@ -81,9 +85,11 @@ interface Line {
   readonly swept: readonly number[];
 }
 
+const MAX_BARS = 40;
+
 const TRANSIENT = "the chart includes points without a steady state, whose values depend on the run length";
 
-/** Draws a line chart, one line chart per panel, or a dot plot if the x parameter is not numeric. */
+/** Draws a line chart, one line chart per panel, or bars if the x parameter is not numeric. */
 export function sweepPlot(
   where: string,
   given: PlotSource,
@@ -101,12 +107,15 @@ export function sweepPlot(
     throw new UsageError(
       `${where}: ${metrics[0].key} must have a value for at least 1 point, got none${/^p\d/.test(metrics[0].statistic) ? "; a percentile needs a steady state and enough operations per run" : ""}`,
     );
-  const y = metricAxis(context, heights);
+  const y = metricAxis(context, heights, lines.flat().length);
   const panels = lines.map((own) => panelOf(own, y.scale, options));
   const xAxis = derived?.axis ?? { name: parameterTitle(x), dimension: source.unitOf(x) };
   const drawn = panels.flatMap(({ series }) => series);
   const swept = rows.map(({ point }) => point[x] as number);
-  const along = axisUnit(xAxis.dimension ?? "one", xScale, drawn, swept);
+  const along = {
+    ...axisUnit(xAxis.dimension ?? "one", xScale, drawn, swept),
+    ...(!derived && inPercent(x, swept, options, "x")),
+  };
   const method = methodNotes(context);
   const intervals = method.find(({ code }) => code === "intervals");
   const stars = context.measured.flatMap((row) => metrics.flatMap(({ key }) => row.estimate(key) ?? []));
@@ -136,7 +145,10 @@ export function sweepPlot(
     const { series } = panels[0];
     const names = categories.map((value) => valueLabel(source, x, value));
     if (context.series.length === 0) refuseRowColors(where, x, names, options.colors);
-    return dotsFigure({ ...common, name: xAxis.name, names, x: y, series, bars: options.bars ?? false });
+    // A bar needs an axis from zero, and stars are easier to compare with dots.
+    const suitsBars = y.scale === "linear" && stars.length === 0 && names.length * series.length <= MAX_BARS;
+    const bars = options.bars ?? (suitsBars && series.some(({ simulated }) => simulated?.length));
+    return dotsFigure({ ...common, name: xAxis.name, names, x: y, series, bars });
   }
   const axes = {
     x: { ...xAxis, ...along, name: axisName(xAxis.name, along.dimension), scale: xScale },
@@ -153,18 +165,6 @@ export function sweepPlot(
       .filter(({ series }) => series.length > 0),
   });
 }
-
-const metricAxis = (
-  { metrics, options, categories }: SweepContext,
-  heights: number[],
-): AxisInput & { scale: "linear" | "log" } => ({
-  name: axisTitle(metrics),
-  dimension: options.yDimension ?? metrics[0].dimension,
-  scale:
-    options.yScale ??
-    (categories === null ? scaleOf(heights, options.yDimension ?? metrics[0].dimension) : "linear"),
-  ...(options.yUnit && { unit: options.yUnit }),
-});
 
 /** Returns the values that decide the scale of the y axis. Compared models count only if nothing else does. */
 function heightsOf(lines: readonly Line[]): number[] {
@@ -245,7 +245,7 @@ function contextOf(
     );
   // The caller's curves take the place of further models.
   const rivals = options.models === false || options.model || options.curves ? new Map() : rivalsOf(chosen);
-  const choice = { ...chosen, rows, measured, warnings, rivals };
+  const choice = { ...chosen, rows, measured, warnings, rivals, warned: warnedRows(rows, metrics) };
   const values = [...rows, ...measured].map(({ point }) => point[x]);
   if (values.includes(undefined as never))
     throw new UsageError(`${where}: every result must have the parameter ${x}, got one without it`);
@@ -401,6 +401,9 @@ function modelOf(
   const axis = { dimension: source.unitOf(x), log: context.xScale === "log", reach };
   const curve = curveOf(isFree && along === undefined ? denseSamples(given, axis, sampleAt) : given, "y");
   const swept = given.flatMap(({ prediction }) => prediction.outputs?.y ?? []);
+  // A model that applies to only one point of a line would be a stray dash.
+  if (categories === null && curve.model.length === 1 && curve.modelGaps.length > 1)
+    return { model: [], modelGaps: [], swept: [] };
   if (derived === undefined) return { ...curve, swept };
   const position = (at: number): number[] =>
     [derived.predicted(...pointAt(at))].filter((to): to is number => typeof to === "number");

@@ -52,6 +52,7 @@ export function estimatePoint(context: SweepContext, row: PlotRow, metric: PlotM
       low: Math.min(...ends),
       high: Math.max(...ends),
       ...range,
+      ...(context.warned.has(row) && { warned: true }),
       ...(estimate.note && { note: estimate.note }),
     },
   ];

@@ -2,6 +2,7 @@
 import type { Chart } from "../../charts/chart.ts";
 import type { EstimatePoint } from "../../charts/figures/series-input.ts";
 import { timelineFigure } from "../../charts/figures/timeline.ts";
+import { extent } from "../../charts/ticks.ts";
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { formatQuantity, parseQuantity, type TimeInput } from "../../core/units.ts";
 import { asNote } from "../../core/warning.ts";
@@ -22,7 +23,7 @@ export interface TimelinePlotOptions extends ReplayPlotOptions {
   readonly before?: TimeInput;
   /** Time to show after the fault begins. */
   readonly after?: TimeInput;
-  /** Length of the intervals in which replies are counted. Defaults to about a fiftieth of the window. */
+  /** Length of the intervals in which replies are counted. Defaults to about a thirtieth of the window. */
   readonly interval?: TimeInput;
   /** Scale of the latency axis. */
   readonly yScale?: "linear" | "log";
@@ -41,7 +42,7 @@ interface FaultRun {
 }
 
 const WHERE = "timelinePlot";
-const INTERVALS = 50;
+const INTERVALS = 30;
 const MAX_INTERVALS = 2000;
 /** The default window has room for at least this many requests, so that few intervals are empty by chance. */
 const MIN_REQUESTS = 500;
@@ -77,14 +78,27 @@ export function timelinePlot(source: PlotSource, options: TimelinePlotOptions = 
     binned(own, starts, interval, quantileOfLabel(metric.statistic), source.level),
   );
   const counts = [...new Set(runs.map(({ length }) => length))].join(" or ");
-  const method = `Lines show the mean of ${counts} simulated runs, and bands its ${percentOf(source)}% confidence interval`;
-  const counting = `Successful requests are counted at the time of the reply, in intervals of ${formatQuantity(interval, "time")}`;
+  const method = `Lines show the mean of ${counts} simulated runs${rows.length > 1 ? "" : `, and bands its ${percentOf(source)}% confidence interval`}`;
+  const counting = `Successful requests count toward throughput at their reply, and toward latency when they were sent, in intervals of ${formatQuantity(interval, "time")}`;
+  const isStaggered = runs.some((own) => {
+    const [shortest, longest] = extent(own.map(disturbance));
+    return longest - shortest > 2 * interval;
+  });
+  const peaks = isStaggered ? ["Runs recover at different times, which can give several peaks"] : [];
   const relevant = source
     .notes(rows, [])
     .map(asNote)
     .filter(({ code }) => code !== "unsteady")
     .map((note) => (note.code === "faults" ? { ...note, brief: "" } : note));
-  const notes = notesWith([method, { code: "counting", text: counting }], rows, relevant);
+  const notes = notesWith(
+    [
+      method,
+      { code: "counting", text: counting, brief: "Latency is plotted at the time of sending" },
+      ...peaks,
+    ],
+    rows,
+    relevant,
+  );
   const latencies = lines.flatMap(({ latency }) => latency.flatMap((point) => point?.y ?? []));
   const isWide = Math.min(...latencies) > 0 && Math.max(...latencies) > 20 * Math.min(...latencies);
   const ends = all.map(({ lasts }) => lasts);
@@ -134,7 +148,7 @@ function aroundFault({ history, faults }: RunResult): FaultRun[] {
   const span = [
     ...faults.spans.map(({ spec, from, to }) => ({ kind: spec.fault as string, from, to })),
     ...faults.marks.flatMap(({ kind, label, time }) =>
-      kind === "command" ? [{ kind: label, from: time, to: time }] : [],
+      kind === "command" ? [{ kind: `command “${label}”`, from: time, to: time }] : [],
     ),
   ].find(({ from }) => from > 0 && from < lastSent);
   if (span === undefined) return [];
@@ -185,7 +199,10 @@ function windowOf(runs: readonly FaultRun[], [before, after, given]: readonly (n
   return { first, count, interval };
 }
 
-/** Returns the throughput and the latency in each interval. An interval without replies has no latency. */
+/**
+ * Returns the throughput and the latency in each interval. A request's latency counts when it was sent. At its reply,
+ * the requests that waited for an outage would form a separate spike for each run.
+ */
 export function binned(
   runs: readonly Pick<FaultRun, "replies">[],
   starts: readonly number[],
@@ -193,16 +210,21 @@ export function binned(
   probability: number | undefined,
   level: number,
 ): Record<"throughput" | "latency", (EstimatePoint | null)[]> {
-  const bins = runs.map(({ replies }) => {
-    const own = starts.map((): number[] => []);
-    for (const { at, latency } of replies) own[Math.floor((at - starts[0]) / interval)]?.push(latency);
-    return own;
-  });
+  const binsBy = (time: "sent" | "answered"): number[][][] =>
+    runs.map(({ replies }) => {
+      const own = starts.map((): number[] => []);
+      for (const { at, latency } of replies) {
+        // A request that the fault catches in flight counts at the fault, so that no effect precedes it.
+        const sent = at > 0 ? Math.max(at - latency, Math.min(at, interval / 2)) : at - latency;
+        own[Math.floor(((time === "sent" ? sent : at) - starts[0]) / interval)]?.push(latency);
+      }
+      return own;
+    });
   const statistic = (latencies: number[]): number =>
     probability === undefined
       ? latencies.reduce((a, b) => a + b) / latencies.length
       : latencies.sort((a, b) => a - b)[Math.ceil(probability * latencies.length) - 1];
-  const over = (value: (latencies: number[]) => number[]): (EstimatePoint | null)[] =>
+  const over = (bins: number[][][], value: (latencies: number[]) => number[]): (EstimatePoint | null)[] =>
     starts.map((start, i) => {
       const x = start + interval / 2;
       const values = bins.flatMap((own) => value(own[i]));
@@ -211,7 +233,7 @@ export function binned(
       return { x, y: mean, low: Math.max(0, low), high };
     });
   return {
-    throughput: over((latencies) => [latencies.length / interval]),
-    latency: over((latencies) => (latencies.length === 0 ? [] : [statistic(latencies)])),
+    throughput: over(binsBy("answered"), (latencies) => [latencies.length / interval]),
+    latency: over(binsBy("sent"), (latencies) => (latencies.length === 0 ? [] : [statistic(latencies)])),
   };
 }

@@ -9,10 +9,9 @@ import { measuredNotes, networkNotes } from "../../core/spec/file-notes.ts";
 import type { Warning } from "../../core/warning.ts";
 import { freeResources } from "../diagnosis/free-resources.ts";
 import { scheduleNotes } from "../diagnosis/schedule-notes.ts";
-import { warningMessages } from "../diagnosis/warning-text.ts";
 import type { ExportedFiles } from "../export/result-export.ts";
 import { exportRows, type RowExportOptions } from "../export/row-export.ts";
-import { type FigureWords, WORD_KEYS } from "../plots/figure-text.ts";
+import { type FigureWords, WORD_KEYS, warned } from "../plots/figure-text.ts";
 import { originOf, sourceOf } from "../results/origin.ts";
 import type { TextTable } from "../tables/text-table.ts";
 
@@ -143,8 +142,9 @@ export function plotEstimates(input: NamedEstimates, words: FigureWords = {}): C
   return dotsFigure({
     title,
     ...words,
-    ...(warnings.length === 0 ? {} : { warning: warningMessages(warnings) }),
+    ...warned(warnings),
     name,
+    bars: metric.scale !== "log" && "horizontal",
     names: entries.map(([label]) => label),
     x: metric,
     series: [{ simulated, ...(model.length > 0 && { model }) }],

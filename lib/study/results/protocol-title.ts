@@ -1,7 +1,17 @@
-import { findProtocol } from "../../protocols/index.ts";
+import { productIndex } from "../../products/index.ts";
+import { findProtocol, protocolIndex } from "../../protocols/index.ts";
 
-/** Spells a protocol's name as its title does, such as `Raft` for `raft`. Other text is returned unchanged. */
+/**
+ * Spells the name of a protocol or a product as its title does, such as `PigPaxos` for `pig-paxos`. A built-in name
+ * that its title lacks is capitalized. Other text is returned unchanged.
+ */
 export function protocolTitle(name: string): string {
-  const start = findProtocol(name)?.title.slice(0, name.length) ?? name;
-  return start.toLowerCase().replaceAll(" ", "-") === name ? start : name;
+  const { title } = findProtocol(name) ?? productIndex.get(name) ?? {};
+  if (title === undefined) return name;
+  const words = name.replace(/[^\w-]/g, "\\$&").replaceAll("-", "[- ]?");
+  const [found = name] = new RegExp(`\\b${words}`, "i").exec(title) ?? [];
+  if (title.startsWith(found) || /[A-Z]/.test(found)) return found;
+  if (!protocolIndex.has(name) && !productIndex.has(name)) return name;
+  const spelled = name.replace(/\b(?:crdt|llm)\b/, (word) => word.toUpperCase()).replaceAll("-", " ");
+  return spelled[0].toUpperCase() + spelled.slice(1);
 }

@@ -3,16 +3,17 @@
 import type { Chart } from "../../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import { type TornadoEnd, tornadoFigure } from "../../charts/figures/tornado.ts";
+import { withPrintUnits } from "../../charts/text.ts";
 import { refuseUnknown, unknownName } from "../../core/errors.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import type { VarianceShare } from "../../statistics/variance-shares.ts";
 import { spanText } from "../diagnosis/span-text.ts";
-import { unlabeled, warningMessages, warningSentences } from "../diagnosis/warning-text.ts";
+import { unlabeled, warningSentences } from "../diagnosis/warning-text.ts";
 import { metricInfo, metricTitle, readMetric, shownReference } from "../metrics/metrics.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
-import { type FigureWords, WORD_KEYS } from "../plots/figure-text.ts";
+import { type FigureWords, parameterTitle, WORD_KEYS, warned } from "../plots/figure-text.ts";
 import { BaseResult, type Result } from "../presentation/common.ts";
 import { columnUnit, digits, plusMinus, TextTable, withTable } from "../tables/text-table.ts";
 import type { ParameterEffect, RangeEnd } from "./effects.ts";
@@ -282,13 +283,13 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
     return tornadoFigure({
       title: `Sensitivity of the ${name} to each parameter`,
       note: this.source(),
-      warning: warningMessages(this.warnings, 1),
+      ...warned(this.warnings, 1),
       ...words,
       x: { name, dimension },
       centre,
       level: 100 * this.level,
       bars: this.effectsOn(measure).map(({ parameter, from, to }) => ({
-        name: parameter,
+        name: parameterTitle(parameter),
         ends: [from, to].map((end) => this.endOf(parameter, end, centre)) as [TornadoEnd, TornadoEnd],
       })),
     });
@@ -298,7 +299,7 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
    * Returns one end of a tornado bar: the base value plus the change, with the change's confidence interval.
    */
   private endOf(parameter: string, { at, change }: RangeEnd, centre: number): TornadoEnd {
-    const label = this.valueText(parameter, at);
+    const label = withPrintUnits(this.valueText(parameter, at));
     if (change === null) return { label };
     return {
       label,

@@ -5,9 +5,8 @@ import { seriesFigure } from "../../charts/figures/series.ts";
 import { DomainError, refuseUnknown } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
 import { isMinor } from "../diagnosis/caveats.ts";
-import { warningMessages } from "../diagnosis/warning-text.ts";
 import { statisticTitle } from "../metrics/metrics.ts";
-import { type FigureWords, minorNotes, WORD_KEYS } from "../plots/figure-text.ts";
+import { type FigureWords, minorNotes, WORD_KEYS, warned } from "../plots/figure-text.ts";
 import { plotEstimates } from "../presentation/common.ts";
 import type { SearchFindings } from "./facts.ts";
 
@@ -58,7 +57,7 @@ export function sizingPlot(
     title,
     note: sentences(minorNotes([], warnings)),
     ...words,
-    ...(major.length === 0 ? {} : { warning: warningMessages(major) }),
+    ...warned(major),
     x: { name: sought.name, dimension: sought.dimension },
     y: metric,
     series,

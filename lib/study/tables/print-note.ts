@@ -1,6 +1,5 @@
 /** Writes the one note below a table for print. */
 
-import { originOf } from "../../core/spec/origin.ts";
 import type { Tolerance } from "../../statistics/verdict.ts";
 import type { CompareSpec, Comparison } from "../comparison/comparison.ts";
 import { hasMeans } from "../diagnosis/state.ts";
@@ -9,6 +8,7 @@ import { referenceText } from "../metrics/metrics.ts";
 import type { PointValue } from "../planning/points.ts";
 import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
 import { loadNotes } from "../results/load-notes.ts";
+import { originNotes } from "../results/origin-notes.ts";
 import { warningsOf } from "../results/row-warnings.ts";
 import { range } from "../results/run-length-text.ts";
 import { briefSetupNotes } from "../results/setup.ts";
@@ -132,14 +132,7 @@ function caveats({ result, lines }: PrintContext, { cells }: Shown): string[] {
       cells.includes(state) ? [`${capitalized(state)}: ${meaning}`] : [],
     ),
     ...loadNotes(rows).map(({ text }) => text),
-    ...new Set(
-      rows.flatMap(({ system }) => {
-        const { notes = [], implementation = [] } = originOf(system, "protocol");
-        return [...(originOf(system, "network").notes ?? []), ...notes, ...implementation].map((note) =>
-          capitalized(note.replace(/\.$/, "")),
-        );
-      }),
-    ),
+    ...originNotes(rows).map(({ text }) => capitalized(text)),
     ...faultNotes(rows),
     ...unsafeNotes(rows).map(capitalized),
     ...warningSentences(warnings, 1).map((sentence) => sentence.slice(0, -1)),

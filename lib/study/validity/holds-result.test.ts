@@ -134,13 +134,8 @@ test("the chart shows the error in percent, and the wider of the two tolerances"
     [0.5, 10],
   ]) {
     const chart = along("=-!", { claim: { ...claimFor(), tolerance: { relative: 0.1, absolute } } }).plot();
-    const drawn = (start: string) =>
-      tracesNamed(
-        chart,
-        String(chart.data.find(({ name }) => name?.startsWith(start) && name.includes("·"))?.name),
-      )[0].y;
-    const lines = ["error · simulated", "error · model", "+", "−"];
-    assertClose(lines.flatMap(drawn), [5, -25, 0, 0, band, band, -band, -band]);
+    assertClose(tracesNamed(chart, "simulated")[0].y, [5, -25]);
+    assertClose(tracesNamed(chart, "")[0].y, [...Array(4).fill(band), ...Array(4).fill(-band)]);
     assert.match(JSON.stringify(chart), /holds up to/);
   }
   assert.throws(() => along("!").plot(), /no point has both/);

@@ -66,6 +66,7 @@ export class ValidityResult extends SearchResult implements Result<ValidityRow> 
   readonly rows: readonly ValidityRow[];
   readonly warnings: readonly Warning[];
   readonly model: string;
+  readonly #modelTitle: string;
   readonly measure: string;
   readonly tolerance: Tolerance;
   readonly operations: number;
@@ -87,6 +88,7 @@ export class ValidityResult extends SearchResult implements Result<ValidityRow> 
       axes.reduce((sign, { name }) => Number(a.point[name]) - Number(b.point[name]) || sign, 0);
     this.rows = checked.map(({ row }) => row).sort(order);
     this.model = claim.spec.model.id;
+    this.#modelTitle = claim.spec.model.title;
     this.measure = referenceText(claim.reference);
     this.tolerance = claim.tolerance;
     this.missed = missed;
@@ -196,7 +198,7 @@ export class ValidityResult extends SearchResult implements Result<ValidityRow> 
    * @throws DomainError if there is one parameter and no point has an error
    */
   plot(words?: FigureWords): Chart {
-    const title = `Where ${this.model} is within ${this.within} of the simulation`;
+    const title = `Where “${this.#modelTitle}” is within ${this.within} of the simulation`;
     const text = this.chartText(title, `Error in ${this.metric.name}: (simulated − model) / model`, words);
     const [first, second] = this.found.axes;
     if (second === undefined) return seriesFigure({ ...text, ...this.errorCurve(first) });
@@ -233,20 +235,15 @@ export class ValidityResult extends SearchResult implements Result<ValidityRow> 
     });
     const { relative = 0, absolute = 0 } =
       typeof this.tolerance === "number" ? { relative: this.tolerance } : this.tolerance;
-    const band = (sign: number): { x: number; y: number }[] =>
-      known.map(({ x, predicted }) => ({
-        x,
-        y: 100 * sign * Math.max(relative, absolute / Math.abs(predicted)),
-      }));
+    const edge = known
+      .map(({ x, predicted }) => ({ x, y: 100 * Math.max(relative, absolute / Math.abs(predicted)) }))
+      .sort((a, b) => a.x - b.x);
     return {
       x: chartAxis(axis),
-      y: { name: "error [%]" },
+      y: { name: `error in ${this.metric.name} [%]` },
       level: Number(digits(100 * this.level)),
-      series: [
-        { series: "error", simulated, model: band(0) },
-        { series: `+${this.within}`, model: band(1) },
-        { series: `−${this.within}`, model: band(-1) },
-      ],
+      series: [{ simulated }],
+      tolerance: { label: `tolerance ±${this.within}`, edge },
       knees: this.boundaries.map(({ inside, outside, holds }) => ({
         x: inside[axis.name] as number,
         label: `holds ${outside === null ? "at least " : ""}${holds === "below" ? "up to" : "from"}`,

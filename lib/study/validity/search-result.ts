@@ -3,8 +3,7 @@ import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import { type FigureText, withOverrides } from "../../charts/figure-text.ts";
 import { refuseUnknown } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
-import { warningMessages } from "../diagnosis/warning-text.ts";
-import { type FigureWords, WORD_KEYS } from "../plots/figure-text.ts";
+import { type FigureWords, WORD_KEYS, warned } from "../plots/figure-text.ts";
 import { BaseResult } from "../presentation/common.ts";
 import { withTable } from "../tables/text-table.ts";
 
@@ -22,8 +21,7 @@ export abstract class SearchResult extends BaseResult {
   protected chartText(title: string, subtitle: string, words: FigureWords = {}): FigureText {
     refuseUnknown("plot", "option", Object.getOwnPropertyNames(words), WORD_KEYS);
     const note = `seed ${this.seed}, ${this.operations.toLocaleString("en-US")} operations simulated`;
-    const warning = this.warnings.length === 0 ? {} : { warning: warningMessages(this.warnings, 1) };
-    return withOverrides({ title, subtitle, note, ...warning }, words);
+    return withOverrides({ title, subtitle, note, ...warned(this.warnings, 1) }, words);
   }
 
   override toString(): string {
