@@ -22,3 +22,12 @@ test(`at most ${MAX_BY_HAND} notebooks build figures by hand`, () => {
   const byHand = notebooks.filter((path) => BUILDERS.test(codeOf(`notebooks/${path}`)));
   assert.ok(byHand.length <= MAX_BY_HAND, `${byHand.length} notebooks call a builder: ${byHand.join(", ")}`);
 });
+
+test("the notebook of `npm start` exports every figure at the width of a paper", () => {
+  const code = codeOf("notebooks/consensus/commit-latency.ipynb");
+  const calls = code.split(".export(").slice(1);
+  assert.ok(calls.length > 0);
+  for (const call of calls)
+    assert.match(call, /inColumn\(|figureWidth: "(?:column|two columns)"|figures: \{\}/);
+  if (code.includes("inColumn(")) assert.match(code, /const inColumn = .*figureWidth: "column"/);
+});

@@ -1,0 +1,34 @@
+/** The manual's pictures and the notebooks' key charts are fit to print. Redraw them after a change of style. */
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import { test } from "node:test";
+import { svgCollisions } from "../../lib/charts/overlaps.fixture.ts";
+import { galleryPictures } from "./gallery.ts";
+
+const read = (name: string): string => readFileSync(`docs/pictures/${name}`, "utf8");
+const manual = readdirSync("docs/pictures").filter((name) => name.endsWith(".svg"));
+const pictures = [...manual.map((name) => [name, read(name)]), ...galleryPictures()];
+
+test("no caption exceeds 45 words, apart from its caveats and warnings", () => {
+  const captions = pictures.flatMap(([name, svg]) =>
+    [...svg.matchAll(/<desc class="caption">(.*?)<\/desc>/gs)].map(([, text]) => [name, text]),
+  );
+  assert.ok(captions.length > pictures.length / 2, `only ${captions.length} pictures carry their caption`);
+  assert.deepEqual(
+    captions.filter(([, text]) => text.split(" ").length > 45),
+    [],
+  );
+});
+
+test("no text overlaps another or leaves its picture", () => {
+  assert.ok(pictures.length > 80);
+  assert.deepEqual(
+    pictures.flatMap(([name, svg]) => svgCollisions(svg).map((text) => `${name}: ${text}`)),
+    [],
+  );
+});
+
+test("the picture about leases shows Raft with and without them", () => {
+  for (const name of ["Raft", "Raft with leases"])
+    assert.ok(read("experiments-kinds.svg").includes(`>${name}<`), name);
+});
