@@ -65,10 +65,12 @@ export const MEMBERS: Habits = {
     "Use array.push(value), or [...first, ...second]. Protolab's overlay charts several results.",
   "tocsv writecsv toexcel":
     'Use await RESULT.table().save("table.csv"), or RESULT.table().csv() for the text.',
-  "savefig writeimage writehtml": 'Use await CHART.save("figure.pdf"). It also writes svg, png, and html.',
+  "savefig tosvg topng topdf writeimage writehtml":
+    'Use await CHART.save("figure.pdf"). It also writes svg, png, and html.',
   "show figure tightlayout": "A cell displays its last value. Elsewhere in a cell, use displayFigure(CHART).",
   "title suptitle xlabel ylabel labels": 'Use RESULT.plot({ title: "…", xLabel: "…", yLabel: "…" }).',
-  "xscale yscale logx logy loglog semilogx semilogy": 'Use RESULT.plot({ xScale: "log", yScale: "log" }).',
+  "xscale yscale log logx logy loglog semilogx semilogy":
+    'Use RESULT.plot({ xScale: "log", yScale: "log" }).',
   "xlim ylim grid legend xticks yticks updatelayout":
     "Use CHART.withLayout({ yaxis: { range: [0, 10] } }), which takes a Plotly layout.",
   "figsize sizeinches dpi": "Use RESULT.plot({ width: 600, height: 400 }).",
@@ -103,6 +105,7 @@ export const SYNTAX: readonly (readonly [RegExp, string])[] = [
   [/\S +for [\w, ]+ in /, "Write a comprehension as array.filter((x) => x > 0).map((x) => 2 * x)."],
   [/^for [\w, ]+ in /, "Write a loop as for (const x of array) { … }."],
   [/^(?:if|elif|else|while)\b.*:/, "Write if (condition) { … } else { … }, and while (condition) { … }."],
+  [/(?<![\w.])[\d.]+ ?(?:[mun]?s|[kKMG]i?B)\b/, 'Put a quantity in quotes, as in { rtt: "10 ms" }.'],
   [/\bf""/, "Write an f-string as a template string, in backticks, and format a number with x.toFixed(2)."],
   [/\[[-\w ]*:[-\w :]*\]/, "Write a slice as array.slice(from, to), such as ROWS.slice(0, 5)."],
   [/ (?:and|or) |\bnot /, "Write &&, ||, and ! for and, or, and not."],

@@ -50,6 +50,9 @@ const df = r.records(), chart = r.plot(), table = r.table(), pending = Promise.r
     'r["commitLatency"]': "r.records().map(",
     'df["estimate"]': "df.map(",
     'df[["nodes", "estimate"]]': "df.map(",
+    "r.rows.commitLatency": "r.records().map(",
+    "df.map((row) => row.commitLatency)": "row.estimate",
+    "r.records({ nodes: 3 })": "where",
     "r.to_latex()": "r.table().latex()",
     'table.to_csv("a.csv")': 'await table.save("table.csv")',
     "r.map((row) => row)": "r.records().map()",
@@ -72,6 +75,10 @@ test("Python's syntax leads to TypeScript's", () =>
     "const on = True": "true, false, null",
     "n = 5\nn": "const n =",
     'r.plot(x="nodes", y="throughput")': '{ x: "nodes", y: "throughput" }',
+    "for (row of df) {}": "for (const row of",
+    'scenario("raft", { rtt: 10ms })': '"10 ms"',
+    'import protolab from "protolab"': "import * as protolab",
+    'fs.readFileSync("a")': '"node:fs"',
     "study?": "Shift+Tab",
     "%time sizes.run()": "console.time",
     "import pandas as pd": "r.records()",
@@ -103,7 +110,12 @@ test("Plotly leads to a figure as a value, and a missing module does not print t
 });
 
 test("valid selections still compile, and displayFigure shows only its figure", async () => {
-  assert.deepEqual(await errorOf('df[0]["nodes"]; r["rows"]; df["length"]; ({})["a"]; df["note"] = 1;'), []);
+  assert.deepEqual(
+    await errorOf(
+      'df[0]["nodes"]; r["rows"]; df["length"]; ({})["a"]; df["note"] = 1; r.rows[0].measures.commitLatency;',
+    ),
+    [],
+  );
   const shown: string[] = [];
   kernel.onMessage = ({ header, content }) => void ("data" in content && shown.push(header.msg_type));
   await kernel.execute("displayFigure(chart);");

@@ -2,9 +2,11 @@
  * Adds advice to a cell's compiler errors: a missing import, a forgotten `await`, or the equivalent of a Python
  * habit. The rules read the codes of the errors, the syntax tree, and the types, but never a message.
  */
+import { builtinModules } from "node:module";
 import type ts from "typescript";
 import { nearest } from "../../core/errors.ts";
 import { synonym } from "../../core/name-hints.ts";
+import { LATENCY_NAMES } from "../../study/metrics/metrics.ts";
 import {
   filledIn,
   GLOBALS,
@@ -35,6 +37,7 @@ const CODES = {
   name: [2304, 2552, 2686],
   export: [2305, 2724],
   module: [2307],
+  noDefault: [1192],
   member: [2339, 2551],
   notCallable: [2349, 6234],
   argument: [2322, 2345, 2353, 2554, 2555, 2559, 2560, 2769],
@@ -77,24 +80,33 @@ export class CellHints {
     );
   }
 
-  /** Returns an error for each `result["x"]` that selects nothing. A cell's compiler is not strict, and allows it. */
+  /** Returns an error for each `result["x"]` or `record.commitLatency`. These compile, but select nothing. */
   emptySelections(): Diagnostic[] {
     const { file, checker, start: prefix } = this.#cell;
     const found: Diagnostic[] = [];
     const visit = (node: ts.Node): void => {
       this.#ts.forEachChild(node, visit);
-      if (!this.#ts.isElementAccessExpression(node) || !this.#ts.isLiteralExpression(node.argumentExpression))
-        return;
-      const [key, type] = [node.argumentExpression, checker.getTypeAtLocation(node.expression)];
-      const isIndex = has(type, "flatMap") && !Number.isNaN(Number(key.text));
-      const isAssigned =
-        this.#ts.isBinaryExpression(node.parent) &&
-        node.parent.left === node &&
-        this.#isAssignment(node.parent);
-      if (!isTabular(type) || isIndex || isAssigned || has(type, key.text)) return;
+      const key = this.#ts.isElementAccessExpression(node)
+        ? node.argumentExpression
+        : this.#ts.isPropertyAccessExpression(node)
+          ? node.name
+          : undefined;
+      if (key === undefined || (this.#isAssignment(node.parent) && node.parent.left === node)) return;
+      const name = (key as ts.Identifier).text;
+      const isLatency =
+        (LATENCY_NAMES as readonly string[]).includes(name) &&
+        (this.#ts.isPropertyAccessExpression(node) || this.#ts.isLiteralExpression(key));
+      if (!isLatency && !this.#ts.isLiteralExpression(key)) return;
+      const owner = (node as ts.ElementAccessExpression).expression;
+      const type = checker.getTypeAtLocation(owner);
+      const isIndex = has(type, "flatMap") && !Number.isNaN(Number(name));
+      const isEmpty = isRecord(type)
+        ? isLatency
+        : isTabular(type) && !isIndex && this.#ts.isLiteralExpression(key);
+      if (!isEmpty || has(type, name)) return;
       const { line, character } = file.getLineAndCharacterOfPosition(key.getStart());
       const start = { offset: key.getStart() - prefix, line: line - 1, character };
-      const messageText = `Property ${key.getText()} does not exist on '${node.expression.getText()}'.`;
+      const messageText = `Property '${name}' does not exist on '${shortText(owner)}'.`;
       found.push({ start, end: start, messageText, category: 1, code: CODES.member[0] });
     };
     visit(file);
@@ -123,6 +135,7 @@ export class CellHints {
       const pairs = keywords.map(({ left, right }) => `${left.getText()}: ${right.getText()}`);
       return `Pass named arguments as one object: { ${pairs.join(", ")} }`;
     }
+    if (CODES.noDefault.includes(code)) return `Import it as: import * as ${name} from …`;
     if (CODES.module.includes(code)) return isRelative(name) ? undefined : packageAdvice(name, true);
     if (CODES.name.includes(code)) return this.#unknownName(name, node, code === CODES.name[1]);
     const source = this.#ts.findAncestor(node, this.#ts.isImportDeclaration)?.moduleSpecifier.getText();
@@ -154,6 +167,10 @@ export class CellHints {
       one.expression.left.getText() === name;
     if (this.#cell.file.statements.some(assigns) || assigns(parent.parent))
       return `Declare a new variable: const ${name} = …`;
+    if (this.#ts.isForOfStatement(parent) && parent.initializer === node)
+      return `Declare it: for (const ${name} of …)`;
+    if (builtinModules.includes(name) && this.#ts.isPropertyAccessExpression(parent))
+      return `Add: import * as ${name} from "node:${name}"`;
     const exported = this.#lookups.namesBetween("import { ", ' } from "protolab"');
     const library = habitIn(LIBRARIES, name);
     if (library !== undefined) {
@@ -194,6 +211,8 @@ export class CellHints {
     if (has(type, "then")) return awaitAdvice(owner);
     if (has(type, "settingTypes"))
       return `A scenario only describes a system. Use await study(${text}).run().`;
+    if (isRecord(type) && !hasSuggestion)
+      return `Use ${text}.estimate. To select the metric, use RESULT.records({ metrics: "${name}" }).`;
     if (has(type, "scenario", "study")) return this.#equivalent(name);
     const returned = (from: ts.Type, method: string): ts.Type | undefined => {
       const symbol = from.getProperty(method);
@@ -222,7 +241,7 @@ export class CellHints {
     if (isTabular(type) && STEPS.includes(name)) return `Use the result itself: RESULT.${name}().`;
     const use = owner.parent.parent;
     const isCalled = this.#ts.isCallExpression(use) && use.expression === owner.parent;
-    if (isTabular(type) && !isCalled) return this.#about(owner, SELECTION);
+    if (isTabular(type) && !isCalled) return isRows(type) ? SELECTION : this.#about(owner, SELECTION);
     const members = type.getNumberIndexType() === undefined ? membersOf(type) : [];
     return members.length === 0 ? undefined : `${text} has: ${members.join(", ")}`;
   }
@@ -256,7 +275,9 @@ export class CellHints {
     const wanted = this.#cell.checker.getContextualType(property.parent);
     const known = [...new Set((wanted?.isUnion() ? wanted.types : [wanted]).flatMap(membersOf))];
     if (known.length === 0 || known.includes(name)) return undefined;
-    const near = synonym(name, known) ?? nearest(name, known);
+    // A short list is more helpful than a doubtful guess.
+    const near =
+      synonym(name, known) ?? (name.length > 4 && known.length > 12 ? nearest(name, known) : undefined);
     const habit = known.includes("xLabel") ? habitIn(MEMBERS, name) : undefined;
     return habit ?? (near === undefined ? `The options are: ${known.join(", ")}` : `Did you mean ${near}?`);
   }
@@ -294,11 +315,13 @@ const awaitAdvice = (promise: ts.Node): string =>
 const has = (type: ts.Type | undefined, ...names: readonly string[]): boolean =>
   names.every((name) => type?.getProperty(name) !== undefined);
 
+const isRecord = (type: ts.Type | undefined): boolean => has(type, "estimate", "isBelow");
+const isRows = (type: ts.Type): boolean => has(type.getNumberIndexType(), "point", "measures");
 const isResult = (type: ts.Type): boolean => has(type, "rows", "toCommand");
 
-/** Returns true for the types that users mistake for a data frame: a result, its table, and its records. */
+/** Returns true for the types that users mistake for a data frame: a result, its table, rows, and records. */
 const isTabular = (type: ts.Type): boolean =>
-  isResult(type) || has(type, "cells", "latex") || has(type.getNumberIndexType(), "estimate", "isBelow");
+  isResult(type) || has(type, "cells", "latex") || isRecord(type.getNumberIndexType()) || isRows(type);
 
 /** Returns the names of a type's public members. */
 function membersOf(type: ts.Type | undefined): string[] {
