@@ -31,6 +31,7 @@ const FINDINGS: Readonly<Record<string, string>> = {
   "hidden-staleness": "equal, constant delays can hide stale reads",
   "one-copy": "each value has only one copy, so waiting for replication costs nothing",
   handicap: "the default setup handicaps some of the compared systems",
+  "slow-reads": "reads wait for a quorum in some of the systems, but one node serves them in others",
   lockstep: "the users move in lockstep, so the same requests share every batch or fsync",
   "uneven-users": "the users are divided unevenly among the client sites, which shifts the mean",
   "short-warm-up": "the warm-up is too short, so the values may not be those of the steady state",
@@ -47,10 +48,10 @@ const FINDINGS: Readonly<Record<string, string>> = {
 };
 
 /** Returns a warning as a caption states it, without advice if its cause has such a form. */
-export const briefly = (warning: Warning): Warning => ({
-  ...warning,
-  message: FINDINGS[warning.code ?? ""] ?? warning.message,
-});
+export function briefly(warning: Warning): Warning {
+  const [finding, { message }] = [FINDINGS[warning.code ?? ""], warning.at ?? warning];
+  return finding === undefined ? warning : { ...warning, message: warning.message.replace(message, finding) };
+}
 
 /** Whether a warning is only a caveat in a caption: under 1% of requests were lost, or an error rounds to under 10%. */
 export const isMinor = ({ code, fraction = 1 }: Warning): boolean =>

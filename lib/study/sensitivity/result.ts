@@ -282,7 +282,7 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
     const centre = found[1]?.mean ?? 0;
     return tornadoFigure({
       title: `Sensitivity of the ${name} to each parameter`,
-      note: this.source(),
+      note: withPrintUnits(`Labels give the parameters' values. ${this.source()}`),
       ...warned(this.warnings, 1),
       ...words,
       x: { name, dimension },

@@ -1,6 +1,6 @@
 /** The text output that the results of `whereItHolds` and `crossover` share. */
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
-import { type FigureText, withOverrides } from "../../charts/figure-text.ts";
+import { DEFAULT_TITLE, type FigureText, withOverrides } from "../../charts/figure-text.ts";
 import { refuseUnknown } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
 import { type FigureWords, WORD_KEYS, warned } from "../plots/figure-text.ts";
@@ -20,8 +20,11 @@ export abstract class SearchResult extends BaseResult {
   /** Returns the text of a chart, with the caller's changes. */
   protected chartText(title: string, subtitle: string, words: FigureWords = {}): FigureText {
     refuseUnknown("plot", "option", Object.getOwnPropertyNames(words), WORD_KEYS);
-    const note = `seed ${this.seed}, ${this.operations.toLocaleString("en-US")} operations simulated`;
-    return withOverrides({ title, subtitle, note, ...warned(this.warnings, 1) }, words);
+    const note = `${this.operations.toLocaleString("en-US")} operations simulated, seed ${this.seed}`;
+    return withOverrides(
+      { title, [DEFAULT_TITLE]: title, subtitle, note, ...warned(this.warnings, 1) },
+      words,
+    );
   }
 
   override toString(): string {
