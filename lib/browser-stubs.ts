@@ -61,6 +61,7 @@ export const protocolCodes: typeof protocolCode.protocolCodes = async () => ({
  * protocol.
  */
 export const formulasReading: typeof protocolFormulas.formulasReading = () => [];
+export const shippedModels: typeof protocolFormulas.shippedModels = () => [];
 export const isShipped: typeof protocolFormulas.isShipped = () => false;
 export const shippedModel: typeof protocolFormulas.shippedModel = needsNode("looking up a model by name");
 export const loadModel: typeof modelFiles.loadModel = needsDisk("loading a model's file");

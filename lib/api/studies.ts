@@ -14,6 +14,7 @@ export type { DeploymentFacts, ServiceFacts } from "../input/traces/facts.ts";
 export type { TracedCall } from "../input/traces/read-traces.ts";
 export { claim } from "../notebook/claim.ts";
 export type { MetricSuffixes, SharedSettings, SystemSettings } from "../protocols/settings/names.ts";
+export { type Formula, type FormulaOptions, formula } from "../scenario/formula.ts";
 export {
   type ImportedEndpoint,
   importTraces,
@@ -164,6 +165,8 @@ export type { Agreement, ValidityRow } from "../study/validity/agreement.ts";
 export type { SearchRange, SearchRanges } from "../study/validity/axis.ts";
 export type { CrossoverOptions } from "../study/validity/crossover.ts";
 export type { Crossing, CrossoverResult, CrossoverRow } from "../study/validity/crossover-result.ts";
+export type { GapOptions } from "../study/validity/gap.ts";
+export type { GapResult, GapRow } from "../study/validity/gap-result.ts";
 export type { ValidityOptions } from "../study/validity/holds.ts";
 export type { ValidityBoundary, ValidityResult } from "../study/validity/holds-result.ts";
 export type { MissedComponent } from "../study/validity/missed-component.ts";

@@ -4,6 +4,7 @@ import type { NumberParameter } from "../core/settings/parameters.ts";
 import type { Feature } from "../core/spec/features.ts";
 import { readEquation } from "../formula/equation.ts";
 import { symbolsOf } from "../formula/expression.ts";
+import { type Symbols, settingSymbol } from "../formula/field-symbols.ts";
 import { defineModel } from "../formula/model.ts";
 import type { AnyModel, NumberInput, Quantity } from "../formula/model-types.ts";
 import { unrepresented } from "../protocols/declarations.ts";
@@ -20,7 +21,7 @@ import { mapValues } from "./forms.ts";
 import { HANDLER_PER_BYTE, HANDLER_TIME } from "./handler-time.ts";
 import type { Structure } from "./structure.ts";
 import type { Subject } from "./subject.ts";
-import { INPUTS, inputName, PATH_INPUTS, RESULTS, type Symbols, settingSymbol } from "./symbols.ts";
+import { INPUTS, inputName, PATH_INPUTS, RESULTS } from "./symbols.ts";
 
 /** A model definition as plain data. */
 export interface DerivedDefinition {

@@ -1,4 +1,6 @@
 /** Writes a derivation's results for readers, as plain text and as LaTeX. */
+
+import type { Symbols } from "../formula/field-symbols.ts";
 import { type Count, ZERO } from "./counts.ts";
 import { neededFor, symbolsFor } from "./definition.ts";
 import { type Equations, type Limit, limitsOf } from "./equations.ts";
@@ -8,7 +10,7 @@ import { type Form, formAt, isExact } from "./forms.ts";
 import { type Load, RESOURCES } from "./load.ts";
 import { type Typeset, typeset } from "./notation.ts";
 import type { RequestKind, Structure } from "./structure.ts";
-import { RESULTS, type Symbols } from "./symbols.ts";
+import { RESULTS } from "./symbols.ts";
 import { evaluated } from "./terms.ts";
 
 /** An expression, and whether all of its counts were identified exactly rather than approximated. */

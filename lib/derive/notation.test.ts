@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { settingSymbol } from "../formula/field-symbols.ts";
 import { typeset } from "./notation.ts";
-import { INPUTS, inputName, settingSymbol } from "./symbols.ts";
+import { INPUTS, inputName } from "./symbols.ts";
 
 test("powers, signs, and logarithms get only the parentheses that they need", () => {
   for (const [expression, text] of [

@@ -1,7 +1,7 @@
 /** Typesets an expression the way papers do, as plain text and as LaTeX. */
 import { readEquation } from "../formula/equation.ts";
 import type { Expression } from "../formula/expression.ts";
-import type { Symbols } from "./symbols.ts";
+import type { Symbols } from "../formula/field-symbols.ts";
 
 /** An expression for readers. Both forms take sizes and bandwidths in the same unit, so no factor 8 appears. */
 export interface Typeset {

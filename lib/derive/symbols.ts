@@ -1,31 +1,5 @@
 /** The symbols of derived formulas: their notation, dimension, and meaning. */
-import type { Dimension } from "../core/units.ts";
-
-export interface SymbolInfo {
-  /** The symbol in plain text. */
-  readonly text: string;
-  readonly tex: string;
-  readonly dimension: Dimension;
-  readonly meaning: string;
-}
-
-export type Symbols = Readonly<Record<string, SymbolInfo>>;
-
-type Row = readonly [text: string, tex: string, dimension: Dimension, meaning: string];
-
-const table = (rows: Readonly<Record<string, Row>>): Symbols =>
-  Object.fromEntries(
-    Object.entries(rows).map(([name, [text, tex, dimension, meaning]]) => [
-      name,
-      { text, tex, dimension, meaning },
-    ]),
-  );
-
-/** Returns the plain text and the LaTeX of a letter with a subscript. */
-const sub = (letter: string, index: string): readonly [string, string] => [
-  `${letter}_${index}`,
-  `${letter}_{\\mathrm{${index}}}`,
-];
+import { FIELD, type SymbolCells, type Symbols, sub, symbolsFrom } from "../formula/field-symbols.ts";
 
 /** The inputs that causal graphs supply, and the latency that each one gives when the wait is added. */
 export const PATH_INPUTS = (["commit", "client"] as const).flatMap((metric) =>
@@ -35,7 +9,7 @@ export const PATH_INPUTS = (["commit", "client"] as const).flatMap((metric) =>
   }),
 );
 
-const pathRows = (role: "input" | "output", letter: string, more = ""): Record<string, Row> =>
+const pathRows = (role: "input" | "output", letter: string, more = ""): Record<string, SymbolCells> =>
   Object.fromEntries(
     PATH_INPUTS.map(({ metric, statistic, [role]: name }) => [
       name,
@@ -43,22 +17,22 @@ const pathRows = (role: "input" | "output", letter: string, more = ""): Record<s
     ]),
   );
 
-export const INPUTS: Symbols = table({
+export const INPUTS: Symbols = symbolsFrom({
   ...pathRows("input", "P", " by the formula for any geography, without W"),
-  nodes: ["n", "n", "one", "number of nodes"],
-  rate: ["λ", "\\lambda", "rate", "requests per second"],
-  readShare: ["r", "r", "one", "fraction of requests that are reads"],
-  payload: ["s", "s", "size", "payload size"],
-  header: ["h", "h", "size", "fixed size of a message"],
+  nodes: FIELD.nodes,
+  rate: FIELD.rate,
+  readShare: FIELD.readShare,
+  payload: FIELD.payload,
+  header: FIELD.headerBytes,
   delay: ["δ", "\\delta", "time", "one-way delay between nodes, which is half of rtt plus any cpuDelay"],
-  bandwidth: ["b", "b", "bandwidth", "bandwidth of a node's link"],
-  fsync: [...sub("t", "fsync"), "time", "duration of an fsync"],
-  diskBandwidth: [...sub("b", "disk"), "bandwidth", "write bandwidth of a disk"],
-  cpuSend: [...sub("t", "send"), "time", "CPU time to send a message"],
-  cpuReceive: [...sub("t", "recv"), "time", "CPU time to receive a message"],
-  cpuRequest: [...sub("t", "req"), "time", "CPU time to receive a client's request"],
-  cpuReply: [...sub("t", "reply"), "time", "CPU time to send a reply"],
-  cpuPerByte: [...sub("t", "byte"), "timePerByte", "CPU time per byte"],
+  bandwidth: FIELD.bandwidth,
+  fsync: FIELD.fsync,
+  diskBandwidth: FIELD.diskBandwidth,
+  cpuSend: FIELD.cpuSend,
+  cpuReceive: FIELD.cpuReceive,
+  cpuRequest: FIELD.cpuRequest,
+  cpuReply: FIELD.cpuReply,
+  cpuPerByte: FIELD.cpuPerByte,
   handlerTime: [...sub("t", "work"), "time", "time that the handlers' code spends, as measured"],
   handlerPerByte: [
     ...sub("t", "perByte"),
@@ -69,7 +43,7 @@ export const INPUTS: Symbols = table({
   fixedDelay: [...sub("t", "fixed"), "time", "mean wait that no cost or setting explains, as measured"],
 });
 
-export const RESULTS: Symbols = table({
+export const RESULTS: Symbols = symbolsFrom({
   ...pathRows("output", "T"),
   writeLatency: [...sub("T", "write"), "time", "latency of a write in an idle system"],
   readLatency: [...sub("T", "read"), "time", "latency of a read in an idle system"],
@@ -90,7 +64,7 @@ export const RESULTS: Symbols = table({
   workerDemand: [...sub("D", "worker"), "time", "time per request on the busiest worker"],
   diskDemand: [...sub("D", "disk"), "time", "transfer time per request on the busiest disk"],
   unbatchedDemand: [...sub("D", "alone"), "time", "time per request at the bottleneck without batching"],
-  capacity: ["C", "C", "rate", "highest sustainable request rate"],
+  capacity: FIELD.capacity,
   utilization: ["ρ", "\\rho", "one", "utilization of the bottleneck"],
   cpuWait: [...sub("W", "cpu"), "time", "M/D/1 wait at the busiest CPU"],
   sendWait: [...sub("W", "send"), "time", "wait behind the sends of other requests"],
@@ -112,8 +86,8 @@ export const RESULTS: Symbols = table({
     "the same if a queue in front of the disk spaces the records out",
   ],
   wait: ["W", "W", "time", "mean extra latency under load; its factors are fitted"],
-  commitLatency: ["T", "T", "time", "mean commit latency"],
-  clientLatency: [...sub("T", "client"), "time", "mean latency at the client"],
+  commitLatency: FIELD.commitLatency,
+  clientLatency: FIELD.clientLatency,
 });
 
 /** Returns the model input for a protocol setting. It has the setting's name unless that name is taken. */
@@ -121,18 +95,3 @@ export const inputName = (setting: string): string =>
   Object.hasOwn(INPUTS, setting) || Object.hasOwn(RESULTS, setting) || !/^[A-Za-z][A-Za-z0-9]+$/.test(setting)
     ? `${setting.replace(/[^A-Za-z0-9]/g, "")}Setting`
     : setting;
-
-const SHORT_NAMES: Readonly<Record<string, readonly [text: string, tex: string]>> = {
-  quorum: ["q", "q"],
-  fastQuorum: sub("q", "fast"),
-  signTime: sub("t", "sign"),
-  verifyTime: sub("t", "verify"),
-};
-
-/** Describes a protocol setting as a symbol. */
-export function settingSymbol(setting: string, dimension: Dimension, meaning: string): SymbolInfo {
-  const word = setting.replace(/[^A-Za-z0-9]/g, "");
-  const [text, tex] =
-    SHORT_NAMES[setting] ?? (dimension === "time" ? sub("t", word) : [word, `\\mathit{${word}}`]);
-  return { text, tex, dimension, meaning };
-}

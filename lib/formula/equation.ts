@@ -22,7 +22,7 @@ export interface Condition {
   readonly expression: Extract<Expression, { kind: "compare" }>;
 }
 
-const NAME = /^[A-Za-z][A-Za-z0-9]*$/;
+const NAME = /^[A-Za-z]\w*$/;
 /**
  * Names that a model's symbols must not have. They are reserved in mathjs or in JavaScript. JavaScript
  * matters because symbols become variables in the generated code.
@@ -34,7 +34,7 @@ const RESERVED =
 export function checkName(where: string, name: string): void {
   if (!NAME.test(name) || RESERVED.test(name) || Object.hasOwn(CONSTANTS, name)) {
     throw new DomainError(
-      `${where}: symbol name must be letters and digits and not a reserved word, got ${show(name)}`,
+      `${where}: symbol name must be letters, digits, and underscores, and not a reserved word, got ${show(name)}`,
     );
   }
 }
@@ -69,7 +69,7 @@ function readExpression(where: string, text: string): Pick<Equation, "expression
  */
 export function readEquation(id: string, text: string): Equation {
   const where = `${id}: equation ${JSON.stringify(text)}`;
-  const split = /^\s*([A-Za-z][A-Za-z0-9]*)\s*=(?!=)\s*(.+)$/s.exec(text);
+  const split = /^\s*([A-Za-z]\w*)\s*=(?!=)\s*(.+)$/s.exec(text);
   if (split === null) throw new DomainError(`${where} must have the form "symbol = expression"`);
   const [, target, right] = split;
   return { text, target, right, ...readExpression(where, right) };
@@ -108,6 +108,35 @@ export function latexOf(tree: MathNode, notation: Notation): string {
     .replace(/\s+/g, " ")
     .replace(/\\cdot(?=[A-Za-z])/g, "\\cdot ")
     .trim();
+}
+
+/** Regroups each product so that no fraction is nested in a numerator: `a / b * c / d` becomes `(a / b) * (c / d)`. */
+export function withFlatFractions(tree: MathNode): MathNode {
+  const { OperatorNode } = loadMathjs();
+  const operands = (node: MathNode, op: string): MathNode[] | undefined =>
+    node instanceof OperatorNode && node.op === op ? node.args : undefined;
+  const times = (left: MathNode, right: MathNode): MathNode =>
+    new OperatorNode("*", "multiply", [left, right]);
+  const node = tree.map(withFlatFractions);
+  const [numerator, denominator] = operands(node, "/") ?? [];
+  const factors: MathNode[] = [];
+  for (let pair = numerator && operands(numerator, "*"); pair; pair = operands(pair[0], "*")) {
+    factors.unshift(pair[1]);
+    if (operands(pair[0], "/"))
+      return times(pair[0], new OperatorNode("/", "divide", [factors.reduce(times), denominator]));
+  }
+  return node;
+}
+
+/** Returns a tree in which each symbol that has a definition is replaced by that definition. */
+export function expanded(tree: MathNode, definitionOf: (name: string) => string | undefined): MathNode {
+  const { OperatorNode, ParenthesisNode } = loadMathjs();
+  return tree.transform((node, path) => {
+    const text = node.type === "SymbolNode" && path !== "fn" && definitionOf((node as SymbolNode).name);
+    if (!text) return node;
+    const inner = expanded(parseTree("formula", text), definitionOf);
+    return inner instanceof OperatorNode && path ? new ParenthesisNode(inner) : inner;
+  });
 }
 
 /** A partial derivative. */

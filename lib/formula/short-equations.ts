@@ -1,14 +1,17 @@
 /** Builds a model from a line of equations, such as `commitLatency = rtt + (nodes - 1) * payload / bandwidth`. */
 
+import type { MathNode } from "mathjs";
 import { DomainError, show, unknownName } from "../core/errors.ts";
 import { LIMITS } from "../core/limits.ts";
 import { type Dimension, parseQuantity, SI_UNIT } from "../core/units.ts";
 import { DIMENSIONLESS, readDimension, unitText } from "./dimension.ts";
-import { type Kind, kindOf } from "./dimension-check.ts";
-import { latexOf, readCondition, readEquation } from "./equation.ts";
-import { CONSTANTS, symbolsOf } from "./expression.ts";
+import { type Kind, kindOf, type Scope } from "./dimension-check.ts";
+import { expanded, latexOf, readCondition, readEquation, withFlatFractions } from "./equation.ts";
+import { BUILT_IN, CONSTANTS, type Expression, partsOf, symbolsOf } from "./expression.ts";
+import { FIELD, settingSymbol, texOfName } from "./field-symbols.ts";
 import { defineModel } from "./model.ts";
-import type { AnyModel, NumberInput, Quantity } from "./model-types.ts";
+import type { AnyModel, ModelFunction, NumberInput, Quantity, SymbolRow } from "./model-types.ts";
+import { commentsOf, statementsOf } from "./statement-list.ts";
 
 /** The names that equations can use. */
 export interface Vocabulary {
@@ -16,6 +19,10 @@ export interface Vocabulary {
   readonly settings: Readonly<Record<string, Dimension>>;
   /** Returns the metric that a name such as `commitLatency.p99` refers to, if any. */
   metric(name: string): { readonly reference: string; readonly dimension: Dimension } | undefined;
+  /** Returns the function of a name and a number of arguments, or throws a DomainError that lists the known ones. */
+  functionNamed(where: string, name: string, count: number): ModelFunction;
+  /** The LaTeX and the meaning of any name, in place of the usual ones. */
+  readonly notation?: Readonly<Record<string, { readonly tex?: string; readonly meaning?: string }>>;
 }
 
 export interface EquationModel extends AnyModel {
@@ -23,12 +30,21 @@ export interface EquationModel extends AnyModel {
   readonly text: string;
   /** The inputs to fit. Their defaults are starting values. */
   readonly unknowns: readonly string[];
+  /**
+   * Returns a quantity as one mathjs expression over the settings, for further algebra. Its numbers are in SI units,
+   * so a size in bytes over a bandwidth in bit/s has a factor of 8.
+   *
+   * @param name the quantity, which defaults to the last metric
+   */
+  toMathjs(name?: string): MathNode;
 }
 
 /** Matches a number with a unit, such as `2 ms`, `1Gbit/s`, or `500/s`. */
 const LITERAL =
   /(?<![\w.])(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?\s*(?:[a-zµ]+(?:\/(?:s|B)\b)?|\/s\b|%)(?![\w(])/gi;
 const ASSIGNMENT = /^([A-Za-z][\w.]*)\s*=(?!=)\s*(.*)$/s;
+/** Matches the LaTeX of a short fraction in a floor or a ceiling, which papers write on one line. */
+const ROUNDED_FRACTION = /\\left\\l(floor|ceil)\\frac\{ ?(\w+)\}\{ ?(\w+)\}\\right\\r\1/g;
 const DIMENSIONS = Object.keys(SI_UNIT) as Dimension[];
 
 /** Whether a text is an equation, and not the name or the path of a model. */
@@ -45,32 +61,68 @@ function quantityIn(text: string): { readonly dimension: Dimension; readonly def
   return undefined;
 }
 
-const texOf = (name: string): string => (name.length === 1 ? name : `\\mathit{${name.replace("_", "\\_")}}`);
+const targetOf = (name: string): string => name.replace(/\.(\w)/g, (_, first: string) => first.toUpperCase());
 
 /** Collects the parts of a model definition, one statement at a time. */
 class Statements {
   readonly inputs: Record<string, NumberInput> = {};
   readonly between: Record<string, Quantity> = {};
   readonly outputs: Record<string, Quantity> = {};
+  readonly functions: Record<string, ModelFunction> = {};
   readonly predicts: Record<string, string> = {};
-  readonly equations: string[] = [];
+  /** The right-hand side of each equation, by the name that it defines. */
+  readonly rights: Record<string, string> = {};
   readonly stable: string[] = [];
   readonly unknowns: string[] = [];
+  /** The inputs that stand for numbers with a unit. */
+  readonly literals: string[] = [];
+  /** The LaTeX of each equation's right-hand side. */
   readonly typeset: Record<string, string> = {};
+  /** The LaTeX of the conditions, by the equation that precedes them. */
+  readonly conditions: Record<string, string[]> = {};
   private readonly vocabulary: Vocabulary;
   /** False if the user converts between bits and bytes. */
   private readonly convertsBits: boolean;
+  private readonly comments: Readonly<Record<string, string>>;
+  private readonly pending: string[];
+  /** The LaTeX of the names that the user defines. The usual symbol of a setting gives way to them. */
+  private readonly ownTex: readonly string[];
 
-  constructor(vocabulary: Vocabulary, convertsBits: boolean) {
+  constructor(
+    vocabulary: Vocabulary,
+    statements: readonly string[],
+    comments: Readonly<Record<string, string>>,
+  ) {
+    this.comments = comments;
     this.vocabulary = vocabulary;
-    this.convertsBits = convertsBits;
+    this.convertsBits = !statements.join().includes("bitsPerByte");
+    this.pending = [...statements];
+    this.ownTex = [
+      ...statements.map((one) => texOfName(ASSIGNMENT.exec(one)?.[1] ?? "")),
+      ...Object.values(vocabulary.notation ?? {}).flatMap(({ tex }) => tex ?? []),
+    ];
+    while (this.pending.length > 0) this.add(this.pending.splice(0, 1)[0]);
   }
 
-  private symbolOf(name: string): Quantity | undefined {
+  symbolOf(name: string): Quantity | undefined {
     return [this.inputs, this.between, this.outputs].find((table) => Object.hasOwn(table, name))?.[name];
   }
 
-  add(statement: string): void {
+  /** Returns the LaTeX and the meaning of a name. The user's notation wins, then the field's, then the fallback. */
+  private described(name: string, meaning: string, fallback?: string): Pick<Quantity, "tex" | "meaning"> {
+    const [stem, statistic] = name.split(".");
+    const field =
+      fallback !== undefined && Object.hasOwn(FIELD, stem) ? FIELD[stem as keyof typeof FIELD] : undefined;
+    const usual = field?.[1] ?? fallback;
+    const tex = usual === undefined || this.ownTex.includes(usual) ? texOfName(stem) : usual;
+    return {
+      tex: statistic === undefined ? tex : `${tex}^{\\mathrm{${statistic}}}`,
+      meaning: this.comments[name] || (statistic === undefined && field?.[3]) || meaning,
+      ...this.vocabulary.notation?.[name],
+    };
+  }
+
+  private add(statement: string): void {
     const where = `model: ${show(statement)}`;
     const operators = statement.split(/[-+*/^()]/).length - 1;
     if (operators > LIMITS.statementOperators)
@@ -78,48 +130,69 @@ class Statements {
         `${where} must have <= ${LIMITS.statementOperators} operators and parentheses, got ${operators}`,
       );
     const [, name, right] = ASSIGNMENT.exec(statement) ?? [];
-    if (name === undefined) {
-      const plain = this.withoutLiterals(statement);
-      this.declare(where, symbolsOf(readCondition("model", plain).expression));
-      this.stable.push(this.inBytes(plain));
-    } else if (this.symbolOf(name) !== undefined)
+    if (name === undefined) this.addCondition(where, this.withoutLiterals(statement));
+    else if (this.symbolOf(name) !== undefined)
       throw new DomainError(`${where} must define a new name, but ${name} is already in use`);
     else if (right.startsWith("?")) this.addUnknown(where, name, right.slice(1).trim());
     else this.addEquation(where, name, this.withoutLiterals(right));
   }
 
+  private addCondition(where: string, text: string): void {
+    this.declare(where, readCondition("model", text).expression);
+    this.stable.push(this.inBytes(text));
+    const last = Object.keys(this.typeset).at(-1) ?? "";
+    this.conditions[last] = [...(this.conditions[last] ?? []), this.latexOf(text)];
+  }
+
   private addUnknown(where: string, name: string, unit: string): void {
     const start = quantityIn(`1 ${unit}`.trim());
     if (start === undefined) throw new DomainError(`${where} must end in a unit, such as "${name} = ? ms"`);
-    this.inputs[name] = { ...start, tex: texOf(name), meaning: "fitted constant" };
+    this.inputs[name] = { ...start, ...this.described(name, "fitted constant") };
     this.unknowns.push(name);
   }
 
   private addEquation(where: string, name: string, right: string): void {
-    const target = name.replace(/\.(\w)/g, (_, first: string) => first.toUpperCase());
-    const { expression, tree } = readEquation("model", `${target} = ${right}`);
-    this.declare(where, symbolsOf(expression));
-    const equation = `${target} = ${this.inBytes(right)}`;
-    const kinds = [...symbolsOf(expression)].flatMap((key): [string, Kind][] => {
-      const known = this.symbolOf(key);
-      return known === undefined ? [] : [[key, readDimension(where, known.dimension)]];
-    });
-    const scope = { where, symbols: new Map(kinds), functions: new Map() };
-    const kind = kindOf(readEquation("model", equation).expression, scope);
+    const target = targetOf(name);
+    this.declare(where, readEquation("model", `${target} = ${right}`).expression);
+    const converted = this.inBytes(right);
+    const kind = kindOf(readEquation("model", `${target} = ${converted}`).expression, this.scopeOf(where));
     const metric = this.vocabulary.metric(name);
     const unit = unitText(typeof kind === "string" ? DIMENSIONLESS : kind);
     const wanted = metric && unitText(readDimension(where, metric.dimension));
     if (wanted !== undefined && kind !== "zero" && wanted !== unit)
       throw new DomainError(`${where} has the unit ${unit}, but ${name} has the unit ${wanted}`);
-    const symbol = (key: string): string => this.symbolOf(key)?.tex ?? (key === "pi" ? "\\pi" : texOf(key));
-    this.typeset[target] = `${texOf(name)} = ${latexOf(tree(), { symbol, call: () => "" })}`;
+    this.typeset[target] = this.latexOf(right);
     (metric ? this.outputs : this.between)[target] = {
-      tex: texOf(name),
+      ...this.described(name, metric ? name : "", metric && texOfName(name.split(".")[0])),
       dimension: metric?.dimension ?? unit,
-      meaning: name,
     };
     if (metric) this.predicts[metric.reference] = target;
-    this.equations.push(equation);
+    this.rights[target] = converted;
+  }
+
+  private scopeOf(where: string): Scope {
+    const kind = (dimension: string): Kind => readDimension(where, dimension as Quantity["dimension"]);
+    const symbols = Object.entries({ ...this.inputs, ...this.between, ...this.outputs });
+    const functions = Object.entries(this.functions);
+    return {
+      where,
+      symbols: new Map(symbols.map(([name, { dimension }]) => [name, kind(dimension)])),
+      functions: new Map(
+        functions.map(([name, one]) => [
+          name,
+          { arguments: one.arguments.map(kind), result: kind(one.result) },
+        ]),
+      ),
+    };
+  }
+
+  private latexOf(text: string): string {
+    const latex = latexOf(withFlatFractions(readEquation("model", `x = ${text}`).tree()), {
+      symbol: (name) => this.symbolOf(name)?.tex ?? (name === "pi" ? "\\pi" : "8"),
+      call: (name) => this.functions[name]?.tex ?? "",
+    }).replace(ROUNDED_FRACTION, "\\l$1 $2/$3 \\r$1");
+    // Papers write products of letters without a dot. Words and numbers need it.
+    return /\\mathit|\\text/.test(latex) ? latex : latex.replace(/\\cdot\s*(?![\s\d])/g, "\\, ");
   }
 
   /** Replaces each number that has a unit with a constant input. */
@@ -129,22 +202,30 @@ class Statements {
       if (quantity === undefined) return literal;
       const name = `literal${Object.keys(this.inputs).length}`;
       this.inputs[name] = { ...quantity, tex: `\\text{${literal.replace("%", "\\%")}}`, meaning: literal };
+      this.literals.push(name);
       return name;
     });
   }
 
-  /** Makes an input of each setting among the names. */
-  private declare(where: string, names: Iterable<string>): void {
-    const { settings } = this.vocabulary;
-    for (const name of names) {
-      if (this.symbolOf(name) !== undefined || Object.hasOwn(CONSTANTS, name)) continue;
-      if (!Object.hasOwn(settings, name)) {
+  /** Resolves the names in an expression: functions, settings, and quantities that a later statement defines. */
+  private declare(where: string, expression: Expression): void {
+    const { settings, functionNamed } = this.vocabulary;
+    for (const { name, args } of callsIn(expression))
+      if (!Object.hasOwn(BUILT_IN, name)) this.functions[name] = functionNamed(where, name, args.length);
+    for (const name of symbolsOf(expression)) {
+      const later = this.pending.findIndex((one) => targetOf(ASSIGNMENT.exec(one)?.[1] ?? "") === name);
+      if (this.symbolOf(name) !== undefined) continue;
+      if (later >= 0) this.add(this.pending.splice(later, 1)[0]);
+      else if (Object.hasOwn(settings, name)) {
+        const { tex } = settingSymbol(name, settings[name], name);
+        const described = this.described(name, name, name.length === 1 ? name : tex);
+        this.inputs[name] = { ...described, dimension: settings[name] };
+      } else {
         const { message } = unknownName(where, "setting", name, Object.keys(settings));
         throw new DomainError(
-          `${message}; to fit a constant, declare it with its unit, as in "${name} = ? ms"`,
+          `${message}; define a constant as in "${name} = 2 ms", or fit it with "${name} = ? ms"`,
         );
       }
-      this.inputs[name] = { tex: texOf(name), dimension: settings[name], meaning: name };
     }
   }
 
@@ -156,40 +237,81 @@ class Statements {
   }
 }
 
+const callsIn = (e: Expression): Extract<Expression, { kind: "call" }>[] => [
+  ...(e.kind === "call" ? [e] : []),
+  ...partsOf(e).flatMap(callsIn),
+];
+
+/** Returns the methods that show the equations as the user wrote them, without constant inputs or a factor of 8. */
+function writtenForms(
+  read: Statements,
+  model: AnyModel,
+): Pick<EquationModel, "latex" | "symbols" | "toMathjs"> {
+  const { typeset, conditions, rights, inputs, literals, outputs } = read;
+  const rows: readonly SymbolRow[] = model.symbols().filter(({ name }) => !literals.includes(name));
+  const known = (name: string): string => {
+    if (Object.hasOwn(rights, targetOf(name))) return targetOf(name);
+    throw unknownName(model.id, "symbol", name, Object.keys(rights));
+  };
+  const line = (name: string, mark = ""): string => `${read.symbolOf(name)?.tex} ${mark}= ${typeset[name]}`;
+  const lines = (mark: string): string[] =>
+    Object.keys(typeset).map((name, i) =>
+      [line(name, mark), ...(i === 0 ? (conditions[""] ?? []) : []), ...(conditions[name] ?? [])].join(
+        ", \\quad ",
+      ),
+    );
+  const definitionOf = (name: string): string | undefined => {
+    if (literals.includes(name)) return String(inputs[name].default);
+    return name === "bitsPerByte"
+      ? String(CONSTANTS.bitsPerByte)
+      : Object.hasOwn(rights, name)
+        ? rights[name]
+        : undefined;
+  };
+  return {
+    latex(name) {
+      if (name !== undefined) return line(known(name));
+      return lines("").length === 1
+        ? lines("")[0]
+        : `\\begin{aligned} ${lines("&").join(" \\\\ ")} \\end{aligned}`;
+    },
+    symbols: () => rows,
+    toMathjs: (name = Object.keys(outputs).at(-1) as string) =>
+      expanded(readEquation(model.id, `x = ${rights[known(name)]}`).tree(), definitionOf),
+  };
+}
+
 /**
- * Builds a model from statements that semicolons or line breaks separate. A statement is one of these:
+ * Builds a model from statements that semicolons or line breaks separate, in any order. A statement is one of these:
  *
  * - `name = expression`, which predicts the metric of that name or defines an intermediate value
  * - `name = ? unit`, which declares a constant to fit
  * - a comparison, which is a condition for a steady state
  *
+ * @param name the title. Defaults to "Formula" or "Fitted formula", with the number that ends the ID.
  * @throws DomainError for an unknown name or inconsistent units
  */
-export function equationModel(id: string, given: string, vocabulary: Vocabulary): EquationModel {
-  const lines = given.split(/[;\n]/).flatMap((line) => line.trim() || []);
-  const read = new Statements(vocabulary, !given.includes("bitsPerByte"));
+export function equationModel(
+  id: string,
+  given: string,
+  vocabulary: Vocabulary,
+  name?: string,
+): EquationModel {
+  const statements = statementsOf(given);
   const isUnknown = (line: string): boolean => /=\s*\?/.test(line);
-  for (const line of [...lines.filter(isUnknown), ...lines.filter((one) => !isUnknown(one))]) read.add(line);
-  const { inputs, between, outputs, predicts, equations, stable, unknowns, typeset } = read;
-  const text = lines.join("; ");
+  const read = new Statements(
+    vocabulary,
+    [...statements.filter(isUnknown), ...statements.filter((one) => !isUnknown(one))],
+    commentsOf(given),
+  );
+  const { inputs, between, outputs, functions, predicts, rights, stable, unknowns } = read;
+  const text = statements.join("; ");
   if (Object.keys(outputs).length === 0)
     throw new DomainError(`model: ${show(text)} must predict a metric, as in "commitLatency = rtt + fsync"`);
-  const title = `${unknowns.length > 0 ? "Fitted formula" : "Formula"}${id.replace(/\D+/, " ").trimEnd()}`;
-  const model = defineModel({
-    id,
-    title,
-    cites: [],
-    assumes: [],
-    inputs,
-    between,
-    outputs,
-    predicts,
-    equations,
-    stable,
-  });
-  const latex = (symbol?: string): string =>
-    symbol === undefined
-      ? Object.values(typeset).join(", \\quad ")
-      : (typeset[symbol] ?? model.latex(symbol));
-  return Object.assign(model, { text, unknowns, latex }) as unknown as EquationModel;
+  const title =
+    name ?? `${unknowns.length > 0 ? "Fitted formula" : "Formula"}${id.replace(/\D+/, " ").trimEnd()}`;
+  const equations = Object.entries(rights).map(([target, right]) => `${target} = ${right}`);
+  const parts = { inputs, between, outputs, functions, predicts, equations, stable };
+  const model = defineModel({ id, title, cites: [], assumes: [], ...parts }) as unknown as AnyModel;
+  return Object.assign(model, { text, unknowns, label: name }, writtenForms(read, model));
 }

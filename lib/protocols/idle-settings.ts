@@ -157,7 +157,12 @@ function isDefault(protocol: AnyProtocol, name: string, value: unknown): boolean
   return fallback === undefined || isSame(value, fallback);
 }
 
-/** Returns the value that a setting would have in this system if the user had omitted it. */
+/** Returns the value that a protocol's setting would have in a system if the user had omitted it. */
+export function usualValue(system: SystemSpec, name: string): unknown {
+  const setup = { system, settings: system.settings, nodes: system.network.placement.length };
+  return derivedDefault(protocolNamed(system.protocol), name, setup, givenOf(system)?.settings);
+}
+
 function derivedDefault(
   protocol: AnyProtocol,
   name: string,

@@ -1,7 +1,7 @@
 /** The types that give the study of a scenario its completions. */
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
+import type { PointFunctions } from "./comparison/compare-spec.ts";
 import type { ComparableModel, CompareOptions } from "./comparison/comparison.ts";
-import type { MetricFunctions } from "./comparison/function-model.ts";
 import type { Axes, PointShape } from "./planning/points.ts";
 import type { AnyPoint } from "./plots/sweep-options.ts";
 import type { Study, StudyDefinition } from "./study.ts";
@@ -38,7 +38,7 @@ export interface ScenarioStudy<Settings, Swept extends string = never> extends S
     options?: CompareOptions<SweptPoint<Swept>>,
   ): ScenarioStudy<Settings, Swept>;
   compareWith(
-    given: MetricFunctions<SweptPoint<Swept>>,
+    given: PointFunctions<SweptPoint<Swept>>,
     options?: CompareOptions<SweptPoint<Swept>>,
   ): ScenarioStudy<Settings, Swept>;
 }

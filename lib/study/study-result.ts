@@ -64,6 +64,8 @@ import {
 } from "./tables/records.ts";
 import { studyTable, type TableOptions } from "./tables/study-table.ts";
 import { shownAs, type TextTable } from "./tables/text-table.ts";
+import type { GapOptions } from "./validity/gap.ts";
+import type { GapResult } from "./validity/gap-result.ts";
 
 /** The result of a study: one row per point in sweep order, with methods for tables, charts, and export. */
 export class StudyResult<P extends PointShape = PointShape>
@@ -227,6 +229,16 @@ export class StudyResult<P extends PointShape = PointShape>
     return comparisonTable(this);
   }
 
+  /**
+   * Finds out why a model differs from the simulation. It simulates the point with the largest error again, with each
+   * feature that the model omits turned off in turn, and says which one closes the gap.
+   *
+   * @throws UsageError if no model has a verdict
+   */
+  async whyItDiffers(options: GapOptions<P> = {}): Promise<GapResult> {
+    return (await import("./validity/gap.ts")).explainGap(this, options as GapOptions);
+  }
+
   /** Returns the latency breakdown of one point. Requires running the study with `attribution: true`. */
   attribution(point: Partial<P>): RowAttribution {
     const { attribution } = this.at(point);
@@ -241,7 +253,7 @@ export class StudyResult<P extends PointShape = PointShape>
 
   /**
    * Charts a metric over a swept parameter, as in `plot({ x: "nodes", y: "commitLatency.p99" })`. Models are
-   * dashed lines. By default, it charts the main metric.
+   * lines. By default, it charts the main metric.
    */
   plot(options?: (PlotOptions | SweepPlotOptions) & SplitOption): Chart {
     return studyPlot(...splitFor<SweepPlotOptions>(this, options));

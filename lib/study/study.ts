@@ -10,14 +10,9 @@ import type { Executor } from "../runs/executor.ts";
 import type { Outcomes, Task } from "../runs/task.ts";
 import { StudyAnalyses } from "./analyses.ts";
 import { withSeed } from "./chosen-seed.ts";
-import { type ComparableModel, type CompareOptions, readCompare } from "./comparison/comparison.ts";
-import {
-  functionModel,
-  isMetricFunctions,
-  type MetricFunctions,
-  rateOfLoad,
-} from "./comparison/function-model.ts";
-import { isModelFile, statedModel } from "./comparison/stated-model.ts";
+import { type Comparable, compareSpec, type PointFunctions } from "./comparison/compare-spec.ts";
+import type { ComparableModel, CompareOptions } from "./comparison/comparison.ts";
+import { isModelFile } from "./comparison/stated-model.ts";
 import type { DayAnswer } from "./day/result.ts";
 import type { DayOptions } from "./day/setup.ts";
 import type { DeriveOptions } from "./derive-study.ts";
@@ -122,33 +117,20 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
   /**
    * Adds an analytical model to compare with the simulation. Call it once per model.
    *
-   * @param given a model, the name of a shipped one, a file that exports one, or equations over the names of
-   *   settings, such as `"commitLatency = rtt + fsync + overhead; overhead = ? us"`, where `?` is fitted
+   * @param given a `formula` or its text, such as `"commitLatency = rtt + fsync + k; k = ? us"`, where `?` is fitted.
+   *   It may also be a model, a file that exports one, or a shipped one by name, such as `"quorumLatency(quorum=2)"`.
    */
   compareWith(given: ComparableModel | string, options?: CompareOptions<P>): Study<P>;
-  /** Adds a model that has a function of the point for each metric, such as `{ throughput: (p) => 1000 * p.servers }`. */
-  compareWith(given: MetricFunctions<P>, options?: CompareOptions<P>): Study<P>;
-  compareWith(
-    given: ComparableModel | string | MetricFunctions<P>,
-    options: CompareOptions<P> = {},
-  ): Study<P> {
+  /**
+   * Adds a function of the point that returns the main metric in SI units, such as `(p) => p.rtt + p.fsync`, or one
+   * for each metric, such as `{ throughput: (p) => 1000 * p.servers }`.
+   */
+  compareWith(given: PointFunctions<P>, options?: CompareOptions<P>): Study<P>;
+  compareWith(given: Comparable<P>, options: CompareOptions<P> = {}): Study<P> {
     const { modelFiles = [], compared } = this.parts;
     if (typeof given === "string" && isModelFile(given))
       return this.with({ modelFiles: [...modelFiles, [given, options as CompareOptions<never>]] });
-    const ids = compared.map((other) => other.model.id);
-    if (isMetricFunctions(given)) {
-      const own = functionModel(given, ids);
-      return this.compareWith(own, {
-        map: { ...own.predicts },
-        inputs: (point, _, workload) => ({ ...this.settingsAt(point), ...rateOfLoad(workload) }),
-        ...options,
-      });
-    }
-    const model = typeof given === "string" ? statedModel(given, this.units, ids) : given;
-    const spec = readCompare(model, options, (name) => this.unitOf(name));
-    if (ids.includes(model.id))
-      throw new UsageError(`study: compareWith must be called only once per model, got ${model.id} twice`);
-    return this.with({ compared: [...compared, spec] });
+    return this.with({ compared: [...compared, compareSpec(this, given, options)] });
   }
 
   /**

@@ -25,6 +25,8 @@ export interface StudyRun {
   readonly out?: string | undefined;
   readonly json?: boolean | undefined;
   readonly verbose?: boolean | undefined;
+  /** Whether to explain the largest error of a model. */
+  readonly why?: boolean | undefined;
   /** Line to print after the table if there is no output folder. */
   readonly hint: string;
 }
@@ -57,8 +59,18 @@ export async function runStudy(terminal: Terminal, progress: Progress, run: Stud
     terminal.out(`${study.title}: seed ${seed}${part === undefined ? "" : `, part ${part}`}${stopped}\n\n`);
     if (result.rows.length > 0) terminal.out(`${result.table({ verbose }).toString()}\n`);
   }
+  const { workers, on } = run.options;
+  const backend = { ...(workers !== undefined && { workers }), ...(on !== undefined && { on }) };
+  const gap =
+    run.why && result.complete
+      ? await result.whyItDiffers({ ...backend, signal: terminal.signal })
+      : undefined;
+  if (gap && !json) terminal.out(`\n${gap}\n\n${gap.table()}\n`);
   const exported = result.rows.length === 0 ? null : await exportTo(terminal, result, run.out);
-  if (json) terminal.out(`${JSON.stringify({ ...result.toJSON(), ...filesJson(exported) }, null, 2)}\n`);
+  if (json)
+    terminal.out(
+      `${JSON.stringify({ ...result.toJSON(), ...(gap && { why: gap.toJSON() }), ...filesJson(exported) }, null, 2)}\n`,
+    );
   else if (exported === null) terminal.out(result.rows.length > 0 ? `\n${run.hint}\n` : "");
   else if (exported.files.length > 0) terminal.out(`\n${fileLines(exported.files).join("\n")}\n`);
   const csv = exported?.files.find((path) => path.endsWith("rows.csv"));

@@ -39,11 +39,12 @@ function addModelOptions(command: ReturnType<Add>): void {
   command
     .option(
       "--model <model>",
-      'a shipped model, a file, or an equation such as "commitLatency = rtt + k; k = ? us", where ? is fitted; SYSTEM=MODEL limits it to one system; repeatable',
+      'a shipped model such as mm1 or "quorumLatency(quorum=2)", a file, or an equation such as "commitLatency = rtt + k; k = ? us", where ? is fitted; SYSTEM=MODEL limits it to one system; repeatable',
       collect,
       [],
     )
-    .option("--tolerance <fraction>", "with --model: largest error that counts as agreement (default: 10%)");
+    .option("--tolerance <fraction>", "with --model: largest error that counts as agreement (default: 10%)")
+    .option("--why", "explain a model's largest error, by turning off each feature that the model omits");
 }
 
 function addSweep(add: Add, choose: Choose): void {

@@ -40,6 +40,7 @@ export interface SweepFlags extends NamedSweepFlags, MeasurementFlags {
   readonly slurm?: string;
   readonly quiet?: boolean;
   readonly verbose?: true;
+  readonly why?: true;
   readonly json?: boolean;
 }
 
@@ -182,7 +183,16 @@ async function sweepStudy(
   const used = seed ?? randomInt(2 ** 47);
   if (seed === undefined) progress.note(`seed ${used} (chosen)`);
   const options = { ...run, seed: used, ...stated.options, ...(journal === undefined ? {} : { journal }) };
-  await runStudy(terminal, progress, { file, study, options, out, json, verbose, hint: NO_FILES_HINT });
+  await runStudy(terminal, progress, {
+    file,
+    study,
+    options,
+    out,
+    json,
+    verbose,
+    why: flags.why,
+    hint: NO_FILES_HINT,
+  });
   return 0;
 }
 

@@ -103,6 +103,7 @@ function hasShortRoundTrips(
  * of the highest CPU utilization.
  */
 const FEATURE_TESTS = {
+  queueing: (_s, w) => hasClients(w) && !(w.arrivals.process === "closed" && w.arrivals.clients === 1),
   "client distance": hasDistantClients,
   forwarding: (s, w) => s.settings.forwarding === true && hasDistantClients(s, w),
   "payload size": (_s, w) => distributionFrom(w.payload).mean > 0,
@@ -235,6 +236,7 @@ const COVERED_UNLESS_IGNORED: readonly Feature[] = [
 export function allFeaturesBut(...represented: readonly Feature[]): Feature[] {
   const special = [
     ...represented,
+    "queueing",
     "requests timed by replies",
     ...QUANTILE_FEATURES,
     ...JITTER_AND_CPU_FEATURES,
@@ -263,9 +265,17 @@ export function omittedBy({ id, outputs = {}, covers, ignores = [], represents =
     covers === undefined
       ? [...COVERED_UNLESS_IGNORED, ...represents, ...(DETAILS["non-Poisson arrivals"] ?? [])]
       : [...covers, ...(hasQuantiles ? [] : QUANTILE_FEATURES)];
-  const unlisted = FEATURES.filter((feature) => !covered.includes(feature));
+  // A model of an idle system says so in its assumptions. Only the inputs of a formula can show that it has no queue.
+  const unlisted = FEATURES.filter((feature) => !covered.includes(feature) && feature !== "queueing");
   return covers === undefined ? [...new Set([...ignores, ...unlisted])] : unlisted;
 }
+
+export const isActive = (
+  feature: Feature,
+  system: SystemSpec,
+  workload: WorkloadSpec,
+  busiest = 0,
+): boolean => FEATURE_TESTS[feature](system, workload, busiest);
 
 /**
  * Returns the features that a model ignores and that a system and workload give rise to, whatever the protocol.
@@ -277,7 +287,7 @@ export function ignoredFeatures(
   workload: WorkloadSpec,
   busiest: number,
 ): Feature[] {
-  const active = omittedBy(model).filter((feature) => FEATURE_TESTS[feature](system, workload, busiest));
+  const active = omittedBy(model).filter((feature) => isActive(feature, system, workload, busiest));
   const implied = model.covers === undefined ? [] : active.flatMap((feature) => DETAILS[feature] ?? []);
   return active.filter((feature) => !implied.includes(feature));
 }

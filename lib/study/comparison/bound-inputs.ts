@@ -2,6 +2,7 @@
 import { toDistribution } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
 import { storedKey } from "../../core/settings/preferred-names.ts";
+import { hasJitter } from "../../core/spec/one-way-delay.ts";
 import { SETTING_VALUES, settingTexts } from "../../core/spec/setting-values.ts";
 import { type Dimension, formatQuantity } from "../../core/units.ts";
 import type { InputTable, ModelInput } from "../../formula/model-types.ts";
@@ -20,6 +21,16 @@ interface Bindable {
 
 /** Inputs that queueing theory names differently from the settings. */
 const SETTING_OF: Readonly<Record<string, string>> = { arrivalRate: "rate", thinkTime: "think" };
+/** Inputs that a setting supplies if the user does not. A user may mean more by them, such as a size with headers. */
+const SUPPLIED_BY: Readonly<Record<string, string>> = {
+  roundTrip: "rtt",
+  meanRoundTrip: "rtt",
+  messageSize: "payload",
+  clients: "users",
+  customers: "users",
+};
+/** Returns the setting that an input stands for. */
+export const settingOfInput = (name: string): string => SETTING_OF[name] ?? SUPPLIED_BY[name] ?? name;
 /** Shipped models use these names for other things, such as a utilization or the size of a buffer. */
 const AMBIGUOUS: readonly string[] = ["load", "capacity"];
 /** Relative difference up to which an input counts as a rounded setting. */
@@ -64,6 +75,20 @@ function boundValue(model: Bindable, name: string, input: ModelInput, at: Case):
   return settingAt(at, name, input.dimension) ?? settingAt(at, SETTING_OF[name] ?? name, input.dimension);
 }
 
+/** Returns a setting as a distribution. That of `rtt` is known only if the scenario states all of its spread. */
+function distributionAt(at: Case, name: string): number | string | undefined {
+  const stated = settingTexts(at.system)?.[name] ?? at.system.settings[name];
+  const isRandom =
+    typeof stated === "string" && numberIn(stated, "time") && toDistribution("", stated).variance > 0;
+  return isRandom ? stated : name === "rtt" && hasJitter(at.system) ? undefined : settingAt(at, name, "time");
+}
+
+function suppliedValue(model: Bindable, name: string, input: ModelInput, at: Case): unknown {
+  if (input.kind === "structured")
+    return input.type === "distribution" ? distributionAt(at, settingOfInput(name)) : undefined;
+  return boundValue(model, name, input, at) ?? boundValue(model, settingOfInput(name), input, at);
+}
+
 /**
  * Completes the inputs that a user gave, from the model's own reader or else from the settings. Inputs that are
  * already complete stay as they are, so that the model's defaults apply to the rest.
@@ -77,12 +102,15 @@ export function boundInputs(model: Bindable, at: Case, given: object | null): ob
   const isMisspelled = Object.keys(given ?? {}).some((name) => !(name in (model.inputs ?? {})));
   if (given !== null && (isMisspelled || lacking(given).length === 0)) return given;
   if (model.fromSystem !== undefined) return { ...model.fromSystem(at.system, at.workload), ...given };
-  const bound = inputs.map(([name, input]) => [name, boundValue(model, name, input, at)]);
+  const bound = inputs.map(([name, input]) => [name, suppliedValue(model, name, input, at)]);
   const all = { ...Object.fromEntries(bound.filter(([, value]) => value !== undefined)), ...given };
   const missing = lacking(all);
   if (missing.length === 0) return all;
+  const asCall = `give it as in "${model.id}(${missing.map((name) => `${name}=…`).join(", ")})"`;
+  const ofModel =
+    isShipped(model) || "isCall" in model ? asCall : "pass it in the inputs option of compareWith";
   throw new DomainError(
-    `${model.id}: no setting of ${at.system.protocol} gives a single value to ${missing.join(", ")}; ${"text" in model ? "set it, or write a number in its place" : "pass it in the inputs option of compareWith"}`,
+    `${model.id}: no setting of ${at.system.protocol} gives a single value to ${missing.join(", ")}; ${"text" in model ? "set it, or write a number in its place" : ofModel}`,
   );
 }
 

@@ -1,8 +1,8 @@
 /**
- * Compares analytical models with simulations. Predictions are made before the runs, and verdicts after them.
+ * Evaluates analytical models at the points of a study, before the runs. `verdicts.ts` compares them afterward.
  *
- * This is the only module that connects the two. A model and the simulator share nothing but the description
- * of the system, so each is an independent check of the other.
+ * A model and the simulator share nothing but the description of the system, so each is an independent check of
+ * the other.
  */
 
 import { DomainError, refuseUnknown, show, UsageError, unknownName } from "../../core/errors.ts";
@@ -14,10 +14,7 @@ import type { Dimension } from "../../core/units.ts";
 import type { InputTable, Quantity } from "../../formula/model-types.ts";
 import { unrepresented } from "../../protocols/declarations.ts";
 import { protocolNamed } from "../../protocols/index.ts";
-import { relativeError, type Tolerance, type Verdict, verdict } from "../../statistics/verdict.ts";
-import { hasMeans, type LoadState } from "../diagnosis/state.ts";
-import { type Estimates, pickEstimate } from "../estimation/estimates.ts";
-import { isIncomplete } from "../estimation/requests.ts";
+import { type Tolerance, type Verdict, verdict } from "../../statistics/verdict.ts";
 import {
   GENERAL_NAMES,
   LATENCY_NAMES,
@@ -31,6 +28,7 @@ import { type PointSelector, readSelector } from "../planning/point-selector.ts"
 import { type PointShape, pointKey } from "../planning/points.ts";
 import { boundInputs, contradictions } from "./bound-inputs.ts";
 import { ignoredSettings } from "./ignored-settings.ts";
+import { hasInferredCoverage, unreadFeatures } from "./inferred-coverage.ts";
 import { isBatching, majorGap } from "./major-gap.ts";
 import {
   closedLoopOf,
@@ -54,6 +52,8 @@ type Answer = ReturnType<ComparableModel["evaluate"]>;
 export interface ComparableModel {
   readonly id: string;
   readonly title: string;
+  /** The name that the user gave to equations or a function. Tables show it instead of the ID. */
+  readonly label?: string | undefined;
   readonly outputs: Readonly<Record<string, Quantity>>;
   readonly covers?: readonly Feature[];
   readonly ignores?: readonly Feature[];
@@ -63,6 +63,8 @@ export interface ComparableModel {
   readonly text?: string;
   readonly unknowns?: readonly string[];
   latex?(): string;
+  /** Returns the names that a function of the point reads. */
+  namesRead?(inputs: object): readonly string[];
   evaluate(
     inputs: never,
   ):
@@ -79,6 +81,8 @@ export interface Predicted {
 
 /** Options for comparing a model with the simulation. */
 export interface CompareOptions<P> {
+  /** The name of equations or of a function, for tables and legends. Defaults to "Formula". */
+  readonly name?: string;
   /**
    * Largest difference that counts as agreement, chosen before the runs. A value of 0.05 means 5% of the
    * prediction. Defaults to 10%.
@@ -113,6 +117,8 @@ export interface CompareSpec {
   readonly protocols?: readonly string[];
   /** True if the user gave no `map`, so that the study may add the metrics that it measures. */
   readonly mapsByName?: boolean;
+  /** Returns the comparison for another metric. Present only for a function that predicts the study's main metric. */
+  readonly forMetric?: (metric: string) => CompareSpec;
   /** Whether the model is compared at a point. Absent if it is compared at all points. */
   readonly where?: (point: PointShape) => boolean;
 }
@@ -176,6 +182,7 @@ export function readCompare<P>(
       `${where}: options must be an object such as { tolerance: 0.05 }, got ${show(options)}`,
     );
   refuseUnknown(where, "option", Object.getOwnPropertyNames(options), [
+    "name",
     "tolerance",
     "map",
     "inputs",
@@ -212,7 +219,7 @@ function readMap(
   const named = given === undefined ? usualMap(model) : Object.entries(given);
   if (named.length === 0)
     throw new UsageError(
-      `${where}: the map option must say which output predicts which metric (metrics: ${GENERAL_NAMES.join(", ")}; outputs: ${outputs.join(", ")})`,
+      `${where}: say which output predicts which metric, as in "commitLatency = ${model.id}.${outputs.at(-1)}" (metrics: ${GENERAL_NAMES.join(", ")}; outputs: ${outputs.join(", ")})`,
     );
   return named.map(([measure, by]) => {
     const predicted = typeof by === "object" && by !== null ? by : { output: by, tolerance };
@@ -265,7 +272,11 @@ export function predict(spec: CompareSpec, stated: Case): Prediction {
     spec.protocols?.includes(system.protocol) && solvesClosedLoop(spec, plan)
       ? withClosedLoops(model)
       : model;
-  const ignoredAt = (busiest?: number): Feature[] => unrepresented(declared, system, workload, busiest);
+  let names = Object.keys(model.inputs ?? {});
+  const ignoredAt = (busiest?: number): Feature[] =>
+    hasInferredCoverage(spec)
+      ? unreadFeatures(names, system, workload)
+      : unrepresented(declared, system, workload, busiest);
   const notRepresented = ignoredAt();
   const empty = { model: model.id, outputs: null, unstable: null, inapplicable: null, notRepresented };
   if (spec.where?.(point) === false)
@@ -286,8 +297,10 @@ export function predict(spec: CompareSpec, stated: Case): Prediction {
     // Explicit inputs may reflect a protocol setting although the model never reads the setting itself.
     const given = spec.inputs?.(point, system, workload) ?? null;
     const wrong = contradictions(model, plan, given ?? {});
+    names = [...(model.namesRead?.(given ?? {}) ?? names)];
     const known = {
       ...empty,
+      notRepresented: ignoredAt(),
       ...(unread.length > 0 && given === null && { ignoredSettings: unread }),
       ...(wrong.length > 0 && { contradictions: wrong }),
     };
@@ -407,6 +420,7 @@ export function* predictAll(
 
 /** Adds the measured metrics that a model predicts, unless the user has mapped its outputs. */
 export function withMeasured(spec: CompareSpec, measures: readonly MeasureReference[]): CompareSpec {
+  if (spec.forMetric && measures.length > 0) return spec.forMetric(referenceText(measures[0]));
   if (spec.mapsByName !== true) return spec;
   const { model, map, tolerance } = spec;
   const own = predictedMetrics(model);
@@ -427,78 +441,4 @@ export function refuseInapplicable(predictions: readonly Prediction[]): void {
     throw new DomainError(
       `study: ${predictions[0].model} must apply to at least one point, got 0 of ${reasons.length}: ${reasons[0]}`,
     );
-}
-
-/** The simulation results at a point that a model is checked against. */
-export interface Simulated {
-  readonly state: LoadState;
-  readonly estimates: Estimates | null;
-  /** Fraction of requests that were not served. */
-  readonly unserved: number;
-}
-
-/**
- * Returns the verdict on each metric that a model predicts at one point.
- *
- * A model predicts the latency of all requests, but the simulation measures only those that were served. If a
- * significant fraction was not served, the verdict is "differs" and the error is null.
- */
-export function compare(
-  spec: CompareSpec,
-  prediction: Prediction,
-  { state, estimates, unserved }: Simulated,
-): Comparison[] {
-  return spec.map.map(({ reference, output, tolerance }) => {
-    const { unstable, notRepresented } = prediction;
-    const base = { model: spec.model.id, measure: referenceText(reference), unstable, notRepresented };
-    if (prediction.inapplicable !== null) return { ...base, prediction: null, error: null, verdict: null };
-    if (prediction.outputs === null)
-      return { ...base, prediction: null, error: null, verdict: unstableVerdict(state) };
-    const predicted = prediction.outputs[output];
-    if (predicted === undefined) return { ...base, prediction: null, error: null, verdict: null };
-    const simulated = pickEstimate(estimates, reference);
-    if (!hasMeans(state) || simulated === undefined)
-      return { ...base, prediction: predicted, error: null, verdict: steadyVerdict(state) };
-    if ((LATENCY_NAMES as string[]).includes(reference.measure) && isIncomplete(unserved, reference))
-      return { ...base, prediction: predicted, error: null, verdict: "differs" };
-    const error = relativeError(simulated.mean, predicted);
-    return {
-      ...base,
-      prediction: predicted,
-      error: Number.isFinite(error) ? error : null,
-      verdict: verdict(simulated, predicted, tolerance),
-    };
-  });
-}
-
-/** Compares all models at one point. Of the default models, only the first that applies predicts a metric. */
-export function compareAll(
-  specs: readonly CompareSpec[],
-  predictions: readonly Prediction[],
-  simulated: Simulated,
-): Comparison[] {
-  const predicted = new Set<string>();
-  return specs.flatMap((spec, i) =>
-    compare(spec, predictions[i], simulated).map((one) => {
-      if (spec.protocols === undefined || one.verdict === null) return one;
-      if (predicted.has(one.measure))
-        return { ...one, prediction: null, unstable: null, error: null, verdict: null };
-      predicted.add(one.measure);
-      return one;
-    }),
-  );
-}
-
-/**
- * Returns the verdict when the model predicts instability. The verdict is agreement if the simulation is also
- * unstable.
- */
-function unstableVerdict(state: LoadState): Verdict {
-  if (state === "unstable") return "agrees";
-  return hasMeans(state) ? "differs" : "undecided";
-}
-
-/** Returns the verdict when the model predicts a steady state but the simulation has no estimate. */
-function steadyVerdict(state: LoadState): Verdict {
-  return state === "unstable" ? "differs" : "undecided";
 }

@@ -1,6 +1,9 @@
 /** Turns functions of a study's point into a model. */
 import { DomainError } from "../../core/errors.ts";
-import type { WorkloadSpec } from "../../core/spec/system.ts";
+import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { hasFlag } from "../../protocols/declarations.ts";
+import { protocolNamed } from "../../protocols/index.ts";
 import { metricInfo, readMetric } from "../metrics/metrics.ts";
 import type { ComparableModel } from "./comparison.ts";
 
@@ -12,14 +15,28 @@ export const isMetricFunctions = (given: unknown): given is MetricFunctions<neve
   Object.keys(given ?? {}).length > 0 &&
   Object.entries(given ?? {}).every(([name, value]) => name !== "evaluate" && typeof value === "function");
 
-/** Returns the rate and the capacity from which a `load` results, or nothing without that setting. */
-export const rateOfLoad = ({ load, arrivals }: WorkloadSpec): { rate?: number; capacity?: number } =>
-  load && "rate" in arrivals ? { rate: arrivals.rate, capacity: load.capacity } : {};
+/** A function of the point for the study's main metric. */
+export type MetricFunction<P> = (point: P) => number | null;
 
-/** Creates a model whose input is the point. Its ID is `formula`, or `formula2` and so on if that is taken. */
-export function functionModel(functions: MetricFunctions<never>, taken: readonly string[]): ComparableModel {
-  let id = "formula";
-  for (let count = 2; taken.includes(id); count++) id = `formula${count}`;
+/** Returns the settings of a point that the user left at their defaults, and the capacity behind a `load`. */
+export function defaultsAt(system: SystemSpec, workload: WorkloadSpec): Readonly<Record<string, unknown>> {
+  const shared = Object.entries(SETTING_VALUES).map(([name, [, read]]) => [name, read(system, workload)]);
+  const protocol = protocolNamed(system.protocol);
+  const own = Object.entries(system.settings).filter(
+    ([name, value]) => value !== 0 || !hasFlag(protocol, name, "zeroIsAutomatic"),
+  );
+  return {
+    ...Object.fromEntries([...shared, ...own].filter(([, value]) => value !== undefined)),
+    ...(workload.load && { capacity: workload.load.capacity }),
+  };
+}
+
+/** Creates a model whose input is the point. */
+export function functionModel(
+  functions: MetricFunctions<never>,
+  id: string,
+  label?: string,
+): ComparableModel {
   const each = <Value>(valueFor: (metric: string) => Value): Record<string, Value> =>
     Object.fromEntries(Object.keys(functions).map((metric) => [metric, valueFor(metric)]));
   const described = each((metric) => {
@@ -28,9 +45,18 @@ export function functionModel(functions: MetricFunctions<never>, taken: readonly
   });
   return {
     id,
-    title: id,
+    title: label ?? id,
+    label,
     outputs: described,
     predicts: each(String),
+    namesRead(point) {
+      const read = new Set<string>();
+      const watched = new Proxy(point, {
+        get: (target, name) => read.add(String(name)) && Reflect.get(target, name),
+      });
+      each((metric) => functions[metric](watched as never));
+      return [...read];
+    },
     evaluate(point) {
       const outputs = each((metric) => functions[metric](point) ?? Number.NaN);
       const values = Object.values(outputs);
@@ -41,7 +67,7 @@ export function functionModel(functions: MetricFunctions<never>, taken: readonly
       )
         return { stable: false, reason: `unstable: ${id} gives a negative time` };
       if (values.every(Number.isFinite)) return { stable: true, outputs };
-      throw new DomainError(`${id} returns no number; its point has only the swept and the stated settings`);
+      throw new DomainError(`${id} returns no number; its point has the settings that have a single value`);
     },
   };
 }

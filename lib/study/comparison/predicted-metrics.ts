@@ -40,5 +40,8 @@ export function usualMap(model: Predicting & { readonly text?: string }): [metri
   if (general.length > 0 && model.text === undefined) return general.map((name) => [name, name]);
   if (model.predicts === undefined && "responseTime" in model.outputs)
     return [["commitLatency", "responseTime"]];
-  return Object.entries(predictedMetrics(model));
+  const named = Object.entries(predictedMetrics(model));
+  const times = Object.keys(model.outputs).filter((name) => model.outputs[name].dimension === "time");
+  const latency = times.length === 1 ? times[0] : times.find((name) => name === "latency");
+  return named.length === 0 && latency !== undefined ? [["commitLatency", latency]] : named;
 }

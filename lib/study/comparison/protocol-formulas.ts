@@ -2,6 +2,7 @@
  * Looks up the analytical models for a protocol. Browser builds replace this module with `browser-stubs.ts`,
  * because each page bundles its own models.
  */
+import type { AnyModel } from "../../formula/model-types.ts";
 import { modelIndex, modelNamed } from "../../models/index.ts";
 import type { ComparableModel } from "./comparison.ts";
 
@@ -13,5 +14,7 @@ export const formulasReading = (protocol: string): ComparableModel[] =>
 
 /** @throws UsageError for an unknown name */
 export const shippedModel = (id: string): ComparableModel => modelNamed(id) as unknown as ComparableModel;
+
+export const shippedModels = (): AnyModel[] => [...modelIndex.values()];
 
 export const isShipped = (model: { readonly id: string }): boolean => modelIndex.get(model.id) === model;

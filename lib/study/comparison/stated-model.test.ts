@@ -76,10 +76,7 @@ test("a fitted constant is labeled, and each point is judged by the others", asy
   near(result.rows[1].comparisons[0].prediction, 0.001, 1e-5);
   // This value minimizes (c/1 − 1)² + (c/2 − 1)².
   near(result.rows[0].predictions[0].fitted?.c, 0.0012, 1e-5);
-  assert.match(
-    String(result.table({ verbose: true })),
-    /LaTeX: \\mathit\{commitLatency\} = c\nfitted: c = 1.2 ms \(1 ms to 2 ms\)/,
-  );
+  assert.match(String(result.table({ verbose: true })), /LaTeX: T = c\nfitted: c = 1.2 ms \(1 ms to 2 ms\)/);
   await assert.rejects(
     subject.compareWith("commitLatency = c; c = ? ms").run(RUN),
     /at least 2 points, got 1/,

@@ -2,9 +2,16 @@
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
 import type { Dimension } from "../../core/units.ts";
-import { equationModel, isEquation, type Vocabulary } from "../../formula/short-equations.ts";
+import {
+  type EquationModel,
+  equationModel,
+  isEquation,
+  type Vocabulary,
+} from "../../formula/short-equations.ts";
 import { metricInfo, readMetric, referenceText } from "../metrics/metrics.ts";
 import type { ComparableModel } from "./comparison.ts";
+import { functionNamed } from "./formula-functions.ts";
+import { calledModel } from "./model-call.ts";
 import { shippedModel } from "./protocol-formulas.ts";
 
 /** Whether a text is the path of a file that exports a model. */
@@ -23,19 +30,54 @@ export function metricNamed(name: string): ReturnType<Vocabulary["metric"]> {
   }
 }
 
+/** Returns the names that equations can use, given the dimensions of a study's own settings and parameters. */
+export function vocabularyWith(units: Readonly<Record<string, Dimension>>): Vocabulary {
+  const shared = Object.entries(SETTING_VALUES).map(([name, [dimension]]) => [name, dimension]);
+  return { settings: { ...Object.fromEntries(shared), ...units }, metric: metricNamed, functionNamed };
+}
+
+/** Turns a model's name into its ID, such as `withTheQueue`. A name without Latin letters gives `formula`. */
+export function idOfName(name: string): string {
+  const words = name.normalize("NFKD").match(/[A-Za-z0-9]+/g) ?? [];
+  const id = words
+    .map((word, i) => (i === 0 ? word[0].toLowerCase() : word[0].toUpperCase()) + word.slice(1))
+    .join("");
+  return /^[a-z]/.test(id) ? id : `formula${id}`;
+}
+
+/** Returns the first of `stem`, `stem2`, and so on that is not taken. */
+export function freeId(stem: string, taken: readonly string[]): string {
+  let id = stem;
+  for (let count = 2; taken.includes(id); count++) id = `${stem}${count}`;
+  return id;
+}
+
+/** Builds a model from equations. Its ID follows its name, if it has one. */
+export function namedEquations(
+  text: string,
+  vocabulary: Vocabulary,
+  taken: readonly string[],
+  name?: string,
+): EquationModel {
+  const stem = name === undefined ? (/=\s*\?/.test(text) ? "fitted" : "formula") : idOfName(name);
+  return equationModel(freeId(stem, taken), text, vocabulary, name);
+}
+
 /**
  * @param units the dimensions of the study's own settings and parameters
  * @param taken the IDs of the study's other models
+ * @param name the name of equations
  */
 export function statedModel(
   text: string,
   units: Readonly<Record<string, Dimension>>,
   taken: readonly string[] = [],
+  name?: string,
 ): ComparableModel {
-  if (!isEquation(text)) return shippedModel(text);
-  const shared = Object.entries(SETTING_VALUES).map(([name, [dimension]]) => [name, dimension]);
-  const stem = /=\s*\?/.test(text) ? "fitted" : "formula";
-  const before = taken.filter((id) => id.startsWith(stem)).length;
-  const vocabulary = { settings: { ...Object.fromEntries(shared), ...units }, metric: metricNamed };
-  return equationModel(before === 0 ? stem : `${stem}${before + 1}`, text, vocabulary) as ComparableModel;
+  const vocabulary = vocabularyWith(units);
+  const called = calledModel(text, vocabulary);
+  if (called !== undefined) return called;
+  return isEquation(text)
+    ? (namedEquations(text, vocabulary, taken, name) as ComparableModel)
+    : shippedModel(text);
 }

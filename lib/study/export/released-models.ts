@@ -1,6 +1,7 @@
 /** Keeps the models that were defaults in 53764d1 in exports, because scripts and papers refer to their names. */
-import { type CompareSpec, compare, predict } from "../comparison/comparison.ts";
+import { type CompareSpec, predict } from "../comparison/comparison.ts";
 import { shippedModel } from "../comparison/protocol-formulas.ts";
+import { compare } from "../comparison/verdicts.ts";
 import type { Estimates } from "../estimation/estimates.ts";
 import { unservedShare } from "../estimation/requests.ts";
 import type { ResultData } from "../results/result-data.ts";

@@ -2,7 +2,8 @@
 
 import { capacityRunOf, saturationOf } from "../capacity/saturation.ts";
 import { resolutionOf } from "../capacity/saturation-search.ts";
-import { type CompareSpec, compareAll } from "../comparison/comparison.ts";
+import type { CompareSpec } from "../comparison/comparison.ts";
+import { compareAll } from "../comparison/verdicts.ts";
 import { omittedCycleWarning } from "../diagnosis/cycles.ts";
 import { nodeText } from "../diagnosis/demand.ts";
 import type { Estimates } from "../estimation/estimates.ts";

@@ -12,7 +12,8 @@ import { observedNames } from "../../simulation/observations.ts";
 import { readGroupMetric } from "../../simulation/request-groups.ts";
 import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
-import { type CompareSpec, type Comparison, compareAll, type Prediction } from "../comparison/comparison.ts";
+import type { CompareSpec, Comparison, Prediction } from "../comparison/comparison.ts";
+import { compareAll } from "../comparison/verdicts.ts";
 import type { Bottleneck } from "../diagnosis/diagnose.ts";
 import { hasMeans, type LoadState } from "../diagnosis/state.ts";
 import {

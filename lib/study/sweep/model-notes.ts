@@ -2,6 +2,7 @@
 
 import { type Note, notesOn } from "../../core/warning.ts";
 import type { CompareSpec } from "../comparison/comparison.ts";
+import { modelLabel } from "../comparison/model-names.ts";
 import { type MeasureReference, referenceText, shownReference } from "../metrics/metrics.ts";
 import type { StudyRow } from "../results/row.ts";
 import { type Compared, withFit } from "./fitted-constants.ts";
@@ -12,13 +13,14 @@ type Explanation = (row: StudyRow, metric: string) => string;
 /** Matches a conversion to bits that the user may have written out, such as `8 * payload`. */
 const FACTOR_8 = /(?<![\w.])8\s*\*|[*/]\s*8(?![\w.]|\s+[a-z])/i;
 
-function equationNotes({ model: { id, text, latex } }: CompareSpec): Note[] {
+function equationNotes({ model }: CompareSpec): Note[] {
+  const { id, text, latex } = model;
   if (text === undefined) return [];
   const isDoubled = FACTOR_8.test(text) && /bandwidth|gress/i.test(text);
   const doubled = `Warning: ${id} has a factor of 8, but bytes and bits already convert by themselves.`;
   return [
-    { code: "equation", model: id, text: `${id}: ${text}` },
-    { code: "latex", model: id, text: `${id} in LaTeX: ${latex?.()}` },
+    { code: "equation", model: id, text: `${modelLabel(model)}: ${text}` },
+    { code: "latex", model: id, text: `${modelLabel(model)} in LaTeX: ${latex?.()}` },
     ...(isDoubled ? [{ code: "factor-of-8", model: id, text: doubled }] : []),
   ];
 }

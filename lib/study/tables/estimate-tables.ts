@@ -8,8 +8,10 @@ import { neverName, readRecoveryMetric, timeName } from "../../simulation/recove
 import { readGroupMetric } from "../../simulation/request-groups.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import type { Tolerance } from "../../statistics/verdict.ts";
-import type { ComparableModel, Comparison } from "../comparison/comparison.ts";
+import type { ComparableModel, CompareSpec, Comparison } from "../comparison/comparison.ts";
 import { ignoredBy } from "../comparison/comparison.ts";
+import { hasInferredCoverage } from "../comparison/inferred-coverage.ts";
+import { modelLabel } from "../comparison/model-names.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { warningSentences } from "../diagnosis/warning-text.ts";
 import { pickEstimate } from "../estimation/estimates.ts";
@@ -133,7 +135,13 @@ export function resultTable(
     ...rateColumn(rows, references).map((column) => spread(column)),
     ...references.flatMap((reference) => {
       const unit = unitOfMeasure(result, lines, reference);
-      const [simulated, ...others] = measureColumns(rows, reference, unit, reference === firstLatency);
+      const [simulated, ...others] = measureColumns(
+        rows,
+        reference,
+        unit,
+        reference === firstLatency,
+        result.study.compared,
+      );
       return [
         spread(simulated, "not simulated"),
         ...others.map((column) => spread(column)),
@@ -211,7 +219,10 @@ function measureColumns(
   reference: MeasureReference,
   unit: ColumnUnit,
   withShares: boolean,
+  specs: readonly CompareSpec[],
 ): Column[] {
+  const labelOf = (id: string): string =>
+    modelLabel(specs.find(({ model }) => model.id === id)?.model ?? { id });
   const text = referenceText(reference);
   const simulated = rows.map((row) => simulatedAt(row, reference));
   const models = [...new Set(rows.flatMap((row) => row.comparisons.map((c) => c.model)))];
@@ -239,7 +250,13 @@ function measureColumns(
   const modeled = protocolsOf(rows.filter((_, i) => applying[i].length > 0));
   const names: Column[] =
     pairs.size > modeled.length
-      ? [{ heading: "model name", align: "left", cells: applying.map(([c]) => c?.model ?? EMPTY) }]
+      ? [
+          {
+            heading: "model name",
+            align: "left",
+            cells: applying.map(([c]) => (c ? labelOf(c.model) : EMPTY)),
+          },
+        ]
       : [];
   const modelColumns: Column[] =
     compared.length > 1 && applying.every(({ length }) => length <= 1)
@@ -253,7 +270,7 @@ function measureColumns(
         ]
       : compared.flatMap((model) =>
           columnsOf(
-            compared.length === 1 ? "model" : model,
+            compared.length === 1 ? "model" : labelOf(model),
             rows.map((row) => found(row, model)),
             "does not apply",
           ),
@@ -353,7 +370,7 @@ export const failureNotes = (rows: readonly StudyRow[]): Note[] => [
 ];
 
 /** Returns the notes that a reader needs to interpret the results. By default, they name a model by its ID. */
-export function notesOf(result: ResultData, nameOf = ({ id }: ComparableModel): string => id): Note[] {
+export function notesOf(result: ResultData, nameOf: (model: ComparableModel) => string = modelLabel): Note[] {
   const { rows, facts } = result;
   const notes = runNotes(rows, [result]);
   for (const spec of result.study.compared) {
@@ -368,7 +385,15 @@ export function notesOf(result: ResultData, nameOf = ({ id }: ComparableModel): 
           `, ${toleranceText(entry.tolerance)} for ${shownReference(entry.reference, protocolsOf(rows))}`,
       );
     const stated = `${toleranceText(tolerance)}${own.join("")}`;
-    const ignored = missing.size === 0 ? "" : `; the model ignores ${[...missing].join(", ")}`;
+    const differs = rows.some((row) =>
+      row.comparisons.some((one) => one.model === model.id && one.verdict === "differs"),
+    );
+    // A short formula omits nearly everything, which matters only where it fails.
+    const named = differs || !hasInferredCoverage(spec) ? [...missing] : [];
+    const shown = named.map((name) =>
+      differs && name === "in-order links" ? `${name} (order=datagram has none)` : name,
+    );
+    const ignored = named.length === 0 ? "" : `; the model ignores ${shown.join(", ")}`;
     notes.push({
       code: "tolerance",
       model: model.id,

@@ -4,6 +4,7 @@ import { DomainError, refuseUnknown, show, UsageError } from "../../core/errors.
 import { SI_UNIT } from "../../core/units.ts";
 import { atOnce } from "../../runs/yielding.ts";
 import type { Comparison } from "../comparison/comparison.ts";
+import { chosenModelId, type ModelChoice } from "../comparison/model-names.ts";
 import { countsOf, sampleOf } from "../estimation/estimates.ts";
 import { runTask } from "../estimation/replication.ts";
 import { openIn, requestsIn } from "../estimation/requests.ts";
@@ -36,8 +37,8 @@ export interface RecordOptions<P = PointShape> {
   readonly metrics?: MetricName | readonly MetricName[] | undefined;
   /** Keeps only some points, such as `{ nodes: [3, 5], bandwidth: "1 Gbit/s" }` or `(p) => p.nodes > 3`. */
   readonly where?: PointSelector<P>;
-  /** The ID of the compared model that predicts. Defaults to the first one that applies at each point. */
-  readonly model?: string;
+  /** The compared model that predicts, or its name or ID. Defaults to the first one that applies at each point. */
+  readonly model?: ModelChoice;
   /** Whether to return a record for each run, with `run` and `value`. The runs are simulated again. */
   readonly runs?: boolean;
 }
@@ -163,13 +164,9 @@ function valueIn(run: Replication, { measure, statistic }: MeasureReference): nu
 /** Implements `StudyResult.records`. */
 export function longRecords<P>(result: ResultData, options: RecordOptions<P>): ResultRecord[] {
   refuseUnknown(WHERE, "option", Object.keys(options), ["metrics", "where", "model", "runs"]);
-  const { metrics = referenceText(result.mainMeasure), where = {}, model, runs } = options;
-  refuseUnknown(
-    WHERE,
-    "model",
-    model === undefined ? [] : [model],
-    result.study.compared.map((spec) => spec.model.id),
-  );
+  const { metrics = referenceText(result.mainMeasure), where = {}, runs } = options;
+  const model =
+    options.model === undefined ? undefined : chosenModelId(WHERE, result.study.compared, options.model);
   const references = [metrics].flat().map((name) => readMetric(WHERE, name));
   const keeps = readSelector(`${WHERE}: where`, where, (name) => result.study.unitOf(name));
   const rows = result.rows.filter(({ point }) => keeps(point));

@@ -39,8 +39,15 @@ export function screenNotes(
   if (verbose) return { warnings, shown: rest, folded: [] };
   const [runs, models, full] = [about("intervals"), about("tolerance"), setupNotes(setup)];
   // A user's equation and its fitted constants are part of the answer, so each keeps its own line.
-  const equations = about("equation", "fit").filter((text) => rest.includes(text));
-  const placed = [...runs, ...models, ...equations, ...full, ...about(...ROUTINE)];
+  // The name of a formula stands for its text.
+  const isNamed = (id?: string): boolean =>
+    result.study.compared.some(({ model }) => model.id === id && model.label);
+  const routine = [
+    ...about(...ROUTINE),
+    ...notes.flatMap((one) => (one.code === "equation" && isNamed(one.model) ? one.text : [])),
+  ];
+  const equations = about("equation", "fit").filter((text) => rest.includes(text) && !routine.includes(text));
+  const placed = [...runs, ...models, ...equations, ...full, ...routine];
   const brief = briefSetupNotes(setup);
   return {
     warnings,
@@ -51,6 +58,6 @@ export function screenNotes(
       ...joined(rest.filter((text) => !placed.includes(text))),
       ...brief,
     ],
-    folded: [...about(...ROUTINE), ...full.filter((text) => !brief.includes(text))],
+    folded: [...routine, ...full.filter((text) => !brief.includes(text))],
   };
 }

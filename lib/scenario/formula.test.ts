@@ -1,0 +1,174 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import katex from "katex";
+import { loadMathjs } from "../formula/mathjs.ts";
+import { modelIndex } from "../models/index.ts";
+import type { Comparable } from "../study/comparison/compare-spec.ts";
+import { type Prediction, predict } from "../study/comparison/comparison.ts";
+import type { AnyPoint } from "../study/plots/sweep-options.ts";
+import { study } from "../study/study.ts";
+import { formula } from "./formula.ts";
+import { type ScenarioSettings, scenario } from "./scenario.ts";
+
+const RUN = { seed: 1, workers: 1, progress: false, operations: 200, maxRuns: 5 } as const;
+const QUEUE = `
+  S = (nodes - 1) * payload / bandwidth  # time per write
+  rho = rate * S; rho < 1
+  commitLatency = rtt + floor(nodes / 2) * payload / bandwidth
+    + rho / (1 - rho) * S / 2`;
+/** Each copy takes 1 ms, so S = 4 ms, ρ = 0.5, and the latency is 2 + 2 + 2 ms. */
+const AT = { nodes: 5, payload: 12_500, bandwidth: 1e8, rate: 125, rtt: 0.002 };
+
+const near = (value: unknown, expected: number): void =>
+  assert.ok(Math.abs(Number(value) / expected - 1) <= 1e-6, `${value} for ${expected}`);
+
+function predicted(model: Comparable<AnyPoint>, settings: ScenarioSettings = {}): Prediction {
+  const subject = study(scenario("raft", settings)).compareWith(model);
+  return predict(subject.compared[0], {
+    point: {},
+    system: subject.systemAt({}),
+    workload: subject.workloadAt({}),
+  });
+}
+
+test("R39: one text is evaluated, compared, converted to mathjs, and plotted with the same numbers", () => {
+  const queue = formula("With the queue", QUEUE);
+  near(queue(AT).commitLatency, 0.006);
+  near(predicted(queue, AT).outputs?.commitLatency, 0.006);
+  near(queue.toMathjs().evaluate({ ...AT }), 0.006);
+  // dT/dλ = S² / (2 (1 − ρ)²)
+  near(
+    loadMathjs()
+      .derivative(queue.toMathjs(), "rate", { simplify: false })
+      .evaluate({ ...AT }),
+    32e-6,
+  );
+  const [line] = queue.plot({ ...AT, rate: [25, 125] }, { yUnit: "ms" }).data as { y: number[] }[];
+  near(line.y.at(-1), 6);
+  assert.equal(queue.evaluate({ ...AT, rate: 250 }).stable, false);
+});
+
+test("a formula is typeset with the field's symbols, flat fractions, and its conditions", () => {
+  const queue = formula("With the queue", QUEUE);
+  const bare = (latex: string): string => latex.replace(/\\left|\\right|\\,|\s/g, "");
+  assert.equal(bare(queue.latex("S")), "S=\\frac{(n-1)s}{b}");
+  assert.match(
+    bare(queue.latex()),
+    /\\rho&=\\lambdaS,\\quad\\rho<1.*T&=R\+.*\+\\frac\{\\rho\}\{1-\\rho\}\\frac\{S\}\{2\}/,
+  );
+  assert.equal(queue.symbols().find(({ name }) => name === "S")?.meaning, "time per write");
+  const own = formula("Own", "R = 2 * rtt; clientLatency.p99 = R + t_cpu; t_cpu = 5 us", {
+    symbols: { t_cpu: "c" },
+  });
+  assert.equal(bare(own.latex("R")), "R=2\\cdot\\mathit{rtt}", "a setting gives way to the user's symbol");
+  assert.deepEqual(
+    own.symbols().map(({ name }) => name),
+    ["rtt", "R", "t_cpu", "clientLatencyP99"],
+  );
+  for (const one of [queue, own])
+    katex.renderToString(one.latex(), { displayMode: true, throwOnError: true });
+});
+
+test("F19: a constant may follow its use, and a name may have an underscore", () => {
+  near(predicted("commitLatency = rtt + k; k = 33.6 us").outputs?.commitLatency, 533.6e-6);
+  assert.deepEqual(formula("commitLatency = rtt + t_cpu; t_cpu = ? us").unknowns, ["t_cpu"]);
+  assert.throws(() => formula("a = b; b = a; commitLatency = a"), /unknown setting "a"/);
+});
+
+test("N11: equations call the functions of shipped models, and an ambiguous one names its models", () => {
+  near(
+    predicted("commitLatency = rtt * harmonicBetween(1, nodes)").outputs?.commitLatency,
+    5e-4 * (1 / 2 + 1 / 3),
+  );
+  near(formula("commitLatency = rtt * log2(nodes) ** 2")({ rtt: 1, nodes: 8 }).commitLatency, 9);
+  assert.throws(
+    () => formula("commitLatency = rtt * atLeast(1, 2, 0.5)"),
+    /write .*quorumAvailability_atLeast/,
+  );
+  near(formula("commitLatency = rtt * splitVote_atLeast(2, 1, 0.5)")({ rtt: 1 }).commitLatency, 0.75);
+  assert.throws(() => formula("commitLatency = rtt * harmonc(2)"), /did you mean "?harmonic/);
+});
+
+test("N11: a textbook model reads its inputs from the settings, or from its call", () => {
+  const random = { nodes: 5, rtt: "exponential(mean=12ms)" };
+  for (const name of ["quorumLatencyExponential", "quorumLatency"])
+    near(predicted(name, random).outputs?.latency, 0.012 * (1 / 4 + 1 / 3));
+  near(predicted("quorumLatency(quorum=2)", random).outputs?.latency, 0.003);
+  near(
+    predicted("quorumLatencyUnequal(roundTrips=[4 ms, 1 ms, 9 ms, 2 ms])", { nodes: 5 }).outputs?.latency,
+    0.002,
+  );
+  near(predicted("commitLatency = mm1(serviceTime=rtt).waitingTime").outputs?.waitingTime, 5e-4);
+  assert.match(
+    String(predicted("quorumLatency", { jitter: 0.3 }).inapplicable),
+    /as in "quorumLatency\(roundTrip=…\)"/,
+  );
+  assert.throws(
+    () => predicted("commitLatency = mm1.utilisation"),
+    /as in "commitLatency = mm1.waitingTime"/,
+  );
+});
+
+test("N11: every shipped model that cannot run by its name alone says what to type", () => {
+  for (const id of modelIndex.keys()) {
+    let advice: string | null;
+    try {
+      advice = predicted(id).inapplicable;
+    } catch (error) {
+      advice = (error as Error).message;
+    }
+    assert.doesNotMatch(advice ?? "", /\b(?:map|inputs) option/, id);
+    if (advice && !modelIndex.get(id)?.fromSystem)
+      assert.match(advice, new RegExp(`as in "[^"]*${id}[(.]|must be`), id);
+  }
+});
+
+test("N12: a bare function predicts the main metric, and reads default settings", async () => {
+  const subject = study(scenario("raft")).compareWith((p) => p.rtt, { name: "One round trip" });
+  const result = await subject.run(RUN);
+  near(result.record().prediction, 5e-4);
+  const served = await study(scenario("raft", { measure: "throughput" }))
+    .compareWith((p) => p.rate)
+    .run(RUN);
+  assert.deepEqual(
+    served.rows[0].comparisons.map(({ measure, prediction }) => [measure, prediction]),
+    [["throughput", 1000]],
+  );
+});
+
+test("N13: a formula omits the active features whose settings it does not read", () => {
+  const omitted = (model: Comparable<AnyPoint>, settings: ScenarioSettings = {}): readonly string[] =>
+    predicted(model, { hardware: "ideal", fsync: "1 ms", payload: 0, ...settings }).notRepresented;
+  assert.deepEqual(omitted("commitLatency = rtt"), ["queueing", "disk", "heartbeats"]);
+  assert.deepEqual(
+    omitted((p) => p.rtt + p.fsync * (1 + p.rate * p.fsync)),
+    ["heartbeats"],
+  );
+  assert.deepEqual(omitted("commitLatency = rtt + fsync", { jitter: 0.5 }), [
+    "queueing",
+    "jitter",
+    "heartbeats",
+    "in-order links",
+  ]);
+  const random = { rtt: "exponential(mean=10ms)", fsync: "none" };
+  assert.deepEqual(omitted("quorumLatencyExponential", random), ["queueing", "in-order links", "heartbeats"]);
+});
+
+test("R39: tables and legends show the names of formulas, and name omissions only where one differs", async () => {
+  const [low, right] = [
+    formula("Half a trip", "commitLatency = rtt / 2"),
+    formula("One trip", "commitLatency = 1.08 * rtt"),
+  ];
+  const result = await study(scenario("raft"))
+    .sweep({ nodes: [3, 5] })
+    .compareWith(low)
+    .compareWith(right)
+    .run(RUN);
+  const text = String(result.table());
+  assert.match(text, /Half a trip \[.*One trip \[/);
+  assert.match(text, /Half a trip: tolerance 10%; the model ignores queueing.*One trip: tolerance 10%\.$/m);
+  assert.doesNotMatch(text, /commitLatency =/);
+  assert.match(JSON.stringify(result.plot()), /Half a trip/);
+  assert.deepEqual([result.agrees({ model: low }), result.agrees({ model: "One trip" })], [false, true]);
+  assert.throws(() => result.study.compareWith(formula("One trip", "commitLatency = rtt")), /its own name/);
+});

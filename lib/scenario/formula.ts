@@ -1,0 +1,94 @@
+/** A user's named equations, which are typeset, evaluated, plotted, and compared from one text. */
+import type { Chart } from "../charts/chart.ts";
+import { inspect } from "../charts/display-symbols.ts";
+import { refuseUnknown, show, UsageError } from "../core/errors.ts";
+import { type Dimension, SI_UNIT } from "../core/units.ts";
+import type { EquationModel } from "../formula/short-equations.ts";
+import { statementsOf } from "../formula/statement-list.ts";
+import { protocolIndex } from "../protocols/index.ts";
+import { ownProtocols } from "../protocols/registry.ts";
+import { namedEquations, vocabularyWith } from "../study/comparison/stated-model.ts";
+import { type PointValue, withQuantities } from "../study/planning/points.ts";
+import { sweepModel } from "../study/plots/model-sweep.ts";
+import type { SweepPlotOptions } from "../study/plots/sweep-options.ts";
+import { dimensionsOf } from "./systems.ts";
+
+export interface FormulaOptions {
+  /** The LaTeX of any name, or its LaTeX and meaning, as in `{ busy: "\\rho", send: { meaning: "time per copy" } }`. */
+  readonly symbols?: Readonly<Record<string, string | { readonly tex?: string; readonly meaning?: string }>>;
+  /** The dimensions of swept parameters that are not settings, such as `{ copies: "one", wait: "time" }`. */
+  readonly units?: Readonly<Record<string, Dimension>>;
+}
+
+/** Named equations. Call the formula with its settings to evaluate it, or pass it to `compareWith`. */
+export interface Formula extends EquationModel {
+  /**
+   * Charts the formula alone, without a simulation.
+   *
+   * @param settings a value for each setting that the formula reads. The lists are swept.
+   */
+  plot(
+    settings: Readonly<Record<string, PointValue | readonly PointValue[]>>,
+    options?: SweepPlotOptions,
+  ): Chart;
+}
+
+/**
+ * Defines a formula over the names of settings. A cell that ends with it shows it typeset, with its symbols.
+ *
+ * Each line defines a metric or an intermediate value, or states a condition for a steady state. Numbers may have
+ * units, and bytes convert to bits. `k = ? us` declares a constant that a sweep fits. A comment after `#`
+ * gives the meaning of the name that its line defines.
+ *
+ * @param name the name in tables and legends. It may be left out.
+ * @throws DomainError for an unknown name or inconsistent units
+ * @example
+ * formula("Two copies", "commitLatency = rtt + 2 * payload / bandwidth")({ rtt: "1 ms", payload: "1 kB", bandwidth: "8 Mbit/s" }).commitLatency; // => 0.003
+ */
+export function formula(name: string, equations?: string, options: FormulaOptions = {}): Formula {
+  const text = equations ?? name;
+  if (typeof name !== "string" || typeof text !== "string" || !text.includes("="))
+    throw new UsageError(
+      `formula needs a name and equations, such as formula("One round trip", "commitLatency = rtt"), got ${show(text)}`,
+    );
+  refuseUnknown("formula", "option", Object.keys(options), ["symbols", "units"]);
+  const { symbols = {}, units = {} } = options;
+  refuseUnknown("formula", "unit", Object.values(units), Object.keys(SI_UNIT));
+  // If protocols give one name different dimensions, the user's protocols win, and then the first shipped one.
+  const systems = [
+    ...[...protocolIndex.keys()].reverse(),
+    ...ownProtocols().map(({ protocol }) => protocol.name),
+  ];
+  const notation = Object.entries(symbols).map(([key, one]) => [
+    key,
+    typeof one === "string" ? { tex: one } : one,
+  ]);
+  const vocabulary = {
+    ...vocabularyWith({ ...dimensionsOf(systems), ...units }),
+    notation: Object.fromEntries(notation),
+  };
+  const model = namedEquations(text, vocabulary, [], equations === undefined ? undefined : name);
+  refuseUnknown(
+    "formula",
+    "symbol",
+    Object.keys(symbols),
+    model.symbols().map((row) => row.name),
+  );
+  const plot: Formula["plot"] = (settings = {}, plotOptions = {}) => {
+    const entries = Object.entries(settings).filter(
+      ([key, value]) => key in model.inputs || Array.isArray(value),
+    );
+    const axes = Object.fromEntries(entries.filter(([, value]) => Array.isArray(value)));
+    if (Object.keys(axes).length === 0)
+      throw new UsageError(
+        `${model.id}: plot needs a list of values for a setting, such as { nodes: [3, 5, 7] }`,
+      );
+    const swept = withQuantities(axes, (key) => vocabulary.settings[key] ?? "one") as Record<
+      string,
+      PointValue[]
+    >;
+    return sweepModel(model, swept, Object.fromEntries(entries)).plot(plotOptions);
+  };
+  const asText = (): string => [`${model.title}:`, ...statementsOf(text)].join("\n  ");
+  return Object.assign(model, { plot, toString: asText, [inspect.custom]: asText });
+}

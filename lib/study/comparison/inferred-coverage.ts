@@ -1,0 +1,58 @@
+/** Infers the features that a formula omits from the settings that it reads. */
+import { type Feature, isActive } from "../../core/spec/features.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { unrepresented } from "../../protocols/declarations.ts";
+import { GENERAL_NAMES } from "../metrics/metrics.ts";
+import { settingOfInput } from "./bound-inputs.ts";
+import type { CompareSpec } from "./comparison.ts";
+
+const CLOSED_LOOP = ["queueing", "non-Poisson arrivals", "requests timed by replies"] as const;
+const LINK = ["egress bandwidth", "ingress bandwidth"] as const;
+const RANDOM_DELAY = ["jitter", "overtaken appends"] as const;
+
+/** The features that a formula is taken to cover if it reads a setting, or has an input of this name. */
+const COVERED_BY: Readonly<Record<string, readonly Feature[]>> = {
+  ...{ rate: ["queueing"], load: ["queueing"], users: CLOSED_LOOP },
+  ...{ payload: ["payload size"], readShare: ["reads"], keys: ["interfering commands"] },
+  ...{ bandwidth: LINK, egress: LINK, ingress: LINK, headerBytes: ["headers"] },
+  ...{ tcpWindow: ["TCP window"], packetLoss: ["packet loss"], timeout: ["client timeout"] },
+  ...{ jitter: RANDOM_DELAY, roundTrip: RANDOM_DELAY, meanRoundTrip: RANDOM_DELAY },
+  roundTrips: [...RANDOM_DELAY, "unequal links"],
+  ...{ cpuSend: ["cpu"], cpuReceive: ["cpu"], cpuPerByte: ["cpu"], serviceTime: ["cpu"], demands: ["cpu"] },
+  ...{ cpuRequest: ["cost of requests"], cpuReply: ["cost of requests"], cores: ["cores"] },
+  ...{ cpuDelay: ["delay of messages"], requestDelay: ["delay of requests"] },
+  ...{ fsync: ["disk"], diskBandwidth: ["disk bandwidth"] },
+  ...{ batchMax: ["batching", "batches of a busy leader"], batchDelay: ["batch delay"] },
+  ...{ pipeline: ["limited pipeline"], heartbeatInterval: ["heartbeats"] },
+};
+
+/** Whether a model of requests declares no features and reads no system, as equations and textbook formulas do. */
+export const hasInferredCoverage = ({ model, map }: CompareSpec): boolean =>
+  (model.covers ?? model.ignores ?? model.fromSystem) === undefined &&
+  !("represents" in model) &&
+  map.some(({ reference }) => [...GENERAL_NAMES, "capacity"].includes(reference.measure));
+
+/** Returns the active features for which a formula reads no setting. */
+export function unreadFeatures(
+  names: readonly string[],
+  system: SystemSpec,
+  workload: WorkloadSpec,
+): Feature[] {
+  const covers = names.flatMap((name) => [
+    ...(COVERED_BY[name] ?? []),
+    ...(COVERED_BY[settingOfInput(name)] ?? []),
+  ]);
+  // Sizes cost nothing on unlimited links.
+  if (
+    system.cpu.perByte === 0 &&
+    system.disk?.bandwidth == null &&
+    !LINK.some((one) => isActive(one, system, workload))
+  )
+    covers.push("payload size", "headers");
+  const omitted = (more: readonly Feature[]): Feature[] =>
+    unrepresented({ id: "formula", covers: [...covers, ...more] }, system, workload);
+  // Order statistics of `rtt` model its spread, which the names alone do not show. The order of a link then matters.
+  const order = omitted(["jitter"]).filter((feature) => feature === "in-order links");
+  const queueing = !covers.includes("queueing") && isActive("queueing", system, workload);
+  return [...new Set([...(queueing ? (["queueing"] as const) : []), ...omitted([]), ...order])];
+}

@@ -1,0 +1,81 @@
+/** Compares the predictions at a point with its runs. */
+import { relativeError, type Verdict, verdict } from "../../statistics/verdict.ts";
+import { hasMeans, type LoadState } from "../diagnosis/state.ts";
+import { type Estimates, pickEstimate } from "../estimation/estimates.ts";
+import { isIncomplete } from "../estimation/requests.ts";
+import { LATENCY_NAMES, referenceText } from "../metrics/metrics.ts";
+import type { CompareSpec, Comparison, Prediction } from "./comparison.ts";
+
+/** The simulation results at a point that a model is checked against. */
+export interface Simulated {
+  readonly state: LoadState;
+  readonly estimates: Estimates | null;
+  /** Fraction of requests that were not served. */
+  readonly unserved: number;
+}
+
+/**
+ * Returns the verdict on each metric that a model predicts at one point.
+ *
+ * A model predicts the latency of all requests, but the simulation measures only those that were served. If a
+ * significant fraction was not served, the verdict is "differs" and the error is null.
+ */
+export function compare(
+  spec: CompareSpec,
+  prediction: Prediction,
+  { state, estimates, unserved }: Simulated,
+): Comparison[] {
+  return spec.map.map(({ reference, output, tolerance }) => {
+    const { unstable, notRepresented } = prediction;
+    const base = { model: spec.model.id, measure: referenceText(reference), unstable, notRepresented };
+    if (prediction.inapplicable !== null) return { ...base, prediction: null, error: null, verdict: null };
+    if (prediction.outputs === null)
+      return { ...base, prediction: null, error: null, verdict: unstableVerdict(state) };
+    const predicted = prediction.outputs[output];
+    if (predicted === undefined) return { ...base, prediction: null, error: null, verdict: null };
+    const simulated = pickEstimate(estimates, reference);
+    if (!hasMeans(state) || simulated === undefined)
+      return { ...base, prediction: predicted, error: null, verdict: steadyVerdict(state) };
+    if ((LATENCY_NAMES as string[]).includes(reference.measure) && isIncomplete(unserved, reference))
+      return { ...base, prediction: predicted, error: null, verdict: "differs" };
+    const error = relativeError(simulated.mean, predicted);
+    return {
+      ...base,
+      prediction: predicted,
+      error: Number.isFinite(error) ? error : null,
+      verdict: verdict(simulated, predicted, tolerance),
+    };
+  });
+}
+
+/** Compares all models at one point. Of the default models, only the first that applies predicts a metric. */
+export function compareAll(
+  specs: readonly CompareSpec[],
+  predictions: readonly Prediction[],
+  simulated: Simulated,
+): Comparison[] {
+  const predicted = new Set<string>();
+  return specs.flatMap((spec, i) =>
+    compare(spec, predictions[i], simulated).map((one) => {
+      if (spec.protocols === undefined || one.verdict === null) return one;
+      if (predicted.has(one.measure))
+        return { ...one, prediction: null, unstable: null, error: null, verdict: null };
+      predicted.add(one.measure);
+      return one;
+    }),
+  );
+}
+
+/**
+ * Returns the verdict when the model predicts instability. The verdict is agreement if the simulation is also
+ * unstable.
+ */
+function unstableVerdict(state: LoadState): Verdict {
+  if (state === "unstable") return "agrees";
+  return hasMeans(state) ? "differs" : "undecided";
+}
+
+/** Returns the verdict when the model predicts a steady state but the simulation has no estimate. */
+function steadyVerdict(state: LoadState): Verdict {
+  return state === "unstable" ? "differs" : "undecided";
+}

@@ -1,0 +1,221 @@
+/** Finds the omitted feature that makes a model differ from the simulation, by simulating without each in turn. */
+import { DomainError, refuseMisplaced, refuseUnknown, UsageError } from "../../core/errors.ts";
+import { relativeError, verdict } from "../../statistics/verdict.ts";
+import { type CompareSpec, type Comparison, ignoredBy, predict } from "../comparison/comparison.ts";
+import { chosenModelId, type ModelChoice } from "../comparison/model-names.ts";
+import { metricInfo, referenceText } from "../metrics/metrics.ts";
+import type { PairedSystems } from "../paired/session.ts";
+import { JOB_KEYS, type JobOptions } from "../planning/job-options.ts";
+import { type PointSelector, readSelector } from "../planning/point-selector.ts";
+import type { PointShape } from "../planning/points.ts";
+import { factsSince, withOrigin } from "../results/origin.ts";
+import type { ResultData } from "../results/result-data.ts";
+import type { StudyRow } from "../results/row.ts";
+import { pointText } from "../results/row-warnings.ts";
+import { type Checked, type Claim, checkPoint } from "./agreement.ts";
+import { simulatedCapacity } from "./capacity.ts";
+import { GapResult, type GapRow } from "./gap-result.ts";
+import { missedComponent } from "./missed-component.ts";
+import { type Simulator, settingsOf, withSimulator } from "./simulator.ts";
+import { type Setup, type Switch, switchOf } from "./switches.ts";
+
+const WHERE = "whyItDiffers";
+const MIN_RUNS = 5;
+/** A trial that is still undecided after this many runs is too close to the tolerance to matter. */
+const MAX_RUNS = 20;
+
+/** Options of `whyItDiffers`. By default, it explains the largest error of any model. */
+export interface GapOptions<P = PointShape> extends JobOptions {
+  /** The points from which to pick, such as `{ nodes: 5 }`. */
+  readonly where?: PointSelector<P>;
+  /** A model of the study, or its name. */
+  readonly model?: ModelChoice;
+  /** A metric that the model predicts, such as `commitLatency.p99`. */
+  readonly metric?: string;
+}
+
+/** One or more omissions that the same changes turn off. */
+interface Suspect {
+  readonly features: readonly string[];
+  readonly switches: readonly Switch[];
+}
+
+interface Trial {
+  readonly suspect: Suspect;
+  readonly row: GapRow;
+  readonly checked?: Checked;
+}
+
+const size = ({ error }: { readonly error: number | null }): number =>
+  error === null ? Number.POSITIVE_INFINITY : Math.abs(error);
+
+/** Returns the comparison to explain. A measured error comes before a disagreement about overload. */
+function worstOf(
+  result: ResultData,
+  options: GapOptions,
+): { row: StudyRow; spec: CompareSpec; one: Comparison } {
+  const { compared } = result.study;
+  const id = options.model === undefined ? undefined : chosenModelId(WHERE, compared, options.model);
+  const isWanted = readSelector(`${WHERE}: where`, options.where ?? {}, (key) => result.study.unitOf(key));
+  const all = result.rows.flatMap((row) =>
+    row.comparisons.flatMap((one) => {
+      const spec = compared.find(({ model }) => model.id === one.model) as CompareSpec;
+      return one.verdict !== null && (id ?? one.model) === one.model && isWanted(row.point)
+        ? [{ row, spec, one }]
+        : [];
+    }),
+  );
+  const metrics = options.metric === undefined ? result.facts.measures.map(referenceText) : [options.metric];
+  if (all.length > 0)
+    refuseUnknown(WHERE, "metric", options.metric === undefined ? [] : metrics, [
+      ...new Set(all.map(({ one }) => one.measure)),
+    ]);
+  const shown = all.filter(({ one }) => metrics.includes(one.measure));
+  const rank = ({ verdict: found, error }: Comparison): number =>
+    (found === "differs" ? 2 : 0) + Number(error !== null);
+  const [worst] = (shown.length > 0 ? shown : all).sort(
+    (a, b) => rank(b.one) - rank(a.one) || size(b.one) - size(a.one) || 0,
+  );
+  if (worst === undefined)
+    throw new UsageError(`${WHERE}: no model has a verdict at these points; add one with compareWith`);
+  return worst;
+}
+
+/** Groups the omissions by their switch. Those without one are returned apart. */
+function suspectsOf(
+  row: StudyRow,
+  { model, measure }: Comparison,
+): { suspects: Suspect[]; untested: string[] } {
+  const prediction = row.predictions.find((one) => one.model === model);
+  // A capacity does not depend on the offered load.
+  const omitted = ignoredBy(prediction).filter((name) => measure !== "capacity" || name !== "queueing");
+  const switchFor = (name: string): Switch | undefined =>
+    switchOf(name, row.system, prediction?.ignoredSettings?.includes(name) === true);
+  const switches = new Map(omitted.flatMap((name) => switchFor(name) ?? []).map((one) => [one.change, one]));
+  return {
+    suspects: [...switches].map(([change, one]) => ({
+      features: omitted.filter((name) => switchFor(name)?.change === change),
+      switches: [one],
+    })),
+    untested: omitted.filter((name) => switchFor(name) === undefined),
+  };
+}
+
+const viewOf = ({ system, workload }: Setup): PairedSystems => ({
+  systemAt: () => system,
+  workloadAt: () => workload,
+});
+
+/** Simulates a point without some features, and evaluates the model for the changed system. */
+async function attempt(on: Simulator, claim: Claim, row: StudyRow, suspect: Suspect): Promise<Trial> {
+  const { point, measures, workload } = row;
+  const throughput = measures.throughput?.mean ?? ("rate" in workload.arrivals ? workload.arrivals.rate : 1);
+  const latency = (measures.clientLatency ?? row.transient?.clientLatency)?.mean ?? 1;
+  const setup = suspect.switches.reduce<Setup>(
+    (soFar, one) => one.apply(soFar, { throughput, latency }),
+    row,
+  );
+  const named = {
+    features: suspect.features,
+    change: suspect.switches.map(({ change }) => change).join(", "),
+  };
+  try {
+    if (claim.reference.measure === "capacity") {
+      const predicted = predict(claim.spec, { ...setup, point }).outputs?.[claim.output] ?? Number.NaN;
+      const found = await simulatedCapacity(WHERE, on, viewOf(setup), point);
+      const simulated = {
+        ...found,
+        halfWidth: (found.high - found.low) / 2,
+        level: on.context.settings.level,
+        n: MIN_RUNS,
+      };
+      const judged = {
+        error: relativeError(found.mean, predicted),
+        verdict: verdict(found, predicted, claim.tolerance),
+      };
+      return { suspect, row: { ...named, predicted, simulated, ...judged, reason: null } };
+    }
+    const checked = await checkPoint({ ...on, plan: (at) => on.plan(at, viewOf(setup)) }, claim, point, null);
+    const { predicted, simulated, error, reason, verdict: found } = checked.row;
+    const word = found === "inside" ? "agrees" : found === "outside" ? "differs" : "undecided";
+    return { suspect, checked, row: { ...named, predicted, simulated, error, verdict: word, reason } };
+  } catch (error) {
+    if (!(error instanceof DomainError)) throw error;
+    const nothing = { predicted: null, simulated: null, error: null };
+    return { suspect, row: { ...named, ...nothing, verdict: "undecided", reason: error.message } };
+  }
+}
+
+/** Turns off ever more features, the most effective first, until the model agrees. Then restores those it can. */
+async function combined(
+  singles: readonly Trial[],
+  run: (suspect: Suspect) => Promise<Trial>,
+): Promise<Trial | undefined> {
+  const together = (parts: readonly Trial[]): Promise<Trial> =>
+    run({
+      features: parts.flatMap(({ suspect }) => suspect.features),
+      switches: parts.flatMap(({ suspect }) => suspect.switches),
+    });
+  let [kept, best]: [Trial[], Trial | undefined] = [singles.slice(0, 1), undefined];
+  for (const next of singles.slice(1)) {
+    kept = [...kept, next];
+    best = await together(kept);
+    if (best.row.verdict === "agrees") break;
+  }
+  for (const one of best?.row.verdict === "agrees" ? kept.slice(0, -1).reverse() : []) {
+    const rest = kept.filter((other) => other !== one);
+    const without = rest.length > 1 ? await together(rest) : undefined;
+    if (without?.row.verdict === "agrees") [kept, best] = [rest, without];
+  }
+  return best;
+}
+
+export async function explainGap(result: ResultData, options: GapOptions): Promise<GapResult> {
+  const started = new Date();
+  refuseMisplaced(WHERE, "option", options, ["where", "model", "metric", ...JOB_KEYS]);
+  const { row, spec, one } = worstOf(result, options);
+  const mapped = spec.map.find(
+    ({ reference }) => referenceText(reference) === one.measure,
+  ) as CompareSpec["map"][number];
+  const { reference, tolerance } = mapped;
+  const relative = (typeof tolerance === "number" ? tolerance : tolerance.relative) ?? 0;
+  const claim: Claim = { spec, ...mapped, precision: relative / 10 };
+  const { seed, level, operations, warmUp } = result.facts.settings;
+  const lengths = { ...(operations !== null && { operations }), ...(warmUp !== null && { warmUp }) };
+  const settings = settingsOf(
+    { over: {}, seed, level, ...lengths, ...options, maxRuns: MAX_RUNS },
+    reference,
+    MIN_RUNS,
+  );
+  const { suspects, untested } = suspectsOf(row, one);
+  const setup = { where: WHERE, from: viewOf(row), points: [row.point], settings, options };
+  return withSimulator(setup, async (on) => {
+    const run = (suspect: Suspect): Promise<Trial> => attempt(on, claim, row, suspect);
+    const base = await run({ features: [], switches: [] });
+    const singles = base.row.verdict === "agrees" ? [] : await Promise.all(suspects.map(run));
+    singles.sort((a, b) => size(a.row) - size(b.row) || 0);
+    const isClosed = [base, ...singles].some((trial) => trial.row.verdict === "agrees");
+    const several = isClosed ? undefined : await combined(singles, run);
+    const last = several ?? singles[0] ?? base;
+    const isOpen = !isClosed && last.row.verdict !== "agrees";
+    const missed = isOpen && last.checked ? await missedComponent(on, claim, last.checked, undefined) : null;
+    const explained = new GapResult({
+      ...{ model: spec.model.title, metric: metricInfo(reference.measure), statistic: reference.statistic },
+      ...{ point: row.point, at: pointText(result, row.point), tolerance: relative, level, seed },
+      ...{
+        base: base.row,
+        singles: singles.map((trial) => trial.row),
+        several: several?.row,
+        untested,
+        missed,
+      },
+      warnings: base.checked?.warnings ?? [],
+      operations: on.operations(),
+    });
+    return withOrigin(explained, {
+      name: WHERE,
+      facts: factsSince(started, { ...options, seed }),
+      cases: [row],
+    });
+  });
+}
