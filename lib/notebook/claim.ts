@@ -1,7 +1,7 @@
 /** Assertions that let a notebook check each conclusion where it states it. */
 import { DomainError, show } from "../core/errors.ts";
 import { cellSignal, inNotebook } from "./display.ts";
-import { FALSE_CLAIM } from "./summary-outputs.ts";
+import { FALSE_CLAIM, TRUE_CLAIM } from "./summary-outputs.ts";
 
 /** The false claims. Each has the signal of its cell, which identifies one execution of that cell. */
 const refuted = new Map<string, AbortSignal | undefined>();
@@ -39,6 +39,6 @@ export function claim(text: string, holds: boolean): void {
   if (typeof holds !== "boolean")
     throw new DomainError(`claim: ${show(text)} must be true or false, got ${show(holds)}`);
   if (!holds && !inNotebook()) throw new DomainError(`claim: ${show(text)} must hold, got false`);
-  console.log(`${holds ? "holds: " : FALSE_CLAIM}${text}`);
+  console.log(`${holds ? TRUE_CLAIM : FALSE_CLAIM}${text}`);
   remember(text, holds);
 }

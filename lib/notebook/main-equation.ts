@@ -1,7 +1,8 @@
-/** Formats the main equation of a notebook's summary, with the meaning of each symbol that it uses. */
+/** Formats equations for a cell's result or a notebook's summary, with the meaning of each symbol. */
 import { DomainError, show } from "../core/errors.ts";
 import type { AnyModel } from "../formula/model-types.ts";
 import type { MimeBundle } from "./mime.ts";
+import { FORMULA_MIME } from "./summary-outputs.ts";
 
 /** One or more of a model's equations, each selected by the name of the quantity that it defines. */
 export interface ModelEquation {
@@ -49,4 +50,19 @@ function fromModel({ model, output }: ModelEquation): WrittenEquation {
   ]);
   const rows = used.flatMap((name) => known.get(name) ?? []);
   return { latex, symbols: Object.fromEntries(rows.map(({ tex, meaning }) => [tex, meaning])) };
+}
+
+/** Whether a value is an analytical model, such as the result of `formula`. */
+export const isModel = (value: unknown): value is AnyModel =>
+  typeof value === "function" && ["latex", "symbols", "evaluate"].every((name) => name in value);
+
+/** Returns a model's typeset equations with the meanings of their symbols, as the result of a cell. */
+export function modelBundle(model: AnyModel): MimeBundle {
+  const rows = [...model.symbols(), ...Object.values(model.functions ?? {})];
+  const meanings = rows.flatMap(({ tex, meaning }) => (meaning === "" ? [] : `$${tex}$: ${meaning}`));
+  return {
+    "text/markdown": `**${model.title}**\n\n$$${model.latex()}$$\n\n${meanings.join("; ")}.`,
+    "text/plain": "text" in model ? String(model) : [`${model.title}:`, ...model.equations].join("\n  "),
+    [FORMULA_MIME]: { id: model.id },
+  };
 }

@@ -6,6 +6,7 @@ import { figureBundle as chartBundle } from "../charts/export/mime.ts";
 import type { Figure } from "../charts/figure.ts";
 import { laidOut } from "../charts/figures/plain-plotly.ts";
 import { DomainError, UsageError } from "../core/errors.ts";
+import { isModel, modelBundle } from "./main-equation.ts";
 
 /** One output in several formats, keyed by MIME type. A viewer shows the richest format that it supports. */
 export type MimeBundle = Readonly<Record<string, unknown>>;
@@ -52,10 +53,11 @@ function mathjsBundle(value: { readonly type?: unknown; toTex?(): string }): Mim
 }
 
 /**
- * Returns the MIME bundle of a cell's value: a `RichValue`, a Plotly figure, a mathjs value, or a promise. An
- * empty bundle displays nothing. Returns `undefined` for any other value.
+ * Returns the MIME bundle of a cell's value: a `RichValue`, a model, a Plotly figure, a mathjs value, or a
+ * promise. An empty bundle displays nothing. Returns `undefined` for any other value.
  */
 export function asMimeBundle(value: unknown): MimeBundle | Promise<MimeBundle> | undefined {
+  if (isModel(value)) return modelBundle(value);
   if (value === null || typeof value !== "object") return undefined;
   const rich = value as Partial<RichValue>;
   if (typeof rich[RICH_DISPLAY] === "function") return rich[RICH_DISPLAY]();

@@ -1,10 +1,18 @@
-/** Reads a notebook's summary from its stored outputs. `summaryDisplay` writes them. */
+/** Reads a notebook's summary from its stored outputs: those of `summaryDisplay`, or those of a tagged cell. */
 import { joined, type MultilineText, type Notebook, type Output } from "./notebook-file.ts";
+import { escapeHtml } from "./report/sanitize-html.ts";
 
 /** The MIME type that marks an output as part of the summary. Other viewers ignore it. */
 export const SUMMARY_MIME = "application/vnd.protolab.summary+json";
 
-/** The start of the line that a false claim prints. */
+/** The MIME type that marks an output as a typeset formula. */
+export const FORMULA_MIME = "application/vnd.protolab.formula+json";
+
+/** The tag of the cell whose chart a report lifts to its first screen. */
+export const KEY_CHART_TAG = "key-chart";
+
+/** The start of the line that a true claim prints, and that of a false one. */
+export const TRUE_CLAIM = "holds: ";
 export const FALSE_CLAIM = "does not hold: ";
 
 /** The value stored under `SUMMARY_MIME`. */
@@ -19,10 +27,65 @@ export interface SummaryPart {
 export const summaryPartOf = (output: Output): SummaryPart | undefined =>
   "data" in output ? ((output.data[SUMMARY_MIME] ?? undefined) as SummaryPart | undefined) : undefined;
 
-function outputOf({ cells }: Notebook, part: SummaryPart["part"]): Output | undefined {
-  const outputs = cells.flatMap((cell) => (cell.cell_type === "code" ? cell.outputs : []));
-  return outputs.find((output) => summaryPartOf(output)?.part === part);
+/** Returns a list of findings as HTML and as text. Text in backticks is shown as code. */
+export function findingsBundle(findings: readonly string[]): Readonly<Record<string, string>> {
+  const item = (text: string): string =>
+    `<li>${escapeHtml(text).replace(/`([^`]+)`/g, "<code>$1</code>")}</li>`;
+  return {
+    "text/html": `<ul>${findings.map(item).join("")}</ul>`,
+    "text/plain": findings.map((text) => `- ${text}`).join("\n"),
+  };
 }
+
+const outputsOf = (cells: Notebook["cells"]): Output[] =>
+  cells.flatMap((cell) => (cell.cell_type === "code" ? cell.outputs : []));
+
+/** Returns the claims that a notebook printed as sentences, with the false ones first. */
+function claimsOf(cells: Notebook["cells"]): string[] {
+  const lines = outputsOf(cells).flatMap((one) =>
+    one.output_type === "stream" ? joined(one.text).split("\n") : [],
+  );
+  const after = (start: string): string[] =>
+    lines.flatMap((line) =>
+      line.startsWith(start) ? `${line.slice(start.length).replace(/\.$/, "")}.` : [],
+    );
+  return [
+    ...after(FALSE_CLAIM).map((text) => NO_LONGER + text),
+    ...after(TRUE_CLAIM).map((text) =>
+      text.replace(/^[a-z]+ /, (word) => word[0].toUpperCase() + word.slice(1)),
+    ),
+  ];
+}
+
+/**
+ * Returns the summary of a notebook that has a tagged cell: that cell's last chart, the notebook's claims, and the
+ * last formula that is shown up to that cell. The list is empty if no tagged cell has a chart.
+ */
+export function liftedSummary({ cells }: Pick<Notebook, "cells">): Output[] {
+  const at = cells.findIndex(({ metadata }) => metadata.tags?.includes(KEY_CHART_TAG));
+  const last = (from: number, ...types: string[]): Readonly<Record<string, unknown>> | undefined =>
+    outputsOf(cells.slice(from, at + 1))
+      .flatMap((one) => ("data" in one && types.some((type) => type in one.data) ? [one.data] : []))
+      .at(-1);
+  const chart = at < 0 ? undefined : last(at, "image/svg+xml", "image/png", "application/vnd.plotly.v1+json");
+  if (chart === undefined) return [];
+  const findings = claimsOf(cells);
+  const parts: [SummaryPart, Readonly<Record<string, unknown>> | undefined][] = [
+    [{ part: "chart" }, chart],
+    [{ part: "findings", findings }, findings.length > 0 ? findingsBundle(findings) : undefined],
+    [{ part: "equation" }, last(0, FORMULA_MIME)],
+  ];
+  return parts.flatMap(([part, data]) =>
+    data
+      ? { output_type: "display_data" as const, metadata: {}, data: { ...data, [SUMMARY_MIME]: part } }
+      : [],
+  );
+}
+
+const outputOf = (notebook: Notebook, part: SummaryPart["part"]): Output | undefined =>
+  [...outputsOf(notebook.cells), ...liftedSummary(notebook)].find(
+    (output) => summaryPartOf(output)?.part === part,
+  );
 
 /** Returns the findings in a notebook's summary. The list is empty if the notebook has no summary. */
 export function findingsOf(notebook: Notebook): readonly string[] {

@@ -14,8 +14,7 @@ import { watchClaims } from "./claim.ts";
 import { updatableDisplay } from "./display.ts";
 import { type EquationSource, mainEquation } from "./main-equation.ts";
 import { figureBundle, isPlotlyFigure, type MimeBundle, type PlotlyFigure, plainFigure } from "./mime.ts";
-import { escapeHtml } from "./report/sanitize-html.ts";
-import { CAUTION, NO_LONGER, SUMMARY_MIME, type SummaryPart } from "./summary-outputs.ts";
+import { CAUTION, findingsBundle, NO_LONGER, SUMMARY_MIME, type SummaryPart } from "./summary-outputs.ts";
 
 /** The contents of a notebook's summary. */
 export interface Summary {
@@ -119,13 +118,4 @@ function checkSummary(summary: Summary): void {
   const blank = findings.findIndex((text) => typeof text !== "string" || text.trim() === "");
   if (blank >= 0)
     throw new DomainError(`summary: finding ${blank + 1} must be a sentence, got ${show(findings[blank])}`);
-}
-
-function findingsBundle(findings: readonly string[]): MimeBundle {
-  const item = (text: string): string =>
-    `<li>${escapeHtml(text).replace(/`([^`]+)`/g, "<code>$1</code>")}</li>`;
-  return {
-    "text/html": `<ul>${findings.map(item).join("")}</ul>`,
-    "text/plain": findings.map((text) => `- ${text}`).join("\n"),
-  };
 }

@@ -19,7 +19,7 @@ import { SYMBOL_HEAD } from "../model-display.ts";
 import { type Cell, type CodeCell, joined, type Notebook, type Output } from "../notebook-file.ts";
 import { hasOldOutputs, isOutOfDate, withChangedFiles } from "../out-of-date.ts";
 import { projectRoot } from "../project-root.ts";
-import { summaryPartOf } from "../summary-outputs.ts";
+import { liftedSummary, summaryPartOf } from "../summary-outputs.ts";
 import { highlight } from "./code.ts";
 import { mapOutlines, plotlySource } from "./figures.ts";
 import { formulaStyle } from "./formulas.ts";
@@ -85,8 +85,8 @@ const STALE_CELL_NOTICE =
   '<p class="old-note">Out of date: this cell, a cell above it, or a file that it reads has changed since this output was computed.</p>';
 
 /**
- * Renders the cells. If the first code cell holds a summary, the page opens with the text above it and the
- * summary itself, and that cell's code follows them.
+ * Renders the cells. If the first code cell holds a summary, or a tagged cell supplies one, the page opens with the
+ * text above the first code cell and the summary. That cell's code follows them.
  */
 function renderCells(
   cells: readonly Cell[],
@@ -95,10 +95,11 @@ function renderCells(
   const render = (cell: Cell): string => renderCell(cell, renderer);
   const at = cells.findIndex(({ cell_type }) => cell_type === "code");
   const first: Cell | undefined = cells[at];
-  if (first?.cell_type !== "code" || !first.outputs.some(summaryPartOf))
-    return { opening: "", rest: cells.map(render) };
+  const own = first?.cell_type === "code" ? first.outputs.filter(summaryPartOf) : [];
+  const summary = own.length > 0 ? own : liftedSummary({ cells });
+  if (first?.cell_type !== "code" || summary.length === 0) return { opening: "", rest: cells.map(render) };
   const title = cells.slice(0, at).map(render);
-  const parts = first.outputs.map((output) => summaryHtml(output, renderer.outputs));
+  const parts = summary.map((output) => summaryHtml(output, renderer.outputs));
   const others = { ...first, outputs: first.outputs.filter((output) => !summaryPartOf(output)) };
   return {
     opening: [...title, '<section class="summary" aria-label="Summary">', ...parts, "</section>"].join("\n"),

@@ -78,14 +78,14 @@ figcaption { margin-top: 0.25rem; font-size: 0.85em; opacity: 0.8; }
 .opening .cell > * { max-width: 64rem; }
 .summary { display: grid; grid-template-columns: minmax(0, 1fr); column-gap: 2rem; }
 .summary figure { margin: 0 0 1rem; }
-.key-findings, .key-equation ul, ul.claims { font: 0.97rem/1.45 system-ui, -apple-system, "Segoe UI", Roboto, "Helvetica Neue", Arial, sans-serif; }
+.key-findings, .key-equation ul, .key-equation p, ul.claims { font: 0.97rem/1.45 system-ui, -apple-system, "Segoe UI", Roboto, "Helvetica Neue", Arial, sans-serif; }
 .key-findings ul { margin: 0; padding-left: 1.1rem; }
 .key-findings li { margin-bottom: 0.5rem; }
 .key-findings li:first-child { font-weight: 600; }
 .key-equation { align-self: start; }
 .key-equation .html { padding: 0.2rem 0.9rem 0.7rem; background: var(--shade); border-radius: 6px; }
 .key-equation .formula { margin: 0.6rem 0; font-size: 0.95rem; }
-.key-equation ul { margin: 0; padding: 0; list-style: none; font-size: 0.82rem; color: var(--soft); }
+.key-equation ul, .key-equation p { margin: 0; padding: 0; list-style: none; font-size: 0.82rem; color: var(--soft); }
 .key-equation li .katex { color: var(--ink); }
 ul.claims { padding: 0; list-style: none; font-size: 0.88rem; }
 ul.claims b { color: var(--good); font-weight: 600; }
