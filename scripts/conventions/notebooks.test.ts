@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Cell, joined, type MultilineText, readNotebook } from "../../lib/notebook/notebook-file.ts";
-import { findingsOf, keyChartOf, summaryPartOf } from "../../lib/notebook/summary-outputs.ts";
+import { findingsOf, keyChartOf, liftedSummary, summaryPartOf } from "../../lib/notebook/summary-outputs.ts";
 import { notebookFiles } from "../test-runner/test-files.ts";
 import { formatted } from "./notebook-code.ts";
 
@@ -31,18 +31,35 @@ for (const file of notebookFiles())
     const notebook = readNotebook(file);
     const [title, first] = notebook.cells;
     assert.match(joined(title.source), /^# .*\?\n\n[^\n]{1,330}$/, "a question and one short paragraph");
-    const parts =
-      first.cell_type === "code" ? first.outputs.map((output) => summaryPartOf(output)?.part) : [];
-    assert.deepEqual(parts, ["chart", "findings", "equation"]);
+    const lifted = liftedSummary(notebook);
+    const summary = lifted.length > 0 ? lifted : first.cell_type === "code" ? first.outputs : [];
+    assert.deepEqual(
+      summary.map((output) => summaryPartOf(output)?.part),
+      ["chart", "findings", "equation"],
+    );
     assert.ok(keyChartOf(notebook), "the key chart has a static image");
-    assert.match(shownBy(first)[2], /\S/, "the summary has an equation");
+    assert.match(
+      shownBy({ ...first, cell_type: "code", outputs: summary } as Cell)[2],
+      /\S/,
+      "the summary has an equation",
+    );
     const findings = findingsOf(notebook);
-    assert.ok(findings.length >= 2 && findings.length <= 5, `${findings.length} findings`);
+    assert.ok(
+      findings.length >= (lifted.length > 0 ? 1 : 2) && findings.length <= 5,
+      `${findings.length} findings`,
+    );
     for (const finding of findings) assert.match(finding, /^.{20,220}\.$/);
     for (const text of notebook.cells.flatMap(shownBy))
       for (const [pattern, reason] of RAW)
         assert.doesNotMatch(text, pattern, `${reason}: ${pattern.exec(text)}`);
   });
+
+test("start-here has at most 25 lines of code", () => {
+  const code = readNotebook("notebooks/start-here.ipynb").cells.filter(
+    ({ cell_type }) => cell_type === "code",
+  );
+  assert.ok(code.flatMap(({ source }) => joined(source).split("\n")).length <= 25);
+});
 
 test("the code of the notebooks is formatted like the source", () => {
   const notebooks = notebookFiles().map((file) => readNotebook(file));

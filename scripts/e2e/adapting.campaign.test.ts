@@ -17,7 +17,7 @@ test("a new notebook in the workbench draws any Plotly figure", { skip }, () =>
 );
 
 for (const [name, parameters, finding] of [
-  ["start-here", { payload: 1024 }, /20000\/s, the leader's CPU/],
+  ["start-here", { nodes: 9 }, /With 9 nodes/],
   ["consensus/which-protocol-for-which-geography", { regions: '["Frankfurt","London","Tokyo"]' }, /EPaxos/],
 ] as const)
   test(`${name} reaches its summary with ${JSON.stringify(parameters)}`, async (t) => {

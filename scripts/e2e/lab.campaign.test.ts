@@ -237,7 +237,7 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
       await page.waitForSelector(".cell");
       assert.match(await textOf(page, ".cells"), /let mine = 6/);
       await page.click("text=Discard changes and reload");
-      await page.waitForSelector('h1:text("How long does a write take in a replicated log?")');
+      await page.waitForSelector('h1:text("How long does a write take in Raft?")');
     });
 
     test("an untrusted notebook does not run without confirmation", async () => {
