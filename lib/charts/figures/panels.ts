@@ -116,6 +116,18 @@ interface Placed {
   readonly top: number;
 }
 
+/** Adds the marks, caveats, and warnings of all charts to the figure's text. */
+function withStatements(input: Framed<PanelsInput>, figures: readonly Figure[]): Framed<PanelsInput> {
+  const joint = (key: "marks" | "caveats" | "warnings"): string[] =>
+    byPanel(figures.map((one) => captionParts(one)[key]));
+  return {
+    ...input,
+    marks: joint("marks"),
+    [CAVEATS]: [...(input[CAVEATS] ?? []), ...joint("caveats")],
+    [WARNINGS]: [...(input[WARNINGS] ?? []), ...joint("warnings")],
+  };
+}
+
 function draw(where: string, input: Framed<PanelsInput>): Figure {
   const { charts, width = 860 } = input;
   const columns = columnsOf(where, input);
@@ -131,16 +143,7 @@ function draw(where: string, input: Framed<PanelsInput>): Figure {
   });
   const natural = charts.map((_, i) => drawAt(i));
   const keys = sharedKeys(natural, width);
-  const parts = natural.map(captionParts);
-  const joint = (key: "marks" | "caveats" | "warnings"): string[] => byPanel(parts.map((part) => part[key]));
-  const text = {
-    ...input,
-    marks: joint("marks"),
-    [CAVEATS]: [...(input[CAVEATS] ?? []), ...joint("caveats")],
-    [WARNINGS]: [...(input[WARNINGS] ?? []), ...joint("warnings")],
-    width,
-    floatingLegend: true,
-  };
+  const text = { ...withStatements(input, natural), width, floatingLegend: true };
   const top = areaOf(text, [], { tickWidth: 0 }).top - 8;
   const bottom = heightBelow(keys, width);
   const rows = Array.from({ length: Math.ceil(charts.length / columns) }, (_, row) => {

@@ -398,7 +398,7 @@ function warningMarks(line: SeriesLine, axes: PanelAxes): Data[] {
 /** Distance within which one marker hides another, as a fraction of each axis. */
 const HIDING = 0.012;
 
-/** Counts the later lines that hide most points of a line. The line then gets larger marks, which show around theirs. */
+/** Counts the later lines that hide at least half of the points of a line. The line then gets larger marks, which show around theirs. */
 function hiddenBy({ simulated }: SeriesLine, later: readonly SeriesLine[], axes: PanelAxes): number {
   const isNear = (a: EstimatePoint, b: EstimatePoint): boolean =>
     (["x", "y"] as const).every((key) => {
@@ -407,6 +407,7 @@ function hiddenBy({ simulated }: SeriesLine, later: readonly SeriesLine[], axes:
     });
   return later.filter(
     (other) =>
-      simulated.filter((a) => other.simulated.some((b) => isNear(a, b))).length > simulated.length / 2,
+      simulated.filter((a) => other.simulated.some((b) => isNear(a, b))).length >=
+      (simulated.length || 1) / 2,
   ).length;
 }

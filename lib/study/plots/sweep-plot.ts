@@ -87,6 +87,12 @@ interface Line {
 
 const MAX_BARS = 40;
 
+/** Whether categories get bars. A bar needs a simulated value and an axis from zero. */
+const suitsBars = ({ scale }: AxisInput, categories: number, series: readonly SeriesInput[]): boolean =>
+  scale === "linear" &&
+  categories * series.length <= MAX_BARS &&
+  series.some(({ simulated }) => simulated?.length);
+
 const TRANSIENT = "the chart includes points without a steady state, whose values depend on the run length";
 
 /** Draws a line chart, one line chart per panel, or bars if the x parameter is not numeric. */
@@ -112,10 +118,8 @@ export function sweepPlot(
   const xAxis = derived?.axis ?? { name: parameterTitle(x), dimension: source.unitOf(x) };
   const drawn = panels.flatMap(({ series }) => series);
   const swept = rows.map(({ point }) => point[x] as number);
-  const along = {
-    ...axisUnit(xAxis.dimension ?? "one", xScale, drawn, swept),
-    ...(!derived && inPercent(x, swept, options, "x")),
-  };
+  const percent = derived ? {} : inPercent(x, swept, options, "x");
+  const along = { ...axisUnit(xAxis.dimension ?? "one", xScale, drawn, swept), ...percent };
   const method = methodNotes(context);
   const intervals = method.find(({ code }) => code === "intervals");
   const stars = context.measured.flatMap((row) => metrics.flatMap(({ key }) => row.estimate(key) ?? []));
@@ -142,12 +146,9 @@ export function sweepPlot(
     ...(heading && { seriesName: parameterSymbol(heading) }),
   };
   if (categories !== null) {
-    const { series } = panels[0];
-    const names = categories.map((value) => valueLabel(source, x, value));
+    const [{ series }, names] = [panels[0], categories.map((value) => valueLabel(source, x, value))];
     if (context.series.length === 0) refuseRowColors(where, x, names, options.colors);
-    // A bar needs an axis from zero, and stars are easier to compare with dots.
-    const suitsBars = y.scale === "linear" && stars.length === 0 && names.length * series.length <= MAX_BARS;
-    const bars = options.bars ?? (suitsBars && series.some(({ simulated }) => simulated?.length));
+    const bars = options.bars ?? (stars.length === 0 && suitsBars(y, names.length, series));
     return dotsFigure({ ...common, name: xAxis.name, names, x: y, series, bars });
   }
   const axes = {

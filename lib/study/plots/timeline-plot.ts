@@ -5,7 +5,7 @@ import { timelineFigure } from "../../charts/figures/timeline.ts";
 import { extent } from "../../charts/ticks.ts";
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { formatQuantity, parseQuantity, type TimeInput } from "../../core/units.ts";
-import { asNote } from "../../core/warning.ts";
+import { asNote, type Note } from "../../core/warning.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { quantileOfLabel } from "../metrics/metrics.ts";
@@ -77,28 +77,12 @@ export function timelinePlot(source: PlotSource, options: TimelinePlotOptions = 
   const lines = runs.map((own) =>
     binned(own, starts, interval, quantileOfLabel(metric.statistic), source.level),
   );
-  const counts = [...new Set(runs.map(({ length }) => length))].join(" or ");
-  const method = `Lines show the mean of ${counts} simulated runs${rows.length > 1 ? "" : `, and bands its ${percentOf(source)}% confidence interval`}`;
-  const counting = `Successful requests count toward throughput at their reply, and toward latency when they were sent, in intervals of ${formatQuantity(interval, "time")}`;
-  const isStaggered = runs.some((own) => {
-    const [shortest, longest] = extent(own.map(disturbance));
-    return longest - shortest > 2 * interval;
-  });
-  const peaks = isStaggered ? ["Runs recover at different times, which can give several peaks"] : [];
   const relevant = source
     .notes(rows, [])
     .map(asNote)
     .filter(({ code }) => code !== "unsteady")
     .map((note) => (note.code === "faults" ? { ...note, brief: "" } : note));
-  const notes = notesWith(
-    [
-      method,
-      { code: "counting", text: counting, brief: "Latency is plotted at the time of sending" },
-      ...peaks,
-    ],
-    rows,
-    relevant,
-  );
+  const notes = notesWith(lineNotes(source, runs, interval), rows, relevant);
   const latencies = lines.flatMap(({ latency }) => latency.flatMap((point) => point?.y ?? []));
   const isWide = Math.min(...latencies) > 0 && Math.max(...latencies) > 20 * Math.min(...latencies);
   const ends = all.map(({ lasts }) => lasts);
@@ -130,6 +114,23 @@ export function timelinePlot(source: PlotSource, options: TimelinePlotOptions = 
       to: isFixed ? ends[0] : 0,
     },
   });
+}
+
+/** Explains the lines of a timeline, given the runs of each. */
+function lineNotes(source: PlotSource, runs: readonly FaultRun[][], interval: number): (Note | string)[] {
+  const counts = [...new Set(runs.map(({ length }) => length))].join(" or ");
+  const method = `Lines show the mean of ${counts} simulated runs${runs.length > 1 ? "" : `, and bands its ${percentOf(source)}% confidence interval`}`;
+  const counting = `Successful requests count toward throughput at their reply, and toward latency when they were sent, in intervals of ${formatQuantity(interval, "time")}`;
+  const isStaggered = runs.some((own) => {
+    const [shortest, longest] = extent(own.map(disturbance));
+    return longest - shortest > 2 * interval;
+  });
+  const peaks = isStaggered ? ["Runs recover at different times, which can give several peaks"] : [];
+  return [
+    method,
+    { code: "counting", text: counting, brief: "Latency is plotted at the time of sending" },
+    ...peaks,
+  ];
 }
 
 function positiveTime(name: string, given: TimeInput | undefined): number | undefined {
