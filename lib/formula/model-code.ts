@@ -16,9 +16,6 @@ import type { Program, Statement } from "./model-program.ts";
  */
 export type PointFunction = (out: Float64Array, ...inputs: readonly unknown[]) => number;
 
-/** Like `PointFunction`, but stores the derivative selected by `which` in out[0]. */
-export type SlopeFunction = (out: Float64Array, which: number, ...inputs: readonly unknown[]) => number;
-
 function functionSource(name: string, first: string, program: Program, results: readonly string[]): string {
   const lines = program.statements.flatMap((statement, i) => {
     if (statement.does === "assign") return [assignment(statement)];
@@ -45,11 +42,9 @@ export function pointSource(program: Program): string {
   return functionSource(program.id, "$out", program, results);
 }
 
-/** Returns the source of a model's `SlopeFunction`. */
-export function slopeSource(program: Program, slopes: readonly Expression[]): string {
-  const cases = slopes.map((slope, i) => `  case ${i}: $out[0] = ${codeOf(slope)}; break;`);
-  return functionSource(`${program.id}Slopes`, "$out, $which", program, ["switch ($which) {", ...cases, "}"]);
-}
+/** Returns the source of a `PointFunction` that stores a derivative in out[0]. */
+export const slopeSource = (program: Program, slope: Expression): string =>
+  functionSource(`${program.id}Slope`, "$out", program, [`$out[0] = ${codeOf(slope)};`]);
 
 /** Compiles source with the model's functions in scope. Returns null if code generation is disallowed. */
 export function buildWherePossible<F>(source: string, program: Program): F | null {

@@ -5,7 +5,7 @@
 import { DomainError, refuseUnknown, show, UnstableError, UsageError } from "../core/errors.ts";
 import { domainText, readParameter } from "../core/settings/parameters.ts";
 import type { Notation } from "./equation.ts";
-import type { PointFunction, SlopeFunction } from "./model-code.ts";
+import type { PointFunction } from "./model-code.ts";
 import { type AnyDefinition, isNumberInput, type Program, showMeasure } from "./model-program.ts";
 import type { ModelAnswer, ModelInput, Quantity } from "./model-types.ts";
 import type { PreparedModel } from "./prepared-formulas.ts";
@@ -19,9 +19,8 @@ export interface Workings {
   readonly program: Program;
   readonly names: readonly string[];
   readonly point: PointFunction;
-  /** Precompiled LaTeX and derivatives, or null. `slopes` evaluates those derivatives. */
+  /** Precompiled code and LaTeX, or null. */
   readonly prepared: PreparedModel | null;
-  readonly slopes: SlopeFunction | null;
   readonly out: Float64Array;
   readonly notation: Notation;
 }

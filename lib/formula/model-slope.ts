@@ -3,7 +3,7 @@
 import { DomainError, show, UsageError } from "../core/errors.ts";
 import { readParameter } from "../core/settings/parameters.ts";
 import { differentiate, latexOf, simplified } from "./equation.ts";
-import { build, type SlopeFunction, slopeSource } from "./model-code.ts";
+import { buildWherePossible, type PointFunction, slopeSource } from "./model-code.ts";
 import {
   evaluateValues,
   failedCondition,
@@ -23,19 +23,12 @@ const STEP = 6.055454452393343e-6;
 interface SlopeFormula {
   readonly text: string;
   readonly latex: string;
-  readonly compiled: SlopeFunction;
-  /** Index of this derivative within `compiled`. */
-  readonly which: number;
+  /** Null where code generation is forbidden. Central differences then evaluate the derivative. */
+  readonly compiled: PointFunction | null;
 }
 
 function slopeFormula(w: Workings, output: string, input: string, simplify: boolean): SlopeFormula | null {
-  const { prepared, slopes, program } = w;
-  if (prepared !== null && slopes !== null) {
-    const known = prepared.slopes[`${output} ${input}`];
-    return known === undefined
-      ? null
-      : { ...known, compiled: slopes, which: simplify ? known.tidy : known.plain };
-  }
+  const { program } = w;
   const equation = program.equations.get(output);
   if (equation === undefined) throw new UsageError(`${program.id}: ${output} has no equation`);
   const plain = differentiate(equation.tree(), input, program.equations);
@@ -44,8 +37,7 @@ function slopeFormula(w: Workings, output: string, input: string, simplify: bool
   return {
     text: symbolic.tree.toString(),
     latex: latexOf(symbolic.tree, w.notation),
-    compiled: build<SlopeFunction>(slopeSource(program, [symbolic.expression]), program),
-    which: 0,
+    compiled: buildWherePossible<PointFunction>(slopeSource(program, symbolic.expression), program),
   };
 }
 
@@ -81,8 +73,9 @@ export function derivativeOf(
     latex: `${head} = ${formula.latex}`,
     at: (given) => {
       const values = readAll(w, given);
+      if (formula.compiled === null) return slope(w, values, output, input, parameter);
       const out = new Float64Array(2);
-      const code = formula.compiled(out, formula.which, ...values);
+      const code = formula.compiled(out, ...values);
       if (code !== 0) {
         const { reason } = failedCondition(w, code - 1, out[0], out[1]);
         throw unstableError(id, reason);

@@ -6,7 +6,7 @@ import { type AnyDefinition, isNumberInput, programOf } from "./model-program.ts
 import type { ModelInput, ModelSymbol } from "./model-types.ts";
 import { PREPARED, type PreparedModel } from "./prepared-formulas.ts";
 
-/** Serializes every part of a definition that affects its validation, code, LaTeX, or derivatives. */
+/** Serializes every part of a definition that affects its validation, code, or LaTeX. */
 export function definitionText(definition: AnyDefinition): string {
   const { id, inputs, outputs, between = {}, functions = {}, equations, requires, stable } = definition;
   const input = ([name, p]: [string, ModelInput]): unknown[] =>
@@ -46,8 +46,7 @@ export function workingsOf(definition: AnyDefinition, prepared: PreparedModel | 
     program,
     names: Object.keys(definition.inputs),
     prepared,
-    point: code?.[0] ?? build<PointFunction>(pointSource(program), program),
-    slopes: code?.[1] ?? null,
+    point: code ?? build<PointFunction>(pointSource(program), program),
     out: new Float64Array(Math.max(2, program.outputs.length)),
     notation: notationOf(definition),
   };

@@ -2,17 +2,7 @@
  * The precompiled forms of the built-in models. This source version is empty, so models are compiled as they
  * load. `scripts/pack/formulas.ts` generates the version in the built package.
  */
-import type { PointFunction, SlopeFunction } from "./model-code.ts";
-
-/** A precompiled symbolic derivative. */
-export interface PreparedSlope {
-  readonly text: string;
-  readonly latex: string;
-  /** Index of the simplified form in the model's `SlopeFunction`. */
-  readonly tidy: number;
-  /** Index of the unsimplified form. */
-  readonly plain: number;
-}
+import type { PointFunction } from "./model-code.ts";
 
 /** A model that was validated and compiled ahead of time. */
 export interface PreparedModel {
@@ -23,13 +13,8 @@ export interface PreparedModel {
   readonly text: string;
   /** LaTeX of each equation's right-hand side, keyed by the symbol that it defines. */
   readonly latex: Readonly<Record<string, string>>;
-  /** The precompiled derivatives, keyed by the output name and the input name with a space between them. */
-  readonly slopes: Readonly<Record<string, PreparedSlope>>;
-  /**
-   * Returns the compiled code, given the model's functions. The second item is null if derivatives were not
-   * precompiled.
-   */
-  readonly code: (...functions: readonly unknown[]) => readonly [PointFunction, SlopeFunction | null];
+  /** Returns the compiled code, given the model's functions. */
+  readonly code: (...functions: readonly unknown[]) => PointFunction;
 }
 
 interface Prepared {

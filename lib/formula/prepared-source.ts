@@ -5,27 +5,20 @@
  * text of the model's definition. A model that has changed since the build therefore has no match and is
  * compiled at run time.
  */
-import { differentiate, latexOf, simplified } from "./equation.ts";
+import { latexOf } from "./equation.ts";
 import type { Expression } from "./expression.ts";
-import { codeOf } from "./expression-code.ts";
-import { pointSource, slopeSource } from "./model-code.ts";
+import { pointSource } from "./model-code.ts";
 import type { Workings } from "./model-point.ts";
-import { type AnyDefinition, isNumberInput } from "./model-program.ts";
+import type { AnyDefinition } from "./model-program.ts";
 import { definitionText, workingsOf } from "./model-workings.ts";
-import type { PreparedSlope } from "./prepared-formulas.ts";
 
 /**
- * When to generate LaTeX and derivatives. Simplifying derivatives takes nearly all of the build time.
+ * Returns the source of a module that holds the precompiled forms of the given models. Derivatives are left to their
+ * first use, because simplifying all of them takes over a minute.
  *
- * - "now": precompile both.
- * - "no slopes": precompile only the LaTeX.
- * - "when asked": generate both with mathjs on first use.
- * - "never": omit both, for builds without mathjs.
+ * @param hasLatex false to leave the LaTeX to mathjs too
  */
-export type WhenShown = "now" | "no slopes" | "when asked" | "never";
-
-/** Returns the source of a module that holds the precompiled forms of the given models. */
-export function preparedSource(definitions: readonly AnyDefinition[], shown: WhenShown = "now"): string {
+export function preparedSource(definitions: readonly AnyDefinition[], hasLatex = true): string {
   const all = definitions.map((definition) => workingsOf(definition, null));
   const expressions = new Map(all.flatMap(expressionsOf));
   return [
@@ -35,7 +28,9 @@ export function preparedSource(definitions: readonly AnyDefinition[], shown: Whe
     ...[...expressions].map(([text, tree]) => `${JSON.stringify([text, JSON.stringify(tree)])},`),
     "]),",
     "models: new Map([",
-    ...all.map((workings) => `[${JSON.stringify(workings.definition.id)}, ${modelSource(workings, shown)}],`),
+    ...all.map(
+      (workings) => `[${JSON.stringify(workings.definition.id)}, ${modelSource(workings, hasLatex)}],`,
+    ),
     "]),",
     "};",
     "",
@@ -51,57 +46,15 @@ function expressionsOf({ program }: Workings): [string, Expression][] {
   );
 }
 
-function modelSource(w: Workings, shown: WhenShown): string {
+function modelSource(w: Workings, hasLatex: boolean): string {
   const { program, definition, notation } = w;
-  const printed = shown === "now" || shown === "no slopes" ? [...program.equations] : [];
+  const printed = hasLatex ? [...program.equations] : [];
   const latex = printed.map(([name, { tree }]) => [name, latexOf(tree(), notation)]);
-  const { slopes, expressions } = shown === "now" ? slopesOf(w) : { slopes: {}, expressions: [] };
   return [
     "{",
     `text: ${JSON.stringify(definitionText(definition))},`,
     `latex: ${JSON.stringify(Object.fromEntries(latex))},`,
-    `slopes: ${JSON.stringify(slopes)},`,
-    `code: (${[...program.functions.keys()].join(", ")}) => [`,
-    `${pointSource(program)},`,
-    shown === "now" ? `${slopeSource(program, expressions)},` : "null,",
-    "],",
+    `code: (${[...program.functions.keys()].join(", ")}) => ${pointSource(program)},`,
     "}",
   ].join("\n");
-}
-
-/** Returns all symbolic derivatives of a model, and the distinct expressions that compute them. */
-function slopesOf(w: Workings): { slopes: Record<string, PreparedSlope>; expressions: Expression[] } {
-  const { definition, program, notation } = w;
-  const slopes: Record<string, PreparedSlope> = {};
-  const expressions = new Map<string, Expression>();
-  // Deduplicate, because many derivatives are 0 or equal to each other.
-  const indexOfExpression = (expression: Expression): number => {
-    const code = codeOf(expression);
-    if (!expressions.has(code)) expressions.set(code, expression);
-    return [...expressions.keys()].indexOf(code);
-  };
-  const continuous = w.names.filter((name) => {
-    const input = definition.inputs[name];
-    return isNumberInput(input) && !input.integer;
-  });
-  for (const output of program.outputs) {
-    const tree = program.equations.get(output)?.tree();
-    if (tree === undefined) continue;
-    for (const input of continuous) {
-      const plain = differentiate(tree, input, program.equations);
-      if (plain === null) continue;
-      const tidy = simplified(plain);
-      if (tidy === null)
-        throw new Error(
-          `pack: ${program.id}: cannot simplify the derivative of ${output} with respect to ${input}`,
-        );
-      slopes[`${output} ${input}`] = {
-        text: tidy.tree.toString(),
-        latex: latexOf(tidy.tree, notation),
-        tidy: indexOfExpression(tidy.expression),
-        plain: indexOfExpression(plain.expression),
-      };
-    }
-  }
-  return { slopes, expressions: [...expressions.values()] };
 }

@@ -84,3 +84,15 @@ test("defining a new model where code generation is disabled gives a one-line er
     try { defineModel({ ...given, equations: ["y = 2 * x"] }); } catch (error) { console.log(String(error)); }`;
   assert.match(run(text), /^UsageError: own: cannot compile a new model, .* from strings\n$/);
 });
+
+test("a derivative is made on demand, and is evaluated by differences where code generation is disabled", () => {
+  cpSync(resolve("node_modules/mathjs/lib/browser/math.js"), join(folder, INCLUDED_MATHJS));
+  const [kind, slope] = JSON.parse(
+    run(`import { models } from "./lib/models/index.js";
+      const one = models.mm1.derivative("responseTime", "arrivalRate");
+      console.log(JSON.stringify([one.kind, one.at({ arrivalRate: 500, serviceTime: 0.001 })]));`),
+  );
+  // The response time is 1/(μ − λ), whose derivative is 1/(μ − λ)².
+  assert.equal(kind, "symbolic");
+  assert.ok(Math.abs(slope * 500 ** 2 - 1) < 1e-8, String(slope));
+});

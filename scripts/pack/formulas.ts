@@ -1,6 +1,6 @@
 /**
  * Precompiles the built-in models to plain JavaScript. The built package then needs mathjs and runtime code
- * generation only when a user defines a new model.
+ * generation only when a user defines a new model or asks for a derivative.
  *
  * It replaces two modules in the build: `prepared-formulas.js`, which is an empty table in the source tree,
  * and `mathjs.js`, which is made to load mathjs lazily. Precompiled equations are looked up by their source

@@ -95,7 +95,7 @@ function tried(ask: () => unknown): unknown {
 
 /**
  * Collects a model's results at up to three stable points and at the rejected ones, plus its LaTeX, source,
- * grids, and derivatives.
+ * and grids.
  */
 function answersOf(model: AnyModel): object {
   const stable: { readonly point: Point; readonly answer: unknown }[] = [];
@@ -115,7 +115,6 @@ function answersOf(model: AnyModel): object {
     latex: model.latex(),
     source: model.source,
     grids: gridsOf(model, point),
-    slopes: slopesOf(model, point),
   };
 }
 
@@ -132,22 +131,6 @@ function gridsOf(model: AnyModel, point: Point): unknown {
   const [output] = Object.keys(model.outputs);
   const options = [{}, { unstable: "skip" }, { outputs: [output] }] as const;
   return options.map((option) => tried(() => model.table({ ...point, [column]: values }, option)));
-}
-
-/**
- * Returns one derivative in full, because simplifying is slow. If it is symbolic, also evaluates all the
- * others.
- */
-function slopesOf(model: AnyModel, point: Point): unknown {
-  const [output] = Object.keys(model.outputs);
-  const input = Object.keys(model.inputs).find((name) => {
-    const p = model.inputs[name];
-    return p.kind !== "structured" && p.kind !== "choice" && !(p as NumberInput).integer;
-  });
-  if (input === undefined) return null;
-  const slope = model.derivative(output, input);
-  const at = tried(() => slope.at(point as never));
-  return { ...slope, at, all: slope.kind === "symbolic" ? tried(() => model.sensitivity(point)) : null };
 }
 
 /** Returns the results by model ID, plus the dimensional analysis verdicts of the textbook formulas. */

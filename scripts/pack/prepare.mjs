@@ -5,6 +5,9 @@
 import { fileURLToPath } from "node:url";
 import { register } from "tsx/esm/api";
 
+// `npm pack` runs `prepare` right after `prepack`, and loading the library takes several seconds.
+const { npm_lifecycle_event: script, npm_command: command } = process.env;
+if (script === "prepack" && command === "pack") process.exit(0);
 register();
 const { writeSources } = await import("../docs/write-sources.ts");
 writeSources();

@@ -135,7 +135,7 @@ export async function bundleNotebook(
 
 async function workerScript(entry: string, folder: string, files: Record<string, string>): Promise<string> {
   // The page's security policy forbids `eval`, so the models are precompiled.
-  const table = preparedSource([...modelIndex.values()] as unknown as AnyDefinition[], "no slopes");
+  const table = preparedSource([...modelIndex.values()] as unknown as AnyDefinition[]);
   const { outputs } = await bundleForPage(workerOptions(entry, folder, { PAGE_FILES: files }), {
     replaced: Object.fromEntries(KEPT.map((name) => [name, name])),
     generated: { "formula/prepared-formulas": table },

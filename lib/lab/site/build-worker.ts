@@ -28,7 +28,7 @@ export const REPLACED: Readonly<Record<string, string>> = {
 
 /** Pages forbid `eval`, so their models are compiled ahead of time. */
 const precompiled = (models: Iterable<unknown>): string =>
-  preparedSource([...models] as AnyDefinition[], "never");
+  preparedSource([...models] as AnyDefinition[], false);
 
 /** Returns the file of each shipped model, by its id. Importing the index would add all models to the worker. */
 async function modelFiles(): Promise<Map<string, string>> {

@@ -86,7 +86,7 @@ async function preparedFormulas(root) {
 export { modelIndex } from "./lib/models/index.ts";`;
   const { text, inputs } = await bundle(root, entry);
   const { preparedSource, modelIndex } = runBundle(text, sourcePath);
-  return { text: preparedSource([...modelIndex.values()], "when asked"), inputs };
+  return { text: preparedSource([...modelIndex.values()], false), inputs };
 }
 
 /** @param formulas the code that replaces `prepared-formulas.ts` */
