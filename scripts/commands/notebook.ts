@@ -6,6 +6,7 @@ import { checkNumber } from "../../lib/core/settings/parameters.ts";
 import { parseQuantity } from "../../lib/core/units.ts";
 import { packagePath } from "../../lib/files/package-paths.ts";
 import { projectFile } from "../../lib/input/project-file.ts";
+import { HINT } from "../../lib/notebook/kernel/cell-failure.ts";
 import {
   type BatchRow,
   batchTable,
@@ -318,7 +319,8 @@ function seedOf(source: Notebook, file: string, parameters: NotebookRun["paramet
 
 function failureText(cell: FailedCell): string {
   const kind = cell.ename === "FalseClaim" ? "" : `${cell.ename}: `;
-  return `cell ${cell.index} (${cell.id})${lineOf(cell)}: ${kind}${oneLine(cell.evalue)}`;
+  const hint = cell.traceback.find((line) => line.startsWith(HINT));
+  return `cell ${cell.index} (${cell.id})${lineOf(cell)}: ${kind}${oneLine(cell.evalue)}${hint ? ` ${oneLine(hint)}` : ""}`;
 }
 
 /** Returns " line N" for a compile error, or an empty string for a runtime error, whose line is unknown. */

@@ -47,6 +47,31 @@ function addModelOptions(command: ReturnType<Add>): void {
     .option("--why", "explain a model's largest error, by turning off each feature that the model omits");
 }
 
+function addBackendOptions(command: ReturnType<Add>): void {
+  command
+    .option(
+      "--journal <file>",
+      "record each finished run in this file, so that an interrupted study can resume",
+    )
+    .option(
+      "--part <3/8>",
+      "run only one part of the sweep, such as part 3 of 8; with --out, the collect command can merge the parts",
+    )
+    .option(
+      "--on <backend>",
+      "where to simulate: threads on this machine, redis://HOST:PORT for remote workers, or slurm (default: threads)",
+    )
+    .option(
+      "--slurm <options>",
+      'with --on slurm: options for sbatch, such as "--partition=debug --time=1:00:00"',
+    )
+    .option(
+      "--parts <count>",
+      "with --on slurm: number of tasks in the job array (default: one per point, at most 100)",
+    )
+    .option("--max-running <count>", "with --on slurm: maximum number of parts that run at once");
+}
+
 function addSweep(add: Add, choose: Choose): void {
   const command = add(
     "sweep [target] [settings...]",
@@ -88,28 +113,9 @@ function addSweep(add: Add, choose: Choose): void {
     command.option(flag, `${help}; repeatable`, collect, []);
   command
     .option("--unit <unit>", "with --measurements: the unit of times that state none, such as ms")
-    .option("--out <folder>", "write tables, charts, and provenance to this folder")
-    .option(
-      "--journal <file>",
-      "record each finished run in this file, so that an interrupted study can resume",
-    )
-    .option(
-      "--part <3/8>",
-      "run only one part of the sweep, such as part 3 of 8; with --out, the collect command can merge the parts",
-    )
-    .option(
-      "--on <backend>",
-      "where to simulate: threads on this machine, redis://HOST:PORT for remote workers, or slurm (default: threads)",
-    )
-    .option(
-      "--slurm <options>",
-      'with --on slurm: options for sbatch, such as "--partition=debug --time=1:00:00"',
-    )
-    .option(
-      "--parts <count>",
-      "with --on slurm: number of tasks in the job array (default: one per point, at most 100)",
-    )
-    .option("--max-running <count>", "with --on slurm: maximum number of parts that run at once")
+    .option("--out <folder>", "write tables, charts, and provenance to this folder");
+  addBackendOptions(command);
+  command
     .option("--verbose", "print all notes and settings below the table")
     .option(...WORKERS_OPTION)
     .option(...QUIET_OPTION)

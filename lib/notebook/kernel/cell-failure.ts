@@ -36,3 +36,6 @@ export function readableStack(thrown: unknown): string[] {
     .map((line) => line.replace(/evalmachine\.<anonymous>(?::\d+)*/, "cell"))
     .filter((line, i, all) => !(/^\s*(?:at cell)?$/.test(line) && line === all[i - 1]));
 }
+
+/** The start of a traceback's line that suggests a fix. */
+export const HINT = "Hint: ";

@@ -11,7 +11,7 @@ import { loadTslab, type TslabParts } from "../compiler/tslab-parts.ts";
 import { shareVariables } from "../compiler/variables.ts";
 import { asMimeBundle, type MimeBundle } from "../mime.ts";
 import { withPlotlyPage } from "../report/figures.ts";
-import { type CellFailure, describeThrown, readableStack } from "./cell-failure.ts";
+import { type CellFailure, describeThrown, HINT, readableStack } from "./cell-failure.ts";
 import { type CellContext, CellStreams } from "./cell-streams.ts";
 import { SHARED } from "./control.ts";
 import { enclosingCall, namesInResult } from "./enclosing-call.ts";
@@ -382,7 +382,7 @@ function compileFailure(messages: readonly Diagnostic[], source: string, compile
 }
 
 function withHints(failure: CellFailure, { hints = [] }: Compilation): CellFailure {
-  return { ...failure, traceback: [...failure.traceback, ...hints.map((hint) => `Hint: ${hint}`)] };
+  return { ...failure, traceback: [...failure.traceback, ...hints.map((hint) => HINT + hint)] };
 }
 
 /** Returns the global from which tslab's cells get `exports` and `require`. */
