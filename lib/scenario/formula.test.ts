@@ -23,7 +23,7 @@ const near = (value: unknown, expected: number): void =>
   assert.ok(Math.abs(Number(value) / expected - 1) <= 1e-6, `${value} for ${expected}`);
 
 function predicted(model: Comparable<AnyPoint>, settings: ScenarioSettings = {}): Prediction {
-  const subject = study(scenario("raft", settings)).compareWith(model);
+  const subject = study(scenario("raft", settings)).compareWith(model as string);
   return predict(subject.compared[0], {
     point: {},
     system: subject.systemAt({}),
@@ -171,4 +171,11 @@ test("R39: tables and legends show the names of formulas, and name omissions onl
   assert.match(JSON.stringify(result.plot()), /Half a trip/);
   assert.deepEqual([result.agrees({ model: low }), result.agrees({ model: "One trip" })], [false, true]);
   assert.throws(() => result.study.compareWith(formula("One trip", "commitLatency = rtt")), /its own name/);
+});
+
+test("R24: a chart over the rates of a load sweep marks the capacity", async () => {
+  const result = await study(scenario("station", { serviceTime: "1 ms" }))
+    .sweep({ load: [0.1, 0.7] })
+    .run(RUN);
+  assert.match(JSON.stringify(result.plot({ x: "rate" }).layout), /capacity[^"]{0,3}(?:9\d\d|1,?0\d\d)/);
 });

@@ -5,6 +5,9 @@ import type { PlotSource } from "./source.ts";
 import type { SweepPlotOptions } from "./sweep-options.ts";
 import { type DerivedAxis, sweepPlot } from "./sweep-plot.ts";
 
+/** The load from which a chart over the rate marks the capacity. */
+const NEAR = 0.7;
+
 /** Like `sweepPlot`, but also accepts `x: "rate"` for rows that swept `load`. */
 export function loadOrRatePlot(where: string, source: PlotSource, options: SweepPlotOptions): Chart {
   const isOfLoad =
@@ -16,5 +19,11 @@ export function loadOrRatePlot(where: string, source: PlotSource, options: Sweep
     predicted: ({ point, study }, changes) =>
       Number({ ...point, ...changes }.load) * (study?.row.workload.load?.capacity ?? 0),
   };
-  return sweepPlot(where, source, { ...options, x: "load" }, rates);
+  // One system near its limit shows that limit. Several would need a line each.
+  const loads = source.rows.flatMap(({ study }) => study?.row.workload.load ?? []);
+  const isNear =
+    new Set(loads.map(({ capacity }) => capacity)).size === 1 &&
+    loads.some(({ fraction }) => fraction >= NEAR);
+  const limit = isNear && !options.bars && { knees: [{ x: loads[0].capacity, label: "capacity" }] };
+  return sweepPlot(where, source, { ...limit, ...options, x: "load" }, rates);
 }
