@@ -56,13 +56,49 @@ function fromModel({ model, output }: ModelEquation): WrittenEquation {
 export const isModel = (value: unknown): value is AnyModel =>
   typeof value === "function" && ["latex", "symbols", "evaluate"].every((name) => name in value);
 
+const listed = (heading: string, items: readonly string[]): string[] =>
+  items.length === 0 ? [] : [`${heading}: ${items.join("; ")}`];
+
+const backgroundOf = ({ assumes, cites }: AnyModel): string[] => [
+  ...listed("Assumes", assumes),
+  ...listed("Source", cites),
+];
+
+/** Describes a model in plain text: its equations, its inputs, its assumptions, and its source. */
+export function modelText(model: AnyModel): string {
+  const equations = "text" in model ? String(model) : [`${model.title}:`, ...model.equations].join("\n  ");
+  const inputs = model
+    .symbols()
+    .flatMap(({ role, name, meaning }) => (role === "input" ? `${name} (${meaning})` : []));
+  return [equations, ...listed("Inputs", inputs), ...backgroundOf(model)].join("\n");
+}
+
 /** Returns a model's typeset equations with the meanings of their symbols, as the result of a cell. */
 export function modelBundle(model: AnyModel): MimeBundle {
-  const rows = [...model.symbols(), ...Object.values(model.functions ?? {})];
-  const meanings = rows.flatMap(({ tex, meaning }) => (meaning === "" ? [] : `$${tex}$: ${meaning}`));
+  const isWritten = "text" in model;
+  const symbols = model
+    .symbols()
+    .map((row) =>
+      row.role === "between" || isWritten ? row : { ...row, meaning: `${row.meaning} (\`${row.name}\`)` },
+    );
+  const meanings = [...symbols, ...Object.values(model.functions ?? {})].flatMap(({ tex, meaning }) =>
+    meaning === "" ? [] : `$${tex}$: ${meaning}`,
+  );
   return {
-    "text/markdown": `**${model.title}**\n\n$$${model.latex()}$$\n\n${meanings.join("; ")}.`,
-    "text/plain": "text" in model ? String(model) : [`${model.title}:`, ...model.equations].join("\n  "),
+    "text/markdown": [
+      `**${model.title}**`,
+      `$$${model.latex()}$$`,
+      `${meanings.join("; ")}.`,
+      ...backgroundOf(model),
+    ].join("\n\n"),
+    "text/plain": modelText(model),
     [FORMULA_MIME]: { id: model.id },
   };
+}
+
+/** Returns the typeset form of a model's derivative, or undefined for any other value. */
+export function derivativeBundle(value: object): MimeBundle | undefined {
+  const { text, latex, at } = value as Readonly<Record<string, unknown>>;
+  const isDerivative = typeof text === "string" && typeof latex === "string" && typeof at === "function";
+  return isDerivative ? { "text/latex": `$$${latex}$$`, "text/plain": text } : undefined;
 }

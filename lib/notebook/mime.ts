@@ -6,7 +6,7 @@ import { figureBundle as chartBundle } from "../charts/export/mime.ts";
 import type { Figure } from "../charts/figure.ts";
 import { laidOut } from "../charts/figures/plain-plotly.ts";
 import { DomainError, UsageError } from "../core/errors.ts";
-import { isModel, modelBundle } from "./main-equation.ts";
+import { derivativeBundle, isModel, modelBundle } from "./main-equation.ts";
 
 /** One output in several formats, keyed by MIME type. A viewer shows the richest format that it supports. */
 export type MimeBundle = Readonly<Record<string, unknown>>;
@@ -62,7 +62,7 @@ export function asMimeBundle(value: unknown): MimeBundle | Promise<MimeBundle> |
   const rich = value as Partial<RichValue>;
   if (typeof rich[RICH_DISPLAY] === "function") return rich[RICH_DISPLAY]();
   if (value instanceof Promise) return { "text/plain": "Promise: put await before it to get its value" };
-  return isPlotlyFigure(value) ? figureBundle(value) : mathjsBundle(value);
+  return isPlotlyFigure(value) ? figureBundle(value) : (derivativeBundle(value) ?? mathjsBundle(value));
 }
 
 /** Returns a figure's plain-text fallback: its title and trace names. */

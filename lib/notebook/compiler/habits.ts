@@ -64,13 +64,14 @@ export const MEMBERS: Habits = {
   "append extend concat merge":
     "Use array.push(value), or [...first, ...second]. Protolab's overlay charts several results.",
   "tocsv writecsv toexcel":
-    'Use await RESULT.table().save("table.csv"), or RESULT.table().csv() for the text.',
+    'Use await RESULT.table().save("table.csv") for rounded numbers, or await RESULT.export("folder") for all digits in rows.csv.',
   "savefig tosvg topng topdf writeimage writehtml":
     'Use await CHART.save("figure.pdf"). It also writes svg, png, and html.',
   "show figure tightlayout": "A cell displays its last value. Elsewhere in a cell, use displayFigure(CHART).",
   "title suptitle xlabel ylabel labels": 'Use RESULT.plot({ title: "…", xLabel: "…", yLabel: "…" }).',
-  "xscale yscale log logx logy loglog semilogx semilogy":
-    'Use RESULT.plot({ xScale: "log", yScale: "log" }).',
+  "xscale logx semilogx": 'Use RESULT.plot({ xScale: "log" }).',
+  "yscale log logy semilogy": 'Use RESULT.plot({ yScale: "log" }).',
+  loglog: 'Use RESULT.plot({ xScale: "log", yScale: "log" }).',
   "xlim ylim grid legend xticks yticks updatelayout":
     "Use CHART.withLayout({ yaxis: { range: [0, 10] } }), which takes a Plotly layout.",
   "figsize sizeinches dpi": "Use RESULT.plot({ width: 600, height: 400 }).",
@@ -80,6 +81,17 @@ export const MEMBERS: Habits = {
   "hist histogram boxplot kde ecdf": "Use RESULT.cdfPlot() or RESULT.tailPlot().",
   "axhline hlines": "Use RESULT.plot({ curves: { limit: () => 0.01 } }).",
   "subplot subplots": 'Use panels([first, second]) from "protolab" to join charts.',
+};
+
+/** Advice for an unknown member of a formula or a model, which `MODEL` stands for. */
+export const ALGEBRA: Habits = {
+  "subs eval evalf lambdify predict call": 'Call it with its inputs, as in MODEL({ nodes: 3, rtt: "2 ms" }).',
+  "diff differentiate gradient grad": 'Use MODEL.derivative("commitLatency", "rate").',
+  "sympy tosympy expr expression simplify expand factor solve series limit integrate":
+    'A formula\'s toMathjs() returns an expression for mathjs, as in math.simplify(MODEL.toMathjs()), after import * as math from "mathjs".',
+  "freesymbols variables params parameters": "Use MODEL.symbols().",
+  "tex totex": "Use MODEL.latex().",
+  fit: 'Write "k = ? ms" in the formula, and pass it to compareWith, which fits k.',
 };
 
 /** The methods of a study, by the shell's verbs that differ from them. */

@@ -128,3 +128,15 @@ test("the calls that the advice quotes compile", async () => {
   assert.ok(calls.length > 25);
   assert.deepEqual(await errorOf(`() => [${filledIn(calls.join(",\n"), "r")}];`), []);
 });
+
+test("a cell that throws keeps its variables, and habits from SymPy lead to a formula's methods", async () => {
+  await errorOf(`import { formula, models } from "protolab";
+    const trip = formula("Trip", "commitLatency = rtt"); throw new Error("late");`);
+  assert.deepEqual(await errorOf("trip({ rtt: 1 })"), []);
+  await assertHints({
+    "trip.subs({ rtt: 1 })": "trip({ nodes",
+    'trip.diff("rtt")': "trip.derivative(",
+    "trip.simplify()": "trip.toMathjs()",
+    "trip.nonsense()": "trip has: ",
+  });
+});

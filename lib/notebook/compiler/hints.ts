@@ -8,6 +8,7 @@ import { nearest } from "../../core/errors.ts";
 import { synonym } from "../../core/name-hints.ts";
 import { LATENCY_NAMES } from "../../study/metrics/metrics.ts";
 import {
+  ALGEBRA,
   filledIn,
   GLOBALS,
   habitIn,
@@ -188,7 +189,7 @@ export class CellHints {
     if (known !== undefined || hasSuggestion) return known;
     const near = name.length > 4 ? nearest(name, exported) : undefined;
     if (near !== undefined) return `Did you mean ${near}? Add: import { ${near} } from "protolab"`;
-    return `Run the cell that declares ${name} first. A cell that fails declares nothing.`;
+    return `Run the cell that declares ${name} first. A cell that does not compile declares nothing.`;
   }
 
   /** Returns advice for a function that Protolab does not export. */
@@ -214,6 +215,8 @@ export class CellHints {
     if (isRecord(type) && !hasSuggestion)
       return `Use ${text}.estimate. To select the metric, use RESULT.records({ metrics: "${name}" }).`;
     if (has(type, "scenario", "study")) return this.#equivalent(name);
+    const algebra = has(type, "latex", "derivative") ? habitIn(ALGEBRA, name) : undefined;
+    if (algebra !== undefined) return algebra.replaceAll("MODEL", () => text);
     const returned = (from: ts.Type, method: string): ts.Type | undefined => {
       const symbol = from.getProperty(method);
       return (
@@ -237,7 +240,8 @@ export class CellHints {
     const step = STEPS.find((one) => spelledIn(returned(type, one)) !== undefined);
     if (step !== undefined) return `Use ${text}.${step}().${spelledIn(returned(type, step))}.`;
     if (hasSuggestion) return undefined;
-    if (isFunction) return `${text} is a function, so call it first: ${text}(…).${name}`;
+    if (isFunction && !has(type, "latex", "derivative"))
+      return `${text} is a function, so call it first: ${text}(…).${name}`;
     if (isTabular(type) && STEPS.includes(name)) return `Use the result itself: RESULT.${name}().`;
     const use = owner.parent.parent;
     const isCalled = this.#ts.isCallExpression(use) && use.expression === owner.parent;

@@ -32,7 +32,7 @@ export function readableStack(thrown: unknown): string[] {
   return stripVTControlCharacters(inspect(thrown))
     .replace(BUNDLE_SOURCE_EXCERPT, "")
     .split("\n")
-    .filter((line) => !kernelFrame.test(line))
+    .filter((line) => !kernelFrame.test(line) && !/^\s+at Array\.\w+ \(<anonymous>\)$/.test(line))
     .map((line) => line.replace(/evalmachine\.<anonymous>(?::\d+)*/, "cell"))
     .filter((line, i, all) => !(/^\s*(?:at cell)?$/.test(line) && line === all[i - 1]));
 }

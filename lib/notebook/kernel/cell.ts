@@ -16,6 +16,7 @@ import { type CellContext, CellStreams } from "./cell-streams.ts";
 import { SHARED } from "./control.ts";
 import { enclosingCall, namesInResult } from "./enclosing-call.ts";
 import type { WireContent } from "./jupyter-wire.ts";
+import { inEquations, modelHelp } from "./model-help.ts";
 import { charactersBefore, unitsBefore } from "./positions.ts";
 import { documentedAt, withinQuotes } from "./quoted-names.ts";
 import { fileState, statesOf, watchReads } from "./read-files.ts";
@@ -228,9 +229,9 @@ export class CellRunner {
     await drainSignals();
     signal.throwIfAborted();
     Atomics.store(this.#shared, SHARED.inCell, 1);
-    const ok = await this.#executor.execute(cell.code);
-    if (ok) this.#declarations = result.declOutput ?? this.#declarations;
-    return ok;
+    // As in Python, a cell that throws keeps what it has defined, such as a finished simulation.
+    this.#declarations = result.declOutput ?? this.#declarations;
+    return this.#executor.execute(cell.code);
   }
 
   /**
@@ -310,6 +311,9 @@ export class CellRunner {
    */
   inspect(code: string, cursor: number): WireContent {
     const at = unitsBefore(code, cursor);
+    const model = modelHelp(code, at, cellScope().exports);
+    if (model !== undefined)
+      return { status: "ok", found: true, data: { "text/plain": model }, metadata: {} };
     const info =
       this.#executor.inspect(code, at) ??
       this.#executor.inspect(...documentedAt(code, at)) ??
@@ -325,12 +329,14 @@ export class CellRunner {
 
   complete(code: string, cursor: number): WireContent {
     const position = unitsBefore(code, cursor);
-    const { start, end, candidates } = withinQuotes(
-      code,
-      position,
-      (closed) => this.#executor.complete(closed, position),
-      (names) => namesInResult(names, enclosingCall(code, position) ?? {}, cellScope().exports),
-    );
+    const { start, end, candidates } =
+      inEquations(code, position) ??
+      withinQuotes(
+        code,
+        position,
+        (closed) => this.#executor.complete(closed, position),
+        (names) => namesInResult(names, enclosingCall(code, position) ?? {}, cellScope().exports),
+      );
     const [cursor_start, cursor_end] = [start, end].map((at) => charactersBefore(code, at));
     return { status: "ok", cursor_start, cursor_end, matches: candidates, metadata: {} };
   }

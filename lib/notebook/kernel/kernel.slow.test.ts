@@ -220,7 +220,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
         "cell:2:43 Cannot find name 'nope'.",
         "    let text: string = { fixed, nodes } && 7; nope(1)",
         `    ${" ".repeat(42)}^`,
-        "Hint: Run the cell that declares nope first. A cell that fails declares nothing.",
+        "Hint: Run the cell that declares nope first. A cell that does not compile declares nothing.",
       ],
     });
     await run("const box: { deep: { wide: number } } = { deep: { wide: 'x' as string | number } };");
