@@ -179,3 +179,18 @@ test("R24: a chart over the rates of a load sweep marks the capacity", async () 
     .run(RUN);
   assert.match(JSON.stringify(result.plot({ x: "rate" }).layout), /capacity[^"]{0,3}(?:9\d\d|1,?0\d\d)/);
 });
+
+test("a function that divides bytes by bits gets a warning, and its chart has no p99", async () => {
+  const links = { hardware: "ideal", transport: "ideal", bandwidth: "100 Mbit/s", payload: 12_500, rate: 1 };
+  const subject = study(scenario("raft", links)).sweep({ nodes: [3, 5] });
+  const resultOf = (bits: number) =>
+    subject.compareWith((p) => p.rtt + (Math.floor(p.nodes / 2) * bits * p.payload) / p.bandwidth).run(RUN);
+  const wrong = await resultOf(1);
+  assert.match(String(wrong.table()), /may lack a factor of 8/);
+  assert.doesNotMatch(String((await resultOf(8)).table()), /factor of 8/);
+  assert.doesNotMatch(JSON.stringify(wrong.plot().data), /p99/);
+  assert.throws(
+    () => formula("Q", QUEUE).plot({ rate: [1, 2] }),
+    /each of nodes, payload, bandwidth, rate, rtt/,
+  );
+});

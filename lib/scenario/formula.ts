@@ -79,9 +79,10 @@ export function formula(name: string, equations?: string, options: FormulaOption
       ([key, value]) => key in model.inputs || Array.isArray(value),
     );
     const axes = Object.fromEntries(entries.filter(([, value]) => Array.isArray(value)));
-    if (Object.keys(axes).length === 0)
+    const needed = Object.keys(model.inputs).filter((key) => model.inputs[key].default === undefined);
+    if (Object.keys(axes).length === 0 || needed.some((key) => !(key in settings)))
       throw new UsageError(
-        `${model.id}: plot needs a list of values for a setting, such as { nodes: [3, 5, 7] }`,
+        `${model.id}: plot needs a value for each of ${needed.join(", ")}, and a list for the x axis, as in plot({ ${needed.map((key, i) => `${key}: ${i === 0 ? "[…]" : "…"}`).join(", ")} })`,
       );
     const swept = withQuantities(axes, (key) => vocabulary.settings[key] ?? "one") as Record<
       string,

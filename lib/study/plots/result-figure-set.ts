@@ -7,6 +7,7 @@ import { DomainError, UsageError } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
+import { predictedMetrics } from "../comparison/predicted-metrics.ts";
 import { hasQuantiles, metricIn, referenceText } from "../metrics/metrics.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { plotEstimates } from "../presentation/common.ts";
@@ -341,9 +342,12 @@ function sweepParts(result: ResultData): PlotOptions[] {
   const x = ["rate", "load"].find((name) => numeric.includes(name)) ?? finest(numeric) ?? finest(varying);
   if (x === undefined || !rows.some((row) => simulatedAt(row, reference) !== undefined)) return [];
   const [series, ...fixed] = varying.filter((name) => name !== x);
-  // The p99 would double several series, and a measured mean could be mistaken for it.
+  // The p99 would double several series, and a measured mean could be mistaken for it. Beside a user's model
+  // of the mean alone, it would squeeze the gap.
+  const chosen = result.study.compared.filter(({ protocols }) => protocols === undefined);
   const p99 =
     series === undefined &&
+    chosen.every(({ model }) => `${measure}.p99` in predictedMetrics(model)) &&
     result.measurements.every(({ metric }) => metric !== measure) &&
     hasQuantiles(measure) &&
     rows.some((row) => simulatedAt(row, { measure, statistic: "p99" }) !== undefined);

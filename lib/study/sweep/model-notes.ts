@@ -1,7 +1,7 @@
 /** Completes the comparison of a finished sweep: fits constants, prints equations, and explains missing models. */
 
 import { type Note, notesOn } from "../../core/warning.ts";
-import type { CompareSpec } from "../comparison/comparison.ts";
+import { type CompareSpec, type Comparison, inputsOf } from "../comparison/comparison.ts";
 import { modelLabel } from "../comparison/model-names.ts";
 import { type MeasureReference, referenceText, shownReference } from "../metrics/metrics.ts";
 import type { StudyRow } from "../results/row.ts";
@@ -23,6 +23,26 @@ function equationNotes({ model }: CompareSpec): Note[] {
     { code: "latex", model: id, text: `${modelLabel(model)} in LaTeX: ${latex?.()}` },
     ...(isDoubled ? [{ code: "factor-of-8", model: id, text: doubled }] : []),
   ];
+}
+
+/** Warns of a function that misses a point, but would match it if the bandwidth were in bytes per second. */
+function bitNotes(spec: CompareSpec, rows: readonly StudyRow[]): Note[] {
+  const { model } = spec;
+  const wouldAgree = (row: StudyRow, { measure, prediction, error, verdict }: Comparison): boolean => {
+    if (verdict !== "differs" || prediction === null || error === null) return false;
+    const given = inputsOf(spec, row) as { readonly bandwidth?: number };
+    if (!model.namesRead?.(given).includes("bandwidth")) return false;
+    const answer = model.evaluate({ ...given, bandwidth: Number(given.bandwidth) / 8 } as never);
+    return (
+      answer.stable &&
+      Math.abs((prediction * (1 + error)) / answer.outputs[measure] - 1) <= Math.abs(error) / 2
+    );
+  };
+  const isAmiss =
+    model.namesRead !== undefined &&
+    rows.some((row) => row.comparisons.some((one) => one.model === model.id && wouldAgree(row, one)));
+  const text = `Warning: ${modelLabel(model)} may lack a factor of 8. A function gets sizes in bytes and bandwidths in bit/s, so sending takes 8 * p.payload / p.bandwidth.`;
+  return isAmiss ? [{ code: "factor-of-8", model: model.id, text }] : [];
 }
 
 /** Gives one line for each protocol that lacks a prediction at some point, with the first such point's reason. */
@@ -67,7 +87,7 @@ export function finishComparison(
   why: Explanation | undefined,
 ): Compared {
   const notes = [
-    ...compared.flatMap(equationNotes),
+    ...compared.flatMap((spec) => [...equationNotes(spec), ...bitNotes(spec, rows)]),
     ...(why ? notesOn("no-model", missingNotes(rows, measures, why)) : unusedNotes(compared, measures)),
   ];
   return compared.reduce<Compared>(

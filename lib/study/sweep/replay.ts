@@ -1,5 +1,6 @@
 /** Replays one run of a study with the same seed, and records every message in a time window. */
 
+import { inspect } from "../../charts/display-symbols.ts";
 import type { SpaceTimeOptions } from "../../charts/space-time/input.ts";
 import { type SpaceTimeDiagram, spaceTime } from "../../charts/space-time/space-time.ts";
 import { DomainError, refuseUnknown, UsageError } from "../../core/errors.ts";
@@ -16,6 +17,7 @@ import { replayRun } from "../plots/replays.ts";
 import { unsafeNotes } from "../results/fault-text.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
+import { pointText } from "../results/row-warnings.ts";
 import {
   chooseRequest,
   type Explanation,
@@ -56,6 +58,11 @@ export class PointResult<P extends PointShape = PointShape> {
   constructor(result: ResultData, row: StudyRow<P>) {
     this.result = result;
     this.row = row;
+  }
+
+  [inspect.custom](): string {
+    const at = pointText(this.result, this.row.point) || "the only one";
+    return `Point of ${this.result.study.title}: ${at}\nIts numbers are in .row. Draw a run with .replay().diagram(), or one request with await ….explain()`;
   }
 
   /**

@@ -5,6 +5,7 @@ import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import type { Verdict } from "../../statistics/verdict.ts";
+import { isCaveat } from "../diagnosis/caveats.ts";
 import { percent } from "../diagnosis/state.ts";
 import { warningSentences } from "../diagnosis/warning-text.ts";
 import type { PointShape } from "../planning/points.ts";
@@ -50,14 +51,21 @@ export interface GapFindings {
   readonly operations: number;
 }
 
+/** Most features that one row of the table lists. */
+const MAX_LISTED = 3;
 const AND = new Intl.ListFormat("en-US");
+const OR = new Intl.ListFormat("en-US", { type: "disjunction" });
 const errorText = ({ error, reason }: GapRow): string =>
   error === null ? String(reason) : signedPercent(error);
 const offText = (row: GapRow): string => `${AND.format(row.features)} (${row.change})`;
 const labelOf = ({ features }: GapRow): string => (features.length === 0 ? "nothing" : features.join(", "));
 
-function headlineOf({ base, singles, several, untested }: GapFindings): string {
-  if (base.verdict === "agrees") return "The model agrees, so there is no gap to explain.";
+function headlineOf({ base, singles, several, untested, warnings }: GapFindings): string {
+  const isWarned = warnings.some((warning) => !isCaveat(warning));
+  if (base.verdict === "agrees")
+    return isWarned
+      ? "The model agrees with the simulation, but the warning below limits what that shows."
+      : "The model agrees, so there is no gap to explain.";
   const closing = [...singles, ...(several ? [several] : [])].filter(({ verdict }) => verdict === "agrees");
   const [best, ...others] = closing;
   if (best !== undefined) {
@@ -66,10 +74,7 @@ function headlineOf({ base, singles, several, untested }: GapFindings): string {
     return `${start} off ${offText(best)} closes ${best === several ? "it" : "the gap"}: the error becomes ${errorText(best)}.${also}`;
   }
   const last = several ?? singles[0];
-  const rest =
-    untested.length === 0
-      ? "a term of the model itself"
-      : `${AND.format(untested)}, or a term of the model itself`;
+  const rest = OR.format([...(isWarned ? ["the warning below"] : []), ...untested, "the model's own terms"]);
   if (last === undefined) return `The model omits no feature that can be turned off. Check ${rest}.`;
   if (last.verdict === "undecided")
     return `The runs cannot tell whether the omissions explain the gap. With all of them turned off: ${errorText(last)}.`;
@@ -99,7 +104,7 @@ export class GapResult extends SearchResult {
     const gap =
       base.error === null
         ? base.reason
-        : `the simulated ${this.quantity} is ${percent(Math.abs(base.error))} ${base.error > 0 ? "above" : "below"} the model`;
+        : `the simulated ${this.quantity} is ${signedPercent(Math.abs(base.error)).replace("+", "")} ${base.error > 0 ? "above" : "below"} the model`;
     this.details = [`“${model}”${at && ` at ${at}`}: ${gap}.`, ...(missed ? [missedText(missed)] : [])];
     this.point = found.point;
     this.warnings = found.warnings;
@@ -114,7 +119,7 @@ export class GapResult extends SearchResult {
 
   table(): TextTable {
     const { rows } = this;
-    const { metric, tolerance, level, untested } = this.#found;
+    const { metric, tolerance, level, untested, several } = this.#found;
     const unit = columnUnit(
       metric.dimension,
       rows.flatMap(({ predicted }) => predicted ?? []),
@@ -124,8 +129,9 @@ export class GapResult extends SearchResult {
       heading,
     }));
     const cells = rows.map((row) => [
-      labelOf(row),
-      row.change,
+      ...(row === several && row.features.length > MAX_LISTED
+        ? [row.verdict === "agrees" ? "those named above" : "all of these", ""]
+        : [labelOf(row), row.change]),
       row.simulated === null
         ? row.verdict === "differs"
           ? "overloaded"
@@ -152,7 +158,10 @@ export class GapResult extends SearchResult {
     const { model, at, metric, tolerance } = this.#found;
     const points = this.rows.flatMap(({ features, simulated, predicted, verdict }) => {
       if (simulated === null || !predicted) return [];
-      const label = features.length === 0 ? "unchanged" : `without ${features.join(", ")}`;
+      const label =
+        features.length === 0
+          ? "unchanged"
+          : `without ${features.length > MAX_LISTED ? `${features.length} features` : features.join(", ")}`;
       return {
         label,
         simulated: simulated.mean,

@@ -81,3 +81,12 @@ test("an overloaded point is explained, and its light load is not too light to s
     Math.abs(Number(rows.find(({ features }) => features[0] === "queueing")?.simulated?.mean) - 0.006) < 2e-4,
   );
 });
+
+test("a warning that may explain the gap is kept, and the unchanged row is the study's own", async () => {
+  const chain = study(scenario("chain", IDEAL)).sweep({ nodes: [3, 5] });
+  const result = await chain.compareWith("commitLatency = (nodes - 1) * rtt / 2").run({ seed: 1, ...QUIET });
+  const gap = await result.whyItDiffers(QUIET);
+  assert.match(gap.headline, /Check the warning below/);
+  assert.match(String(gap.table()), /rate=\d+\/s.*1 master without data/s);
+  assert.equal(gap.rows[0].simulated?.mean, result.record({ nodes: 3 }).estimate);
+});

@@ -3,7 +3,8 @@ import { DomainError, refuseMisplaced, refuseUnknown, UsageError } from "../../c
 import { relativeError, verdict } from "../../statistics/verdict.ts";
 import { type CompareSpec, type Comparison, ignoredBy, predict } from "../comparison/comparison.ts";
 import { chosenModelId, type ModelChoice } from "../comparison/model-names.ts";
-import { metricInfo, referenceText } from "../metrics/metrics.ts";
+import { intervalOnly } from "../estimation/estimates.ts";
+import { metricInfo, metricTitle, referenceText } from "../metrics/metrics.ts";
 import type { PairedSystems } from "../paired/session.ts";
 import { JOB_KEYS, type JobOptions } from "../planning/job-options.ts";
 import { type PointSelector, readSelector } from "../planning/point-selector.ts";
@@ -12,6 +13,7 @@ import { factsSince, withOrigin } from "../results/origin.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { pointText } from "../results/row-warnings.ts";
+import { simulatedAt } from "../tables/estimate-tables.ts";
 import { type Checked, type Claim, checkPoint } from "./agreement.ts";
 import { simulatedCapacity } from "./capacity.ts";
 import { GapResult, type GapRow } from "./gap-result.ts";
@@ -89,16 +91,26 @@ function suspectsOf(
   const prediction = row.predictions.find((one) => one.model === model);
   // A capacity does not depend on the offered load.
   const omitted = ignoredBy(prediction).filter((name) => measure !== "capacity" || name !== "queueing");
-  const switchFor = (name: string): Switch | undefined =>
-    switchOf(name, row.system, prediction?.ignoredSettings?.includes(name) === true);
-  const switches = new Map(omitted.flatMap((name) => switchFor(name) ?? []).map((one) => [one.change, one]));
+  const switches = omitted.map((name) =>
+    switchOf(name, row.system, prediction?.ignoredSettings?.includes(name) === true),
+  );
+  const using = (one: Switch | undefined): string[] => omitted.filter((_, i) => switches[i] === one);
   return {
-    suspects: [...switches].map(([change, one]) => ({
-      features: omitted.filter((name) => switchFor(name)?.change === change),
-      switches: [one],
-    })),
-    untested: omitted.filter((name) => switchFor(name) === undefined),
+    suspects: [...new Set(switches)].flatMap((one) => (one ? { features: using(one), switches: [one] } : [])),
+    untested: using(undefined),
   };
+}
+
+/** Returns the row of the unchanged system from the study's own runs, unless they left the verdict open. */
+function knownRow(
+  row: StudyRow,
+  { reference }: Claim,
+  { prediction, error, verdict: found }: Comparison,
+): GapRow | undefined {
+  const estimate = simulatedAt(row, reference);
+  if (estimate === undefined || error === null || found === null || found === "undecided") return undefined;
+  const simulated = intervalOnly(estimate);
+  return { features: [], change: "", predicted: prediction, simulated, error, verdict: found, reason: null };
 }
 
 const viewOf = ({ system, workload }: Setup): PairedSystems => ({
@@ -117,7 +129,9 @@ async function attempt(on: Simulator, claim: Claim, row: StudyRow, suspect: Susp
   );
   const named = {
     features: suspect.features,
-    change: suspect.switches.map(({ change }) => change).join(", "),
+    change: suspect.switches
+      .map(({ change }) => (typeof change === "string" ? change : change(setup)))
+      .join(", "),
   };
   try {
     if (claim.reference.measure === "capacity") {
@@ -187,11 +201,15 @@ export async function explainGap(result: ResultData, options: GapOptions): Promi
     reference,
     MIN_RUNS,
   );
+  const protocols = [row.system.protocol];
   const { suspects, untested } = suspectsOf(row, one);
   const setup = { where: WHERE, from: viewOf(row), points: [row.point], settings, options };
   return withSimulator(setup, async (on) => {
     const run = (suspect: Suspect): Promise<Trial> => attempt(on, claim, row, suspect);
-    const base = await run({ features: [], switches: [] });
+    const unchanged = { features: [], switches: [] };
+    // Without a suspect, the unchanged system is traced, which needs its own runs.
+    const known = suspects.length > 0 ? knownRow(row, claim, one) : undefined;
+    const base: Trial = known ? { suspect: unchanged, row: known } : await run(unchanged);
     const singles = base.row.verdict === "agrees" ? [] : await Promise.all(suspects.map(run));
     singles.sort((a, b) => size(a.row) - size(b.row) || 0);
     const isClosed = [base, ...singles].some((trial) => trial.row.verdict === "agrees");
@@ -200,7 +218,14 @@ export async function explainGap(result: ResultData, options: GapOptions): Promi
     const isOpen = !isClosed && last.row.verdict !== "agrees";
     const missed = isOpen && last.checked ? await missedComponent(on, claim, last.checked, undefined) : null;
     const explained = new GapResult({
-      ...{ model: spec.model.title, metric: metricInfo(reference.measure), statistic: reference.statistic },
+      ...{
+        model: spec.model.title,
+        metric: {
+          ...metricInfo(reference.measure, protocols),
+          title: metricTitle(reference.measure, protocols),
+        },
+        statistic: reference.statistic,
+      },
       ...{ point: row.point, at: pointText(result, row.point), tolerance: relative, level, seed },
       ...{
         base: base.row,
@@ -209,7 +234,7 @@ export async function explainGap(result: ResultData, options: GapOptions): Promi
         untested,
         missed,
       },
-      warnings: base.checked?.warnings ?? [],
+      warnings: row.warnings,
       operations: on.operations(),
     });
     return withOrigin(explained, {

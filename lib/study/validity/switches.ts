@@ -19,8 +19,8 @@ export interface Measured {
 }
 
 export interface Switch {
-  /** The change, in the words of the settings if they can say it. */
-  readonly change: string;
+  /** The change, in the words of the settings if they can say it. A function describes the changed setup. */
+  readonly change: string | ((changed: Setup) => string);
   apply(setup: Setup, measured: Measured): Setup;
 }
 
@@ -57,7 +57,7 @@ const ofCpu = (change: string, patch: Patch<CpuSpec>): Switch =>
 const ofSetting = (name: string, value: SystemSpec["settings"][string]): Switch =>
   ofSystem(`${name}=${value}`, ({ settings }) => ({ settings: { ...settings, [name]: value } }));
 const ofWorkload = (
-  change: string,
+  change: Switch["change"],
   patch: (workload: WorkloadSpec, measured: Measured) => Patch<WorkloadSpec>,
 ): Switch => ({
   change,
@@ -67,8 +67,14 @@ const ofWorkload = (
   }),
 });
 
+const loadText = ({ workload: { arrivals } }: Setup): string =>
+  "rate" in arrivals ? `rate=${Number(arrivals.rate.toPrecision(2))}/s` : "users=1";
+
 const AT_LEADER = ofWorkload("clients=leader", () => ({ clients: [{ at: "leader", share: 1 }] }));
-const EVEN_KEYS = ofWorkload("uniform over a million keys", () => ({ popularity: undefined, keys: 1e6 }));
+const EVEN_KEYS = ofWorkload("keys=1000000, popularity=uniform", () => ({
+  popularity: undefined,
+  keys: 1e6,
+}));
 const POISSON = ofWorkload("arrivals=poisson", ({ arrivals }, { throughput }) =>
   arrivals.process === "poisson" ? {} : { arrivals: { process: "poisson", rate: throughput } },
 );
@@ -78,7 +84,7 @@ const NO_BATCHES = ofSetting("batchMax", 1);
 const EQUAL_SIZES = ofWorkload("payloads of equal size", ({ payload }) => ({
   payload: deterministic(meanOf(payload)).spec,
 }));
-const CONSTANT_DELAYS = ofSystem("constant delays", ({ network }) => ({
+const CONSTANT_DELAYS = ofSystem("jitter=0, constant rtt", ({ network }) => ({
   network: {
     ...network,
     oneWay: network.oneWay.map((row) => row.map((link) => deterministic(meanOf(link)).spec)),
@@ -86,7 +92,7 @@ const CONSTANT_DELAYS = ofSystem("constant delays", ({ network }) => ({
 }));
 
 const SWITCHES: Readonly<Partial<Record<Feature | "faults", Switch>>> = {
-  queueing: ofWorkload("a light load", ({ arrivals }, { throughput, latency }) => ({
+  queueing: ofWorkload(loadText, ({ arrivals }, { throughput, latency }) => ({
     arrivals:
       arrivals.process === "closed"
         ? { ...arrivals, clients: 1 }
@@ -111,7 +117,7 @@ const SWITCHES: Readonly<Partial<Record<Feature | "faults", Switch>>> = {
   "slowly varying delays": ofNetwork("no jitterPeriod", { jitterPeriod: undefined }),
   ...{ "in-order links": DATAGRAMS, "bunched requests": DATAGRAMS },
   "overtaken appends": ofNetwork("order=stream", { order: "stream" }),
-  cpu: ofCpu("free CPU time", {
+  cpu: ofCpu("cpuReceive=0, cpuSend=0", {
     receive: ZERO,
     send: ZERO,
     perByte: 0,
@@ -132,7 +138,7 @@ const SWITCHES: Readonly<Partial<Record<Feature | "faults", Switch>>> = {
   ...{ batching: NO_BATCHES, "batches of a busy leader": NO_BATCHES },
   "batch delay": ofSetting("batchDelay", 0),
   "limited pipeline": ofSetting("pipeline", 0),
-  heartbeats: ofSystem("rare heartbeats", ({ protocol, settings }) => {
+  heartbeats: ofSystem(`heartbeatInterval and timeouts × ${RARELY}`, ({ protocol, settings }) => {
     const isTimer = (name: string): boolean =>
       name === "heartbeatInterval" || hasFlag(protocolNamed(protocol), name, "isTimeout");
     const slower = Object.entries(settings).map(([name, value]) => [
