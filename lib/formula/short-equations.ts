@@ -21,6 +21,8 @@ export interface Vocabulary {
   metric(name: string): { readonly reference: string; readonly dimension: Dimension } | undefined;
   /** Returns the function of a name and a number of arguments, or throws a DomainError that lists the known ones. */
   functionNamed(where: string, name: string, count: number): ModelFunction;
+  /** Returns one more way to make an unknown name known, for an error message. */
+  advice?(name: string): string;
   /** The LaTeX and the meaning of any name, in place of the usual ones. */
   readonly notation?: Readonly<Record<string, { readonly tex?: string; readonly meaning?: string }>>;
 }
@@ -223,7 +225,7 @@ class Statements {
       } else {
         const { message } = unknownName(where, "setting", name, Object.keys(settings));
         throw new DomainError(
-          `${message}; define a constant as in "${name} = 2 ms", or fit it with "${name} = ? ms"`,
+          `${message}; define a constant as in "${name} = 2 ms", or fit it with "${name} = ? ms"${this.vocabulary.advice?.(name) ?? ""}`,
         );
       }
     }
@@ -241,6 +243,18 @@ const callsIn = (e: Expression): Extract<Expression, { kind: "call" }>[] => [
   ...(e.kind === "call" ? [e] : []),
   ...partsOf(e).flatMap(callsIn),
 ];
+
+/** Makes an expression reject mathjs's units, which would convert bytes to bits a second time. */
+function ofPlainNumbers(tree: MathNode): MathNode {
+  const evaluate = (scope: object = {}): unknown => {
+    const [name] = Object.entries(scope).find(([, value]) => value?.isUnit) ?? [];
+    if (name === undefined) return tree.compile().evaluate(scope);
+    throw new DomainError(
+      `toMathjs: ${name} must be a plain number in seconds, bytes, or bit/s; for units, call the formula itself`,
+    );
+  };
+  return Object.defineProperty(tree, "evaluate", { value: evaluate });
+}
 
 /** Returns the methods that show the equations as the user wrote them, without constant inputs or a factor of 8. */
 function writtenForms(
@@ -277,7 +291,7 @@ function writtenForms(
     },
     symbols: () => rows,
     toMathjs: (name = Object.keys(outputs).at(-1) as string) =>
-      expanded(readEquation(model.id, `x = ${rights[known(name)]}`).tree(), definitionOf),
+      ofPlainNumbers(expanded(readEquation(model.id, `x = ${rights[known(name)]}`).tree(), definitionOf)),
   };
 }
 

@@ -5,12 +5,13 @@ const CONTINUATION = /(?<=[-+*/^(,=])[ \t]*\n\s*|\s*\n\s*(?=[-+*/^)])/g;
 
 /**
  * Returns the statements of a text. Semicolons and line breaks separate them, and `#` and `//` start a comment.
- * `**` means `^`, as in Python and JavaScript.
+ * `**` means `^`, and `np.` and `Math.` are dropped.
  */
 export const statementsOf = (text: string): string[] =>
   text
     .replace(/(?:#|\/\/).*/g, "")
     .replaceAll("**", "^")
+    .replace(/\b(?:np|math|Math)\./g, "")
     .replace(CONTINUATION, " ")
     .split(/[;\n]/)
     .flatMap((line) => line.trim() || []);

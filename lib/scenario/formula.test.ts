@@ -194,3 +194,16 @@ test("a function that divides bytes by bits gets a warning, and its chart has no
     /each of nodes, payload, bandwidth, rate, rtt/,
   );
 });
+
+test("a typo in a function, an unknown input, and units in an expression each get their fix", () => {
+  assert.match(String(predicted((p) => p.rtt + p.fsnyc).inapplicable), /"fsnyc".*did you mean fsync/);
+  assert.throws(() => formula("commitLatency = 1 / (mu - rate)"), /pass \{ units: \{ mu: /);
+  const own = formula("Own", "commitLatency = np.sqrt(nodes) / (mu - rate)", {
+    units: { mu: "rate" },
+  }).toMathjs();
+  near(own.evaluate({ nodes: 4, mu: 3, rate: 1 }), 1);
+  assert.throws(
+    () => own.evaluate({ nodes: 4, mu: loadMathjs().unit("3 Hz"), rate: 1 }),
+    /mu must be a plain number/,
+  );
+});

@@ -66,6 +66,8 @@ export function formula(name: string, equations?: string, options: FormulaOption
   const vocabulary = {
     ...vocabularyWith({ ...dimensionsOf(systems), ...units }),
     notation: Object.fromEntries(notation),
+    advice: (key: string) =>
+      `; for an input of your own, pass { units: { ${key}: "time" } }, or "rate" or "one"`,
   };
   const model = namedEquations(text, vocabulary, [], equations === undefined ? undefined : name);
   refuseUnknown(

@@ -96,7 +96,7 @@ export class CellCompiler {
     const diagnostics = [...converted.diagnostics, ...(advice?.emptySelections() ?? [])];
     if (diagnostics.length > 0)
       return { cell, result: { diagnostics }, hints: advice?.forErrors(diagnostics) ?? [] };
-    const result = cell.awaitsInLoop ? { ...converted, hasToplevelAwait: true } : converted;
+    const result = cell.hidesAwait ? { ...converted, hasToplevelAwait: true } : converted;
     if (!cell.importsFiles) this.#cache.keep(declarations, text, { prepared: cell, result });
     return { cell, result };
   }

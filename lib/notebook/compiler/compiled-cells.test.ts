@@ -22,7 +22,7 @@ const compile = (text: string): CompiledCell => ({
   prepared: {
     code: text,
     endsInAssignment: false,
-    awaitsInLoop: false,
+    hidesAwait: false,
     importsFiles: false,
     disposables: [],
   },

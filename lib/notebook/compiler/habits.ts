@@ -85,7 +85,8 @@ export const MEMBERS: Habits = {
 
 /** Advice for an unknown member of a formula or a model, which `MODEL` stands for. */
 export const ALGEBRA: Habits = {
-  "subs eval evalf lambdify predict call": 'Call it with its inputs, as in MODEL({ nodes: 3, rtt: "2 ms" }).',
+  "subs eval evalf lambdify predict call":
+    "Call it with all of its inputs, as in MODEL({ name: value, … }). Shift+Tab lists them.",
   "diff differentiate gradient grad": 'Use MODEL.derivative("commitLatency", "rate").',
   "sympy tosympy expr expression simplify expand factor solve series limit integrate":
     'A formula\'s toMathjs() returns an expression for mathjs, as in math.simplify(MODEL.toMathjs()), after import * as math from "mathjs".',

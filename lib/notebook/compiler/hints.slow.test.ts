@@ -134,9 +134,13 @@ test("a cell that throws keeps its variables, and habits from SymPy lead to a fo
     const trip = formula("Trip", "commitLatency = rtt"); throw new Error("late");`);
   assert.deepEqual(await errorOf("trip({ rtt: 1 })"), []);
   await assertHints({
-    "trip.subs({ rtt: 1 })": "trip({ nodes",
+    "trip.subs({ rtt: 1 })": "trip({ name",
     'trip.diff("rtt")': "trip.derivative(",
     "trip.simplify()": "trip.toMathjs()",
     "trip.nonsense()": "trip has: ",
   });
+});
+
+test("a cell may begin with await and a parenthesis", async () => {
+  assert.deepEqual(await errorOf("await (await Promise.resolve({ next: async () => 1 })).next()"), []);
 });

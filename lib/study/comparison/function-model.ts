@@ -1,5 +1,5 @@
 /** Turns functions of a study's point into a model. */
-import { DomainError } from "../../core/errors.ts";
+import { DomainError, unknownName } from "../../core/errors.ts";
 import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { hasFlag } from "../../protocols/declarations.ts";
@@ -43,20 +43,21 @@ export function functionModel(
     const { dimension } = metricInfo(readMetric("study: compareWith", metric).measure, []);
     return { dimension, meaning: metric, tex: `\\text{${metric}}` };
   });
+  const namesRead = (point: object): string[] => {
+    const read = new Set<string>();
+    const watched = new Proxy(point, {
+      get: (target, name) => read.add(String(name)) && Reflect.get(target, name),
+    });
+    each((metric) => functions[metric](watched as never));
+    return [...read];
+  };
   return {
     id,
     title: label ?? id,
     label,
     outputs: described,
     predicts: each(String),
-    namesRead(point) {
-      const read = new Set<string>();
-      const watched = new Proxy(point, {
-        get: (target, name) => read.add(String(name)) && Reflect.get(target, name),
-      });
-      each((metric) => functions[metric](watched as never));
-      return [...read];
-    },
+    namesRead,
     evaluate(point) {
       const outputs = each((metric) => functions[metric](point) ?? Number.NaN);
       const values = Object.values(outputs);
@@ -67,6 +68,9 @@ export function functionModel(
       )
         return { stable: false, reason: `unstable: ${id} gives a negative time` };
       if (values.every(Number.isFinite)) return { stable: true, outputs };
+      const unknown = namesRead(point).find((name) => !(name in (point as object)));
+      if (unknown !== undefined)
+        throw new DomainError(unknownName(id, "setting", unknown, Object.keys(point)).message);
       throw new DomainError(`${id} returns no number; its point has the settings that have a single value`);
     },
   };

@@ -1,7 +1,7 @@
 /** The result of `whyItDiffers`: a model's error with each omitted feature turned off. */
 import type { Chart } from "../../charts/chart.ts";
 import { comparisonFigure } from "../../charts/figures/comparison.ts";
-import type { Dimension } from "../../core/units.ts";
+import { type Dimension, SI_UNIT } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import type { Verdict } from "../../statistics/verdict.ts";
@@ -11,7 +11,6 @@ import { warningSentences } from "../diagnosis/warning-text.ts";
 import type { PointShape } from "../planning/points.ts";
 import type { FigureWords } from "../plots/figure-text.ts";
 import { columnUnit, digits, headed, intervalText, signedPercent, TextTable } from "../tables/text-table.ts";
-import { type MissedComponent, missedText } from "./missed-component.ts";
 import { SearchResult } from "./search-result.ts";
 
 /** One simulation of the point, in SI units. */
@@ -43,7 +42,10 @@ export interface GapFindings {
   readonly several: GapRow | undefined;
   /** The omissions that cannot be turned off. */
   readonly untested: readonly string[];
-  readonly missed: MissedComponent | null;
+  /** The changed settings that the model does not read. */
+  readonly settings: readonly string[];
+  /** The components of the latency, if no omission explains the gap. */
+  readonly components: string | null;
   readonly warnings: readonly Warning[];
   readonly tolerance: number;
   readonly level: number;
@@ -60,13 +62,28 @@ const errorText = ({ error, reason }: GapRow): string =>
 const offText = (row: GapRow): string => `${AND.format(row.features)} (${row.change})`;
 const labelOf = ({ features }: GapRow): string => (features.length === 0 ? "nothing" : features.join(", "));
 
-function headlineOf({ base, singles, several, untested, warnings }: GapFindings): string {
+/** Whether a change explains a gap. Barely crossing the tolerance is not enough, so the error must at least halve. */
+export const closes = ({ verdict, error }: GapRow, base: GapRow): boolean =>
+  verdict === "agrees" && Math.abs(error ?? 0) <= Math.abs(base.error ?? Number.POSITIVE_INFINITY) / 2;
+
+/** Suggests a wrong unit if the model is too high by about a power of 1000. */
+function unitHint({ error }: GapRow, dimension: Dimension): string[] {
+  const power = -Math.log10(1 + (error ?? 0)) / 3;
+  const isPower = Math.round(power) > 0 && Math.abs(power - Math.round(power)) < 0.1;
+  return isPower
+    ? [
+        `The model is about ${1000 ** Math.round(power)} times too high. Its value must be in ${SI_UNIT[dimension] || "fractions"}.`,
+      ]
+    : [];
+}
+
+function headlineOf({ base, singles, several, untested, settings, warnings }: GapFindings): string {
   const isWarned = warnings.some((warning) => !isCaveat(warning));
   if (base.verdict === "agrees")
     return isWarned
       ? "The model agrees with the simulation, but the warning below limits what that shows."
       : "The model agrees, so there is no gap to explain.";
-  const closing = [...singles, ...(several ? [several] : [])].filter(({ verdict }) => verdict === "agrees");
+  const closing = [...singles, ...(several ? [several] : [])].filter((row) => closes(row, base));
   const [best, ...others] = closing;
   if (best !== undefined) {
     const also = others.length === 0 ? "" : ` So does turning off ${others.map(offText).join(", or ")}.`;
@@ -74,7 +91,11 @@ function headlineOf({ base, singles, several, untested, warnings }: GapFindings)
     return `${start} off ${offText(best)} closes ${best === several ? "it" : "the gap"}: the error becomes ${errorText(best)}.${also}`;
   }
   const last = several ?? singles[0];
-  const rest = OR.format([...(isWarned ? ["the warning below"] : []), ...untested, "the model's own terms"]);
+  const rest = OR.format([
+    ...(isWarned ? ["the warning below"] : []),
+    ...new Set([...untested, ...settings]),
+    "the model's own terms",
+  ]);
   if (last === undefined) return `The model omits no feature that can be turned off. Check ${rest}.`;
   if (last.verdict === "undecided")
     return `The runs cannot tell whether the omissions explain the gap. With all of them turned off: ${errorText(last)}.`;
@@ -96,16 +117,20 @@ export class GapResult extends SearchResult {
 
   constructor(found: GapFindings) {
     super();
-    const { model, at, base, singles, several, missed } = found;
+    const { model, at, base, singles, several, components, metric } = found;
     this.#found = found;
     this.rows = [base, ...singles, ...(several ? [several] : [])];
-    this.causes = this.rows.find(({ verdict }) => verdict === "agrees")?.features ?? [];
+    this.causes = this.rows.slice(1).find((row) => closes(row, base))?.features ?? [];
     this.headline = headlineOf(found);
     const gap =
       base.error === null
         ? base.reason
         : `the simulated ${this.quantity} is ${signedPercent(Math.abs(base.error)).replace("+", "")} ${base.error > 0 ? "above" : "below"} the model`;
-    this.details = [`“${model}”${at && ` at ${at}`}: ${gap}.`, ...(missed ? [missedText(missed)] : [])];
+    this.details = [
+      `“${model}”${at && ` at ${at}`}: ${gap}.`,
+      ...unitHint(base, metric.dimension),
+      ...(components ? [components] : []),
+    ];
     this.point = found.point;
     this.warnings = found.warnings;
     this.operations = found.operations;
@@ -119,7 +144,7 @@ export class GapResult extends SearchResult {
 
   table(): TextTable {
     const { rows } = this;
-    const { metric, tolerance, level, untested, several } = this.#found;
+    const { metric, tolerance, level, untested, several, base } = this.#found;
     const unit = columnUnit(
       metric.dimension,
       rows.flatMap(({ predicted }) => predicted ?? []),
@@ -130,7 +155,7 @@ export class GapResult extends SearchResult {
     }));
     const cells = rows.map((row) => [
       ...(row === several && row.features.length > MAX_LISTED
-        ? [row.verdict === "agrees" ? "those named above" : "all of these", ""]
+        ? [closes(row, base) ? "those named above" : "all of these", ""]
         : [labelOf(row), row.change]),
       row.simulated === null
         ? row.verdict === "differs"

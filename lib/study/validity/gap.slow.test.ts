@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
 import { study } from "../study.ts";
-import type { GapResult } from "./gap-result.ts";
+import { closes, type GapResult, type GapRow } from "./gap-result.ts";
 
 const QUIET = { workers: 1, progress: false } as const;
 const IDEAL = { hardware: "ideal", transport: "ideal", rtt: "2 ms", payload: 0, rate: 20, operations: 300 };
@@ -87,6 +87,37 @@ test("a warning that may explain the gap is kept, and the unchanged row is the s
   const result = await chain.compareWith("commitLatency = (nodes - 1) * rtt / 2").run({ seed: 1, ...QUIET });
   const gap = await result.whyItDiffers(QUIET);
   assert.match(gap.headline, /Check the warning below/);
-  assert.match(String(gap.table()), /rate=\d+\/s.*1 master without data/s);
+  assert.match(String(gap.table()), /rate=[\d.]+\/s.*1 master without data/s);
   assert.equal(gap.rows[0].simulated?.mean, result.record({ nodes: 3 }).estimate);
+});
+
+test("a gap that no omission explains lists the latency's components, and blames none of them", async () => {
+  const result = await study(scenario("station", { rate: 700, operations: 2000 }))
+    .compareWith("S = cpuReceive; rho = rate * S; commitLatency = S + rho * S / (2 * (1 - rho))")
+    .run({ seed: 1, ...QUIET });
+  assert.match(
+    String(await result.whyItDiffers(QUIET)),
+    /consists of CPU queueing \(2\.\d+ ms\), CPU time \((?:1|99)/,
+  );
+  assert.match(
+    String(await gapOf("commitLatency = 1000 * rtt", IDEAL)),
+    /about 1000 times too high.* in s\./,
+  );
+});
+
+test("a change that only crosses the tolerance does not close the gap", () => {
+  const row = (error: number, verdict: GapRow["verdict"]): GapRow => ({
+    features: [],
+    change: "",
+    predicted: 1,
+    simulated: null,
+    error,
+    verdict,
+    reason: null,
+  });
+  assert.deepEqual(
+    [0.098, -0.06, 0.05].map((error) => closes(row(error, "agrees"), row(0.103, "differs"))),
+    [false, false, true],
+  );
+  assert.equal(closes(row(0.2, "differs"), row(2, "differs")), false);
 });

@@ -16,10 +16,10 @@ import { pointText } from "../results/row-warnings.ts";
 import { simulatedAt } from "../tables/estimate-tables.ts";
 import { type Checked, type Claim, checkPoint } from "./agreement.ts";
 import { simulatedCapacity } from "./capacity.ts";
-import { GapResult, type GapRow } from "./gap-result.ts";
-import { missedComponent } from "./missed-component.ts";
+import { closes, GapResult, type GapRow } from "./gap-result.ts";
+import { componentsText } from "./missed-component.ts";
 import { type Simulator, settingsOf, withSimulator } from "./simulator.ts";
-import { type Setup, type Switch, switchOf } from "./switches.ts";
+import { isIdle, type Measured, type Setup, type Switch, switchOf } from "./switches.ts";
 
 const WHERE = "whyItDiffers";
 const MIN_RUNS = 5;
@@ -83,14 +83,23 @@ function worstOf(
   return worst;
 }
 
+function measuredAt({ measures, workload, transient }: StudyRow): Measured {
+  return {
+    throughput: measures.throughput?.mean ?? ("rate" in workload.arrivals ? workload.arrivals.rate : 1),
+    // An overloaded point has no latency. Its transient one is too high, which only makes a light load lighter.
+    latency: (measures.clientLatency ?? transient?.clientLatency)?.mean ?? 1,
+  };
+}
+
 /** Groups the omissions by their switch. Those without one are returned apart. */
 function suspectsOf(
   row: StudyRow,
   { model, measure }: Comparison,
 ): { suspects: Suspect[]; untested: string[] } {
   const prediction = row.predictions.find((one) => one.model === model);
-  // A capacity does not depend on the offered load.
-  const omitted = ignoredBy(prediction).filter((name) => measure !== "capacity" || name !== "queueing");
+  // A capacity does not depend on the offered load, and an idle system has no queues to turn off.
+  const mayQueue = measure !== "capacity" && !isIdle(measuredAt(row));
+  const omitted = ignoredBy(prediction).filter((name) => mayQueue || name !== "queueing");
   const switches = omitted.map((name) =>
     switchOf(name, row.system, prediction?.ignoredSettings?.includes(name) === true),
   );
@@ -120,13 +129,8 @@ const viewOf = ({ system, workload }: Setup): PairedSystems => ({
 
 /** Simulates a point without some features, and evaluates the model for the changed system. */
 async function attempt(on: Simulator, claim: Claim, row: StudyRow, suspect: Suspect): Promise<Trial> {
-  const { point, measures, workload } = row;
-  const throughput = measures.throughput?.mean ?? ("rate" in workload.arrivals ? workload.arrivals.rate : 1);
-  const latency = (measures.clientLatency ?? row.transient?.clientLatency)?.mean ?? 1;
-  const setup = suspect.switches.reduce<Setup>(
-    (soFar, one) => one.apply(soFar, { throughput, latency }),
-    row,
-  );
+  const { point } = row;
+  const setup = suspect.switches.reduce<Setup>((soFar, one) => one.apply(soFar, measuredAt(row)), row);
   const named = {
     features: suspect.features,
     change: suspect.switches
@@ -160,10 +164,11 @@ async function attempt(on: Simulator, claim: Claim, row: StudyRow, suspect: Susp
   }
 }
 
-/** Turns off ever more features, the most effective first, until the model agrees. Then restores those it can. */
+/** Turns off ever more features, the most effective first, until the gap closes. Then restores those it can. */
 async function combined(
   singles: readonly Trial[],
   run: (suspect: Suspect) => Promise<Trial>,
+  isClosed: (trial: Trial | undefined) => boolean,
 ): Promise<Trial | undefined> {
   const together = (parts: readonly Trial[]): Promise<Trial> =>
     run({
@@ -174,12 +179,12 @@ async function combined(
   for (const next of singles.slice(1)) {
     kept = [...kept, next];
     best = await together(kept);
-    if (best.row.verdict === "agrees") break;
+    if (isClosed(best)) break;
   }
-  for (const one of best?.row.verdict === "agrees" ? kept.slice(0, -1).reverse() : []) {
+  for (const one of isClosed(best) ? kept.slice(0, -1).reverse() : []) {
     const rest = kept.filter((other) => other !== one);
     const without = rest.length > 1 ? await together(rest) : undefined;
-    if (without?.row.verdict === "agrees") [kept, best] = [rest, without];
+    if (isClosed(without)) [kept, best] = [rest, without];
   }
   return best;
 }
@@ -207,16 +212,19 @@ export async function explainGap(result: ResultData, options: GapOptions): Promi
   return withSimulator(setup, async (on) => {
     const run = (suspect: Suspect): Promise<Trial> => attempt(on, claim, row, suspect);
     const unchanged = { features: [], switches: [] };
-    // Without a suspect, the unchanged system is traced, which needs its own runs.
-    const known = suspects.length > 0 ? knownRow(row, claim, one) : undefined;
+    const known = knownRow(row, claim, one);
     const base: Trial = known ? { suspect: unchanged, row: known } : await run(unchanged);
-    const singles = base.row.verdict === "agrees" ? [] : await Promise.all(suspects.map(run));
+    const isClosed = (trial: Trial | undefined): boolean =>
+      trial !== undefined && closes(trial.row, base.row);
+    const agrees = base.row.verdict === "agrees";
+    const singles = agrees ? [] : await Promise.all(suspects.map(run));
     singles.sort((a, b) => size(a.row) - size(b.row) || 0);
-    const isClosed = [base, ...singles].some((trial) => trial.row.verdict === "agrees");
-    const several = isClosed ? undefined : await combined(singles, run);
-    const last = several ?? singles[0] ?? base;
-    const isOpen = !isClosed && last.row.verdict !== "agrees";
-    const missed = isOpen && last.checked ? await missedComponent(on, claim, last.checked, undefined) : null;
+    const several = singles.some(isClosed) ? undefined : await combined(singles, run, isClosed);
+    const traced =
+      agrees || [...singles, several].some(isClosed)
+        ? undefined
+        : (base.checked ?? (await run(unchanged)).checked);
+    const components = traced ? await componentsText(on, claim, traced) : null;
     const explained = new GapResult({
       ...{
         model: spec.model.title,
@@ -232,8 +240,9 @@ export async function explainGap(result: ResultData, options: GapOptions): Promi
         singles: singles.map((trial) => trial.row),
         several: several?.row,
         untested,
-        missed,
+        components,
       },
+      settings: row.predictions.find(({ model }) => model === one.model)?.ignoredSettings ?? [],
       warnings: row.warnings,
       operations: on.operations(),
     });

@@ -53,6 +53,12 @@ async function trace(on: Simulator, { plan }: Checked): Promise<Times | null> {
   return Object.fromEntries(PARTS.map((part, i) => [part, mean(i)])) as Times;
 }
 
+const isMeanLatency = ({ measure, statistic }: Claim["reference"]): boolean =>
+  (LATENCY_NAMES as string[]).includes(measure) && statistic === "mean";
+
+const partsOf = ({ measure }: Claim["reference"]): Part[] =>
+  PARTS.filter((part) => part !== "clientPropagation" || measure === "clientLatency");
+
 const missingAt = ({ row }: Checked): number => (row.simulated?.mean ?? 0) - (row.predicted ?? 0);
 
 /**
@@ -66,14 +72,12 @@ export async function missedComponent(
   outside: Checked,
   best: Checked | undefined,
 ): Promise<MissedComponent | null> {
-  const isMeanLatency =
-    (LATENCY_NAMES as string[]).includes(reference.measure) && reference.statistic === "mean";
   const { outputs } = outside.prediction;
-  const times = isMeanLatency && outside.row.error !== null ? await trace(on, outside) : null;
+  const times = isMeanLatency(reference) && outside.row.error !== null ? await trace(on, outside) : null;
   if (times === null || outputs === null) return null;
   const missing = missingAt(outside);
   const known = { point: outside.row.point, missing };
-  const parts = PARTS.filter((part) => part !== "clientPropagation" || reference.measure === "clientLatency");
+  const parts = partsOf(reference);
   const modeled = parts.filter((part) => Object.hasOwn(outputs, part));
   // A model without a separate quorum wait counts it as propagation.
   const isMerged = modeled.includes("propagation") && !modeled.includes("quorumWait");
@@ -116,4 +120,22 @@ export function missedText({ component, basis, simulated, baseline, missing }: M
   return basis === "size"
     ? `${gap}, which takes ${time(simulated)}.`
     : `${gap}, which takes ${time(simulated)} here and ${time(baseline)} where the model fits best.`;
+}
+
+/** A component below this fraction of the latency is not listed. */
+const MIN_LISTED = 0.02;
+
+/** Lists the components of a point's mean latency as a sentence. Returns null for any other metric. */
+export async function componentsText(
+  on: Simulator,
+  { reference }: Claim,
+  at: Checked,
+): Promise<string | null> {
+  const times = isMeanLatency(reference) && at.row.error !== null ? await trace(on, at) : null;
+  if (times === null) return null;
+  const parts = partsOf(reference).sort((a, b) => times[b] - times[a]);
+  const total = parts.reduce((sum, part) => sum + times[part], 0);
+  const listed = parts.filter((part) => times[part] > MIN_LISTED * total);
+  if (listed.length === 0) return null;
+  return `The simulated latency consists of ${listed.map((part) => `${LABELS[part]} (${quantityText(times[part], "time")})`).join(", ")}. Look for each in the model.`;
 }

@@ -67,6 +67,9 @@ const ofWorkload = (
   }),
 });
 
+/** Whether a lighter load would hardly differ from a point's own. */
+export const isIdle = ({ throughput, latency }: Measured): boolean => throughput * latency < 2 * IDLE;
+
 const loadText = ({ workload: { arrivals } }: Setup): string =>
   "rate" in arrivals ? `rate=${Number(arrivals.rate.toPrecision(2))}/s` : "users=1";
 
