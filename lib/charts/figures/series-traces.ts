@@ -63,14 +63,14 @@ export function drawPanel(
     at: knee.x / axes.x.factor,
     text: `${knee.label ?? "knee"}: ${valueText(axes.x, knee.x)}`,
   }));
-  const rankOf = (i: number, hides: (other: SeriesLine) => boolean = () => true): number =>
-    isBanded(lines[i]) ? 0 : Math.min(2, hiddenBy(lines[i], lines.slice(i + 1).filter(hides), axes));
+  const rankOf = (i: number): number =>
+    isBanded(lines[i]) ? 0 : Math.min(2, hiddenBy(lines[i], lines.slice(i + 1), axes));
   return {
     data: [
       ...toleranceTraces(input, axes),
       ...lines.flatMap((line) => bandTraces(line, axes, styling)),
       ...lines.flatMap((line) => rangeTraces(line, axes, styling)),
-      ...lines.flatMap((line, i) => modelTrace(line, axes, styling, rankOf(i, hasPrediction))),
+      ...lines.flatMap((line) => modelTrace(line, axes, styling)),
       ...lines.flatMap((line, i) => simulatedTrace(line, axes, styling, rankOf(i))),
       ...lines.flatMap((line) => warningMarks(line, axes)),
       ...lines.flatMap((line) => measuredTrace(line, axes, styling)),
@@ -313,7 +313,7 @@ export function modelStroke(
  * Draws the model as a line, with gaps where it is unstable or does not apply. A prediction without a neighbor is
  * a short horizontal stroke.
  */
-function modelTrace(line: SeriesLine, axes: PanelAxes, styling: Styling, rank: number): Data[] {
+function modelTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
   if (!hasPrediction(line)) return [];
   const { name, style } = styleOf(styling, line);
   const points = [
@@ -344,7 +344,7 @@ function modelTrace(line: SeriesLine, axes: PanelAxes, styling: Styling, rank: n
       ...trace(points),
       mode: "lines",
       connectgaps: false,
-      line: { ...stroke, width: stroke.width + 2.5 * rank },
+      line: stroke,
       ...labelFor(line, styling),
     },
     ...(isolated.length === 0

@@ -173,7 +173,7 @@ export function comparisonPlot(result: ResultData, options: ComparisonPlotOption
   const { model, reference, tolerance } = chooseComparison(where, result, options);
   const wanted = referenceText(reference);
   const isJoint = options.model === undefined && takeTurns(result);
-  const found = result.rows.flatMap((row) => {
+  const all = result.rows.flatMap((row) => {
     const comparison = row.comparisons.find(
       (one) =>
         (isJoint || one.model === model) &&
@@ -184,6 +184,12 @@ export function comparisonPlot(result: ResultData, options: ComparisonPlotOption
     const simulated = simulatedAt(row, reference);
     return comparison && simulated ? [{ row, comparison, simulated }] : [];
   });
+  // A default model that ignores a swept setting would seem to be confirmed for it.
+  const isDefault = result.study.compared.every(({ protocols }) => protocols !== undefined);
+  const fair = all.filter(
+    ({ row, comparison }) => ignoredSettingNotes([[row, comparison.model]]).length === 0,
+  );
+  const found = isDefault && fair.length > 0 ? fair : all;
   if (found.length === 0)
     throw new UsageError(`${where} needs a steady point with a prediction of ${wanted}, got none`);
   const varying = varyingParameters(result.rows);
@@ -210,7 +216,7 @@ export function comparisonPlot(result: ResultData, options: ComparisonPlotOption
       "unsteady",
       unmodeled > 0 ? [`No prediction at ${unmodeled} of ${result.rows.length} points`] : [],
     ),
-    ...ignoredSettingNotes(compared.map(([row, id]) => [row, id])),
+    ...ignoredSettingNotes(all.map(({ row, comparison }) => [row, comparison.model])),
   ];
   const title = studyTitle(result, `${subject} versus simulation`);
   const text = chartText(result, options, title, "", { notes, ...(!isJoint && { model }) });

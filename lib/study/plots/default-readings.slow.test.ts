@@ -131,3 +131,8 @@ test("systems, settings, and units are spelled for print", () => {
     ).includes("#123456"),
   );
 });
+
+test("no chart or printed table confirms a default model for a setting that it ignores", () => {
+  assert.match(staticSvg(lossy.comparisonPlot()), /agrees \(1\)/);
+  assert.match(lossy.table().latex().replace(/^%.*/gm, ""), /The model ignores the packet loss/);
+});

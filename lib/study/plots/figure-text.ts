@@ -314,6 +314,7 @@ const PLAIN_TITLES: ReadonlyMap<string, string> = new Map([
   ["batchMax", "maximum batch size"],
   ["electionTimeoutMin", "shortest election timeout"],
   ["electionTimeoutMax", "longest election timeout"],
+  ["leaderIn", "leader's site"],
   ["serviceScv", "SCV of the service time"],
   ["ycsb", "YCSB workload"],
 ]);

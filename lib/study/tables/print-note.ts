@@ -6,6 +6,7 @@ import { hasMeans } from "../diagnosis/state.ts";
 import { warningSentences } from "../diagnosis/warning-text.ts";
 import { referenceText } from "../metrics/metrics.ts";
 import type { PointValue } from "../planning/points.ts";
+import { ignoredSettingNotes } from "../plots/study-source.ts";
 import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
 import { loadNotes } from "../results/load-notes.ts";
 import { originNotes } from "../results/origin-notes.ts";
@@ -112,6 +113,9 @@ function modelNote(
   const isCompared = verdicts.length > 0;
   return [
     isCompared ? `${subject}${agreement}` : subject,
+    ...ignoredSettingNotes(own.flatMap(({ row }) => (row ? [[row, model.id] as const] : []))).map(
+      ({ text }) => text,
+    ),
     ...(unstable === 0
       ? []
       : [
