@@ -246,7 +246,8 @@ export class CellHints {
     const use = owner.parent.parent;
     const isCalled = this.#ts.isCallExpression(use) && use.expression === owner.parent;
     if (isTabular(type) && !isCalled) return isRows(type) ? SELECTION : this.#about(owner, SELECTION);
-    const members = type.getNumberIndexType() === undefined ? membersOf(type) : [];
+    const isPlain = type.getNumberIndexType() !== undefined || has(type, "toFixed");
+    const members = isPlain ? [] : membersOf(type);
     return members.length === 0 ? undefined : `${text} has: ${members.join(", ")}`;
   }
 
