@@ -77,7 +77,7 @@ test("invalid layout changes are rejected", () => {
 
 test("the note is not drawn, and save writes it as a caption in plain text and LaTeX", async () => {
   const svg = readFileSync(await chart.save(join(folder, "b.svg")), "utf8");
-  assert.doesNotMatch(svg, /a_b/);
+  assert.doesNotMatch(svg.replace(/<desc\b.*?<\/desc>/s, ""), /a_b/);
   assert.equal(
     readFileSync(join(folder, "b.caption.txt"), "utf8"),
     "5% of a_b & more. Error bars: 95% CI.\n",

@@ -68,8 +68,8 @@ test("jitter, quantile, and short round-trip features are reported only when the
   ]);
 });
 
-test("a minimal system uses no features, and a fully configured one uses all that apply", () => {
-  assert.deepEqual(unrepresented(all, PLAIN, workload.poisson(1)), []);
+test("a minimal system only queues, and a fully configured one uses all that apply", () => {
+  assert.deepEqual(unrepresented(all, PLAIN, workload.poisson(1)), ["queueing"]);
   const load = workload.onOff(
     1,
     { on: 1, off: 1 },

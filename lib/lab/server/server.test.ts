@@ -166,7 +166,7 @@ test("Home lists notebooks by title, and explains why one cannot be opened", asy
   );
   assert.match(own[0].answer, /^line 1: must be JSON/);
   const start = notebooks.find(({ path }) => path === "start-here.ipynb");
-  assert.match(String(start?.answer), /^At 2000 writes per second, .* commits in 2\.28 ms on average\.$/);
+  assert.match(String(start?.answer), /^With 5 nodes, the third guess is within 10% up to 90% load\.$/);
   const copied = await ask("/api/copy", { method: "POST", body: { path: "start-here.ipynb" } });
   assert.deepEqual(JSON.parse(copied.text), { path: "start-here.ipynb" });
   assert.equal((await ask("/api/copy", { method: "POST", body: { path: "../README.md" } })).status, 404);

@@ -38,6 +38,7 @@ import {
   withClosedLoops,
 } from "./operational-laws.ts";
 import { predictedMetrics, usualMap, withImpliedMetrics } from "./predicted-metrics.ts";
+import { isShipped } from "./protocol-formulas.ts";
 import { someOutputs } from "./some-outputs.ts";
 
 /** Relative error within which a model agrees with the simulation, unless the user states a tolerance. */
@@ -217,9 +218,13 @@ function readMap(
 ): CompareSpec["map"] {
   const outputs = Object.keys(model.outputs);
   const named = given === undefined ? usualMap(model) : Object.entries(given);
+  const advice =
+    given === undefined && isShipped(model)
+      ? `say which output predicts which metric, as in "commitLatency = ${model.id}.${outputs.at(-1)}"`
+      : "the map option must say which output predicts which metric";
   if (named.length === 0)
     throw new UsageError(
-      `${where}: say which output predicts which metric, as in "commitLatency = ${model.id}.${outputs.at(-1)}" (metrics: ${GENERAL_NAMES.join(", ")}; outputs: ${outputs.join(", ")})`,
+      `${where}: ${advice} (metrics: ${GENERAL_NAMES.join(", ")}; outputs: ${outputs.join(", ")})`,
     );
   return named.map(([measure, by]) => {
     const predicted = typeof by === "object" && by !== null ? by : { output: by, tolerance };

@@ -102,6 +102,7 @@ function headlineOf({ base, singles, several, untested, settings, warnings }: Ga
   return `The omissions do not explain the gap. With all of them turned off: ${errorText(last)}. Check ${rest}.`;
 }
 
+/** The result of `whyItDiffers`: the features that explain a model's error, and the error without each. */
 export class GapResult extends SearchResult {
   readonly headline: string;
   readonly details: readonly string[];
