@@ -38,7 +38,8 @@ export interface EquationModel extends AnyModel {
    *
    * @param name the quantity, which defaults to the last metric
    */
-  toMathjs(name?: string): MathNode;
+  // biome-ignore lint/suspicious/noExplicitAny: the installed package does not depend on mathjs, so it cannot name `MathNode`
+  toMathjs(name?: string): any;
 }
 
 /** Matches a number with a unit, such as `2 ms`, `1Gbit/s`, or `500/s`. */

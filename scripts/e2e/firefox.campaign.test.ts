@@ -21,7 +21,7 @@ const LONG = 180_000;
 const LOOKS = {
   "explore.html#system=raft&nodes=3": [".verdict", "Model and simulation agree at"],
   "explore.html#system=balancer&policy=random": [".points tbody", "agrees"],
-  "notebooks/start-here.html#rate=100": ['[data-cell="c07"] .outputs', "at rate 100/s"],
+  "notebooks/start-here.html#rate=3000": ['[data-cell="c02"] .outputs', "At 3000 writes per second"],
 };
 
 const HARNESS = `<!doctype html><title>Test</title><body><script>
@@ -47,7 +47,7 @@ test("the site runs its simulations in Firefox", {
 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), "protolab-firefox-"));
   const site = join(folder, "site");
-  await writeSite(site, { pages: await madePages(), notebooks: ["notebooks/start-here.ipynb"] });
+  await writeSite(site, { pages: await madePages(), notebooks: ["scripts/e2e/published/start-here.ipynb"] });
   let tell = (_found: string): void => {};
   const found = new Promise<string>((resolve) => {
     tell = resolve;

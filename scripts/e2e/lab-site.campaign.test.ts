@@ -45,7 +45,7 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
   before(async () => {
     await writeSite(folder, {
       pages: await (await pagesWith(["scripts/e2e/lab-protocol.fixture.ts"], ".")).build(),
-      notebooks: ["notebooks/start-here.ipynb", needsNode(folder)],
+      notebooks: ["scripts/e2e/published/start-here.ipynb", needsNode(folder)],
     });
     server = createServer((request, response) => {
       const path = new URL(request.url ?? "/", "http://host").pathname;
@@ -258,20 +258,21 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
   test("a notebook's sliders recompute only dependent cells, and a link restores their values", async () => {
     const page = await open(`${host}notebooks/start-here.html`);
     assert.match((await page.textContent("h1")) ?? "", /How long does a write take/);
-    assert.match((await page.textContent('[data-cell="c07"]')) ?? "", /at rate 150\/s/);
+    assert.match((await page.textContent('[data-cell="c08"] table')) ?? "", /2000/);
     assert.deepEqual(await complaints(page), []);
-    await page.fill("#rate", "100");
+    await page.fill("#rate", "3000");
     await page.keyboard.press("Tab");
-    assert.equal(await page.locator("section.old").count(), 1, "results are marked immediately");
+    assert.equal(await page.locator("section.old").count(), 2, "results are marked immediately");
     await page.waitForSelector('.verdict:text-is("All results are up to date.")');
-    assert.match((await page.textContent('[data-cell="c07"]')) ?? "", /at rate 100\/s/);
-    assert.match((await page.textContent(".written-for")) ?? "", /results for rate = 150/);
+    assert.match((await page.textContent('[data-cell="c08"] table')) ?? "", /3000/);
+    assert.match((await page.textContent('[data-cell="c02"]')) ?? "", /At 3000 writes per second/);
+    assert.match((await page.textContent(".written-for")) ?? "", /results for rate = 2000/);
     assert.equal(await page.locator("section.old").count(), 0);
     assert.deepEqual(await complaints(page), []);
     const link = page.url();
     await page.close();
     const again = await open(link);
-    assert.equal(await again.inputValue("#rate"), "100");
+    assert.equal(await again.inputValue("#rate"), "3000");
     await again.close();
   });
 

@@ -139,7 +139,7 @@ test("the package and a published site have the licenses of bundled code", () =>
 
 test("a published site has the user's protocol with its model, and a notebook that runs in the browser", async () => {
   cpSync("scripts/e2e/lab-protocol.fixture.ts", join(app, "mirror.ts"));
-  cpSync("notebooks/start-here.ipynb", join(app, "published.ipynb"));
+  cpSync("scripts/e2e/published/start-here.ipynb", join(app, "published.ipynb"));
   protolab("site", "own-site", "--protocol", "mirror.ts", "--notebook", "published.ipynb");
   const workerOf = (page: string): string =>
     /id="worker-code">(.*?)<\/script>/s.exec(readFileSync(join(app, "own-site", page), "utf8"))?.[1] ?? "";

@@ -23,7 +23,7 @@ const KEPT = ["scenario/files", "study/comparison/protocol-formulas", "study/cos
  * Calls that cannot run in the worker, because they need the formula compiler, all published tables, or a
  * separate page.
  */
-const NEEDS_NODE = /\b(defineModel|publishedTable|spaceTime)\(/;
+const NEEDS_NODE = /\b(defineModel|formula|publishedTable|spaceTime|diagram)\(/;
 /** Matches quoted names of data files. Only files smaller than `MAX_FILE_BYTES` are embedded. */
 const DATA_FILE = /"([\w./ -]+\.(?:csv|tsv|json|txt))"/g;
 const MAX_FILE_BYTES = 2e6;

@@ -8,6 +8,7 @@ import { pathToFileURL } from "node:url";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { findBrowser } from "../../charts/export/browser.ts";
 import { readNotebook } from "../notebook-file.ts";
+import { liftedSummary } from "../summary-outputs.ts";
 import { notebookReport } from "./report.ts";
 
 const found = findBrowser();
@@ -38,8 +39,10 @@ describe("the first screen of a report", { skip: found === undefined ? "no brows
     test(`${path} shows its key chart, findings, and equation without scrolling`, async () => {
       const file = join(folder, "report.html");
       const notebook = readNotebook(join("notebooks", path));
-      // The cells below the summary cannot move it, and drawing their charts would triple the time.
-      writeFileSync(file, notebookReport({ ...notebook, cells: notebook.cells.slice(0, 3) }));
+      // The cells below the summary cannot move it, and drawing their charts would triple the time. A lifted
+      // summary needs them.
+      const cells = liftedSummary(notebook).length > 0 ? notebook.cells : notebook.cells.slice(0, 3);
+      writeFileSync(file, notebookReport({ ...notebook, cells }));
       await page.setViewportSize(SCREEN);
       await page.goto(pathToFileURL(file).href);
       // Without this check, a notebook that has no summary fails only after the timeout.
