@@ -1,6 +1,5 @@
 /** Builds a model from a line of equations, such as `commitLatency = rtt + (nodes - 1) * payload / bandwidth`. */
 
-import type { MathNode } from "mathjs";
 import { DomainError, show, unknownName } from "../core/errors.ts";
 import { LIMITS } from "../core/limits.ts";
 import { type Dimension, parseQuantity, SI_UNIT } from "../core/units.ts";
@@ -12,6 +11,10 @@ import { FIELD, settingSymbol, texOfName } from "./field-symbols.ts";
 import { defineModel } from "./model.ts";
 import type { AnyModel, ModelFunction, NumberInput, Quantity, SymbolRow } from "./model-types.ts";
 import { commentsOf, statementsOf } from "./statement-list.ts";
+
+// biome-ignore lint/suspicious/noTsIgnore: the error occurs only in a project that has not installed mathjs
+/** @ts-ignore The declaration keeps this comment, so that mathjs stays optional. */
+type MathNode = import("mathjs").MathNode;
 
 /** The names that equations can use. */
 export interface Vocabulary {
@@ -38,8 +41,7 @@ export interface EquationModel extends AnyModel {
    *
    * @param name the quantity, which defaults to the last metric
    */
-  // biome-ignore lint/suspicious/noExplicitAny: the installed package does not depend on mathjs, so it cannot name `MathNode`
-  toMathjs(name?: string): any;
+  toMathjs(name?: string): MathNode;
 }
 
 /** Matches a number with a unit, such as `2 ms`, `1Gbit/s`, or `500/s`. */
