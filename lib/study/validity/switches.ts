@@ -155,6 +155,8 @@ const SWITCHES: Readonly<Partial<Record<Feature | "faults", Switch>>> = {
 
 /** Returns the switch of a feature, or the one that resets a protocol's setting. Undefined if there is none. */
 export function switchOf(omission: string, system: SystemSpec, isSetting: boolean): Switch | undefined {
+  // A lower rate can move a fault into the warm-up, and slower timers delay the recovery from it.
+  if (system.faults?.length && (omission === "queueing" || omission === "heartbeats")) return undefined;
   if (!isSetting || omission === "faults") return SWITCHES[omission as Feature];
   const usual = usualValue(system, omission) as SystemSpec["settings"][string] | undefined;
   return usual === undefined || usual === system.settings[omission] ? undefined : ofSetting(omission, usual);
