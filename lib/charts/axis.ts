@@ -4,10 +4,12 @@
  * Each axis uses one unit, which appears in its title. For example, 0.012 s is drawn as 12 on an axis titled
  * `commit latency [ms]`.
  */
+
 import type { Layout, LayoutAxis } from "plotly.js";
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { type Dimension, parseQuantity, SI_UNIT } from "../core/units.ts";
 import { titleSize } from "./narrow.ts";
+import { DEFAULT_WIDTH } from "./page-width.ts";
 import { INK } from "./palette.ts";
 import { escapeText, joinLines, textWidth, wrapEvenly } from "./text.ts";
 import { extent, linearTicks, logTicks, requestedTickCount, tickText } from "./ticks.ts";
@@ -195,7 +197,7 @@ export function withTicks(axis: Axis, ticks: readonly Tick[]): Axis {
 const MAX_NAMES_WIDTH = 0.42;
 
 /** Wraps the name of a row, so that it leaves most of a figure to the plot. */
-export const rowName = (text: string, figureWidth = 860): string =>
+export const rowName = (text: string, figureWidth = DEFAULT_WIDTH): string =>
   wrapEvenly(text, MAX_NAMES_WIDTH * figureWidth, 12).join("\n");
 
 /** Returns the height that each row needs for the names of an axis, in pixels. */

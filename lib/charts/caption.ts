@@ -1,6 +1,8 @@
 /** A figure's short caption and its setup and method. They are stored in `layout.meta`, to travel with the JSON. */
+
 import { latexText } from "../core/latex-text.ts";
 import type { Figure } from "./figure.ts";
+import { DEFAULT_WIDTH } from "./page-width.ts";
 import { INK } from "./palette.ts";
 import { escapeText, joinLines, plainLines, wrap } from "./text.ts";
 
@@ -82,7 +84,7 @@ const footnoteHeight = (lines: number): number => 14 * lines + 10;
 
 /** Draws the caption below the plot, for viewers that show nothing but the Plotly figure. */
 export function withFootnote(figure: Figure): Figure {
-  const { width = 860, height = 500, margin = {}, annotations = [] } = figure.layout;
+  const { width = DEFAULT_WIDTH, height = 500, margin = {}, annotations = [] } = figure.layout;
   const lines = wrap(captionOf(figure), width - 32, 10.5);
   if (lines.length === 0 || annotations.some(isFootnote)) return figure;
   const added = footnoteHeight(lines.length);

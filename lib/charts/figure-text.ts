@@ -156,7 +156,10 @@ export function withOverrides<Text extends FigureText>(given: Text, overrides: F
   const layout = text.layout && changes.layout ? { layout: mergeLayout(text.layout, changes.layout) } : {};
   if (changes.title !== false) return { ...merged, ...layout };
   const subtitle = changes.subtitle ?? false;
-  const moved = [text.title, changes.subtitle === undefined && text.subtitle];
+  const below = changes.subtitle === undefined && text.subtitle;
+  // Below a generated title, the subtitle lists the fixed parameters, which are no sentence.
+  const isJoined = below && DEFAULT_TITLE in text && text[DEFAULT_TITLE] === text.title;
+  const moved = isJoined ? [`${text.title} (${below})`] : [text.title, below];
   const note = merged.note === false ? false : sentences([...moved, merged.note]);
   return { ...merged, ...layout, subtitle, note };
 }

@@ -6,10 +6,12 @@
  * vertical lines, and plot. The legend is outside the plot. The caption is not drawn: it is stored in
  * `layout.meta`.
  */
+
 import type { Annotations, Config, Data, Layout, Legend, Shape } from "plotly.js";
 import { captionMeta, sentences } from "./caption.ts";
 import { AS_PANEL, CAVEATS, type FrameText, WARNINGS } from "./figure-text.ts";
 import { EDGE, heightBelow, isNarrow, legendBelow } from "./narrow.ts";
+import { DEFAULT_WIDTH } from "./page-width.ts";
 import { INK } from "./palette.ts";
 import { FONT_FAMILY, joinLines, plainLines, textWidth, wrap, wrapEvenly } from "./text.ts";
 
@@ -172,7 +174,7 @@ export function labelsHeight(labels: readonly PlacedLabel[]): number {
  * the plot, the figure is made taller, because Plotly would otherwise clip the legend.
  */
 export function areaOf(text: FrameText, data: readonly Data[], needs: FrameNeeds): Area {
-  const width = text.width ?? 860;
+  const width = text.width ?? DEFAULT_WIDTH;
   const narrow = isNarrow(width);
   const keys = text.floatingLegend || text.labelRoom !== undefined ? [] : data;
   const names = narrow ? [] : legendTexts(keys).flatMap(plainLines);

@@ -2,6 +2,7 @@
  * Applies a user's layout changes to a figure. A builder fixes ticks, font sizes, and margins, so this module
  * recomputes those that depend on a change.
  */
+
 import type { Layout, LayoutAxis } from "plotly.js";
 import { DomainError, show } from "../core/errors.ts";
 import { type Axis, makeAxis, plotlyAxis, tickWidth, withoutOverlaps } from "./axis.ts";
@@ -9,6 +10,7 @@ import type { Figure } from "./figure.ts";
 import { AS_PANEL, type FrameText } from "./figure-text.ts";
 import { type Fields, isAxisKey, isFields, type LayoutChanges, mergeLayout } from "./layout-changes.ts";
 import { withLineLabels } from "./line-labels.ts";
+import { DEFAULT_WIDTH } from "./page-width.ts";
 import { placeLegend } from "./svg/keys.ts";
 import { axisKey, viewOf } from "./svg/view.ts";
 import { extent, tickText } from "./ticks.ts";
@@ -51,7 +53,7 @@ const LENGTHS = new Set(["size", "l", "r", "t", "b", "xshift", "yshift", "stando
 /** Lays the figure out on a smaller or larger canvas, and scales its text and margins to the full size. */
 function withFontScale(text: FrameText, factor: number, draw: (text: FrameText) => Figure): Figure {
   if (factor === 1) return draw(text);
-  const { width = 860, height } = text;
+  const { width = DEFAULT_WIDTH, height } = text;
   const canvas = { width: width / factor, ...(height === undefined ? {} : { height: height / factor }) };
   const figure = draw({ ...text, ...canvas });
   const scaled = (value: unknown, key: string, parent: Fields): unknown => {

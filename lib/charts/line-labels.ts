@@ -41,6 +41,19 @@ const AFTER: readonly Point[] = [0, -4, 4, -8, 8, -12, 12, -16, 16].map((dy) => 
 ]);
 const AROUND: readonly Point[] = [...AFTER, [-1, -13], [-1, 14], [-10, 0], [-10, -7], [-1, 20], [-1, -19]];
 
+/** Offsets from a point in the middle of a line, and the fractions of its length at which they are tried. */
+const BESIDE: readonly Point[] = [-1, 1].flatMap((side): Point[] => [
+  [4 * side, -10],
+  [4 * side, 11],
+  [7 * side, 0],
+]);
+const STOPS = [0.9, 0.8, 0.7, 0.6, 0.5, 0.4, 0.3, 0.2, 0.1, 0];
+/** Pixels that such a label, and its point, keep from other lines, so that it can mean only its own. */
+const APART = 9;
+
+/** Lists the free positions for the label of a series. */
+type Placing = (scene: Scene, label: LineLabel) => Spot[];
+
 /** A possible position of a label. */
 interface Spot {
   readonly box: Box;
@@ -53,6 +66,9 @@ interface Spot {
 /** The marks of a trace, in pixels. */
 interface Ink {
   readonly trace: TraceView | undefined;
+  /** The visible points of its line. */
+  readonly line: readonly Point[];
+  /** Its line and its error bars. */
   readonly strokes: readonly (Point | undefined)[];
   readonly markers: readonly Point[];
 }
@@ -84,9 +100,20 @@ export function withLineLabels(
     const tight = draw({ ...text, labelRoom: 0 });
     const isSmall = isNarrow(layout.width);
     const roomy = (): Figure | undefined =>
-      room <= MAX_ROOM * layout.width ? labeled(draw({ ...text, labelRoom: room }), AROUND) : undefined;
-    // A narrow figure needs its width for the plot.
-    const found = labeled(tight, isSmall ? AROUND : AFTER) ?? roomy() ?? labeled(tight, AROUND);
+      room <= MAX_ROOM * layout.width
+        ? labeled(draw({ ...text, labelRoom: room }), atEnd(AROUND))
+        : undefined;
+    const along = (): Figure | undefined => labeled(tight, spotsBeside);
+    const found =
+      (scenesOf(tight).some(endsMeet) ? along() : undefined) ??
+      // A narrow figure needs its width for the plot.
+      labeled(tight, atEnd(isSmall ? AROUND : AFTER)) ??
+      roomy() ??
+      labeled(tight, atEnd(AROUND)) ??
+      labeled(tight, (scene, label) => [
+        ...(endsMeet(scene) ? [] : atEnd(AROUND)(scene, label)),
+        ...spotsBeside(scene, label),
+      ]);
     if (found !== undefined) return found;
   }
   const references = new Set(
@@ -100,16 +127,16 @@ export function withLineLabels(
 /**
  * Adds the labels, or returns undefined if they collide.
  *
- * @param offsets the positions to try around the end of a series; without them, only reference lines get labels
+ * @param placing finds the positions for a series; without it, only reference lines get labels
  */
-function labeled(figure: Figure, offsets: readonly Point[] | undefined): Figure | undefined {
+function labeled(figure: Figure, placing: Placing | undefined): Figure | undefined {
   const choices = scenesOf(figure).flatMap((scene) => {
     const labels = new Map(
       scene.inks.flatMap(({ trace }) => (trace?.meta ? [[trace.meta.label, trace.meta]] : [])),
     );
     return [...labels.values()].flatMap((label) => {
       if (label.isReference) return spotsAlong(scene, label);
-      return offsets === undefined ? [] : [spotsAtEnd(scene, label, offsets)];
+      return placing === undefined ? [] : [placing(scene, label)];
     });
   });
   const spots = choices.some(({ length }) => length === 0) ? undefined : arranged(choices);
@@ -134,6 +161,7 @@ function scenesOf(figure: Figure): Scene[] {
       .map(
         ({ x0 }): Ink => ({
           trace: undefined,
+          line: [],
           strokes: [top, top + height].map((at) => [panel.toX(x0), at]),
           markers: [],
         }),
@@ -154,9 +182,11 @@ function inkOf(trace: TraceView, { toX, toY, box }: PanelView): Ink {
   const arrayminus = trace.error_y?.arrayminus ?? array;
   const bars = array.flatMap((up, i) => [undefined, at(i, up), at(i, -arrayminus[i])]);
   const markers = trace.mode.includes("markers") ? points : [];
+  const joined = trace.mode.includes("lines") ? points : [];
   return {
     trace,
-    strokes: clipLine(box, [...(trace.mode.includes("lines") ? points : []), ...bars]),
+    line: clipLine(box, joined).filter((point): point is Point => point !== undefined),
+    strokes: clipLine(box, [...joined, ...bars]),
     markers: markers.filter((point): point is Point => point !== undefined && isInside(box, point, 1)),
   };
 }
@@ -168,13 +198,14 @@ const grown = ({ left, top, width, height }: Box, by: number): Box => ({
   height: height + 2 * by,
 });
 
+const groupOf = (inks: readonly Ink[], label: string): string | undefined =>
+  inks.find(({ trace }) => trace?.meta?.label === label)?.trace?.legendgroup;
+
 /** Counts the traces and vertical lines that a label would touch. */
-const touched = ({ inks }: Scene, box: Box, label: string): number =>
+const touched = ({ inks }: Scene, box: Box, label: string, apart: number = CLEARANCE.other): number =>
   inks.filter(({ trace, strokes, markers }) => {
-    const clear = grown(
-      box,
-      trace === undefined || trace.meta?.label === label ? CLEARANCE.own : CLEARANCE.other,
-    );
+    const isOwn = trace === undefined || trace.legendgroup === groupOf(inks, label);
+    const clear = grown(box, isOwn && (trace?.meta?.label ?? label) === label ? CLEARANCE.own : apart);
     return (
       markers.some((at) => isInside(clear, at, CLEARANCE.marker)) || clipLine(clear, strokes).some(Boolean)
     );
@@ -242,6 +273,54 @@ function spotsAtEnd(scene: Scene, label: LineLabel, offsets: readonly Point[]): 
   return ends
     .flatMap((end) => offsets.flatMap((offset) => (end ? spotAt(scene, label, end, offset) : [])))
     .filter(({ box }) => touched(scene, box, label.label) === 0);
+}
+
+const atEnd =
+  (offsets: readonly Point[]): Placing =>
+  (scene, label) =>
+    spotsAtEnd(scene, label, offsets);
+
+/** Returns the longest path that a series draws, without its error bars. */
+function pathOf({ inks }: Scene, label: string): Point[] {
+  const paths = inks
+    .filter(({ trace }) => trace?.meta?.label === label)
+    .map(({ line, markers }) => (line.length > 1 ? line : markers));
+  return [...paths.reduce((longest, path) => (path.length > longest.length ? path : longest), [])];
+}
+
+/** Whether two series end in one point, where labels would not tell them apart. */
+function endsMeet(scene: Scene): boolean {
+  const labels = new Set(
+    scene.inks.flatMap(({ trace }) => (trace?.meta && !trace.meta.isReference ? trace.meta.label : [])),
+  );
+  const ends = [...labels].flatMap((label) => pathOf(scene, label).slice(-1));
+  return ends.some(([x, y], i) => ends.slice(0, i).some(([u, v]) => Math.hypot(x - u, y - v) < APART));
+}
+
+/** Lists the free positions beside a series' line, from its end backward, where no other line is near. */
+function spotsBeside(scene: Scene, label: LineLabel): Spot[] {
+  const path = pathOf(scene, label.label);
+  const reached = [0];
+  for (const [i, [x, y]] of path.slice(1).entries())
+    reached.push(reached[i] + Math.hypot(x - path[i][0], y - path[i][1]));
+  const pointAt = (length: number): Point => {
+    const i = Math.max(
+      1,
+      reached.findIndex((sum) => sum >= length),
+    );
+    const part = (length - reached[i - 1]) / (reached[i] - reached[i - 1] || 1);
+    const [from, to] = [path[i - 1], path[i]];
+    return [from[0] + part * (to[0] - from[0]), from[1] + part * (to[1] - from[1])];
+  };
+  const others = {
+    ...scene,
+    inks: scene.inks.filter(({ trace }) => trace?.meta && trace.meta.label !== label.label),
+  };
+  return (path.length < 2 ? [] : STOPS)
+    .map((stop) => pointAt(stop * reached[path.length - 1]))
+    .filter(([left, top]) => touched(others, { left, top, width: 0, height: 0 }, label.label, APART) === 0)
+    .flatMap((point) => BESIDE.flatMap((offset) => spotAt(scene, label, point, offset)))
+    .filter(({ box }) => touched(scene, box, label.label, APART) === 0);
 }
 
 /** Lists the free positions along a reference line, unless it is out of range. */

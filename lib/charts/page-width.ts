@@ -7,6 +7,9 @@ import { DomainError, show, UsageError } from "../core/errors.ts";
  */
 export type FigureWidth = number | string;
 
+/** Width of a figure that has none of its own, in pixels. */
+export const DEFAULT_WIDTH = 860;
+
 const INCH = 96;
 const UNITS: Readonly<Record<string, number>> = {
   px: 1,

@@ -77,6 +77,7 @@ function escaped(sign: string): string {
 export function latexText(text: string): string {
   return text
     .normalize("NFC")
+    .replace(/(?<=^|[\s=(])"(?=\S)/g, "“")
     .replace(/[\s\S]/gu, escaped)
     .replace(/\s+/g, " ")
     .replace(/(?<![\w)}.])-(?=\d)/g, "$-$");

@@ -3,11 +3,13 @@
  *
  * Images come from Protolab's own SVG and bundled fonts. `browser-images.ts` lists the exceptions.
  */
+
 import { rmSync } from "node:fs";
 import { DomainError, refuseMisplaced, show, unknownName } from "../../core/errors.ts";
 import { writeAtomic } from "../../files/atomic-file.ts";
 import { type Drawing, isAsBuilt, isDrawing } from "../drawing.ts";
 import type { Figure } from "../figure.ts";
+import { DEFAULT_WIDTH } from "../page-width.ts";
 import { staticSvg } from "../svg/svg.ts";
 import { NoBrowserError } from "./browser.ts";
 import { BrowserImages } from "./browser-images.ts";
@@ -224,6 +226,9 @@ function checkJobs(jobs: readonly ExportJob[]): void {
 }
 
 function resized({ width, height }: ExportJob, figure: Figure): Figure {
-  const size = { width: width ?? figure.layout.width ?? 860, height: height ?? figure.layout.height ?? 500 };
+  const size = {
+    width: width ?? figure.layout.width ?? DEFAULT_WIDTH,
+    height: height ?? figure.layout.height ?? 500,
+  };
   return { ...figure, layout: { ...figure.layout, ...size } };
 }

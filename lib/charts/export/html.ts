@@ -1,9 +1,11 @@
 /** Renders figures as HTML fragments or as self-contained pages that work offline. */
+
 import { DomainError, show } from "../../core/errors.ts";
 import { sha256Hex } from "../../core/random/sha256.ts";
 import { captionOf, methodHtml } from "../caption.ts";
 import type { Figure } from "../figure.ts";
 import { isNarrow } from "../narrow.ts";
+import { DEFAULT_WIDTH } from "../page-width.ts";
 import { staticSvg } from "../svg/svg.ts";
 import { FONT_FAMILY, plainLines, textWidth } from "../text.ts";
 import { plotlyLibrary } from "./plotly-file.ts";
@@ -71,7 +73,7 @@ function minWidth(figure: Figure): number {
       plainLines(note.text ?? "").map((line) => textWidth(line, Number(note.font?.size ?? 12))),
     );
   // Labels were laid out for the figure's full width, and they still fit at 85% of it.
-  const own = 0.85 * (width ?? 860);
+  const own = 0.85 * (width ?? DEFAULT_WIDTH);
   return Math.ceil(Math.max(own, ...heading.map((w) => w + 32), ...words.map((w) => w + 32)));
 }
 

@@ -7,7 +7,7 @@ import { type Drawing, isAsBuilt, REDRAW } from "../drawing.ts";
 import type { Figure } from "../figure.ts";
 import { type FigureText, TEXT_KEYS, withLayoutOptions } from "../figure-text.ts";
 import { mergeLayout } from "../layout-changes.ts";
-import { type FigureWidth, pixelsOf } from "../page-width.ts";
+import { DEFAULT_WIDTH, type FigureWidth, pixelsOf } from "../page-width.ts";
 import { staticSvg } from "../svg/svg.ts";
 import { type ExportJob, exportFigures, FIGURE_FORMATS, type FigureFormat } from "./export.ts";
 import { figureTitle, standaloneHtml } from "./html.ts";
@@ -162,7 +162,7 @@ function canvasLength(where: string, length: FigureWidth, scale: number, least =
 
 /** Wraps a figure as a drawing that uses `staticSvg`, scaled to the requested size. */
 function drawingOf(figure: Figure, width: number | undefined, scale: number): Drawing {
-  const own = { width: figure.layout.width ?? 860, height: figure.layout.height ?? 500 };
+  const own = { width: figure.layout.width ?? DEFAULT_WIDTH, height: figure.layout.height ?? 500 };
   const factor = width === undefined ? scale : width / own.width;
   const [across, down] = [own.width, own.height].map((length) => Math.round(length * factor));
   const svg = (): string =>

@@ -1,4 +1,5 @@
 /** Latency breakdown as stacked bars, with the simulation next to the model. */
+
 import type { Annotations, Data, Shape } from "plotly.js";
 import { DomainError, refuseUnknown, show, UsageError } from "../../core/errors.ts";
 import { type Axis, type AxisInput, makeAxis, plotlyAxis, tickWidth, valueText, withTicks } from "../axis.ts";
@@ -8,6 +9,7 @@ import { areaOf, baseLayout, CONFIG, type Figure } from "../figure.ts";
 import { AS_PANEL, type FigureText, type Framed } from "../figure-text.ts";
 import { strokeIn } from "../line-labels.ts";
 import { isNarrow } from "../narrow.ts";
+import { DEFAULT_WIDTH } from "../page-width.ts";
 import { INK } from "../palette.ts";
 import { namedStyles } from "../series-colors.ts";
 import type { Box } from "../svg/axes.ts";
@@ -99,7 +101,7 @@ function draw(where: string, input: Framed<AttributionFigureInput>): Figure {
     measured.map(({ mean, high }) => Math.max(finite(where, `groups[${i}].measured`, mean), high ?? 0)),
   );
   const y = makeAxis(`${where}: y`, input.y, [...tops, ...measured], { fromZero: true, pad: 0.1 });
-  const width = input.width ?? 860;
+  const width = input.width ?? DEFAULT_WIDTH;
   const components = namedStyles(where, names, input.colors).map(({ color }, i) => ({
     name: names[i],
     color,

@@ -8,6 +8,7 @@ import { finite, nonEmpty } from "../checks.ts";
 import { withOpacity } from "../color.ts";
 import { areaOf, baseLayout, CONFIG, type Figure, legendName } from "../figure.ts";
 import type { FigureText, Framed } from "../figure-text.ts";
+import type { LineLabel } from "../line-labels.ts";
 import { withEntries } from "../narrow.ts";
 import { DASHES, INK, type SeriesStyle } from "../palette.ts";
 import { namedStyles } from "../series-colors.ts";
@@ -224,12 +225,14 @@ function lineTraces(series: Distribution, x: Axis, style: SeriesStyle, y: Axis, 
   const dashed = { color: style.color, width: 2, dash: DASHES[0] as Dash };
   const name = legendName(series.name);
   const both = series.stairs.length > 0;
+  const label = isMarked && { meta: { label: series.name, color: style.color } satisfies LineLabel };
   return [
     ...(both
       ? [
           trace(series.stairs, "simulated", {
             name,
             showlegend: !isMarked,
+            ...label,
             line: { color: style.color, width: 1.6 },
           }),
         ]

@@ -1,4 +1,4 @@
-/** Dot plots and grouped bars of categories, with error bars and a tick for the model's prediction. */
+/** Dot plots and grouped bars of categories, with error bars and a mark for the model's prediction. */
 
 import type { Dash, Data, PlotData, Shape } from "plotly.js";
 import { DomainError, show, UsageError } from "../../core/errors.ts";
@@ -22,13 +22,14 @@ import { withOpacity } from "../color.ts";
 import { areaOf, baseLayout, CONFIG, type Figure } from "../figure.ts";
 import type { FigureText, Framed } from "../figure-text.ts";
 import { isBareValue, isNarrow, withEntries } from "../narrow.ts";
+import { DEFAULT_WIDTH } from "../page-width.ts";
 import { INK, type SeriesStyle } from "../palette.ts";
 import { hatchLines } from "../svg/marks.ts";
 import { escapeText, textWidth, wrap } from "../text.ts";
 import { overloadMarks } from "./overload-marks.ts";
 import { checkLevel } from "./series.ts";
 import { readLines, type SeriesInput, type SeriesLine, valuesOf } from "./series-input.ts";
-import { legendTraces, withMarks } from "./series-legend.ts";
+import { hasDiamonds, legendTraces, withMarks } from "./series-legend.ts";
 import { hasPoints } from "./series-style.ts";
 import { markerOf, measuredMarker, rangeLine, type Styling, styleLines, styleOf } from "./series-traces.ts";
 
@@ -36,6 +37,8 @@ import { markerOf, measuredMarker, rangeLine, type Styling, styleLines, styleOf 
 export interface DotsFigureInput extends FigureText {
   /** Title of the category axis, such as `nodes`. It is shown only if at least half of the names are bare values, such as `3`. */
   readonly name: string;
+  /** Whether to show that title in any case. */
+  readonly showsName?: boolean;
   /** Category names, from top to bottom. */
   readonly names: readonly string[];
   /** The metric, which is plotted horizontally. */
@@ -52,7 +55,7 @@ export interface DotsFigureInput extends FigureText {
   readonly level?: number;
 }
 
-const KEYS = ["name", "names", "x", "series", "seriesName", "level", "colors", "bars"];
+const KEYS = ["name", "showsName", "names", "x", "series", "seriesName", "level", "colors", "bars"];
 /** Fraction of a category's width over which its dots or bars are spread. */
 const SPREAD = { dots: 0.6, bars: 0.82 } as const;
 /** Height that a dot or a horizontal bar needs, in pixels. */
@@ -133,7 +136,11 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
   const plot = [area.width - area.left - area.right, area.height - area.top - area.bottom];
   const [length, across] = below ? plot.reverse() : plot;
   const width = SPREAD[form] / slots.length;
-  const rows: Rows = { x, names, styling, form, width, length, across, isUpright: below !== undefined };
+  const rows: Rows = {
+    ...{ x, names, styling, form, width, length, across },
+    isUpright: below !== undefined,
+    hasDiamonds: hasDiamonds(form, lines, styling),
+  };
   const positionIn = (slot: number) => (row: number) => -row - offsetOf(slots, slot, row) * rows.width;
   const traces = [
     ...slots.flatMap(({ line, isMeasured }, i) =>
@@ -176,7 +183,7 @@ function namesBelow(where: string, input: Framed<DotsFigureInput>): NamesBelow |
   if (![true, false, "vertical", "horizontal"].includes(bars))
     throw new UsageError(`${where}: bars must be true, false, vertical, or horizontal, got ${show(bars)}`);
   if (bars !== "vertical" && (bars !== true || changedAxes.length > 0)) return undefined;
-  const width = ((input.width ?? 860) - (isNarrow(input.width) ? 70 : 220)) / names.length;
+  const width = ((input.width ?? DEFAULT_WIDTH) - (isNarrow(input.width) ? 70 : 220)) / names.length;
   const fits = (size: number): boolean =>
     names.every(
       (name) =>
@@ -192,7 +199,7 @@ function namesBelow(where: string, input: Framed<DotsFigureInput>): NamesBelow |
 /** Builds the axis of the names. Rows have negative positions, so that the first is at the top. */
 function categoryAxis(
   where: string,
-  { name, names, width, changedAxes }: Framed<DotsFigureInput>,
+  { name, showsName, names, width, changedAxes }: Framed<DotsFigureInput>,
   below?: NamesBelow,
 ): Axis {
   const range = below ? ([-0.5, names.length - 0.5] as const) : ([0.5 - names.length, 0.5] as const);
@@ -200,7 +207,8 @@ function categoryAxis(
     below ? { at: i, text: below.texts[i] } : { at: -i, text: rowName(text, width) },
   );
   const axis = withTicks(makeAxis(`${where}: name`, { name, range }, []), ticks);
-  return 2 * names.filter((text) => isBareValue(text) || /^[a-z]$/.test(text)).length >= names.length ||
+  return showsName ||
+    2 * names.filter((text) => isBareValue(text) || /^[a-z]$/.test(text)).length >= names.length ||
     changedAxes?.includes(below ? "x" : "y")
     ? axis
     : { ...axis, title: "" };
@@ -259,6 +267,7 @@ interface Rows {
   readonly length: number;
   readonly across: number;
   readonly isUpright: boolean;
+  readonly hasDiamonds: boolean;
 }
 
 /** Returns the Plotly fill pattern that distinguishes a series' bars in grayscale. */
@@ -273,8 +282,21 @@ function dotOf({ symbol, color }: SeriesStyle, fill: string): object {
 /** The marker that carries a bar's tooltip. */
 const UNSEEN = { symbol: "circle", size: SIZE, color: "rgba(0,0,0,0)" };
 
+const diamond = (size: number): object => ({
+  ...{ symbol: "diamond", size, color: INK.paper },
+  line: { width: 1, color: INK.text },
+});
+
+type Segment = readonly [x0: number, y0: number, x1: number, y1: number];
+
+/** Returns the segments of an error bar, with caps that reach `cap` to either side. */
+const whisker = (low: number, high: number, y: number, cap: number): Segment[] => [
+  [low, y, high, y],
+  ...(cap === 0 ? [] : [low, high]).map((end): Segment => [end, y - cap, end, y + cap]),
+];
+
 /** Joins line segments into the coordinates of one trace. */
-const strokes = (from: readonly (readonly [number, number, number, number])[]) => ({
+const strokes = (from: readonly Segment[]) => ({
   x: from.flatMap(([x0, , x1]) => [x0, x1, null]),
   y: from.flatMap(([, y0, , y1]) => [y0, y1, null]),
 });
@@ -283,7 +305,7 @@ const strokes = (from: readonly (readonly [number, number, number, number])[]) =
 function tracesOf(
   { line, isMeasured }: Slot,
   position: (row: number) => number,
-  { x, names, styling, form, width, across }: Rows,
+  { x, names, styling, form, width, across, hasDiamonds }: Rows,
 ): Data[] {
   const { name, style, fill } = styleOf(styling, line);
   const [floor, ceiling] = x.range;
@@ -302,6 +324,7 @@ function tracesOf(
   // A tick must show beside a dot that covers it, and must not reach into the next bar.
   const half = form === "bars" ? 0.45 * width : (7.5 * names.length) / across;
   const isBare = name !== "" && !hasPoints(line) && !styling.extraDashes.has(line.measure);
+  const cap = form === "bars" ? Math.min(0.25 * width, (3.5 * names.length) / across) : 0;
   const dot = form === "bars" ? UNSEEN : dotOf(style, fill);
   const dash = (styling.extraDashes.get(line.measure) ?? "solid") as Dash;
   return [
@@ -313,12 +336,7 @@ function tracesOf(
     {
       ...common,
       ...strokes(
-        bars.map((point) => [
-          clamp(point.low ?? 0),
-          position(point.x),
-          clamp(point.high ?? 0),
-          position(point.x),
-        ]),
+        bars.flatMap(({ x: row, low = 0, high = 0 }) => whisker(clamp(low), clamp(high), position(row), cap)),
       ),
       mode: "lines",
       line: form === "bars" ? { color: INK.text, width: 1 } : { color: style.color, width: 2 },
@@ -338,13 +356,22 @@ function tracesOf(
         ),
       ),
     },
-    {
-      ...common,
-      ...strokes(predictions.map(({ x: row, y }) => [y, position(row) - half, y, position(row) + half])),
-      mode: "lines",
-      line: { color: isBare ? style.color : INK.text, width: 1.6, dash },
-      hoverinfo: "skip",
-    },
+    hasDiamonds
+      ? {
+          ...common,
+          x: predictions.map(({ y }) => y),
+          y: predictions.map(({ x: row }) => position(row)),
+          mode: "markers",
+          marker: diamond(Math.min(6.5, (0.6 * width * across) / names.length)),
+          hoverinfo: "skip",
+        }
+      : {
+          ...common,
+          ...strokes(predictions.map(({ x: row, y }) => [y, position(row) - half, y, position(row) + half])),
+          mode: "lines",
+          line: { color: isBare ? style.color : INK.text, width: 1.6, dash },
+          hoverinfo: "skip",
+        },
   ].filter((trace) => (trace as { x: unknown[] }).x.length > 0) as Data[];
 }
 

@@ -1,4 +1,5 @@
 /** Joins charts of any kind into one figure with lettered panels, one legend, and one caption. */
+
 import type { Annotations, Data, Layout, LayoutAxis, Shape } from "plotly.js";
 import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { captionParts, sentences } from "../caption.ts";
@@ -9,6 +10,7 @@ import { areaOf, baseLayout, CONFIG, type Figure } from "../figure.ts";
 import { AS_PANEL, CAVEATS, type FigureText, type Framed, WARNINGS, withOverrides } from "../figure-text.ts";
 import { type Fields, isAxisKey } from "../layout-changes.ts";
 import { EDGE, heightBelow, inColumns, isNarrow, legendBelow } from "../narrow.ts";
+import { DEFAULT_WIDTH } from "../page-width.ts";
 import { INK, SERIES_COLOURS } from "../palette.ts";
 import { chosenColor, type SeriesColors } from "../series-colors.ts";
 import type { Box } from "../svg/axes.ts";
@@ -102,7 +104,10 @@ function sharedColors(
   return { ...(colors.size > 0 && { "": INK.muted }), ...Object.fromEntries(colors) };
 }
 
-function columnsOf(where: string, { charts: { length }, columns, width = 860 }: Framed<PanelsInput>): number {
+function columnsOf(
+  where: string,
+  { charts: { length }, columns, width = DEFAULT_WIDTH }: Framed<PanelsInput>,
+): number {
   const most = Math.floor(width / MIN_PANEL_WIDTH);
   const count = columns ?? Math.min(length, most, isNarrow(width) ? 1 : length === 3 || length > 4 ? 3 : 2);
   if (Number.isInteger(count) && count >= 1 && count <= most) return count;
@@ -129,11 +134,11 @@ function withStatements(input: Framed<PanelsInput>, figures: readonly Figure[]):
 }
 
 function draw(where: string, input: Framed<PanelsInput>): Figure {
-  const { charts, width = 860 } = input;
+  const { charts, width = DEFAULT_WIDTH } = input;
   const columns = columnsOf(where, input);
   const cell = Math.floor(width / columns);
   // A narrow chart has moved its title into its caption, so read the titles at full width.
-  const wide = charts.map((redraw) => redraw({ width: 860 }));
+  const wide = charts.map((redraw) => redraw({ width: DEFAULT_WIDTH }));
   const colors = sharedColors(where, wide, input.colors);
   const drawAt = (i: number, size: FigureText = {}): Figure =>
     charts[i](asPanel(colors, { width: cell, ...size }));
@@ -207,7 +212,9 @@ function byPanel(texts: readonly (readonly string[])[]): string[] {
     const key = having.length === texts.length ? "" : `${having.join(", ")} `;
     groups.set(key, [...(groups.get(key) ?? []), text]);
   }
-  return [...groups].flatMap(([key, own]) => own.map((text, i) => (i === 0 ? key + text : text)));
+  return [...groups]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .flatMap(([key, own]) => own.map((text, i) => (i === 0 ? key + text : text)));
 }
 
 /** Moves the traces, axes, annotations, and shapes of each chart to its place within `whole`. */

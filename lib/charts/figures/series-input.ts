@@ -200,16 +200,18 @@ export function limitsOf(model: readonly ModelPoint[]): number[] {
 /** The largest distances at which a curve covers a point, as fractions of the x range and of the point's value. */
 const REACH = { x: 0.03, y: 0.12 } as const;
 
-/** Whether a model's curve passes by every simulated point or its interval, so that it shows which belong together. */
+/** Whether a model's curve passes by most simulated points or their intervals, so that it shows which belong together. */
 export function isCovered({ simulated, model, modelGaps }: SeriesLine): boolean {
   const curve = model.flatMap((point) => ("y" in point ? [point] : []));
   const [from, to] = extent(simulated.map(({ x }) => x));
-  return simulated.every(({ x, y, low = y, high = y }) => {
+  if (curve.length < 2 || simulated.some(({ x }) => modelGaps.includes(x))) return false;
+  const passed = simulated.filter(({ x, y, low = y, high = y }) => {
     const [across, up] = [REACH.x * (to - from), REACH.y * Math.abs(y) + (high - low) / 2];
     const scaled = curve.map((at) => [(100 * (at.x - x)) / across, (100 * (at.y - y)) / (up || 1)] as const);
     const around = { left: -100, top: -100, width: 200, height: 200 };
-    return curve.length > 1 && !modelGaps.includes(x) && clipLine(around, scaled).some(Boolean);
+    return clipLine(around, scaled).some(Boolean);
   });
+  return passed.length >= (2 / 3) * simulated.length;
 }
 
 /** Collects all x and y values that the panels' axes must cover, in SI units. */

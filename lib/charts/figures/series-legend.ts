@@ -104,6 +104,13 @@ export interface MarkWords {
   readonly form: "lines" | "dots" | "bars";
 }
 
+/** Whether diamonds mark the predictions. A tick would look like a bar's outline, but only ticks tell models apart. */
+export const hasDiamonds = (
+  form: MarkWords["form"],
+  lines: readonly SeriesLine[],
+  styling: Styling,
+): boolean => form === "bars" && styling.extraDashes.size === 0 && lines.every(hasPoints);
+
 const FILL_WORDS = {
   markers: ["Filled", "Open", "Open with a dot"],
   bars: ["Dark", "Pale", "Palest"],
@@ -120,7 +127,8 @@ export function withMarks<Text extends FrameText>(
   const simulated = lines.filter((line) => line.simulated.length > 0);
   const experiments = experimentsIn(lines).filter((name) => name !== "measured");
   const isConnected = simulated.some((line) => connectorWidth(line, styling) > 0);
-  const model = form !== "lines" ? "Ticks" : isConnected ? "Thick lines" : "Lines";
+  const lineWord = isConnected ? "Thick lines" : "Lines";
+  const model = form === "lines" ? lineWord : hasDiamonds(form, lines, styling) ? "Diamonds" : "Ticks";
   const hasModel = some(
     (line) => hasPrediction(line) && (form !== "lines" || hasPoints(line) || !some(hasPoints)),
   );
@@ -140,6 +148,7 @@ export function withMarks<Text extends FrameText>(
       (hasStars || some(hasPrediction)) &&
       `${form === "bars" ? "Bars" : "Points"}: ${points === "simulated" ? "simulation" : "measured"}`,
     hasModel && `${model}: model`,
+    hasModel && model === "Thick lines" && "Thin lines join points",
     hasStars && `Stars: measured${experiments.length === 1 ? ` (${experiments[0]})` : ""}`,
     ...(fills.length > 1 ? fills : []),
     text[BARS_NOTE] ??
@@ -148,9 +157,6 @@ export function withMarks<Text extends FrameText>(
         `${estimated.every(isBanded) ? "Bands" : "Error bars"}: ${level}% CI`),
     some((line) => line.simulated.some(({ range }) => range !== undefined)) &&
       "Pale bars: range of single runs",
-    form === "lines" &&
-      some((line) => line.simulated.some(({ warned }) => warned)) &&
-      "Circled: see the warning",
     some(({ overloaded }) => overloaded.length > 0) && "Triangles at the edge: overloaded",
     hasSeveralSeries(styling) &&
       some((line) => limitsOf(line.model).length > 0) &&

@@ -278,7 +278,7 @@ function simulatedTrace(line: SeriesLine, axes: PanelAxes, styling: Styling, ran
       marker: markerOf(
         `${style.symbol}${fill}`,
         style.color,
-        (line.simulated.length < CROWDED ? 6 : 3) + 4 * rank,
+        (line.simulated.length < CROWDED ? 6.5 : 3) + 3 * rank,
       ),
     } as Data,
   ];
@@ -398,7 +398,7 @@ function warningMarks(line: SeriesLine, axes: PanelAxes): Data[] {
 /** Distance within which one marker hides another, as a fraction of each axis. */
 const HIDING = 0.012;
 
-/** Counts the later lines that hide at least half of the points of a line. The line then gets larger marks, which show around theirs. */
+/** Counts the later lines that hide at least three quarters of the points of a line. The line then gets larger marks, which show around theirs. */
 function hiddenBy({ simulated }: SeriesLine, later: readonly SeriesLine[], axes: PanelAxes): number {
   const isNear = (a: EstimatePoint, b: EstimatePoint): boolean =>
     (["x", "y"] as const).every((key) => {
@@ -408,6 +408,6 @@ function hiddenBy({ simulated }: SeriesLine, later: readonly SeriesLine[], axes:
   return later.filter(
     (other) =>
       simulated.filter((a) => other.simulated.some((b) => isNear(a, b))).length >=
-      (simulated.length || 1) / 2,
+      0.75 * (simulated.length || 1),
   ).length;
 }

@@ -51,7 +51,7 @@ const BAR_HEIGHT = 0.56;
 const ROW = 34;
 const TEXT = 11;
 /** Pixels between a bar and its label. */
-const GAP = 7;
+const GAP = 9;
 
 /** One drawn bar. It runs from the baseline to `end.value`, and vertically from `bottom` to `top`. */
 interface DrawnBar {
@@ -181,23 +181,16 @@ function barOf({ name, end, isHigh, bottom, top }: DrawnBar, centre: number, x: 
     text,
   } as Data;
   if (low === undefined || high === undefined || low === high) return [bar];
-  // Draw a white outline, so that the error bar is visible on a dark bar.
-  const strokes = [
-    { color: INK.paper, width: 5 },
-    { color: INK.text, width: 1.6 },
-  ];
-  const whiskers = strokes.map(
-    (line) =>
-      ({
-        ...common,
-        x: [low / x.factor, high / x.factor],
-        y: [middle, middle],
-        mode: "lines",
-        line,
-        hoverinfo: "skip",
-      }) as Data,
-  );
-  return [bar, ...whiskers];
+  const cap = (top - bottom) / 4;
+  const whisker = {
+    ...common,
+    x: [low, low, low, high, high, high].map((end) => end / x.factor),
+    y: [-cap, cap, 0, 0, -cap, cap].map((offset) => middle + offset),
+    mode: "lines",
+    line: { color: INK.text, width: 1.2 },
+    hoverinfo: "skip",
+  } as Data;
+  return [bar, whisker];
 }
 
 /** Labels the end of each bar with the parameter's value. */
@@ -260,6 +253,10 @@ function keysOf(ends: readonly DrawnBar[], level: number): Data[] {
   return [
     key("parameter low", area(false)),
     key("parameter high", area(true)),
+    key("baseline", {
+      mode: "markers",
+      marker: { symbol: "line-ns-open", size: 12, color: INK.text, line: { width: 1, color: INK.text } },
+    }),
     ...(hasIntervals ? [key(`${level}% interval`, { line: { color: INK.text, width: 1.6 } })] : []),
   ];
 }

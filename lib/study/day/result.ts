@@ -2,6 +2,7 @@
 
 import type { Chart } from "../../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
+import { DEFAULT_TITLE } from "../../charts/figure-text.ts";
 import { seriesFigure } from "../../charts/figures/series.ts";
 import { DomainError, refuseUnknown } from "../../core/errors.ts";
 import { formatQuantity } from "../../core/units.ts";
@@ -147,6 +148,8 @@ function tableOf({ measures, warnings, billed, assumptions }: DayAnswer): TextTa
   return new TextTable(columns, cells, records, notes);
 }
 
+const TITLE = "Mean latency over the day";
+
 function plotOf({ timeline, warnings, runs, isFull, seed }: DayData, options: FigureWords): Chart {
   const where = "simulateDay: plot";
   refuseUnknown(where, "option", Object.getOwnPropertyNames(options), WORD_KEYS);
@@ -157,8 +160,9 @@ function plotOf({ timeline, warnings, runs, isFull, seed }: DayData, options: Fi
   if (simulated.length === 0)
     throw new DomainError(`${where}: there is no latency to plot, because no request succeeded`);
   return seriesFigure({
-    title: "Mean latency over the day",
-    note: `${runs} runs of ${isFull ? "the whole day" : "the time slices shown"}, seed ${seed}`,
+    ...{ title: TITLE, [DEFAULT_TITLE]: TITLE },
+    note: `Each point is the mean of ${runs} runs${isFull ? "" : " of a short sample at that time"}`,
+    method: `Seed ${seed}.`,
     ...options,
     ...warned(warnings),
     x: { name: "time of day [h]" },

@@ -10,6 +10,14 @@ export const STATE_WARNINGS: Readonly<Partial<Record<LoadState, Omit<Warning, "m
   "no answers": { kind: "losses", code: "no-answers" },
 };
 
+/** Why a point in each of those states has no mean, as captions and printed tables say it. */
+export const STATE_CAUSES: Readonly<Partial<Record<LoadState, string>>> = {
+  unstable: "the backlog grows without bound",
+  unsettled: "the runs were too short to reach a steady state",
+  limit: "a run reached the limit on events",
+  "no answers": "too few requests succeeded",
+};
+
 export const isRequestLoss = ({ code }: Warning): boolean => code === "lost-requests";
 
 /** Whether a warning only repeats a point's state or its number of lost requests. */

@@ -15,6 +15,17 @@ export interface Labeled {
 /** Returns a warning's message without the label that `mergeWarnings` may have added. */
 export const unlabeled = (warning: Warning): string => (warning.at ?? warning).message;
 
+/** Starts a warning with the name of its point, if there is one. */
+export function labeledWarning(
+  warning: Warning,
+  label: string,
+  point?: PointShape,
+  preposition = "at",
+): Warning {
+  const at = { label, ...(point && { point }), message: unlabeled(warning) };
+  return label === "" ? warning : { ...warning, message: `${preposition} ${label}, ${warning.message}`, at };
+}
+
 /** Lists every warning with its point. A warning that all points share appears once, without a label. */
 export function mergeWarnings(sources: readonly Labeled[], preposition = "at"): Warning[] {
   const counts = new Map<string, number>();
@@ -22,13 +33,9 @@ export function mergeWarnings(sources: readonly Labeled[], preposition = "at"): 
     counts.set(message, (counts.get(message) ?? 0) + 1);
   const isShared = ({ message }: Warning): boolean => counts.get(message) === sources.length;
   const own = sources.flatMap(({ label, point, warnings }) =>
-    warnings.flatMap((warning): Warning | [] => {
-      if (isShared(warning)) return [];
-      const at = { label, ...(point && { point }), message: unlabeled(warning) };
-      return label === ""
-        ? warning
-        : { ...warning, message: `${preposition} ${label}, ${warning.message}`, at };
-    }),
+    warnings.flatMap((warning) =>
+      isShared(warning) ? [] : labeledWarning(warning, label, point, preposition),
+    ),
   );
   return [...(sources[0]?.warnings.filter(isShared) ?? []), ...own];
 }

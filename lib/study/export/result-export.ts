@@ -6,10 +6,11 @@
  */
 import { basename, join, relative } from "node:path";
 import { captionFiles } from "../../charts/caption.ts";
+import { isAsBuilt } from "../../charts/drawing.ts";
 import { type ExportJob, exportFigures, type FigureFormat } from "../../charts/export/export.ts";
 import { printed } from "../../charts/export/save-figure.ts";
 import type { Figure } from "../../charts/figure.ts";
-import { type FigureWidth, pixelsOf } from "../../charts/page-width.ts";
+import { DEFAULT_WIDTH, type FigureWidth, pixelsOf } from "../../charts/page-width.ts";
 import { DomainError, refuseUnknown, show } from "../../core/errors.ts";
 import { defaultFigures, releasedFigures } from "../plots/result-figure-set.ts";
 import type { ResultData } from "../results/result-data.ts";
@@ -40,8 +41,8 @@ export interface ExportOptions {
   /** Charts to write, by file name. By default, they are chosen from the swept parameters. */
   readonly figures?: Readonly<Record<string, Figure>>;
   /**
-   * Width of the images, as in `Chart.save`. Defaults to `"column"` for the default charts. Charts given in
-   * `figures` keep their own width by default.
+   * Width of the images, as in `Chart.save`. Defaults to `"column"`. A chart in `figures` keeps a width of its
+   * own, and spans two columns if its panels are side by side.
    */
   readonly figureWidth?: FigureWidth;
   /** Receives warnings, such as one about a missing browser. Defaults to printing them to standard error. */
@@ -174,6 +175,12 @@ function readOptions(folder: string, options: ExportOptions): readonly ResultFor
   return formats;
 }
 
+/** Returns the width at which a user's chart is printed, or undefined if it has its own. */
+function printWidthOf(figure: Figure): FigureWidth | undefined {
+  if (!isAsBuilt(figure) || figure.layout.width !== DEFAULT_WIDTH) return undefined;
+  return (figure.layout.xaxis2?.domain?.[0] ?? 0) > 0 ? "two columns" : "column";
+}
+
 async function draw(
   into: ResultFolder,
   figures: Readonly<Record<string, Figure>>,
@@ -182,10 +189,10 @@ async function draw(
   onDrawFailure: (name: string, error: unknown) => void,
 ): Promise<{ readonly skipped: readonly string[]; readonly hint?: string }> {
   if (formats.length === 0) return { skipped: [] };
-  const width = options.figureWidth ?? (options.figures === undefined ? "column" : undefined);
   const jobs: ExportJob[] = [];
   for (const [name, given] of Object.entries(figures)) {
     const path = join("figures", name);
+    const width = options.figureWidth ?? (options.figures === undefined ? "column" : printWidthOf(given));
     try {
       const { figure, image } =
         width === undefined ? { figure: given, image: given } : printed("export", given, { width });

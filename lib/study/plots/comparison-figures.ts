@@ -204,13 +204,22 @@ export function comparisonPlot(result: ResultData, options: ComparisonPlotOption
     },
   );
   const points = compared.map(([, , point]) => point);
-  const subject = isJoint ? "each system's model" : `“${modelTitle(result, model)}”`;
+  // The method names a default model, whose title may mention another metric than the axis.
+  const subject = isJoint
+    ? "each system's model"
+    : isDefault
+      ? "the model"
+      : `“${modelTitle(result, model)}”`;
   const unmodeled = result.rows.filter(({ state }) => hasMeans(state)).length - points.length;
   const notes = [
     "Errors are those of the simulation relative to the model",
     ...notesOn(
       "unsteady",
-      unsteadyNotes(result.rows, (row) => found.some((one) => one.row === row)),
+      unsteadyNotes(
+        result.rows,
+        (row) => found.some((one) => one.row === row),
+        ({ point }) => pointLabel(result.study, point, varying),
+      ),
     ),
     ...notesOn(
       "unsteady",
@@ -285,13 +294,13 @@ export interface AttributionPlotOptions extends FigureWords {
  * gray. No color is that of a series, which may share the figure.
  */
 const COMPONENTS: Readonly<Record<Part, readonly [name: string, color: string]>> = {
-  clientPropagation: ["client to leader and back", "#7a68a6"],
+  clientPropagation: ["client round trip", "#7a68a6"],
   ingress: ["ingress link", "#d9c9a0"],
   cpuWait: ["CPU wait", "#7a3b2e"],
   cpu: ["CPU time", "#f2c14e"],
   egressWait: ["egress wait", "#1f4d3a"],
   egressTransmission: ["egress transmission", "#a5d6b4"],
-  propagation: ["nearest follower", "#4f8296"],
+  propagation: ["delay between nodes", "#4f8296"],
   quorumWait: ["rest of the quorum", "#b5dbe8"],
   diskWait: ["disk wait", "#4a2545"],
   disk: ["disk write", "#dd9bb5"],
@@ -326,7 +335,7 @@ export function attributionPlot(result: ResultData, options: AttributionPlotOpti
   }));
   const title = studyTitle(result, "latency breakdown");
   return breakdownFigure(
-    chartText(result, options, title, fixedText(result, rows, varying)),
+    chartText(result, options, title, fixedText(result, rows, varying), { hasIntervals: false }),
     bars,
     varying.map(parameterTitle).join(", "),
   );

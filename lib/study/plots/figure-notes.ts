@@ -5,10 +5,10 @@ import { limitsOf, type ModelPoint, type SeriesInput } from "../../charts/figure
 import { extent, tickText } from "../../charts/ticks.ts";
 import type { Dimension } from "../../core/units.ts";
 import { type Note, notesOn } from "../../core/warning.ts";
-import { hasMeans } from "../diagnosis/state.ts";
+import { listed } from "../../core/words.ts";
+import { STATE_CAUSES } from "../diagnosis/caveats.ts";
 import type { StudyRow } from "../results/row.ts";
-import { introduced } from "./figure-text.ts";
-import type { PlotRow } from "./source.ts";
+import { introduced, pointList } from "./figure-text.ts";
 
 /** Returns the note that explains the stars, given the names of their experiments. */
 export function starNotes(experiments: readonly string[]): Note[] {
@@ -26,9 +26,6 @@ export interface ModelLine {
   readonly label: string;
   readonly model: readonly ModelPoint[];
 }
-
-/** Joins items as in `a, b, and c`. */
-export const listed = (items: readonly string[]): string => new Intl.ListFormat("en-US").format(items);
 
 /**
  * Returns a warning about the measured points that a chart cannot show.
@@ -132,22 +129,19 @@ export function modelNotes(
   });
 }
 
-/** Returns a note that counts the points without a steady state, by state, and says if they are not drawn. */
-export function unsteadyNotes(rows: readonly StudyRow[], isDrawn: (row: StudyRow) => boolean): string[] {
-  const unsteady = rows.filter((row) => !hasMeans(row.state));
-  if (unsteady.length === 0) return [];
-  const states = [...new Set(unsteady.map((row) => row.state))].map(
-    (state) => `${unsteady.filter((row) => row.state === state).length} ${state}`,
-  );
-  const hidden = unsteady.filter((row) => !isDrawn(row)).length;
-  const values = hidden < unsteady.length ? `the simulated values of ${hidden}` : "their simulated values";
-  const effect = hidden === 0 ? "" : `, so ${values} are not shown`;
-  return [`No steady state at ${unsteady.length} of ${rows.length} points (${states.join(", ")})${effect}`];
-}
-
-/** Names the points that have no value and no mark, because their runs were too short to decide. */
-export function missingPointWarnings(empty: readonly PlotRow[], labelOf: (row: PlotRow) => string): string[] {
-  const labels = empty.filter(({ study }) => study?.row.state === "unsettled").map(labelOf);
-  const which = labels.length > 3 ? `${labels.length} points` : labels.join("; ");
-  return labels.length === 0 ? [] : [`not shown, because the runs were too short: ${which}`];
+/** Names the points without a steady state and their causes, apart for those that are drawn and those that are not. */
+export function unsteadyNotes(
+  rows: readonly StudyRow[],
+  isDrawn: (row: StudyRow) => boolean,
+  labelOf: (row: StudyRow) => string,
+): string[] {
+  return [false, true].flatMap((drawn) => {
+    const clauses = Object.entries(STATE_CAUSES).flatMap(([state, cause]) => {
+      const labels = rows.filter((row) => row.state === state && isDrawn(row) === drawn).map(labelOf);
+      if (labels.length === 0) return [];
+      return labels[0] === "" ? `, because ${cause}` : ` at ${pointList(labels, rows.length)}, where ${cause}`;
+    });
+    const start = drawn ? "No steady state" : "No simulated value";
+    return clauses.length === 0 ? [] : start + clauses.join(", or");
+  });
 }

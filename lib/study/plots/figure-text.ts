@@ -16,9 +16,10 @@ import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts
 import { canonicalJson } from "../../core/spec/system.ts";
 import { type Dimension, formatQuantity } from "../../core/units.ts";
 import { asNote, type Note, notesOn, type Warning } from "../../core/warning.ts";
+import { listed } from "../../core/words.ts";
 import { briefly, isAboutStalls, isMinor } from "../diagnosis/caveats.ts";
 import { hasMeans } from "../diagnosis/state.ts";
-import { firstWarnings, type Labeled, mergeWarnings } from "../diagnosis/warning-text.ts";
+import { firstWarnings, type Labeled, labeledWarning } from "../diagnosis/warning-text.ts";
 import { readSelector } from "../planning/point-selector.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { unsafeNotes } from "../results/fault-text.ts";
@@ -101,6 +102,8 @@ export interface ExtraText {
   readonly notes?: readonly (Note | string)[];
   /** Limits the notes to this model. By default, they cover all compared models. */
   readonly model?: string;
+  /** False if the chart draws no confidence intervals. */
+  readonly hasIntervals?: boolean;
 }
 
 /** Maximum number of warnings of one kind in a caption. */
@@ -110,8 +113,8 @@ const MAX_WARNINGS_PER_KIND = 2;
  * Returns the warnings for the points whose values the chart shows. The remaining points need no warning,
  * because the chart marks them as having no steady state.
  */
-function drawnWarnings(result: ResultData): Labeled[] {
-  const rows = result.rows.filter(({ state }) => hasMeans(state));
+export function drawnWarnings(result: ResultData, shown: readonly StudyRow[] = result.rows): Labeled[] {
+  const rows = shown.filter(({ state }) => hasMeans(state));
   const varying = parameterNames(rows).filter((name) =>
     rows.some(({ point }) => point[name] !== rows[0].point[name]),
   );
@@ -123,7 +126,7 @@ function drawnWarnings(result: ResultData): Labeled[] {
 
 /** Words the minor warnings for a caption. */
 export const minorNotes = (points: readonly Labeled[], general: readonly Warning[] = []): string[] =>
-  captionWarnings(points, general, true).map(({ message }) => capitalized(message));
+  captionWarnings(points, general, { minor: true }).map(({ message }) => capitalized(message));
 
 const ofRank = (warnings: readonly Warning[], minor: boolean): Warning[] =>
   warnings.filter((warning) => !isAboutStalls(warning) && isMinor(warning) === minor).map(briefly);
@@ -144,38 +147,45 @@ export const warned = (warnings: readonly Warning[], most = MAX_WARNINGS_PER_KIN
     [WARNINGS]: firstWarnings(warnings.map(briefly), most).map(({ message }) => withPrintUnits(message)),
   }) as FigureText;
 
-/** Reports a repeated warning once, at its first point, and counts the other points. Leaves one that all points have. */
-function withoutRepeats(points: readonly Labeled[]): Labeled[] {
-  const having = new Map<string, { readonly first: Labeled; others: number }>();
-  for (const point of points)
-    for (const { message } of point.warnings) {
-      const known = having.get(message);
-      if (known) known.others++;
-      else having.set(message, { first: point, others: 0 });
+/** Names some of a chart's points, as in `rate = 10/s and 20/s`, or counts them if they are many. */
+export function pointList(labels: readonly string[], total: number): string {
+  if (labels.length > 3) return `${labels.length} of ${total} points`;
+  const [name] = /^[^,]* = /.exec(labels[0]) ?? [""];
+  if (labels.some((label) => label.includes(", "))) return labels.join("; ");
+  const isOfOneParameter = labels.every((label) => label.startsWith(name));
+  return listed(labels.map((label, i) => (i > 0 && isOfOneParameter ? label.slice(name.length) : label)));
+}
+
+/** Reports a repeated warning once, with all its points. Leaves one that all points have. */
+function withoutRepeats(points: readonly Labeled[], isCircled: boolean): Labeled[] {
+  const having = new Map<string, { readonly warning: Warning; readonly labels: string[] }>();
+  for (const { label, warnings } of points)
+    for (const warning of warnings) {
+      if (!having.has(warning.message)) having.set(warning.message, { warning, labels: [] });
+      having.get(warning.message)?.labels.push(label);
     }
-  return points.map((point) => ({
-    label: point.label,
-    warnings: point.warnings.flatMap((warning) => {
-      const { first, others = 0 } = having.get(warning.message) ?? {};
-      if (others === 0 || others === points.length - 1) return warning;
-      const also = ` (also at ${others} more ${others === 1 ? "point" : "points"})`;
-      return point === first ? { ...warning, message: warning.message + also } : [];
-    }),
-  }));
+  const isShared = (labels: readonly string[]): boolean => labels.length === points.length;
+  return [...having.values()]
+    .sort((a, b) => Number(isShared(b.labels)) - Number(isShared(a.labels)))
+    .map(({ warning, labels }) => ({
+      label: isShared(labels) ? "" : pointList(labels, points.length) + (isCircled ? " (circled)" : ""),
+      warnings: [warning],
+    }));
 }
 
 /** Words the warnings of several points for a chart. The names of settings are spelled as words. */
 export const captionWarnings = (
   points: readonly Labeled[],
   general: readonly Warning[] = [],
-  minor = false,
+  { minor = false, isCircled = false } = {},
 ): Warning[] =>
   firstWarnings(
     [
       ...ofRank(general, minor),
-      ...mergeWarnings(
-        withoutRepeats(points.map(({ label, warnings }) => ({ label, warnings: ofRank(warnings, minor) }))),
-      ),
+      ...withoutRepeats(
+        points.map(({ label, warnings }) => ({ label, warnings: ofRank(warnings, minor) })),
+        isCircled,
+      ).map(({ label, warnings: [warning] }) => labeledWarning(warning, label)),
     ],
     MAX_WARNINGS_PER_KIND,
   ).map((warning) => ({ ...warning, message: inWords(warning.message) }));
@@ -199,7 +209,7 @@ export function chartText(
   given: FigureWords,
   fallback: string,
   fixed: string,
-  { notes = [], model }: ExtraText = {},
+  { notes = [], model, hasIntervals = true }: ExtraText = {},
 ): FigureText {
   const warnings = [
     ...(result.complete ? [] : [`stopped after ${result.rows.length} of ${result.facts.points} points`]),
@@ -211,7 +221,9 @@ export function chartText(
     notes: [
       ...downsamplingNotes(result),
       ...notes,
-      ...methodNotes(result, model),
+      ...methodNotes(result, model).map((note) =>
+        hasIntervals || note.code !== "intervals" ? note : { ...note, brief: "" },
+      ),
       ...originNotes(result.rows),
       ...warningDetails(drawnWarnings(result)),
       ...notesOn("setup", setupNotes(result.facts.setup)),
@@ -351,6 +363,7 @@ export const pointLabel = (units: Units, point: PointShape, names: readonly stri
     .filter((name) => point[name] !== undefined)
     .map((name) => {
       const text = valueLabel(units, name, point[name]);
+      if (name === "leaderIn") return `leader in ${text}`;
       const isBare = typeof point[name] !== "string" || (isBareValue(text) && !text.endsWith(` ${name}`));
       return isBare ? `${parameterSymbol(name)} = ${text}` : text;
     })
@@ -375,8 +388,9 @@ export function fixedText(result: ResultData, rows: readonly StudyRow[], used: r
 }
 
 /**
- * Chooses an axis scale. It is logarithmic if the values are positive and span more than a factor of 20. With
- * `prefersLinear`, they must span two decades. Rates default to that, because a log axis distorts the ratios of capacities.
+ * Chooses an axis scale. It is logarithmic if the values are positive and span two decades, or if they span more
+ * than a factor of 20 and half of them would crowd at the low end. With `prefersLinear`, they must span two decades.
+ * Rates default to that, because a log axis distorts the ratios of capacities.
  */
 export function scaleOf(
   values: readonly number[],
@@ -384,7 +398,10 @@ export function scaleOf(
   prefersLinear = dimension === "rate",
 ): "linear" | "log" {
   const [low, high] = extent(values);
-  return low > 0 && (prefersLinear ? high / low >= 100 : high / low > 20) ? "log" : "linear";
+  const isCrowded = 2 * values.filter((value) => value < low + (high - low) / 6).length >= values.length;
+  return low > 0 && (high / low >= 100 || (!prefersLinear && isCrowded && high / low > 20))
+    ? "log"
+    : "linear";
 }
 
 /** Names the axis of a parameter. */

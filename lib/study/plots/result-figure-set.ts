@@ -3,9 +3,11 @@
 import { chooseUnit } from "../../charts/axis.ts";
 import type { Chart } from "../../charts/chart.ts";
 import { SERIES_COLOURS } from "../../charts/palette.ts";
+import { extent } from "../../charts/ticks.ts";
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
+import { listed } from "../../core/words.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { predictedMetrics } from "../comparison/predicted-metrics.ts";
 import { hasQuantiles, metricIn, referenceText } from "../metrics/metrics.ts";
@@ -16,13 +18,11 @@ import type { StudyRow } from "../results/row.ts";
 import { defaultColumns } from "../tables/default-columns.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
 import { attributionPlot, comparisonPlot, takeTurns } from "./comparison-figures.ts";
-import { listed } from "./figure-notes.ts";
 import {
   type FixedValues,
   parameterTitle,
   pointLabel,
   rowsAt,
-  scaleOf,
   studyTitle,
   WORD_KEYS,
 } from "./figure-text.ts";
@@ -302,7 +302,8 @@ function downsample(result: ResultData): ResultData {
 function isCoarse(rows: readonly StudyRow[], { x, series }: PlotOptions): boolean {
   const values = valuesOf(rows, x).map(Number);
   if (values.length === 2) return series !== undefined;
-  return values.length <= MAX_BARS / 2 && values.includes(0) && scaleOf(values.filter(Boolean)) === "log";
+  const [low, high] = extent(values.filter(Boolean));
+  return values.length <= MAX_BARS / 2 && values.includes(0) && high > 20 * low;
 }
 
 function alongParameters(result: ResultData): Suggestion[] {

@@ -7,6 +7,7 @@ import type { Dimension } from "../../core/units.ts";
 import type { Note, Warning } from "../../core/warning.ts";
 import type { CompareSpec } from "../comparison/comparison.ts";
 import { isAboutStalls, isMinor } from "../diagnosis/caveats.ts";
+import { hasMeans } from "../diagnosis/state.ts";
 import { LATENCY_NAMES } from "../metrics/metrics.ts";
 import { readSelector } from "../planning/point-selector.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
@@ -196,6 +197,8 @@ export interface Shown {
   readonly plotted?: readonly PlotMetric[];
   /** Warnings about the chart itself. */
   readonly warnings?: readonly string[];
+  /** Whether the chart circles the points that a warning concerns. */
+  readonly isCircled?: boolean;
 }
 
 /**
@@ -235,11 +238,14 @@ export function textOf(
   const { quantity, rows, notes, parameters = varyingIn(source.rows) } = shown;
   const fixed = parameters.filter((name) => countValues(rows, name) === 1);
   const varying = varyingIn(rows);
-  const labeled = rows.map(({ point, warnings = [] }) => ({
-    label: pointLabel(source, point, varying),
-    warnings: warnings.filter((warning) => !shown.plotted || isRelevant(warning, shown.plotted)),
-  }));
-  const all = captionWarnings(labeled, source.warnings);
+  // A point without a mean is not drawn, and has its own note.
+  const labeled = rows
+    .filter(({ study, warnings }) => !study || hasMeans(study.row.state) || warnings?.length)
+    .map(({ point, warnings = [] }) => ({
+      label: pointLabel(source, point, varying),
+      warnings: warnings.filter((warning) => !shown.plotted || isRelevant(warning, shown.plotted)),
+    }));
+  const all = captionWarnings(labeled, source.warnings, { isCircled: shown.isCircled });
   const alarms = all.filter(({ code }) => code === "unsafe");
   const intended = all.filter(({ code, at }) => given.unequal && code === "unequal-guarantees" && !at);
   // The caller's label keeps its spelling, as in `etcd latency`.

@@ -2,6 +2,7 @@
 
 import type { Feature } from "../../core/spec/features.ts";
 import { type Note, notesOn, type Warning } from "../../core/warning.ts";
+import { listed } from "../../core/words.ts";
 import { causeOf } from "../../formula/model-point.ts";
 import { withKnownCapacities } from "../capacity/saturation.ts";
 import { type CompareSpec, ignoredBy, inputsOf, type Prediction } from "../comparison/comparison.ts";
@@ -27,10 +28,18 @@ import type { ResultData, StudyDescription } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { mergeSetups, setupNotes } from "../results/setup.ts";
 import { failureNotes, runNotes, simulatedAt, simulatedOrTransient } from "../tables/estimate-tables.ts";
-import { listed, unsteadyNotes } from "./figure-notes.ts";
-import { downsamplingNotes, parameterTitle, subjectOf } from "./figure-text.ts";
+import { unsteadyNotes } from "./figure-notes.ts";
+import { downsamplingNotes, parameterTitle, pointLabel, subjectOf } from "./figure-text.ts";
 import { evaluatorOf } from "./model-curve.ts";
-import type { ModelValue, PlotEstimate, PlotMetric, PlotRow, PlotSource, RowOrigin } from "./source.ts";
+import {
+  type ModelValue,
+  type PlotEstimate,
+  type PlotMetric,
+  type PlotRow,
+  type PlotSource,
+  type RowOrigin,
+  varyingIn,
+} from "./source.ts";
 
 /** The name under which `predict`, and `estimate` of a measured row, return the request rate of an open workload. */
 export const OFFERED_RATE = "offered rate";
@@ -277,13 +286,18 @@ export function studyNotes(
     const added = Object.keys(point).filter((name) => !(name in study.row.point));
     return added.map((name) => point[name]).join(", ") || result.study.title;
   };
+  const varying = varyingIn(shown);
+  const pointName = (row: StudyRow): string => {
+    const { point, study } = shown.find((one) => one.study?.row === row) as Required<PlotRow>;
+    return pointLabel(study.result.study, point, varying);
+  };
   const setup = mergeSetups(results.map((result) => [labelOf(result), result.facts.setup ?? []]));
   return [
     ...notesOn("downsampled", results.flatMap(downsamplingNotes)),
     ...runNotes(rows, results),
     ...notesOn(
       "unsteady",
-      unsteadyNotes(rows, (row) => drawn.has(row)),
+      unsteadyNotes(rows, (row) => drawn.has(row), pointName),
     ),
     ...rankingNotes(results, plotted),
     ...ignoredSettingNotes(used.map(({ row, model }) => [row, model.id])),

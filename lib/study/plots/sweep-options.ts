@@ -4,10 +4,10 @@ import type { KneeInput, TargetInput } from "../../charts/figures/series-input.t
 import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { refuseUnknown, show, UsageError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
+import { listed } from "../../core/words.ts";
 import type { MetricName } from "../metrics/metrics.ts";
 import { metricIn } from "../metrics/metrics.ts";
 import type { PointShape } from "../planning/points.ts";
-import { listed } from "./figure-notes.ts";
 import { atExample, type FigureWords, type FixedValues, WORD_KEYS } from "./figure-text.ts";
 import {
   checkParameter,

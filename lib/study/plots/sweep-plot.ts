@@ -24,11 +24,18 @@ import {
   barNotes,
   hiddenStarWarnings,
   type ModelLine,
-  missingPointWarnings,
   modelNotes,
   starNotes,
 } from "./figure-notes.ts";
-import { axisName, parameterSymbol, parameterTitle, pointLabel, scaleOf, valueLabel } from "./figure-text.ts";
+import {
+  axisName,
+  parameterSymbol,
+  parameterTitle,
+  pointLabel,
+  protocolTitle,
+  scaleOf,
+  valueLabel,
+} from "./figure-text.ts";
 import { curveOf, denseSamples, type Sample } from "./model-curve.ts";
 import { type Rival, rivalsOf, rowsFor } from "./rival-models.ts";
 import {
@@ -93,6 +100,15 @@ const suitsBars = ({ scale }: AxisInput, categories: number, series: readonly Se
   categories * series.length <= MAX_BARS &&
   series.some(({ simulated }) => simulated?.length);
 
+/** The parameters of a scenario whose values need no axis title, unlike those of its settings. */
+const SELF_EXPLANATORY = ["system", "design", "site", "kind", "tag"];
+
+/** Names the x parameter in a title. Several setups of one protocol are its variants. */
+function titleOfX({ x, rows }: SweepContext, name: string): string {
+  const [protocol, ...more] = new Set(rows.map(({ study }) => study?.row.system.protocol));
+  return x === "system" && protocol && more.length === 0 ? `variant of ${protocolTitle(protocol)}` : name;
+}
+
 const TRANSIENT = "the chart includes points without a steady state, whose values depend on the run length";
 
 /** Draws a line chart, one line chart per panel, or bars if the x parameter is not numeric. */
@@ -130,12 +146,14 @@ export function sweepPlot(
     ...modelNotes(models, along),
     ...barNotes(method, drawn, stars),
   ];
-  const quantity = source.subject ?? `${options.yLabel ?? y.name} by ${options.xLabel ?? xAxis.name}`;
+  const quantity =
+    source.subject ?? `${options.yLabel ?? y.name} by ${options.xLabel ?? titleOfX(context, xAxis.name)}`;
   const parameters = (rows[0].study ? parametersOf(rows) : varyingIn(source.rows)).filter(
     (name) => name !== x && !context.series.includes(name),
   );
   const plotted = metrics.map(({ key }) => given.metric(where, key));
-  const shown = { quantity, rows, notes, parameters, plotted, warnings: context.warnings };
+  const isCircled = categories === null && context.warned.size > 0;
+  const shown = { quantity, rows, notes, parameters, plotted, warnings: context.warnings, isCircled };
   const heading = legendParameter(context);
   const common = {
     ...textOf(source, options, shown),
@@ -149,7 +167,8 @@ export function sweepPlot(
     const [{ series }, names] = [panels[0], categories.map((value) => valueLabel(source, x, value))];
     if (context.series.length === 0) refuseRowColors(where, x, names, options.colors);
     const bars = options.bars ?? (stars.length === 0 && suitsBars(y, names.length, series));
-    return dotsFigure({ ...common, name: xAxis.name, names, x: y, series, bars });
+    const showsName = !SELF_EXPLANATORY.includes(x) && rows.every(({ study }) => study?.result.facts.setup);
+    return dotsFigure({ ...common, name: xAxis.name, showsName, names, x: y, series, bars });
   }
   const axes = {
     x: { ...xAxis, ...along, name: axisName(xAxis.name, along.dimension), scale: xScale },
@@ -231,10 +250,6 @@ function contextOf(
   const warnings = [
     ...warn((row) => !hasY(row), metrics.map(({ title }) => title).join(" or ")),
     ...warn((row) => hasY(row) && !hasX(row), derived?.axis.name ?? x),
-    ...missingPointWarnings(
-      rows.filter((row) => !hasY(row)),
-      (row) => pointLabel(source, row.point, varyingIn(rows)),
-    ),
     ...(options.transient && rows.some(({ study }) => study && !hasMeans(study.row.state))
       ? [TRANSIENT]
       : []),

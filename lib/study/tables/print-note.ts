@@ -2,15 +2,14 @@
 
 import type { Tolerance } from "../../statistics/verdict.ts";
 import type { CompareSpec, Comparison } from "../comparison/comparison.ts";
-import { hasMeans } from "../diagnosis/state.ts";
-import { warningSentences } from "../diagnosis/warning-text.ts";
+import { STATE_CAUSES } from "../diagnosis/caveats.ts";
 import { referenceText } from "../metrics/metrics.ts";
 import type { PointValue } from "../planning/points.ts";
+import { captionWarnings, drawnWarnings, minorNotes, stallNotes } from "../plots/figure-text.ts";
 import { ignoredSettingNotes } from "../plots/study-source.ts";
 import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
 import { loadNotes } from "../results/load-notes.ts";
 import { originNotes } from "../results/origin-notes.ts";
-import { warningsOf } from "../results/row-warnings.ts";
 import { range } from "../results/run-length-text.ts";
 import { briefSetupNotes } from "../results/setup.ts";
 import { levelText } from "./estimate-tables.ts";
@@ -28,14 +27,6 @@ export interface Shown {
   readonly constants: readonly Parameter[];
   readonly cells: readonly string[];
 }
-
-/** The meaning of each word that can replace a number. */
-const STATES = {
-  unstable: "no steady state exists",
-  unsettled: "the runs were too short to reach a steady state",
-  limit: "a run reached the limit on events",
-  "no answers": "too few requests succeeded",
-};
 
 const has = ({ columns }: MetricBlock, part: Part): boolean => columns.some((column) => column.part === part);
 
@@ -127,19 +118,18 @@ function modelNote(
 /** Returns the caveats that a reader needs for the printed numbers. */
 function caveats({ result, lines }: PrintContext, { cells }: Shown): string[] {
   const rows = lines.flatMap(({ row }) => row ?? []);
-  const warnings = warningsOf(
-    result,
-    rows.filter(({ state }) => hasMeans(state)),
-  );
+  const points = drawnWarnings(result, rows);
   return [
-    ...Object.entries(STATES).flatMap(([state, meaning]) =>
+    ...Object.entries(STATE_CAUSES).flatMap(([state, meaning]) =>
       cells.includes(state) ? [`${capitalized(state)}: ${meaning}`] : [],
     ),
     ...loadNotes(rows).map(({ text }) => text),
     ...originNotes(rows).map(({ text }) => capitalized(text)),
     ...faultNotes(rows),
     ...unsafeNotes(rows).map(capitalized),
-    ...warningSentences(warnings, 1).map((sentence) => sentence.slice(0, -1)),
+    ...captionWarnings(points).map(({ message }) => `Warning: ${message}`),
+    ...minorNotes(points),
+    ...stallNotes(rows),
     ...(result.complete
       ? []
       : [`Stopped early: ${result.rows.length} of ${result.facts.points} points finished`]),
