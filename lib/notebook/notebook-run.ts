@@ -4,7 +4,7 @@
  * The working directory is the project root (`projectRoot`), so relative paths such as `data/rtt/x.csv` work
  * from any notebook. A notebook outside any project runs in its own folder.
  *
- * All cells are type-checked first, and none runs if one has a type error.
+ * All cells are type-checked first, and none runs if one has a type error. An unedited shipped notebook is not.
  *
  * A run stops at the first error output, late exception, cell timeout, or kernel crash. It keeps the outputs
  * so far and clears those of later cells. A failed run never overwrites the last successful output file (see

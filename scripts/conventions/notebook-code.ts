@@ -1,7 +1,8 @@
 /** Formats the code cells of notebooks with Biome, which cannot read notebooks. */
 import { execFileSync } from "node:child_process";
 import { createRequire } from "node:module";
-import { joined, type Notebook } from "../../lib/notebook/notebook-file.ts";
+import { fingerprintOf } from "../../lib/notebook/compiler/checked-notebooks.ts";
+import { joined, type Notebook, readNotebook } from "../../lib/notebook/notebook-file.ts";
 
 /** A statement between cells, so that one process formats them all. */
 const BOUNDARY = "\nendOfCell();\n";
@@ -21,3 +22,11 @@ export function formatted(notebooks: readonly Notebook[]): Notebook[] {
     ),
   }));
 }
+
+/** Returns the text of a notebook's code cells. */
+export const codeOf = ({ cells }: Notebook): string[] =>
+  cells.flatMap(({ cell_type, source }) => (cell_type === "code" ? joined(source) : []));
+
+/** Returns the list of the shipped notebooks that spares users the check of their types. */
+export const checkedList = (files: readonly string[]): string =>
+  files.map((file) => `${fingerprintOf(codeOf(readNotebook(file)))} ${file}\n`).join("");

@@ -1,11 +1,13 @@
 /** Checks that every shipped notebook opens on its answer and has no raw output. See CONTRIBUTING.md. */
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { CHECKED_NOTEBOOKS } from "../../lib/notebook/compiler/checked-notebooks.ts";
 import { type Cell, joined, type MultilineText, readNotebook } from "../../lib/notebook/notebook-file.ts";
 import { findingsOf, keyChartOf, liftedSummary, summaryPartOf } from "../../lib/notebook/summary-outputs.ts";
 import { notebookFiles } from "../test-runner/test-files.ts";
-import { formatted } from "./notebook-code.ts";
+import { checkedList, formatted } from "./notebook-code.ts";
 
 /** Text that a reader should never see, with the reason. */
 const RAW: readonly (readonly [RegExp, string])[] = [
@@ -86,4 +88,8 @@ test("each thing to try names a variable or function that its notebook has, and 
     );
   });
   assert.deepEqual(missing, []);
+});
+
+test("the list of notebooks whose types need no check is current", () => {
+  assert.equal(readFileSync(CHECKED_NOTEBOOKS, "utf8"), checkedList(notebookFiles()), "run npm run format");
 });

@@ -1,9 +1,10 @@
 /** Compiles cells with tslab's converter, and reuses the results until a file that they depend on changes. */
 import { type PreparedCell, prepareCell } from "./cell-source.ts";
+import { isChecked } from "./checked-notebooks.ts";
 import { CompiledCells } from "./compiled-cells.ts";
 import { CellHints, type Lookups } from "./hints.ts";
 import type { TslabParts } from "./tslab-parts.ts";
-import { checkedCell, forgetChangedInputs, startReadingDocumentation } from "./typescript.ts";
+import { checkedCell, forgetChangedInputs, skipTypes, startReadingDocumentation } from "./typescript.ts";
 
 type Converter = import("tslab/dist/converter.js").Converter;
 type ConvertResult = import("tslab/dist/converter.js").ConvertResult;
@@ -22,6 +23,8 @@ export class CellCompiler {
   readonly #tslab: TslabParts;
   readonly #prefixOf: (specifier: string) => string;
   readonly #cache: CompiledCells;
+  /** Starts the cache's keys if types are skipped, because the declarations then say little. */
+  #mode = "";
   /** Created on the first cache miss, because loading the standard types takes a second. */
   #converter: Converter | undefined;
   /**
@@ -77,7 +80,7 @@ export class CellCompiler {
     this.#dropIfStale();
     const known = this.#checked.get(JSON.stringify([declarations, text]));
     if (known !== undefined) return known;
-    const cached = this.#cache.find(declarations, text);
+    const cached = this.#cache.find(this.#mode + declarations, text);
     if (cached !== undefined) {
       const column = (line: number, at: number): number => prepareCell(text).column(line, at);
       return { cell: { ...cached.prepared, column }, result: cached.result };
@@ -85,7 +88,7 @@ export class CellCompiler {
     const cell = prepareCell(text, this.#prefixOf);
     if (!this.isRunnable(text)) return { cell, result: { diagnostics: [] } };
     const converted = this.converter().convert(declarations, cell.code);
-    const checked = checkedCell();
+    const checked = this.#mode === "" ? checkedCell() : undefined;
     const lookups: Lookups = {
       namesBetween: (before, after) =>
         this.converter().complete("", before + after, before.length).candidates,
@@ -96,16 +99,21 @@ export class CellCompiler {
     const diagnostics = [...converted.diagnostics, ...(advice?.emptySelections() ?? [])];
     if (diagnostics.length > 0)
       return { cell, result: { diagnostics }, hints: advice?.forErrors(diagnostics) ?? [] };
-    const result = cell.hidesAwait ? { ...converted, hasToplevelAwait: true } : converted;
-    if (!cell.importsFiles) this.#cache.keep(declarations, text, { prepared: cell, result });
+    const result = cell.awaitsAtTop ? { ...converted, hasToplevelAwait: true } : converted;
+    if (!cell.importsFiles) this.#cache.keep(this.#mode + declarations, text, { prepared: cell, result });
     return { cell, result };
   }
 
   /**
    * Compiles consecutive cells without running them, and returns the first cell that has errors. Stops
-   * checking at a cell whose types may depend on running the earlier cells.
+   * checking at a cell whose types may depend on running the earlier cells. A shipped notebook is compiled
+   * without types, and so are any later cells of this kernel.
    */
   check(declarations: string, cells: readonly string[]): (Compilation & { readonly at: number }) | undefined {
+    if (declarations === "" && this.#converter === undefined && isChecked(cells)) {
+      skipTypes();
+      this.#mode = "unchecked\n";
+    }
     let [known, mayWrite, mayImportOutput] = [declarations, false, false];
     for (const [at, text] of cells.entries()) {
       if (!this.isRunnable(text)) return undefined;

@@ -31,7 +31,7 @@ test("blanks out import attributes but not `with` statements", () => {
   assert.equal(prepareCell("f();\nwith ({ a: 1 }) g()").code, "f();\nwith ({ a: 1 }) g()");
   assert.deepEqual(
     ["for await (const a of b) ;", "async () => { for await (const a of b) ; }"].map(
-      (code) => prepareCell(code).hidesAwait,
+      (code) => prepareCell(code).awaitsAtTop,
     ),
     [true, false],
   );

@@ -18,8 +18,8 @@ export interface PreparedCell {
   readonly code: string;
   /** Whether the last statement is an assignment, whose value should not be displayed. */
   readonly endsInAssignment: boolean;
-  /** Whether the cell has a top-level `for await` or `await (…)`. tslab misses both. */
-  readonly hidesAwait: boolean;
+  /** Whether the cell has a top-level `await`. tslab misses `for await` and `await (…)`. */
+  readonly awaitsAtTop: boolean;
   /** Whether the cell has a relative import. */
   readonly importsFiles: boolean;
   /** Names of top-level `using` declarations in reverse order, to be disposed of when the cell ends. */
@@ -44,15 +44,16 @@ export function prepareCell(text: string, prefixOf: (specifier: string) => strin
   const disposables: string[] = [];
   const original = withoutUsing(ts, withoutExports(ts, withoutAttributes(ts, text)), insertions, disposables);
   const source = ts.createSourceFile("cell.ts", original, ts.ScriptTarget.ES2022, false);
-  let hidesAwait = false;
+  let awaitsAtTop = false;
   let importsFiles = false;
   let functions = 0;
   const visit = (node: import("typescript").Node): void => {
     const inner = ts.isFunctionLike(node);
     if (inner) functions++;
-    if (ts.isForOfStatement(node) && node.awaitModifier !== undefined && functions === 0) hidesAwait = true;
+    if (ts.isForOfStatement(node) && node.awaitModifier !== undefined && functions === 0) awaitsAtTop = true;
     // In a script, the parser takes `await (…)` for a call.
-    if (ts.isIdentifier(node) && node.text === "await" && functions === 0) hidesAwait = true;
+    const awaits = ts.isAwaitExpression(node) || (ts.isIdentifier(node) && node.text === "await");
+    if (awaits && functions === 0) awaitsAtTop = true;
     // In a destructuring assignment, `({ n = 3 } = given)` becomes `({ n: n = 3 } = given)`.
     if (ts.isShorthandPropertyAssignment(node))
       insertions.push({ at: node.name.end, text: `: ${node.name.text}` });
@@ -85,7 +86,7 @@ export function prepareCell(text: string, prefixOf: (specifier: string) => strin
   const { FirstAssignment, LastAssignment } = ts.SyntaxKind;
   return {
     code,
-    hidesAwait,
+    awaitsAtTop,
     importsFiles,
     disposables,
     endsInAssignment: operator !== undefined && operator >= FirstAssignment && operator <= LastAssignment,

@@ -22,7 +22,7 @@ const compile = (text: string): CompiledCell => ({
   prepared: {
     code: text,
     endsInAssignment: false,
-    hidesAwait: false,
+    awaitsAtTop: false,
     importsFiles: false,
     disposables: [],
   },

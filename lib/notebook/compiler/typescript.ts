@@ -41,6 +41,7 @@ interface WatchHost {
 interface PatchedApi {
   createWatchCompilerHost(files: string[], options: ts.CompilerOptions, ...rest: unknown[]): WatchHost;
   getDefaultTypeRoots(folder: string, host: object): string[] | undefined;
+  getPreEmitDiagnosticsOfFiles(...given: unknown[]): readonly ts.Diagnostic[];
   sys: ts.System;
   transpileModule(input: string, options: ts.TranspileOptions): ts.TranspileOutput;
 }
@@ -91,8 +92,14 @@ function patchCompiler(original: PatchedApi, folder: string, packages: readonly 
   const changes: PatchedApi = {
     createWatchCompilerHost: (files, options, ...rest) =>
       withCellsOnly(
-        original.createWatchCompilerHost(files, { ...options, allowImportingTsExtensions: true }, ...rest),
+        original.createWatchCompilerHost(
+          files,
+          { ...options, allowImportingTsExtensions: true, ...(skipsTypes && WITHOUT_TYPES) },
+          ...rest,
+        ),
       ),
+    getPreEmitDiagnosticsOfFiles: (...given) =>
+      skipsTypes ? [] : original.getPreEmitDiagnosticsOfFiles(...given),
     getDefaultTypeRoots: (from, host) => [
       ...(original.getDefaultTypeRoots(from, host) ?? []),
       dirname(dirname(require.resolve("@types/node/package.json"))),
@@ -122,6 +129,14 @@ function patchCompiler(original: PatchedApi, folder: string, packages: readonly 
       ),
     },
   ) as PatchedApi;
+}
+
+const WITHOUT_TYPES: ts.CompilerOptions = { noLib: true, lib: [], noResolve: true, types: [] };
+let skipsTypes = false;
+
+/** Makes later compilers read nothing but the cells, and report no errors. Their JavaScript stays the same. */
+export function skipTypes(): void {
+  skipsTypes = true;
 }
 
 /** Matches a documentation comment at the start of a line. */

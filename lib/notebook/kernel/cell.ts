@@ -38,7 +38,7 @@ const NO_CELL: Compilation = {
   cell: {
     code: "",
     endsInAssignment: false,
-    hidesAwait: false,
+    awaitsAtTop: false,
     importsFiles: false,
     disposables: [],
     column: (_, column) => column,
