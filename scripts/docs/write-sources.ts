@@ -2,10 +2,10 @@
  * Writes the generated protocol builders, their settings types, and the package's entry point. These files are
  * not checked in.
  */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { buildSync } from "esbuild";
 import { codePath } from "../../lib/files/package-paths.ts";
+import { loadEsbuild } from "../../lib/runs/code/esbuild.ts";
 import { generatedSources } from "./editor-help.ts";
 
 /** Rewrites the generated files that are missing or out of date, and returns their paths. */
@@ -24,12 +24,15 @@ function update(path: string, text: string): boolean {
   if (existsSync(file) && readFileSync(file, "utf8") === text) return false;
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text);
+  // A bundle is not cached if a source may have changed while it was built, which recent times suggest.
+  const earlier = new Date(Date.now() - 5000);
+  utimesSync(file, earlier, earlier);
   return true;
 }
 
 /** Generates the module that Node loads for `import "protolab"`. An ES module must list its exports by name. */
 function entryPoint(): string {
-  const { metafile } = buildSync({
+  const { metafile } = loadEsbuild().buildSync({
     entryPoints: [codePath("lib/index.ts")],
     bundle: true,
     format: "esm",

@@ -183,6 +183,13 @@ async function makeProgram() {
   return join(FOLDER, name);
 }
 
+/** Returns the path of the cached bundle, which it builds if necessary. */
+const keepProgram = async () => keptProgram() ?? (await makeProgram());
+
+/** Bundles a TypeScript module of a checkout, runs it, and returns its exports. Nothing is cached. */
+const loadBundled = async (path) =>
+  runBundle((await bundle(ROOT, `export * from "./${path}";`)).text, join(ROOT, path));
+
 /**
  * Runs the bundle with its V8 code cache, and creates the cache if it is missing or stale.
  *
@@ -234,7 +241,7 @@ function load(file, command) {
 async function loadProgram(command) {
   if (process.env.PROTOLAB_DEBUG) return undefined;
   try {
-    return load(fs.existsSync(BUILT) ? BUILT : (keptProgram() ?? (await makeProgram())), command);
+    return load(fs.existsSync(BUILT) ? BUILT : await keepProgram(), command);
   } catch {
     forgetProgram();
     return undefined;
@@ -286,6 +293,14 @@ function forgetProgram() {
   }
 }
 
-module.exports = { bundleProgram, loadLibrary, loadProgram, preparedFormulas, runBundle };
+module.exports = {
+  bundleProgram,
+  keepProgram,
+  loadBundled,
+  loadLibrary,
+  loadProgram,
+  preparedFormulas,
+  runBundle,
+};
 
 if (require.main === module) void makeProgram().then((file) => process.stdout.write(file));
