@@ -4,6 +4,7 @@ import type { ModelPoint } from "../../charts/figures/series-input.ts";
 import { Memo } from "../../core/collections/memo.ts";
 import type { Dimension } from "../../core/units.ts";
 import { causeOf } from "../../formula/model-point.ts";
+import { moderately } from "../../models/consensus/quorums/atoms.ts";
 import { type CompareSpec, type Prediction, predict } from "../comparison/comparison.ts";
 import { type PointShape, pointKey } from "../planning/points.ts";
 import type { ResultData } from "../results/result-data.ts";
@@ -80,7 +81,7 @@ export function evaluatorOf(
   const byModel = predictionsOfRuns.get(facts.settings) ?? new Map<CompareSpec, Predictions>();
   const kept: Predictions = byModel.get(spec) ?? new Memo(KEPT_PREDICTIONS);
   predictionsOfRuns.set(facts.settings, byModel.set(spec, kept));
-  return (point) => kept.get(pointKey(point), () => [evaluate(point)])[0];
+  return (point) => kept.get(pointKey(point), () => [moderately(() => evaluate(point))])[0];
 }
 
 /**

@@ -42,21 +42,28 @@ function binBoundaries(body: number, tail: number): readonly number[] {
 }
 
 const FINE = binBoundaries(80, 8);
+const MODERATE = binBoundaries(20, 5);
 const COARSE = binBoundaries(8, 3);
 let cuts = FINE;
+
+function withCuts<T>(own: typeof cuts, compute: () => T): T {
+  const before = cuts;
+  cuts = own;
+  try {
+    return compute();
+  } finally {
+    cuts = before;
+  }
+}
 
 /**
  * Runs `compute` with far fewer bins (14 instead of 96), for curves that update while a slider is dragged.
  * Sums become much faster, and latencies are off by about 1%.
  */
-export function coarsely<T>(compute: () => T): T {
-  cuts = COARSE;
-  try {
-    return compute();
-  } finally {
-    cuts = FINE;
-  }
-}
+export const coarsely = <T>(compute: () => T): T => withCuts(COARSE, compute);
+
+/** Like `coarsely`, with 30 bins, for the curves of charts. They must meet the exact predictions without a visible kink. */
+export const moderately = <T>(compute: () => T): T => withCuts(MODERATE, compute);
 
 /** Three-point Gauss–Legendre rule on [0, 1]. */
 const NODES = [0.5 - Math.sqrt(0.15), 0.5, 0.5 + Math.sqrt(0.15)];
