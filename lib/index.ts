@@ -9,6 +9,7 @@ import { notebookPreview } from "./notebook/live-chart.ts";
 import { useProgressLines } from "./study/progress/progress-line.ts";
 import { useStopSignal } from "./study/progress/stop-signal.ts";
 import { usePreviews } from "./study/results/preview.ts";
+import { terminalPreview } from "./study/results/terminal-preview.ts";
 
 export * from "./api/charts.ts";
 export * from "./api/checkers.ts";
@@ -19,7 +20,7 @@ export * from "./api/systems.ts";
 
 // Studies and models cannot import the notebook code, so it is connected to them here.
 useProgressLines(studyProgress);
-usePreviews(notebookPreview);
+usePreviews((sweep) => notebookPreview(sweep) ?? terminalPreview(sweep));
 useStopSignal(cellSignal);
 useNotebookCheck(() => "__tslab__" in globalThis);
 displayOnStockKernel();

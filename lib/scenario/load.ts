@@ -77,9 +77,14 @@ function atLoad(reader: SettingReader, system: SystemSpec, requests: WorkloadSpe
   const { arrivals } = requests;
   const fraction = arrivals.process === "closed" || changes(requests) ? undefined : loadOf(reader);
   if (fraction === undefined || arrivals.process === "closed") return requests;
-  const capacity = Number(saturationOf(system, requests).capacity.toPrecision(4));
+  const { capacity: exact, isByLaw } = saturationOf(system, requests, true);
+  const capacity = Number(exact.toPrecision(4));
   const rate = Number((fraction * capacity).toPrecision(12));
-  return { ...requests, arrivals: { ...arrivals, rate }, load: { fraction, capacity } };
+  return {
+    ...requests,
+    arrivals: { ...arrivals, rate },
+    load: { fraction, capacity, ...(isByLaw && { isByLaw }) },
+  };
 }
 
 function readRequests(reader: SettingReader, system: SystemSpec, paired?: ParsedTimes): WorkloadSpec {

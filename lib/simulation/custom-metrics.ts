@@ -117,6 +117,8 @@ export interface TalliedMeasure {
   (counts: readonly Counts[], seconds: number): number;
   readonly tally: (counts: readonly Counts[], seconds: number) => Tally;
   readonly isShare: boolean;
+  /** True for a count per run, which grows with the run's length. */
+  readonly isTotal?: true;
 }
 
 type Count = (counts: readonly Counts[], seconds: number) => number;
@@ -185,7 +187,11 @@ export const shareOf = (part: string, rest: string): TalliedMeasure =>
   );
 
 /** Returns the metric that sums a counter over all nodes. */
-export const total = (name: string): TalliedMeasure => tallied(sumOf(name), sumOf(name), () => 1, RATE);
+export const total = (name: string): TalliedMeasure =>
+  Object.assign(
+    tallied(sumOf(name), sumOf(name), () => 1, RATE),
+    { isTotal: true as const },
+  );
 
 /** Returns the metric that averages a counter over all nodes. */
 export const meanOfNodes =
@@ -263,7 +269,7 @@ export class CustomCounts {
    * from before the node's restarts, which the restarts would otherwise have erased.
    */
   private readonly before: Counts[] = [];
-  private readonly kept: Counts[] = [];
+  private kept: Counts[] = [];
   private began = 0;
   private readonly at: (node: number) => CountedAt<ValuesOf<ParameterTable>> | undefined;
 
@@ -277,6 +283,14 @@ export class CustomCounts {
   begin(time: number): void {
     this.began = time;
     for (const node of this.states.keys()) this.before[node] = this.soFar(node, undefined);
+  }
+
+  /** Returns another tracker, which counts from now on. */
+  from(time: number): CustomCounts {
+    const later = new CustomCounts(this.protocol, this.states, this.at);
+    later.kept = this.kept;
+    later.begin(time);
+    return later;
   }
 
   /** Saves a crashed node's counters before the restart erases them. */
@@ -314,13 +328,24 @@ export class CustomCounts {
     };
   }
 
+  /** Like `result`, for one of several equal batches. A count per run is extrapolated to the whole run. */
+  ofBatch(end: number, batches: number): ReturnType<CustomCounts["result"]> {
+    const { own, tallies } = this.result(end);
+    for (const [name, { of }] of Object.entries(this.protocol.measures ?? {})) {
+      if (!(of as Partial<TalliedMeasure>).isTotal) continue;
+      own[name] *= batches;
+      if (name in tallies) tallies[name] = { ...tallies[name], among: 1 / batches };
+    }
+    return { own, tallies };
+  }
+
   private soFar(node: number, at: ReturnType<CustomCounts["at"]>): Counts {
     return combined(this.protocol.counts?.(this.states[node], at) ?? {}, 1, this.kept[node]);
   }
 }
 
 /** Returns `counts + sign * others`, treating missing counters as 0. */
-function combined(counts: Counts, sign: number, others: Counts = {}): Counts {
+export function combined(counts: Counts, sign: number, others: Counts = {}): Counts {
   return Object.fromEntries(
     Object.entries(counts).map(([name, count]) => [name, count + sign * (others[name] ?? 0)]),
   );

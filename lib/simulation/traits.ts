@@ -23,6 +23,11 @@ export interface Traits {
   readonly spreadsLoad?: boolean;
   /** True if concurrent requests take longer when they use the same key. */
   readonly hasKeyConflicts?: boolean;
+  /**
+   * True if only CPUs, links, and disks limit unbatched writes, and each costs the same work at any load. The capacity
+   * behind `load` then follows from the utilization law, and one long run may replace several.
+   */
+  readonly hasFixedDemand?: boolean;
   /** Number of groups over which the keys are divided. Defaults to 1. */
   readonly shards?: number;
   /** True if every read quorum meets every write quorum. A run without stale reads then needs no warning. */

@@ -247,7 +247,12 @@ export interface WorkloadSpec {
   /** The protocol's tags, if latencies are split by them. */
   readonly tags?: readonly string[];
   /** Present if the rate is a fraction of the system's measured capacity, which is in requests per second. */
-  readonly load?: { readonly fraction: number; readonly capacity: number };
+  readonly load?: {
+    readonly fraction: number;
+    readonly capacity: number;
+    /** Present if the capacity follows from the utilization at a lower load. */
+    readonly isByLaw?: true;
+  };
   /** How the workload was described. Warnings and notes depend on it, and runs do not. */
   readonly origin?: SpecOrigin;
 }

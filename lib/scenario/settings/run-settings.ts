@@ -6,7 +6,13 @@ import type { SharedKey } from "../../core/settings/shared-settings.ts";
 import type { Grouping } from "../../core/spec/system.ts";
 import { chooseSeed } from "../../runs/seeds.ts";
 import { readGroupings } from "../../study/planning/groupings.ts";
-import { metricsIn, type ReadRunOptions, readWarmUp, type WarmUp } from "../../study/planning/options.ts";
+import {
+  MIN_RUNS,
+  metricsIn,
+  type ReadRunOptions,
+  readWarmUp,
+  type WarmUp,
+} from "../../study/planning/options.ts";
 import { SettingReader } from "../setting-reader.ts";
 
 export interface Run {
@@ -70,6 +76,10 @@ export function readRun(reader: SettingReader, decision: number | null, withClie
     throw new UsageError(`${where}: the settings runs and replications are aliases, so give only one`);
   const replications = reader.number(name) ?? null;
   if (replications !== null) reader.rejectIfSet(["precision"], `with ${name}`);
+  if (decision !== null && (replications ?? MIN_RUNS) < MIN_RUNS)
+    throw new DomainError(
+      `${where}: ${name} must be >= ${MIN_RUNS} for a protocol that decides only once, got ${replications}`,
+    );
   const precision = replications === null ? (reader.number("precision") ?? null) : null;
   if (decision !== null)
     reader.rejectIfSet(["measure", "by", "horizon", "duration"], "for a protocol that decides only once");

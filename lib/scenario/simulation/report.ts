@@ -21,6 +21,7 @@ import type { ShownMetric, SimulateOutcome } from "../../study/experiments/singl
 import { GENERAL_NAMES, isCountedShare, LATENCY_NAMES } from "../../study/metrics/metrics.ts";
 import { timesOf } from "../../study/planning/plan.ts";
 import { offeredRateNotes } from "../../study/results/load-notes.ts";
+import { samplesText } from "../../study/results/run-length-text.ts";
 import { placementText } from "../../study/sizing/zones.ts";
 import { columnUnit, headed, intervalText, plusMinus } from "../../study/tables/text-table.ts";
 import type { SimulateInput } from "../input.ts";
@@ -56,6 +57,7 @@ export function simulateJson(input: SimulateInput, outcome: SimulateOutcome): ob
     bottleneck: outcome.bottleneck,
     unfinished: outcome.unfinished,
     replications,
+    ...(outcome.batches && { batches: outcome.batches }),
     operations,
     ...timesOf(outcome),
     warmUp,
@@ -149,7 +151,7 @@ export function simulateText(input: SimulateInput, outcome: SimulateOutcome): st
 
 function runText(
   { decidesOnce }: SimulateInput,
-  { replications, operations, duration, warmUp, warmUpUntil }: SimulateOutcome,
+  { replications, batches, operations, duration, warmUp, warmUpUntil }: SimulateOutcome,
 ): string {
   const counted = warmUp === 0 ? "" : `, after ${warmUp} warm-up requests`;
   const dropped = warmUpUntil
@@ -158,8 +160,9 @@ function runText(
   const length =
     operations === 0
       ? "without clients, each ending once the events being timed had occurred"
-      : `of ${duration === undefined ? "" : `${formatQuantity(duration, "time", 3)} and about `}${operations} requests each${dropped}`;
-  return `${replications} ${decidesOnce ? "independent decisions" : "runs"} ${length}; 95% confidence intervals`;
+      : `of ${duration === undefined ? "" : `${formatQuantity(duration, "time", 3)} and about `}${operations} requests${replications > 1 ? " each" : ""}${dropped}`;
+  const runs = decidesOnce ? `${replications} independent decisions` : samplesText([{ replications }]);
+  return `${runs} ${length}; 95% confidence intervals${batches ? ` from ${batches} batches` : ""}`;
 }
 
 /** Explains why there is no steady state. Returns no lines if there is one. */

@@ -85,7 +85,7 @@ async function runSteady(
   const first = await blocking(() =>
     simulateRun(protocol, system, withClients ? workload : null, {
       seed: replicationSeed(seed, UNSWEPT_KEY, 0),
-      ...(withClients ? { warmUp: row.warmUp, operations: row.operations, ...timesOf(row) } : {}),
+      ...(withClients ? { warmUp: row.warmUp, ...firstBatchOf(row) } : {}),
       moments,
       ...(maxSeconds === null ? {} : { maxSeconds }),
     }),
@@ -99,6 +99,7 @@ async function runSteady(
     predictions: row.predictions,
     comparisons: row.comparisons,
     replications: row.replications,
+    ...(row.batches && { batches: row.batches }),
     operations: row.operations,
     ...timesOf(row),
     warmUp: row.warmUp,
@@ -111,6 +112,13 @@ async function runSteady(
     requests: countsOf(row),
     audits: row.replications * first.audits.length,
   };
+}
+
+/** Returns the length of a row's runs, or that of a batch, so that describing one long run does not double the wait. */
+function firstBatchOf(row: StudyRow): Pick<StudyRow, "operations" | "duration" | "warmUpUntil"> {
+  const part = row.replications / (row.batches ?? row.replications);
+  const duration = row.duration && { duration: part * row.duration };
+  return { operations: Math.ceil(part * row.operations), ...timesOf(row), ...duration };
 }
 
 const countsOf = ({ requests, answers, refused, unanswered, starved }: RequestCounts): RequestCounts => ({

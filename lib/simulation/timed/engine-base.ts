@@ -353,10 +353,12 @@ export abstract class EngineBase {
    * workload.
    */
   utilisation(): Busy {
-    const to = this.before === null ? this.end : this.now;
-    const from = this.before?.time ?? 0;
-    const { before } = this;
-    const after = this.busyUntil(to);
+    return this.utilisationBetween(this.before, this.busyUntil(this.before === null ? this.end : this.now));
+  }
+
+  /** Returns the utilizations between two results of `busyUntil`. Null stands for the start of the run. */
+  utilisationBetween(before: Busy | null, after: Busy): Busy {
+    const [from, to] = [before?.time ?? 0, after.time];
     const share = (name: "cpu" | "egress" | "ingress" | "disk"): number[] =>
       after[name].map((busy, node) =>
         // Egress busy time is an estimate (see `sentUntil`), so the difference can be slightly negative.
@@ -372,7 +374,7 @@ export abstract class EngineBase {
   }
 
   /** Returns each resource's busy seconds up to `time`, excluding work reserved beyond it. */
-  protected busyUntil(time: number): Busy {
+  busyUntil(time: number): Busy {
     const { network } = this;
     const upTo = (busy: number, free: number): number =>
       free > time ? Math.max(0, busy - (free - time)) : busy;

@@ -66,6 +66,9 @@ export interface LoadProfile {
 
 /** Fractions of the measured requests after which a sample is taken. */
 export const SAMPLED_AT = [0, 0.5, 0.75, 1] as const;
+/** Returns those fractions for a run with batches, which is sampled after each quarter of each batch. */
+export const samplesFor = (batches: number): readonly number[] =>
+  batches === 1 ? SAMPLED_AT : Array.from({ length: 4 * batches + 1 }, (_, i) => i / (4 * batches));
 /** Names of the resources that the engine manages. */
 export const MACHINE_RESOURCES: readonly string[] = [
   "CPU",

@@ -5,36 +5,61 @@ import type { Clients } from "./clients/clients.ts";
 import { SerialUse } from "./clients/serial-use.ts";
 import type { TimedEngine } from "./engine.ts";
 import {
+  type ArrivalParts,
   type LoadProfile,
   type LoadSample,
   MACHINE_RESOURCES,
   profileOf,
   type Reading,
   SAMPLED_AT,
+  samplesFor,
 } from "./load-watch.ts";
 
 const [CPU, EGRESS, INGRESS, DISK, WINDOW] = MACHINE_RESOURCES;
 
-/** Starts sampling a run. Returns a function that summarizes the samples after the run. */
+/** The load of a whole run, and of each of its batches if it has several. */
+export interface Loads {
+  readonly whole: LoadProfile;
+  readonly batches: readonly LoadProfile[];
+}
+
+/**
+ * Starts sampling a run. Returns a function that summarizes the samples after the run.
+ *
+ * @param onBorder called when a batch begins or ends, if there are several
+ */
 export function watchLoad(
   engine: TimedEngine,
   protocol: AnyProtocol,
   clients: Clients | null,
-): () => LoadProfile | null {
+  onBorder: (time: number) => void,
+): () => Loads | null {
   if (clients === null) return () => null;
+  const { batches } = clients;
   const samples: LoadSample[] = [];
-  clients.onSample = (time) =>
+  clients.onSample = (time) => {
+    if (batches > 1 && samples.length % 4 === 0) onBorder(time);
     samples.push({
       time,
       readings: readingsOf(engine, protocol, time),
       open: engine.observations?.unfinished ?? {},
     });
+  };
   const roleOf = (node: NodeId): string | null => protocol.role?.(node, engine.settings) ?? null;
   if (protocol.isSerial) clients.serial = new SerialUse();
   return () => {
-    if (samples.length < SAMPLED_AT.length) return null;
+    if (samples.length < samplesFor(batches).length) return null;
     const serial = clients.serial?.utilization(clients.measuredSeconds);
-    return { ...profileOf(samples, clients.byArrival, roleOf), ...(serial && { serial }) };
+    const profile = (first: number, count: number, byArrival: ArrivalParts): LoadProfile => {
+      const own = batches === 1 ? samples : SAMPLED_AT.map((part) => samples[4 * (first + part * count)]);
+      return { ...profileOf(own, byArrival, roleOf), ...(serial && { serial }) };
+    };
+    return {
+      whole: profile(0, batches, clients.byArrival),
+      batches: Array.from({ length: batches > 1 ? batches : 0 }, (_, i) =>
+        profile(i, 1, clients.byArrivalIn(i)),
+      ),
+    };
   };
 }
 

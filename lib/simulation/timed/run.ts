@@ -22,6 +22,7 @@ import { checkRecoveryMetric } from "../recovery-metric-names.ts";
 import { checkCalls } from "../supported-calls.ts";
 import { TimeUntilWatch } from "../time-until.ts";
 import { type Audit, auditsOf } from "./audits.ts";
+import { type Batch, watchBatches } from "./batches.ts";
 import { Clients, type Completion } from "./clients/clients.ts";
 import { withSerialUse } from "./clients/serial-engine.ts";
 import type { Unserved } from "./clients/unserved.ts";
@@ -34,7 +35,6 @@ import type { FaultMark, FaultSpan, LeaderSpan } from "./faults/fault-log.ts";
 import { RecoveryTimes } from "./faults/recovery-times.ts";
 import { HistoryRecorder, type HistoryRow, type HistorySink } from "./history.ts";
 import type { LoadProfile } from "./load-watch.ts";
-import { watchLoad } from "./readings.ts";
 import { SteppedRun } from "./stepped-run.ts";
 import { Tracer } from "./tracer.ts";
 
@@ -58,6 +58,8 @@ export interface SimulateOptions {
   readonly duration?: number | undefined;
   /** Virtual time, in seconds, before which the clients send nothing. Defaults to 0. */
   readonly idleUntil?: number | undefined;
+  /** Divides the measured requests into consecutive batches, which the result then describes one by one. */
+  readonly batches?: { readonly count: number; onBorder(): void } | undefined;
   /** Receives each measured operation as it ends. */
   readonly completion?: Completion;
   /** Receives each sample of the protocol's `observed` metrics. */
@@ -129,6 +131,7 @@ const OPTIONS: readonly (keyof SimulateOptions)[] = [
     "warmUpUntil",
     "duration",
     "idleUntil",
+    "batches",
   ] as const),
 ];
 
@@ -171,6 +174,8 @@ export interface RunResult {
   };
   /** Backlogs and resource use. Null without clients, or if the run ended before all requests were sent. */
   readonly load: LoadProfile | null;
+  /** Absent unless the option `batches` was given and all requests were sent. */
+  readonly batches?: readonly Batch[];
   /** Number of requests sent before measuring started. */
   readonly warmUp: number;
   /** Number of measured requests that were sent. */
@@ -255,7 +260,17 @@ export function simulateRun(
     checkNumber(where, "duration", duration, { dimension: "time", above: 0, meaning: "duration" });
   const entry = protocol.clientMessages ? "client" : protocol.entry;
   const expected = longestRtt(system.network, "sites") + (protocol.stay?.(system.settings) ?? 0);
-  const measuring = { warmUp, warmUpUntil, measured, duration, idleUntil, expected, history, completion };
+  const measuring = {
+    warmUp,
+    warmUpUntil,
+    measured,
+    duration,
+    idleUntil,
+    expected,
+    history,
+    completion,
+    batches: options.batches?.count,
+  };
   const clients = workload === null ? null : new Clients(system, workload, entry, streams, measuring);
   const tracer = options.attribution ? new Tracer() : null;
   const retry = workload?.retry ?? null;
@@ -286,7 +301,10 @@ export function simulateRun(
   moments.listenTo(engine, onLast);
   afterFaults.listenTo(engine, clients, onLast);
   recorder?.listenTo(engine, clients);
-  const loadProfile = watchLoad(engine, protocol, clients);
+  const measuredLoad = watchBatches(engine, protocol, clients, () => {
+    history?.flush();
+    options.batches?.onBorder();
+  });
   const trace = (): SpaceTime | null =>
     recorder?.trace(system, `${protocol.name}, seed ${options.seed}`, options.shows) ?? null;
   try {
@@ -306,7 +324,7 @@ export function simulateRun(
   }
   const result = resultOf(protocol, engine, clients, history, audits, tracer);
   const own = { ...result.own, ...moments.times, ...afterFaults.times };
-  return { ...result, own, trace: trace(), load: loadProfile() };
+  return { ...result, own, trace: trace(), ...measuredLoad(result.throughput) };
 }
 
 function historyOf({ history = "stream", sink = checkRowTimes }: SimulateOptions): HistoryRecorder | null {

@@ -17,6 +17,7 @@ import { MACHINE_RESOURCES, type ResourceUse } from "../../simulation/timed/load
 import type { RunResult } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { startUpOf } from "../planning/run-lengths.ts";
+import { capacityByLaw } from "./demand-law.ts";
 import { capacityIn, overCycles, runSaturated, type SaturatedRun, withoutStalls } from "./saturated-run.ts";
 
 /** A run at the capacity, and what it found. */
@@ -28,6 +29,8 @@ export interface Saturation {
   readonly margin?: number;
   /** The resource that limits the capacity, or null if it is none that runs observe, as with a lock. */
   readonly limit: ResourceUse | null;
+  /** Present if the capacity follows from the utilization law, so that `run` need not reach it. */
+  readonly isByLaw?: true;
 }
 
 interface Subject {
@@ -66,14 +69,19 @@ const FIRST_SECONDS = 1e5;
 const LATE_PHASE = 0.9;
 
 /** A search that a worker can run. */
-export interface CapacityTask extends Task, Pick<Subject, "system" | "workload"> {}
+export interface CapacityTask extends Task, Pick<Subject, "system" | "workload"> {
+  /** Whether the utilization law may replace the search, which gives no confidence interval. */
+  readonly mayUseLaw?: true;
+}
 
 /**
  * Searches for the capacity of a system without temporary faults. If stalls are too rare for a run to span many of
  * them, it measures without them, and deducts their fraction of the time.
  */
-export function searchCapacity({ system, workload }: CapacityTask): Saturation {
+export function searchCapacity({ system, workload, mayUseLaw }: CapacityTask): Saturation {
   const subject = { protocol: protocolNamed(system.protocol), system, workload };
+  const byLaw = mayUseLaw && capacityByLaw(system, (users) => closedLoop(subject, users, 0));
+  if (byLaw) return byLaw;
   const { stalls } = system.cpu;
   const peak = peakOverCycle({ ...subject, system: withoutStalls(system) });
   if (stalls === undefined) return refined(subject, peak);

@@ -7,6 +7,7 @@ import { protocolNamed } from "../../protocols/index.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { type MeasureReference, ownMetricsOf } from "../metrics/metrics.ts";
 import { faultCycles } from "../planning/fault-cycles.ts";
+import { hasFixedDemand } from "./demand-law.ts";
 import { overCycles, recurringSystem, type SaturatedRun, steadySystem } from "./saturated-run.ts";
 import { type CapacityTask, type Saturation, searchCapacity } from "./saturation-search.ts";
 
@@ -41,10 +42,11 @@ export function withKnownCapacities<Result>(
 /**
  * Measures the capacity for a workload's mix of requests and clients. The arrival process does not matter.
  *
+ * @param isForLoad whether the capacity only sets a rate, so that the utilization law may give it
  * @throws UsageError if the system has no steady stream of requests
  * @throws DomainError if nothing limits the throughput, or if no request succeeds
  */
-export function saturationOf(given: SystemSpec, stated: WorkloadSpec): Saturation {
+export function saturationOf(given: SystemSpec, stated: WorkloadSpec, isForLoad = false): Saturation {
   const protocol = protocolNamed(given.protocol);
   const obstacle = obstacleOf(protocol, given, stated);
   if (obstacle !== null) throw new UsageError(`${protocol.name}: the capacity is not defined ${obstacle}`);
@@ -52,7 +54,11 @@ export function saturationOf(given: SystemSpec, stated: WorkloadSpec): Saturatio
   const { load: _, by: __, arrivals: ___, retry, ...mix } = stated;
   // Clients need their timeouts only to get past a node that is down.
   const workload = system.faults ? { ...mix, ...(retry && { retry }) } : { ...mix, timeout: null };
-  const task = { kind: "capacity", point: protocol.name, first: 0, seeds: [0], system, workload };
+  const mayUseLaw = isForLoad && hasFixedDemand(given, stated);
+  const task: CapacityTask = {
+    ...{ kind: "capacity", point: protocol.name, first: 0, seeds: [0], system, workload },
+    ...(mayUseLaw && { mayUseLaw }),
+  };
   return keptCapacity(task, () => search(task));
 }
 

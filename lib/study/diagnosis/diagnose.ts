@@ -9,6 +9,7 @@ import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { Demand } from "../../simulation/capacity.ts";
 import type { Interval } from "../../statistics/interval.ts";
+import { lawWarnings } from "../capacity/demand-law.ts";
 import { hardwareWarnings } from "../costs/run-cost.ts";
 import {
   countRequests,
@@ -20,6 +21,7 @@ import {
 import type { Replication } from "../estimation/task.ts";
 import { isPermanent } from "../planning/fault-cycles.ts";
 import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
+import { areCorrelated, CORRELATED_BATCHES, growthOverBatches, unsettledBatches } from "./batches.ts";
 import { STATE_WARNINGS } from "./caveats.ts";
 import { coversCycles, hasDrained, periodsOf } from "./cycles.ts";
 import { demandsOf, overloadText, provenOverload } from "./demand.ts";
@@ -120,6 +122,8 @@ export function diagnose(runs: Runs, limit: string | null = null): Diagnosis {
     unfinished: metrics.unfinishedOf(runs),
     warnings: [
       ...runWarnings(runs, steadiness, overloaded),
+      ...(hasMeans(steadiness.state) && areCorrelated(runs) ? [CORRELATED_BATCHES] : []),
+      ...lawWarnings(runs.workload, resources.find(({ batches }) => !batches)?.utilization),
       ...setupWarnings(runs),
       ...hardwareWarnings(runs.system),
       ...(limit === null ? transportWarnings(runs, steadiness.state === "unstable") : []),
@@ -174,8 +178,13 @@ function stateOf(
   // Longer runs would not serve a starved client.
   if (starved !== null && (load === null || load.state === "unsettled"))
     return { state: "partly answered", reason: starved.message };
+  if (runs.wholes && load?.state === "unsettled") return { ...load, reason: tooShortForBatches(runs) };
   return load ?? partlyAnswered(runs) ?? STEADY;
 }
+
+/** The tests speak of runs where they mean batches, so one reason replaces all of theirs. */
+const tooShortForBatches = ({ wholes = [] }: Runs): string =>
+  `a run of ${requestsIn(wholes[0])} requests is too short for batches that are steady and independent; measure more operations after a longer warm-up`;
 
 /** Adds to an unsettled state that an open loop keeps a resource busy all the time, so that longer runs may not help. */
 function atCapacity(
@@ -211,6 +220,8 @@ function loadState(
   const cause = busiest && rootCause(busiest, resources);
   const overload = (symptom: string | null): Steadiness | null =>
     symptom === null ? null : unstable(`${symptom}${causeText(busiestOf(runs, cause))}`);
+  const across = overload(growthOverBatches(runs));
+  if (across !== null) return across;
   const silent = runs.replications.findIndex(({ halves }) => halves === null);
   if (silent >= 0)
     return overload(latency.starvation(runs)) ?? collapse(runs) ?? noAnswers(runs, silent, cause);
@@ -249,6 +260,7 @@ function loadState(
     metricState(runs, resources, overload) ??
     (backlog === null ? null : unstable(backlog)) ??
     latency.cutShort(runs) ??
+    unsettledBatches(runs) ??
     (coversCycles(runs) ? null : latency.latencyDrift(runs)) ??
     (losses === 0
       ? null

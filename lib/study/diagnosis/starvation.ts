@@ -11,7 +11,8 @@ const MAX_NAMED = 6;
 const FEW_USERS = 0.05;
 
 /** Returns the warning about starved clients, or null if there are none. */
-export function starvationWarning({ replications }: Runs): Warning | null {
+export function starvationWarning(runs: Runs): Warning | null {
+  const replications = runs.wholes ?? runs.replications;
   const affected = starvedIn(replications).filter((run) => run.length > 0);
   if (affected.length === 0) return null;
   const all = affected.flat();

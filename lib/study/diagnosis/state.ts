@@ -41,6 +41,8 @@ export const unsettled = (cause: string, isImproving = false): Steadiness => ({
 /** The runs of one point, with the metrics and precision that were requested. */
 export interface Runs {
   readonly replications: readonly Replication[];
+  /** Present if `replications` are consecutive batches. It holds the runs that they come from. */
+  readonly wholes?: readonly Replication[];
   readonly system: SystemSpec;
   readonly workload: WorkloadSpec;
   /** Number of measured requests per run, not counting the `warmUp` requests that precede them. */

@@ -12,27 +12,24 @@ import { LinearizabilityMonitor } from "../../checkers/linearizability/lineariza
 import { SessionMonitor } from "../../checkers/session-monitor.ts";
 import { StalenessMonitor } from "../../checkers/staleness-monitor.ts";
 import { TimeOrderMonitor } from "../../checkers/time-order.ts";
-import { Memo } from "../../core/collections/memo.ts";
 import { DomainError } from "../../core/errors.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { simulateOneOfMany } from "../../runs/long-runs.ts";
 import { type Outcome, runSeeds, type Work } from "../../runs/task.ts";
-import { type Counts, talliesOf } from "../../simulation/custom-metrics.ts";
+import { type Counts, combined, talliesOf } from "../../simulation/custom-metrics.ts";
 import { type AnyProtocol, isolationOf, replySemanticsOf } from "../../simulation/protocol.ts";
+import type { Batch } from "../../simulation/timed/batches.ts";
 import { OK } from "../../simulation/timed/history.ts";
 import type { RunResult, SimulateOptions } from "../../simulation/timed/run.ts";
-import { type Attribution, PARTS } from "../../simulation/timed/tracer.ts";
-import { Halves } from "../../statistics/halves.ts";
-import { cleared, LatencyHistogram } from "../../statistics/histogram.ts";
-import { Moments } from "../../statistics/moments.ts";
 import { capacityIn, runSaturated } from "../capacity/saturated-run.ts";
 import { costsOf } from "../costs/run-cost.ts";
 import type { ScalarName } from "../metrics/metrics.ts";
 import { hungRequest } from "./hung-request.ts";
 import { warmUpJit } from "./jit-warm-up.ts";
 import { outcomeOfTask, protocolOf } from "./protocol-run.ts";
+import { Recorder } from "./recorder.ts";
 import { withTagFractions } from "./tag-fractions.ts";
-import type { LatencySample, Pilot, Replication, ReplicationTask, TaskResult } from "./task.ts";
+import type { Pilot, Replication, ReplicationTask, TaskResult } from "./task.ts";
 
 /** Executes the runs of a task in order, stopping at the first one that hits a limit or fails. */
 export function runTask(task: ReplicationTask): TaskResult {
@@ -57,116 +54,6 @@ export const replications: Work<ReplicationTask, Replication | Pilot> = {
 
 /** Variant of `replications` for workers that will simulate many operations. */
 export const longReplications: typeof replications = { ...replications, name: "runLongTask" };
-
-/**
- * Histograms by metric, which all runs of this thread reuse. Growing a new histogram would take a tenth of a
- * short run's time.
- */
-const histograms = new Memo<LatencyHistogram>(32);
-
-class LatencyRecorder {
-  readonly moments: Moments;
-  readonly histogram: LatencyHistogram;
-
-  /** @param metric identifies the metric among those of one run */
-  constructor(metric: string, moments = new Moments()) {
-    this.moments = moments;
-    this.histogram = cleared(histograms.get(metric, () => new LatencyHistogram()));
-  }
-
-  add(latency: number): void {
-    this.moments.add(latency);
-    this.histogram.record(latency);
-  }
-
-  get sample(): LatencySample {
-    return { moments: this.moments.toJSON(), histogram: this.histogram.toJSON() };
-  }
-
-  copyAs(metric: string): LatencyRecorder {
-    const copy = new LatencyRecorder(metric, Moments.fromJSON(this.moments.toJSON()));
-    copy.histogram.merge(this.histogram);
-    return copy;
-  }
-}
-
-/** Minimum number of values of an observed metric that a trend test needs. */
-const MIN_VALUES_FOR_TREND = 40;
-/** Number of batches in which the values of an observed metric are summed. */
-const TREND_BATCHES = 256;
-
-/** Records each measured operation as it completes. */
-class Recorder {
-  readonly commit = new LatencyRecorder("commit");
-  /**
-   * Client latencies, or null as long as they are identical to the commit latencies, as with colocated
-   * clients. Recording both kinds of latency would slow a run by 5%.
-   */
-  private client: LatencyRecorder | null = null;
-  readonly counts = [0, 0, 0];
-  readonly parts = new Float64Array(PARTS.length);
-  traced = 0;
-  partsError = 0;
-  /** Client latencies of successful operations, in completion order. */
-  readonly inOrder: Halves;
-
-  constructor(operations: number) {
-    this.inOrder = new Halves(operations);
-  }
-
-  private readonly observed = new Map<string, { readonly all: LatencyRecorder; readonly inOrder: Halves }>();
-
-  /** Records a value of a protocol-specific metric. */
-  observe(name: string, value: number): void {
-    let recorder = this.observed.get(name);
-    if (recorder === undefined) {
-      recorder = { all: new LatencyRecorder(`observed ${name}`), inOrder: new Halves(TREND_BATCHES) };
-      this.observed.set(name, recorder);
-    }
-    recorder.all.add(value);
-    recorder.inOrder.add(value);
-  }
-
-  get observations(): Pick<Replication, "observed" | "quarters"> {
-    if (this.observed.size === 0) return {};
-    const metrics = [...this.observed];
-    const long = metrics.filter(([, { all }]) => all.moments.count >= MIN_VALUES_FOR_TREND);
-    return {
-      observed: Object.fromEntries(metrics.map(([name, { all }]) => [name, all.sample])),
-      quarters: Object.fromEntries(long.map(([name, { inOrder }]) => [name, inOrder.parts(4) as number[]])),
-    };
-  }
-
-  add(commit: number, client: number, outcome: number, attribution: Attribution | null): void {
-    this.counts[outcome]++;
-    if (outcome !== OK) return;
-    this.inOrder.add(client);
-    if (commit !== client) this.client ??= this.commit.copyAs("client");
-    this.commit.add(commit);
-    this.client?.add(client);
-    if (attribution !== null) this.attribute(client, attribution);
-  }
-
-  /**
-   * The recorded commit and client latencies. If the two are identical, they share one sample object. The
-   * object stays shared after transfer from a worker, so its estimates are computed only once.
-   */
-  get latencies(): Replication["latencies"] {
-    const commitLatency = this.commit.sample;
-    return { commitLatency, clientLatency: this.client?.sample ?? commitLatency };
-  }
-
-  private attribute(client: number, attribution: Attribution): void {
-    let sum = 0;
-    for (let i = 0; i < PARTS.length; i++) {
-      const seconds = attribution[PARTS[i]];
-      this.parts[i] += seconds;
-      sum += seconds;
-    }
-    this.traced++;
-    this.partsError = Math.max(this.partsError, Math.abs(sum - client));
-  }
-}
 
 /**
  * Checks a run's history as it is recorded. A checker either throws on a violation, which fails the whole
@@ -264,11 +151,16 @@ function measuresOf(
 function runReplication(task: ReplicationTask, seed: number): Replication {
   const recorder = new Recorder(task.operations);
   const protocol = protocolOf(task);
-  const withClients = hasClients(task.workload);
   const { counted, ...checker }: HistoryChecker = task.histories
     ? historyChecker(protocol, task)
     : NO_HISTORY;
-  const run = simulateOneOfMany(protocol, task.system, withClients ? task.workload : null, {
+  const { batches: count = 0 } = task;
+  const parts = Array.from(
+    { length: count },
+    (_, i) => new Recorder(Math.ceil(task.operations / count), ` ${i}`),
+  );
+  const atBorders: (Counts | undefined)[] = [];
+  const run = simulateOneOfMany(protocol, task.system, hasClients(task.workload) ? task.workload : null, {
     ...checker,
     guard: "sample",
     seed,
@@ -276,25 +168,78 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
     warmUpUntil: task.warmUpUntil ?? 0,
     operations: task.operations,
     duration: task.duration,
+    batches: count === 0 ? undefined : { count, onBorder: () => atBorders.push(counted?.()) },
     attribution: task.attribution,
     maxEvents: task.maxEvents,
     ...(task.moments === undefined ? {} : { moments: task.moments }),
     ...(task.maxSeconds === null ? {} : { maxSeconds: task.maxSeconds }),
-    observation: (name, value) => recorder.observe(name, value),
-    completion: (commit, client, _isRead, outcome, attribution) =>
-      recorder.add(commit, client, outcome, attribution),
+    observation: (name, value) => {
+      recorder.observe(name, value);
+      if (count > 0) parts[Math.max(0, Math.min(count, atBorders.length) - 1)].observe(name, value);
+    },
+    completion: (commit, client, _isRead, outcome, attribution, _sentAt, batch) => {
+      recorder.add(commit, client, outcome, attribution);
+      if (count > 0) parts[batch].add(commit, client, outcome, attribution);
+    },
   });
+  const whole = summaryOf(task, run, recorder, counted?.(), count === 0 ? seed : null);
+  const hung = run.isCut && protocol.isUserDefined && hungRequest(protocol, task, seed, run);
+  const batches = run.batches?.map((batch, i): Replication => {
+    const [from, to] = [atBorders[i], atBorders[i + 1]];
+    const own = asRun(run, batch, parts[i]);
+    const summary = summaryOf(task, own, parts[i], to && combined(to, -1, from), Math.abs(seed - i));
+    // In the order of completion, slow requests would come last in every batch.
+    return { ...summary, ...hung, seconds: run.seconds, eighths: batch.load?.byArrival.latency ?? null };
+  });
+  return { ...whole, ...hung, ...(batches && { batches }) };
+}
+
+/** Presents a batch as a run. */
+function asRun(
+  run: RunResult,
+  { issued, messages, ...batch }: Batch,
+  { counts, observations }: Recorder,
+): RunResult {
+  const means = Object.keys(run.unfinished).map((name) => [
+    name,
+    observations.observed?.[name]?.moments.mean ?? Number.NaN,
+  ]);
+  const isLast = batch.load === run.batches?.at(-1)?.load;
+  return {
+    ...run,
+    ...batch,
+    own: { ...batch.own, ...Object.fromEntries(means) },
+    operations: { ...run.operations, issued },
+    messages: { ...run.messages, sent: messages },
+    isCut: run.isCut && counts[0] + counts[1] + counts[2] < batch.measured,
+    unfinished: isLast ? run.unfinished : {},
+    untraced: isLast ? run.untraced : 0,
+  };
+}
+
+/**
+ * Reduces a run to the summary that a study keeps.
+ *
+ * @param counts those of the history's checker
+ * @param seed that of the second run, which measures the capacity if it is wanted, or null to leave it out
+ */
+function summaryOf(
+  task: ReplicationTask,
+  run: RunResult,
+  recorder: Recorder,
+  counts: Counts | undefined,
+  seed: number | null,
+): Replication {
   const [ok, failed, unknown] = recorder.counts;
   const { traced, parts } = recorder;
-  const cut = run.isCut;
   return withTagFractions(task, {
     latencies: recorder.latencies,
     // Without clients, throughput is undefined rather than zero.
-    scalars: { ...scalarsOf(task, run), ...(withClients ? {} : { throughput: Number.NaN }) },
+    scalars: { ...scalarsOf(task, run), ...(hasClients(task.workload) ? {} : { throughput: Number.NaN }) },
     ...recorder.observations,
-    ...withOwn(measuresOf(protocol, run, counted?.()), {
+    ...withOwn(measuresOf(protocolOf(task), run, counts), {
       ...costsOf(task.system, run),
-      ...capacityOf(task, seed),
+      ...(seed !== null && capacityOf(task, seed)),
     }),
     halves: recorder.inOrder.means,
     eighths: recorder.inOrder.parts(8),
@@ -303,8 +248,7 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
     postponedTimeouts: run.postponedTimeouts,
     orderDelay: run.orderDelay,
     seconds: run.seconds,
-    cut,
-    ...(cut && protocol.isUserDefined && hungRequest(protocol, task, seed, run)),
+    cut: run.isCut,
     ...(run.changedMessage && { changedMessage: run.changedMessage }),
     ok,
     failed,

@@ -21,6 +21,8 @@ export interface ReplicationTask extends SystemTask {
   readonly operations: number;
   /** See `PointPlan.duration`. */
   readonly duration?: number;
+  /** See `PointPlan.batches`. */
+  readonly batches?: number;
   readonly attribution: boolean;
   /** Whether to record and check the history of client operations. */
   readonly histories: boolean;
@@ -100,6 +102,8 @@ export interface Replication {
   /** Whether any disk, egress link, or ingress link was used. */
   readonly used: { readonly disk: boolean; readonly egress: boolean; readonly ingress: boolean };
   readonly events: number;
+  /** The summaries of the run's consecutive batches. Absent unless the task asks for them. */
+  readonly batches?: readonly Replication[];
 }
 
 /** Client latencies of a pilot run, in completion order. */

@@ -15,7 +15,7 @@ import { type PrecisionPlan, precisionPlan } from "../../statistics/sequential.t
 import { wantsCapacity } from "../capacity/saturation.ts";
 import { exceedsCapacity, floodOf, provenOverload } from "../diagnosis/demand.ts";
 import { type Diagnosis, diagnose } from "../diagnosis/diagnose.ts";
-import { hasMeans, type Runs } from "../diagnosis/state.ts";
+import { hasMeans } from "../diagnosis/state.ts";
 import {
   BRIEF_PRECISION_FACTOR,
   briefLength,
@@ -25,7 +25,6 @@ import {
 import { ControlVariates, PILOT_RUNS, supportsControlVariates } from "../estimation/control-variates.ts";
 import { intervalOf } from "../estimation/estimates.ts";
 import { operationsForTails } from "../estimation/rare-tails.ts";
-import { requestsIn } from "../estimation/requests.ts";
 import {
   coversRow,
   hasOpenLengths,
@@ -42,7 +41,8 @@ import type { IdleMachines } from "../planning/idle-machines.ts";
 import { hasFixedLength, MIN_RUNS, type RunSettings } from "../planning/options.ts";
 import { built, lengthened, type PointPlan } from "../planning/plan.ts";
 import { queuesOf } from "../planning/run-lengths.ts";
-import { findWarmUp, refuseIdle, runRound, seedOf, withMeasuredRate } from "./rounds.ts";
+import { runInBatches, runOnlyOnce } from "./batched-run.ts";
+import { findWarmUp, refuseIdle, runRound, runsOf, seedOf, withMeasuredRate } from "./rounds.ts";
 
 /** The study-wide state needed to run a point. */
 export interface RunContext {
@@ -83,7 +83,10 @@ export interface PointOutcome {
   readonly plan: PointPlan;
   /** Number of warm-up operations discarded from each run. */
   readonly warmUp: number;
+  /** The independent runs, or the batches that stand in for them. */
   readonly replications: readonly Replication[];
+  /** The runs that those batches come from. Absent without batches. */
+  readonly wholes?: readonly Replication[];
   readonly diagnosis: Diagnosis;
   readonly precisionReached: boolean;
   /** Control variates for the mean latencies, or null if they are disabled or do not apply. */
@@ -132,14 +135,18 @@ export async function runPoint(planned: PointPlan, context: RunContext): Promise
     hasOpenLengths(settings) &&
     context.isSettled === undefined &&
     !wantsCapacity(context.measures, plan.protocol)
-      ? ((await runShort(plan, context)) ?? (await runOverloaded(plan, context, begun)))
+      ? ((await runShort(plan, context)) ??
+        (await runOnlyOnce(plan, context)) ??
+        (await runOverloaded(plan, context, begun)))
       : await runBriefly(plan, context);
   if (early !== null) return early;
   let current = plan;
   for (let longer = 0; ; longer++) {
     const isCheap = costFactorOf(plan.system, current.operations) < LENGTHEN;
     const canLengthen = !hasFixedLength(settings) && longer < maxLengthenings(plan) && isCheap;
-    const outcome = await runAtLength(current, context, LENGTHEN ** longer, canLengthen, begun.splice(0));
+    const outcome = await (plan.batches
+      ? runBatchesAtLength(current, context, canLengthen)
+      : runAtLength(current, context, LENGTHEN ** longer, canLengthen, begun.splice(0)));
     if (outcome !== null) return outcome;
     const warmUp =
       settings.warmUp === null && current.warmUp !== null
@@ -149,28 +156,19 @@ export async function runPoint(planned: PointPlan, context: RunContext): Promise
   }
 }
 
+/** Like `runAtLength`, for a fixed number of runs with batches. */
+async function runBatchesAtLength(
+  plan: PointPlan,
+  context: RunContext,
+  canLengthen: boolean,
+): Promise<PointOutcome | null> {
+  const outcome = await runInBatches(plan, context, context.settings.minReplications, canLengthen);
+  return outcome.diagnosis.state === "unsettled" && canLengthen ? null : outcome;
+}
+
 /** A repeating schedule starts without a warm-up, and then gets one period. */
 const longerWarmUp = ({ workload: { arrivals }, operations }: PointPlan, warmUp: number): number =>
   warmUp === 0 && arrivals.process === "schedule" && arrivals.every !== null ? operations : warmUp * LENGTHEN;
-
-/** Collects the facts that the diagnosis of a point needs. */
-export function runsOf(
-  plan: PointPlan,
-  { measures, settings: { precision, level } }: RunContext,
-  replications: readonly Replication[],
-  warmUp: number,
-  canLengthen: boolean,
-): Runs {
-  const { system, workload, duration } = plan;
-  const lengths = { operations: operationsIn(plan, replications), warmUp, ...(duration && { duration }) };
-  return { replications, system, workload, ...lengths, measures, precision, level, canLengthen };
-}
-
-/** Returns the mean number of requests that a point's runs measure. */
-export const operationsIn = ({ operations, duration }: PointPlan, runs: readonly Replication[]): number =>
-  duration === undefined || runs.length === 0
-    ? operations
-    : Math.round(runs.reduce((sum, run) => sum + requestsIn(run), 0) / runs.length);
 
 /** Adds runs until there are `count` of them, and diagnoses them. */
 async function runUpTo(
@@ -245,7 +243,8 @@ async function runBriefly(plan: PointPlan, context: RunContext): Promise<PointOu
   const { measures, settings } = context;
   const { minReplications, precision, level, quantiles, minOperations } = settings;
   const { warmUp } = plan;
-  if (minOperations === undefined || warmUp === null || !canBeBrief(plan, measures)) return null;
+  if (minOperations === undefined || warmUp === null || plan.batches || !canBeBrief(plan, measures))
+    return null;
   const brief = { ...plan, warmUp, operations: briefLength(plan, minOperations, quantiles) };
   if (cyclesOf(plan.system).length > 0) return null;
   if (brief.operations >= plan.operations) return null;

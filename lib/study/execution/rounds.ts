@@ -8,6 +8,7 @@ import { errorOf, type Outcome } from "../../runs/task.ts";
 import { mser5 } from "../../statistics/warm-up.ts";
 import { steadySystem, withoutStalls } from "../capacity/saturated-run.ts";
 import { capacityRunOf, wantsCapacity } from "../capacity/saturation.ts";
+import type { Runs } from "../diagnosis/state.ts";
 import { requestsIn } from "../estimation/requests.ts";
 import type { Pilot, Replication, ReplicationTask } from "../estimation/task.ts";
 import { cyclesOf } from "../planning/cycles.ts";
@@ -92,6 +93,7 @@ export function taskOf(
     warmUp: round.warmUp,
     ...timesOf(plan),
     operations: plan.operations,
+    ...(plan.batches && { batches: plan.batches }),
     attribution: settings.attribution,
     histories: settings.histories,
     ...(plan.moments.length === 0 || purpose === "pilot" ? {} : { moments: plan.moments }),
@@ -172,7 +174,11 @@ export async function withMeasuredRate(plan: PointPlan, context: RunContext): Pr
   if (plan.operations < MIN_STEADY_OPERATIONS || plan.warmUpUntil !== undefined) return plan;
   if (settings.duration === undefined && cyclesOf(system).length === 0) return plan;
   const operations = Math.max(PROBE_OPERATIONS, 4 * arrivals.clients);
-  const pilot = { ...plan, system: withoutStalls(steadySystem(system)), operations, moments: [] };
+  const pilot = {
+    ...withOperations(plan, operations),
+    system: withoutStalls(steadySystem(system)),
+    moments: [],
+  };
   const runs: Replication[] = [];
   await runRound(pilot, { ...context, measures: [] }, { first: 0, count: 1, warmUp: operations }, runs);
   // Requests that fail take time to simulate, too.
@@ -185,3 +191,26 @@ export async function withMeasuredRate(plan: PointPlan, context: RunContext): Pr
   // Under random disturbances, a fixed number of requests would end most runs in an undisturbed phase.
   return { ...plan, ...lengths, ...(isLonger && { duration: lengths.operations / rate }) };
 }
+
+/** Collects the facts that the diagnosis of a point needs. If it has batches, they count as its runs. */
+export function runsOf(
+  plan: PointPlan,
+  { measures, settings: { precision, level } }: RunContext,
+  replications: readonly Replication[],
+  warmUp: number,
+  canLengthen: boolean,
+): Runs {
+  const { system, workload, duration, batches = 1 } = plan;
+  const operations = operationsIn(
+    { ...plan, operations: Math.floor(plan.operations / batches) },
+    replications,
+  );
+  const lengths = { operations, warmUp, ...(duration && { duration: duration / batches }) };
+  return { replications, system, workload, ...lengths, measures, precision, level, canLengthen };
+}
+
+/** Returns the mean number of requests that a point's runs measure. */
+export const operationsIn = ({ operations, duration }: PointPlan, runs: readonly Replication[]): number =>
+  duration === undefined || runs.length === 0
+    ? operations
+    : Math.round(runs.reduce((sum, run) => sum + requestsIn(run), 0) / runs.length);

@@ -24,6 +24,8 @@ export interface ShownMetric {
 export interface SimulateOutcome
   extends RunTimes,
     Pick<StudyRow, "warnings" | "bottleneck" | "unfinished" | "predictions" | "comparisons"> {
+  /** See `StudyRow.batches`. */
+  readonly batches?: number;
   /**
    * How the simulation ended. The value is `steady` if a steady state was measured, and `decided` for a
    * protocol that decides only once, such as single-decree Paxos. Any other value explains why there is no

@@ -12,8 +12,8 @@ import { type Diagnosis, diagnose, UNDIAGNOSED } from "../diagnosis/diagnose.ts"
 import { hasMeans } from "../diagnosis/state.ts";
 import { ControlVariates, supportsControlVariates } from "../estimation/control-variates.ts";
 import type { Replication } from "../estimation/task.ts";
-import { LENGTHEN, LONGER_RUNS, type RunContext, runsOf } from "../execution/point-run.ts";
-import { refuseIdle, runRound, withMeasuredRate } from "../execution/rounds.ts";
+import { LENGTHEN, LONGER_RUNS, type RunContext } from "../execution/point-run.ts";
+import { refuseIdle, runRound, runsOf, withMeasuredRate } from "../execution/rounds.ts";
 import { costFactorOf } from "../planning/cycles.ts";
 import { hasFixedLength } from "../planning/options.ts";
 import { lengthened, type PointPlan } from "../planning/plan.ts";

@@ -56,7 +56,10 @@ export interface RunOptions {
   readonly minReplications?: number;
   /** Alias of `maxRuns`. */
   readonly maxReplications?: number;
-  /** Fixed number of runs of each point, at least 5. It replaces `precision`, `minRuns`, and `maxRuns`. */
+  /**
+   * Fixed number of runs of each point. It replaces `precision`, `minRuns`, and `maxRuns`. With fewer than 5, the
+   * confidence intervals come from consecutive batches, which needs a constant load and no temporary faults.
+   */
   readonly runs?: number;
   /** Alias of `runs`. */
   readonly replications?: number;
@@ -244,7 +247,13 @@ const WHERE = "study";
 /** The options that `duration` replaces. */
 const OTHER_LENGTHS = ["operations", "minOperations", "horizon"] as const;
 /** The default and the lowest value of `minRuns`. */
-export const MIN_RUNS: number = RUN_SETTINGS.runs.min;
+export const MIN_RUNS = 5;
+/** Number of batches that stand in for independent runs, if there are too few of those. */
+export const BATCHES = 10;
+
+/** Returns the number of batches into which each run is cut. */
+export const batchesOf = ({ minReplications }: Pick<RunSettings, "minReplications">): number =>
+  minReplications < MIN_RUNS ? Math.ceil(BATCHES / minReplications) : 1;
 export const DEFAULT_QUANTILES = [0.5, 0.9, 0.99];
 /** Minimum number of samples beyond a quantile in each run, as `sectionedQuantile` requires. */
 const MIN_TAIL_SAMPLES = 5;
@@ -295,7 +304,7 @@ export function readRunOptions(stated: RunOptions): RunSettings {
     workers: readWorkers(WHERE, given.workers),
     attribution: flag("attribution", given.attribution),
     histories: flag("histories", given.histories, true),
-    quantiles: readQuantiles(given.quantiles, operations),
+    quantiles: readQuantiles(given.quantiles, operations, batchesOf({ minReplications })),
     maxEvents: number("maxEvents", given.maxEvents ?? 1e8, { integer: true, min: 1 }),
     ...(given.horizon === undefined ? {} : { horizon: setting("horizon", given.horizon) }),
     measures: given.measure === undefined ? null : readMeasures(given),
@@ -317,7 +326,7 @@ export const hasFixedLength = ({ operations, duration }: RunSettings): boolean =
 function readRuns(given: RunOptions): Pick<RunSettings, "minReplications" | "maxReplications"> {
   const minName = usedOptionName(given, "minRuns", "minReplications");
   const maxName = usedOptionName(given, "maxRuns", "maxReplications");
-  const rule = { integer: true, min: MIN_RUNS } as const;
+  const rule = { integer: true, min: given[minName] === given[maxName] ? 1 : MIN_RUNS } as const;
   const minReplications = number(minName, given[minName] ?? MIN_RUNS, rule);
   const maxReplications = number(maxName, given[maxName] ?? Math.max(200, minReplications), rule);
   if (minReplications > maxReplications)
@@ -374,11 +383,15 @@ export function readWarmUp(where: string, given: number | string | WarmUp): Warm
 }
 
 /** Returns the fewest operations per run from which a quantile is estimated. */
-export const operationsFor = (p: number): number => Math.ceil(MIN_TAIL_SAMPLES / Math.min(p, 1 - p) - 1e-9);
+export const operationsFor = (p: number, batches = 1): number =>
+  batches * Math.ceil(MIN_TAIL_SAMPLES / Math.min(p, 1 - p) - 1e-9);
 
-function readQuantiles(given: readonly number[] | undefined, operations: number | null): number[] {
-  const fits = (p: number): boolean =>
-    operations === null || operations * Math.min(p, 1 - p) >= MIN_TAIL_SAMPLES - 1e-9;
+function readQuantiles(
+  given: readonly number[] | undefined,
+  operations: number | null,
+  batches: number,
+): number[] {
+  const fits = (p: number): boolean => operations === null || operations >= operationsFor(p, batches);
   if (given === undefined) return DEFAULT_QUANTILES.filter(fits);
   if (!Array.isArray(given))
     throw new DomainError(`${WHERE}: quantiles must be a list such as [0.5, 0.99], got ${show(given)}`);
@@ -386,7 +399,7 @@ function readQuantiles(given: readonly number[] | undefined, operations: number 
   for (const p of list) {
     if (fits(p)) continue;
     throw new DomainError(
-      `${WHERE}: operations must be >= ${operationsFor(p)} for quantile ${p}, got ${show(operations)}`,
+      `${WHERE}: operations must be >= ${operationsFor(p, batches)} for quantile ${p}, got ${show(operations)}`,
     );
   }
   return [...new Set(list)].sort((a, b) => a - b);
@@ -414,9 +427,10 @@ export function quantilesWith(settings: RunSettings, references: readonly Measur
     .filter(({ statistic }) => !labels.has(statistic))
     .map((reference) => {
       const p = Number((Number(reference.statistic.slice(1)) / 100).toPrecision(12));
-      if (settings.operations !== null && settings.operations * Math.min(p, 1 - p) < MIN_TAIL_SAMPLES - 1e-9)
+      const least = operationsFor(p, batchesOf(settings));
+      if (settings.operations !== null && settings.operations < least)
         throw new DomainError(
-          `${WHERE}: operations must be >= ${operationsFor(p)} for ${referenceText(reference)}, got ${settings.operations}`,
+          `${WHERE}: operations must be >= ${least} for ${referenceText(reference)}, got ${settings.operations}`,
         );
       return p;
     });

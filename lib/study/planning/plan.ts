@@ -15,8 +15,9 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { requireCalls } from "../../protocols/require-calls.ts";
 import { checkRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { momentsOf } from "../metrics/metrics.ts";
+import { checkBatches } from "./batches.ts";
 import { IdleError } from "./idle-machines.ts";
-import { MAX_OPERATIONS, MIN_STEADY_OPERATIONS, type RunSettings } from "./options.ts";
+import { batchesOf, MAX_OPERATIONS, MIN_STEADY_OPERATIONS, type RunSettings } from "./options.ts";
 import { pointText } from "./point-function.ts";
 import { type PointShape, type PointValue, pointKey, valuesOfParameter } from "./points.ts";
 import { plannedLengths } from "./run-lengths.ts";
@@ -49,6 +50,8 @@ export interface PointPlan {
   readonly operations: number;
   /** Seconds for which each run measures. If present, `operations` is only the expected number. */
   readonly duration?: number;
+  /** Number of consecutive batches of each run, which stand in for independent runs. Absent if there are enough of those. */
+  readonly batches?: number;
   /** Number of warm-up operations, or null if pilot runs will determine it. */
   readonly warmUp: number | null;
   /** Simulated time in seconds before which nothing is measured, even if the warm-up operations are done. */
@@ -59,7 +62,10 @@ export interface PointPlan {
 export const built = (plan: PointPlan): PointPlan => ({ ...plan });
 
 /** Returns a copy of a plan whose runs measure a given number of operations, even if they were planned by time. */
-export const withOperations = ({ duration: _, ...plan }: PointPlan, operations: number): PointPlan => ({
+export const withOperations = (
+  { duration: _, batches: __, ...plan }: PointPlan,
+  operations: number,
+): PointPlan => ({
   ...plan,
   operations,
 });
@@ -116,6 +122,8 @@ export function* planPoints(
     const rate = arrivals.process === "closed" ? null : arrivals.rate;
     const lengths = plannedLengths({ system, workload, point }, settings, quantiles, rate);
     const { operations, warmUp } = lengths;
+    const batches = batchesOf(settings);
+    if (batches > 1) checkBatches({ system, workload, point, operations }, settings.minReplications, batches);
     rejectOverlongRun(operations + (warmUp ?? 0), system, workload, point);
     // A run that waits for a recovery condition or for closed-loop clients has no known duration.
     if (!hasClients(workload)) {
@@ -137,6 +145,7 @@ export function* planPoints(
       moments,
       horizon: horizonOf(system, moments, horizon),
       ...lengths,
+      ...(batches > 1 && { batches }),
     });
   }
   return plans;
@@ -291,8 +300,8 @@ function backlogOf(
   return Number.isFinite(each) ? 4 * (count + 20) * each : 0;
 }
 
-/** Estimates the cost of one run as operations times nodes. The scheduler starts expensive points first. */
-export function costOf(plan: PointPlan): number {
+/** Estimates the cost of one run as operations times nodes. */
+export function costOf(plan: Pick<PointPlan, "operations" | "warmUp" | "nodes">): number {
   return (plan.operations + (plan.warmUp ?? plan.operations)) * plan.nodes;
 }
 

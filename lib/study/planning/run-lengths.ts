@@ -9,12 +9,12 @@ import { formatQuantity } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { coveringCycles, cyclesOf, isAffordable, type RunLengths } from "./cycles.ts";
 import { isPermanent } from "./fault-cycles.ts";
-import { MIN_STEADY_OPERATIONS, type RunSettings, type WarmUp } from "./options.ts";
+import { BATCHES, batchesOf, MIN_STEADY_OPERATIONS, type RunSettings, type WarmUp } from "./options.ts";
 import type { PointPlan } from "./plan.ts";
 import { pointText } from "./point-function.ts";
 
 export const MIN_OPERATIONS = 5000;
-const MIN_WARM_UP = 1000;
+export const MIN_WARM_UP = 1000;
 /**
  * Number of warm-up operations for each parallel queue, such as each server behind a load balancer. Every
  * queue starts empty and needs requests of its own to reach a steady state. If this number is too low, the
@@ -42,14 +42,17 @@ export function plannedLengths(
 
 function lengthsAt(
   plan: Pick<PointPlan, "system" | "workload" | "point">,
-  { duration, operations }: RunSettings,
+  settings: RunSettings,
   quantiles: readonly number[],
   rate: number | null,
 ): RunLengths {
+  const { duration, operations } = settings;
   const { system, workload } = plan;
   const isTimed = duration !== undefined && rate !== null && hasClients(workload);
   if (!isTimed && operations === null)
-    return defaultLengths(system, workload, quantiles, DEFAULT_LEAST, rate);
+    return batchesOf(settings) > 1
+      ? batchedLengths(system, workload, quantiles, batchesOf(settings), rate)
+      : defaultLengths(system, workload, quantiles, DEFAULT_LEAST, rate);
   const stated = isTimed
     ? timedLengths(plan, duration, rate)
     : {
@@ -118,23 +121,41 @@ export function readWarmUpText(text: string): WarmUp | null {
 const DEFAULT_LEAST: RunLengths = { warmUp: MIN_WARM_UP, operations: MIN_OPERATIONS };
 
 /**
+ * Returns the default lengths of a run with batches. All batches of a point have as many requests as five default
+ * runs of a system without slow time scales. Each batch spans the system's cycles, but only all of them together need to
+ * outlast the requests in flight.
+ */
+export function batchedLengths(
+  system: SystemSpec,
+  workload: WorkloadSpec,
+  quantiles: readonly number[],
+  batches: number,
+  rate?: number | null,
+): RunLengths {
+  const least = { warmUp: MIN_WARM_UP, operations: MIN_OPERATIONS / 2, share: 1 / BATCHES };
+  const { operations, duration, ...start } = defaultLengths(system, workload, quantiles, least, rate);
+  return { ...start, operations: batches * operations, ...(duration && { duration: batches * duration }) };
+}
+
+/**
  * Returns the default warm-up and run length, in operations.
  *
  * The warm-up must outlast the empty initial state. For example, at 20,000 requests per second and a round
  * trip of 200 ms, the first 4,000 requests arrive before any reply.
  *
- * @param least the lengths for a system without slow time scales
+ * @param least the lengths for a system without slow time scales. `share` scales the length that the requests in
+ *   flight call for.
  * @param rate requests per second, or null to leave out the system's cycles
  */
 export function defaultLengths(
   system: SystemSpec,
   workload: WorkloadSpec,
   quantiles: readonly number[] = [],
-  least: RunLengths = DEFAULT_LEAST,
+  least: RunLengths & { readonly share?: number } = DEFAULT_LEAST,
   rate: number | null = workload.arrivals.process === "closed" ? null : workload.arrivals.rate,
 ): RunLengths {
   const { arrivals } = workload;
-  let { warmUp, operations } = least;
+  let { warmUp, operations, share = 1 } = least;
   if (!hasClients(workload)) return { warmUp: 0, operations: system.network.placement.length };
   // Measure a recorded trace or a load schedule exactly once, in full.
   if (arrivals.process === "replay") return { warmUp: 0, operations: arrivals.instants.length };
@@ -151,13 +172,13 @@ export function defaultLengths(
     return { warmUp: 0, operations: arrivals.clients };
   if (arrivals.process === "closed") {
     warmUp = Math.max(warmUp, 4 * arrivals.clients);
-    operations = Math.max(operations, 20 * arrivals.clients);
+    operations = Math.max(operations, 20 * share * arrivals.clients);
   } else {
     const inFlight = arrivals.rate * (longestRtt(system.network, "sites") + (stay?.(system.settings) ?? 0));
     const burst = arrivals.process === "on-off" ? arrivals.rate * (arrivals.onMean + arrivals.offMean) : 0;
     const users = arrivals.process === "mixed" ? arrivals.clients : 0;
     warmUp = Math.max(warmUp, 3 * inFlight, 5 * burst, 4 * users);
-    operations = Math.max(operations, 5 * inFlight, 20 * burst, 20 * users);
+    operations = Math.max(operations, 5 * share * inFlight, 20 * burst, 20 * share * users);
   }
   const { caches, autoscaler } = startUpOf(system, workload);
   // Extend the warm-up to let an autoscaler adapt, but only if no fault could then occur during the warm-up.

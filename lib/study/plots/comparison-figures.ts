@@ -344,7 +344,7 @@ export function attributionPlot(result: ResultData, options: AttributionPlotOpti
 /** The simulated and the predicted latency components of one point, in seconds. */
 export interface BreakdownBar {
   readonly label: string;
-  readonly parts: RowAttribution["parts"];
+  readonly parts: Readonly<Record<Part, { readonly mean: number }>>;
   readonly model: Readonly<Partial<Record<Part, number>>> | undefined;
   /** Half-width of the confidence interval of the simulated total. */
   readonly halfWidth?: number | undefined;

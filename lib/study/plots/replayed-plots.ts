@@ -1,5 +1,6 @@
 /** The standard charts that need the latency of single requests: the distribution and the breakdown. */
 
+import { mean } from "simple-statistics";
 import { makeAxis } from "../../charts/axis.ts";
 import type { Chart } from "../../charts/chart.ts";
 import type { FigureText } from "../../charts/figure-text.ts";
@@ -10,8 +11,8 @@ import { extent } from "../../charts/ticks.ts";
 import { UsageError } from "../../core/errors.ts";
 import { asNote, type Note } from "../../core/warning.ts";
 import { OUTCOMES } from "../../simulation/timed/history.ts";
-import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
-import { type Interval, replicationInterval } from "../../statistics/interval.ts";
+import { PARTS } from "../../simulation/timed/tracer.ts";
+import { replicationInterval } from "../../statistics/interval.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { hasQuantiles, LATENCY_NAMES, quantileLabel, quantileOfLabel } from "../metrics/metrics.ts";
 import { predictedParts } from "../results/row.ts";
@@ -254,7 +255,9 @@ export function breakdownPlot(source: PlotSource, options: BreakdownPlotOptions 
   const notes = notesWith(
     [
       "Bars show the simulated mean time on the critical path of a request",
-      `Error bars show the ${percentOf(source)}% confidence interval of the total`,
+      ...(bars.some(({ halfWidth }) => halfWidth)
+        ? [`Error bars show the ${percentOf(source)}% confidence interval of the total`]
+        : []),
       ...starNotes(stars.flat().flatMap(({ experiment }) => experiment ?? [])),
       ...[...new Set(titles)].map((title) => ({
         code: "model",
@@ -294,8 +297,9 @@ function partsOf(
       throw new UsageError(`${where}: no request of ${study.row.system.protocol} could be traced`);
     return sums.map((sum) => sum / traced);
   });
-  const entries = PARTS.map((part, i) => [part, replicationInterval(means.map((values) => values[i]))]);
+  const entries = PARTS.map((part, i) => [part, { mean: mean(means.map((values) => values[i])) }]);
   const totals = means.map((values) => values.reduce((sum, seconds) => sum + seconds, 0));
-  const { halfWidth } = replicationInterval(totals, study.result.facts.settings.level);
-  return { parts: Object.fromEntries(entries) as Record<Part, Interval>, halfWidth };
+  const ofRow = study.row.batches ? measures.clientLatency : undefined;
+  const total = totals.length > 1 ? replicationInterval(totals, study.result.facts.settings.level) : ofRow;
+  return { parts: Object.fromEntries(entries), halfWidth: total?.halfWidth };
 }

@@ -119,7 +119,10 @@ export function timelinePlot(source: PlotSource, options: TimelinePlotOptions = 
 /** Explains the lines of a timeline, given the runs of each. */
 function lineNotes(source: PlotSource, runs: readonly FaultRun[][], interval: number): (Note | string)[] {
   const counts = [...new Set(runs.map(({ length }) => length))].join(" or ");
-  const method = `Lines show the mean of ${counts} simulated runs${runs.length > 1 ? "" : `, and bands its ${percentOf(source)}% confidence interval`}`;
+  const method =
+    counts === "1"
+      ? "Lines show one simulated run"
+      : `Lines show the mean of ${counts} simulated runs${runs.length > 1 ? "" : `, and bands its ${percentOf(source)}% confidence interval`}`;
   const counting = `Successful requests count toward throughput at their reply, and toward latency when they were sent, in intervals of ${formatQuantity(interval, "time")}`;
   const isStaggered = runs.some((own) => {
     const [shortest, longest] = extent(own.map(disturbance));

@@ -28,7 +28,8 @@ import {
 } from "../estimation/estimates.ts";
 import { countRequests, type RequestCounts, unservedShare } from "../estimation/requests.ts";
 import { type RunRange, runRangesOf } from "../estimation/run-ranges.ts";
-import { operationsIn, type PointOutcome } from "../execution/point-run.ts";
+import type { PointOutcome } from "../execution/point-run.ts";
+import { operationsIn } from "../execution/rounds.ts";
 import { type ByMeasure, LATENCY_NAMES, SCALAR_NAMES, SHARE_NAMES } from "../metrics/metrics.ts";
 import type { RunSettings } from "../planning/options.ts";
 import { timesOf } from "../planning/plan.ts";
@@ -78,8 +79,10 @@ export interface StudyRow<P = PointShape> extends RequestCounts {
    */
   readonly transient: Readonly<Record<(typeof LATENCY_NAMES)[number], Estimate>> | null;
   readonly replications: number;
+  /** Number of consecutive batches, over all runs, from which the confidence intervals come. Absent if they come from the runs. */
+  readonly batches?: number;
   /**
-   * The lowest and highest value of any single run, for the throughput and each latency statistic, such as
+   * The lowest and highest value of any single run, or else of any batch, for the throughput and each latency statistic, such as
    * `clientLatency.p99`. Absent without a steady state.
    */
   readonly runRanges?: Readonly<Record<string, RunRange>>;
@@ -134,7 +137,7 @@ function simulatedRow(
     state === "unstable"
       ? observedTimes(plan.system).filter((name) => measures[name] && !isolated.includes(name))
       : [];
-  const requests = countRequests(replications);
+  const requests = countRequests(outcome.wholes ?? replications);
   const unserved = unservedShare(requests, plan.system);
   const sum = (name: "ok" | "failed" | "unknown"): number =>
     replications.reduce((total, r) => total + r[name], 0);
@@ -156,7 +159,8 @@ function simulatedRow(
             clientLatency: estimates.clientLatency,
             ...Object.fromEntries(growing.map((name) => [name, measures[name]])),
           },
-    replications: replications.length,
+    replications: (outcome.wholes ?? replications).length,
+    ...(outcome.wholes && { batches: replications.length }),
     ...(steady && measured !== null ? { runRanges: runRangesOf(replications, settings.quantiles) } : {}),
     ...(measured === estimates || measured === null
       ? {}
@@ -185,9 +189,10 @@ function simulatedRow(
 const lengthsOf = ({
   plan,
   replications,
+  wholes = replications,
   warmUp,
 }: PointOutcome): Pick<StudyRow, "operations" | "warmUp"> => ({
-  operations: hasClients(plan.workload) ? operationsIn(plan, replications) : 0,
+  operations: hasClients(plan.workload) ? operationsIn(plan, wholes) : 0,
   ...timesOf(plan),
   warmUp,
 });

@@ -28,3 +28,18 @@ export function runLengthText(
   const rules = new Set(settings.map(({ warmUp }) => (warmUp?.rule === "mser-5" ? "MSER-5" : "fixed")));
   return `of ${length} after a warm-up of ${range(rows.map((row) => row.warmUp))}${timed} (${[...rules].join(" or ")})`;
 }
+
+/** Says what the confidence intervals of some rows come from, as in `5 to 13 runs` or `10 batches of 1 run`. */
+export function samplesText(rows: readonly Pick<StudyRow, "replications" | "batches">[], kind = ""): string {
+  const runsOf = (some: typeof rows): string => {
+    const count = range(some.map(({ replications }) => replications));
+    return `${count} ${kind}${count === "1" ? "run" : "runs"}`;
+  };
+  const [plain, batched] = [rows.filter(({ batches }) => !batches), rows.filter(({ batches }) => batches)];
+  return [
+    ...(plain.length > 0 ? [runsOf(plain)] : []),
+    ...(batched.length > 0
+      ? [`${range(batched.map(({ batches = 0 }) => batches))} batches of ${runsOf(batched)}`]
+      : []),
+  ].join(" or ");
+}

@@ -7,6 +7,7 @@ import { yieldToEventLoop } from "../../runs/yielding.ts";
 import { keptCapacity, withKnownCapacities } from "../capacity/saturation.ts";
 import { type CapacityTask, runCapacityTask } from "../capacity/saturation-search.ts";
 import { replications } from "../estimation/replication.ts";
+import { readJournal } from "../planning/job-options.ts";
 import { type RunOptions, readRunOptions } from "../planning/options.ts";
 import { announceBeforeRuns } from "../progress/progress.ts";
 import { stopSignal } from "../progress/stop-signal.ts";
@@ -70,7 +71,8 @@ async function searchAll(
     workers,
     isShort: tasks.length === 1,
     joinsPool: true,
-    journal: null,
+    journal: readJournal("study", options ?? {}),
+    warn: options?.warn,
   });
   const failure = new AbortController();
   let done = 0;

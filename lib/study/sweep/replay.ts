@@ -11,6 +11,7 @@ import { parseQuantity, type TimeInput } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
+import { MIN_RUNS } from "../planning/options.ts";
 import { timesOf } from "../planning/plan.ts";
 import type { PointShape } from "../planning/points.ts";
 import { replayRun } from "../plots/replays.ts";
@@ -126,7 +127,8 @@ export class PointResult<P extends PointShape = PointShape> {
   }
 
   private runIndex(where: string, { replication = 0 }: ReplayOptions): number {
-    const max = this.row.replications - 1;
+    // A study may choose one long run by itself, and then the further seeds are as good as its own.
+    const max = Math.max(this.row.replications, this.row.batches ? MIN_RUNS : 0) - 1;
     return checkNumber(where, "replication", replication, {
       dimension: "one",
       integer: true,

@@ -1,5 +1,5 @@
 /**
- * Runs a study's points on an executor, most expensive first. Stops all points if any point throws or the
+ * Runs a study's points on an executor, a few cheap ones first and then the most expensive. Stops all points if any point throws or the
  * study is canceled.
  */
 
@@ -11,10 +11,11 @@ import type { Work } from "../../runs/task.ts";
 import type { CompareSpec, Prediction } from "../comparison/comparison.ts";
 import { hasOpenLengths, shortPlan } from "../estimation/short-runs.ts";
 import type { Pilot, Replication, ReplicationTask } from "../estimation/task.ts";
+import { singleRunPlan } from "../execution/batched-run.ts";
 import { type PointOutcome, type RunContext, runPoint } from "../execution/point-run.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
 import { IdleMachines, type IdlePart } from "../planning/idle-machines.ts";
-import type { RunOptions, RunSettings } from "../planning/options.ts";
+import { MIN_RUNS, type RunOptions, type RunSettings } from "../planning/options.ts";
 import { costOf, type PointPlan } from "../planning/plan.ts";
 import { type Forecast, forecast } from "../progress/forecast.ts";
 import { ProgressMeter, progressListener } from "../progress/progress.ts";
@@ -65,6 +66,19 @@ const MAX_LOST_POINTS = 3;
  */
 const POINTS_PER_WORKER = 3;
 
+/**
+ * Orders the points so that the first rows come early, and no expensive point is left for the end.
+ *
+ * @param first number of cheap points with which to start
+ */
+export function inOrderOfWork<Plan extends Parameters<typeof costOf>[0] & { readonly index: number }>(
+  plans: readonly Plan[],
+  first: number,
+): Plan[] {
+  const rising = [...plans].sort((a, b) => costOf(a) - costOf(b) || a.index - b.index);
+  return [...rising.splice(0, first), ...rising.reverse()];
+}
+
 /** Sets up the progress reports and the notice of a long study. */
 function progressOf(
   plans: readonly PointPlan[],
@@ -76,8 +90,13 @@ function progressOf(
   const announce = (notice: string): void => {
     if (schedule.isAnnounced !== true) listener.update({ ...meter.report(), notice });
   };
-  const shortest = (plan: PointPlan): PointPlan =>
-    (hasOpenLengths(settings) ? shortPlan(plan, measures, settings.quantiles) : null) ?? plan;
+  const shortest = (plan: PointPlan): PointPlan => {
+    const single = singleRunPlan(plan, settings);
+    // The forecast expects the usual number of runs.
+    if (single)
+      return { ...plan, warmUp: 0, operations: ((single.warmUp ?? 0) + single.operations) / MIN_RUNS };
+    return (hasOpenLengths(settings) ? shortPlan(plan, measures, settings.quantiles) : null) ?? plan;
+  };
   const ahead = forecast(schedule.executor, { name, announce, plans, settings, shortest });
   return { meter, listener, ahead };
 }
@@ -139,7 +158,7 @@ async function runAllPoints(
       ahead.looked(plan.key, precision);
     },
   };
-  const queue = [...plans].sort((a, b) => costOf(b) - costOf(a) || a.index - b.index);
+  const queue = inOrderOfWork(plans, schedule.executor.workers * POINTS_PER_WORKER);
   const lost: WorkerError[] = [];
   const run = async (plan: PointPlan): Promise<void> => {
     const outcome = await runPoint(plan, context).catch((error: unknown) => {
@@ -150,7 +169,7 @@ async function runAllPoints(
     if (outcome === undefined) return;
     rows[plan.index] = rowOf(outcome);
     preview?.add(rowOf(outcome));
-    meter.ended(outcome.plan, outcome.replications.length);
+    meter.ended(outcome.plan, (outcome.wholes ?? outcome.replications).length);
   };
   const fail = (error: unknown): never => {
     stop.abort(error);

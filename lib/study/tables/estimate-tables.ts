@@ -33,7 +33,7 @@ import { loadNotes, offeredRateNotes } from "../results/load-notes.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { warningsOf } from "../results/row-warnings.ts";
-import { range, runLengthText } from "../results/run-length-text.ts";
+import { runLengthText, samplesText } from "../results/run-length-text.ts";
 import { defaultColumns, limitColumn, rateColumn } from "./default-columns.ts";
 import { measuredColumns, measurementNotes, percentileNotes } from "./measured-columns.ts";
 import { screenNotes } from "./screen-notes.ts";
@@ -341,14 +341,14 @@ export const seedText = (results: readonly ResultData[]): string =>
 export function runNotes(rows: readonly StudyRow[], results: readonly ResultData[]): Note[] {
   const settings = results.map(({ facts }) => facts.settings);
   const lengths = runLengthText(rows, settings);
-  const text = `${levelText(results[0])} confidence intervals over ${range(rows.map((row) => row.replications))} runs ${lengths}; ${seedText(results)}`;
+  const text = `${levelText(results[0])} confidence intervals over ${samplesText(rows)} ${lengths}; ${seedText(results)}`;
   const controlled = rows.filter((row) => row.unadjusted !== undefined).length;
   const control = `Control variates reduce the noise in the mean latencies of ${controlled} of ${rows.length} points; the rows also contain the unadjusted means`;
   return [
     {
       code: "intervals",
       text,
-      brief: `${levelText(results[0])} confidence intervals over ${range(rows.map((row) => row.replications))} runs`,
+      brief: `${levelText(results[0])} confidence intervals over ${samplesText(rows)}`,
     },
     ...notesOn("control-variates", controlled > 0 ? [control] : []),
     ...loadNotes(rows),

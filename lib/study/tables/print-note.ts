@@ -10,7 +10,7 @@ import { ignoredSettingNotes } from "../plots/study-source.ts";
 import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
 import { loadNotes } from "../results/load-notes.ts";
 import { originNotes } from "../results/origin-notes.ts";
-import { range } from "../results/run-length-text.ts";
+import { range, samplesText } from "../results/run-length-text.ts";
 import { briefSetupNotes } from "../results/setup.ts";
 import { levelText } from "./estimate-tables.ts";
 import { applying, capitalized, type MetricBlock, type Part, type PrintContext } from "./print-columns.ts";
@@ -35,10 +35,12 @@ function runNotes({ result, lines, intervals }: PrintContext, { blocks }: Shown)
   const measured = blocks.some((block) => has(block, "measured"))
     ? lines.flatMap((line) => line.measured)
     : [];
-  const runs = Object.entries({
-    simulated: lines.flatMap(({ row }) => row?.replications ?? []),
-    measured: measured.map(({ count }) => count).filter((count) => count > 1),
-  }).flatMap(([kind, counts]) => (counts.length === 0 ? [] : [`${range(counts)} ${kind} runs`]));
+  const rows = lines.flatMap(({ row }) => row ?? []);
+  const counts = measured.map(({ count }) => count).filter((count) => count > 1);
+  const runs = [
+    ...(rows.length > 0 ? [samplesText(rows, "simulated ")] : []),
+    ...(counts.length > 0 ? [`${range(counts)} measured runs`] : []),
+  ];
   const level = `${levelText(result)} confidence intervals`;
   const widest = Math.max(0, ...blocks.map(({ uncertainty }) => uncertainty));
   const notes =

@@ -93,12 +93,17 @@ export const runRangeAt = ({ measured }: Line, metric: string): RunRange | null 
   measured.find((one) => one.metric === metric)?.runRange ?? null;
 
 /** Says how many runs of what length the ranges of single runs cover. Empty if there are no such ranges. */
-export function runRangeText(rows: readonly Pick<StudyRow, "replications" | "operations">[]): string {
+export function runRangeText(
+  rows: readonly Pick<StudyRow, "replications" | "operations" | "batches">[],
+): string {
   if (rows.length === 0) return "";
   const span = (values: readonly number[]): string =>
     [...new Set([Math.min(...values), Math.max(...values)])].join(" to ");
-  const [runs, length] = [rows.map((row) => row.replications), rows.map((row) => row.operations)].map(span);
-  return `the range of ${runs} simulated runs of ${length} requests`;
+  const runs = span(rows.map((row) => row.batches ?? row.replications));
+  const length = span(
+    rows.map((row) => Math.round((row.operations * row.replications) / (row.batches ?? row.replications))),
+  );
+  return `the range of ${runs} simulated ${rows.some(({ batches }) => batches) ? "batches" : "runs"} of ${length} requests`;
 }
 
 /** Lists the experiments that measured a metric. */

@@ -1,8 +1,7 @@
 /** Settings for the seed and for the length and number of runs. */
 import { COUNT, PERIOD, type Rows } from "./row.ts";
 
-/** A confidence interval needs several independent runs. */
-const RUNS = { ...COUNT, min: 5 } as const;
+const RUNS = { ...COUNT, min: 1 } as const;
 /** Pilot runs store every latency, at eight bytes each. */
 const OPERATIONS = { ...COUNT, max: 1e8 } as const;
 
@@ -36,7 +35,11 @@ export const RUN_SETTINGS = {
     meaning:
       "with clients=none: how long a run waits for the events being timed, such as a leader election; defaults to 10 min after the last fault",
   },
-  runs: { ...RUNS, meaning: "fixed number of independent runs; replaces the precision setting" },
+  runs: {
+    ...RUNS,
+    meaning:
+      "fixed number of independent runs; replaces the precision setting; with fewer than 5, confidence intervals come from consecutive batches",
+  },
   replications: { ...RUNS, meaning: "alias of the runs setting" },
   operations: {
     ...OPERATIONS,

@@ -241,8 +241,9 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
   nodeLimit: "groupNodes",
   rules: epaxosRules,
   entry: "any",
-  traits: (_, nodes) => ({
+  traits: ({ execution }, nodes) => ({
     copies: nodes,
+    hasFixedDemand: execution === "per-key",
     hasKeyConflicts: true,
     proneTo: ["interfering commands"],
     notes: NOTES,

@@ -210,7 +210,7 @@ export const multiPaxos: Protocol<
   nodeLimit: "groupNodes",
   rules: multiPaxosRules,
   entry: "leader",
-  traits: (_, nodes) => ({ copies: nodes }),
+  traits: (_, nodes) => ({ copies: nodes, hasFixedDemand: true }),
   calls: true,
   scans: true,
   repliesWithRange: true,

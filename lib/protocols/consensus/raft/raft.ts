@@ -293,7 +293,7 @@ export const raft: Protocol<typeof parameters, RaftNode, RaftMessage, RaftDurabl
   nodeLimit: "fleetNodes",
   rules: raftRules,
   entry: "leader",
-  traits: ({ members }) => ({ copies: members, proneTo: ["overtaken appends"] }),
+  traits: ({ members }) => ({ copies: members, hasFixedDemand: true, proneTo: ["overtaken appends"] }),
   calls: true,
   scans: true,
   repliesWithRange: true,

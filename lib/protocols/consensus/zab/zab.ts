@@ -215,7 +215,7 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
   nodeLimit: "groupNodes",
   rules: zabRules,
   entry: "any",
-  traits: (_, nodes) => ({ copies: nodes, proneTo: ["overtaken appends"] }),
+  traits: (_, nodes) => ({ copies: nodes, hasFixedDemand: true, proneTo: ["overtaken appends"] }),
   calls: true,
   scans: true,
   repliesWithRange: true,

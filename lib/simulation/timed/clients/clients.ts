@@ -35,6 +35,7 @@ export type Completion = (
   outcome: number,
   attribution: Attribution | null,
   sentAt: number,
+  batch: number,
 ) => void;
 
 export { placeOf };
@@ -269,7 +270,15 @@ export class Clients extends Measuring {
     if (outcome === OK) this.parts.add(index, latency);
     else this.lostSeconds += latency;
     if (this.completion !== null)
-      this.completion(commitLatency, latency, isRead, outcome, this.attribution, invoked);
+      this.completion(
+        commitLatency,
+        latency,
+        isRead,
+        outcome,
+        this.attribution,
+        invoked,
+        this.batchOf(operation.id),
+      );
     if (this.ofGroup !== null && outcome === OK)
       this.ofGroup(operation.role, this.groupOf(operation), latency, commitLatency);
   }

@@ -13,9 +13,9 @@ export class MeasuredParts {
   private span: number;
 
   /** @param measured number of measured requests, or null if the run is measured by time */
-  constructor(measured: number | null) {
-    this.span = measured ?? OPEN_BINS;
-    this.seconds = new Float64Array(measured === null ? OPEN_BINS : PARTS);
+  constructor(measured: number | null, batches = 1) {
+    this.span = measured ?? batches * OPEN_BINS;
+    this.seconds = new Float64Array(batches * (measured === null ? OPEN_BINS : PARTS));
     this.counts = new Float64Array(this.seconds.length);
   }
 
@@ -35,14 +35,16 @@ export class MeasuredParts {
     return sum(this.seconds);
   }
 
-  /** Returns the mean latency and the failure rate of each eighth of the measured requests. */
-  eighths(measured: number): ArrivalParts {
+  /** Returns the mean latency and the failure rate of each eighth of the measured requests, or of one batch of them. */
+  eighths(measured: number, batch = 0, batches = 1): ArrivalParts {
     this.cover(measured);
     const bins = this.counts.length;
     const used = Math.ceil((measured * bins) / this.span);
     const firstOf = (bin: number): number => Math.min(measured, Math.ceil((bin * this.span) / bins));
     const parts = Array.from({ length: PARTS }, (_, part) => {
-      const [from, to] = [part, part + 1].map((edge) => Math.round((edge * used) / PARTS));
+      const [from, to] = [part, part + 1].map((edge) =>
+        Math.round(((batch * PARTS + edge) * used) / (batches * PARTS)),
+      );
       const [count, size] = [sum(this.counts.subarray(from, to)), firstOf(to) - firstOf(from)];
       const latency = count === 0 ? 0 : sum(this.seconds.subarray(from, to)) / count;
       return { latency, lost: size === 0 ? 0 : 1 - count / size };

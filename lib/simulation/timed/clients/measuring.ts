@@ -1,7 +1,7 @@
 /** Decides which requests of a run are measured, by their number or by the time at which they are sent. */
 import { LoadSchedule } from "../../../core/spec/load-schedule.ts";
 import type { ArrivalSpec } from "../../../core/spec/system.ts";
-import { type ArrivalParts, SAMPLED_AT } from "../load-watch.ts";
+import { type ArrivalParts, samplesFor } from "../load-watch.ts";
 import { MeasuredParts } from "./measured-parts.ts";
 import { throughputOf } from "./throughput.ts";
 
@@ -13,6 +13,8 @@ export interface MeasuringOptions {
   /** Seconds for which requests are measured. `measured` is then only the expected number. */
   readonly duration?: number | undefined;
   readonly idleUntil?: number | undefined;
+  /** Number of consecutive batches into which the measured requests are divided. Defaults to 1. */
+  readonly batches?: number | undefined;
 }
 
 /** Number of measured requests until a timed window ends. It is the largest that V8 always stores as an integer. */
@@ -57,6 +59,10 @@ export abstract class Measuring {
   /** Called when the run's load should be sampled. */
   onSample: ((time: number) => void) | null = null;
   private samplesTaken = 0;
+  private readonly sampledAt: readonly number[];
+  readonly batches: number;
+  /** The ID of the first request of each batch that has begun, from the second batch on. */
+  private readonly batchStarts: number[] = [];
   /** ID of the next request that ends the warm-up, or triggers a sample or a check for starvation. */
   protected nextMilestone: number;
   private readonly warmUpUntil: number;
@@ -80,7 +86,9 @@ export abstract class Measuring {
     this.idleUntil = options.idleUntil ?? 0;
     this.measured = this.duration === null ? options.measured : UNBOUNDED;
     this.measuredLeft = this.measured;
-    this.parts = new MeasuredParts(this.duration === null ? options.measured : null);
+    this.batches = options.batches ?? 1;
+    this.sampledAt = samplesFor(this.batches);
+    this.parts = new MeasuredParts(this.duration === null ? options.measured : null, this.batches);
   }
 
   abstract get inFlight(): number;
@@ -127,6 +135,24 @@ export abstract class Measuring {
     return this.parts.eighths(this.measuredSent);
   }
 
+  /** Like `byArrival`, for one batch. */
+  byArrivalIn(batch: number): ArrivalParts {
+    return this.parts.eighths(this.measuredSent, batch, this.batches);
+  }
+
+  /** Returns the number of requests that a batch has sent. */
+  sentInBatch(batch: number): number {
+    const starts = [this.warmUp, ...this.batchStarts, this.warmUp + this.measuredSent];
+    return starts[batch + 1] - starts[batch];
+  }
+
+  /** Returns the batch of a measured request. */
+  protected batchOf(id: number): number {
+    let batch = this.batchStarts.length;
+    while (batch > 0 && id < this.batchStarts[batch - 1]) batch--;
+    return batch;
+  }
+
   /** Returns whether an operation is among the measured ones. */
   isMeasured(id: number): boolean {
     return id >= this.warmUp && id < this.warmUp + this.measured;
@@ -143,19 +169,21 @@ export abstract class Measuring {
       return;
     }
     if (Number.isNaN(this.measuredFrom)) this.beginMeasuring(time);
-    if (this.samplesTaken === SAMPLED_AT.length && this.measuredLeft > 0 && this.isStarved(time))
+    if (this.samplesTaken === this.sampledAt.length && this.measuredLeft > 0 && this.isStarved(time))
       [this.hasGivenUp, this.measuredLeft] = [true, 0];
-    while (this.nextSampleId() === id) this.takeSample(time);
+    while (this.nextSampleId() === id) this.takeSample(time, id);
     this.nextMilestone = this.nextSampleId();
-    if (this.samplesTaken === SAMPLED_AT.length) this.planStarvationCheck(id);
+    if (this.samplesTaken === this.sampledAt.length) this.planStarvationCheck(id);
   }
 
   private planStarvationCheck(id: number): void {
     if (this.mayGiveUp) this.nextMilestone = id + OVERRUN * (this.warmUp + this.measured);
   }
 
-  private takeSample(time: number): void {
-    this.samplesTaken++;
+  /** @param next ID of the first request that belongs after the sample */
+  private takeSample(time: number, next = this.issued): void {
+    const index = this.samplesTaken++;
+    if (index > 0 && index % 4 === 0 && index < this.sampledAt.length - 1) this.batchStarts.push(next);
     this.onSample?.(time);
   }
 
@@ -169,7 +197,7 @@ export abstract class Measuring {
   get checkpoints(): number[] {
     const { arrivals, duration, measuredFrom, startedAt } = this;
     if (duration === null) return [];
-    const times = checkpointsOf(arrivals, measuredFrom - startedAt, duration);
+    const times = checkpointsOf(arrivals, measuredFrom - startedAt, duration, this.sampledAt.slice(1));
     return times.map((time) => Math.max(measuredFrom, startedAt + time));
   }
 
@@ -182,7 +210,7 @@ export abstract class Measuring {
 
   /** Takes the next load sample of a timed window, or ends the window. */
   onCheckpoint(time: number): void {
-    if (this.samplesTaken < SAMPLED_AT.length) {
+    if (this.samplesTaken < this.sampledAt.length) {
       this.takeSample(time);
       return;
     }
@@ -196,8 +224,13 @@ export abstract class Measuring {
 
   /** Returns the ID of the request that triggers the next load sample, or -1 if no request does. */
   private nextSampleId(): number {
-    if (this.samplesTaken === SAMPLED_AT.length || this.duration !== null) return -1;
-    return this.warmUp + Math.floor(SAMPLED_AT[this.samplesTaken] * (this.measured - 1));
+    if (this.samplesTaken === this.sampledAt.length || this.duration !== null) return -1;
+    const { measured } = this;
+    const fraction = this.sampledAt[this.samplesTaken];
+    // Batches must be equally long, so their borders divide the requests and not the gaps between them.
+    const index =
+      this.batches === 1 ? Math.floor(fraction * (measured - 1)) : Math.round(fraction * measured);
+    return this.warmUp + Math.min(measured - 1, index);
   }
 
   private beginMeasuring(time: number): void {
@@ -216,9 +249,13 @@ export abstract class Measuring {
  *
  * @param from start of the window, in seconds since the clients began to send
  */
-function checkpointsOf(arrivals: ArrivalSpec, from: number, duration: number): number[] {
+function checkpointsOf(
+  arrivals: ArrivalSpec,
+  from: number,
+  duration: number,
+  fractions: readonly number[],
+): number[] {
   const end = from + duration;
-  const fractions = SAMPLED_AT.slice(1);
   if (arrivals.process !== "schedule") return [...fractions.map((part) => from + part * duration), end];
   const schedule = new LoadSchedule(arrivals);
   const before = schedule.at(from).expected;

@@ -1,0 +1,102 @@
+/** Cuts the measured part of a run into consecutive batches, and reports each as if it were a run of its own. */
+import type { CustomCounts } from "../custom-metrics.ts";
+import type { AnyProtocol } from "../protocol.ts";
+import type { Clients } from "./clients/clients.ts";
+import type { TimedEngine } from "./engine.ts";
+import { OK } from "./history.ts";
+import type { LoadProfile } from "./load-watch.ts";
+import { watchLoad } from "./readings.ts";
+import type { RunResult } from "./run.ts";
+
+/** The totals of a run at the border between two batches. */
+interface Border {
+  readonly busy: ReturnType<TimedEngine["busyUntil"]>;
+  readonly events: number;
+  readonly messages: number;
+  readonly issued: number;
+  readonly succeeded: number;
+  readonly carried: readonly number[];
+  /** Counts the protocol's metrics from here on. */
+  readonly counts: CustomCounts | undefined;
+  /** The protocol's metrics in the batch that ends here. */
+  readonly ended: Pick<RunResult, "own" | "tallies"> | undefined;
+}
+
+/** The fields in which a batch differs from its run. `seconds` is its own length. */
+export type Batch = Pick<
+  RunResult,
+  "seconds" | "events" | "throughput" | "utilisation" | "carried" | "own" | "tallies" | "measured" | "load"
+> & { readonly issued: number; readonly messages: number };
+
+/** Starts sampling a run and its batches. Returns a function that describes them after the run. */
+export function watchBatches(
+  engine: TimedEngine,
+  protocol: AnyProtocol,
+  clients: Clients | null,
+  onBorder: () => void,
+): (throughput: number) => Pick<RunResult, "load" | "batches"> {
+  const batches = clients && new Batches(engine, clients);
+  const loadsOf = watchLoad(engine, protocol, clients, (time) => {
+    batches?.cut(time);
+    onBorder();
+  });
+  return (throughput) => {
+    const loads = loadsOf();
+    if (!batches || !loads?.batches.length) return { load: loads?.whole ?? null };
+    return { load: loads.whole, batches: batches.results(loads.batches, throughput) };
+  };
+}
+
+class Batches {
+  private readonly borders: Border[] = [];
+  private readonly engine: TimedEngine;
+  private readonly clients: Clients;
+
+  constructor(engine: TimedEngine, clients: Clients) {
+    [this.engine, this.clients] = [engine, clients];
+  }
+
+  /** Ends a batch, if one has begun, and begins the next. */
+  cut(time: number): void {
+    const { engine, clients } = this;
+    this.borders.push({
+      busy: engine.busyUntil(time),
+      events: engine.events,
+      messages: engine.sent,
+      issued: clients.issued,
+      succeeded: clients.ended[OK],
+      carried: Array.from(engine.network.carried ?? []),
+      ended: this.borders.at(-1)?.counts?.ofBatch(time, clients.batches),
+      counts: engine.own?.from(time),
+    });
+  }
+
+  /**
+   * Describes each batch.
+   *
+   * @param throughput that of the whole run. Counting a batch's replies is biased if they come in bursts, so the
+   *   counts only divide this estimate among the batches.
+   */
+  results(loads: readonly LoadProfile[], throughput: number): Batch[] {
+    const { borders, engine, clients } = this;
+    const [first, last] = [borders[0], borders[borders.length - 1]];
+    const counted = (last.succeeded - first.succeeded) / (last.busy.time - first.busy.time);
+    return loads.map((load, i) => {
+      const [from, to] = [borders[i], borders[i + 1]];
+      const seconds = to.busy.time - from.busy.time;
+      const rate = (to.succeeded - from.succeeded) / seconds;
+      return {
+        ...(to.ended ?? { own: {}, tallies: {} }),
+        seconds,
+        load,
+        events: to.events - from.events,
+        issued: to.issued - from.issued,
+        messages: to.messages - from.messages,
+        measured: clients.sentInBatch(i),
+        throughput: counted > 0 ? (rate * throughput) / counted : 0,
+        utilisation: engine.utilisationBetween(from.busy, to.busy),
+        carried: to.carried.map((bytes, pair) => bytes - from.carried[pair]),
+      };
+    });
+  }
+}

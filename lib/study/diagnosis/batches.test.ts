@@ -1,0 +1,43 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { areCorrelated, growthOverBatches, unsettledBatches } from "./batches.ts";
+import { CLOSED, run, runs, startsAt } from "./runs.fixture.ts";
+import type { Runs } from "./state.ts";
+
+/** Builds a run of 10,000 requests at 100/s, given the latency of each of its 80 parts. */
+function batched(latencyOf: (part: number) => number, more: Partial<Runs> = {}): Runs {
+  const batches = Array.from({ length: 10 }, (_, batch) => {
+    const trend = Array.from({ length: 8 }, (_, i) => latencyOf(8 * batch + i));
+    return run({ trend, values: trend });
+  });
+  return runs({}, { replications: batches, wholes: [{ ...run(), batches }], ...more });
+}
+
+/** A cosine whose neighboring values have a given correlation. */
+const wave = (correlation: number, size: number) => (part: number) =>
+  1 + size * Math.cos(Math.acos(correlation) * part);
+
+test("batches are correlated if neighboring eighths of them are", () => {
+  assert.deepEqual(
+    [-1, 0.4, 0.6].map((correlation) => areCorrelated(batched(wave(correlation, 0.1)))),
+    [false, false, true],
+  );
+  assert.equal(areCorrelated(batched((part) => 1 + 1e-16 * part)), false);
+  assert.equal(areCorrelated(runs()), false);
+});
+
+test("latency that grows over the batches is an overload, except in a closed loop", () => {
+  // The parts are 1.25 s apart.
+  startsAt(0.07, (slope) => growthOverBatches(batched((part) => 1 + slope * 1.25 * part)));
+  assert.equal(growthOverBatches(batched((part) => 1 + part, CLOSED)), null);
+});
+
+test("a drift leaves a run unsettled, and a correlation does if longer runs can follow and it matters", () => {
+  startsAt(0.05, (step) => unsettledBatches(batched((part) => (part < 40 ? 1 - step : 1 + step))));
+  const stateAt = (size: number, canLengthen: boolean) =>
+    unsettledBatches(batched(wave(0.95, size), { canLengthen }))?.state;
+  assert.deepEqual(
+    [stateAt(0.1, true), stateAt(0.1, false), stateAt(0.001, true)],
+    ["unsettled", undefined, undefined],
+  );
+});

@@ -1,0 +1,71 @@
+/** Tests the runs whose batches stand in for independent runs. The other tests see only what happens within a batch. */
+import { formatQuantity } from "../../core/units.ts";
+import type { Warning } from "../../core/warning.ts";
+import { Moments } from "../../statistics/moments.ts";
+import type { Replication } from "../estimation/task.ts";
+import { percent, type Runs, type Steadiness, unsettled } from "./state.ts";
+
+/**
+ * Largest correlation between neighboring eighths of the batches. If it decays geometrically, the confidence interval
+ * is then at most 8% too narrow.
+ */
+const MAX_CORRELATION = 0.5;
+/**
+ * Over n requests, the slope of the latency in an M/M/1 queue at its capacity has a standard deviation of 1.6/√n. No
+ * confidence interval guards one run's slope, so an overload needs over four times that.
+ */
+const CERTAIN_SLOPE = 7;
+/** Spread of the batch means, as a fraction of the requested precision, below which longer runs would not pay. */
+const NEGLIGIBLE_SPREAD = 0.1;
+
+/** Returns the mean latencies of the eighths of a run's batches, in the order of sending. */
+const partsOf = ({ batches = [] }: Replication): number[] =>
+  batches.flatMap(({ load }) => load?.byArrival.latency ?? []).filter((latency) => latency > 0);
+
+/** Returns the mean latency in the second half of the runs minus that in the first, in seconds. */
+function growthOf(wholes: readonly Replication[]): number {
+  const each = wholes.map(partsOf).map((parts) => {
+    const half = parts.length >> 1;
+    return half === 0 ? 0 : Moments.of(parts.slice(-half)).mean - Moments.of(parts.slice(0, half)).mean;
+  });
+  return Moments.of(each).mean;
+}
+
+/** Whether neighboring batches are so alike that their spread understates the uncertainty. */
+export function areCorrelated({ wholes = [] }: Runs): boolean {
+  const runs = wholes.map(partsOf);
+  if (runs.flat().length < 2) return false;
+  const { mean, variance } = Moments.of(runs.flat());
+  const products = runs.flatMap((parts) => parts.slice(1).map((one, i) => (one - mean) * (parts[i] - mean)));
+  // Constant latencies differ only by rounding.
+  return Math.sqrt(variance) > 1e-9 * mean && Moments.of(products).mean > MAX_CORRELATION * variance;
+}
+
+/** Describes latency that grows from batch to batch faster than a stable queue can explain, or returns null. */
+export function growthOverBatches({ wholes, workload: { arrivals } }: Runs): string | null {
+  if (wholes === undefined || arrivals.process === "closed") return null;
+  const { mean: requests } = Moments.of(wholes.map(({ ok }) => ok));
+  const slope = (growthOf(wholes) * arrivals.rate) / (requests / 2);
+  return slope > CERTAIN_SLOPE / Math.sqrt(requests)
+    ? `latency grows by ${formatQuantity(slope, "time")} per second`
+    : null;
+}
+
+/** Checks for a drift over the batches, and for correlated batches that longer runs would separate. */
+export function unsettledBatches(runs: Runs): Steadiness | null {
+  const { wholes, replications, precision, canLengthen } = runs;
+  if (wholes === undefined || !areCorrelated(runs)) return null;
+  const means = Moments.of(replications.map(({ latencies }) => latencies.clientLatency.moments.mean));
+  const drift = growthOf(wholes) / 2 / means.mean;
+  if (Math.abs(drift) > precision)
+    return unsettled(`the second half of the run differs from the whole by ${percent(drift)}`, drift < 0);
+  const matters = means.standardDeviation > NEGLIGIBLE_SPREAD * precision * means.mean;
+  return canLengthen && matters ? unsettled("neighboring batches are correlated") : null;
+}
+
+export const CORRELATED_BATCHES: Warning = {
+  kind: "short-run",
+  code: "correlated-batches",
+  message:
+    "the run is too short for independent batches, so the confidence intervals may be too narrow; measure more operations, or leave out runs",
+};

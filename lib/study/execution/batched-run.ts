@@ -1,0 +1,68 @@
+/** Runs a point once or a few times, and treats the consecutive batches of those runs as independent runs. */
+import { hasFixedDemand } from "../capacity/demand-law.ts";
+import { areCorrelated } from "../diagnosis/batches.ts";
+import { diagnose } from "../diagnosis/diagnose.ts";
+import type { Runs } from "../diagnosis/state.ts";
+import { BRIEF_PRECISION_FACTOR } from "../estimation/brief-runs.ts";
+import { hasOpenLengths, widestOf } from "../estimation/short-runs.ts";
+import type { Replication } from "../estimation/task.ts";
+import { BATCHES, MIN_RUNS, type RunSettings } from "../planning/options.ts";
+import type { PointPlan } from "../planning/plan.ts";
+import { batchedLengths, MIN_WARM_UP } from "../planning/run-lengths.ts";
+import type { PointOutcome, RunContext } from "./point-run.ts";
+import { findWarmUp, refuseIdle, runRound, runsOf } from "./rounds.ts";
+
+const STOPPED =
+  "the run stopped before it had sent all its requests, so it has no batches; set runs to at least 5";
+
+/** Runs a point at its planned length. `isCorrelated` says whether its intervals may be too narrow. */
+export async function runInBatches(
+  plan: PointPlan,
+  context: RunContext,
+  count: number,
+  canLengthen: boolean,
+): Promise<PointOutcome & { readonly isCorrelated: boolean; readonly relative: number }> {
+  const { precision, level } = context.settings;
+  const warmUp = plan.warmUp ?? (await findWarmUp(plan, context));
+  const wholes: Replication[] = [];
+  const reached = await runRound(plan, context, { first: 0, count, warmUp }, wholes);
+  const limit = reached ?? (wholes.every(({ batches }) => batches) ? null : STOPPED);
+  const replications = limit === null ? wholes.flatMap(({ batches = [] }) => batches) : [];
+  const runs: Runs = {
+    ...runsOf(plan, context, replications, warmUp, canLengthen),
+    ...(!limit && { wholes }),
+  };
+  const diagnosis = diagnose(runs, limit);
+  const isSteady = diagnosis.state === "steady";
+  if (isSteady) await refuseIdle(plan, context, wholes);
+  const relative = isSteady ? widestOf(replications, context.measures, level) : Number.POSITIVE_INFINITY;
+  return {
+    ...{ plan, warmUp, replications, wholes, diagnosis, relative, control: null },
+    precisionReached: relative <= precision,
+    isCorrelated: areCorrelated(runs),
+  };
+}
+
+/**
+ * Plans one long run in place of several, if long paths make each of them pay for a long warm-up. That is limited to
+ * the replicated logs for which the coverage of its intervals was measured. Returns null otherwise.
+ */
+export function singleRunPlan(plan: PointPlan, settings: RunSettings): PointPlan | null {
+  const { system, workload, warmUp } = plan;
+  const isOpen =
+    hasOpenLengths(settings) && settings.minReplications === MIN_RUNS && !settings.controlVariate;
+  if (!isOpen || workload.arrivals.process !== "poisson" || (warmUp ?? 0) <= MIN_WARM_UP) return null;
+  if (!hasFixedDemand(system, workload)) return null;
+  return { ...plan, ...batchedLengths(system, workload, settings.quantiles, BATCHES), batches: BATCHES };
+}
+
+/** Tries to finish a point with one long run. Returns null if its batches leave any doubt. */
+export async function runOnlyOnce(plan: PointPlan, context: RunContext): Promise<PointOutcome | null> {
+  const single = singleRunPlan(plan, context.settings);
+  if (single === null) return null;
+  const { isCorrelated, relative, ...outcome } = await runInBatches(single, context, 1, true);
+  const isPrecise = relative <= BRIEF_PRECISION_FACTOR * context.settings.precision;
+  if (outcome.diagnosis.state !== "unstable" && (isCorrelated || !isPrecise)) return null;
+  context.looked(single, isPrecise ? relative : 0, 1);
+  return outcome;
+}
