@@ -215,7 +215,8 @@ export function injectParameters(
   given: Readonly<Record<string, ParameterValue>>,
   path: string,
 ): ParameterisedNotebook {
-  const declared = declaredParameters(notebook, path);
+  // Reading the declarations loads the compiler.
+  const declared = Object.keys(given).length === 0 ? [] : declaredParameters(notebook, path);
   const values: Record<string, ParameterValue> = {};
   const lines: string[] = [];
   for (const [name, value] of Object.entries(given)) {

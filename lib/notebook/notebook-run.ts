@@ -17,6 +17,7 @@ import { refuseMisplaced } from "../core/errors.ts";
 import { FILE_FORMATS } from "../core/file-format.ts";
 import { checkNumber } from "../core/settings/parameters.ts";
 import { type CellOutputs, OutputCollector, withoutProgress } from "./cell-outputs.ts";
+import { isChecked } from "./compiler/checked-notebooks.ts";
 import type { CellFailure } from "./kernel/cell-failure.ts";
 import { KernelClient, KernelDied } from "./kernel/client.ts";
 import {
@@ -156,10 +157,11 @@ export async function runNotebook(path: string, options: RunOptions = {}): Promi
     meaning: "timeout per cell, in seconds",
   } as const;
   checkNumber("runNotebook", "cellTimeout", options.cellTimeout ?? DEFAULT_CELL_SECONDS, time);
-  const { notebook, values } = injectParameters(readNotebook(path), options.parameters ?? {}, path);
+  const stored = readNotebook(path);
+  const { notebook, values } = injectParameters(stored, options.parameters ?? {}, path);
   const folder = projectRoot(dirname(resolve(path)));
   const run = new Run(notebook, dirname(resolve(path)), options, resultNames(notebook, path));
-  const failed = await run.execute();
+  const failed = await run.execute(isChecked(stored, options.parameters));
   const { started, ended, seconds } = run.times();
   const executed = run.executed();
   const output =
@@ -223,7 +225,8 @@ class Run {
     this.#options = options;
   }
 
-  async execute(): Promise<FailedCell | undefined> {
+  /** @param isChecked whether the cells' types are known to be correct */
+  async execute(isChecked: boolean): Promise<FailedCell | undefined> {
     const todo = this.#notebook.cells.filter(
       (cell): cell is CodeCell => cell.cell_type === "code" && joined(cell.source).trim() !== "",
     );
@@ -234,7 +237,7 @@ class Run {
     });
     kernel.onMessage = this.#collector.take;
     try {
-      const illTyped = await this.#check(kernel, todo);
+      const illTyped = await this.#check(kernel, todo, isChecked);
       if (illTyped !== undefined) return illTyped;
       for (const [i, cell] of todo.entries()) {
         if (this.#options.signal?.aborted === true) return interrupted(i + 1, cell.id);
@@ -262,14 +265,18 @@ class Run {
   }
 
   /** Type-checks all cells, and returns the first one with an error. */
-  async #check(kernel: KernelClient, cells: readonly CodeCell[]): Promise<FailedCell | undefined> {
+  async #check(
+    kernel: KernelClient,
+    cells: readonly CodeCell[],
+    isChecked: boolean,
+  ): Promise<FailedCell | undefined> {
     // Kill the kernel instead of interrupting it, because the compiler cannot be interrupted. No cell has run
     // yet, so no work is lost.
     const kill = (): void => kernel.kill();
     this.#options.signal?.addEventListener("abort", kill);
     // Ignore errors here. If the kernel crashes, the crash is reported when the first cell runs.
     const reply = await kernel
-      .request("expect_request", { cells: cells.map(({ source }) => joined(source)) })
+      .request("expect_request", { cells: cells.map(({ source }) => joined(source)), isChecked })
       .catch(() => undefined);
     this.#options.signal?.removeEventListener("abort", kill);
     if (reply?.["failure"] === undefined) return undefined;

@@ -3,6 +3,7 @@
 import { distributionFrom } from "../core/distributions.ts";
 import type { Feature } from "../core/spec/features.ts";
 import { hasClients } from "../core/spec/no-clients.ts";
+import { coarsely } from "../models/consensus/quorums/atoms.ts";
 import { unrepresented } from "../protocols/declarations.ts";
 import {
   type ComparableModel,
@@ -103,7 +104,8 @@ function predictorFor(
   return (model, one) => {
     const byModel = known.get(one) ?? {};
     known.set(one, byModel);
-    byModel[model.id] ??= predict(specOf(model, [protocol], metrics), one);
+    // Only the presence of a value matters here.
+    byModel[model.id] ??= coarsely(() => predict(specOf(model, [protocol], metrics), one));
     return byModel[model.id];
   };
 }

@@ -232,8 +232,10 @@ function execute(
 ): Promise<NotebookRun> {
   const parameters: Record<string, ParameterValue> = { ...flags.parameters };
   const { folder } = flags;
-  const declared = declaredParameters(source, file).some(({ name }) => name === FOLDER_PARAMETER);
-  if (folder !== undefined && declared && !Object.hasOwn(parameters, FOLDER_PARAMETER))
+  // Reading the declarations loads the compiler.
+  const isDeclared = (): boolean =>
+    declaredParameters(source, file).some(({ name }) => name === FOLDER_PARAMETER);
+  if (folder !== undefined && isDeclared() && !Object.hasOwn(parameters, FOLDER_PARAMETER))
     parameters[FOLDER_PARAMETER] = relativeToProject(folder, file);
   return runNotebook(file, {
     parameters,

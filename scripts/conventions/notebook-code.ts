@@ -23,10 +23,6 @@ export function formatted(notebooks: readonly Notebook[]): Notebook[] {
   }));
 }
 
-/** Returns the text of a notebook's code cells. */
-export const codeOf = ({ cells }: Notebook): string[] =>
-  cells.flatMap(({ cell_type, source }) => (cell_type === "code" ? joined(source) : []));
-
 /** Returns the list of the shipped notebooks that spares users the check of their types. */
 export const checkedList = (files: readonly string[]): string =>
-  files.map((file) => `${fingerprintOf(codeOf(readNotebook(file)))} ${file}\n`).join("");
+  files.map((file) => `${fingerprintOf(readNotebook(file))} ${file}\n`).join("");

@@ -8,7 +8,7 @@ import { basename } from "node:path";
 import { test } from "node:test";
 import { type Notebook, readNotebook } from "../../lib/notebook/notebook-file.ts";
 import { type RunOptions, runNotebook } from "../../lib/notebook/notebook-run.ts";
-import { findingsOf, keyChartOf } from "../../lib/notebook/summary-outputs.ts";
+import { findingsOf, keyChartOf, liftedSummary } from "../../lib/notebook/summary-outputs.ts";
 import { notebookFiles } from "../test-runner/test-files.ts";
 
 const chartCount = ({ cells }: Notebook): number =>
@@ -30,7 +30,9 @@ for (const file of notebookFiles())
       t.diagnostic(`${outcome}\n${findings}`);
       assert.equal(failedCell?.ename ?? "FalseClaim", "FalseClaim", outcome);
       assert.ok(keyChartOf(notebook), outcome);
-      if (failedCell)
+      if (failedCell && liftedSummary(notebook).length > 0)
+        assert.match(findings, /^No longer holds: /, outcome);
+      else if (failedCell)
         assert.match(JSON.stringify(notebook.cells[1]), /Unconfirmed: .*their wording assumes/, outcome);
       assert.equal(chartCount(notebook), chartCount(shipped), outcome);
       assert.doesNotMatch(findings, /\b(?:NaN|undefined|Infinity)\b|\[object |\d\.\d{9}/, outcome);

@@ -1,6 +1,5 @@
 /** Compiles cells with tslab's converter, and reuses the results until a file that they depend on changes. */
 import { type PreparedCell, prepareCell } from "./cell-source.ts";
-import { isChecked } from "./checked-notebooks.ts";
 import { CompiledCells } from "./compiled-cells.ts";
 import { CellHints, type Lookups } from "./hints.ts";
 import type { TslabParts } from "./tslab-parts.ts";
@@ -106,14 +105,9 @@ export class CellCompiler {
 
   /**
    * Compiles consecutive cells without running them, and returns the first cell that has errors. Stops
-   * checking at a cell whose types may depend on running the earlier cells. A shipped notebook is compiled
-   * without types, and so are any later cells of this kernel.
+   * checking at a cell whose types may depend on running the earlier cells.
    */
   check(declarations: string, cells: readonly string[]): (Compilation & { readonly at: number }) | undefined {
-    if (declarations === "" && this.#converter === undefined && isChecked(cells)) {
-      skipTypes();
-      this.#mode = "unchecked\n";
-    }
     let [known, mayWrite, mayImportOutput] = [declarations, false, false];
     for (const [at, text] of cells.entries()) {
       if (!this.isRunnable(text)) return undefined;
@@ -125,6 +119,12 @@ export class CellCompiler {
       mayWrite ||= WRITES_FILES.test(text);
     }
     return undefined;
+  }
+
+  /** Compiles all further cells without their types. Call it before the first one. */
+  skipTypes(): void {
+    skipTypes();
+    this.#mode = "unchecked\n";
   }
 
   close(): void {

@@ -110,8 +110,13 @@ export class CellRunner {
     return statesOf([...this.#files, ...this.#imports.keys()], this.#folder, stateOf);
   }
 
-  /** Type-checks the upcoming cells without running them. Returns the first failure and its cell's index. */
-  check(cells: readonly string[]): (CellFailure & { readonly at: number }) | undefined {
+  /**
+   * Type-checks the upcoming cells without running them. Returns the first failure and its cell's index.
+   *
+   * @param isChecked whether their types are known to be correct, so that they are only compiled
+   */
+  check(cells: readonly string[], isChecked: boolean): (CellFailure & { readonly at: number }) | undefined {
+    if (isChecked) this.#compiler.skipTypes();
     let failed: ReturnType<CellCompiler["check"]>;
     try {
       failed = this.#compiler.check(this.#declarations, cells);

@@ -154,7 +154,10 @@ class KernelServer {
         return { status: "ok" };
       // A Protolab extension that lets the runner type-check all cells before it runs any.
       case "expect_request":
-        return { status: "ok", failure: this.#cells.check(content["cells"] as readonly string[]) };
+        return {
+          status: "ok",
+          failure: this.#cells.check(content["cells"] as readonly string[], content["isChecked"] === true),
+        };
       case "shutdown_request":
         return { status: "ok", restart: content["restart"] === true };
       default:
