@@ -39,6 +39,9 @@ export function svgSize(svg: string): { readonly width: number; readonly height:
 async function loadResvg(): Promise<Resvg> {
   const require = createRequire(import.meta.url);
   const library = require("@resvg/resvg-wasm") as Resvg;
+  // Optimizing resvg takes longer than drawing a report's figures, so let V8 wait for more work.
+  if (!("bun" in process.versions))
+    (require("node:v8") as typeof import("node:v8")).setFlagsFromString("--wasm-tiering-budget=200000000");
   await library.initWasm(readFileSync(require.resolve("@resvg/resvg-wasm/index_bg.wasm")));
   return library;
 }
