@@ -7,11 +7,11 @@
  * benchmarks are not.
  */
 
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
-import ts from "typescript";
 import { INCLUDED_FILES, includedPath } from "../../lib/files/package-file.ts";
 import { codePath } from "../../lib/files/package-paths.ts";
 import { makePages } from "../../lib/lab/site/build-pages.ts";
@@ -41,8 +41,8 @@ const LOADED = [
 ];
 /** The compiler's entry points. */
 const ENTRIES = ["lib/index.ts", "scripts/cli.ts", ...BUNDLED, ...LOADED];
-/** Matches the benchmarks, which need C++ and Python sources that the package does not include. */
-const EXCLUDED = /\/scripts\/(bench\/|commands\/bench\.ts$)/;
+/** The benchmarks, which need C++ and Python sources that the package does not include. */
+const EXCLUDED = ["scripts/bench", "scripts/commands/bench.js", "scripts/commands/bench.d.ts"];
 /** Files and folders that are copied unchanged. */
 const COPIED = [
   "lib/entry.js",
@@ -102,51 +102,34 @@ export async function buildPackage(folder = join(ROOT, "build")): Promise<void> 
     );
 }
 
-/**
- * Writes a file that the compiler emits. In declarations, it removes the type argument of typed arrays,
- * because TypeScript before 5.7 rejects it. Later versions use its default.
- */
-const write: ts.WriteFileCallback = (path, text) => {
-  const isDeclaration = path.endsWith(".d.ts");
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(
-    path,
-    isDeclaration ? text.replace(/\b(\w+Array|Buffer|DataView)<ArrayBuffer(?:Like)?>/g, "$1") : text,
-  );
-};
-
+/** Compiles with TypeScript 7, which takes a sixth of the time. It skips type checking, which `npm run check` covers. */
 function compile(folder: string): void {
-  const { config } = ts.readConfigFile(join(ROOT, "tsconfig.json"), ts.sys.readFile);
-  const { options } = ts.convertCompilerOptionsFromJson(config.compilerOptions, ROOT);
-  const program = ts.createProgram(
-    ENTRIES.map((entry) => join(ROOT, entry)),
-    {
-      ...options,
-      noEmit: false,
-      // Skip type checking, which `npm run check` covers.
-      noCheck: true,
-      declaration: true,
-      rewriteRelativeImportExtensions: true,
-      rootDir: ROOT,
-      outDir: folder,
-    },
-  );
-  const isOurs = (file: ts.SourceFile): boolean =>
-    !file.isDeclarationFile &&
-    !program.isSourceFileFromExternalLibrary(file) &&
-    !EXCLUDED.test(file.fileName);
-  const errors = program
-    .getSourceFiles()
-    .filter(isOurs)
-    .flatMap((file) => {
-      const { diagnostics } = program.emit(file, write);
-      return [...program.getSyntacticDiagnostics(file), ...diagnostics];
-    });
-  if (errors.length === 0) return;
-  const host = {
-    getCanonicalFileName: (name: string) => name,
-    getCurrentDirectory: () => ROOT,
-    getNewLine: () => "\n",
+  const config = join(folder, "tsconfig.json");
+  const compilerOptions = {
+    ...{ noEmit: false, noCheck: true, declaration: true, rewriteRelativeImportExtensions: true },
+    ...{ rootDir: ROOT, outDir: folder, typeRoots: [join(ROOT, "node_modules", "@types")] },
   };
-  throw new Error(`pack: the sources do not compile\n${ts.formatDiagnostics(errors.slice(0, 5), host)}`);
+  const files = ENTRIES.map((entry) => join(ROOT, entry));
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(
+    config,
+    JSON.stringify({ extends: join(ROOT, "tsconfig.json"), compilerOptions, include: [], files }),
+  );
+  const compiler = join(ROOT, "node_modules", "typescript-7", "bin", "tsc");
+  const { status, stdout, stderr } = spawnSync(process.execPath, [compiler, "-p", config], {
+    encoding: "utf8",
+  });
+  if (status !== 0)
+    throw new Error(`pack: the sources do not compile\n${(stdout + stderr).split("\n", 5).join("\n")}`);
+  for (const path of ["tsconfig.json", ...EXCLUDED])
+    rmSync(join(folder, path), { recursive: true, force: true });
+  // TypeScript before 5.7 rejects the type argument of typed arrays, and later versions use its default.
+  for (const name of readdirSync(folder, { recursive: true, encoding: "utf8" })) {
+    if (!name.endsWith(".d.ts")) continue;
+    const text = readFileSync(join(folder, name), "utf8");
+    writeFileSync(
+      join(folder, name),
+      text.replace(/\b(\w+Array|Buffer|DataView)<ArrayBuffer(?:Like)?>/g, "$1"),
+    );
+  }
 }
