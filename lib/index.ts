@@ -9,7 +9,6 @@ import { notebookPreview } from "./notebook/live-chart.ts";
 import { useProgressLines } from "./study/progress/progress-line.ts";
 import { useStopSignal } from "./study/progress/stop-signal.ts";
 import { usePreviews } from "./study/results/preview.ts";
-import { terminalPreview } from "./study/results/terminal-preview.ts";
 
 export * from "./api/charts.ts";
 export * from "./api/checkers.ts";
@@ -20,7 +19,7 @@ export * from "./api/systems.ts";
 
 // Studies and models cannot import the notebook code, so it is connected to them here.
 useProgressLines(studyProgress);
-usePreviews((sweep) => notebookPreview(sweep) ?? terminalPreview(sweep));
+usePreviews(notebookPreview);
 useStopSignal(cellSignal);
 useNotebookCheck(() => "__tslab__" in globalThis);
 displayOnStockKernel();

@@ -89,3 +89,27 @@ test("a timeline has a band only for a single line, and its axis covers the band
     [],
   );
 });
+
+test("lines that end in one point are labeled where they are apart", () => {
+  const { layout } = lines([
+    { name: "high", simulated: through(9, 8, 6, 1) },
+    { name: "low", simulated: through(3, 2, 1.5, 1) },
+  ]);
+  const labels = layout.annotations?.filter(({ name }) => name === "label") ?? [];
+  assert.deepEqual(
+    labels.map(({ text, x }) => [text, Number(x) < 3.95]),
+    [
+      ["high", true],
+      ["low", true],
+    ],
+  );
+  assert.equal(layout.showlegend, false);
+});
+
+test("a prediction on a bar is a white diamond, and an error bar has caps", () => {
+  const series = [{ simulated: [{ x: 0, y: 2, low: 1, high: 3 }], model: [{ x: 0, y: 2.5 }] }];
+  const { traces } = viewOf(dotsFigure({ name: "n", names: ["a"], x: { name: "y" }, series, bars: true }));
+  const diamond = traces.find(({ marker }) => marker.symbol === "diamond");
+  assert.deepEqual([diamond?.y, diamond?.marker.color], [[2.5], "#ffffff"]);
+  assert.ok(traces.some(({ y }) => y.join() === "1,3,,1,1,,3,3,"));
+});

@@ -158,7 +158,7 @@ test("a chart states a warning of several points once", () => {
   const points = [[], warnings, warnings, warnings].map((own, i) => ({ label: `day ${i}`, warnings: own }));
   assert.deepEqual(
     captionWarnings(points).map(({ message }) => message),
-    ["at day 1, it rains (also at 2 more points)"],
+    ["at day 1, day 2, and day 3, it rains"],
   );
   assert.deepEqual(
     captionWarnings(points.slice(1)).map(({ message }) => message),

@@ -51,7 +51,7 @@ test("servers are placed at the sites in turn, and any network setting overrides
 
 test("a result states the nodes that a testbed adds", () => {
   assert.deepEqual(measuredNotes([read("chain testbed=lan fsync=none keys=5 rtt=1ms")]), [
-    "chain has 1 more node, without data",
+    "chain has 1 more node that stores no data",
   ]);
 });
 

@@ -134,7 +134,9 @@ export function testbedNotes(
   const placed = `${name} places its roles (${roles.join(", ")}) at the sites in turn; nodes sets only its ${servers}`;
   return [
     ...(servers === undefined ? [] : [placed]),
-    ...(masters ? [`${name} has ${masters} more ${masters === 1 ? "node" : "nodes"}, without data`] : []),
+    ...(masters
+      ? [`${name} has ${masters} more ${masters === 1 ? "node that stores" : "nodes that store"} no data`]
+      : []),
     ...reader.idle,
   ];
 }

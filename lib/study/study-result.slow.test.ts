@@ -96,7 +96,7 @@ test("charts are drawn from the rows, and invalid requests are rejected", () => 
   assert.match(JSON.stringify(figure.layout.xaxis), /requests per second/);
   assert.match(
     JSON.stringify(figure.layout),
-    /No steady state at 1 of 3 points \(1 unstable\), so their simulated values are not shown/,
+    /No simulated value at [^;]*, where the backlog grows without bound/,
   );
   const named = group.plot({ x: "rate", series: "payload", at: { nodes: 5 }, title: "Found" });
   assert.match(JSON.stringify(named.layout), /"text":"Found"/);

@@ -9,15 +9,20 @@ export interface Progress {
   update(fraction: number, text: string): void;
   /** Prints a permanent line. */
   note(text: string): void;
+  /** Prints a part of the result in a terminal, if the command takes long. */
+  partial(text: string): void;
   /** Clears the progress line. */
   end(): void;
 }
 
-const SILENT: Progress = { update: () => {}, note: () => {}, end: () => {} };
+const SILENT: Progress = { update: () => {}, note: () => {}, partial: () => {}, end: () => {} };
 /** Minimum time between redraws, in milliseconds. */
 const REDRAW_INTERVAL_MS = 80;
 /** Progress lines are not logged until the command has run for this many milliseconds. */
 const LOG_DELAY_MS = 1000;
+
+/** A command that ends within this many milliseconds shows no partial results. */
+const PARTIAL_DELAY_MS = 3000;
 
 /** Returns a progress reporter for the terminal, or a silent one with `--quiet`. */
 export function progressOf(terminal: Terminal, quiet: boolean): Progress {
@@ -32,9 +37,13 @@ function interactiveProgress(terminal: Terminal): Progress {
     if (shown) terminal.err("\r\x1b[2K");
     shown = false;
   };
+  const begun = performance.now();
+  const waiting: string[] = [];
   return {
+    partial: (text) => void waiting.push(text),
     update(fraction, text) {
       const now = performance.now();
+      if (now - begun >= PARTIAL_DELAY_MS) for (const line of waiting.splice(0)) this.note(line);
       if (fraction < 1 && now - drawn < REDRAW_INTERVAL_MS) return;
       drawn = now;
       const line = `${percent(fraction)} ${text}`;
@@ -61,6 +70,7 @@ function loggedProgress(terminal: Terminal): Progress {
       terminal.err(`${percent(fraction)} ${text}\n`);
     },
     note: (text) => terminal.err(`${text}\n`),
+    partial: () => {},
     end: () => {},
   };
 }

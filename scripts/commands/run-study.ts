@@ -45,10 +45,11 @@ export async function runStudy(terminal: Terminal, progress: Progress, run: Stud
       progress.end();
       terminal.err(`${line}\n`);
     },
-    onProgress: (report) =>
-      report.notice === undefined
-        ? progress.update(report.fraction ?? 0, progressText(report, study.name))
-        : progress.note(report.notice),
+    onProgress(report) {
+      if (report.finished !== undefined) progress.partial(report.finished);
+      if (report.notice !== undefined) progress.note(report.notice);
+      else progress.update(report.fraction ?? 0, progressText(report, study.name));
+    },
   });
   progress.end();
   const { seed, part } = run.options;

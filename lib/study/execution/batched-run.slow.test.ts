@@ -116,3 +116,12 @@ test("a study takes one long run only where the warm-up is long, and the length 
   for (const other of [{ rtt: "1 ms" }, { operations: 2000 }, { readShare: 0.5 }])
     assert.equal((await rowOf("raft", { ...far, ...other })).batches, undefined);
 });
+
+test("progress describes each point as it finishes", async () => {
+  const finished: string[] = [];
+  const sweep = study(scenario("raft", { runs: 1, operations: 1000 })).sweep({ rate: [100, 90_000] });
+  await sweep.run({ ...QUIET, onProgress: (report) => finished.push(...[report.finished ?? []].flat()) });
+  assert.equal(finished.length, 2);
+  assert.match(finished.join("\n"), /^rate 100\/s: commit latency 5[\d.]+ us ± [\d.]+ [nu]s$/m);
+  assert.ok(finished.includes("rate 90000/s: unstable"));
+});

@@ -96,6 +96,8 @@ export interface ProgressReport extends JobProgress {
   readonly rate: number;
   /** Estimated fraction of the operations that are done. It is 1 only once all points are finished. */
   readonly fraction?: number;
+  /** Describes the point that has just finished, with its main metric. Absent from all other reports. */
+  readonly finished?: string;
   /** The most recently checked point, with the relative half-width of its widest confidence interval. */
   readonly current: {
     /** The swept values as JSON, in SI units. */

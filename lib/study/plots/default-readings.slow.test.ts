@@ -1,8 +1,13 @@
 /** The default charts show what the table shows, with its caveats, and in plain words. */
 import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 import { oklab } from "../../charts/color.ts";
+import { svgSize } from "../../charts/export/svg-images.ts";
 import type { Figure } from "../../charts/figure.ts";
+import { panels } from "../../charts/figures/panels.ts";
 import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { staticSvg } from "../../charts/svg/svg.ts";
 import { viewOf } from "../../charts/svg/view.ts";
@@ -10,7 +15,7 @@ import { scenario } from "../../scenario/scenario.ts";
 import { protocolTitle } from "../results/protocol-title.ts";
 import { study } from "../study.ts";
 import type { StudyResult } from "../study-result.ts";
-import { pointLabel } from "./figure-text.ts";
+import { pointLabel, scaleOf } from "./figure-text.ts";
 import { assertClose, tracesNamed } from "./plots.fixture.ts";
 import { defaultFigures, releasedFigures } from "./result-figure-set.ts";
 import { binned } from "./timeline-plot.ts";
@@ -85,7 +90,7 @@ test("a warning is circled and stated briefly in the caption, whatever the optio
   const chart = result.plot({ width: "column" });
   assert.ok(!chart.layout.shapes?.some(({ name }) => name === "warning"));
   assert.deepEqual(tracesNamed(chart, "warning")[0].x, [100]);
-  assert.match(chart.caption, /Circled: see the warning\. Warning: at payload = 100 KiB, [^;]*over TCP\.$/);
+  assert.match(chart.caption, /Warning: at payload = 100 KiB \(circled\), [^;]*over TCP\.$/);
   assert.match(chart.method ?? "", /set transport=tcp/);
   assert.match(result.plot({ note: false }).caption, /Warning: /);
   assert.match(staticSvg(chart), /class="warning"/);
@@ -135,4 +140,35 @@ test("systems, settings, and units are spelled for print", () => {
 test("no chart or printed table confirms a default model for a setting that it ignores", () => {
   assert.match(staticSvg(lossy.comparisonPlot()), /agrees \(1\)/);
   assert.match(lossy.table().latex().replace(/^%.*/gm, ""), /The model ignores the packet loss/);
+});
+
+test("an export prints the user's charts at a paper's width, unless they have their own", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "protolab-widths-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const figures = {
+    one: pair.plot(),
+    two: panels([pair.plot(), pair.plot()]),
+    own: pair.plot({ width: 500 }),
+  };
+  await pair.export(folder, { formats: ["svg"], figures, onFile: () => {} });
+  assert.deepEqual(
+    Object.keys(figures).map(
+      (name) => svgSize(readFileSync(join(folder, "figures", `${name}.svg`), "utf8")).width,
+    ),
+    [336, 672, 500],
+  );
+});
+
+test("a printed table states a warning as a caption does, without advice", () => {
+  assert.match(
+    lossy.table({ intervals: true }).latex(),
+    /Warning: at packet loss = 1\\% and 2\\%, latencies are lower bounds, because retransmission timeouts/,
+  );
+});
+
+test("an axis is logarithmic only if the points would crowd otherwise", () => {
+  assert.deepEqual(
+    [scaleOf([0.1, 1, 4]), scaleOf([1, 4, 16, 64]), scaleOf([1, 90, 100])],
+    ["linear", "log", "log"],
+  );
 });

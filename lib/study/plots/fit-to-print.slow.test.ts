@@ -65,8 +65,8 @@ test("the setup and method are folded in HTML and saved in their own file, and w
     /model “Commit latency of a stable leader”.*seed 1.*Setup: .*fsync=0.3 ms/,
   );
   assert.doesNotMatch(chart.caption, /Setup|seed|stable leader/);
-  assert.match(chart.caption, /No steady state at 2 of 4 points/);
-  assert.match(results.payloads.plot({ x: "rate", note: "Mine" }).caption, /^Mine\..*No steady state/);
+  assert.match(chart.caption, /No simulated value at .*; .*, where the backlog grows without bound/);
+  assert.match(results.payloads.plot({ x: "rate", note: "Mine" }).caption, /^Mine\..*No simulated value/);
   assert.match(
     figureHtml(chart),
     /<details><summary><small>Setup and method.*Setup: .*<\/details><\/figcaption>/,
@@ -110,7 +110,7 @@ test("a default model is not drawn over a setting that it ignores", () => {
   );
   assert.doesNotMatch(
     JSON.stringify(results.machines.plot({ y: "throughput" })),
-    /Ticks: model|show the model/,
+    /(Ticks|Diamonds): model|show the model/,
   );
 });
 

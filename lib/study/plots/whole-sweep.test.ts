@@ -177,8 +177,8 @@ test("a caption calls a point hidden only if it is", () => {
   for (const extra of [{}, { panels: "server" }]) {
     const throughput = servers.plot({ x: "rate", y: "throughput", ...extra });
     assert.equal(countPoints(throughput), 6);
-    assert.match(throughput.caption, /No steady state at 1 of 6 points \(1 unstable\)\./);
-    assert.match(servers.plot({ ...LATENCY, ...extra }).caption, /so their simulated values are not shown/);
+    assert.match(throughput.caption, /No steady state at [^;]*, where the backlog grows without bound\./);
+    assert.match(servers.plot({ ...LATENCY, ...extra }).caption, /No simulated value at /);
   }
 });
 

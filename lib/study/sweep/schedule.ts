@@ -20,6 +20,7 @@ import { costOf, type PointPlan } from "../planning/plan.ts";
 import { type Forecast, forecast } from "../progress/forecast.ts";
 import { ProgressMeter, progressListener } from "../progress/progress.ts";
 import { stopSignal } from "../progress/stop-signal.ts";
+import { finishedText } from "../results/finished-text.ts";
 import { type Preview, previewOf } from "../results/preview.ts";
 import type { StudyDescription } from "../results/result-data.ts";
 import { makeRow, type StudyRow } from "../results/row.ts";
@@ -170,6 +171,9 @@ async function runAllPoints(
     rows[plan.index] = rowOf(outcome);
     preview?.add(rowOf(outcome));
     meter.ended(outcome.plan, (outcome.wholes ?? outcome.replications).length);
+    const { study, measures, options } = schedule;
+    if (study && options.onProgress && plans.length > 1)
+      listener.update({ ...meter.report(), finished: finishedText(study, measures[0], rowOf(outcome)) });
   };
   const fail = (error: unknown): never => {
     stop.abort(error);
