@@ -95,7 +95,7 @@ test("lines that end in one point are labeled where they are apart", () => {
     { name: "high", simulated: through(9, 8, 6, 1) },
     { name: "low", simulated: through(3, 2, 1.5, 1) },
   ]);
-  const labels = layout.annotations?.filter(({ name }) => name === "label") ?? [];
+  const labels = layout.annotations?.filter((note) => "name" in note && note.name === "label") ?? [];
   assert.deepEqual(
     labels.map(({ text, x }) => [text, Number(x) < 3.95]),
     [
