@@ -31,6 +31,24 @@ test("counts from papers are identified, and extrapolate to 100 nodes", () => {
   }
 });
 
+test("work that the nodes share is an exact count over n, and periodic messages get their own term", () => {
+  const textOf = (count: Count) => [typeset(countText(count), INPUTS).text, count.isExact];
+  assert.deepEqual(textOf(countOf((n) => (3 * (n >> 1) + 2) / n)), ["(3⌊n/2⌋ + 2)/n", true]);
+  assert.deepEqual(textOf(countOf((n) => 2 * (n >> 1) + ((n - 1) >> 1) / 8)), [
+    "2⌊n/2⌋ + 0.125⌊(n − 1)/2⌋",
+    false,
+  ]);
+});
+
+test("a count with one step is not mistaken for a closed form", () => {
+  const quorums = [3, 4, 5, 8, 8, 10, 12, 12, 16, 16];
+  const shapes = SIZES.slice(2).map((nodes, i) => ({ nodes, fastQuorum: quorums[i] }));
+  const count = new CountFinder(shapes).find(
+    shapes.map(({ nodes }) => ({ value: nodes < 8 ? 4 : 5, error: 0 })),
+  );
+  assert.deepEqual([count.isExact, count.sample], [false, 4]);
+});
+
 test("random counts are never called exact", () => {
   const random = randomStreams(3).stream("counts");
   for (let i = 0; i < 10; i++) assert.equal(countOf((n) => n + random.integer(5)).isExact, false);

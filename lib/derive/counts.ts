@@ -8,6 +8,10 @@ export interface Count {
   readonly parts: readonly { readonly factor: number; readonly term: string }[];
   /** True if the sum reproduces every measured value, within sampling error where there is any. */
   readonly isExact: boolean;
+  /** The exact count over all nodes, if this count is one node's equal part of it. */
+  readonly total?: Count;
+  /** The measured value at the first shape, if the sum is only a fitted curve. */
+  readonly sample?: number;
 }
 
 /** A count at one shape. `error` is its standard error, or 0 if nothing is random. */
@@ -34,6 +38,7 @@ export class CountFinder {
   readonly shapes: readonly Shape[];
   private readonly terms: readonly Term[];
   private readonly columns: readonly (readonly number[])[];
+  private readonly isStep: readonly boolean[];
   private readonly known = new Map<string, Count>();
   private readonly termValues = new Map<Shape, Map<string, number>>();
 
@@ -47,6 +52,7 @@ export class CountFinder {
     const usable = all.filter(({ column }) => column.every(Number.isFinite));
     this.terms = usable.map(({ term }) => term);
     this.columns = usable.map(({ column }) => column);
+    this.isStep = usable.map(({ term, column }) => term.text.includes("/") && new Set(column).size === 2);
   }
 
   /** Evaluates a count. */
@@ -68,8 +74,9 @@ export class CountFinder {
     const key = `${unit} ${measured.map(({ value, error }) => `${value.toFixed(3)}±${error.toFixed(3)}`)}`;
     const count =
       this.known.get(key) ??
-      this.exact(measured, unit) ??
+      this.exactOrShared(measured, unit) ??
       this.inLargeClusters(measured, unit) ??
+      this.exact(measured, 1, undefined, true) ??
       this.approximate(measured);
     this.known.set(key, count);
     return count;
@@ -92,17 +99,37 @@ export class CountFinder {
     return this.shapes.every((shape) => this.at(a, shape) <= this.at(b, shape) + ROUNDING);
   }
 
+  /** Returns an exact count. One that the nodes share equally, as they do without a leader, is a total over n. */
+  private exactOrShared(measured: readonly Measured[], unit: number): Count | null {
+    const plain = this.exact(measured, unit);
+    const mayBeShared =
+      !plain || (plain.parts.length > 1 && plain.parts.every(({ term }) => term.endsWith("/ nodes")));
+    if (!mayBeShared || measured.some(({ error }) => error > ROUNDING)) return plain;
+    const totals = measured.map((one, i) => ({
+      value: one.value * this.shapes[i].nodes,
+      error: one.error * this.shapes[i].nodes,
+    }));
+    const total = this.exact(totals, unit);
+    const parts = total?.parts.map(({ factor, term }) => ({ factor, term: `(${term}) / nodes` }));
+    return total && parts ? { parts, isExact: true, total } : plain;
+  }
+
   /** Returns a count that is exact for the user's shape and for large clusters, but not for all small ones. */
   private inLargeClusters(measured: readonly Measured[], unit: number): Count | null {
     const isUsed = this.shapes.map(({ nodes }, i) => i === 0 || nodes >= LARGE_CLUSTER);
+    // If only the user's shape differs from the others, some term would match that step by accident.
+    const [own, ...large] = measured.filter((_, i) => isUsed[i]).map(({ value }) => value.toFixed(2));
+    if (new Set(large).size === 1 && own !== large[0]) return null;
     const count = isUsed.filter(Boolean).length < 6 ? null : this.exact(measured, unit, isUsed);
     return count?.parts.length ? { ...count, isExact: false } : null;
   }
 
+  /** @param hasRareTerm whether one term has a small, measured factor, as periodic messages do */
   private exact(
     measured: readonly Measured[],
     unit: number,
     isUsed = measured.map(() => true),
+    hasRareTerm = false,
   ): Count | null {
     const used = isUsed.filter(Boolean).length;
     const values = measured.map(({ value }) => value);
@@ -110,16 +137,17 @@ export class CountFinder {
       isUsed[i] ? ROUNDING + 3 * error : Number.POSITIVE_INFINITY,
     );
     if (values.every((value, i) => Math.abs(value) <= tolerances[i])) return ZERO;
-    const isNoisy = measured.some(({ error }) => error > ROUNDING);
-    const fits = new SubsetFits(
-      this.columns,
-      values,
-      tolerances.map((tolerance) => 1 / tolerance),
-    );
+    const isNoisy = !hasRareTerm && measured.some(({ error }) => error > ROUNDING);
+    const weights = tolerances.map((tolerance) => 1 / tolerance);
+    const fits = new SubsetFits(this.columns, values, weights);
     // More terms could match few or noisy values by accident.
     const most = Math.max(1, Math.min(isNoisy || used < 10 ? 2 : 3, Math.floor(used / 2) - 1));
     let best: { readonly count: Count; readonly complexity: number } | null = null;
-    for (let size = 1; size <= most && (best?.complexity ?? Number.POSITIVE_INFINITY) > size; size++)
+    for (
+      let size = hasRareTerm ? 2 : 1;
+      size <= most && (best?.complexity ?? Number.POSITIVE_INFINITY) > size;
+      size++
+    )
       for (const chosen of subsets(this.terms.length, size)) {
         const base = chosen.reduce((sum, i) => sum + this.terms[i].complexity, 0);
         if (best !== null && base >= best.complexity) continue;
@@ -130,18 +158,28 @@ export class CountFinder {
         const factors = fit.factors.map((factor) => Math.round(factor / step) * step);
         const sumAt = (shape: number): number =>
           chosen.reduce((sum, term, i) => sum + factors[i] * this.columns[term][shape], 0);
+        const rare = factors.indexOf(0);
+        if (hasRareTerm) {
+          if (rare < 0) continue;
+          const rest = values.map((value, i) => value - sumAt(i));
+          const [factor = 0] =
+            new SubsetFits([this.columns[chosen[rare]]], rest, weights).fit([0])?.factors ?? [];
+          factors[rare] = Math.max(0, significant(factor, 3));
+        }
         const misfit = values.reduce((sum, value, i) => sum + ((sumAt(i) - value) / tolerances[i]) ** 2, 0);
         // Tolerances are three standard errors, so a correct count has a mean squared misfit of 1/9.
         if (factors.includes(0) || misfit > used / 4 + 0.3) continue;
         // A difference of two unusual terms, such as a logarithm and a root, matches only by accident.
         const unusual = factors.filter((_, i) => this.terms[chosen[i]].complexity >= 2);
         if (unusual.some((factor) => factor > 0) && unusual.some((factor) => factor < 0)) continue;
+        // So does subtracting a rounded ratio that has only two values. It would fit any count with one step.
+        if (chosen.some((term, i) => factors[i] < 0 && this.isStep[term])) continue;
         const oddness = factors.reduce(
           (sum, one) => sum + (one < 0 ? 0.15 : 0) + (one % 1 === 0 ? 0 : 0.4),
           0,
         );
         if (best === null || base + oddness < best.complexity)
-          best = { count: this.countOf(chosen, factors, true), complexity: base + oddness };
+          best = { count: this.countOf(chosen, factors, !hasRareTerm), complexity: base + oddness };
       }
     return best?.count ?? null;
   }
@@ -173,7 +211,10 @@ export class CountFinder {
         const turnsNegative = values.every((value) => value >= 0) && this.at(count, beyond) < 0;
         if (!turnsNegative) best = { count, score };
       }
-    return best.count;
+    const isConstant = measured.every(
+      ({ value, error }) => Math.abs(value - values[0]) <= ROUNDING + 3 * error,
+    );
+    return isConstant ? best.count : { ...best.count, sample: values[0] };
   }
 
   private countOf(chosen: readonly number[], factors: readonly number[], isExact: boolean): Count {

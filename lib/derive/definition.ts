@@ -4,7 +4,7 @@ import type { NumberParameter } from "../core/settings/parameters.ts";
 import type { Feature } from "../core/spec/features.ts";
 import { readEquation } from "../formula/equation.ts";
 import { symbolsOf } from "../formula/expression.ts";
-import { type Symbols, settingSymbol } from "../formula/field-symbols.ts";
+import { type Symbols, settingSymbol, sub } from "../formula/field-symbols.ts";
 import { defineModel } from "../formula/model.ts";
 import type { AnyModel, NumberInput, Quantity } from "../formula/model-types.ts";
 import { unrepresented } from "../protocols/declarations.ts";
@@ -74,11 +74,13 @@ const KEPT_FROM_SYSTEM: readonly Feature[] = [
 
 /** Returns the notation of everything that the equations can contain. */
 export function symbolsFor({ protocol }: Subject): Symbols {
-  const own = Object.entries(protocol.parameters).flatMap(([name, parameter]) =>
-    "dimension" in parameter
-      ? [[inputName(name), settingSymbol(name, (parameter as NumberParameter).dimension, parameter.meaning)]]
-      : [],
-  );
+  const taken = [...Object.values({ ...INPUTS, ...RESULTS }).map(({ text }) => text), ..."cdjLNQR"];
+  const own = Object.entries(protocol.parameters).flatMap(([name, parameter]) => {
+    if (!("dimension" in parameter)) return [];
+    const symbol = settingSymbol(name, (parameter as NumberParameter).dimension, parameter.meaning);
+    const [text, tex] = sub(name, "set");
+    return [[inputName(name), taken.includes(symbol.text) ? { ...symbol, text, tex } : symbol]];
+  });
   return { ...Object.fromEntries(own), ...INPUTS, ...RESULTS };
 }
 

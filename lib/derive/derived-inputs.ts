@@ -49,8 +49,12 @@ export function structuralSettings(system: SystemSpec): string[] {
   });
 }
 
+/** Lists the names that a setting may have as an input. Earlier releases saved `f` as `fSetting`. */
+const inputNames = (setting: string): string[] =>
+  setting.length === 1 ? [inputName(setting), `${setting}Setting`] : [inputName(setting)];
+
 export const isInput = (setting: string, inputs: readonly string[]): boolean =>
-  inputs.includes(inputName(setting));
+  inputNames(setting).some((name) => inputs.includes(name));
 
 const knownPaths = new WeakMap<object, Memo<Record<string, number>>>();
 
@@ -117,7 +121,9 @@ export function derivedInputs<const Name extends string>(
     payload: meanOf(workload.payload),
     requestDelay: system.cpu.requestDelay === undefined ? 0 : meanOf(system.cpu.requestDelay),
   };
-  const settings = new Map(Object.keys(system.settings).map((name) => [inputName(name), name]));
+  const settings = new Map(
+    Object.keys(system.settings).flatMap((name) => inputNames(name).map((input) => [input, name] as const)),
+  );
   if (settings.has("headerBytes")) settings.set("header", "headerBytes");
   refuseUnknown(where, "input", inputs, [...Object.keys(values), ...settings.keys()]);
   const read = inputs.map((name) => [

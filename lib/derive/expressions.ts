@@ -39,7 +39,8 @@ function scaled(factor: number, term: string): string {
 }
 
 /** Writes a count. Linear terms are collected, so that (n − 1) + 3 becomes n + 2. */
-export function countText({ parts }: Count): string {
+export function countText({ parts, total }: Count): string {
+  if (total !== undefined) return `${grouped(countText(total))} / nodes`;
   const linear = parts.filter(({ term, factor }) => LINEAR.test(term) && Number.isInteger(factor));
   const rest = parts.filter((part) => linear.length < 2 || !linear.includes(part));
   const texts = [...rest]
@@ -74,7 +75,7 @@ export class FormWriter {
     if (more.parts.length === 0) return [countText(payloads), "payload + header"];
     const isShorter = this.finder.isAtMost(ZERO, more) && countText(more).length < countText(headers).length;
     const ratio = countText({
-      ...payloads,
+      isExact: true,
       parts: payloads.parts.map((part) => ({ ...part, factor: 2 * part.factor })),
     });
     if (ratio === countText(headers)) return [countText(payloads), "payload + 2 * header"];

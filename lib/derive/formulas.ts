@@ -134,15 +134,14 @@ export class FormulaWriter {
     const { structure } = this;
     const values = valuesAt(structure, equations, structure.screened.subject.at, 0);
     const limits = limitsOf(structure, ({ saturated }) => saturated);
-    const tightest = limits.find(({ rate }) => evaluated(rate, values) <= values["capacity"] * (1 + 1e-9));
+    const window = WINDOW.exec(equations["capacity"])?.slice(1) ?? [];
+    const rates = [...limits.map(({ rate }) => rate), ...window];
+    const lowest = Math.min(...rates.map((rate) => evaluated(rate, values)));
+    const tightest = limits.find(({ rate }) => evaluated(rate, values) <= lowest * (1 + 1e-9));
     const isExactLoad = ({ saturated }: RequestKind): boolean =>
       saturated.roles.every(({ busy }) => RESOURCES.every((name) => isExact(busy[name])));
-    const window = WINDOW.exec(equations["capacity"])?.slice(1) ?? [];
     return {
-      ...this.formula(
-        call("min", [...limits.map(({ rate }) => rate), ...window]),
-        window.length === 0 && isExactLoad(structure.write),
-      ),
+      ...this.formula(call("min", rates), window.length === 0 && isExactLoad(structure.write)),
       bottleneck:
         tightest === undefined ? "the number of requests that can be in flight" : resourceName(tightest),
     };

@@ -17,11 +17,12 @@ test("powers, signs, and logarithms get only the parentheses that they need", ()
 });
 
 test("a setting keeps its name unless that is taken or is no valid symbol", () => {
-  assert.deepEqual(["quorum", "delay", "wait", "f", "max-lag"].map(inputName), [
+  assert.deepEqual(["quorum", "delay", "wait", "f", "e", "max-lag"].map(inputName), [
     "quorum",
     "delaySetting",
     "waitSetting",
-    "fSetting",
+    "f",
+    "eSetting",
     "maxlagSetting",
   ]);
   assert.deepEqual(

@@ -107,7 +107,7 @@ test("only a remote client adds a round trip", async () => {
   );
 });
 
-test("a slow path needs a conflict that costs message delays, and four sizes from 5 to 13", async () => {
+test("a slow path needs a conflict that costs message delays, and four sizes from 5 to 17", async () => {
   const slow = (penalty: number, finder = finderFor(5, 6, 7, 13)) =>
     slowPath(structureFor({ finder }, subjectFor(rivals({ ...MACHINES, penalty }), clientsAt(1))));
   assert.deepEqual((await slow(1))?.delay, count({ 1: 4 }));
@@ -115,7 +115,7 @@ test("a slow path needs a conflict that costs message delays, and four sizes fro
     [
       await slow(0),
       await slow(100),
-      await slow(1, finderFor(4, 5, 6, 7, 14)),
+      await slow(1, finderFor(4, 5, 6, 7, 18)),
       await slowPath(structureFor()),
     ],
     [null, null, null, null],

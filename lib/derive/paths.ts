@@ -254,7 +254,9 @@ export function delayFirst({ subject, typical }: Screened, reads: number): Point
 const RIVALS = [1, 2].map((node) => ({ at: `node ${node}`, share: 0.5 }));
 const PAIRS = 12;
 /** In smaller clusters, the two writers are a majority, and conflicts resolve differently. */
-const SLOW_PATH_SIZE = 5;
+export const SLOW_PATH_SIZE = 5;
+/** With a lower limit, a count that changes at one size would pass for a logarithm. */
+const SLOW_PATH_LIMIT = 17;
 
 /**
  * Returns the path of the slower of two simultaneous writes to one key at different nodes, or null if such a
@@ -263,7 +265,7 @@ const SLOW_PATH_SIZE = 5;
 export async function slowPath({ screened, finder: { shapes } }: Shapes): Promise<Form | null> {
   const { subject } = screened;
   if (subject.protocol.entry !== "any" || subject.protocol.role !== undefined) return null;
-  const regular = shapes.filter(({ nodes }) => nodes >= SLOW_PATH_SIZE && nodes <= 13);
+  const regular = shapes.filter(({ nodes }) => nodes >= SLOW_PATH_SIZE && nodes <= SLOW_PATH_LIMIT);
   if (regular.length < 4) return null;
   const slowest =
     (between: number): Observer =>

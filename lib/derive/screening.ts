@@ -2,6 +2,7 @@
 import { mean, median } from "simple-statistics";
 import { DomainError, LimitError } from "../core/errors.ts";
 import type { NumberParameter } from "../core/settings/parameters.ts";
+import { protocolIndex } from "../protocols/index.ts";
 import { type Cost, machineCostsOf } from "./costs.ts";
 import { mapValues } from "./forms.ts";
 import { HANDLER_PER_BYTE } from "./handler-time.ts";
@@ -156,6 +157,12 @@ export function headerOf(subject: Subject, point: Point): number {
   return smallest < payload && Number.isInteger(smallest) ? smallest : subject.header;
 }
 
+/** In the settings of shipped protocols, which variants inherit, 1 turns a feature such as batching off. */
+const leastVariable = ({ protocol }: Subject, setting: string): number =>
+  [...protocolIndex.values()].some(({ parameters }) => parameters[setting] === protocol.parameters[setting])
+    ? 2
+    : 1;
+
 /** Changes each setting once, and keeps those that matter. */
 export function screen(given: Subject): Screened {
   const start = typicalPoint(given);
@@ -180,14 +187,14 @@ export function screen(given: Subject): Screened {
   const latency = mean(succeeded(given, base.latencies));
   const [subject, typical] = withHandlerCost(...withCosts(machines, start, times), latency);
   const variables = numberSettings(given).flatMap(([name, value, { integer, dimension }]) => {
-    const isStated = given.given[name] === value && inputName(name) === name;
-    if (!integer || dimension !== "one" || !isStated || value < 2 || value > MAX_VARIABLE) return [];
-    const changed = [1, -1]
+    const isStated = given.given[name] === value && value >= leastVariable(given, name);
+    if (!integer || dimension !== "one" || !isStated || value > MAX_VARIABLE) return [];
+    const changed = (value > 1 ? [1, -1] : [1])
       .map((step) =>
         ifAllowed(() =>
           sample(
             { ...subject, variables: [name] },
-            { ...typical, shape: { ...typical.shape, [name]: value + step } },
+            { ...typical, shape: { ...typical.shape, [inputName(name)]: value + step } },
           ),
         ),
       )

@@ -16,6 +16,11 @@ const SAMPLED_SIZES = [20, 24];
 const UNSEEN_SIZES = [11, 14, 15, 19, 21, 25, 28, 31];
 const ATTEMPTS = 24;
 
+const shapeWith = (settings: Subject["given"], names: readonly string[], nodes: number): Shape => ({
+  ...Object.fromEntries(names.map((name) => [inputName(name), Number(settings[name])])),
+  nodes,
+});
+
 /** Returns an allowed shape of the given size, with random values of the variables, or null if there is none. */
 function shapeOf(
   subject: Subject,
@@ -33,10 +38,10 @@ function shapeOf(
       const highest = Math.max(own + 1, attempt < ATTEMPTS / 2 ? Math.min(nodes - 1, 2 * own + 4) : nodes);
       return [name, 2 + random.integer(highest - 1)] as const;
     });
-    const shape = { ...Object.fromEntries(drawn), nodes };
+    const shape = shapeWith(Object.fromEntries(drawn), variables, nodes);
     const settings = ifAllowed(() => systemAt(subject, { ...subject.at, shape }).settings);
     if (settings !== null && drawn.every(([name, value]) => settings[name] === value) && works(shape))
-      return { ...Object.fromEntries(derived.map((name) => [name, Number(settings[name])])), ...shape };
+      return shapeWith(settings, [...derived, ...variables], nodes);
   }
   return null;
 }
@@ -72,12 +77,8 @@ export function shapesFor(screened: Screened, variables: readonly string[]): Sha
       size === nodes ? [] : (shapeOf(subject, size, derived, random, works) ?? []),
     );
   };
-  const own = (derived: readonly string[]): Shape => ({
-    ...Object.fromEntries(
-      [...derived, ...variables].map((name) => [name, Number(subject.system.settings[name])]),
-    ),
-    nodes,
-  });
+  const own = (derived: readonly string[]): Shape =>
+    shapeWith(subject.system.settings, [...derived, ...variables], nodes);
   const sizes = screened.behavior === "timed" ? FEWER_SIZES : PROBED_SIZES;
   const integers = numberSettings(subject).flatMap(([name, , { integer }]) =>
     integer && inputName(name) === name && !variables.includes(name) ? [name] : [],

@@ -14,8 +14,9 @@ import { placeOf } from "../simulation/timed/clients/clients.ts";
 import { type Cost, type CostValues, machineCosts, machineCostsOf } from "./costs.ts";
 import { hasClientsEverywhere } from "./derived-inputs.ts";
 import { type HandlerCost, withHandlerTimes } from "./handler-time.ts";
+import { inputName } from "./symbols.ts";
 
-/** The cluster size, as `nodes`, and the integer settings that a formula may contain. */
+/** The cluster size, as `nodes`, and the integer settings that a formula may contain, by their input names. */
 export type Shape = Readonly<Record<string, number>> & { readonly nodes: number };
 
 /** Everything that a formula depends on, except the request rate. */
@@ -102,6 +103,22 @@ const constant = (value: number): { readonly distribution: "deterministic"; read
   value,
 });
 
+/** Completes and checks a protocol's settings. Whatever its code throws there means that it rejects them. */
+function checkedSettings(
+  protocol: AnyProtocol,
+  stated: ValuesOf<ParameterTable>,
+  facts: ReturnType<typeof factsOf>,
+  nodes: number,
+): ValuesOf<ParameterTable> {
+  try {
+    const filled = protocol.derive?.(stated, facts) ?? stated;
+    protocol.check?.(filled, nodes);
+    return filled;
+  } catch (error) {
+    throw new DomainError(error instanceof Error ? error.message : String(error), { cause: error });
+  }
+}
+
 /**
  * Builds the system at a point, with identical links and constant costs.
  *
@@ -110,7 +127,7 @@ const constant = (value: number): { readonly distribution: "deterministic"; read
 export function systemAt(subject: Subject, { shape, costs }: Point): SystemSpec {
   const { protocol, system, given } = subject;
   const { nodes } = shape;
-  const variables = Object.fromEntries(subject.variables.map((name) => [name, shape[name]]));
+  const variables = Object.fromEntries(subject.variables.map((name) => [name, shape[inputName(name)]]));
   const { egress, ingress, order } = system.network;
   const isUnlimited = egress === null && ingress === null;
   const speed = costs["bandwidth"] > 0 ? 8 / costs["bandwidth"] : null;
@@ -146,8 +163,7 @@ export function systemAt(subject: Subject, { shape, costs }: Point): SystemSpec 
     write: Math.max(own.write, real.write),
   };
   const stated = { ...given, ...variables } as ValuesOf<ParameterTable>;
-  const filled = protocol.derive?.(stated, facts) ?? stated;
-  protocol.check?.(filled, nodes);
+  const filled = checkedSettings(protocol, stated, facts, nodes);
   const times = subject.costs.flatMap(({ name, setting }) =>
     setting === undefined ? [] : [[setting, costs[name]]],
   );

@@ -90,8 +90,10 @@ export const RESULTS: Symbols = symbolsFrom({
   clientLatency: FIELD.clientLatency,
 });
 
-/** Returns the model input for a protocol setting. It has the setting's name unless that name is taken. */
+/** Returns the model input for a protocol setting. It has the setting's name unless that is taken or reserved. */
 export const inputName = (setting: string): string =>
-  Object.hasOwn(INPUTS, setting) || Object.hasOwn(RESULTS, setting) || !/^[A-Za-z][A-Za-z0-9]+$/.test(setting)
+  Object.hasOwn(INPUTS, setting) ||
+  Object.hasOwn(RESULTS, setting) ||
+  !/^(?![ei]$)[A-Za-z][A-Za-z0-9]*$/.test(setting)
     ? `${setting.replace(/[^A-Za-z0-9]/g, "")}Setting`
     : setting;

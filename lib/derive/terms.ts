@@ -1,6 +1,7 @@
 /** The expressions in the cluster size, and in integer settings, from which counts are composed. */
 import { loadMathjs } from "../formula/mathjs.ts";
 import type { Shape } from "./subject.ts";
+import { inputName } from "./symbols.ts";
 
 export interface Term {
   /** The expression, in the syntax of `defineModel`. */
@@ -91,7 +92,7 @@ const inDerivedSetting = (name: string): Row[] => [
 /** Lists the terms for the settings of a shape, of which `variables` are independent of the cluster size. */
 export function termsFor({ nodes: _, ...settings }: Shape, variables: readonly string[]): Term[] {
   const own = Object.keys(settings).flatMap((name) =>
-    (variables.includes(name) ? inSetting : inDerivedSetting)(name),
+    (variables.map(inputName).includes(name) ? inSetting : inDerivedSetting)(name),
   );
   return [...IN_NODES, ...own].map(([text, complexity, isSmooth = false]) => ({
     text,

@@ -1,5 +1,7 @@
 /** Small protocols whose formulas can be worked out by hand. */
+import type { SystemSpec } from "../core/spec/system.ts";
 import { defineProtocol } from "../protocols/define-protocol.ts";
+import { nearestNodes } from "../simulation/nearest-nodes.ts";
 import type { Operation } from "../simulation/protocol.ts";
 
 const HEADER = 40;
@@ -124,3 +126,33 @@ export const voting = defineProtocol({
     },
   },
 });
+
+/** Defines a protocol whose entry node asks its nearest peers. `setting` names their number. */
+export const askingNearest = (setting: string): ((options: object) => SystemSpec) =>
+  defineProtocol({
+    name: `test-nearest-${setting}`,
+    answers: "none",
+    parameters: {
+      [setting]: { dimension: "one", integer: true, min: 1, default: 1, meaning: "peers to ask" },
+    },
+    check(settings, nodes) {
+      if (2 * settings[setting] >= nodes) throw new RangeError("too few nodes");
+    },
+    boot: (): TreeNode => ({ missing: new Map() }),
+    bytes: (_message: TreeMessage) => HEADER,
+    request(node, operation, context) {
+      node.missing.set(operation.id, context.settings[setting]);
+      for (const peer of nearestNodes(context).slice(1, context.settings[setting] + 1))
+        context.send(peer, { kind: "down", operation });
+    },
+    messages: {
+      down(_node, { operation }, from, context) {
+        context.persist(operation);
+        context.send(from, { kind: "up", operation });
+      },
+      up({ missing }, { operation }, _from, context) {
+        missing.set(operation.id, (missing.get(operation.id) ?? 0) - 1);
+        if (missing.get(operation.id) === 0) context.reply(operation, operation.id);
+      },
+    },
+  }) as never;

@@ -63,7 +63,8 @@ const SHORT_NAMES: Readonly<Record<string, readonly [text: string, tex: string]>
 export function settingSymbol(setting: string, dimension: Dimension, meaning: string): SymbolInfo {
   const word = setting.replace(/[^A-Za-z0-9]/g, "");
   const [text, tex] =
-    SHORT_NAMES[setting] ?? (dimension === "time" ? sub("t", word) : [word, `\\mathit{${word}}`]);
+    SHORT_NAMES[setting] ??
+    (dimension === "time" ? sub("t", word) : [word, word.length === 1 ? word : `\\mathit{${word}}`]);
   return { text, tex, dimension, meaning };
 }
 

@@ -6,15 +6,9 @@ import { checkNumber } from "../core/settings/parameters.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { formatQuantity } from "../core/units.ts";
 import type { Warning } from "../core/warning.ts";
-import { graphsOf } from "../derive/causal/graph.ts";
+import { type Graphs, graphsOf } from "../derive/causal/graph.ts";
 import { kindsOf, lastingTargets } from "../derive/causal/machines.ts";
-import {
-  causalDefinition,
-  type GeographyFormula,
-  geographyFormula,
-  isUneven,
-  withoutSyncWait,
-} from "../derive/causal/model.ts";
+import { causalDefinition, geographyFormula, isUneven, withoutSyncWait } from "../derive/causal/model.ts";
 import { NoStructure } from "../derive/causal/replay.ts";
 import { type Prediction, predict } from "../derive/causal/sampling.ts";
 import { definitionOf, modelOf } from "../derive/definition.ts";
@@ -227,7 +221,7 @@ function progressOf(name: string, options: DeriveOptions) {
 
 interface Causal {
   readonly prediction: Prediction;
-  readonly formulas: readonly GeographyFormula[];
+  readonly graphs: Graphs;
 }
 
 /** Learns the formula for any geography, if the system needs it. `caveats` says why it gives no latency. */
@@ -237,10 +231,9 @@ function learnCausal(subject: Subject): { readonly causal: Causal | null; readon
   try {
     const graphs = graphsOf(system, workload);
     const prediction = predict(system, workload, graphs);
-    const formulas = kindsOf(workload).map(([kind]) => geographyFormula(subject, graphs, kind));
     const stuck =
       "with these faults, some requests have no path to a reply, so recovery needs a timeout or is impossible; use simulate to see which";
-    return { causal: { prediction, formulas }, caveats: prediction.commit.mean === Infinity ? [stuck] : [] };
+    return { causal: { prediction, graphs }, caveats: prediction.commit.mean === Infinity ? [stuck] : [] };
   } catch (error) {
     if (!(error instanceof NoStructure)) throw error;
     return { causal: null, caveats: [`the formula uses the mean of all delays, because ${error.message}`] };
@@ -255,7 +248,11 @@ function checkedModel(
   causal: Causal | null,
   own: Awaited<ReturnType<typeof simulated>> | null,
 ): Pick<DerivationParts, "definition" | "model" | "at" | "geography"> {
-  const { system, workload, at: point } = structure.screened.subject;
+  const { subject } = structure.screened;
+  const { system, workload, at: point } = subject;
+  const formulas = kindsOf(workload).flatMap(([kind]) =>
+    causal ? geographyFormula(subject, causal.graphs, kind, structure.finder.shapes) : [],
+  );
   const rate = "rate" in workload.arrivals ? workload.arrivals.rate : null;
   const values = valuesAt(structure, causal ? withoutSyncWait(equations) : equations, point, rate ?? 0);
   const { capacity, utilization } = values;
@@ -272,11 +269,11 @@ function checkedModel(
     error: own?.latency && predicted ? own.latency.mean / predicted - 1 : null,
   };
   const definition = causal
-    ? causalDefinition(structure, equations, evidence, causal.formulas)
+    ? causalDefinition(structure, equations, evidence, formulas)
     : definitionOf(structure, equations, evidence);
   const parts = { definition, model: modelOf(definition), at };
   if (causal === null) return parts;
-  const { prediction, formulas } = causal;
+  const { prediction } = causal;
   const sites = siteLatencies(system, workload, prediction, own?.row ?? null, wait);
   return {
     ...parts,

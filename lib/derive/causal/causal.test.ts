@@ -8,8 +8,10 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { buildSystem } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
-import { WORKLOAD } from "../structures.fixture.ts";
+import { shapesFor } from "../shapes.ts";
+import { screenedFor, WORKLOAD } from "../structures.fixture.ts";
 import { subjectOf } from "../subject.ts";
+import { askingNearest } from "../topologies.fixture.ts";
 import { graphsOf } from "./graph.ts";
 import { geographyFormula, isUneven } from "./model.ts";
 import { quickStream } from "./replay.ts";
@@ -94,6 +96,30 @@ test("Raft's formula is in terms of n", () => {
   );
   assert.equal(text, "R(c, L) + the (⌊n/2⌋ + 1)-th smallest of {R(L, j) + t_fsync for j ≠ L; t_fsync}");
   assert.match(latex, /smallest\}_\{\\lfloor n\/2 \\rfloor \+ 1\}/);
+});
+
+test("a quorum of the nearest nodes is the k-th smallest round trip, for the requests of every site", () => {
+  const workload = load(1, [..."abcde"]);
+  const formulaFor = (system: SystemSpec, variables: string[]) => {
+    const { screened, finder } = shapesFor(
+      screenedFor(subjectOf(system, workload, { seed: 1, pause })),
+      variables,
+    );
+    const { text, share, nodes } = geographyFormula(
+      screened.subject,
+      graphsOf(system, workload),
+      "write",
+      finder.shapes,
+    );
+    assert.deepEqual([share, nodes], [1, [5, 6, 7, 8, 9]]);
+    return text;
+  };
+  const own = askingNearest("f")({ network: placed("raft", "abcde").network, disk: disk.fsync(0.002) });
+  assert.equal(formulaFor(own, ["f"]), "R(c, L) + the f-th smallest of {R(L, j) for j ≠ L} + t_fsync");
+  assert.match(
+    formulaFor(placed("epaxos", "abcde", { thrifty: true }), []),
+    /^R\(c, L\) .*the \(q_fast − 1\)-th smallest of \{R\(L, j\) for j ≠ L\} \+ t_fsync$/,
+  );
 });
 
 test("the idle latency agrees with the simulation, also if the protocol measures its peers", () => {

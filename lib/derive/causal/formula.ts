@@ -1,10 +1,12 @@
 /**
  * Writes a causal graph as a formula of delays and disk writes.
  *
- * Terms are built in a markup first: `<3>` is node 3, `Q2` is a named quorum, and `#` is a quorum's rank.
+ * Terms are built in a markup first: `<3>` is node 3, `<N3>` is the third-nearest node, `Q2` is a named quorum, and
+ * `#` is a quorum's rank.
  */
+import type { Symbols } from "../../formula/field-symbols.ts";
 import { type Typeset, typeset } from "../notation.ts";
-import { INPUTS } from "../symbols.ts";
+import type { Shape } from "../subject.ts";
 import { evaluated } from "../terms.ts";
 import type { Graph } from "./graph.ts";
 
@@ -42,15 +44,40 @@ function membersText(
   return ordered(texts).join("; ");
 }
 
+const RANKED_TRIP = /R\(<L>, <N(\d+)>\)/g;
+
+/** Returns true only if the first path is never longer than the second, in any geography. */
+function isAtMost(short: readonly string[], long: readonly string[]): boolean {
+  const rank = (term: string): number => Number(term.replace(RANKED_TRIP, "$1"));
+  const left = sum(long).split(" + ");
+  return (short.length === 0 ? [] : sum(short).split(" + ")).every((term) => {
+    const index = left.findIndex((other) => other === term || rank(other) >= rank(term));
+    return index >= 0 && left.splice(index, 1).length > 0;
+  });
+}
+
+/** Returns the path that completes a quorum, if the paths have the same order in any geography. */
+function decidingPath(paths: readonly string[][], needed: number): string[] | undefined {
+  const position = (path: readonly string[]): number => paths.filter((other) => isAtMost(other, path)).length;
+  const sorted = [...paths].sort((a, b) => position(a) - position(b));
+  return sorted.slice(1).every((path, i) => isAtMost(sorted[i], path)) ? sorted[needed - 1] : undefined;
+}
+
 /** Returns the latency at the client, and then the quorums Q1, Q2, and so on. */
-function linesOf({ steps, actions, reply }: Graph, nodes: number): Line[] {
-  const name = (node: number): string => (node === actions[0].at ? "<L>" : `<${node}>`);
+function linesOf({ steps, actions, reply, nearest }: Graph, isRanked: boolean): Line[] {
+  const nodes = nearest.length;
+  const name = (node: number): string =>
+    node === nearest[0] ? "<L>" : isRanked ? `<N${nearest.indexOf(node)}>` : `<${node}>`;
   const nodeOf = (step: number): number => actions[steps[step].action]?.at ?? nodeOf(steps[step].after[0]);
   const lines: Line[] = [];
+  const named = (markup: string, needed: number, size: number): string =>
+    `Q${lines.findIndex((line) => line.markup === markup && line.needed === needed) + 1 || lines.push({ markup, needed, size })}`;
   const known: string[][] = [[]];
   const quorum = (step: number): string[] => {
     const { needed, after } = steps[step];
     const lists = after.map(termsOf);
+    const deciding = isRanked ? decidingPath(lists, needed) : undefined;
+    if (deciding !== undefined) return deciding;
     let shared = 0;
     while (lists.every((list) => shared < list.length && list[shared] === lists[0][shared])) shared++;
     const here = name(nodeOf(step));
@@ -63,10 +90,10 @@ function linesOf({ steps, actions, reply }: Graph, nodes: number): Line[] {
       members,
       Array.from({ length: nodes }, (_, node) => own(name(node))),
     )}]`;
-    const index =
-      lines.findIndex((line) => line.markup === markup && line.needed === needed) + 1 ||
-      lines.push({ markup, needed, size: after.length });
-    return [...lists[0].slice(0, shared), `Q${index}${markup.includes("<i>") ? `(${here})` : ""}`];
+    return [
+      ...lists[0].slice(0, shared),
+      `${named(markup, needed, after.length)}${markup.includes("<i>") ? `(${here})` : ""}`,
+    ];
   };
   const ownTerms = ({ kind, from, at, size }: Graph["actions"][number]): string[] =>
     kind === "send"
@@ -83,28 +110,30 @@ function linesOf({ steps, actions, reply }: Graph, nodes: number): Line[] {
   };
   const [path, exit] = [termsOf(reply), name(nodeOf(reply))];
   const markup = sum(exit === "<L>" ? ["R(c, L)", ...path] : ["d(c, L)", ...path, `d(${exit}, c)`]);
-  return [{ markup, needed: 1, size: 1 }, ...lines];
+  const main = markup.replace(RANKED_TRIP, (_, rank) =>
+    named("#[R(<L>, <j>) for j ≠ <L>]", Number(rank), nodes - 1),
+  );
+  return [{ markup: main, needed: 1, size: 1 }, ...lines];
 }
 
 /** Usual quorum sizes, up to a constant. */
 const SIZES = [
-  "n",
-  "floor(n/2)",
-  "ceil(n/2)",
-  "floor(2*n/3)",
-  "ceil(2*n/3)",
-  "floor(3*n/4)",
-  "ceil(3*n/4)",
-  "floor((n-1)/3)",
-  "2*floor((n-1)/3)",
+  "floor(nodes/2)",
+  "ceil(nodes/2)",
+  "floor(2*nodes/3)",
+  "ceil(2*nodes/3)",
+  "floor(3*nodes/4)",
+  "ceil(3*nodes/4)",
+  "floor((nodes-1)/3)",
+  "2*floor((nodes-1)/3)",
 ];
 
-/** Writes a quorum's rank so that it holds for every cluster size. Returns null if no usual size fits. */
-function rankOf(lines: readonly Line[], sizes: readonly number[]): Typeset | null {
+/** Writes a quorum's rank so that it holds for every shape. Returns null if no setting or usual size fits. */
+function rankOf(lines: readonly (Line & { readonly shape: Shape })[], symbols: Symbols): Typeset | null {
   if (lines.every(({ needed, size }) => needed === size)) return { text: "max", latex: "\\max" };
   if (lines.every(({ needed }) => needed === 1)) return { text: "min", latex: "\\min" };
-  for (const term of ["0", ...SIZES]) {
-    const [offset, ...others] = lines.map(({ needed }, i) => needed - evaluated(term, { n: sizes[i] }));
+  for (const term of ["0", ...Object.keys(lines[0].shape), ...SIZES]) {
+    const [offset, ...others] = lines.map(({ needed, shape }) => needed - evaluated(term, shape));
     if (others.some((other) => other !== offset)) continue;
     const rank =
       term === "0"
@@ -112,7 +141,7 @@ function rankOf(lines: readonly Line[], sizes: readonly number[]): Typeset | nul
         : offset === 0
           ? term
           : `${term} ${offset > 0 ? "+" : "-"} ${Math.abs(offset)}`;
-    const { text, latex } = typeset(rank, { n: INPUTS["nodes"] });
+    const { text, latex } = typeset(rank, symbols);
     const ordinal =
       term === "0"
         ? `${text}${(!/1.$/.test(text) && ["th", "st", "nd", "rd"][offset % 10]) || "th"}`
@@ -126,7 +155,7 @@ function render(markup: string, rank: Typeset): Typeset {
   const plain = markup.replace(/[<>]/g, "");
   const latex = plain
     .replace(/t_(\w+)/g, "t_{\\mathrm{$1}}")
-    .replace(/Q(\d+)/g, "Q_{$1}")
+    .replace(/([QN])(\d+)/g, "$1_{$2}")
     .replaceAll(" for ", " \\text{ for } ")
     .replaceAll("≠", "\\ne");
   return {
@@ -135,31 +164,41 @@ function render(markup: string, rank: Typeset): Typeset {
   };
 }
 
+const NEAREST: Typeset = {
+  text: "Nk = the k-th nearest node to L",
+  latex: "N_k = \\text{the } k\\text{-th nearest node to } L",
+};
+
 /**
- * Writes the first graph's formula. It is in terms of n if at least two other sizes are given, and all of
- * them have the same form.
+ * Writes the first graph's formula. It is in terms of n and the settings if at least two other graphs have the
+ * same form.
+ *
+ * @param isRanked whether to name nodes by their distance from L instead of by their numbers
  */
-export function formulaOf(graphs: readonly (readonly [nodes: number, graph: Graph])[]): CausalFormula {
-  const sizes = graphs.map(([nodes]) => nodes);
-  const all = graphs.map(([nodes, graph]) => linesOf(graph, nodes));
-  const isAlike =
-    graphs.length !== 2 && new Set(all.map((lines) => String(lines.map(({ markup }) => markup)))).size === 1;
-  const ranks = isAlike
-    ? all[0].flatMap(
-        (_, i) =>
-          rankOf(
-            all.map((lines) => lines[i]),
-            sizes,
-          ) ?? [],
-      )
-    : [];
-  if (ranks.length < all[0].length) return formulaOf(graphs.slice(0, 1));
-  const [main, ...quorums] = all[0].map(({ markup }) => markup);
-  const nodes = sizes.sort((a, b) => a - b);
+export function formulaOf(
+  graphs: readonly (readonly [shape: Shape, graph: Graph])[],
+  symbols: Symbols,
+  isRanked: boolean,
+): CausalFormula {
+  const all = graphs.map(([shape, graph]) => ({ shape, lines: linesOf(graph, isRanked) }));
+  const markups = all.map(({ lines }) => lines.map(({ markup }) => markup));
+  const alike = all.filter((_, i) => String(markups[i]) === String(markups[0]));
+  const ranks = markups[0].flatMap(
+    (_, i) =>
+      rankOf(
+        alike.map(({ shape, lines }) => ({ ...lines[i], shape })),
+        symbols,
+      ) ?? [],
+  );
+  if (ranks.length < markups[0].length || alike.length === 2)
+    return formulaOf(graphs.slice(0, 1), symbols, isRanked);
+  const [main, ...quorums] = markups[0];
+  const nodes = alike.map(({ shape }) => shape.nodes).sort((a, b) => a - b);
+  const legend = markups[0].some((markup) => markup.includes("<N")) ? [NEAREST] : [];
   if (quorums.length === 1 && main.split("Q1").length === 2 && !main.includes("Q1("))
-    return { ...render(main.replace("Q1", quorums[0]), ranks[1]), parts: [], nodes };
+    return { ...render(main.replace("Q1", quorums[0]), ranks[1]), parts: legend, nodes };
   const parts = quorums.map((markup, i) =>
     render(`Q${i + 1}${markup.includes("<i>") ? "(i)" : ""} = ${markup}`, ranks[i + 1]),
   );
-  return { ...render(main, ranks[0]), parts, nodes };
+  return { ...render(main, ranks[0]), parts: [...parts, ...legend], nodes };
 }

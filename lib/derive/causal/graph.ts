@@ -2,6 +2,7 @@
 import { meanOf } from "../../core/distributions.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
+import { nearestNodes } from "../../simulation/nearest-nodes.ts";
 import { type Action, NoStructure, type Recorded, Replay, type Trial } from "./replay.ts";
 import { learnTrigger, type Trigger } from "./triggers.ts";
 
@@ -23,6 +24,8 @@ export interface Graph extends Wiring {
   readonly actions: readonly Action[];
   /** Fraction of the requests that follow this graph. */
   readonly share: number;
+  /** All nodes by their distance from the one that gets the request, which comes first. */
+  readonly nearest: readonly number[];
   /** Graphs of one protocol with the same signature have the same steps. */
   readonly signature: string;
 }
@@ -182,7 +185,7 @@ const MAX_CACHED = 1000;
 const wirings = new WeakMap<object, Map<string, Wiring>>();
 
 function learnGraphs(base: Omit<Trial, "variant">): Graph[] {
-  const { protocol, system, delays, kind } = base;
+  const { protocol, system, delays, kind, entry } = base;
   const cache = wirings.get(protocol) ?? new Map<string, Wiring>();
   wirings.set(protocol, cache);
   if (cache.size > MAX_CACHED) cache.clear();
@@ -208,6 +211,8 @@ function learnGraphs(base: Omit<Trial, "variant">): Graph[] {
     if (found.set(key, path).size > MAX_GRAPHS)
       throw new NoStructure("requests differ too much in their paths or service times");
   }
+  const roundTripTo = (node: number): number => delays[entry][node] + delays[node][entry];
+  const nearest = nearestNodes({ self: entry, nodes: delays.length, roundTripTo });
   return [...found.values()]
     .sort((a, b) => b.count - a.count)
     .map(({ trial, replay, count }) => {
@@ -222,7 +227,7 @@ function learnGraphs(base: Omit<Trial, "variant">): Graph[] {
       ]);
       const wiring = cache.get(signature) ?? wire(trial, actions);
       cache.set(signature, wiring);
-      return { ...wiring, actions, signature, share: count / variant };
+      return { ...wiring, actions, signature, nearest, share: count / variant };
     });
 }
 
@@ -230,11 +235,17 @@ function learnGraphs(base: Omit<Trial, "variant">): Graph[] {
  * Returns a function that learns a system's graphs on demand, and throws NoStructure if it cannot.
  *
  * @param calls the most handler calls per entry node and kind of request
+ * @param delayOf replaces the system's mean delays between nodes
  */
-export function graphsOf(system: SystemSpec, workload: WorkloadSpec, calls = 2e6): Graphs {
+export function graphsOf(
+  system: SystemSpec,
+  workload: WorkloadSpec,
+  calls = 2e6,
+  delayOf?: (from: number, to: number) => number,
+): Graphs {
   const { placement, oneWay } = system.network;
   const means = oneWay.map((row) => row.map(meanOf));
-  const delays = placement.map((from) => placement.map((to) => means[from][to]));
+  const delays = placement.map((from, i) => placement.map((to, j) => delayOf?.(i, j) ?? means[from][to]));
   const protocol = protocolNamed(system.protocol);
   const shared = {
     protocol,

@@ -2,16 +2,16 @@
 import { meanOf } from "../../core/distributions.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { placeOf } from "../../simulation/timed/clients/clients.ts";
-import { type DerivedDefinition, definitionOf } from "../definition.ts";
+import { type DerivedDefinition, definitionOf, symbolsFor } from "../definition.ts";
 import type { Equations } from "../equations.ts";
 import { ifAllowed } from "../screening.ts";
 import type { Structure } from "../structure.ts";
-import { type Subject, systemAt } from "../subject.ts";
+import { type Shape, type Subject, systemAt } from "../subject.ts";
 import { PATH_INPUTS } from "../symbols.ts";
 import { type CausalFormula, formulaOf } from "./formula.ts";
-import { type Graphs, graphsOf } from "./graph.ts";
+import { type Graph, type Graphs, graphsOf } from "./graph.ts";
 import { lastingTargets } from "./machines.ts";
-import type { Trial } from "./replay.ts";
+import { quickStream, type Trial } from "./replay.ts";
 import { hasRandomDelays } from "./sampling.ts";
 
 /** Whether one delay and one fsync time fail to describe a system. */
@@ -57,7 +57,7 @@ export function causalDefinition(
       "Poisson arrivals, no conflicts, and no timeouts. Only the commit and client latencies allow for unequal links and machines.",
       ...formulas.map(
         (one) =>
-          `The path of a ${one.kind} from site c through node L takes ${[one, ...one.parts].map(({ text }) => text).join(", ")}.`,
+          `${coveredRequests(one.kind, one.share, structure.slow !== null)} from site c through node L takes ${[one, ...one.parts].map(({ text }) => text).join(", ")}.`,
       ),
       ...others,
     ],
@@ -80,24 +80,61 @@ export interface GeographyFormula extends CausalFormula {
   readonly share: number;
 }
 
-export function geographyFormula(subject: Subject, graphs: Graphs, kind: Trial["kind"]): GeographyFormula {
+/** Names the requests that a formula covers, such as `A write without conflicts` or `Each of 20% of the reads`. */
+export function coveredRequests(kind: Trial["kind"], share: number, hasSlowPath: boolean): string {
+  const some = `Each of ${Math.min(99, Math.max(1, Math.round(100 * share)))}% of the ${kind}s`;
+  return `${share < 1 ? some : `A ${kind}`}${hasSlowPath ? " without conflicts" : ""}`;
+}
+
+/** Returns delays that all differ. The two directions order the peers of every node in opposite ways. */
+const scattered =
+  (direction: 1 | -1) =>
+  (from: number, to: number): number =>
+    from === to ? 0 : 0.05 + direction * 0.04 * quickStream(from + to, from * to).uniform();
+
+/** @param shapes the cluster sizes and settings at which to look for the same formula */
+export function geographyFormula(
+  subject: Subject,
+  graphs: Graphs,
+  kind: Trial["kind"],
+  shapes: readonly Shape[] = OTHER_SIZES.map((nodes) => ({ nodes })),
+): GeographyFormula {
   const { system, workload, protocol, at } = subject;
-  const { nodes } = at.shape;
-  const entries = workload.clients.map((client) => placeOf(system, client.at, protocol.entry).target);
-  const paths = entries.flatMap((entry, i) =>
-    graphs(entry, kind).map((graph) => ({
+  const symbols = symbolsFor(subject);
+  const textOf = (graph: Graph, isRanked: boolean): string =>
+    JSON.stringify(formulaOf([[at.shape, graph]], symbols, isRanked));
+  const paths = workload.clients.flatMap((client) =>
+    graphs(placeOf(system, client.at, protocol.entry).target, kind).map((graph) => ({
       graph,
-      text: JSON.stringify(formulaOf([[nodes, graph]])),
-      share: graph.share * workload.clients[i].share,
+      share: graph.share * client.share,
     })),
   );
-  const [{ graph, text }] = paths;
-  const share = 1 - paths.reduce((sum, path) => sum + (path.text === text ? 0 : path.share), 0);
-  const sized = [[nodes, graph] as const];
-  for (const size of share === 1 ? OTHER_SIZES.filter((other) => other !== nodes) : []) {
-    const other = ifAllowed(() => systemAt(subject, { ...at, shape: { nodes: size } }));
-    const found = other && ifAllowed(() => graphsOf(other, workload, CALLS_PER_SIZE)(entries[0], kind));
-    if (found) sized.push([size, found[0]]);
-  }
-  return { kind, share, ...formulaOf(sized) };
+  const [entry] = paths[0].graph.nearest;
+  const graphIn = (other: SystemSpec, delays?: ReturnType<typeof scattered>): Graph[] =>
+    ifAllowed(() => graphsOf(other, workload, CALLS_PER_SIZE, delays)(entry, kind).slice(0, 1)) ?? [];
+  // A protocol chooses its peers by distance if other delays change their numbers, but not their ranks.
+  const moved = [paths[0].graph, ...graphIn(system, scattered(1)), ...graphIn(system, scattered(-1))];
+  const [byNumber, byRank] = [false, true].map(
+    (ranked) => new Set(moved.map((one) => textOf(one, ranked))).size,
+  );
+  const isRanked = byNumber > 1 && byRank === 1;
+  const texts = paths.map(({ graph }) => textOf(graph, isRanked));
+  const shares = texts.map(
+    (text) => 1 - paths.reduce((sum, path, i) => sum + (texts[i] === text ? 0 : path.share), 0),
+  );
+  const share = Math.max(...shares);
+  const others = shapes.filter(
+    ({ nodes }) => share === 1 && nodes !== at.shape.nodes && OTHER_SIZES.includes(nodes),
+  );
+  const sized = others.flatMap((shape) => {
+    const other = ifAllowed(() => systemAt(subject, { ...at, shape }));
+    return (other ? graphIn(other, isRanked ? scattered(1) : undefined) : []).map(
+      (graph) => [shape, graph] as const,
+    );
+  });
+  return {
+    kind,
+    share,
+    ...formulaOf([[at.shape, paths[shares.indexOf(share)].graph], ...sized], symbols, isRanked),
+  };
 }

@@ -1,8 +1,10 @@
 /** Describes a derivation in sentences, for a terminal and for a notebook. */
 import { formatQuantity } from "../../core/units.ts";
+import { coveredRequests } from "../../derive/causal/model.ts";
 import { STATISTICS } from "../../derive/causal/sampling.ts";
 import type { Formula, LoadFormulas, PathFormula, RoleFormulas } from "../../derive/formulas.ts";
 import type { Typeset } from "../../derive/notation.ts";
+import { SLOW_PATH_SIZE } from "../../derive/paths.ts";
 import { PATH_INPUTS } from "../../derive/symbols.ts";
 import { LATENCY_TOLERANCE } from "../../derive/validation.ts";
 import type { Derivation, DerivedLatency } from "./derivation.ts";
@@ -65,10 +67,13 @@ const loadSentences = (
   ...roles.map((role) => roleText(style, role)).filter((text) => text !== ""),
 ];
 
+const numbersSentence = (nodes: number | undefined): string[] =>
+  nodes === undefined ? [] : [`Formulas with ≈ hold for n = ${nodes}, because some counts have no exact form.`];
+
 /** Describes the work per request, as text and as a LaTeX `aligned` environment. */
-export function loadFormula(load: LoadFormulas): Typeset {
+export function loadFormula(load: LoadFormulas, onlyAtNodes?: number): Typeset {
   const row = (name: string, { latex, exact }: Formula): string =>
-    `\\text{${name}} &${exact ? "=" : "\\approx"} ${latex}`;
+    `\\text{${name}} &${exact ? "=" : "\\approx"} ${latex}${exact || onlyAtNodes === undefined ? "" : ` \\quad (n = ${onlyAtNodes})`}`;
   const rows = load.roles.flatMap(({ role, bytesSent, bytesReceived, cpuTime, workerTime, syncs }) =>
     Object.entries({
       "bytes sent": bytesSent,
@@ -81,7 +86,7 @@ export function loadFormula(load: LoadFormulas): Typeset {
       .map(([name, formula]) => row(`${role.replace(/[^\w -]|_/g, " ")}, ${name}`, formula)),
   );
   return {
-    text: loadSentences(PLAIN, load).join(" "),
+    text: [...loadSentences(PLAIN, load), ...numbersSentence(onlyAtNodes)].join(" "),
     latex: `\\begin{aligned}\n${[row("messages", load.messages), ...rows].join(" \\\\\n")}\n\\end{aligned}`,
   };
 }
@@ -153,9 +158,9 @@ function geographyParagraphs(style: Style, result: Derivation): Paragraph[] {
   const { formulas, sites, placement, faults, hasDisk } = result.geography;
   return [
     ...formulas.map(({ kind, text, latex, parts, nodes, share }) => [
-      `${style.heading(`A ${kind} in any geography:`)} ${style.math({ text: `T(c) = ${text} + W`, latex: `T(c) = ${latex} + W` })}`,
+      `${style.heading(`${coveredRequests(kind, share, result.latency.slowPath !== null)}${share < 1 ? "" : " in any geography"}:`)} ${style.math({ text: `T(c) = ${text} + W`, latex: `T(c) = ${latex} + W` })}`,
       ...parts.map((part) => style.math(part)),
-      `Found for n = ${nodes.join(", ")}${hasDisk ? "" : ", without disks; set fsync to include them"}.${share < 1 ? ` It describes ${percent(share)} of the ${kind}s, and the numbers below include the other paths.` : ""}`,
+      `Found for n = ${nodes.join(", ")}${hasDisk ? "" : ", without disks; set fsync to include them"}.${share < 1 ? " The numbers below include the other paths." : ""}`,
     ]),
     [
       "Here, c is the client's site, L the node that gets the request, R a round trip, and d a one-way delay. The numbers also include CPU time, transmission, and group commit, which replaces the fsync terms of W.",
@@ -181,7 +186,7 @@ function geographyParagraphs(style: Style, result: Derivation): Paragraph[] {
 }
 
 function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
-  const { request, latency, load, capacity } = result;
+  const { request, latency, load, capacity, onlyAtNodes } = result;
   const loadParagraph = (name: string, own: LoadFormulas | null, none?: string): Paragraph[] => {
     if (own === null) return [];
     const [first, ...rest] = loadSentences(style, own, none);
@@ -201,13 +206,14 @@ function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
   return [
     ...leadingMiss(style, result),
     ...geographyParagraphs(style, result),
+    ...numbersSentence(onlyAtNodes).map((sentence) => [sentence]),
     pathParagraph(style, request === "write" ? "Write latency" : "Latency", latency.write, true),
     ...(latency.slowPath === null
       ? []
       : [
           [
             ...pathParagraph(style, "Slow path", latency.slowPath, false),
-            "It is the idle latency of the slower of two simultaneous writes to one key at different nodes, for n ≥ 5.",
+            `It is the idle latency of the slower of two simultaneous writes to one key at different nodes, for n ${latency.slowPath.exact || onlyAtNodes === undefined ? `≥ ${SLOW_PATH_SIZE}` : `= ${Math.max(SLOW_PATH_SIZE, onlyAtNodes)}`}.`,
           ],
         ]),
     ...(latency.read === null

@@ -11,9 +11,9 @@ import { criticalPath } from "../../derive/critical-path.ts";
 import type { DerivedDefinition } from "../../derive/definition.ts";
 import type { Equations } from "../../derive/equations.ts";
 import { type Formula, FormulaWriter, type LoadFormulas, type PathFormula } from "../../derive/formulas.ts";
-import { fromFourNodes } from "../../derive/from-four-nodes.ts";
 import { modelFile } from "../../derive/model-file.ts";
 import type { Typeset } from "../../derive/notation.ts";
+import { fromFourNodes, withNumbers } from "../../derive/shown-counts.ts";
 import type { Structure } from "../../derive/structure.ts";
 import type { CheckedPoint } from "../../derive/validation.ts";
 import type { AnyModel } from "../../formula/model-types.ts";
@@ -96,6 +96,8 @@ export class Derivation extends BaseResult implements Result<CheckedPoint> {
   readonly geography: Geography | null;
   readonly load: DerivedLoad;
   readonly capacity: Formula & { readonly bottleneck: string };
+  /** The cluster size at which the approximate formulas were measured, if some count has no exact form. */
+  readonly onlyAtNodes?: number | undefined;
   /** The symbols that appear in the model, with their meanings. */
   readonly symbols: readonly {
     readonly name: string;
@@ -111,7 +113,10 @@ export class Derivation extends BaseResult implements Result<CheckedPoint> {
 
   constructor(parts: DerivationParts) {
     super();
-    const { structure, equations, definition } = parts;
+    const { equations, definition } = parts;
+    const numeric = withNumbers(parts.structure);
+    const structure = numeric ?? parts.structure;
+    this.onlyAtNodes = numeric?.screened.subject.at.shape.nodes;
     const { write, read, slow } = structure;
     const writer = new FormulaWriter(structure);
     this.#parts = parts;
@@ -132,7 +137,7 @@ export class Derivation extends BaseResult implements Result<CheckedPoint> {
     const loads = new FormulaWriter(shown);
     const lone = loads.load(shown.write.alone ?? shown.write.saturated);
     this.load = {
-      ...loadFormula(lone),
+      ...loadFormula(lone, this.onlyAtNodes),
       write: lone,
       read: shown.read && loads.load(shown.read.alone ?? shown.read.saturated),
       fromNodes: shown === structure ? null : 4,

@@ -1,6 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { BATCHED, copies, kind, load, role, roughly, structureFor } from "../../derive/structures.fixture.ts";
+import {
+  BATCHED,
+  copies,
+  form,
+  kind,
+  load,
+  role,
+  roughly,
+  structureFor,
+} from "../../derive/structures.fixture.ts";
 import { derivationOf, PASSED } from "./derivation.fixture.ts";
 import { formulaTable } from "./formula-table.ts";
 
@@ -42,5 +51,33 @@ test("the note has a caveat only for the rows that need one", () => {
   assert.equal(
     caveat(structureFor(), { validation: { ...PASSED, capacity: { ...PASSED.capacity, fits: false } } }),
     "Simulation did not confirm the capacity of other.",
+  );
+});
+
+test("a fitted curve is printed as its measured value, with its size, and stays in the model", () => {
+  const curve = { parts: [{ factor: 0.808, term: "sqrt(nodes)" }], isExact: false, sample: 1.9 };
+  const mine = derivationOf(structureFor({ write: kind(load(role("leader", { cpu: { cpuSend: curve } }))) }));
+  assert.match(String(mine), /≈ hold for n = 5.*uses ≈ 1\.9·t_send.*the leader's CPU limits it/s);
+  assert.match(mine.load.latex, /1\.9.*\(n = 5\)/);
+  assert.match(formulaTable({ mine }).latex(), /cells of mine with .* hold for n = 5/);
+  assert.match(mine.source(), /0\.808 \* sqrt/);
+});
+
+test("a formula for only some requests says so in the summary and in LaTeX", () => {
+  const formulas = [{ kind: "write", share: 0.2, text: "R", latex: "R", parts: [], nodes: [5] }] as const;
+  const geography = {
+    formulas,
+    sites: [],
+    placement: [],
+    faults: [],
+    hasDisk: true,
+    needsTimeout: false,
+    miss: null,
+  };
+  const mine = derivationOf(structureFor({ slow: form({ delay: 4 }) }), { geography });
+  assert.match(String(mine), /Each of 20% of the writes without conflicts: T/);
+  assert.match(
+    formulaTable({ mine }).latex(),
+    /Each of 20\\% of the writes without conflicts in mine .*found for \$n = 5/,
   );
 });

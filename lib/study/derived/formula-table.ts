@@ -1,6 +1,7 @@
 /** The table that compares protocols by their formulas. */
 import { show, UsageError } from "../../core/errors.ts";
 import { latexText } from "../../core/latex-text.ts";
+import { coveredRequests } from "../../derive/causal/model.ts";
 import type { Formula } from "../../derive/formulas.ts";
 import { type TableColumn, type TableFileOptions, TextTable } from "../tables/text-table.ts";
 import { Derivation } from "./derivation.ts";
@@ -57,7 +58,7 @@ class FormulaTable extends TextTable {
       `${cells.map((cell) => `\\raggedright ${cell}`).join(" & ")} \\tabularnewline`;
     const columns = WIDTHS.map((share) => `p{\\dimexpr ${share}\\linewidth - 2\\tabcolsep\\relax}`).join("");
     return [
-      `{\\small\\setlength{\\tabcolsep}{3pt}\\begin{tabular}{${columns}}`,
+      `{\\small\\relpenalty=10000\\setlength{\\tabcolsep}{3pt}\\begin{tabular}{${columns}}`,
       "\\toprule",
       line(COLUMNS.map(({ heading }) => heading)),
       "\\midrule",
@@ -72,6 +73,14 @@ class FormulaTable extends TextTable {
     ].join("\n");
   }
 }
+
+/** States a protocol's formulas for any geography in LaTeX, with the requests and sizes that they cover. */
+const geographySentences = (name: string, { geography, latency }: Derivation): string[] =>
+  (geography?.formulas ?? []).map(({ kind, latex, parts, share, nodes }) => {
+    const equations = [`T(c) = ${latex} + W`, ...parts.map((part) => part.latex)].map((one) => `$${one}$`);
+    const requests = latexText(`${coveredRequests(kind, share, latency.slowPath !== null)} in ${name}`);
+    return ` ${requests} from site $c$ takes ${equations.join(", ")} (found for $n = ${nodes.join(", ")}$${geography?.hasDisk ? "" : ", without disks"}).`;
+  });
 
 /**
  * Returns the table that compares protocols per write: message delays, messages, bytes at the busiest node, disk
@@ -102,9 +111,11 @@ export function formulaTable(
       ],
     ],
   );
-  const words = new Set(
-    rows.flatMap(([, formulas]) => formulas.flatMap(({ text }) => text.match(/[\p{L}_]+/gu) ?? [])),
-  );
+  const printed = [
+    ...rows.flatMap(([, formulas]) => formulas),
+    ...named.flatMap(([, one]) => one.geography?.formulas ?? []),
+  ];
+  const words = new Set(printed.flatMap(({ text }) => text.match(/[\p{L}_]+/gu) ?? []));
   const symbols = [
     ...new Map(named.flatMap(([, one]) => one.symbols).map((symbol) => [symbol.text, symbol])).values(),
   ].filter(({ text }) => words.has(text));
@@ -119,6 +130,14 @@ export function formulaTable(
     ...named.flatMap(([, { load }], i) =>
       load.fromNodes === null ? [] : [`The row of ${rows[i][0]} holds for n ≥ ${load.fromNodes}.`],
     ),
+    ...named.flatMap(([, { onlyAtNodes }], i) =>
+      onlyAtNodes === undefined || rows[i][1].every(({ exact }) => exact)
+        ? []
+        : [`The cells of ${rows[i][0]} with ≈ hold for n = ${onlyAtNodes}.`],
+    ),
+    ...named.flatMap(([, { latency }], i) =>
+      latency.slowPath === null ? [] : [`The row of ${rows[i][0]} assumes no conflicts.`],
+    ),
     ...named.flatMap(([, { validation }], i) =>
       validation.fits ? [] : [`The latency formula of ${rows[i][0]} failed its validation.`],
     ),
@@ -126,12 +145,7 @@ export function formulaTable(
       ? []
       : [`Simulation did not confirm the capacity of ${unconfirmed.join(", ")}.`]),
   ].join(" ");
-  const acrossSites = named.flatMap(([, { geography }], i) =>
-    (geography?.formulas ?? []).map(({ kind, latex, parts }) => {
-      const equations = [`T(c) = ${latex} + W`, ...parts.map((part) => part.latex)].map((one) => `$${one}$`);
-      return ` A ${kind} of ${latexText(rows[i][0])} from site $c$ takes ${equations.join(", ")}${geography?.hasDisk ? "" : ", without disks"}.`;
-    }),
-  );
+  const acrossSites = named.flatMap(([, one], i) => geographySentences(rows[i][0], one));
   return new FormulaTable(
     rows,
     `${sentences} ${symbols.map(({ text, meaning }) => `${text}: ${meaning}`).join("; ")}.`,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fromFourNodes } from "./from-four-nodes.ts";
+import { fromFourNodes } from "./shown-counts.ts";
 import { count, kind, load, RING, role, structureFor, subjectFor, WRITE } from "./structures.fixture.ts";
 
 const SPECIAL = "min(nodes - 1, 3)";
