@@ -240,12 +240,19 @@ function addModelCommands(add: Add, choose: Choose): void {
     );
   add(
     "fit <kind> <file> [others...]",
-    'fit a model to measurements; <kind> is "latency" (fits a distribution), "usl" (fits the universal scalability law), or a product name (fits its processing costs; also takes large=FILE, sizes=SMALL,LARGE, and stalls=FILE)',
+    'fit a model to measurements; <kind> is "latency" (fits a distribution), "usl" (fits the universal scalability law), or a product name (fits its processing costs; also takes large=FILE, sizes=SMALL,LARGE, and stalls=FILE); with --to, the arguments are any system, its costs, and further settings',
     "fit latency ping.txt",
+    "fit multi-paxos cpuSend,cpuReceive --to capacity=40200/s payload=16B",
   )
+    .option("--to <metric=value>", "fit the costs, which get one common value, to this measurement")
     .option(...JSON_OPTION)
-    .action((law: string, file: string, others: readonly string[], options: { readonly json?: boolean }) =>
-      choose(async (t) => (await import("./commands/catalog.ts")).fit(t, law, [file, ...others], options)),
+    .action(
+      (law: string, file: string, others: readonly string[], options: { json?: boolean; to?: string }) =>
+        choose(async (t) =>
+          options.to === undefined
+            ? (await import("./commands/catalog.ts")).fit(t, law, [file, ...others], options)
+            : (await import("./commands/sweep.ts")).fitCosts(t, [law, file, ...others], options),
+        ),
     );
 }
 

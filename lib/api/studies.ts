@@ -137,6 +137,7 @@ export type { ProgressLine } from "../study/progress/progress-line.ts";
 export { type RepeatOptions, repeat } from "../study/repeat/repeat.ts";
 export type { RepeatRecord, RepeatUnit } from "../study/repeat/repeat-record.ts";
 export type { RepeatResult, RepeatRow, RepeatSelection } from "../study/repeat/repeat-result.ts";
+export type { Calibration } from "../study/results/calibration.ts";
 export type { Measurement, MeasurementOptions } from "../study/results/measurements.ts";
 export type { RunFacts } from "../study/results/result-data.ts";
 export type { RowAttribution, StudyRow } from "../study/results/row.ts";

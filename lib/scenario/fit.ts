@@ -12,6 +12,7 @@ import { fittedLaws } from "../input/latency/fit.ts";
 import { scalingOfOne } from "../input/scaling-file.ts";
 import { fitUsl, type UslInterval } from "../models/queueing/usl-fit.ts";
 import { productIndex } from "../products/index.ts";
+import { findProtocol } from "../protocols/index.ts";
 import { signedPercent } from "../study/tables/text-table.ts";
 import { fitProduct } from "./fit-product.ts";
 import { fitVllm } from "./fit-vllm.ts";
@@ -30,6 +31,10 @@ export function fitFiles(what: string, paths: readonly string[]): Fitted {
   if (what === "vllm") return fitVllm(paths);
   const product = productIndex.get(what);
   if (product !== undefined) return fitProduct(product, paths);
+  if (findProtocol(what) !== undefined)
+    throw new UsageError(
+      `fit ${what}: name costs and a target, as in fit ${what} cpuSend,cpuReceive --to capacity=40000/s`,
+    );
   if (what !== "latency" && what !== "usl")
     throw unknownName("fit", "kind or product", what, ["latency", "usl", ...productIndex.keys()]);
   if (paths.length > 1) throw new UsageError(`fit ${what}: needs exactly one file, got ${paths.length}`);

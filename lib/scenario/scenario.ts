@@ -158,6 +158,7 @@ export function scenario<Name extends string = string, Only extends string = str
         };
       },
       whyNoModel,
+      with: (added) => scenario(systems as never, withAdded(settings as never, added) as never, faults),
       stated: (point) => statedAt(described, point),
       needsCapacities(point) {
         register();
@@ -177,6 +178,12 @@ export function scenario<Name extends string = string, Only extends string = str
     },
   });
 }
+
+/** Adds fixed settings to those of a scenario, which may be a function of the point. */
+const withAdded = (settings: object | ((point: PointShape) => object), added: PointShape): object =>
+  typeof settings === "function"
+    ? (point: PointShape) => ({ ...settings(point), ...added })
+    : { ...settings, ...added };
 
 /** Makes a scenario display as its setup line in consoles and notebooks. */
 function withDescription<Settings>(

@@ -8,6 +8,7 @@ import type { PointPlan } from "./planning/plan.ts";
 import type { GridFactor, PointShape, PointValue } from "./planning/points.ts";
 import type { Source } from "./results/origin.ts";
 import type { FixedSetting } from "./results/setup.ts";
+import type { StudyDefinition } from "./study-grid.ts";
 
 /** A call to one of the methods of `Study`, described as data. */
 export interface StudyQuestion {
@@ -68,6 +69,8 @@ export interface StudyPresets {
   };
   /** Returns the settings that the user stated or computed for a point. */
   stated?(point: PointShape): PointShape;
+  /** Returns the same scenario with further fixed settings, which replace its own. */
+  with?(settings: PointShape): StudyDefinition<PointShape>;
   /** Whether building a point's workload measures the system's capacity. */
   needsCapacities?(point: PointShape): boolean;
   /** Says why no default model predicts a metric at a point. */

@@ -1,9 +1,10 @@
 import type { Executor } from "../runs/executor.ts";
+import type { Variant } from "./calibrate-study.ts";
 import { type CompareOptions, withMeasured } from "./comparison/comparison.ts";
 import { loadModel } from "./comparison/model-file.ts";
 import { mergeRunOptions, type RunOptions, readRunOptions } from "./planning/options.ts";
 import type { PointPlan } from "./planning/plan.ts";
-import type { PointShape } from "./planning/points.ts";
+import { gridFactors, type PointShape } from "./planning/points.ts";
 import { checkGridSize } from "./planning/study-size.ts";
 import { withSource } from "./results/origin.ts";
 import type { Study } from "./study.ts";
@@ -12,12 +13,36 @@ import type { StudyResult } from "./study-result.ts";
 import { measureCapacities } from "./sweep/measure-capacities.ts";
 import { SweepRun } from "./sweep-run.ts";
 
-/** A study with its protected state. `copy` returns a copy in which some parts are replaced. */
+/** A study with its protected state. `copy` returns a copy in which some parts, or the definition, are replaced. */
 interface OpenStudy<P extends PointShape> {
   readonly study: Study<P>;
   readonly definition: StudyDefinition<P>;
   readonly parts: Parts;
-  readonly copy: (parts: Partial<Parts>) => Study<P>;
+  readonly copy: (parts: Partial<Parts>, definition?: StudyDefinition<P>) => Study<P>;
+}
+
+/** Returns the study with its fitted costs. If the signal aborts, it lacks them, but then runs no point. */
+async function calibrated<P extends PointShape>(
+  { definition, parts, copy }: OpenStudy<P>,
+  options: RunOptions,
+): Promise<Study<P>> {
+  const fixing = (settings: PointShape): StudyDefinition<P> => {
+    const { system, workload, presets } = definition.presets?.with?.(settings) ?? definition;
+    return { ...definition, system, workload, presets } as StudyDefinition<P>;
+  };
+  const variant: Variant = (settings, point) => {
+    const axes = Object.entries(point ?? {}).map(([name, value]) => [name, [value]]);
+    const alone = { factors: gridFactors(Object.fromEntries(axes)), filters: [], compared: [], measured: [] };
+    return copy({ toFit: [], ...(point && alone) }, fixing(settings)) as never;
+  };
+  try {
+    const { calibrate } = await import("./calibrate-study.ts");
+    const { settings, outcomes } = await calibrate(parts.toFit ?? [], variant, options);
+    return copy({ toFit: [], fitted: outcomes }, fixing(settings));
+  } catch (error) {
+    if (options.signal?.aborted) return copy({ toFit: [] });
+    throw error;
+  }
 }
 
 /** Implements `Study.runWith`. Each step of the preparation makes a copy of the study, and runs that. */
@@ -33,6 +58,8 @@ export async function runStudy<P extends PointShape>(
     const loaded = copy({ modelFiles }).compareWith(await loadModel(file[0]), file[1] as CompareOptions<P>);
     return loaded.runWith(options, given, onPlanned);
   }
+  if (parts.toFit?.length)
+    return (await calibrated({ study, definition, parts, copy }, options)).runWith(options, given, onPlanned);
   if (presets !== undefined && parts.defaultMachines === undefined) {
     checkGridSize(parts.factors, readRunOptions({ ...options, seed: 0 }));
     const { factors, filters, compared } = parts;

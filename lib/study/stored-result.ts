@@ -21,6 +21,7 @@ import { readMetric } from "./metrics/metrics.ts";
 import { withFields, withStoredNotes } from "./older-results.ts";
 import type { RunSettings } from "./planning/options.ts";
 import { readWarmUpText } from "./planning/run-lengths.ts";
+import type { Calibration } from "./results/calibration.ts";
 import { checkedMeasurement, type Measurement } from "./results/measurements.ts";
 import type { StudyRow } from "./results/row.ts";
 import type { FixedSetting } from "./results/setup.ts";
@@ -38,6 +39,7 @@ interface Stored {
     readonly warmUp: string;
   };
   readonly setup?: readonly FixedSetting[];
+  readonly calibrations?: readonly Calibration[];
   readonly modelNotes?: readonly string[];
   /** Absent in files whose warnings and notes have no fields. */
   readonly notes?: readonly Note[];
@@ -123,6 +125,7 @@ export function readStoredResult(path: string): StudyResult {
     settings: { ...stored.settings, measures, warmUp: readWarmUpText(stored.settings.warmUp), workers },
     measures,
     ...(Array.isArray(stored.setup) && { setup: stored.setup }),
+    ...(Array.isArray(stored.calibrations) && { calibrations: stored.calibrations }),
     ...(modelNotes.length > 0 && { notes, modelNotes }),
     workers,
     started: new Date(started),

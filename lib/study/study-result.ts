@@ -37,6 +37,7 @@ import { studySource } from "./plots/study-source.ts";
 import type { PlotOptions, SweepPlotOptions } from "./plots/sweep-options.ts";
 import { type TimelinePlotOptions, timelinePlot } from "./plots/timeline-plot.ts";
 import { BaseResult, type Result } from "./presentation/common.ts";
+import { type Calibration, withFitted } from "./results/calibration.ts";
 import { measuredScope } from "./results/measurement-columns.ts";
 import {
   addMeasurements,
@@ -75,7 +76,7 @@ export class StudyResult<P extends PointShape = PointShape>
   readonly study: Study<P>;
   readonly rows: readonly StudyRow<P>[];
   readonly facts: RunFacts;
-  /** Measurements of a real system. Empty unless `withMeasurements` added them. */
+  /** Measurements of a real system. Empty unless `withMeasurements` or `calibrate` added them. */
   readonly measurements: readonly Measurement[];
 
   constructor(
@@ -85,7 +86,7 @@ export class StudyResult<P extends PointShape = PointShape>
     measurements: readonly Measurement[] = [],
   ) {
     super();
-    this.measurements = measurements;
+    this.measurements = withFitted(measurements, rows, facts.calibrations);
     this.study = study;
     this.rows = rows;
     this.facts = facts;
@@ -100,6 +101,11 @@ export class StudyResult<P extends PointShape = PointShape>
 
   get complete(): boolean {
     return this.facts.complete;
+  }
+
+  /** The fitted costs, with one entry for each call of `Study.calibrate`. */
+  get calibrations(): readonly Calibration[] {
+    return this.facts.calibrations ?? [];
   }
 
   /** The warnings of all rows, each with its point. Tables and charts show them too. */

@@ -9,6 +9,7 @@ import { refuseUnknown, show, UsageError } from "../core/errors.ts";
 import type { Executor } from "../runs/executor.ts";
 import type { Outcomes, Task } from "../runs/task.ts";
 import { StudyAnalyses } from "./analyses.ts";
+import type { CalibrationRequest } from "./calibrate-study.ts";
 import { withSeed } from "./chosen-seed.ts";
 import { type Comparable, compareSpec, type PointFunctions } from "./comparison/compare-spec.ts";
 import type { ComparableModel, CompareOptions } from "./comparison/comparison.ts";
@@ -142,6 +143,22 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
   }
 
   /**
+   * Fits costs to one measured value before the study runs, and gives them to every system. Tables and charts label
+   * the fitted point, and show no error for it. Several calls are fitted together.
+   *
+   * @param costs numeric settings of a scenario that get one common value, such as `["cpuSend", "cpuReceive"]`
+   * @param target a metric and its value, such as `{ capacity: "40200/s" }` or `{ "clientLatency.p99": "4 ms" }`
+   * @param at the settings at which it was measured, such as `{ system: "multi-paxos" }`. They need not be swept.
+   */
+  calibrate(costs: CalibrationRequest[0], target: CalibrationRequest[1], at: PointShape = {}): Study<P> {
+    if (this.definition.presets?.with === undefined)
+      throw new UsageError(
+        "study: calibrate needs a study of a scenario, got a system that was built in code",
+      );
+    return this.with({ toFit: [...(this.parts.toFit ?? []), [costs, target, at]] });
+  }
+
+  /**
    * Simulates every point until its confidence intervals reach the requested precision, and compares the
    * results with the models. Call it as `await ….run({ seed: 1 })`. Without a seed, it picks one and prints it.
    *
@@ -183,7 +200,8 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
     onPlanned: (plans: readonly PointPlan[]) => void = () => {},
   ): Promise<StudyResult<P>> {
     const { definition, parts } = this;
-    const copy = (changed: Partial<Parts>): Study<P> => this.with(changed);
+    const copy = (changed: Partial<Parts>, own = definition): Study<P> =>
+      new Study(own, { ...parts, ...changed });
     return runStudy({ study: this, definition, parts, copy }, options, given, onPlanned);
   }
 
@@ -301,6 +319,10 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
     if (file !== undefined)
       throw new UsageError(
         `study: only run loads a model's file; import the model from ${file[0]}, and pass it to compareWith`,
+      );
+    if (this.parts.toFit?.length)
+      throw new UsageError(
+        "study: only run calibrates; run the study, and pass result.calibrations[0].settings to scenario",
       );
     return new StudyAnalyses(this as never, this.definition.presets, this.parts.factors);
   }

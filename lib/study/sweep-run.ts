@@ -137,12 +137,18 @@ export class SweepRun<P extends PointShape> {
   ): StudyResult<P> {
     const { parts, definition } = this;
     const why = parts.hasDefaultModels ? definition.presets?.whyNoModel : undefined;
-    const { rows, compared, notes } = finishComparison(simulated, parts.compared, facts.measures, why);
+    const { rows, compared, ...ofModels } = finishComparison(simulated, parts.compared, facts.measures, why);
+    const notes = [...(parts.fitted ?? []).map(({ note }) => note), ...ofModels.notes];
+    const calibrations = parts.fitted?.map(({ note: _, ...calibration }) => calibration);
     const study = compared === parts.compared ? this.study : this.build({ ...parts, compared });
     return new StudyResult<P>(
       study,
       rows as never,
-      { ...facts, ...(notes.length > 0 && { notes, modelNotes: notes.map(({ text }) => text) }) },
+      {
+        ...facts,
+        ...(calibrations && { calibrations }),
+        ...(notes.length > 0 && { notes, modelNotes: notes.map(({ text }) => text) }),
+      },
       measurements,
     );
   }
@@ -150,7 +156,7 @@ export class SweepRun<P extends PointShape> {
   /** Reads the measurements for the planned points. */
   private measurementsAt(
     plans: readonly PointPlan[],
-    facts: Pick<RunFacts, "measures" | "settings">,
+    facts: Pick<RunFacts, "measures" | "settings" | "setup">,
   ): Measurement[] {
     return (this.parts.measured ?? []).reduce<Measurement[]>(
       (earlier, [source, options]) =>

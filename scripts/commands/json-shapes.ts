@@ -64,7 +64,7 @@ const ROW =
   "system: {…}, workload: {…} }";
 
 const MEASUREMENTS =
-  "measurements?: [{ point: { PARAMETER }, metric, mean, low, high, count, label, simulated, error, predictions: [{ model, prediction, error }] }], measurementNotes?: []";
+  "measurements?: [{ point: { PARAMETER }, metric, mean, low, high, count, label, fitted?, simulated, error, predictions: [{ model, prediction, error }] }], measurementNotes?: [], calibrations?: [{ settings: { SETTING }, metric, target, simulated, points: [{ PARAMETER }] }]";
 
 const STUDY =
   "{ format, study, title, complete, points, settings: { seed, precision, level, minReplications, maxReplications, operations, duration?, minOperations?, warmUp, " +
@@ -114,6 +114,7 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
       "{ single, contention, coherency, peakNodes, intervals: { CONSTANT: { low, high } }, points: [{ nodes, throughput, fitted, error }] }",
     ],
     ["a product", "{ product, measured: [], settings: { SETTING }, warnings: [] }"],
+    ["with --to", STUDY],
     ["vllm", "{ product, measured: [], settings: { SETTING }, errors: [], notes: [] }"],
   ],
   simulate: [["", SIMULATED]],
@@ -152,7 +153,7 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
       "",
       `{ protocol, title, request, latency: { ${FORMULA}, write: ${PATH}, read, slowPath, wait: [{ text, latex }] }, ` +
         `geography: { formulas: [{ kind, share, text, latex, parts: [{ text, latex }], nodes: [] }], sites: ${SITES}, needsTimeout, miss }, ` +
-        `load: { text, latex, write: ${LOAD}, read, batched, fromNodes }, capacity: { ${FORMULA}, bottleneck }, symbols: [{ name, text, latex, meaning }], ` +
+        `load: { text, latex, write: ${LOAD}, read, batched, fromNodes }, capacity: { ${FORMULA}, bottleneck }, onlyAtNodes?, symbols: [{ name, text, latex, meaning }], ` +
         `validation: { text, fits, tolerance, within, total, points: [{ inputs: { INPUT }, utilization, predicted, simulated: { ${INTERVAL} }, error, within, idleError }], ` +
         "capacity: { fits, tolerance, within, total, points: [{ inputs: { INPUT }, predicted, simulated, error, within }] } }, " +
         `at: { commitLatency, capacity, rate, utilization, simulated: { ${INTERVAL} }, error }, ${CAVEATS}, seed }`,

@@ -112,6 +112,12 @@ function addSweep(add: Add, choose: Choose): void {
   for (const [flag, help] of Object.entries(MEASUREMENT_FLAGS))
     command.option(flag, `${help}; repeatable`, collect, []);
   command
+    .option(
+      "--calibrate <fit>",
+      'fit costs to a measured value and give them to all systems, as in "cpuSend,cpuReceive to capacity=40200/s at system=raft nodes=3"; repeatable',
+      collect,
+      [],
+    )
     .option("--unit <unit>", "with --measurements: the unit of times that state none, such as ms")
     .option("--out <folder>", "write tables, charts, and provenance to this folder");
   addBackendOptions(command);

@@ -75,6 +75,16 @@ test("a mistake in the file stops the sweep before its first run", async () => {
   );
 });
 
+test("--calibrate and fit --to fit a cost", async () => {
+  const fit = "fsync to commitLatency=3 ms at rate=100/s rtt=1 ms";
+  const { calibrations } = JSON.parse((await sweep(...RAFT, "--calibrate", fit, "--json")).out);
+  assert.ok(Math.abs(calibrations[0].settings.fsync - 0.0018) < 2e-4, JSON.stringify(calibrations));
+  assert.match((await sweep(...RAFT, "--calibrate", "fsync")).err, /--calibrate must be like/);
+  const terminal = recordingTerminal();
+  await runCli(["fit", "raft", "rtt", "--to", "commitLatency=3ms", ...RAFT.slice(1, 4)], terminal);
+  assert.match(terminal.written.out, / fitted .*Fitted to a commit latency of 3 ms: rtt = 2\.9\d* ms/s);
+});
+
 thorough("a study file names its measurements, so an archive includes them", async () => {
   writeFileSync(
     "mine.ts",

@@ -1,12 +1,13 @@
 /** The flags of `sweep` that add measurements of a real system. */
 import { parse } from "node:path";
 import { show, UsageError } from "../../lib/core/errors.ts";
-import { readSettings } from "../../lib/core/settings/setting-texts.ts";
+import { readSettings, type Settings } from "../../lib/core/settings/setting-texts.ts";
 import type { StudyFile } from "../../lib/study/backends/study-file.ts";
 import type { MeasurementOptions } from "../../lib/study/results/measurements.ts";
 
 export interface MeasurementFlags {
   readonly measurements?: readonly string[];
+  readonly calibrate?: readonly string[];
   readonly select?: readonly string[];
   readonly skip?: readonly string[];
   readonly rename?: readonly string[];
@@ -39,7 +40,19 @@ export function measurementOptions(flags: MeasurementFlags): MeasurementOptions 
   };
 }
 
-/** Adds files of measurements to a study. If there are several, each is labeled with its name. */
+/** Adds a calibration in the form `COSTS to METRIC=VALUE at KEY=VALUE…` to a study. */
+function withCalibration(study: StudyFile["study"], text: string): StudyFile["study"] {
+  const [, costs, target, at = ""] = /^(.+?) to (.+?)(?: at (.+))?$/.exec(text.trim()) ?? [];
+  if (costs === undefined)
+    throw new UsageError(
+      `sweep: --calibrate must be like "fsync to capacity=920/s at system=raft", got ${show(text)}`,
+    );
+  const read = (pairs: string): Settings =>
+    readSettings("sweep", "each setting of --calibrate", pairs.split(/[\s,]+(?=[\w.]+=)/).filter(Boolean));
+  return study.calibrate(costs, readSettings("sweep", "the target of --calibrate", [target]), read(at));
+}
+
+/** Adds calibrations and files of measurements to a study. Several files are labeled with their names. */
 export function withMeasuredFiles(study: StudyFile["study"], flags: MeasurementFlags): StudyFile["study"] {
   const { measurements: files = [] } = flags;
   const options = measurementOptions(flags);
@@ -48,6 +61,6 @@ export function withMeasuredFiles(study: StudyFile["study"], flags: MeasurementF
   return files.reduce(
     (all, file, i) =>
       all.withMeasurements(file, files.length > 1 ? { ...options, label: labels[i] } : options),
-    study,
+    (flags.calibrate ?? []).reduce(withCalibration, study),
   );
 }

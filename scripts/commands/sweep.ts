@@ -74,12 +74,19 @@ function readFlags(flags: SweepFlags): RunArguments {
 
 /** Runs a sweep, prints its table, and writes its files. After Ctrl-C, the finished points are kept. */
 export async function sweep(terminal: Terminal, target: string, flags: SweepFlags): Promise<number> {
-  const { measurements = [] } = flags;
+  const { measurements = [], calibrate = [] } = flags;
   // Check these flags now, because parts and scripts never read them.
   measurementOptions(flags);
-  if (measurements.length > 0 && (flags.on === SLURM || flags.part !== undefined || flags.printScript))
+  const [flag, call] =
+    calibrate.length > 0
+      ? ["calibrate", "calibrate(…)"]
+      : ["measurements", `withMeasurements(${JSON.stringify(measurements[0])})`];
+  if (
+    measurements.length + calibrate.length > 0 &&
+    (flags.on === SLURM || flags.part !== undefined || flags.printScript)
+  )
     throw new UsageError(
-      `sweep: --measurements cannot be combined with --part, --on slurm, or --print-script; add .withMeasurements(${JSON.stringify(measurements[0])}) to the study in a file`,
+      `sweep: --${flag} cannot be combined with --part, --on slurm, or --print-script; add .${call} to the study in a file`,
     );
   if (!(await namesSystems(target, flags))) return sweepFile(terminal, target, flags);
   const plan = await readSweep(target, flags);
@@ -102,21 +109,42 @@ export async function sweep(terminal: Terminal, target: string, flags: SweepFlag
   return sweepStudy(terminal, file, given, async () => ({ study: studyOf(plan), run: {} }));
 }
 
+/** Implements `fit SYSTEM COSTS --to METRIC=VALUE`, which is a calibrated sweep of one point. */
+export function fitCosts(
+  terminal: Terminal,
+  [system, costs, ...set]: readonly string[],
+  { to, ...flags }: SweepFlags & { readonly to?: string },
+): Promise<number> {
+  const [metric] = Object.keys(readSettings("fit", "--to", [String(to)]));
+  const { seed, ...others } = readSettings("fit", "each setting", set);
+  const settings = Object.entries({ measure: metric, ...others }).map((pair) => pair.join("="));
+  return sweep(terminal, system, {
+    ...flags,
+    seed: seed ?? "1",
+    set: settings,
+    calibrate: [`${costs} to ${to}`],
+  });
+}
+
 /**
  * Whether the target is a list of systems rather than a study file. An existing file counts as a protocol
- * only if `--over` is given and the file exports no study.
+ * only if `--over` or `--calibrate` is given and the file exports no study.
  */
 async function namesSystems(
   target: string,
-  { design = [], over = [], fault = [], model = [], by, out }: SweepFlags,
+  { design = [], over = [], fault = [], model = [], calibrate = [], by, out }: SweepFlags,
 ): Promise<boolean> {
   if (design.length > 0) return true;
   if (target === "")
     throw new UsageError("sweep: the target is missing: systems such as raft,zab, a study file, or --design");
   const isNamed = findProtocol(target) !== undefined || productIndex.has(target) || isDescriptionFile(target);
   if (!isNamed && existsSync(target))
-    return over.length > 0 && !Object.values(await loadUserModule(target)).some(isStudy);
-  if (isNamed && over.length + fault.length + model.length === 0 && (by ?? out) === undefined)
+    return over.length + calibrate.length > 0 && !Object.values(await loadUserModule(target)).some(isStudy);
+  if (
+    isNamed &&
+    over.length + fault.length + model.length + calibrate.length === 0 &&
+    (by ?? out) === undefined
+  )
     throw new UsageError(
       `sweep: --over is missing: a setting of ${target} and its values, such as rate=500/s,1000/s`,
     );

@@ -1,17 +1,19 @@
 /** Binds the inputs of a model to the settings of the simulated point, by name and dimension. */
 import { toDistribution } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
+import type { NumberParameter } from "../../core/settings/numbers.ts";
 import { storedKey } from "../../core/settings/preferred-names.ts";
+import { domainOf, type SharedKey, sharedRow } from "../../core/settings/shared-settings.ts";
 import { hasJitter } from "../../core/spec/one-way-delay.ts";
 import { SETTING_VALUES, settingTexts } from "../../core/spec/setting-values.ts";
 import { type Dimension, formatQuantity } from "../../core/units.ts";
 import type { InputTable, ModelInput } from "../../formula/model-types.ts";
 import { hasFlag } from "../../protocols/declarations.ts";
-import { protocolNamed } from "../../protocols/index.ts";
+import { findProtocol } from "../../protocols/index.ts";
 import type { PointPlan } from "../planning/plan.ts";
 import { isShipped } from "./protocol-formulas.ts";
 
-type Case = Pick<PointPlan, "point" | "system" | "workload">;
+export type Case = Pick<PointPlan, "point" | "system" | "workload">;
 
 interface Bindable {
   readonly id: string;
@@ -45,16 +47,25 @@ function numberIn(given: unknown, dimension: Dimension): number | undefined {
   }
 }
 
+/** Returns the declaration of a protocol's own setting or of a shared one, if it is a number. */
+export function numericSetting(protocol: string, name: string): NumberParameter | undefined {
+  const { parameters = {} } = findProtocol(protocol) ?? {};
+  const own = parameters[storedKey(parameters, name)];
+  if (own !== undefined) return "dimension" in own ? (own as NumberParameter) : undefined;
+  return sharedRow(name)?.dimension && domainOf(name as SharedKey);
+}
+
 /** Returns the value of a setting, or undefined if it has no single value of this dimension. */
-function settingAt(
+export function settingAt(
   { point, system, workload }: Case,
   name: string,
   dimension: Dimension,
 ): number | undefined {
-  const protocol = protocolNamed(system.protocol);
-  const { parameters } = protocol;
+  // A stored result may name a protocol that is not loaded.
+  const protocol = findProtocol(system.protocol);
+  const { parameters = {} } = protocol ?? {};
   const key = storedKey(parameters, name);
-  if (Object.hasOwn(parameters, key)) {
+  if (protocol !== undefined && Object.hasOwn(parameters, key)) {
     const own = parameters[key];
     if (system.settings[key] === 0 && hasFlag(protocol, key, "zeroIsAutomatic")) return undefined;
     return "dimension" in own && own.dimension === dimension

@@ -68,7 +68,9 @@ const loadSentences = (
 ];
 
 const numbersSentence = (nodes: number | undefined): string[] =>
-  nodes === undefined ? [] : [`Formulas with ≈ hold for n = ${nodes}, because some counts have no exact form.`];
+  nodes === undefined
+    ? []
+    : [`Formulas with ≈ hold for n = ${nodes}, because some counts have no exact form.`];
 
 /** Describes the work per request, as text and as a LaTeX `aligned` environment. */
 export function loadFormula(load: LoadFormulas, onlyAtNodes?: number): Typeset {

@@ -22,7 +22,7 @@ function unitsOf({ study, rows }: ResultData): Readonly<Record<string, string>> 
 }
 
 export function resultJson(result: ResultData) {
-  const { settings, complete, points, measures, setup, modelNotes, notes = [] } = result.facts;
+  const { settings, complete, points, measures, setup, calibrations, modelNotes, notes = [] } = result.facts;
   const { workers: _, ...stated } = settings;
   const measurementNotes = fileNotes(result.measurements);
   return {
@@ -37,6 +37,7 @@ export function resultJson(result: ResultData) {
       warmUp: warmUpText(settings.warmUp),
     },
     ...(setup && { setup }),
+    ...(calibrations && { calibrations }),
     ...(modelNotes && { modelNotes }),
     notes,
     units: unitsOf(result),

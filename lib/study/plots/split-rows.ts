@@ -1,6 +1,7 @@
 /** Presents the groups of a study that ran with `by` as points, so that every chart can show them. */
-import { groupMetric, groupsOf } from "../../simulation/request-groups.ts";
+import { groupMetric, groupsOf, readGroupMetric } from "../../simulation/request-groups.ts";
 import { LATENCY_NAMES, metricIn } from "../metrics/metrics.ts";
+import type { Measurement } from "../results/measurements.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 
@@ -33,9 +34,21 @@ function splitRow(row: StudyRow): StudyRow[] {
   });
 }
 
+/** Turns the measurements of groups into those of the split rows' points. */
+function splitMeasurements({ rows, measurements }: ResultData): Measurement[] {
+  const groups = measurements.length === 0 ? [] : rows.flatMap((row) => groupsOf(row.system, row.workload));
+  return measurements.flatMap((one) => {
+    const measure = metricIn(one.metric);
+    const { latency = "", label } = readGroupMetric(measure) ?? {};
+    const group = groups.find((other) => other.label === label);
+    const metric = latency + one.metric.slice(measure.length);
+    return group === undefined ? [] : { ...one, point: { ...one.point, ...group.values }, metric };
+  });
+}
+
 /**
- * Returns a result with one row for each point and group, and the options without `split`. Models and
- * measurements are left out, because they cover all requests. The result is unchanged unless the chart shows
+ * Returns a result with one row for each point and group, and the options without `split`. Models, and
+ * measurements of all requests, are left out. The result is unchanged unless the chart shows
  * latencies of a study that ran with `by`.
  *
  * @param usual the metric that the chart shows without the option `y`
@@ -52,7 +65,7 @@ export function splitFor<Options extends { readonly y?: string | readonly string
     return [result, options as Options];
   const view = Object.create(result, {
     rows: { value: result.rows.flatMap(splitRow) },
-    measurements: { value: [] },
+    measurements: { value: splitMeasurements(result) },
     study: { value: Object.create(result.study, { compared: { value: [] } }) },
   }) as ResultData;
   return [view, options as Options];

@@ -21,6 +21,7 @@ import {
   statisticTitle,
 } from "../metrics/metrics.ts";
 import { type PointShape, pointKey } from "../planning/points.ts";
+import { calibrationNotes } from "../results/calibration.ts";
 import { unsafeNotes } from "../results/fault-text.ts";
 import type { Measurement } from "../results/measurements.ts";
 import { originNotes } from "../results/origin-notes.ts";
@@ -87,12 +88,12 @@ function estimateAt(row: StudyRow, metric: string, transient = false): PlotEstim
 function measuredRows({ measurements, study }: ResultData): PlotRow[] {
   const groups = new Map<string, Measurement[]>();
   for (const one of measurements) {
-    const key = `${one.label} ${pointKey(one.point)}`;
+    const key = `${one.label} ${one.fitted} ${pointKey(one.point)}`;
     groups.set(key, [...(groups.get(key) ?? []), one]);
   }
   return [...groups.values()].map((own) => ({
     point: own[0].point,
-    experiment: own[0].label,
+    experiment: own[0].fitted ? `${own[0].label}, fitted` : own[0].label,
     metrics: own.map(({ metric }) => metric),
     estimate(metric) {
       if (metric === OFFERED_RATE) return offeredAt(study, own[0].point);
@@ -307,6 +308,7 @@ export function studyNotes(
       .filter(
         ({ code, model }) => ["equation", "fit"].includes(code) && used.some((one) => one.model.id === model),
       ),
+    ...results.flatMap(calibrationNotes),
     ...failureNotes(rows),
     ...notesOn("free-resources", freeResourceClauses(rows)),
     ...originNotes(rows),

@@ -104,7 +104,7 @@ function cellOf(row: Row, { index, header }: Source): PointValue {
 const unitSizes = new Memo<number>(64);
 
 /** Converts a cell to SI units. A unit in the cell takes precedence over the column's unit. */
-function quantityOf(
+export function quantityOf(
   table: Table,
   row: Row,
   source: Source,
@@ -167,10 +167,13 @@ export function typedValue(value: PointValue, dimension: Dimension): PointValue 
     .replace("µ", "u");
 }
 
+export const booleanIn = (cell: string): boolean | undefined =>
+  /^(?:true|yes|on|1)$/i.test(cell) || (/^(?:false|no|off|0)$/i.test(cell) ? false : undefined);
+
 function booleanOf(row: Row, source: Source): boolean {
   const cell = cellOf(row, source);
-  if (/^(?:true|yes|on|1)$/i.test(String(cell))) return true;
-  if (/^(?:false|no|off|0)$/i.test(String(cell))) return false;
+  const value = booleanIn(String(cell));
+  if (value !== undefined) return value;
   throw new DataError(`${row.where}: column ${show(source.header)} must be true or false, got ${show(cell)}`);
 }
 

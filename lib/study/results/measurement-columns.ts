@@ -1,9 +1,13 @@
 /** Matches the columns of a table of measurements to a study's parameters and metrics, by name. */
 import { DataError, nearest, show, UsageError } from "../../core/errors.ts";
+import type { Grouping } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import { cellsText } from "../../input/tables/column-names.ts";
+import { groupsOf } from "../../simulation/request-groups.ts";
 import { roleLatencies } from "../../simulation/role-names.ts";
+import type { Case } from "../comparison/bound-inputs.ts";
 import {
+  CAPACITY_HINT,
   COSTS,
   GENERAL_NAMES,
   LATENCY_NAMES,
@@ -13,16 +17,19 @@ import {
   protocolsOf,
   referenceText,
 } from "../metrics/metrics.ts";
-import type { PointPlan } from "../planning/plan.ts";
-import type { PointValue } from "../planning/points.ts";
+import { type PointValue, pointKey } from "../planning/points.ts";
+import { GROUPINGS, type Group, groupingOf, groupMeaning, isLatency } from "./measurement-groups.ts";
 import {
+  isPeak,
   isRepetition,
+  LOADS,
   type Meaning,
   meaningOf,
   nameAndUnit,
   resemblesThroughput,
   type Spread,
   synonymOf,
+  words,
 } from "./measurement-names.ts";
 import { type MeasurementOptions, remedy, skipping } from "./measurement-options.ts";
 import type { RunFacts } from "./result-data.ts";
@@ -39,19 +46,30 @@ export interface MeasuredScope {
   /** The metric that a plain `latency` means if no column says. Absent if the user must choose. */
   readonly plainLatency?: string;
   readonly level: number;
+  /** The system and workload of each point, by its key. */
+  readonly cases: ReadonlyMap<string, Case>;
+  readonly setup: RunFacts["setup"];
+  /** The groupings by which the study splits its latencies. */
+  readonly by: readonly Grouping[];
+  /** The values of every grouping, even if the study does not split by it. */
+  readonly groups: Readonly<Record<Grouping, readonly string[]>>;
 }
 
 /** Returns the scope of a study's planned or finished points. */
 export function measuredScope(
   study: { unitOf(parameter: string): Dimension },
-  points: readonly Pick<PointPlan, "point" | "system" | "workload">[],
-  { measures, settings }: Pick<RunFacts, "measures" | "settings">,
+  points: readonly Case[],
+  { measures, settings, setup }: Pick<RunFacts, "measures" | "settings" | "setup">,
 ): MeasuredScope {
   if (points.length === 0) throw new UsageError("withMeasurements needs at least 1 finished point, got 0");
   const protocols = protocolsOf(points);
   const own = [...protocols.flatMap(ownMetricsOf), ...roleLatencies(points[0].workload.roles)];
   // These studies have both latencies among their main metrics even if the user chose neither.
   const leadsAtClient = protocols.length > 1 || points.some(({ system }) => system.faults?.length);
+  const groups = GROUPINGS.map((grouping) => {
+    const all = points.flatMap(({ system, workload }) => groupsOf(system, { ...workload, by: [grouping] }));
+    return [grouping, [...new Set(all.map(({ label }) => label))].filter(Boolean)];
+  });
   return {
     ...(leadsAtClient && measures[0].measure === "clientLatency" && { plainLatency: "clientLatency" }),
     swept: new Map(
@@ -72,6 +90,10 @@ export function measuredScope(
     ],
     main: measures,
     level: settings.level,
+    cases: new Map(points.map((one) => [pointKey(one.point), one])),
+    setup,
+    by: settings.by ?? [],
+    groups: Object.fromEntries(groups),
   };
 }
 
@@ -85,6 +107,8 @@ export interface Source {
 /** The columns of one metric: its values and their uncertainty. */
 export interface MetricColumns {
   readonly metric: string;
+  /** The group that the header names. */
+  readonly group?: Group | undefined;
   readonly value: Source;
   readonly spreads: Partial<Record<Spread, Source>>;
 }
@@ -95,8 +119,12 @@ export interface MeasurementColumns {
   readonly metrics: readonly MetricColumns[];
   /** The columns that only number the runs or the rows. */
   readonly numbering: readonly Source[];
-  /** All other columns. */
+  /** The columns that name each row's site, kind of request, role, or tag. */
+  readonly groups: ReadonlyMap<Grouping, Source>;
+  /** All other columns, and those of groups by which the study does not split. */
   readonly leftOut: readonly Source[];
+  /** The columns of `leftOut` that the user did not skip. */
+  readonly unread: readonly Source[];
   /** Notes on the columns that stand for a parameter of another name. */
   readonly notes: readonly string[];
 }
@@ -112,7 +140,7 @@ function columnsOf(scope: MeasuredScope, headers: readonly string[], options: Me
   const columns = headers.map((header, index): Column => {
     const isRenamed = Object.hasOwn(renamed, header);
     const name = isRenamed ? renamed[header] : header;
-    const meaning = name === null ? undefined : meaningOf(scope, name);
+    const meaning = name === null ? undefined : (meaningOf(scope, name) ?? groupMeaning(scope, name));
     const isRead = isRenamed || meaning?.parameter !== undefined || (select?.includes(header) ?? true);
     const unit = meaning?.unit ?? (isRenamed ? nameAndUnit(header)[1] : undefined);
     return { index, header, name, unit, meaning: isRead ? meaning : undefined };
@@ -126,8 +154,32 @@ function columnsOf(scope: MeasuredScope, headers: readonly string[], options: Me
     const unit = nameAndUnit(free[index])[1] ?? columns[index].unit;
     columns[index] = { ...columns[index], unit, meaning: { parameter, metrics: [], unit } };
   }
-  return withPlainLatency(scope, columns);
+  return withPlainLatency(scope, withPeak(scope, columns));
 }
+
+/**
+ * Reads a throughput as the capacity, if the study measures only that and no column gives a load. Latencies at
+ * that peak are left out, because the study has those of a lighter load.
+ */
+function withPeak({ main }: MeasuredScope, columns: Column[]): Column[] {
+  const studied = main.map(({ measure }) => measure);
+  const has = (metric: string): boolean => columns.some(({ meaning }) => meaning?.metrics[0] === metric);
+  const statesLoad = columns.some(({ meaning }) => LOADS.includes(meaning?.parameter ?? ""));
+  if (!studied.includes("capacity") || studied.includes("throughput") || statesLoad || !has("throughput"))
+    return columns;
+  return columns.map((column) => {
+    const { meaning, name, header } = column;
+    const [metric = ""] = meaning?.metrics ?? [];
+    if (meaning && metric === "throughput" && !has("capacity"))
+      return { ...column, meaning: { ...meaning, metrics: ["capacity"] } };
+    const isOther = metric === "throughput" || (isLatency(metric) && !studied.some(isLatency));
+    return isOther && name === header ? { ...column, meaning: undefined } : column;
+  });
+}
+
+/** Names a metric of a column's group, for messages. */
+const subjectOf = (metric: string, group: Group = {}): string =>
+  [metric, ...Object.values(group)].join(" of ");
 
 /** Resolves the columns that may mean either latency, if the study has a default and no column names one. */
 function withPlainLatency({ plainLatency }: MeasuredScope, columns: Column[]): Column[] {
@@ -197,7 +249,7 @@ function attachSpreads(where: string, columns: readonly Column[], metrics: reado
     const owners = metrics.filter((one) =>
       metric === undefined
         ? isBefore(one.value, column, columns) && !one.spreads[spread]
-        : one.metric === metric,
+        : subjectOf(one.metric, one.group) === subjectOf(metric, column.meaning?.group),
     );
     if (owners.length > 1)
       throw new DataError(
@@ -205,7 +257,7 @@ function attachSpreads(where: string, columns: readonly Column[], metrics: reado
       );
     for (const owner of owners) {
       owner.spreads[spread] = column;
-      attached.push([`the ${spread} of ${owner.metric}`, column]);
+      attached.push([`the ${spread} of ${subjectOf(owner.metric, owner.group)}`, column]);
     }
   }
   const counts = columns.filter(({ meaning }) => meaning?.spread === "count" && meaning.metrics.length === 0);
@@ -231,6 +283,14 @@ const isBefore = (metric: Source, { index }: Source, columns: readonly Column[])
     .slice(metric.index, index)
     .every(({ name, meaning }) => meaning !== undefined || name === null || /min|max/i.test(name));
 
+/** Guesses a column's metric from the end of its name, as in `client.latency.p99`, or else from its spelling. */
+function guessedMetric(scope: MeasuredScope, header: string): string | undefined {
+  const [name] = nameAndUnit(header);
+  const parts = words(name).split(" ");
+  const [ending] = parts.flatMap((_, i) => meaningOf(scope, parts.slice(i).join(" "))?.metrics.at(-1) ?? []);
+  return resemblesThroughput(header) ? "throughput" : (ending ?? nearest(name.trim(), scope.metrics));
+}
+
 /** Returns the error for a renamed or selected column that names nothing, or for a table without a metric. */
 function unknownColumn(
   where: string,
@@ -239,10 +299,20 @@ function unknownColumn(
   problem: string,
 ): DataError {
   const known = [...new Set([...scope.main.map(referenceText), "throughput"])];
-  const guesses = columns.map(({ name }) =>
-    resemblesThroughput(name ?? "")
-      ? "throughput"
-      : nearest(nameAndUnit(name ?? "")[0].trim(), scope.metrics),
+  const several = GROUPINGS.filter((grouping) => scope.groups[grouping].length > 1);
+  for (const { header, name } of columns) {
+    const by = Object.keys(groupMeaning(scope, name ?? "", several)?.group ?? {});
+    if (by.length > 0)
+      return new DataError(
+        `${where}: column ${show(header)} covers only some requests; run the study with by=${by}`,
+      );
+    if (isPeak(nameAndUnit(name ?? "")[0]) && !scope.metrics.includes("capacity"))
+      return new DataError(
+        `${where}: column ${show(header)} is a peak, which the study does not measure; ${CAPACITY_HINT}, or, if its users saturate the system, use ${remedy("rename", [header, "throughput"])}`,
+      );
+  }
+  const guesses = columns.map(({ name, meaning }) =>
+    meaning ? undefined : guessedMetric(scope, name ?? ""),
   );
   const index = guesses.findIndex((guess) => guess !== undefined);
   const guess = index < 0 ? "" : ` (did you mean ${guesses[index]}?)`;
@@ -270,9 +340,17 @@ export function readMeasurementColumns(
     ({ index, name, meaning }) =>
       !meaning && name !== null && (isRepetition(name) || (index === 0 && name === "")),
   );
+  const groups = new Map(
+    columns.flatMap((one) => {
+      const grouping = one.meaning ? undefined : groupingOf(one.name ?? "");
+      return grouping === undefined ? [] : [[grouping, one] as const];
+    }),
+  );
+  const splitting = scope.by.flatMap((grouping) => groups.get(grouping) ?? []);
   const misnamed = columns.find(
     (one) =>
       !one.meaning &&
+      !splitting.includes(one) &&
       one.name !== null &&
       !numbering.includes(one) &&
       (one.name !== one.header || options.select?.includes(one.header)),
@@ -289,24 +367,31 @@ export function readMeasurementColumns(
   );
   const metrics = columns.flatMap((value): MetricColumns[] => {
     const metric = value.meaning?.spread === undefined ? metricOf(where, value, columns) : undefined;
-    return metric === undefined ? [] : [{ metric, value, spreads: {} }];
+    return metric === undefined ? [] : [{ metric, group: value.meaning?.group, value, spreads: {} }];
   });
   if (metrics.length === 0)
     throw unknownColumn(where, scope, columns, "table must have a column for a metric");
-  rejectRepeated(where, [...parameters, ...metrics.map(({ metric, value }) => [metric, value] as const)]);
+  const subjects = metrics.map(({ metric, group, value }) => [subjectOf(metric, group), value] as const);
+  rejectRepeated(where, [...parameters, ...subjects]);
   attachSpreads(where, columns, metrics);
   const used = new Set<Source>([
     ...numbering,
+    ...splitting,
     ...parameters.map(([, source]) => source),
     ...metrics.flatMap(({ value, spreads }) => [value, ...Object.values(spreads)]),
   ]);
+  const leftOut = columns.filter((column) => !used.has(column));
+  const peaks = metrics.flatMap(({ metric, value }) =>
+    metric === "capacity" && !isPeak(nameAndUnit(value.header)[0]) ? [[metric, value] as const] : [],
+  );
+  const synonyms = parameters.filter(([, { name }]) => meaningOf(scope, name ?? "") === undefined);
   return {
     parameters: new Map(parameters),
     metrics,
     numbering,
-    leftOut: columns.filter((column) => !used.has(column)),
-    notes: parameters
-      .filter(([, { name }]) => meaningOf(scope, name ?? "") === undefined)
-      .map(([parameter, { header }]) => `column ${show(header)} read as ${parameter}`),
+    groups,
+    leftOut,
+    unread: leftOut.filter(({ name }) => name !== null),
+    notes: [...synonyms, ...peaks].map(([name, { header }]) => `column ${show(header)} read as ${name}`),
   };
 }

@@ -9,6 +9,7 @@ import {
   shownReference,
 } from "../metrics/metrics.ts";
 import type { MeasuredScope } from "./measurement-columns.ts";
+import type { Group } from "./measurement-groups.ts";
 
 /** The columns that describe a measurement's uncertainty, with the words that name them. */
 const SPREADS = {
@@ -56,8 +57,12 @@ export function unitSize(text: string, dimension: Dimension): number {
 const isUnit = (text: string): boolean =>
   (Object.keys(SI_UNIT) as Dimension[]).some((dimension) => unitSize(text, dimension) > 0);
 
+/** The outer keys of flattened JSON that do not change what a column means, as in `output.latency.median_ms`. */
+const CONTAINERS = /^(?:(?:input|output|result|metric|stat|param|setting)s?\.|(?:summary|config|data)\.)+/i;
+
 /** Splits a header such as `latency (ms)`, `p99_ms`, or `latencyMs` into a name and a unit. */
-export function nameAndUnit(header: string): readonly [name: string, unit?: string] {
+export function nameAndUnit(written: string): readonly [name: string, unit?: string] {
+  const header = written.replace(CONTAINERS, "");
   // A unit of rate alone, such as `ktps`, names the throughput. `ops` alone may be a count.
   if (/op\/s$|^1\/s$/.test(unitSpelled(header)) && !/^[kM]?(?:op|req)s?$/i.test(header))
     return ["throughput", unitSpelled(header)];
@@ -91,7 +96,7 @@ export const words = (name: string): string =>
     .replace(/\s+/g, " ")
     .trim();
 
-const key = (name: string): string => words(name).replaceAll(" ", "");
+export const key = (name: string): string => words(name).replaceAll(" ", "");
 
 /** Splits normalized words into a metric's name and the statistic that they mention, if any. */
 function nameAndStatistic(text: string): readonly [name: string, statistic?: string] {
@@ -112,8 +117,17 @@ const METRIC_ALIASES: Readonly<Record<string, RegExp>> = {
   clientLatency: /^(?:e2e|endtoend)lat(?:ency)?$/,
 };
 
+/** Returns true for a name of the highest throughput, such as `max throughput` or `tput_peak`. */
+export function isPeak(name: string): boolean {
+  const rest = words(name).replace(/\b(?:max|maximum|peak|saturation|saturated)\b(?: sustain\w+)?/, "");
+  return (
+    key(name) === "capacity" || (rest !== words(name) && METRIC_ALIASES.throughput.test(key(rest) || "tps"))
+  );
+}
+
 /** Returns the metrics that a name can mean. `latency`, or a percentile alone, means the study's latency. */
 function metricsNamed(scope: MeasuredScope, text: string): string[] {
+  if (isPeak(text)) return scope.metrics.filter((metric) => metric === "capacity");
   const [name, statistic = "mean"] = nameAndStatistic(text);
   const { protocols, metrics: known } = scope;
   const spellings = (measure: string): string[] => [
@@ -142,10 +156,13 @@ export interface Meaning {
   readonly metrics: readonly string[];
   readonly spread?: Spread;
   readonly unit: string | undefined;
+  /** The only requests that the column describes. */
+  readonly group?: Group;
 }
 
 /** Returns true if a header that names no metric may hold a throughput, as `put/s` or `write_tput` may. */
-export const resemblesThroughput = (header: string): boolean => /throughput|tput|\/s(?:ec)?$/i.test(header);
+export const resemblesThroughput = (header: string): boolean =>
+  /throughput|(?<!ou)tput|\/s(?:ec)?$/i.test(header);
 
 /** Returns true for a column that only numbers the repetitions of a point. */
 export const isRepetition = (header: string): boolean => REPETITION.test(words(nameAndUnit(header)[0]));
@@ -159,7 +176,8 @@ export function meaningOf(scope: MeasuredScope, header: string): Meaning | undef
     if (parameter !== undefined) return { parameter, metrics: [], unit };
     const metrics = metricsNamed(scope, words(name));
     // A throughput in MB/s is not a request rate.
-    if (metrics[0] === "throughput" && Number.isNaN(unitSize(unit ?? "1/s", "rate"))) return undefined;
+    if (["throughput", "capacity"].includes(metrics[0]) && Number.isNaN(unitSize(unit ?? "1/s", "rate")))
+      return undefined;
     if (metrics.length > 0) return { metrics, unit };
   }
   const [name, unit] = nameAndUnit(header);
@@ -187,6 +205,9 @@ const SYNONYMS: readonly (readonly string[])[] = [
   ["payload", "payloadsize", "valuesize", "requestsize"],
 ];
 
+/** The settings that say how much load the clients offer. */
+export const LOADS: readonly string[] = ["rate", "load", "users", "arrivals"];
+
 /** Returns true if a parameter's values are numbers of closed-loop clients, such as `closed:8`. */
 export const countsClients = (scope: MeasuredScope, parameter: string): boolean =>
   scope.swept.get(parameter)?.some((value) => /^closed:\d+$/.test(String(value))) ?? false;
@@ -202,6 +223,7 @@ export function synonymOf(scope: MeasuredScope, parameter: string, headers: read
       )
       .replaceAll(" ", ""),
   );
-  const group = SYNONYMS.find((synonyms) => synonyms.includes(own)) ?? [];
+  const isFraction = parameter === "load" && scope.cases.values().next().value?.workload.load !== undefined;
+  const group = isFraction ? ["offeredload"] : (SYNONYMS.find((synonyms) => synonyms.includes(own)) ?? []);
   return group.map((synonym) => names.indexOf(synonym)).find((index) => index >= 0) ?? -1;
 }

@@ -23,9 +23,11 @@ import {
   readMeasurementColumns,
   type Source,
 } from "./measurement-columns.ts";
+import { groupOfRow, metricOfGroup } from "./measurement-groups.ts";
 import { meaningOf, resemblesThroughput, synonymOf } from "./measurement-names.ts";
 import { checkOptions, type MeasurementOptions, remedy, skipping } from "./measurement-options.ts";
 import { checkNumbering, filteredRows, HiddenSettings, pointText, type Row } from "./measurement-rows.ts";
+import { rangeCheck, setupCheck } from "./measurement-setup.ts";
 
 /** One metric of a real system at one point, in SI units. */
 export interface Measurement {
@@ -41,6 +43,8 @@ export interface Measurement {
   readonly count: number;
   /** Name of the experiment in tables and legends. */
   readonly label: string;
+  /** True if costs were fitted to this value, so that it has no error. */
+  readonly fitted?: true;
 }
 
 export type { MeasurementOptions } from "./measurement-options.ts";
@@ -69,6 +73,11 @@ function fixedValues(
         return [name, parameterReader(scope, table, name, { index, header: name, unit: undefined })(row)];
       const swept = scope.swept.get(name) ?? [];
       if (swept.length === 1) return [name, swept[0]];
+      const rates = name === "load" ? headers[synonymOf(scope, "rate", headers.map(String))] : undefined;
+      if (rates !== undefined)
+        throw new DataError(
+          `${where}: column ${show(rates)} has rates, but the study sweeps load, a fraction of the capacity; sweep rate instead`,
+        );
       const throughput = headers
         .map(String)
         .find((one) => resemblesThroughput(one) && !meaningOf(scope, one));
@@ -104,7 +113,9 @@ function pointReader(
   const fixed = fixedValues(scope, table.header, [...parameters.keys()], at);
   const readers = [...scope.swept.keys()].map((name): [string, (row: Row) => PointValue] => {
     const source = parameters.get(name);
-    return [name, source === undefined ? () => fixed[name] : parameterReader(scope, table, name, source)];
+    if (source === undefined) return [name, () => fixed[name]];
+    const [read, inRange] = [parameterReader(scope, table, name, source), rangeCheck(scope, name, source)];
+    return [name, (row) => inRange(row, read(row))];
   });
   const sources = [...parameters.values()];
   const known = new Memo<readonly [string, PointShape]>(10_000);
@@ -117,6 +128,7 @@ function pointReader(
 
 /** The rows of one metric at one point. Only their means are kept, so that a long table needs little memory. */
 interface Repeats {
+  readonly metric: string;
   readonly first: Value;
   readonly means: number[];
 }
@@ -138,6 +150,19 @@ class Omissions extends Map<string, number> {
 /** Most points of a latency-throughput curve. A longer table is a time series or a log of requests. */
 const MAX_CURVE_POINTS = 2000;
 
+/** Averages the rows of each metric at a point. Metrics without a value leave holes, which `flatMap` skips. */
+const meansOf = (
+  point: PointShape,
+  repeats: readonly Repeats[],
+  label: string,
+  level: number,
+): Measurement[] =>
+  repeats.flatMap(({ metric, first, means }): Measurement => {
+    if (means.length === 1) return { point, metric, ...first, label };
+    const { mean, low, high, n } = replicationInterval(means, level);
+    return { point, metric, mean, low, high, count: n, label };
+  });
+
 /** Groups the rows by point, and returns the measurements with notes on what was left out. */
 function averaged(
   scope: MeasuredScope,
@@ -151,11 +176,9 @@ function averaged(
   const pointOf = pointReader(scope, table, parameters, at);
   const readers = metrics.map((metric) => metricReader(scope, table, metric));
   const groups = new Map<string, { readonly point: PointShape; readonly repeats: Repeats[] }>();
-  const [emptyCells, emptyRows, hidden] = [
-    new Omissions(),
-    new Omissions(),
-    new HiddenSettings(columns.leftOut, curve !== undefined),
-  ];
+  const [emptyCells, emptyRows, partial] = [new Omissions(), new Omissions(), new Omissions()];
+  const hidden = new HiddenSettings(columns.leftOut, curve !== undefined);
+  const checkSetup = setupCheck(scope, table, { ...columns, parameters });
   const keys = [...parameters.values()];
   for (const row of table.rows()) {
     const empty = keys.find((key) =>
@@ -165,22 +188,26 @@ function averaged(
       emptyRows.add(empty);
       continue;
     }
-    const [key, point] = pointOf(row);
+    const [swept, point] = pointOf(row);
+    checkSetup(row, swept);
+    const ofRow = groupOfRow(scope, columns.groups, row);
+    const key = [swept, ...Object.values(ofRow)].join(" ");
     const { repeats } = groups.get(key) ?? { repeats: [] as Repeats[] };
     groups.set(key, { point, repeats });
     if (metrics.some(({ value }) => !isMissing(row, value)))
-      hidden.see(curve ? pointKey({ ...point, rate: 0 }) : key, row);
+      hidden.see(curve ? pointKey({ ...point, ...ofRow, rate: 0 }) : key, row);
     if (curve && groups.size > MAX_CURVE_POINTS)
       throw new DataError(
         `${row.where}: a curve must have <= ${MAX_CURVE_POINTS} points, got more; if all rows have one rate, state it as with ${remedy("at", ["rate", point.rate])}`,
       );
-    for (const [i, { value: source, spreads }] of metrics.entries()) {
-      if (isMissing(row, source)) {
-        emptyCells.add(source);
+    for (const [i, { metric: name, group, value: source, spreads }] of metrics.entries()) {
+      const metric = metricOfGroup(row.where, scope, name, { ...ofRow, ...group });
+      if (metric === undefined || isMissing(row, source)) {
+        (metric === undefined ? partial : emptyCells).add(source);
         continue;
       }
       const value = readers[i](row);
-      repeats[i] ??= { first: value, means: [] };
+      repeats[i] ??= { metric, first: value, means: [] };
       if (repeats[i].means.push(value.mean) === 1 || ![repeats[i].first, value].some(statesError)) continue;
       // A setting that tells the rows apart is the more likely cause.
       hidden.notes(skippedIn(renamed));
@@ -191,19 +218,14 @@ function averaged(
       );
     }
   }
-  const measurements = [...groups.values()].flatMap(({ point, repeats }) =>
-    // Metrics without a value leave holes in the list, which `flatMap` skips.
-    repeats.flatMap(({ first, means }, i): Measurement => {
-      const { metric } = metrics[i];
-      if (means.length === 1) return { point, metric, ...first, label };
-      const { mean, low, high, n } = replicationInterval(means, scope.level);
-      return { point, metric, mean, low, high, count: n, label };
-    }),
+  const measurements = [...groups.values()].flatMap((one) =>
+    meansOf(one.point, one.repeats, label, scope.level),
   );
   const notes = [
     ...(curve ? ["the rate of each row is taken to be its throughput"] : []),
     ...emptyRows.notes("rows without a parameter's value"),
     ...emptyCells.notes("cells without a number"),
+    ...partial.notes("a group's values other than latencies"),
     ...hidden.notes(skippedIn(renamed)),
   ];
   return { measurements, notes };
@@ -276,7 +298,8 @@ export function checkedMeasurement(
     throw new DataError(
       `${where} must have a point with { ${parameters.join(", ")} }, a metric, and low <= mean <= high, got ${show(given)}`,
     );
-  return { point, metric: referenceText(readMetric(where, given.metric)), mean, low, high, count, label };
+  const metric = referenceText(readMetric(where, given.metric));
+  return { point, metric, mean, low, high, count, label, ...(given.fitted === true && { fitted: true }) };
 }
 
 /**

@@ -7,6 +7,7 @@ import type { CompareSpec } from "../comparison/comparison.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
 import type { RunSettings } from "../planning/options.ts";
 import type { PointShape } from "../planning/points.ts";
+import type { Calibration } from "./calibration.ts";
 import type { Measurement } from "./measurements.ts";
 import type { StudyRow } from "./row.ts";
 import type { FixedSetting } from "./setup.ts";
@@ -21,6 +22,7 @@ export interface RunFacts {
   readonly measures: readonly MeasureReference[];
   /** The fixed settings. Absent unless the study comes from a scenario. */
   readonly setup?: readonly FixedSetting[];
+  readonly calibrations?: readonly Calibration[];
   /** The equations that the user wrote, fitted constants, and the reasons why default models are missing. */
   readonly notes?: readonly Note[];
   /** The texts of `notes`. */

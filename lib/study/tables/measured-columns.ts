@@ -40,12 +40,14 @@ export function measuredColumns(lines: readonly Line[], metric: string, unit: Co
   const compared = labelsOf(lines, metric).flatMap((label) => {
     const found = lines.map((line) => measuredAt(line, metric, label));
     const errors = (name: string, values: readonly (number | null | undefined)[]): Column[] =>
-      values.every((error) => error == null)
+      values.every((error, i) => error == null && !(name === "simulation" && found[i]?.fitted))
         ? []
         : [
             {
               heading: `${name} vs ${label}`,
-              cells: values.map((error) => (error == null ? "" : signedPercent(error))),
+              cells: values.map((error, i) =>
+                found[i]?.fitted ? "fitted" : error == null ? "" : signedPercent(error),
+              ),
             },
           ];
     const models = [...new Set(found.flatMap((one) => one?.predictions.map(({ model }) => model) ?? []))];
@@ -109,15 +111,17 @@ export const percentileNotes = (result: ResultData, references: readonly Measure
 /** Explains each experiment's errors, and names the measured percentiles that the study did not estimate. */
 export function measurementNotes(result: ResultData): string[] {
   const { measurements } = result;
-  const notes = [...new Set(measurements.map(({ label }) => label))].map((label) => {
-    const own = measurements.filter((one) => one.label === label);
-    const single = own.filter(({ low }) => low === null).length;
-    const lacking =
-      single === 0
-        ? ""
-        : `; ${single} of ${own.length} values have no interval, because they come from one row`;
-    return `${label}: errors are (value - ${label})/${label}${lacking}`;
-  });
+  const notes = [...new Set(measurements.flatMap(({ label, fitted }) => (fitted ? [] : label)))].map(
+    (label) => {
+      const own = measurements.filter((one) => one.label === label);
+      const single = own.filter(({ low }) => low === null).length;
+      const lacking =
+        single === 0
+          ? ""
+          : `; ${single} of ${own.length} values have no interval, because they come from one row`;
+      return `${label}: errors are (value - ${label})/${label}${lacking}`;
+    },
+  );
   const references = measurements.map(({ metric }) => readMetric("measurement", metric));
   const ranged = runRangeText(
     linesOf(result).flatMap(({ row, measured }) =>
@@ -135,11 +139,12 @@ export const MEASURED_FILE = "rows-measured.csv";
 export function measuredCsv(result: ResultData): string {
   const all = comparedMeasurements(result);
   const parameters = Object.keys(all[0].point);
-  const fields = ["label", "metric", "mean", "low", "high", "count", "simulated", "error"] as const;
+  const marks = all.some(({ fitted }) => fitted) ? (["fitted"] as const) : [];
+  const fields = ["label", "metric", "mean", "low", "high", "count", "simulated", "error", ...marks] as const;
   const models = result.study.compared.map(({ model }) => model.id);
   const rows = all.map((one) => [
     ...parameters.map((name) => one.point[name]),
-    ...fields.map((name) => one[name]),
+    ...fields.map((name) => one[name] ?? null),
     ...models.flatMap((id) => {
       const found = one.predictions.find(({ model }) => model === id);
       return [found?.prediction ?? null, found?.error ?? null];

@@ -129,7 +129,11 @@ function errorColumns(
           (line) => found(line)?.predictions.find(({ model }) => model === at(line)?.model)?.error,
         ),
       ),
-    ].map((one) => ({ ...one, quantity: `error ${suffix}` }));
+    ].map((one, i) => ({
+      ...one,
+      quantity: `error ${suffix}`,
+      cell: (line: Line) => (i === 0 && found(line)?.fitted ? "fitted" : one.cell(line)),
+    }));
   });
 }
 

@@ -7,6 +7,7 @@ import { referenceText } from "../metrics/metrics.ts";
 import type { PointValue } from "../planning/points.ts";
 import { captionWarnings, drawnWarnings, minorNotes, stallNotes } from "../plots/figure-text.ts";
 import { ignoredSettingNotes } from "../plots/study-source.ts";
+import { calibrationNotes } from "../results/calibration.ts";
 import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
 import { loadNotes } from "../results/load-notes.ts";
 import { originNotes } from "../results/origin-notes.ts";
@@ -125,6 +126,7 @@ function caveats({ result, lines }: PrintContext, { cells }: Shown): string[] {
     ...Object.entries(STATE_CAUSES).flatMap(([state, meaning]) =>
       cells.includes(state) ? [`${capitalized(state)}: ${meaning}`] : [],
     ),
+    ...calibrationNotes(result).map(({ text }) => text),
     ...loadNotes(rows).map(({ text }) => text),
     ...originNotes(rows).map(({ text }) => capitalized(text)),
     ...faultNotes(rows),

@@ -64,6 +64,8 @@ export interface ResultRecord extends RecordMethods {
   readonly measured: number;
   /** The simulation's relative error against that experiment, estimate/measured − 1. */
   readonly measuredError: number;
+  /** True if costs were fitted to that experiment. `measuredError` is then NaN. */
+  readonly fitted?: true;
   readonly state: StudyRow["state"];
   /** The index of the run. Present only with the option `runs`. */
   readonly run?: number;
@@ -114,7 +116,8 @@ export function recordOf(
     error: compared?.error ?? Number.NaN,
     verdict: compared?.verdict ?? null,
     measured: measured?.mean ?? Number.NaN,
-    measuredError: mean / (measured?.mean ?? Number.NaN) - 1,
+    measuredError: measured === undefined || measured.fitted ? Number.NaN : mean / measured.mean - 1,
+    ...(measured?.fitted && { fitted: true }),
     state: row.state,
     ...ofRun,
   };

@@ -46,7 +46,9 @@ export function screenNotes(
     ...about(...ROUTINE),
     ...notes.flatMap((one) => (one.code === "equation" && isNamed(one.model) ? one.text : [])),
   ];
-  const equations = about("equation", "fit").filter((text) => rest.includes(text) && !routine.includes(text));
+  const equations = about("calibration", "equation", "fit").filter(
+    (text) => rest.includes(text) && !routine.includes(text),
+  );
   const placed = [...runs, ...models, ...equations, ...full, ...routine];
   const brief = briefSetupNotes(setup);
   return {

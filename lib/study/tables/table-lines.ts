@@ -12,7 +12,7 @@ import type { StudyRow } from "../results/row.ts";
 export interface ComparedMeasurement extends Measurement {
   /** Null if the point was not simulated or has no estimate of the metric. */
   readonly simulated: number | null;
-  /** (simulated − measured)/|measured|. */
+  /** (simulated − measured)/|measured|. Null at a fitted point. */
   readonly error: number | null;
   /** The lowest and highest value of any single simulated run. Null if it is not known. */
   readonly runRange: RunRange | null;
@@ -33,7 +33,9 @@ export interface Line {
 
 function compared(measurement: Measurement, row: StudyRow | undefined): ComparedMeasurement {
   const errorOf = (value: number | null): number | null =>
-    value === null || measurement.mean === 0 ? null : relativeError(value, measurement.mean);
+    value === null || measurement.mean === 0 || measurement.fitted
+      ? null
+      : relativeError(value, measurement.mean);
   const reference = readMetric("measurement", measurement.metric);
   const estimates = row?.measures[reference.measure] == null ? null : row.measures;
   const simulated = pickEstimate(estimates as never, reference)?.mean ?? null;
