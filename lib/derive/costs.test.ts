@@ -14,6 +14,7 @@ test("bandwidths become seconds per byte, and client messages cost the same as o
     fsync: 0,
     bandwidth: 1e-8,
     diskBandwidth: 0,
+    cpuExecute: 0,
     cpuPerByte: 0,
     cpuSend: 20e-6,
     cpuReceive: 10e-6,

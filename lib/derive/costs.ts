@@ -1,5 +1,6 @@
 /** The costs that a derived formula is written in, and how to read their values from a system. */
 import { meanOf } from "../core/distributions.ts";
+import { executionTime } from "../core/spec/setting-values.ts";
 import type { SystemSpec } from "../core/spec/system.ts";
 
 /** A quantity that contributes time to an operation. */
@@ -50,6 +51,7 @@ export function machineCosts(system: SystemSpec): CostValues {
     cpuReceive: meanOf(cpu.receive),
     cpuRequest: meanOf(cpu.request ?? cpu.receive),
     cpuReply: meanOf(cpu.reply ?? cpu.send),
+    cpuExecute: executionTime(system),
   };
 }
 
@@ -62,6 +64,7 @@ export function machineCostsOf(system: SystemSpec, persists: boolean): Cost[] {
     cpuPerByte: values["cpuPerByte"] > 0,
     cpuRequest: system.cpu.request !== undefined,
     cpuReply: system.cpu.reply !== undefined,
+    cpuExecute: values["cpuExecute"] > 0,
   };
   return Object.keys(values)
     .filter((name) => isIncluded[name] ?? true)

@@ -1,7 +1,7 @@
 /** Turns derived equations into the definition of a model. */
 
 import type { NumberParameter } from "../core/settings/parameters.ts";
-import type { Feature } from "../core/spec/features.ts";
+import { type Feature, isActive } from "../core/spec/features.ts";
 import { readEquation } from "../formula/equation.ts";
 import { symbolsOf } from "../formula/expression.ts";
 import { type Symbols, settingSymbol, sub } from "../formula/field-symbols.ts";
@@ -30,6 +30,7 @@ export interface DerivedDefinition {
   readonly cites: readonly string[];
   readonly assumes: readonly string[];
   readonly ignores: readonly Feature[];
+  readonly represents?: readonly Feature[];
   readonly inputs: Readonly<Record<string, NumberInput>>;
   readonly between: Readonly<Record<string, Quantity>>;
   readonly outputs: Readonly<Record<string, Quantity>>;
@@ -72,6 +73,9 @@ const KEPT_FROM_SYSTEM: readonly Feature[] = [
   "limited pipeline",
 ];
 
+/** Like `KEPT_FROM_SYSTEM`, for features that a model covers only if it says so. */
+const REPRESENTED_IF_USED: readonly Feature[] = ["cost of execution", "one fsync per record"];
+
 /** Returns the notation of everything that the equations can contain. */
 export function symbolsFor({ protocol }: Subject): Symbols {
   const taken = [...Object.values({ ...INPUTS, ...RESULTS }).map(({ text }) => text), ..."cdjLNQR"];
@@ -99,11 +103,12 @@ function fixedSettings(
   inputs: readonly string[],
 ): NonNullable<DerivedScope["fixed"]> {
   const { system, workload } = screened.subject;
-  const { keys, cpuPerByte, ...shared } = sharedSettings(system, workload);
+  const { keys, cpuPerByte, groupCommit, ...shared } = sharedSettings(system, workload);
   const own = structuralSettings(system).filter((name) => !isInput(name, inputs));
   return {
     ...shared,
     ...(screened.dependsOnKeys ? { keys } : {}),
+    ...(groupCommit === "false" ? { groupCommit } : {}),
     ...(cpuPerByte === 0 ? { cpuPerByte } : {}),
     ...Object.fromEntries(own.map((name) => [name, system.settings[name]])),
   };
@@ -153,6 +158,7 @@ export function definitionOf(
   const words = protocol.name
     .split(/[^A-Za-z0-9]+/)
     .map((word) => word.charAt(0).toUpperCase() + word.slice(1));
+  const represents = REPRESENTED_IF_USED.filter((feature) => isActive(feature, system, subject.workload));
   return {
     id: `derived${words.join("")}`,
     title: `${subject.title}, derived from simulation`,
@@ -168,6 +174,7 @@ export function definitionOf(
       evidence,
     ],
     ignores: ignoredBy(structure),
+    ...(represents.length > 0 && { represents }),
     inputs: mapValues(quantities(inputs), (input, name) => ({
       ...(input as NumberInput),
       ...(name === "nodes"

@@ -34,6 +34,7 @@ export function sharedSettings(system: SystemSpec, workload: WorkloadSpec): Reco
     clients: hasClientsEverywhere(system, workload) ? "every node" : [...new Set(sites)].join(),
     keys: workload.keys,
     cpuPerByte: system.cpu.perByte,
+    groupCommit: String(system.disk?.groupCommit ?? true),
   };
 }
 

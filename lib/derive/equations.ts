@@ -71,7 +71,8 @@ export function limitsOf(structure: Structure, loadOf: (kind: RequestKind) => Lo
       !all.some((other, j) => j !== i && isCovered(one, other) && (j < i || !isCovered(other, one))),
   );
   return kept.map(({ role, resource }) => {
-    if (resource === "cpu" || resource === "worker") {
+    const countsSyncs = resource === "disk" && screened.subject.system.disk?.groupCommit === false;
+    if (resource === "cpu" || resource === "worker" || countsSyncs) {
       const time = mixed(structure, (kind) => writer.time(formOf(kind, role, resource)));
       const units = resource === "cpu" ? cores : 1;
       return {
@@ -151,7 +152,9 @@ export function exactEquations(structure: Structure, inFlight: number | null): E
             unbatched.map(({ demand }) => demand),
           ),
         }),
-    ...(syncs === "0" ? {} : { syncLoad: product(product("rate", syncs), "fsync") }),
+    ...(syncs === "0" || screened.subject.system.disk?.groupCommit === false
+      ? {}
+      : { syncLoad: product(product("rate", syncs), "fsync") }),
     capacity: call("min", [
       ...limits.map(({ rate }) => rate),
       ...(inFlight === null ? [] : [`${inFlight} / ${idle}`]),

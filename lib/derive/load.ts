@@ -151,8 +151,9 @@ export function busiestAmong(nodes: readonly number[], work: (node: number) => M
 
 function measure(screened: Screened, given: Point, [point, observe]: Meter): MeasuredLoad {
   const { subject, behavior } = screened;
-  // Delays and fsyncs keep no resource busy.
-  const costs = subject.costs.filter(({ name }) => name !== "delay" && name !== "fsync");
+  // Delays keep no resource busy, and with group commit neither do fsyncs.
+  const idle = subject.system.disk?.groupCommit === false ? ["delay"] : ["delay", "fsync"];
+  const costs = subject.costs.filter(({ name }) => !idle.includes(name));
   const width = given.shape.nodes * FIELDS.length + 1;
   const { values, slopes } = slopesAt({ ...subject, costs }, point, (at) => observe(at).flat());
   const over = (list: readonly number[], columns: readonly number[]): Measured =>

@@ -35,6 +35,7 @@ export function modelFile(definition: DerivedDefinition): string {
     "  cites: [],",
     ...block("assumes", assumes),
     `  ignores: ${inline(ignores)},`,
+    ...(definition.represents ? [`  represents: ${inline(definition.represents)},`] : []),
     ...block("inputs", inputs),
     ...block("between", between),
     ...block("outputs", outputs),

@@ -149,10 +149,11 @@ export function systemAt(subject: Subject, { shape, costs }: Point): SystemSpec 
       cores: system.cpu.cores,
       ...(has("cpuRequest") ? { request: constant(costs["cpuRequest"]) } : {}),
       ...(has("cpuReply") ? { reply: constant(costs["cpuReply"]) } : {}),
+      ...(has("cpuExecute") ? { execute: constant(costs["cpuExecute"]) } : {}),
     },
     disk:
       costs["fsync"] > 0 || transfer !== null
-        ? { fsync: constant(costs["fsync"]), bandwidth: transfer }
+        ? { ...system.disk, fsync: constant(costs["fsync"]), bandwidth: transfer }
         : null,
   };
   // Timeouts must not shrink with the tiny costs of a probe, or they would fire.

@@ -32,6 +32,7 @@ export const INPUTS: Symbols = symbolsFrom({
   cpuReceive: FIELD.cpuReceive,
   cpuRequest: FIELD.cpuRequest,
   cpuReply: FIELD.cpuReply,
+  cpuExecute: FIELD.cpuExecute,
   cpuPerByte: FIELD.cpuPerByte,
   handlerTime: [...sub("t", "work"), "time", "time that the handlers' code spends, as measured"],
   handlerPerByte: [

@@ -41,6 +41,7 @@ export const FIELD = {
   cpuReceive: [...sub("t", "recv"), "time", "CPU time to receive a message"],
   cpuRequest: [...sub("t", "req"), "time", "CPU time to receive a client's request"],
   cpuReply: [...sub("t", "reply"), "time", "CPU time to send a reply"],
+  cpuExecute: [...sub("t", "exec"), "time", "CPU time to execute a command"],
   cpuPerByte: [...sub("t", "byte"), "timePerByte", "CPU time per byte"],
   cores: ["c", "c", "one", "CPU cores per node"],
   users: ["N", "N", "one", "number of users"],

@@ -234,6 +234,7 @@ const KEYS = [
   "isSerial",
   "scans",
   "repliesWithRange",
+  "executes",
   "noWriteRetry",
   "asksOnce",
   "calls",

@@ -47,13 +47,18 @@ const AT_LEADER =
 
 /** Returns the protocol's notes on its implementation that matter to a comparison in this setup. */
 export function implementationNotes(name: string, input: SimulateInput): string[] {
-  const { protocol, system } = input;
-  const { withDisk, acrossSites } =
+  const { protocol, system, workload } = input;
+  const { withDisk, acrossSites, withConflicts } =
     protocol.traits?.(system.settings, system.network.placement.length).notes ?? {};
   const isAtLeader = Number(system.settings.batchMax) > 1 && system.settings.batchAt === "leader";
-  return [system.disk !== null && withDisk, isSpread(input) && acrossSites, isAtLeader && AT_LEADER].flatMap(
-    (note) => (note ? `Note: ${name} ${note}.` : []),
-  );
+  const hasConflicts =
+    workload.clients.length > 1 && (workload.popularity !== undefined || workload.keys === 1);
+  return [
+    system.disk !== null && withDisk,
+    isSpread(input) && acrossSites,
+    hasConflicts && withConflicts,
+    isAtLeader && AT_LEADER,
+  ].flatMap((note) => (note ? `Note: ${name} ${note}.` : []));
 }
 
 function numberIn(text: string, dimension: Dimension): Pick<FixedSetting, "value" | "unit"> {

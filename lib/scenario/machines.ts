@@ -246,11 +246,15 @@ export function readDisk(reader: SettingReader): DiskSpec | null {
   const { where } = reader;
   const fsync = reader.text("fsync");
   if (fsync === undefined) {
-    reader.rejectIfSet(["diskBandwidth"], "without fsync, because the nodes then have no disk");
+    reader.rejectIfSet(
+      ["diskBandwidth", "groupCommit"],
+      "without fsync, because the nodes then have no disk",
+    );
     return null;
   }
   const bandwidth = reader.number("diskBandwidth");
-  const options = bandwidth === undefined ? {} : { bandwidth };
+  const groupCommit = (reader.text("groupCommit") ?? "true") as "true" | "false";
+  const options = bandwidth === undefined ? { groupCommit } : { groupCommit, bandwidth };
   const percentiles = PERCENTILES.exec(fsync);
   if (percentiles !== null) {
     const [p50, p99] = percentiles.slice(1).map((text) => parseQuantity(`${where}: fsync`, text, "time"));

@@ -114,6 +114,11 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
    */
   compute?(seconds: number): void;
   /**
+   * Like `compute`, but spends the machine's `cpuExecute` for each of `commands` commands. Call it when a replica
+   * applies a write or serves a read, and declare `executes` in the protocol.
+   */
+  execute?(commands: number): void;
+  /**
    * Writes a record to disk. The protocol's `recordBytes` gives the record's size. Messages and replies that
    * this handler sends after the call wait until the record is durable. Those sent before the call do not
    * wait. Without a disk, the record is durable immediately.

@@ -89,6 +89,8 @@ export interface ClientContract<Settings> {
   readonly refuses?: true;
   /** Set this if handlers read `operation.bytes`, so payload size matters even with unlimited bandwidth. */
   readonly readsPayload?: true;
+  /** Whether handlers call `context.execute`. Otherwise, a study rejects the setting `cpuExecute`. */
+  readonly executes?: boolean;
 }
 
 /** Additions to the required handlers of messages and timers. */

@@ -37,5 +37,5 @@ export interface Traits {
   /** The features that a comparison reports as not represented if they occur and the model ignores them. */
   readonly proneTo?: readonly (typeof PROTOCOL_FEATURES)[number][];
   /** Choices of this implementation that can decide a ranking, by the setup in which each one matters. */
-  readonly notes?: Readonly<Partial<Record<"withDisk" | "acrossSites", string>>>;
+  readonly notes?: Readonly<Partial<Record<"withDisk" | "acrossSites" | "withConflicts", string>>>;
 }

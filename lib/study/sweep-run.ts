@@ -113,7 +113,7 @@ export class SweepRun<P extends PointShape> {
       const checked = options.signal?.aborted
         ? planned.plans.filter(({ key }) => finished.has(key))
         : planned.plans;
-      const warned = withWarnings(rows, this.warningsAt(checked));
+      const warned = withWarnings(rows, this.warningsAt(checked, facts.measures));
       const result = this.resultOf(warned, { ...facts, ...ran }, measurements);
       if (lost !== undefined) throw Object.defineProperty(lost, "result", { value: result });
       return result;
@@ -177,9 +177,12 @@ export class SweepRun<P extends PointShape> {
   }
 
   /** Returns the warnings that concern the sweep as a whole. */
-  private warningsAt(plans: readonly PointPlan[]): Warning[] {
+  private warningsAt(plans: readonly PointPlan[], measures: RunFacts["measures"]): Warning[] {
     return [
-      ...sweepFairness(plans),
+      ...sweepFairness(
+        plans,
+        measures.some(({ measure }) => measure === "capacity"),
+      ),
       ...scaledParameterWarnings(plans, (name) => this.study.unitOf(name), this.definition.units),
     ];
   }

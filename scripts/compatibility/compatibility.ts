@@ -95,9 +95,10 @@ function valuesOf(program: ts.Program, path: string): Map<string, ts.Type> {
 /**
  * Functions whose signature has a conditional type over a type parameter. The type checker never considers two
  * such types assignable, even if they are identical, so these functions are skipped. Their parameter types are
- * still recorded by name, and `released-programs.test.ts` has each form of calling `scenario`.
+ * still recorded by name, and `released-programs.test.ts` has each form of calling `scenario`
+ * and `extendProtocol`.
  */
-const UNDECIDABLE = new Set(["defineFlowModel", "scenario"]);
+const UNDECIDABLE = new Set(["defineFlowModel", "extendProtocol", "scenario"]);
 
 /** Sorted lists of the current public names and of the breaking changes since the release. */
 export interface Comparison {

@@ -4,6 +4,8 @@ import { test } from "node:test";
 import {
   type AnyProtocol,
   erased,
+  extendProtocol,
+  type MessageOf,
   type MessageShape,
   type NumberParameter,
   type ParameterTable,
@@ -71,5 +73,38 @@ test("scenario takes one system, a list, or designs, with settings and faults as
   assert.deepEqual(
     definitions.map(({ title }) => title),
     ["raft", "raft, zab", "leases, five", "raft"],
+  );
+});
+
+test("extendProtocol takes settings, rules, state, sizes, and messages of its own, such as a commit", () => {
+  const announcing = extendProtocol("multi-paxos", {
+    name: "announcing",
+    parameters: { least: { dimension: "one", default: 2, meaning: "votes" } },
+    rules: { isQuorum: (voters, _members, { settings }) => voters.length >= settings.least + settings.alpha },
+    state: () => ({ announced: 0 }),
+    bytes: (_message: MessageOf<"multi-paxos"> | { kind: "commit"; slot: number }, _settings, base) => base(),
+    messages: {
+      accepted(node, _message, _from, context, base) {
+        base();
+        context.broadcast({ kind: "commit", slot: node.chosen });
+      },
+      commit(node, { slot }) {
+        node.announced = slot;
+      },
+    },
+  });
+  const slower = extendProtocol("epaxos", {
+    name: "slower-commits",
+    messages: {
+      commit(_node, { deps }, _from, context, base) {
+        context.compute(1e-6 * deps.length);
+        base();
+      },
+    },
+  });
+  const other = extendProtocol("zab", { name: "larger", bytes: (_message, _settings, base) => 2 * base() });
+  assert.deepEqual(
+    [scenario(announcing, { least: 3 }), scenario(slower), scenario(other)].map(({ title }) => title),
+    ["announcing", "slower-commits", "larger"],
   );
 });

@@ -75,6 +75,7 @@ const cpuTimes = (factor: number): Settings => ({
   cpuSend: `${6 * factor} us`,
   cpuRequest: `${12 * factor} us`,
   cpuReply: `${10 * factor} us`,
+  cpuExecute: `${14 * factor} us`,
   cpuPerByte: `${2 * factor} ns/B`,
 });
 const diskTimes = (factor: number): Settings => ({
@@ -121,6 +122,9 @@ const LAWS: Readonly<Record<string, Law>> = {
   "the CPU of each machine equals that of all machines": { sides: eachEqualsAll(cpuTimes(3)) },
   "the cores of each machine equal those of all machines": { sides: eachEqualsAll({ cores: 2 }) },
   "the disk of each machine equals that of all machines": { sides: eachEqualsAll(diskTimes(20)) },
+  "single fsyncs on each machine equal those on all machines": {
+    sides: eachEqualsAll({ ...diskTimes(0.2), groupCommit: "false" }),
+  },
   "the link of each machine equals that of all machines": { sides: eachEqualsAll(linkTimes(2)) },
 };
 

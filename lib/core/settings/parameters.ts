@@ -149,6 +149,25 @@ export function lawOfSetting(settings: Readonly<Record<string, unknown>>, name: 
   return typeof text === "string" ? distributionFrom(JSON.parse(text)) : null;
 }
 
+interface Presets {
+  readonly implies?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+}
+
+/** Gives some choices of a parameter their own defaults for the table's other parameters. */
+export const withPresets = <const P extends ChoiceParameter>(implies: Presets["implies"], p: P): P => ({
+  implies,
+  ...p,
+});
+
+/** Adds the values that the given choices imply, unless they are given too. */
+function withImplied(table: ParameterTable, given: Readonly<Record<string, unknown>>): typeof given {
+  const implied = Object.entries(table).flatMap(([key, p]) =>
+    Object.entries((p as Presets).implies?.[String(given[key])] ?? {}),
+  );
+  const missing = implied.filter(([key]) => given[key] === undefined);
+  return missing.length === 0 ? given : { ...given, ...Object.fromEntries(missing) };
+}
+
 /**
  * Parses and validates settings against a parameter table, and fills in the defaults.
  *
@@ -168,7 +187,8 @@ export function readParameters<T extends ParameterTable>(
 ): ValuesOf<T> {
   const { text = false } = options;
   const distributions: Record<string, string> = {};
-  const filled = fillTable<Parameter>(where, table, withStoredKeys(where, table, given), (key, value, p) => {
+  const stated = withImplied(table, withStoredKeys(where, table, given));
+  const filled = fillTable<Parameter>(where, table, stated, (key, value, p) => {
     const name = preferredName(table, key);
     if (!isVarying(p) || !isDistributionInput(value)) return readParameter(where, name, value, p, text);
     const distribution = readDistribution(where, name, value, p);

@@ -147,12 +147,14 @@ const FEATURE_TESTS = {
     isHighlyVariable(s.cpu.receive) || isHighlyVariable(s.cpu.send),
   cores: (s) => s.cpu.cores > 1,
   "cost of requests": (s) => s.cpu.request !== undefined || s.cpu.reply !== undefined,
+  "cost of execution": (s) => s.cpu.execute !== undefined && meanOf(s.cpu.execute) > 0,
   "delay of requests": (s) => (s.cpu.requestDelay ?? s.cpu.readDelay) !== undefined,
   "delay of messages": (s) => s.cpu.delay !== undefined,
   stalls: (s) => s.cpu.stalls !== undefined,
   "unequal machines": (s) => s.machines !== undefined,
   disk: (s) => s.disk !== null,
   "disk bandwidth": (s) => s.disk !== null && s.disk.bandwidth !== null,
+  "one fsync per record": (s) => s.disk?.groupCommit === false,
   headers: (s) => Number(s.settings.headerBytes ?? 0) > 0,
   batching: (s) => Number(s.settings.batchMax ?? 1) > 1,
   // With no batch delay, a batch consists of the requests that arrive while the leader's CPU is busy.
@@ -199,7 +201,7 @@ const DETAILS: Readonly<Partial<Record<Feature, readonly Feature[]>>> = {
     ...JITTER_AND_CPU_FEATURES,
   ],
   cpu: ["cores", "cost of requests", "quantiles of uneven processor times", ...JITTER_AND_CPU_FEATURES],
-  disk: ["disk bandwidth"],
+  disk: ["disk bandwidth", "one fsync per record"],
   batching: ["batches of a busy leader"],
 };
 

@@ -31,6 +31,8 @@ export interface CpuOptions {
   readonly request?: DurationInput;
   /** CPU time to send a reply to a client. Defaults to `send`. */
   readonly reply?: DurationInput;
+  /** CPU time to execute one command of a replicated log. Defaults to 0. */
+  readonly execute?: DurationInput;
   /**
    * Extra latency of each message between nodes, from thread handoffs, the kernel, or the RPC stack.
    *
@@ -67,10 +69,10 @@ function duration(where: string, given: DurationInput): DistributionSpec {
   return drawn.spec;
 }
 
-function loopbackOf({ loopback = false }: CpuOptions): Pick<CpuSpec, "loopback"> {
-  if (!["true", "false"].includes(String(loopback)))
-    throw new DomainError(`cpu: loopback must be true or false, got ${show(loopback)}`);
-  return String(loopback) === "true" ? { loopback: true } : {};
+function flag(where: string, given: boolean | string): boolean {
+  if (!["true", "false"].includes(String(given)))
+    throw new DomainError(`${where} must be true or false, got ${show(given)}`);
+  return String(given) === "true";
 }
 
 /**
@@ -92,7 +94,7 @@ export function cpu(options: CpuOptions = {}): CpuSpec {
         return given === undefined ? [] : [[name, duration(`cpu: ${name}`, given)]];
       }),
     ),
-    ...loopbackOf(options),
+    ...(flag("cpu: loopback", options.loopback ?? false) ? { loopback: true } : {}),
     ...(options.stalls === undefined ? {} : { stalls: stallsOf("cpu: stalls", options.stalls) }),
   };
 }
@@ -101,14 +103,15 @@ export function cpu(options: CpuOptions = {}): CpuSpec {
 export const disk = builders("disk", {
   /**
    * Describes a disk by its fsync time: a duration, a distribution, or the p50 and p99 of a lognormal.
+   * With `groupCommit: false`, each record takes its own fsync.
    *
    * @example disk.fsync(ms(1)).bandwidth; // => null
    */
   fsync(
     time: DurationInput | { readonly p50: TimeInput; readonly p99: TimeInput },
-    options: { readonly bandwidth?: BandwidthInput } = {},
+    options: { readonly bandwidth?: BandwidthInput; readonly groupCommit?: boolean | "true" | "false" } = {},
   ): DiskSpec {
-    refuseMisplaced("disk.fsync", "option", options, ["bandwidth"]);
+    refuseMisplaced("disk.fsync", "option", options, ["bandwidth", "groupCommit"]);
     const percentiles = typeof time === "object" && "p50" in time ? time : null;
     if (percentiles !== null) refuseStray("disk.fsync", "the time", percentiles, ["p50", "p99"]);
     const fsync =
@@ -118,10 +121,15 @@ export const disk = builders("disk", {
             p50: parseQuantity("disk: p50", percentiles.p50, "time"),
             p99: parseQuantity("disk: p99", percentiles.p99, "time"),
           }).spec;
-    const { bandwidth } = options;
-    if (bandwidth === undefined) return { fsync, bandwidth: null };
+    const { bandwidth, groupCommit = true } = options;
+    const grouping = flag("disk: groupCommit", groupCommit) ? {} : { groupCommit: false };
+    if (bandwidth === undefined) return { fsync, bandwidth: null, ...grouping };
     const bits = parseQuantity("disk: bandwidth", bandwidth, "bandwidth");
-    return { fsync, bandwidth: checkNumber("disk", "bandwidth", bits, domainOf("diskBandwidth")) };
+    return {
+      fsync,
+      bandwidth: checkNumber("disk", "bandwidth", bits, domainOf("diskBandwidth")),
+      ...grouping,
+    };
   },
 });
 

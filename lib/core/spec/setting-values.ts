@@ -21,6 +21,10 @@ function commonRtt({ network: { placement, oneWay } }: SystemSpec): number | und
   return all.every((rtt) => Math.abs(rtt - all[0]) <= 1e-9 * rtt) ? all[0] : undefined;
 }
 
+/** Returns the mean CPU time to execute one command, in seconds. */
+export const executionTime = ({ cpu }: Pick<SystemSpec, "cpu">): number =>
+  cpu.execute ? meanOf(cpu.execute) : 0;
+
 type Reader<Value> = (system: SystemSpec, workload: WorkloadSpec) => Value;
 
 const VALUES: Readonly<Partial<Record<SharedKey, Reader<number | undefined>>>> = {
@@ -33,6 +37,7 @@ const VALUES: Readonly<Partial<Record<SharedKey, Reader<number | undefined>>>> =
   cpuSend: (s) => meanOf(s.cpu.send),
   cpuRequest: (s) => meanOf(s.cpu.request ?? s.cpu.receive),
   cpuReply: (s) => meanOf(s.cpu.reply ?? s.cpu.send),
+  cpuExecute: executionTime,
   cpuPerByte: (s) => s.cpu.perByte,
   cores: (s) => s.cpu.cores,
   fsync: (s) => (s.disk === null ? 0 : meanOf(s.disk.fsync)),
@@ -58,7 +63,9 @@ const DEFAULT_PAYLOAD = parseQuantity("payload", LOAD_SETTINGS.payload.default, 
 export const IS_GIVEN = {
   cores: (s) => s.cpu.cores > 1,
   cpuPerByte: (s) => s.cpu.perByte > 0,
+  cpuExecute: (s) => [s, ...(s.machines ?? [])].some(({ cpu }) => cpu && executionTime({ cpu }) > 0),
   cpuDelay: (s) => s.cpu.delay !== undefined,
+  groupCommit: (s) => [s, ...(s.machines ?? [])].some(({ disk }) => disk?.groupCommit === false),
   fsync: (s) => s.disk !== null && !originOf(s, "disk").isDefault,
   payload: (_, w) => ![0, DEFAULT_PAYLOAD].includes(meanOf(w.payload)),
   linkSharing: (s) => s.network.linkSharing === "fair",

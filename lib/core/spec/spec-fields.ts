@@ -41,7 +41,7 @@ const NETWORK = fieldsOf<NetworkSpec>({
   jitterPeriod: true,
   notes: true,
 });
-const DISK = fieldsOf<DiskSpec>({ fsync: true, bandwidth: true });
+const DISK = fieldsOf<DiskSpec>({ fsync: true, bandwidth: true, groupCommit: true });
 const MACHINE = fieldsOf<NodeMachine>({ nodes: true, cpu: true, disk: true, bandwidth: true });
 const SYSTEM = fieldsOf<SystemSpec>({
   protocol: true,

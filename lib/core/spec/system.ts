@@ -84,6 +84,8 @@ export interface CpuSpec {
    */
   readonly request?: DistributionSpec;
   readonly reply?: DistributionSpec;
+  /** CPU time to execute one command of a replicated log, in seconds. None if absent. */
+  readonly execute?: DistributionSpec;
   /** Extra latency of each message between nodes, in seconds. It uses no CPU time. None if absent. */
   readonly delay?: DistributionSpec;
   /** Extra latency of a client request and its reply combined, in seconds. It uses no CPU time. */
@@ -104,12 +106,14 @@ export interface StallSpec {
   readonly every: number;
 }
 
-/** A disk with group commit: all writes that are queued when an fsync completes share the next fsync. */
+/** A disk. With group commit, all writes that are queued when an fsync completes share the next fsync. */
 export interface DiskSpec {
   /** Duration of one fsync, in seconds. */
   readonly fsync: DistributionSpec;
   /** Sequential write bandwidth in bit/s, or null if unlimited. Transfer time is added to the fsync time. */
   readonly bandwidth: number | null;
+  /** False if each record takes its own fsync. True if absent. */
+  readonly groupCommit?: boolean;
 }
 
 /**

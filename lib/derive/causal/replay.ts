@@ -1,6 +1,7 @@
 /** Runs a protocol's handlers for one request with timeouts frozen, and can withhold any message or disk write. */
 import { DomainError } from "../../core/errors.ts";
 import { RandomStream } from "../../core/random/random.ts";
+import { executionTime } from "../../core/spec/setting-values.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { createOracle } from "../../simulation/oracle.ts";
 import {
@@ -250,6 +251,12 @@ export class Replay implements Context<Settings, MessageShape> {
   compute(seconds: number): void {
     if (this.hasActed) this.computed += seconds;
     else if (this.cause !== null && this.script === undefined) this.cause.cpu.after += seconds;
+  }
+
+  execute(commands: number): void {
+    const { system } = this.trial;
+    const own = system.machines?.filter(({ cpu, nodes }) => cpu && nodes.includes(this.self)).at(-1);
+    this.compute(commands * executionTime({ cpu: own?.cpu ?? system.cpu }));
   }
 
   work(timer: string, seconds: number): void {

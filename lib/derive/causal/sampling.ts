@@ -152,8 +152,8 @@ class Sampler {
 
   private write(node: number, time: number, transfer: number): number {
     const disk = this.disks[node];
-    const { diskFactor } = this.machines[node];
-    if (time >= disk.start) {
+    const { diskFactor, disk: spec } = this.machines[node];
+    if (time >= disk.start || spec?.groupCommit === false) {
       disk.start = Math.max(time, disk.end);
       disk.end = disk.start + diskFactor * (disk.fsync?.sample(this.random) ?? 0);
     }

@@ -92,11 +92,12 @@ const diskInput: StructuredInput<DiskLaw | null, DiskSpec | null> & { readonly d
     if (given === null) return null;
     if (typeof given !== "object")
       throw new DomainError(`${where} must be a disk or null, got ${show(given)}`);
-    refuseUnknown(where, "field", Object.keys(given), ["fsync", "bandwidth"]);
+    refuseUnknown(where, "field", Object.keys(given), ["fsync", "bandwidth", "groupCommit"]);
     const fsync = readDelay(`${where}.fsync`, given.fsync);
-    if (given.bandwidth === null) return { fsync, perByte: 0 };
+    const grouping = given.groupCommit === false ? { syncsEachRecord: true } : {};
+    if (given.bandwidth === null) return { fsync, perByte: 0, ...grouping };
     const rule = { dimension: "bandwidth", above: 0, meaning: "disk bandwidth" } as const;
-    return { fsync, perByte: 8 / checkNumber(where, "bandwidth", given.bandwidth, rule) };
+    return { fsync, perByte: 8 / checkNumber(where, "bandwidth", given.bandwidth, rule), ...grouping };
   },
 };
 

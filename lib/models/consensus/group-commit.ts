@@ -7,7 +7,7 @@
  * with mean 1/φ. By renewal reward, the disk is busy a fraction λE[S]/(λE[S] + φ) of the time. A record that
  * arrives while it is busy waits for the rest of the current write.
  */
-import type { Distribution } from "../../core/distributions.ts";
+import { type Distribution, exponential } from "../../core/distributions.ts";
 import {
   type Atoms,
   addDelays,
@@ -24,6 +24,8 @@ export interface DiskLaw {
   readonly fsync: Distribution;
   /** Write time per byte, in s/B. 0 means unlimited bandwidth. */
   readonly perByte: number;
+  /** True if the disk has no group commit. Only message-flow models represent this. */
+  readonly syncsEachRecord?: boolean;
 }
 
 /** Steady-state statistics of the time from submitting a record until it is durable. */
@@ -94,4 +96,21 @@ export function groupCommit(disk: DiskLaw, rate: number, bytes: number): GroupCo
     batch: rate * mean + idle,
     companions: (busy * rate * secondMoment) / mean,
   };
+}
+
+/**
+ * Models a disk without group commit as an M/G/1 queue. The mean wait is that of Pollaczek and Khinchine, and a
+ * record that waits is taken to wait for an exponential time. This requires a utilization below 1.
+ *
+ * @param bytes mean size of a record
+ */
+export function separateWrites(disk: DiskLaw, rate: number, bytes: number): GroupCommit {
+  const write = shifted(cutDelay(disk.fsync, "disk"), bytes * disk.perByte);
+  const mean = disk.fsync.mean + bytes * disk.perByte;
+  const busy = rate * mean;
+  const none = constantDelay(0, "diskWait");
+  if (mean === 0) return { delay: write, wait: none, write, busy, batch: 1, companions: 0 };
+  const ifBusy = (disk.fsync.variance + mean * mean) / (2 * mean * (1 - busy));
+  const wait = mixDelays(none, cutDelay(exponential(ifBusy), "diskWait"), busy);
+  return { delay: addDelays(wait, write), wait, write, busy, batch: 1, companions: 0 };
 }

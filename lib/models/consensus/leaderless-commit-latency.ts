@@ -9,9 +9,18 @@
  * by node ID, and persists the commit before replying.
  */
 
+import {
+  announcing,
+  type CommitCosts,
+  commitInputs,
+  executing,
+  executingEarlier,
+  readCommitCosts,
+  syncing,
+} from "../flow/commit-costs.ts";
 import { readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
-import { type Action, allBut, type Flow, sendAll } from "../flow/message-flow.ts";
+import { type Action, ANSWER, allBut, type Flow, sendAll } from "../flow/message-flow.ts";
 import { ANY_OPERATIONS } from "../readers/coverage.ts";
 import { FAST_VOTES } from "./wan/epaxos-pair.ts";
 
@@ -22,6 +31,7 @@ function ledBy(
   fastQuorum: number,
   dependencyBytes: number,
   named: boolean,
+  costs: CommitCosts,
 ): Flow {
   const bytes = replicas * dependencyBytes;
   const [answer, copy] = [
@@ -32,8 +42,9 @@ function ledBy(
   const accept: readonly Action[] = [
     { persist: copy },
     { send: answer, to: leader, does: [{ vote: "answers" }] },
+    ...executingEarlier(costs),
   ];
-  const commitMessages = sendAll(others, answer, () => []);
+  const commit = [...syncing(costs, answer), ...announcing(costs, others, copy)];
   return {
     at: leader,
     does: [{ persist: copy }, ...sendAll(others, copy, () => accept)],
@@ -43,9 +54,7 @@ function ledBy(
         at: leader,
         needed: fastQuorum - 1,
         ...(named ? { among: fastQuorum - 1 } : {}),
-        does: named
-          ? [{ persist: answer }, ...commitMessages, { answer: true }]
-          : [{ answer: true }, { persist: answer }, ...commitMessages],
+        does: [...executing(costs), ...(named ? [...commit, ...ANSWER] : [...ANSWER, ...commit])],
       },
     ],
   };
@@ -62,10 +71,11 @@ export const leaderlessCommitLatency = defineFlowModel({
   title: "Commit latency without a leader (EPaxos)",
   cites: ["Moraru, Andersen, Kaminsky 2013, §4.3"],
   assumes: [
+    "every replica executes every command, as it does for writes",
     "commands never interfere, so all take the fast path and none waits for dependencies",
     "a preselected fast quorum consists of the replicas with the shortest mean round trips",
   ],
-  covers: ANY_OPERATIONS,
+  covers: [...ANY_OPERATIONS, "cost of execution"],
   own: {
     fastQuorum: {
       tex: "Q_f",
@@ -82,16 +92,18 @@ export const leaderlessCommitLatency = defineFlowModel({
       meaning: "size of one dependency; each message carries one per replica",
     },
     fastVotes: FAST_VOTES,
+    ...commitInputs("separate", "synced"),
   },
-  flows: (replicas, { fastQuorum, dependencyBytes, fastVotes }) =>
+  flows: (replicas, { fastQuorum, dependencyBytes, fastVotes, ...costs }) =>
     Array.from({ length: replicas }, (_, leader) =>
-      ledBy(leader, replicas, fastQuorum, dependencyBytes, fastVotes === "named"),
+      ledBy(leader, replicas, fastQuorum, dependencyBytes, fastVotes === "named", costs),
     ),
   requires: ["fastQuorum <= size(oneWay)", "fastQuorum > size(oneWay) / 2"],
   view: "0",
   reads: "epaxos",
   fromSystem: (system, workload) => ({
     ...readFlowInputs("leaderlessCommitLatency", "epaxos", "any", system, workload),
+    ...readCommitCosts(system),
     fastQuorum: Number(system.settings.fastQuorum),
     fastVotes: system.settings.fastVotes === "named" ? ("named" as const) : ("first" as const),
   }),

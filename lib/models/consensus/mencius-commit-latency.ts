@@ -9,11 +9,22 @@
  */
 
 import { majority } from "../../core/spec/system.ts";
+import {
+  announcing,
+  type CommitCosts,
+  commitInputs,
+  executing,
+  readCommitCosts,
+  syncing,
+} from "../flow/commit-costs.ts";
 import { quorumInput, readFlowInputs, timeInput } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
+import { requireModeledOptions } from "../flow/log-options.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
 import { ANY_OPERATIONS } from "../readers/coverage.ts";
 import { menciusWanCommit } from "./wan/mencius-wan-commit.ts";
+
+const COMMIT_COSTS = commitInputs("separate");
 
 function suggestedBy(
   server: number,
@@ -21,6 +32,7 @@ function suggestedBy(
   quorum: number,
   ownWrite: string,
   slotWait: number,
+  costs: CommitCosts,
 ): Flow {
   const others = allBut(server, servers);
   const heard: readonly Action[] = [{ vote: "chosen" }, { vote: "skipped" }];
@@ -39,10 +51,16 @@ function suggestedBy(
         at: server,
         needed: quorum,
         inOrder: true,
-        does: [{ vote: "ready" }, ...sendAll(others, HEADER, () => [])],
+        does: [{ vote: "ready" }, ...syncing(costs, HEADER), ...announcing(costs, others, OPERATION)],
       },
       { name: "skipped", at: server, needed: servers, cumulative: true, does: [{ vote: "ready" }] },
-      { name: "ready", at: server, needed: 2, inStep: true, does: [{ wait: slotWait }, { answer: true }] },
+      {
+        name: "ready",
+        at: server,
+        needed: 2,
+        inStep: true,
+        does: [{ wait: slotWait }, ...executing(costs), { answer: true }],
+      },
     ],
   };
 }
@@ -58,9 +76,10 @@ export const menciusCommitLatency = defineFlowModel({
   title: "Commit latency with rotating slot ownership (Mencius)",
   cites: ["Mao, Junqueira, Marzullo 2008, §4"],
   assumes: [
+    "every server executes every command, as it does for writes, and not in bursts after heartbeats",
     "the wait for other servers' proposals in earlier slots is constant, and as long as with propagation delays alone",
   ],
-  covers: [...ANY_OPERATIONS, "concurrent proposers"],
+  covers: [...ANY_OPERATIONS, "concurrent proposers", "cost of execution"],
   own: {
     quorum: quorumInput("quorum size, including the proposer"),
     slotWait: timeInput("W_s", "mean wait for concurrent proposals in earlier slots (see menciusWanCommit)"),
@@ -72,10 +91,17 @@ export const menciusCommitLatency = defineFlowModel({
       meaning:
         'whether a server persists its proposal while sending the proposal ("beside") or before sending it ("first")',
     },
+    ...COMMIT_COSTS,
+    // A piggybacked commit delays the other servers' requests, which the flow does not represent.
+    commitMessages: {
+      ...COMMIT_COSTS.commitMessages,
+      choices: ["separate", "with-value"],
+      default: "separate",
+    },
   },
-  flows: (servers, { quorum, ownWrite, slotWait }) =>
+  flows: (servers, { quorum, ownWrite, slotWait, ...costs }) =>
     Array.from({ length: servers }, (_, server) =>
-      suggestedBy(server, servers, quorum || majority(servers), ownWrite, slotWait),
+      suggestedBy(server, servers, quorum || majority(servers), ownWrite, slotWait, costs),
     ),
   requires: ["quorum <= size(oneWay)"],
   view: "0",
@@ -83,6 +109,8 @@ export const menciusCommitLatency = defineFlowModel({
   fromSystem(system, workload) {
     const { settings } = system;
     const read = readFlowInputs("menciusCommitLatency", "mencius", "any", system, workload);
+    if (settings.commitMessages !== "with-value")
+      requireModeledOptions("menciusCommitLatency", system, { commitMessages: "separate" });
     const { oneWay, clients, arrivalRate } = read;
     const quorum = Number(settings.quorum);
     const wan = clients.some(({ replica }) => replica !== clients[0].replica)
@@ -90,6 +118,8 @@ export const menciusCommitLatency = defineFlowModel({
       : null;
     return {
       ...read,
+      ...readCommitCosts(system),
+      commitMessages: settings.commitMessages as "separate" | "with-value",
       quorum,
       slotWait: wan === null ? 0 : Math.max(0, wan.commitLatency - wan.aloneLatency),
       ownWrite: settings.writeFirst === true ? ("first" as const) : ("beside" as const),

@@ -6,21 +6,42 @@
  * when it receives the commit. Those writes take one more round trip than writes sent to the leader.
  */
 import { majority } from "../../core/spec/system.ts";
+import {
+  announcing,
+  type CommitCosts,
+  commitInputs,
+  executing,
+  executingEarlier,
+  readCommitCosts,
+  syncing,
+} from "../flow/commit-costs.ts";
 import { leaderInput, leaderOf, quorumInput, readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
 
 /** Returns the flow of a write that a client sends to server `entry`. */
-function writeAt(entry: number, nodes: number, leader: number, quorum: number): Flow {
+function writeAt(entry: number, nodes: number, leader: number, quorum: number, costs: CommitCosts): Flow {
   const others = allBut(leader, nodes);
+  const isPiggybacked = costs.commitMessages === "piggybacked";
   const ack: readonly Action[] = [{ send: HEADER, to: leader, does: [{ vote: "acks" }] }];
   const propose: readonly Action[] = [
-    ...sendAll(others, OPERATION, () => [{ persist: OPERATION }, ...ack]),
+    ...sendAll(others, OPERATION, (server) => [
+      { persist: OPERATION },
+      ...ack,
+      ...(server === entry ? [] : executingEarlier(costs)),
+    ]),
     { persist: OPERATION },
     { vote: "acks" },
   ];
   const answer: readonly Action[] = [{ answer: true }];
-  const commit = sendAll(others, HEADER, (server) => (server === entry ? answer : []));
+  const commit = [
+    ...syncing(costs, HEADER),
+    ...announcing(costs, others, OPERATION, (server) => (server === entry ? answer : [])),
+    // A follower whose client waits gets a commit message in any case.
+    ...(isPiggybacked && entry !== leader
+      ? [{ send: HEADER, to: entry, does: [...executing(costs), ...answer] }]
+      : []),
+  ];
   return {
     at: entry,
     does: entry === leader ? propose : [{ send: OPERATION, to: leader, does: propose }],
@@ -30,7 +51,7 @@ function writeAt(entry: number, nodes: number, leader: number, quorum: number): 
         at: leader,
         needed: quorum,
         inOrder: true,
-        does: entry === leader ? [...answer, ...commit] : commit,
+        does: [...executing(costs), ...(entry === leader ? answer : []), ...commit],
       },
     ],
   };
@@ -47,18 +68,22 @@ export const zabCommitLatency = defineFlowModel({
   title: "Commit latency of Zab (ZooKeeper)",
   cites: ["Junqueira, Reed, Serafini 2011, §V"],
   assumes: ["there is one established leader, and all operations are writes"],
-  covers: ["uneven keys", "requests timed by replies"],
+  covers: ["cost of execution", "uneven keys", "requests timed by replies"],
   own: {
     leader: leaderInput(),
     quorum: quorumInput("number of servers that must have a transaction on disk, including the leader"),
+    ...commitInputs("separate"),
   },
-  flows: (nodes, { leader, quorum }) =>
-    Array.from({ length: nodes }, (_, entry) => writeAt(entry, nodes, leader, quorum || majority(nodes))),
+  flows: (nodes, { leader, quorum, ...costs }) =>
+    Array.from({ length: nodes }, (_, entry) =>
+      writeAt(entry, nodes, leader, quorum || majority(nodes), costs),
+    ),
   requires: ["leader < size(oneWay)", "quorum <= size(oneWay)"],
   view: "leader",
   reads: "zab",
   fromSystem: (system, workload) => ({
     ...readFlowInputs("zabCommitLatency", "zab", "any", system, workload),
+    ...readCommitCosts(system),
     leader: leaderOf(system),
     quorum: Number(system.settings.quorum),
   }),

@@ -233,9 +233,15 @@ export const FUNCTIONS = {
     tex: "d_{\\max}",
     arguments: ["load", "disk"],
     result: "one",
-    meaning: "highest fraction of time that any disk spends transferring bytes",
+    meaning:
+      "highest fraction of time that any disk spends transferring bytes, plus its fsyncs if it has no group commit",
     compute: ({ nodes }: FlowLoad, disk: DiskLaw | null) =>
-      Math.max(...nodes.map(({ recordBytes }) => recordBytes * (disk?.perByte ?? 0))),
+      Math.max(
+        ...nodes.map(
+          ({ records, recordBytes }) =>
+            recordBytes * (disk?.perByte ?? 0) + (disk?.syncsEachRecord ? records * disk.fsync.mean : 0),
+        ),
+      ),
   },
   diskBusyOf: ofPath(
     "b_d",
@@ -286,7 +292,7 @@ const BETWEEN = {
   },
   law: { tex: "\\mathcal{L}", type: "law", meaning: "commit latency distribution" },
   windowUtilization: one("\\rho_w", "utilization of the busiest TCP window"),
-  diskBytes: one("\\rho_b", "utilization of the busiest disk, counting only byte transfer time"),
+  diskBytes: one("\\rho_b", "utilization of the busiest disk, without the fsyncs that records share"),
 } as const;
 
 const STABLE = [
@@ -312,7 +318,9 @@ function coveredBy({
 }: Pick<FlowDefinition<OwnInputs>, "id" | "covers" | "ignores">): Feature[] {
   refuseUnknown(id, "feature", ignores ?? [], FEATURES);
   const own = covers ?? (ignores === undefined ? [] : PRESUMED);
-  return [...FLOW_FEATURES, ...own].filter((feature) => !ignores?.includes(feature));
+  return [...FLOW_FEATURES, "one fsync per record" as const, ...own].filter(
+    (feature) => !ignores?.includes(feature),
+  );
 }
 
 /**

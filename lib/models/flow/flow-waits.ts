@@ -9,7 +9,7 @@
  */
 
 import { waitLaw } from "../consensus/commit-quantile.ts";
-import { type DiskLaw, type GroupCommit, groupCommit } from "../consensus/group-commit.ts";
+import { type DiskLaw, type GroupCommit, groupCommit, separateWrites } from "../consensus/group-commit.ts";
 import {
   type Atoms,
   addDelays,
@@ -106,7 +106,11 @@ export class FlowWaits {
     this.load = flowLoad(nodes, classes, costs);
     this.storages = this.load.nodes.map(({ records, recordBytes, releasedCpu }) => {
       if (disk === null || records === 0) return null;
-      const commit = groupCommit(disk, records, recordBytes / records);
+      const commit = (disk.syncsEachRecord ? separateWrites : groupCommit)(
+        disk,
+        records,
+        recordBytes / records,
+      );
       return {
         commit,
         delay: commit.delay,

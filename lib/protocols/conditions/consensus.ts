@@ -43,6 +43,7 @@ const spareNodes = rejecting<{ readonly quorum: number }>({
   unless: "the quorum is smaller than the cluster",
   holds: (setup) => setup.settings.quorum < setup.nodes || faults.holds(setup),
 });
+const COMMITS = { commitMessages: [rejecting(peers)], syncCommit: [rejecting(anyOf(disk, faults))] };
 const UNSAFE = "another setting or a fault would be rejected without it";
 
 const raftNeedsUnsafe: Requirement<SettingsOf<typeof raft>> = {
@@ -70,14 +71,15 @@ const unusedReadPath: Shortfall<{ readonly reads: string }> = {
       : `reads=${setup.settings.reads} serves no request, because the workload has no reads; set readShare`,
 };
 
-const oneProposer: Shortfall<{ readonly execution: string }> = {
+const oneProposer = <Name extends string>(name: Name): Shortfall<Readonly<Record<Name, string>>> => ({
   shortfall: (setup) =>
     hasClientsElsewhere(setup)
       ? null
-      : `execution=${setup.settings.execution} matters little, because all clients are at node 0; set clients="every node"`,
-};
+      : `${name}=${setup.settings[name]} matters little, because all clients are at node 0; set clients="every node"`,
+});
 
 const raftConditions: ConditionsOf<typeof raft> = {
+  ...COMMITS,
   thrifty: [spareNodes],
   batchDelay: [batching],
   batchAt: [contactServers],
@@ -108,6 +110,7 @@ const raftConditions: ConditionsOf<typeof raft> = {
 };
 
 const paxosConditions: Conditions<Omit<SettingsOf<typeof multiPaxos>, "thrifty">> = {
+  ...COMMITS,
   batchDelay: [batching],
   batchAt: [contactServers],
   heartbeatInterval: [elections],
@@ -141,13 +144,17 @@ const fastPaxosConditions: ConditionsOf<typeof fastPaxos> = {
 
 const epaxosConditions: ConditionsOf<typeof epaxos> = {
   ...BATCHES,
+  ...COMMITS,
+  preset: [rejecting(peers)],
+  answerWhen: [rejecting(writes), oneProposer("answerWhen")],
   patience: [peersOrFaults],
   thrifty: [rejecting(peers)],
-  execution: [rejecting(peersOrFaults), oneProposer],
+  execution: [rejecting(peersOrFaults), oneProposer("execution")],
 };
 
 const zabConditions: ConditionsOf<typeof zab> = {
   ...FORWARDED_BATCHES,
+  ...COMMITS,
   batchMax: [rejecting(writes)],
   reads: [reads],
   heartbeatInterval: [elections],
@@ -155,8 +162,10 @@ const zabConditions: ConditionsOf<typeof zab> = {
 
 const menciusConditions: ConditionsOf<typeof mencius> = {
   ...BATCHES,
+  ...COMMITS,
+  answerWhen: [rejecting(writes), oneProposer("answerWhen")],
   suspectAfter: [peersOrFaults],
-  execution: [rejecting(peersOrFaults), oneProposer],
+  execution: [rejecting(peersOrFaults), oneProposer("execution")],
   writeFirst: [anyOf(disk, faults)],
 };
 

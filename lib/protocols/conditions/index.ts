@@ -10,7 +10,7 @@ import { protocolIndex } from "../index.ts";
 import { APPLICATIONS } from "./applications.ts";
 import { BALANCING } from "./balancing.ts";
 import { CLOCKS } from "./clocks.ts";
-import { bytesCost, CONNECTION_CONDITIONS, freeCpu, peers } from "./common.ts";
+import { bytesCost, CONNECTION_CONDITIONS, freeCpu, peers, rejecting } from "./common.ts";
 import { CONSENSUS } from "./consensus.ts";
 import { LEDGER } from "./ledger.ts";
 import { LOCKS } from "./locks.ts";
@@ -37,13 +37,23 @@ const BUILT_IN: Readonly<Record<string, object | undefined>> = {
 };
 
 const NO_WRITES = { unless: "the protocol writes to a disk, which it never does", holds: () => false };
+const NO_EXECUTION = rejecting({
+  unless: "the protocol calls context.execute and declares executes: true, as the replicated logs do",
+  holds: () => false,
+});
 
 /** Returns the conditions for a protocol's own settings and for the shared settings that it may ignore. */
 export function conditionsOf(protocol: AnyProtocol): AnyConditions {
-  const { name, parameters, recordBytes, conditions } = protocol;
-  if (!protocolIndex.has(name)) return { cpuDelay: [peers], ...CONNECTION_CONDITIONS, ...conditions };
+  const { name, parameters, recordBytes, executes, conditions } = protocol;
+  const costs = {
+    ...(executes || "cpuExecute" in parameters ? {} : { cpuExecute: [NO_EXECUTION] }),
+    ...(recordBytes === undefined ? { groupCommit: [rejecting(NO_WRITES)] } : {}),
+  };
+  if (!protocolIndex.has(name))
+    return { ...costs, cpuDelay: [peers], ...CONNECTION_CONDITIONS, ...conditions };
   const own = BUILT_IN[name] as AnyConditions | undefined;
   return {
+    ...costs,
     ...("headerBytes" in parameters ? { headerBytes: [bytesCost] } : {}),
     ...(recordBytes === undefined ? { fsync: [NO_WRITES] } : {}),
     cpuDelay: [peers],

@@ -1,6 +1,6 @@
 /** The commands that a log orders: single operations and batches, and the keys that they access. */
 import type { Step } from "../../semantics/transaction.ts";
-import type { Operation } from "../../simulation/protocol.ts";
+import type { Context, Operation } from "../../simulation/protocol.ts";
 
 /** Several operations that a protocol replicates as one. `bytes` is the total size of the written values. */
 interface Batch extends Operation {
@@ -52,6 +52,18 @@ export function commandOf(members: readonly Operation[]): Operation {
 /** Returns the client operations in a command. A no-op (null) has none. */
 export const operationsOf = (command: Operation | null): readonly Operation[] =>
   command === null ? [] : ((command as Partial<Batch>).members ?? [command]);
+
+/** Returns whether an operation's result does not depend on the state, so that it is known at the commit. */
+export const isPlainWrite = ({ kind, call }: Operation): boolean => kind === "write" && call === undefined;
+
+/** Replies to the plain writes of a committed command, which need not have executed. */
+export function acknowledgeWrites(
+  command: Operation | null,
+  ctx: Pick<Context<unknown, never>, "reply">,
+): void {
+  for (const operation of operationsOf(command))
+    if (isPlainWrite(operation)) ctx.reply(operation, operation.id);
+}
 
 /** A read or write of one key. */
 export type KeyAccess = Pick<Operation, "key" | "kind">;

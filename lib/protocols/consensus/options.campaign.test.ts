@@ -1,4 +1,4 @@
-/** Fuzzes batching, thrifty replication, and the execution modes under faults. */
+/** Fuzzes batching, thrifty replication, commit messages, and the execution modes under faults. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -26,6 +26,20 @@ const VARIANTS: readonly (readonly [protocols: string, options: Partial<Campaign
   ["mencius", { settings: { execution: "pass-once" } }],
   ["mencius", { settings: { execution: "out-of-order" } }],
   ["mencius", { settings: { ...BATCHES, execution: "out-of-order" }, semantics: "transaction" }],
+  [
+    "raft multi-paxos pig-paxos zab mencius",
+    { settings: { commitMessages: "with-value", syncCommit: true } },
+  ],
+  ["raft multi-paxos", { settings: { ...THRIFTY, commitMessages: "separate" } }],
+  ["zab epaxos mencius", { settings: { commitMessages: "piggybacked" } }],
+  ["zab", { settings: { commitMessages: "piggybacked", reads: "sync" } }],
+  ["epaxos", { settings: { syncCommit: false, answerWhen: "chosen" } }],
+  [
+    "epaxos",
+    { nodes: 5, settings: { preset: "paper", commitMessages: "piggybacked", answerWhen: "chosen" } },
+  ],
+  ["mencius", { settings: { answerWhen: "chosen" } }],
+  ["mencius", { settings: { answerWhen: "chosen", execution: "out-of-order" } }],
 ];
 
 for (const [names, options] of VARIANTS)

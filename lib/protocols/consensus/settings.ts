@@ -75,6 +75,14 @@ export const thriftySetting = {
   source: "Moraru, Andersen & Kaminsky, There Is More Consensus in Egalitarian Parliaments, SOSP 2013",
 } as const;
 
+export const answerWhenSetting = {
+  kind: "choice",
+  choices: ["applied", "chosen"],
+  default: "applied",
+  meaning:
+    "when a write is acknowledged: after its slot and all earlier slots are applied, or as soon as its slot is chosen",
+} as const;
+
 export const pipelineSetting = flagged(["zeroIsAutomatic"], {
   dimension: "one",
   integer: true,

@@ -52,6 +52,7 @@ export const bftDefaults = {
   walkLength: 500,
   readsPayload: true,
   calls: true,
+  executes: true,
   ready: () => true,
 } as const;
 
@@ -61,7 +62,7 @@ type Signing = Context<{ readonly signTime: number; readonly verifyTime: number 
 export const chargeSignatures = (context: Signing, made: number, checked = 0): void =>
   context.compute?.(made * context.settings.signTime + checked * context.settings.verifyTime);
 
-type Replies = Pick<Context<never, MessageShape>, "reply">;
+type Replies = Pick<Context<never, MessageShape>, "reply" | "execute">;
 
 /** A replica's mempool and state machine. */
 export class Ledger {
@@ -122,6 +123,7 @@ export class Ledger {
   /** Executes a block's transactions and replies to local clients. */
   execute(operations: readonly Operation[], context: Replies): void {
     for (const operation of operations) {
+      if (operation.kind === "write" || this.clientRequests.has(operation.id)) context.execute?.(1);
       execute(this.machine, operation);
       this.waiting.delete(operation.id);
       this.replyToClient(operation.id, context);

@@ -110,7 +110,7 @@ type Outer = Context<Settings, MessageShape>;
  * One node's instance of an embedded protocol. The instance holds the protocol's state, and is also the
  * context that the protocol's handlers receive.
  */
-export class Part implements HandlerContext<Settings, MessageShape> {
+export class Part implements Omit<HandlerContext<Settings, MessageShape>, "execute"> {
   readonly self: NodeId;
   readonly nodes: number;
   readonly settings: Settings;
@@ -298,6 +298,10 @@ export class Part implements HandlerContext<Settings, MessageShape> {
 
   compute(seconds: number): void {
     this.outer.compute?.(seconds);
+  }
+
+  execute?(commands: number): void {
+    this.outer.execute?.(commands);
   }
 
   localTime(): number {

@@ -119,6 +119,7 @@ export function withParts<
   const rejectionKind =
     "rejected" in own.messages && !("turnedAway" in own.messages) ? "rejected" : "turnedAway";
   return {
+    executes: parts.protocols.some(({ executes }) => executes),
     ...own,
     // Messages of the embedded protocols are the most frequent, so list them first for faster dispatch.
     messages: {

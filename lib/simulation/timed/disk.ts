@@ -1,9 +1,9 @@
 /**
- * A node's disk, which performs synchronous writes with group commit.
+ * A node's disk, which performs synchronous writes.
  *
- * Records that arrive during a write are batched into the next write. A handler's local time can be ahead of
- * the event queue's time (see `engine.ts`), so each record carries its submission time and only joins a write
- * that starts at or after that time.
+ * With group commit, records that arrive during a write are batched into the next write. A handler's local time
+ * can be ahead of the event queue's time (see `engine.ts`), so each record carries its submission time and only
+ * joins a write that starts at or after that time.
  */
 import { type Distribution, distributionFrom } from "../../core/distributions.ts";
 import type { RandomStream } from "../../core/random/random.ts";
@@ -53,18 +53,23 @@ export class Disk {
   end = -1;
   /** Slowdown factor for writes. */
   factor = 1;
-  /** Seconds spent transferring bytes: in all writes so far, and in the last one. */
+  /** Seconds of work that batches cannot save: in all writes so far, and in the last one. */
   private transfer = 0;
   private lastTransfer = 0;
   private current = NO_RECORDS;
   private waiting = NO_RECORDS;
   private readonly fsync: Distribution;
   readonly perByte: number;
+  readonly hasGroupCommit: boolean;
+  /** Mean seconds that each record takes besides its bytes. It is 0 with group commit. */
+  readonly perRecord: number;
   private readonly random: RandomStream;
 
   constructor(spec: DiskSpec, random: RandomStream) {
     this.fsync = distributionFrom(spec.fsync);
     this.perByte = spec.bandwidth === null ? 0 : 8 / spec.bandwidth;
+    this.hasGroupCommit = spec.groupCommit !== false;
+    this.perRecord = this.hasGroupCommit ? 0 : this.fsync.mean;
     this.random = random;
   }
 
@@ -99,16 +104,20 @@ export class Disk {
     const start = first > now ? first : now;
     let count = 0;
     let bytes = 0;
-    for (; count < waiting.length && waiting[count].time <= start; count++) {
+    for (
+      const most = this.hasGroupCommit ? waiting.length : 1;
+      count < most && waiting[count].time <= start;
+      count++
+    ) {
       bytes += waiting[count].bytes;
       waiting[count].begun = start;
     }
-    this.waiting = count === waiting.length ? NO_RECORDS : waiting.splice(count);
-    this.current = waiting;
+    if (count === waiting.length) this.waiting = NO_RECORDS;
+    this.current = count === waiting.length ? waiting : waiting.splice(0, count);
     const time = this.factor * (this.fsync.sample(this.random) + bytes * this.perByte);
     this.end = start + time;
     this.busy += time;
-    this.lastTransfer = this.factor * bytes * this.perByte;
+    this.lastTransfer = this.hasGroupCommit ? this.factor * bytes * this.perByte : time;
     this.transfer += this.lastTransfer;
     this.writes++;
     return this.end;
@@ -116,7 +125,7 @@ export class Disk {
 
   /**
    * Returns the seconds spent transferring bytes up to `time`. With group commit, only transfer time limits
-   * throughput.
+   * throughput. Without it, the fsyncs count too.
    */
   transferredBy(time: number): number {
     return this.transfer - Math.min(this.lastTransfer, Math.max(0, this.end - time));
@@ -125,7 +134,8 @@ export class Disk {
   /** Returns the seconds of transfer that are still pending at `time`. */
   transferLeft(time: number): number {
     const bytes = this.waiting.reduce((sum, record) => sum + record.bytes, 0);
-    return this.transfer - this.transferredBy(time) + this.factor * bytes * this.perByte;
+    const syncs = this.factor * this.waiting.length * this.perRecord;
+    return this.transfer - this.transferredBy(time) + this.factor * bytes * this.perByte + syncs;
   }
 
   /** Discards all unfinished writes after a crash. */

@@ -23,7 +23,7 @@ import * as slotColumns from "./event-slots.ts";
 import type { Network } from "./network/network.ts";
 import { networkOf } from "./network/run-network.ts";
 import { type SmallMessages, smallMessages } from "./network/small-messages.ts";
-import { type NodeCpu, nodeCores, nodeCpus, nodeDisks } from "./node-machines.ts";
+import { executionTimes, type NodeCpu, nodeCores, nodeCpus, nodeDisks } from "./node-machines.ts";
 import { Stalls } from "./stalls.ts";
 import { TimerTable } from "./timers.ts";
 import type { Tracer } from "./tracer.ts";
@@ -173,6 +173,7 @@ export abstract class EngineBase {
   protected readonly perByte: number;
   /** Per-node overrides of the default CPU. Null if no node has one. */
   protected readonly ownCpus: readonly (NodeCpu | undefined)[] | null;
+  protected readonly executionTimes: ReturnType<typeof executionTimes>;
   protected readonly sized: boolean;
   /**
    * True if the fast receive path applies: no ingress limit, one core, constant service time, and no tracing.
@@ -224,6 +225,7 @@ export abstract class EngineBase {
     this.nagle = smallMessages(protocol, system.settings, { network, slots, queue, tracer });
     this.disks = nodeDisks(system, streams);
     this.ownCpus = nodeCpus(system, this.cpu);
+    this.executionTimes = executionTimes(system);
     this.dispatcher = new Dispatcher(protocol);
     this.selfDispatcher = new Dispatcher(protocol);
     const timers = timersOf(protocol, system.settings);
@@ -255,11 +257,15 @@ export abstract class EngineBase {
     this.fastRequest = this.cores === null && this.ownCpus === null && this.tracer === null;
     this.fastReceive =
       this.fastRequest && !this.network.ingressLimited && this.fixedReceive >= 0 && this.fixedRequest >= 0;
-    const costs = [this.fixedReceive, this.fixedRequest, this.fixedSend, this.fixedReply, this.perByte];
-    this.costless = this.fastReceive && costs.every((cost) => cost === 0);
+    this.costless = this.hasFreeCpus();
     if (system.prices?.perByte !== undefined) this.network.countBytes();
     this.sized = this.needsSizes();
     this.fastSend = this.canSendFast(system);
+  }
+
+  private hasFreeCpus(): boolean {
+    const costs = [this.fixedReceive, this.fixedRequest, this.fixedSend, this.fixedReply, this.perByte];
+    return this.fastReceive && this.executionTimes === null && costs.every((cost) => cost === 0);
   }
 
   private needsSizes(): boolean {

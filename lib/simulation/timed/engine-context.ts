@@ -157,6 +157,12 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
     this.spend(seconds);
   }
 
+  execute(commands: number): void {
+    const time = this.executionTimes?.[this.self];
+    if (time === undefined) return;
+    for (let i = 0; i < commands; i++) this.spend(time.sample(this.cpu));
+  }
+
   /** Advances the current handler by work that takes `seconds` on a healthy node. */
   private spend(seconds: number): void {
     this.clock += this.chargeCpu(this.self, seconds);
@@ -249,7 +255,8 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
 
   private write(disk: Disk, record: object): void {
     const bytes = this.protocol.recordBytes?.(record, this.settings) ?? 0;
-    if (disk.perByte > 0) this.transfers.recordWrite(this.self, disk.perByte * bytes, this.clock);
+    const demand = disk.perRecord + disk.perByte * bytes;
+    if (demand > 0) this.transfers.recordWrite(this.self, demand, this.clock);
     this.holding = disk.write(this.clock, bytes);
     this.startWrite(this.self, disk, this.clock);
   }

@@ -76,6 +76,7 @@ export const MACHINE_RESOURCES: readonly string[] = [
   "incoming link",
   "disk bandwidth",
   "TCP window",
+  "disk",
 ];
 /** Maximum number of resources reported. Keeps results small for systems with hundreds of roles. */
 const MAX_RESOURCES = 8;

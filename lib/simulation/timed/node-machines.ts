@@ -38,6 +38,18 @@ export function nodeCpus(
   return cpus.length === 0 ? null : cpus;
 }
 
+/** Returns each node's CPU time to execute a command, if it has one. Returns null if no node does. */
+export function executionTimes({
+  machines = [],
+  cpu,
+  network,
+}: SystemSpec): readonly (Distribution | undefined)[] | null {
+  const specs = network.placement.map(() => cpu.execute);
+  for (const { nodes, cpu: own } of machines)
+    if (own !== undefined) for (const node of nodes) specs[node] = own.execute;
+  return specs.some(Boolean) ? specs.map((spec) => spec && distributionFrom(spec)) : null;
+}
+
 /** Returns each node's number of cores. */
 export function nodeCores({ machines = [], cpu, network }: SystemSpec): readonly number[] {
   const cores = network.placement.map(() => cpu.cores);

@@ -15,7 +15,7 @@ import {
   samplesFor,
 } from "./load-watch.ts";
 
-const [CPU, EGRESS, INGRESS, DISK, WINDOW] = MACHINE_RESOURCES;
+const [CPU, EGRESS, INGRESS, DISK_BYTES, WINDOW, DISK] = MACHINE_RESOURCES;
 
 /** The load of a whole run, and of each of its batches if it has several. */
 export interface Loads {
@@ -90,7 +90,8 @@ export function readingsOf(engine: TimedEngine, protocol: AnyProtocol, time: num
     const incoming = ahead(network.ingressFree[node]);
     add(node, INGRESS, network.ingressBusy[node] - incoming, incoming);
     const disk = disks[node];
-    if (disk !== null) add(node, DISK, disk.transferredBy(time), disk.transferLeft(time));
+    if (disk !== null)
+      add(node, disk.hasGroupCommit ? DISK_BYTES : DISK, disk.transferredBy(time), disk.transferLeft(time));
     const worked = workBusy[node] - ahead(workFree[node]);
     const own = protocol.resources?.(states[node], time);
     if (own === undefined) add(node, "worker", worked, 0);

@@ -331,6 +331,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   }
 
   compute(_seconds: number): void {}
+  execute(_commands: number): void {}
   queued(_job: object): void {}
   served(_job: object, _seconds: number): void {}
 

@@ -20,7 +20,11 @@ const COVERED_BY: Readonly<Record<string, readonly Feature[]>> = {
   roundTrips: [...RANDOM_DELAY, "unequal links"],
   ...{ cpuSend: ["cpu"], cpuReceive: ["cpu"], cpuPerByte: ["cpu"], serviceTime: ["cpu"], demands: ["cpu"] },
   ...{ cpuRequest: ["cost of requests"], cpuReply: ["cost of requests"], cores: ["cores"] },
-  ...{ cpuDelay: ["delay of messages"], requestDelay: ["delay of requests"] },
+  ...{
+    cpuDelay: ["delay of messages"],
+    requestDelay: ["delay of requests"],
+    cpuExecute: ["cost of execution"],
+  },
   ...{ fsync: ["disk"], diskBandwidth: ["disk bandwidth"] },
   ...{ batchMax: ["batching", "batches of a busy leader"], batchDelay: ["batch delay"] },
   ...{ pipeline: ["limited pipeline"], heartbeatInterval: ["heartbeats"] },

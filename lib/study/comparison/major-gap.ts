@@ -20,6 +20,7 @@ export function majorGap(
   const isOfRequests = map.some(({ reference }) => GENERAL_NAMES.includes(reference.measure));
   if (isOfRequests && ignored.includes("faults")) return "faults";
   if (ignored.includes("disk")) return "disk writes";
+  if (ignored.includes("one fsync per record")) return "disks without group commit";
   if (ignored.includes("forwarding")) return "forwarding to the leader";
   if (ignored.includes("concurrent proposers")) return "collisions of concurrent proposers";
   if (!isStable && ignored.some(isBatching)) return "the batches that form at this rate";

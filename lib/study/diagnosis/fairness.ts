@@ -11,6 +11,7 @@ import type { PointShape } from "../planning/points.ts";
 import { wouldSpreadLoad } from "./entry-nodes.ts";
 import { sweptSizeWarnings } from "./node-sweep.ts";
 import { probe } from "./probe.ts";
+import { unequalCosts } from "./unequal-costs.ts";
 
 /** A named system at one point of a comparison. */
 export interface Contender {
@@ -195,8 +196,13 @@ const unfair = (code: string, message: string): Warning => ({ kind: "unfair", co
  *
  * @param points the contenders at each point
  * @param allowsTestbed whether the advice may name a testbed
+ * @param showsCapacity whether the result reports capacities
  */
-export function fairnessWarnings(points: readonly (readonly Contender[])[], allowsTestbed = true): Warning[] {
+export function fairnessWarnings(
+  points: readonly (readonly Contender[])[],
+  allowsTestbed = true,
+  showsCapacity = false,
+): Warning[] {
   const all = points.flat().filter(({ workload }) => hasClients(workload));
   const single = all.filter((one) => traitsOf(one.system).copies === 1);
   if (
@@ -218,10 +224,15 @@ export function fairnessWarnings(points: readonly (readonly Contender[])[], allo
   const differences = GUARANTEES.flatMap((one) =>
     points.flatMap((at) => difference(one, at, allowsTestbed)).slice(0, 1),
   );
+  let costs: string[] = [];
+  for (const at of all.length > 0 ? points : [])
+    if (costs.length === 0) costs = unequalCosts(at, showsCapacity);
+  const unequal = `the systems differ in ${costs.join(", and in ")}; this can change their ranking by throughput, so state one value for all`;
   return [
     ...handicaps.map((message) => unfair("handicap", message)),
     ...slow.map((message) => unfair("slow-reads", message)),
     ...differences.map((message) => unfair("unequal-guarantees", message)),
+    ...(costs.length > 0 ? [unfair("unequal-costs", unequal)] : []),
   ];
 }
 
@@ -231,7 +242,7 @@ type Case = Omit<Contender, "name"> & { readonly point: PointShape; readonly pro
 const CHECKED_POINTS = 5;
 
 /** Returns the warnings of a sweep. Points compete if they differ only in the parameters that choose the system. */
-export function sweepFairness(cases: readonly Case[]): Warning[] {
+export function sweepFairness(cases: readonly Case[], showsCapacity = false): Warning[] {
   if (cases.length < 2) return [];
   const isMixed = cases.some(({ protocol }) => protocol !== cases[0].protocol);
   const choosesProtocol = (name: string): boolean => {
@@ -257,6 +268,8 @@ export function sweepFairness(cases: readonly Case[]): Warning[] {
   };
   const warnings = fairnessWarnings(
     [...new Set(sample([...groups.values()]))].map((group) => group.map(contender)),
+    true,
+    showsCapacity,
   );
   // Each contender is compared along each parameter, at the first values of the other parameters.
   const swept = Object.keys(cases[0].point).filter((name) => !choices.includes(name));

@@ -8,7 +8,7 @@ const ARRIVALS = {
   clients: 50,
   think: { distribution: "deterministic", value: 0 },
 } as const;
-const OPTIONS = { seed: 1, operations: 200, maxEvents: 1e5, history: "off" } as const;
+const OPTIONS = { seed: 1, maxEvents: 1e5, history: "off" } as const;
 
 /** A system with the workload that it serves. */
 export interface Probed {
@@ -20,14 +20,18 @@ export interface Probed {
 export type Probe = RunResult & { readonly longest: number };
 
 /** Returns undefined if the run fails. The study's own runs report any error. */
-export function probe({ system, workload }: Probed, changes: Partial<WorkloadSpec> = {}): Probe | undefined {
+export function probe(
+  { system, workload }: Probed,
+  changes: Partial<WorkloadSpec> = {},
+  operations = 200,
+): Probe | undefined {
   let longest = 0;
   const completion = (_commit: number, latency: number): void => {
     longest = Math.max(longest, latency);
   };
   const requests = { ...workload, arrivals: ARRIVALS, ...changes };
   try {
-    const options = { ...OPTIONS, completion };
+    const options = { ...OPTIONS, operations, completion };
     const run = simulateRun(protocolNamed(system.protocol), { ...system, faults: [] }, requests, options);
     return { ...run, longest: Math.max(longest, ...(run.unserved ?? []).map(({ seconds }) => seconds)) };
   } catch {

@@ -129,6 +129,7 @@ const SWITCHES: Readonly<Partial<Record<Feature | "faults", Switch>>> = {
   }),
   cores: ofCpu("cores=1", { cores: 1 }),
   "cost of requests": ofCpu("no cpuRequest or cpuReply", { request: undefined, reply: undefined }),
+  "cost of execution": ofCpu("cpuExecute=0", { execute: undefined }),
   "delay of requests": ofCpu("requestDelay=0", { requestDelay: undefined, readDelay: undefined }),
   "delay of messages": ofCpu("cpuDelay=0", { delay: undefined }),
   stalls: ofCpu("no stalls", { stalls: undefined }),
@@ -136,6 +137,9 @@ const SWITCHES: Readonly<Partial<Record<Feature | "faults", Switch>>> = {
   disk: ofSystem("fsync=none", () => ({ disk: null })),
   "disk bandwidth": ofSystem("diskBandwidth=none", ({ disk }) => ({
     disk: disk && { ...disk, bandwidth: null },
+  })),
+  "one fsync per record": ofSystem("groupCommit=true", ({ disk }) => ({
+    disk: disk && { ...disk, groupCommit: true },
   })),
   headers: ofSetting("headerBytes", 0),
   ...{ batching: NO_BATCHES, "batches of a busy leader": NO_BATCHES },

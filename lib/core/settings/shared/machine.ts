@@ -169,6 +169,13 @@ export const MACHINE_SETTINGS = {
     cpu: "reply",
     meaning: "CPU time to send a reply to a client; defaults to cpuSend",
   },
+  cpuExecute: {
+    ...CPU_TIME,
+    cpu: "execute",
+    shadowable: true,
+    meaning:
+      "CPU time to execute one command of a replicated log: a write at every replica, and a read at the replica that serves it",
+  },
   cpuDelay: {
     ...DURATION,
     cpu: "delay",
@@ -209,6 +216,13 @@ export const MACHINE_SETTINGS = {
     perNode: "disk",
     default: "none",
     meaning: "sequential write bandwidth of the disk; none means unlimited",
+  },
+  groupCommit: {
+    choices: BOOLEAN,
+    perNode: "disk",
+    shadowable: true,
+    meaning:
+      "false syncs each record by itself; by default, all records that wait for a disk share its next fsync",
   },
   price: {
     readsFile: true,

@@ -4,6 +4,15 @@ import { DomainError, show } from "../../../core/errors.ts";
 import { majority, type SystemSpec, type WorkloadSpec } from "../../../core/spec/system.ts";
 import type { ModelGiven } from "../../../formula/model.ts";
 import {
+  announcing,
+  commitInputs,
+  executing,
+  executingEarlier,
+  FREE_COMMITS,
+  readCommitCosts,
+  syncing,
+} from "../../flow/commit-costs.ts";
+import {
   countInput,
   type Entry,
   type FLOW_INPUTS,
@@ -27,7 +36,6 @@ import {
   sendAll,
 } from "../../flow/message-flow.ts";
 import { ANY_OPERATIONS } from "../../readers/coverage.ts";
-import { round } from "../../replication/abd-commit-latency.ts";
 import { READS, readWholeValues, ringShares } from "../../replication/register-inputs.ts";
 import { LEADER_PROTOCOLS } from "../commit-inputs.ts";
 
@@ -41,6 +49,7 @@ const BATCHING_UTILIZATION = 0.5;
  * Returns the flow of an entry that node `at` receives.
  *
  * @param voters the nodes that get the entry at once, starting with the leader
+ * @param far the nodes that get the entry later, in bulk
  * @param further messages that the leader sends after the appends
  */
 function logged(
@@ -49,12 +58,24 @@ function logged(
   voters: readonly number[],
   needed: number,
   entry: Carried,
+  costs = FREE_COMMITS,
+  far: readonly number[] = [],
   further: readonly Action[] = [],
 ): Flow {
-  const [leader] = voters;
-  const appends = round(leader, voters, entry, HEADER, [{ persist: entry }], "acks");
-  appends.splice(voters.length - 1, 0, ...further);
-  const does = forwardTo(leader, at, entry === HEADER ? OPERATION : HEADER, ANSWER);
+  const [leader, ...near] = voters;
+  const vote = { vote: "acks" };
+  const append = [
+    { persist: entry },
+    { send: HEADER, to: leader, does: [vote] },
+    ...executingEarlier(costs, entry.operations),
+  ];
+  const appends = [...sendAll(near, entry, () => append), ...further, { persist: entry }, vote];
+  const does = [
+    ...executing(costs),
+    ...forwardTo(leader, at, entry === HEADER ? OPERATION : HEADER, ANSWER),
+    ...syncing(costs, HEADER),
+    ...announcing(costs, [...near, ...far], entry),
+  ];
   return {
     at,
     share,
@@ -91,6 +112,7 @@ function readRoutes(system: SystemSpec, workload: WorkloadSpec) {
   );
   const given = {
     ...read,
+    ...readCommitCosts(system),
     leader: leaderOf(system),
     quorum: Number(settings.quorum),
     reads: workload.reads,
@@ -108,7 +130,8 @@ function isBusy(given: ModelGiven<typeof FLOW_INPUTS>): boolean {
 }
 
 /**
- * Predicts the latency of Raft or Multi-Paxos with forwarded requests, lease reads, or thrifty replication.
+ * Predicts the latency of Raft or Multi-Paxos with forwarded requests, lease reads, thrifty replication, or costs
+ * after the commit.
  *
  * @example
  * models.routedCommitLatency({ oneWay: Array(4).fill(Array(4).fill("10 ms")), clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 1, leader: 1 }).commitLatency; // => 0.04
@@ -121,7 +144,7 @@ export const routedCommitLatency = defineFlowModel({
     "there is one stable leader, whose lease never lapses",
     "votes for deferred entries come too late to count",
   ],
-  covers: [...ANY_OPERATIONS, "forwarding", "requests timed by replies"],
+  covers: [...ANY_OPERATIONS, "forwarding", "requests timed by replies", "cost of execution"],
   own: {
     leader: leaderInput(),
     quorum: quorumInput("number of nodes that must store an entry, including the leader"),
@@ -141,8 +164,9 @@ export const routedCommitLatency = defineFlowModel({
       ),
       min: 0,
     },
+    ...commitInputs("piggybacked"),
   },
-  flows(nodes, { leader, quorum, reads, readsFrom, deferred }, delays) {
+  flows(nodes, { leader, quorum, reads, readsFrom, deferred, ...costs }, delays) {
     const needed = quorum || majority(nodes);
     const trip = (node: number): number => delays[leader][node].mean + delays[node][leader].mean;
     const far =
@@ -153,17 +177,24 @@ export const routedCommitLatency = defineFlowModel({
             .slice(needed - 1);
     const voters = [leader, ...allBut(leader, nodes).filter((node) => !far.includes(node))];
     const bulk = { operations: deferred };
-    const catchUp = sendAll(far, bulk, () => [{ persist: bulk }, { send: HEADER, to: leader, does: [] }]);
+    const catchUp = sendAll(far, bulk, () => [
+      { persist: bulk },
+      { send: HEADER, to: leader, does: [] },
+      ...executingEarlier(costs, deferred),
+    ]);
     const withBulk = deferred === 0 ? 0 : (1 - reads) / deferred;
     return ringFrom(0, nodes, nodes).flatMap((at) => [
-      logged(at, 1 - reads - withBulk, voters, needed, OPERATION),
-      logged(at, withBulk, voters, needed, OPERATION, catchUp),
+      logged(at, 1 - reads - withBulk, voters, needed, OPERATION, costs, far),
+      logged(at, withBulk, voters, needed, OPERATION, costs, far, catchUp),
       readsFrom === "log"
-        ? logged(at, reads, voters, needed, HEADER)
+        ? logged(at, reads, voters, needed, HEADER, costs, far)
         : {
             at,
             share: reads,
-            does: forwardTo(at, leader, HEADER, forwardTo(leader, at, OPERATION, ANSWER)),
+            does: forwardTo(at, leader, HEADER, [
+              ...executing(costs),
+              ...forwardTo(leader, at, OPERATION, ANSWER),
+            ]),
             quorums: [],
           },
     ]);

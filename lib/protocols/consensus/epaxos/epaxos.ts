@@ -42,10 +42,12 @@ import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.t
 import { fastPathMeasures, timeToCommit } from "../../measure-shapes.ts";
 import { overdue } from "../../overdue.ts";
 import { batcherFor } from "../batching.ts";
-import { commandOf, hasOneKey, keyAccesses } from "../commands.ts";
+import { acknowledgeWrites, commandOf, hasOneKey, keyAccesses } from "../commands.ts";
+import { type Carrier, repeatsValue, withCommits } from "../commit-messages.ts";
 import { everyPair } from "../pairs.ts";
 import { newThrift, noteReply } from "../thrifty.ts";
 import { countVotes, includes, including } from "../vote-sets.ts";
+import { announce, sendCommit, sendDeferredCommits } from "./announcements.ts";
 import { recordExecutedAt, recordExecutedEverywhere, restore, saveHeard } from "./checkpoints.ts";
 import { execute, executeWoken, wakeIndependentWaiters } from "./execution.ts";
 import {
@@ -63,6 +65,7 @@ import { newThread, runThread } from "./single-thread.ts";
 import {
   type Attributes,
   attributesFor,
+  type Commit,
   type Ctx,
   type EPaxosDurable,
   type EPaxosMessage,
@@ -80,6 +83,11 @@ import { checkStalledInstances, recordCommitTime } from "./timeouts.ts";
 import { handleTryPreAccept, handleVerdict, minFastQuorum, verdictOf } from "./try-pre-accept.ts";
 
 const NOTES = { withDisk: "waits for two fsyncs in sequence, like its authors' code" };
+const SLOW_PATH_NOTES = {
+  ...NOTES,
+  withConflicts:
+    "takes the slow path even with three replicas; preset=paper selects the paper's variant, which does not",
+};
 
 export const epaxosRules: EPaxosRules = {
   mayCommitFast: (answers, alike, fastQuorum) => alike && answers >= fastQuorum,
@@ -110,18 +118,42 @@ export function commit(node: EPaxosNode, instance: Instance, attributes: Attribu
   markCommitted(node, instance);
   const repliesBeforePersisting = ctx.settings.fastVotes === "first";
   if (repliesBeforePersisting) tryExecute(node, instance, ctx);
-  ctx.rules.saveCommit(instance, ctx);
+  if (ctx.settings.syncCommit) ctx.rules.saveCommit(instance, ctx);
+  else node.unsaved.push(instance);
   const { seq, deps } = instance;
   const executed = node.executedEverywhere;
-  const message = { kind: "commit", replica, index, operation, seq, deps, executed, brief: true } as const;
-  if (node.thrift === null) ctx.broadcast(message);
-  else
-    for (let peer = 0; peer < node.group; peer++)
-      if (peer !== node.id) ctx.send(peer, { ...message, brief: includes(lead?.informed ?? 0, peer) });
+  const brief = !repeatsValue(ctx.settings);
+  const message = { kind: "commit", replica, index, operation, seq, deps, executed, brief } as const;
+  announce(node, message, lead?.informed ?? 0, ctx);
   // This message to self is delivered once the commit is durable. Its handler records the commit for the
   // invariant checks.
   ctx.send(node.id, message);
   if (!repliesBeforePersisting) tryExecute(node, instance, ctx);
+}
+
+function handleCommit(node: EPaxosNode, m: Commit, from: NodeId, ctx: Ctx): void {
+  recordExecutedEverywhere(node, m.executed);
+  ctx.claim("committed", m.index * node.group + m.replica, fingerprint(m));
+  const instance = instanceOf(node, m.replica, m.index);
+  if (instance === null || isCommitted(instance)) return;
+  if (m.brief && m.operation !== null && instance.operation?.id !== m.operation.id) {
+    // The message that carried the command was lost or is still in flight.
+    ctx.send(from, { kind: "ask", replica: m.replica, index: m.index, lacks: true });
+    return;
+  }
+  if (instance.status !== "none")
+    recordCommitTime(node, m.replica, ctx.localTime() - instance.lastActivity, ctx);
+  node.heardAt[from] = ctx.localTime();
+  instance.operation = m.operation;
+  instance.seq = m.seq;
+  instance.deps = m.deps;
+  markCommitted(node, instance);
+  node.unsaved.push(instance);
+  tryExecute(node, instance, ctx);
+}
+
+function takeCommits(node: EPaxosNode, { commits }: Carrier<Commit>, from: NodeId, ctx: Ctx): void {
+  if (commits !== undefined) for (const one of commits) handleCommit(node, one, from, ctx);
 }
 
 /**
@@ -153,6 +185,8 @@ export function tryExecute(node: EPaxosNode, instance: Instance, ctx: Ctx): void
   instance.lastActivity = ctx.localTime();
   trackUnknownDependencies(node, instance, ctx);
   delayRepliesUntilDurable(ctx);
+  if (ctx.settings.answerWhen === "chosen" && instance.replica === node.id)
+    acknowledgeWrites(instance.operation, ctx);
   if (node.thread !== null) runThread(node, node.thread, instance, ctx);
   else if (!ctx.rules.execute(node, instance, ctx)) {
     node.blocked.add(instance);
@@ -213,13 +247,6 @@ function rejectBallot(instance: Instance, to: NodeId, ctx: Ctx): void {
   const { replica, index, ballot } = instance;
   ctx.send(to, { kind: "refused", replica, index, ballot });
 }
-/** Sends Commit for an instance that is already committed, after any pending disk writes. */
-function sendCommit(node: EPaxosNode, instance: Instance, to: NodeId, ctx: Ctx, brief = false): void {
-  const { replica, index, operation, seq, deps } = instance;
-  ctx.barrier();
-  const executed = node.executedEverywhere;
-  ctx.send(to, { kind: "commit", replica, index, operation, seq, deps, executed, brief });
-}
 
 /**
  * EPaxos (Moraru et al., 2013), a leaderless consensus protocol that orders only commands that interfere.
@@ -241,14 +268,15 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
   nodeLimit: "groupNodes",
   rules: epaxosRules,
   entry: "any",
-  traits: ({ execution }, nodes) => ({
+  traits: ({ execution, fastVotes }, nodes) => ({
     copies: nodes,
     hasFixedDemand: execution === "per-key",
     hasKeyConflicts: true,
     proneTo: ["interfering commands"],
-    notes: NOTES,
+    notes: fastVotes === "first" && nodes === 3 ? SLOW_PATH_NOTES : NOTES,
   }),
   calls: true,
+  executes: true,
   scans: true,
   repliesWithRange: true,
   derive(settings, { nodes, longestRtt }) {
@@ -258,7 +286,11 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
       patience: settings.patience || 2 * longestRtt + 0.02,
     };
   },
-  check({ fastQuorum }, nodes) {
+  check({ fastQuorum, fastVotes, syncCommit }, nodes) {
+    if (fastVotes === "named" && !syncCommit)
+      throw new DomainError(
+        "epaxos: syncCommit must be true with fastVotes=named (no other replica can reconstruct the commit), got false",
+      );
     const least = minFastQuorum(nodes);
     if (fastQuorum < least || fastQuorum > nodes)
       throw new DomainError(
@@ -281,10 +313,15 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
   },
   ready: () => true,
   request: batcher.add,
-  timers: { nudge: (node, ctx) => checkStalledInstances(node, ctx), requestBatchDue: batcher.flush },
+  timers: {
+    nudge: (node, ctx) => checkStalledInstances(node, ctx),
+    requestBatchDue: batcher.flush,
+    announce: sendDeferredCommits,
+  },
   messages: {
     preAccept(node, m, from, ctx) {
       node.heardAt[from] = ctx.localTime();
+      takeCommits(node, m, from, ctx);
       const instance = instanceOf(node, m.replica, m.index);
       if (instance === null) return;
       if (isCommitted(instance)) {
@@ -309,12 +346,14 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
       else ctx.barrier();
       const { replica, index, seq, deps } = instance;
       const executed = node.executedAt[node.id];
-      ctx.send(from, { kind: "preAccepted", ballot: m.ballot, replica, index, seq, deps, executed });
+      const reply = { kind: "preAccepted", ballot: m.ballot, replica, index, seq, deps, executed } as const;
+      ctx.send(from, withCommits(node.unannounced, from, reply));
       unblockIndependent(node, instance, ctx);
     },
     preAccepted(node, m, from, ctx) {
       noteReply(node.thrift, from);
       recordExecutedAt(node, from, m.executed);
+      takeCommits(node, m, from, ctx);
       const instance = instanceInPhase(node, m, "preaccept");
       const lead = instance?.lead;
       if (instance === null || lead === null || lead === undefined || includes(lead.answers, from)) return;
@@ -359,26 +398,8 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
       node.slowCommits++;
       commit(node, instance, lead, ctx);
     },
-    commit(node, m, from, ctx) {
-      recordExecutedEverywhere(node, m.executed);
-      ctx.claim("committed", m.index * node.group + m.replica, fingerprint(m));
-      const instance = instanceOf(node, m.replica, m.index);
-      if (instance === null || isCommitted(instance)) return;
-      if (m.brief && m.operation !== null && instance.operation?.id !== m.operation.id) {
-        // The message that carried the command was lost or is still in flight.
-        ctx.send(from, { kind: "ask", replica: m.replica, index: m.index, lacks: true });
-        return;
-      }
-      if (instance.status !== "none")
-        recordCommitTime(node, m.replica, ctx.localTime() - instance.lastActivity, ctx);
-      node.heardAt[from] = ctx.localTime();
-      instance.operation = m.operation;
-      instance.seq = m.seq;
-      instance.deps = m.deps;
-      markCommitted(node, instance);
-      node.unsaved.push(instance);
-      tryExecute(node, instance, ctx);
-    },
+    commit: handleCommit,
+    deferredCommits: takeCommits,
     ask(node, m, from, ctx) {
       const instance = instanceOf(node, m.replica, m.index);
       if (instance !== null && isCommitted(instance)) sendCommit(node, instance, from, ctx, !m.lacks);

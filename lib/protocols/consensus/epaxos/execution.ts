@@ -15,7 +15,7 @@
 
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Operation } from "../../../simulation/protocol.ts";
-import { interfere, keyAccesses, operationsOf } from "../commands.ts";
+import { interfere, isPlainWrite, keyAccesses, operationsOf } from "../commands.ts";
 import { dropExecuted } from "./checkpoints.ts";
 import { addPending, pendingDependencies, removePending, uncommittedDependency } from "./pending.ts";
 import { type Ctx, type EPaxosNode, type Instance, isCommitted, markRecentlyWritten } from "./state.ts";
@@ -62,6 +62,7 @@ interface Search {
  */
 export function execute(node: EPaxosNode, root: Instance, ctx: Ctx): boolean {
   if (root.status === "executed") return true;
+  chargeVisit(ctx);
   let blocker = blockerOf(node, root);
   if (blocker === null && pendingDependencies(node, root).length === 0) {
     apply(node, root, ctx); // The common case.
@@ -69,13 +70,17 @@ export function execute(node: EPaxosNode, root: Instance, ctx: Ctx): boolean {
   }
   addPending(node, root);
   const components: Instance[][] = [];
-  blocker ??= search(node, root, components);
+  blocker ??= search(node, root, components, ctx);
   if (blocker !== null) {
     if (knownBlockerOf(root) === null) waitFor(root, blocker);
     return false;
   }
   for (const members of components) for (const instance of members) apply(node, instance, ctx);
   return true;
+}
+
+export function chargeVisit(ctx: Ctx): void {
+  if (ctx.settings.visitTime > 0) ctx.compute?.(ctx.settings.visitTime);
 }
 
 /** Returns an uncommitted instance that blocks `instance`, or null if none can be found without a search. */
@@ -136,7 +141,7 @@ function waitFor(instance: Instance, blocker: Instance): void {
  * Collects the strongly connected components reachable from `root`, in execution order. Stops early and
  * returns the blocker if it reaches an uncommitted instance. Otherwise, returns null.
  */
-function search(node: EPaxosNode, root: Instance, components: Instance[][]): Instance | null {
+function search(node: EPaxosNode, root: Instance, components: Instance[][], ctx: Ctx): Instance | null {
   const found: Search = { instances: new Map(), prefixes: new Map(), count: 0, stack: [], path: [] };
   const { stack, path } = found;
   enter(found, root, null, 0);
@@ -145,6 +150,7 @@ function search(node: EPaxosNode, root: Instance, components: Instance[][]): Ins
     const next = followNextEdge(node, found, vertex);
     if (next === "entered") {
       const entered = path[path.length - 1];
+      if (entered.list === null) chargeVisit(ctx);
       const blocker = entered.list === null ? blockerOf(node, entered.instance) : null;
       if (blocker === null) continue;
       // Every vertex on Tarjan's stack has a path to the blocked vertex, so all vertices on the stack are
@@ -255,7 +261,12 @@ export function apply(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
   instance.waiters = null;
   node.blocked.delete(instance);
   advance(node, replica);
-  for (const member of operationsOf(operation)) applyOperation(node, member, replica === node.id, ctx);
+  for (const member of operationsOf(operation)) {
+    const shouldReply =
+      replica === node.id && (ctx.settings.answerWhen === "applied" || !isPlainWrite(member));
+    if (member.kind === "write" || shouldReply) ctx.execute?.(1);
+    applyOperation(node, member, shouldReply, ctx);
+  }
 }
 
 function applyOperation(node: EPaxosNode, operation: Operation, shouldReply: boolean, ctx: Ctx): void {

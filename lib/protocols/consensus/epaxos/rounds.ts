@@ -3,6 +3,7 @@
  * 2013, §4.3 and Figure 2).
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
+import { broadcastWithCommits, withCommits } from "../commit-messages.ts";
 import { expectReply, isOverdue, nearestQuorum } from "../thrifty.ts";
 import { firstNodes, includes, including, intersection, type NodeSet, singleton } from "../vote-sets.ts";
 import {
@@ -195,7 +196,8 @@ function sendRound(node: EPaxosNode, instance: Instance, lead: Round, size: numb
   const { thrift } = node;
   const request = requestOf(instance, lead);
   if (thrift === null || lead.ballot !== instance.replica) {
-    ctx.broadcast(request);
+    if (request.kind === "preAccept") broadcastWithCommits(node.unannounced, request, ctx);
+    else ctx.broadcast(request);
     return;
   }
   const quorum = fastestQuorum(node, size, ctx);
@@ -203,7 +205,7 @@ function sendRound(node: EPaxosNode, instance: Instance, lead: Round, size: numb
     if (peer === node.id || !(includes(quorum, peer) || isOverdue(thrift, peer, ctx))) continue;
     lead.informed = including(lead.informed, peer);
     expectReply(thrift, peer, ctx);
-    ctx.send(peer, request);
+    ctx.send(peer, request.kind === "preAccept" ? withCommits(node.unannounced, peer, request) : request);
   }
 }
 

@@ -3,12 +3,26 @@
  * 2013, §4).
  */
 
-import type { ParameterTable, ValuesOf } from "../../../core/settings/parameters.ts";
+import { type ParameterTable, type ValuesOf, withPresets } from "../../../core/settings/parameters.ts";
 import { knownAs } from "../../../core/settings/preferred-names.ts";
 import { flagged } from "../../setting-shapes.ts";
-import { batchSettings, headerBytesSetting, thriftySetting } from "../settings.ts";
+import { separateCommits } from "../commit-messages.ts";
+import { answerWhenSetting, batchSettings, headerBytesSetting, thriftySetting } from "../settings.ts";
+
+const PAPER = { thrifty: true, fastVotes: "named", execution: "single-thread" };
 
 export const parameters = {
+  preset: withPresets(
+    { paper: PAPER },
+    {
+      kind: "choice",
+      choices: ["protolab", "paper"],
+      default: "protolab",
+      meaning:
+        '"paper" selects the EPaxos that the paper evaluates, in which three replicas always commit in one round trip. It changes the defaults to thrifty=true, fastVotes=named, and execution=single-thread',
+      source: "Moraru et al., SOSP 2013, §6.2 and §7.2",
+    },
+  ),
   headerBytes: headerBytesSetting,
   ...batchSettings,
   fastQuorum: flagged(["zeroIsAutomatic"], {
@@ -43,6 +57,20 @@ export const parameters = {
     meaning:
       'how committed commands execute. With "per-key", a command waits only for interfering commands. With "single-thread", one thread executes all commands and blocks on every uncommitted instance up to a dependency, which also delays commands without conflicts',
     source: "the authors' code has one thread (efficient/epaxos, src/epaxos/epaxos-exec.go)",
+  },
+  visitTime: {
+    dimension: "time",
+    min: 0,
+    default: 0,
+    meaning:
+      "CPU time for each command that a search of the dependency graph visits. Every replica visits a command once. With per-key execution, a search that meets an uncommitted command is repeated later",
+  },
+  ...separateCommits,
+  syncCommit: { ...separateCommits.syncCommit, default: true },
+  answerWhen: {
+    ...answerWhenSetting,
+    meaning: "when a write is acknowledged: after it is applied, or as soon as it is committed (chosen)",
+    source: "Moraru et al., SOSP 2013, §7.2",
   },
   patience: knownAs(
     "rpcTimeout",

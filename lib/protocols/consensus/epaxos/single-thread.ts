@@ -7,7 +7,7 @@
  * and nothing else executes. It resumes at the commit, whereas the authors' code polls every millisecond.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
-import { apply, bySequence } from "./execution.ts";
+import { apply, bySequence, chargeVisit } from "./execution.ts";
 import { addPending } from "./pending.ts";
 import { type Ctx, type EPaxosNode, type Instance, isCommitted } from "./state.ts";
 
@@ -46,7 +46,7 @@ export function runThread(node: EPaxosNode, thread: ExecutionThread, committed: 
   while (finishSearch(node, thread, ctx)) {
     const root = nextRoot(node, thread);
     if (root === null) break;
-    enter(thread, root);
+    enter(thread, root, ctx);
   }
   if (committed.status === "executed") return;
   addPending(node, committed);
@@ -69,7 +69,8 @@ function nextRoot({ logs, executed, group }: EPaxosNode, at: Cursor): Instance |
   return null;
 }
 
-function enter({ path, stack, positions }: ExecutionThread, instance: Instance): void {
+function enter({ path, stack, positions }: ExecutionThread, instance: Instance, ctx: Ctx): void {
+  chargeVisit(ctx);
   const position = stack.push(instance) - 1;
   positions.set(instance, position);
   path.push({ instance, position, low: position, replica: 0, index: 0 });
@@ -89,7 +90,7 @@ function finishSearch(node: EPaxosNode, thread: ExecutionThread, ctx: Ctx): bool
     frame.index++;
     const position = positions.get(dependency);
     if (position !== undefined) frame.low = Math.min(frame.low, position);
-    else if (dependency.status === "committed") enter(thread, dependency);
+    else if (dependency.status === "committed") enter(thread, dependency, ctx);
   }
   return true;
 }

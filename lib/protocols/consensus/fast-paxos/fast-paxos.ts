@@ -233,6 +233,7 @@ export const fastPaxos: Protocol<
   entry: "any",
   traits: (_, nodes) => ({ copies: nodes, proneTo: ["concurrent proposers"] }),
   calls: true,
+  executes: true,
   scans: true,
   repliesWithRange: true,
   derive: deriveFast,

@@ -3,7 +3,8 @@
  * 2, and 4, and §4.4 for piggybacked skips).
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { type KeyAccess, keyAccesses, operationsOf } from "../commands.ts";
+import { acknowledgeWrites, isPlainWrite, type KeyAccess, keyAccesses, operationsOf } from "../commands.ts";
+import { broadcastWithCommits, deferCommit, piggybacks, repeatsValue } from "../commit-messages.ts";
 import {
   CHOSEN,
   type Ctx,
@@ -14,6 +15,7 @@ import {
   reservedAhead,
   SKIPPED,
   slotAt,
+  writeBytes,
 } from "./state.ts";
 
 /**
@@ -32,9 +34,9 @@ export function suggest(node: MenciusNode, operation: Operation, ctx: Ctx): void
   own.suggestion = operation;
   const suggestion = { kind: "suggest", slot, operation, from } as const;
   const isReserved = slot < node.reserved;
-  if (isReserved) ctx.broadcast(suggestion);
+  if (isReserved) broadcastWithCommits(node.unannounced, suggestion, ctx);
   ctx.rules.saveSuggestion(node, slot, ctx);
-  if (!isReserved) ctx.broadcast(suggestion);
+  if (!isReserved) broadcastWithCommits(node.unannounced, suggestion, ctx);
   ctx.send(node.id, { kind: "accepted", slot, from: node.next, next: node.next });
 }
 
@@ -98,13 +100,51 @@ export function choose(node: MenciusNode, slot: number, operation: Operation | n
 }
 
 function executeCommand(node: MenciusNode, slot: number, command: Operation, ctx: Ctx): void {
+  const isOwn = ownerOf(node, slot) === node.id;
   for (const operation of operationsOf(command)) {
     node.operations++;
+    if (operation.kind === "write" || isOwn) ctx.execute?.(1);
     if (operation.kind === "write") ctx.rules.apply(node, operation);
-    if (ownerOf(node, slot) !== node.id) continue;
+    if (!isOwn) continue;
     node.suggestedIds.delete(operation.id);
-    node.machine.answer(operation, ctx);
+    if (ctx.settings.answerWhen === "applied" || !isPlainWrite(operation))
+      node.machine.answer(operation, ctx);
   }
+}
+
+/**
+ * Acknowledges the plain writes in this server's chosen slots, up to the first slot whose suggestion is unknown.
+ * That slot could still get a request that is sent after the acknowledgment, and would order it first.
+ */
+function acknowledgeChosen(node: MenciusNode, ctx: Ctx): void {
+  for (; node.acknowledged < node.slots.end; node.acknowledged++) {
+    const slot = node.slots.get(node.acknowledged);
+    const isOwn = ownerOf(node, node.acknowledged) === node.id;
+    if (slot === undefined || (slot.ballot !== CHOSEN && (isOwn || slot.operation === null))) return;
+    if (isOwn) acknowledgeWrites(slot.operation, ctx);
+  }
+}
+
+/** Records that the suggestions in these slots are chosen. */
+export function learn(node: MenciusNode, slots: readonly number[], ctx: Ctx): void {
+  for (const slot of slots) {
+    const known = node.slots.get(slot);
+    // If the suggestion was lost, this server will fetch the value once the slot blocks execution.
+    if (known !== undefined && known.ballot >= 0) choose(node, slot, known.operation, ctx);
+  }
+}
+
+/** Tells the other servers that this server's suggestion is chosen. */
+export function announce(node: MenciusNode, slot: number, operation: Operation | null, ctx: Ctx): void {
+  if (!piggybacks(ctx.settings))
+    ctx.broadcast({
+      kind: "learn",
+      slot,
+      valueBytes: repeatsValue(ctx.settings) ? writeBytes(operation) : 0,
+    });
+  else
+    for (let peer = 0; peer < node.group; peer++)
+      if (peer !== node.id) deferCommit(node.unannounced, peer, slot);
 }
 
 /**
@@ -140,6 +180,7 @@ function executeOutOfOrder(node: MenciusNode, ctx: Ctx): void {
  */
 export function executeReady(node: MenciusNode, ctx: Ctx): void {
   const { slots } = node;
+  if (ctx.settings.answerWhen === "chosen") acknowledgeChosen(node, ctx);
   while (node.executed < slots.end) {
     const slot = slots.get(node.executed);
     if (!ctx.rules.isReady(slot)) break;

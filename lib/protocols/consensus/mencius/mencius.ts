@@ -29,6 +29,7 @@ import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { batcherFor } from "../batching.ts";
 import { commandOf } from "../commands.ts";
+import { broadcastWithCommits, withCommits } from "../commit-messages.ts";
 import { greatestIn } from "../final-state.ts";
 import { everyPair } from "../pairs.ts";
 import { checkGroup } from "../settings.ts";
@@ -42,7 +43,16 @@ import {
   singleton,
   union,
 } from "../vote-sets.ts";
-import { choose, executeReady, maybeExtendReservation, recordSkips, reserve, suggest } from "./execution.ts";
+import {
+  announce,
+  choose,
+  executeReady,
+  learn,
+  maybeExtendReservation,
+  recordSkips,
+  reserve,
+  suggest,
+} from "./execution.ts";
 import { fetchMissing, retransmitSuggestions, sendChosen, settledUntil, wantedUntil } from "./repair.ts";
 import { learnChosen, onAccept, onAcceptedRange, onPrepare, onPromise, revoke } from "./revocation.ts";
 import { type MenciusRules, menciusRules } from "./rules.ts";
@@ -185,6 +195,7 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
       hasKeyConflicts: execution !== "in-order",
     }),
     calls: true,
+    executes: true,
     scans: true,
     repliesWithRange: true,
     derive,
@@ -222,7 +233,7 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
         save(node, [], ctx);
         const { skippedFrom: from, next, executed } = node;
         const beat = { kind: "beat", from, next, executed, settled: settledUntil(node) } as const;
-        ctx.broadcast(beat);
+        broadcastWithCommits(node.unannounced, beat, ctx);
         ctx.send(node.id, beat);
         updateSuspicions(node, ctx);
         retransmitSuggestions(node, ctx);
@@ -243,6 +254,7 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
       /** Votes for the owner's suggestion in ballot 0, and skips this server's earlier slots (Rule 2). */
       suggest(node, m, from, ctx) {
         node.heard = including(node.heard, from);
+        if (m.commits) learn(node, m.commits, ctx);
         recordSkips(node, from, m.from, m.slot, ctx);
         if (isSettled(node, m.slot)) {
           executeReady(node, ctx);
@@ -260,7 +272,8 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
         ctx.rules.skipTo(node, m.slot);
         executeReady(node, ctx);
         ctx.rules.saveVotes(node, [m.slot], ctx);
-        ctx.send(from, { kind: "accepted", slot: m.slot, from: node.skippedFrom, next: node.next });
+        const vote = { kind: "accepted", slot: m.slot, from: node.skippedFrom, next: node.next } as const;
+        ctx.send(from, withCommits(node.unannounced, from, vote));
         maybeExtendReservation(node, ctx);
         if (node.suspected !== 0) revokeAhead(node, ctx);
       },
@@ -268,23 +281,27 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
         node.heard = including(node.heard, from);
         if (from === node.id) reserve(node, m.next, ctx);
         else recordSkips(node, from, m.from, m.next, ctx);
+        if (m.commits) learn(node, m.commits, ctx);
         const own = node.slots.get(m.slot);
         if (own?.ballot === 0) {
           own.votes = including(own.votes, from);
-          if (countVotes(own.votes) >= ctx.rules.quorum(ctx.settings)) {
+          const awaitsDisk = ctx.settings.syncCommit && !includes(own.votes, node.id);
+          if (!awaitsDisk && countVotes(own.votes) >= ctx.rules.quorum(ctx.settings)) {
             choose(node, m.slot, own.operation, ctx);
-            ctx.broadcast({ kind: "learn", slot: m.slot });
+            if (ctx.settings.syncCommit) {
+              executeReady(node, ctx); // The client's reply does not wait for the commit record.
+              node.saved = null; // Forces a write, even if the progress is unchanged.
+              save(node, [], ctx);
+            }
+            announce(node, m.slot, own.operation, ctx);
           }
         }
         executeReady(node, ctx);
       },
       learn(node, m, from, ctx) {
         node.heard = including(node.heard, from);
-        const known = node.slots.get(m.slot);
-        // The suggestion for this slot was lost. This server will fetch the value once the slot blocks
-        // execution.
-        if (known === undefined || known.ballot < 0) return;
-        choose(node, m.slot, known.operation, ctx);
+        if ((node.slots.get(m.slot)?.ballot ?? -1) < 0) return;
+        learn(node, [m.slot], ctx);
         executeReady(node, ctx);
       },
       beat(node, m, from, ctx) {
@@ -300,6 +317,7 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
           return;
         }
         node.heard = including(node.heard, from);
+        if (m.commits) learn(node, m.commits, ctx);
         // The peer is keeping up with the log.
         if (m.next > node.executed) node.suspected = except(node.suspected, singleton(from));
         recordSkips(node, from, m.from, m.next, ctx);

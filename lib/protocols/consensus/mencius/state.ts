@@ -14,8 +14,9 @@ import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts
 import { flagged } from "../../setting-shapes.ts";
 import { type Batching, newBatching } from "../batching.ts";
 import { operationsOf } from "../commands.ts";
+import { type Carrier, separateCommits, type Unannounced } from "../commit-messages.ts";
 import { RetransmitTimer } from "../retransmission.ts";
-import { batchSettings, headerBytesSetting, quorumSetting } from "../settings.ts";
+import { answerWhenSetting, batchSettings, headerBytesSetting, quorumSetting } from "../settings.ts";
 import { type NodeSet, singleton } from "../vote-sets.ts";
 import type { MenciusRules } from "./rules.ts";
 
@@ -23,6 +24,13 @@ export const parameters = {
   quorum: quorumSetting,
   headerBytes: headerBytesSetting,
   ...batchSettings,
+  ...separateCommits,
+  answerWhen: {
+    ...answerWhenSetting,
+    meaning:
+      "when a write is acknowledged: after it is applied, or once its slot is chosen and all earlier slots are known to be used or skipped",
+    source: "the EPaxos authors' code (efficient/epaxos, src/mencius/mencius.go, updateBlocking)",
+  },
   skipDelay: flagged(["zeroIsAutomatic"], {
     dimension: "time",
     min: 0,
@@ -99,23 +107,24 @@ interface Range {
 /**
  * A heartbeat. The sender has executed all slots below `executed` and decided its own slots below `settled`.
  */
-export interface Beat extends Skips {
+export interface Beat extends Skips, Carrier<number> {
   readonly kind: "beat";
   readonly executed: number;
   readonly settled: number;
 }
 
 export type MenciusMessage =
-  | {
+  | (Carrier<number> & {
       readonly kind: "suggest";
       readonly slot: number;
       readonly operation: Operation;
       /** The sender has skipped its own slots in the range [`from`, `slot`) (Optimization 2). */
       readonly from: number;
-    }
+    })
   /** The reply to a suggestion, with the sender's skips piggybacked (Optimization 1). */
-  | (Skips & { readonly kind: "accepted"; readonly slot: number })
-  | { readonly kind: "learn"; readonly slot: number }
+  | (Skips & Carrier<number> & { readonly kind: "accepted"; readonly slot: number })
+  /** `valueBytes` is the size of the value, if the message repeats it. */
+  | { readonly kind: "learn"; readonly slot: number; readonly valueBytes: number }
   | Beat
   /** Requests the chosen values of `slots`, and makes the receiver skip its unused slots below `until`. */
   | { readonly kind: "fetch"; readonly slots: readonly number[]; readonly until: number }
@@ -167,6 +176,10 @@ export interface Revocation extends Range {
 export interface MenciusNode {
   readonly id: NodeId;
   readonly batching: Batching;
+  /** This server's chosen slots that it has yet to piggyback. */
+  readonly unannounced: Unannounced<number>;
+  /** With `answerWhen: "chosen"`, the plain writes in this server's slots below this one are acknowledged. */
+  acknowledged: number;
   /** The slots above `executed` that have executed out of order. */
   readonly executedEarly: Set<number>;
   /** The last undecided slot that out-of-order execution has passed, or -1. */
@@ -413,6 +426,8 @@ export function newNode(id: NodeId, group: number, disk: MenciusDurable, ahead: 
     suggestedIds: new Set(),
     toSuggestAgain: [],
     batching: newBatching(),
+    unannounced: new Map(),
+    acknowledged: first,
     executedEarly: new Set(),
     lastPassed: -1,
     machine: disk.machine.copy(),
@@ -426,7 +441,7 @@ export function newNode(id: NodeId, group: number, disk: MenciusDurable, ahead: 
 
 // Sizes and invariants
 
-const writeBytes = (operation: Operation | null): number =>
+export const writeBytes = (operation: Operation | null): number =>
   operation !== null && operation.kind === "write" ? operation.bytes : 0;
 
 const votesBytes = (votes: readonly Vote[]): number =>
@@ -434,6 +449,7 @@ const votesBytes = (votes: readonly Vote[]): number =>
 
 export function messageBytes(m: MenciusMessage, { headerBytes }: Settings): number {
   if (m.kind === "suggest") return headerBytes + writeBytes(m.operation);
+  if (m.kind === "learn") return headerBytes + m.valueBytes;
   return "votes" in m ? headerBytes + votesBytes(m.votes) : headerBytes;
 }
 

@@ -9,11 +9,13 @@ import { SlidingLog } from "../../../core/collections/sliding-log.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { replierOf } from "../batching.ts";
+import { isPlainWrite, writtenBytes } from "../commands.ts";
+import { commitsAreFree, repeatsValue } from "../commit-messages.ts";
 import { leastChecks, RetransmitTimer } from "../retransmission.ts";
 import { newThrift, noteReply } from "../thrifty.ts";
 import { except, firstNodes, includes, including, type NodeSet, union } from "../vote-sets.ts";
 import { applyUpTo, compactLog } from "./learner.ts";
-import type { Accept, Ctx, MultiPaxosNode, PromiseMessage } from "./state.ts";
+import type { Accept, Configuration, Ctx, MultiPaxosNode, PromiseMessage } from "./state.ts";
 import { ADOPTED, CHOSEN, configOf, FILLED_GAP, fingerprint, RESENT, TOOK_OVER } from "./state.ts";
 import { sendDeferred, sendToQuorum } from "./thrifty-leader.ts";
 
@@ -208,10 +210,12 @@ function onSlotChosen(node: MultiPaxosNode, slot: number, ctx: Ctx): void {
   const { operations } = accept;
   for (let i = 0; i < operations.length; i++) {
     const operation = operations[i];
-    if (operation.kind === "write" && operation.call === undefined)
-      replierOf(node, operation, ctx).reply(operation, operation.id);
+    if (isPlainWrite(operation)) replierOf(node, operation, ctx).reply(operation, operation.id);
   }
 }
+
+const mayCommit = (config: Configuration, votes: NodeSet, ctx: Ctx): boolean =>
+  ctx.rules.hasVotes(config, votes, ctx) && (!ctx.settings.syncCommit || includes(votes, ctx.self));
 
 /**
  * Checks whether a new vote completes a slot's quorum and, if so, applies the slots that have become ready.
@@ -225,10 +229,17 @@ function checkSlotQuorum(
 ): void {
   const { configs } = node;
   const config = configs.length === 1 ? configs[0] : configOf(node, slot);
-  if (!ctx.rules.hasVotes(config, after, ctx)) return;
-  if (!ctx.rules.hasVotes(config, before, ctx)) onSlotChosen(node, slot, ctx);
+  if (!mayCommit(config, after, ctx)) return;
+  if (!mayCommit(config, before, ctx)) onSlotChosen(node, slot, ctx);
   if (slot !== node.chosen) return;
   applyUpTo(node, firstUnchosenSlot(node, slot + 1, ctx), node.promised, 0, ctx);
+  if (!commitsAreFree(ctx.settings)) {
+    let valueBytes = 0;
+    if (repeatsValue(ctx.settings))
+      for (let at = slot; at < node.chosen; at++)
+        valueBytes += writtenBytes((node.accepted.get(at) as Accept).operations);
+    ctx.send(ctx.self, { kind: "commitNotice", ballot: node.promised, chosen: node.chosen, valueBytes });
+  }
   if ((node.pending.length > 0 && !node.isBatching) || node.next < node.fill) flush(node, ctx);
 }
 
@@ -252,7 +263,7 @@ export function handleVote(node: MultiPaxosNode, from: NodeId, slot: number, ctx
 function firstUnchosenSlot(node: MultiPaxosNode, from: number, ctx: Ctx): number {
   let slot = from;
   while (slot < node.votes.end) {
-    if (!ctx.rules.hasVotes(configOf(node, slot), node.votes.get(slot) ?? 0, ctx)) break;
+    if (!mayCommit(configOf(node, slot), node.votes.get(slot) ?? 0, ctx)) break;
     slot++;
   }
   return slot;

@@ -13,9 +13,9 @@
  * Leaves out: Lease-based reads.
  *
  * One phase 1 covers all slots, after which each slot takes one round trip (phase 2). A slot holds a batch of
- * operations, a new configuration, or a no-op. The leader piggybacks its commit point on the next Accept or,
- * when idle, on a heartbeat. Every node learns, but only the members of a slot's configuration count toward
- * its quorum.
+ * operations, a new configuration, or a no-op. By default, the leader piggybacks its commit point on the next
+ * Accept or, when idle, on a heartbeat. Every node learns, but only the members of a slot's configuration count
+ * toward its quorum.
  *
  * The safety-critical decisions are in `rules.ts`, and `multi-paxos.mutants.ts` breaks them one at a time.
  */
@@ -25,6 +25,7 @@ import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { Operation, Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { leaderMeasures } from "../../measure-shapes.ts";
 import { batcherFor, noteOrigin, replyHandlers } from "../batching.ts";
+import { piggybacks } from "../commit-messages.ts";
 import { greatestIn, leaderIn } from "../final-state.ts";
 import { pipelineDemand } from "../pipeline-use.ts";
 import { checkGroup, deriveCommon } from "../settings.ts";
@@ -38,6 +39,7 @@ import {
   ADOPTED,
   CAUGHT_UP,
   CHOSEN,
+  type Commit,
   type Ctx,
   FILLED_GAP,
   type MultiPaxosMessage,
@@ -136,6 +138,14 @@ function takeAccept(node: MultiPaxosNode, m: Accept, ctx: Ctx): void {
   compactLog(node, m.held, ctx);
 }
 
+/** Syncs and announces the leader's own commit, or applies an announced one. */
+function handleCommit(node: MultiPaxosNode, m: Commit, from: number, ctx: Ctx): void {
+  if (from === ctx.self) {
+    if (ctx.settings.syncCommit) ctx.persist({ kind: "promised", ballot: m.ballot });
+    if (!piggybacks(ctx.settings)) ctx.broadcast(m);
+  } else if (node.role !== "leader") applyUpTo(node, m.chosen, m.ballot, 0, ctx);
+}
+
 /** Proposes a complete batch, or forwards it to the leader. */
 function submitBatch(node: MultiPaxosNode, operations: readonly Operation[], ctx: Ctx): void {
   if (node.role === "leader") {
@@ -212,6 +222,7 @@ export const multiPaxos: Protocol<
   entry: "leader",
   traits: (_, nodes) => ({ copies: nodes, hasFixedDemand: true }),
   calls: true,
+  executes: true,
   scans: true,
   repliesWithRange: true,
   demands: pipelineDemand,
@@ -273,10 +284,11 @@ export const multiPaxos: Protocol<
     },
     accept(node, m, from, ctx) {
       if (!acceptBallot(node, m.ballot, from, ctx)) return;
-      takeAccept(node, m, ctx);
       ctx.rules.saveAccept(m, ctx); // The vote must be durable before it is sent (§2.2).
       ctx.send(from, m.vote);
+      takeAccept(node, m, ctx); // Last, so that the vote does not wait for earlier slots to execute.
     },
+    commitNotice: handleCommit,
     heartbeat(node, m, from, ctx) {
       if (!acceptBallot(node, m.ballot, from, ctx)) return;
       if (m.chosen > node.told) node.told = m.chosen;
@@ -314,9 +326,9 @@ export const multiPaxos: Protocol<
     state: (node, m, _from, ctx) => installSnapshot(node, m, ctx),
     bulkAccept(node, m, from, ctx) {
       if (!acceptBallot(node, m.ballot, from, ctx)) return;
-      for (const accept of m.entries) takeAccept(node, accept, ctx);
       ctx.persist(m);
       ctx.send(from, { kind: "bulkAccepted", ballot: m.ballot, slots: m.entries.map(({ slot }) => slot) });
+      for (const accept of m.entries) takeAccept(node, accept, ctx);
     },
     bulkAccepted(node, m, from, ctx) {
       if (node.role === "leader" && ctx.rules.isVoteFor(node, m.ballot))

@@ -7,8 +7,10 @@ import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts
 import { flagged } from "../../setting-shapes.ts";
 import { type Batching, type BatchMessage, batchBytes } from "../batching.ts";
 import { writtenBytes } from "../commands.ts";
+import { piggybackedCommits } from "../commit-messages.ts";
 import type { RetransmitTimer } from "../retransmission.ts";
 import {
+  answerWhenSetting,
   headerBytesSetting,
   heartbeatIntervalSetting,
   initialLeaderSetting,
@@ -43,6 +45,7 @@ export const parameters = {
   ...leaderBatchSettings,
   pipeline: pipelineSetting,
   thrifty: thriftySetting,
+  ...piggybackedCommits,
   heartbeatInterval: heartbeatIntervalSetting,
   electionTimeoutMin: flagged(["zeroIsAutomatic", "isTimeout"], {
     dimension: "time",
@@ -86,13 +89,7 @@ export const parameters = {
       "number of applied slots retained for lagging nodes; a node that needs older slots gets a snapshot; 0 retains each slot until every node has that slot",
     source: "Chandra, Griesemer & Redstone, Paxos Made Live, PODC 2007, §5.5",
   },
-  answerWhen: {
-    kind: "choice",
-    choices: ["applied", "chosen"],
-    default: "applied",
-    meaning:
-      "when a write is acknowledged: after its slot and all earlier slots are applied, or as soon as its slot is chosen",
-  },
+  answerWhen: answerWhenSetting,
 } as const satisfies ParameterTable;
 
 /** Only Flexible Paxos sets `prepareQuorum`. Without it, both phases use `quorum`. PigPaxos lacks `thrifty`. */
@@ -139,6 +136,14 @@ export interface Heartbeat {
   readonly chosen: number;
   readonly held: number;
 }
+/** Announces that all slots below `chosen` are chosen. The leader first sends it to itself. */
+export interface Commit {
+  readonly kind: "commitNotice";
+  readonly ballot: number;
+  readonly chosen: number;
+  /** Size of the values that the message repeats. */
+  readonly valueBytes: number;
+}
 /** The phase 1a message for all slots from `from` on. */
 export interface Prepare {
   readonly kind: "prepare";
@@ -181,6 +186,7 @@ export type MultiPaxosMessage =
   | Accepted
   | BulkAccept
   | { readonly kind: "bulkAccepted"; readonly ballot: number; readonly slots: readonly number[] }
+  | Commit
   | Heartbeat
   | Prepare
   | PromiseMessage
@@ -313,6 +319,7 @@ export function fingerprint({ operations, members }: Accept): number {
 export function messageBytes(m: MultiPaxosMessage, settings: Settings): number {
   const header = settings.headerBytes;
   if (m.kind === "accept") return header + writtenBytes(m.operations);
+  if (m.kind === "commitNotice") return header + m.valueBytes;
   if (m.kind === "promise")
     return header + m.accepted.reduce((sum, a) => sum + writtenBytes(a.operations), 0);
   if (m.kind === "learned" || m.kind === "bulkAccept")

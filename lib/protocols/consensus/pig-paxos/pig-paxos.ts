@@ -9,7 +9,7 @@
  *
  * Assumes: The same as Multi-Paxos. Relays may crash or be slow, like any other node.
  *
- * Leaves out: Relaying of phase 1 and heartbeats, which are infrequent.
+ * Leaves out: Relaying of phase 1 and heartbeats, which are infrequent, and of separate commit messages.
  *
  * With r groups, the leader sends and receives r messages per slot instead of n - 1. A relay forwards the
  * Accept to its group and replies with the aggregated votes once all have voted or its timeout expires. With
@@ -233,6 +233,9 @@ class RelayingContext implements Ctx {
   served(job: object, seconds: number, workers?: number): void {
     this.real.served(job, seconds, workers);
   }
+  execute(commands: number): void {
+    this.real.execute?.(commands);
+  }
   persist(record: object): void {
     this.real.persist(record);
   }
@@ -358,7 +361,7 @@ export const pigPaxos: Protocol<
   title: "PigPaxos: Multi-Paxos with relays that fan out proposals and aggregate votes",
   source: SOURCE,
   promises: "the same as Multi-Paxos",
-  leavesOut: "relaying of phase 1 and heartbeats",
+  leavesOut: "relaying of phase 1, heartbeats, and separate commit messages",
   parameters,
   rules: pigPaxosRules,
   derive(settings, facts) {
@@ -450,6 +453,7 @@ export const pigPaxos: Protocol<
     requestBatch: (node, m, from, ctx) =>
       base.messages.requestBatch(node, m, from, relayingContext.wrap(node, ctx)),
     ...replyHandlers,
+    commitNotice: base.messages.commitNotice,
     bulkAccept: base.messages.bulkAccept,
     bulkAccepted: base.messages.bulkAccepted,
   },

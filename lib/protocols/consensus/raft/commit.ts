@@ -3,6 +3,7 @@
  * acknowledgments, and every node applies the committed entries to its state machine.
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
+import { commitsAreFree, piggybacks, repeatsValue } from "../commit-messages.ts";
 import { noteReply } from "../thrifty.ts";
 import { including, nodesAtLeast } from "../vote-sets.ts";
 import { refreshConfiguration } from "./config.ts";
@@ -13,6 +14,8 @@ import { backtrack, endProbing, flush } from "./replication.ts";
 import {
   type AppendEntries,
   type AppendEntriesReply,
+  bytesOf,
+  type Commit,
   type Ctx,
   dropUpTo,
   type Entry,
@@ -21,6 +24,7 @@ import {
   NO_ENTRIES,
   type RaftNode,
   REPEATED,
+  termAt,
 } from "./state.ts";
 import { follow, observeTerm, save } from "./term.ts";
 
@@ -38,19 +42,46 @@ function advanceCommit(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   const { matchIndex } = lead;
   const before = node.commit;
   let commit = before;
-  for (let index = before + 1; index < node.log.end; index++) {
+  const end = ctx.settings.syncCommit ? matchIndex[node.id] + 1 : node.log.end;
+  for (let index = before + 1; index < end; index++) {
     if (!ctx.rules.isQuorum(node.config, nodesAtLeast(matchIndex, index), ctx)) break;
     if (ctx.rules.mayCommit(node, index)) commit = index;
   }
   if (commit === before) return;
   applyUpTo(node, commit, ctx);
+  if (!commitsAreFree(ctx.settings)) {
+    let valueBytes = 0;
+    if (repeatsValue(ctx.settings))
+      for (let index = before + 1; index <= commit; index++)
+        valueBytes += bytesOf([node.log.get(index) as Entry]);
+    ctx.send(node.id, { kind: "commitNotice", term: node.term, index: commit, valueBytes });
+  }
   resumeReads(node, lead, ctx);
   onCommitAdvanced(node, lead, before, ctx);
 }
 
-/** Commits and applies all entries through index `upTo`, and schedules log compaction when it is due. */
-function applyUpTo(node: RaftNode, upTo: number, ctx: Ctx): void {
+/**
+ * Syncs and announces the leader's own commit, or applies an announced one. A follower that has the committed entry
+ * also has all entries before it (Log Matching, §5.3).
+ */
+export function handleCommit(node: RaftNode, m: Commit, from: NodeId, ctx: Ctx): void {
+  if (from === node.id) {
+    if (ctx.settings.syncCommit) ctx.persist(ctx.rules.record(node, 0, NO_ENTRIES));
+    if (!piggybacks(ctx.settings)) for (const peer of node.lead?.peers ?? []) ctx.send(peer, m);
+  } else if (node.lead === null && termAt(node, m.index) === m.term) {
+    const writes = applyUpTo(node, m.index, ctx);
+    ctx.execute?.(writes);
+  }
+}
+
+/**
+ * Commits and applies all entries through index `upTo`, and schedules log compaction when it is due.
+ *
+ * @returns the number of writes whose CPU time a follower must still spend. Its acknowledgment does not wait for them.
+ */
+function applyUpTo(node: RaftNode, upTo: number, ctx: Ctx): number {
   const { snapshotAfter } = ctx.settings;
+  let writes = 0;
   while (node.commit < upTo) {
     const entry = node.log.get(node.commit + 1) as Entry;
     node.commit++;
@@ -61,6 +92,10 @@ function applyUpTo(node: RaftNode, upTo: number, ctx: Ctx): void {
       entry.term * OPERATION_ID_LIMIT + (operation === null ? 0 : operation.id + 1),
     );
     if (operation === null) continue;
+    if (operation.kind === "write") {
+      if (node.lead === null) writes++;
+      else ctx.execute?.(1);
+    }
     const outcomeKnown = operation.kind !== "write" || applyWrite(node, operation, ctx);
     // Only the leader that appended the entry replies to the client.
     if (!outcomeKnown || node.lead === null || entry.term !== node.term) continue;
@@ -68,6 +103,7 @@ function applyUpTo(node: RaftNode, upTo: number, ctx: Ctx): void {
   }
   if (snapshotAfter > 0 && node.commit - node.log.first + 1 >= snapshotAfter)
     ctx.send(node.id, { kind: "compact" });
+  return writes;
 }
 
 /**
@@ -133,7 +169,7 @@ export function handleAppend(node: RaftNode, m: AppendEntries, from: NodeId, ctx
   const changed = ctx.rules.takeEntries(node, m);
   if (changed > 0) refreshConfiguration(node, changed);
   const match = ctx.rules.acknowledged(node, m);
-  applyUpTo(node, Math.min(ctx.rules.commitOfFollower(node, m), lastIndex(node)), ctx);
+  const writes = applyUpTo(node, Math.min(ctx.rules.commitOfFollower(node, m), lastIndex(node)), ctx);
   if (m.held >= node.log.first) dropUpTo(node, m.held);
   const entries = changed === 0 ? NO_ENTRIES : newEntries(node, m, changed);
   ctx.rules.saveAndAnswer(
@@ -145,6 +181,7 @@ export function handleAppend(node: RaftNode, m: AppendEntries, from: NodeId, ctx
     appendReply(node, true, match, m.previousIndex),
     ctx,
   );
+  ctx.execute?.(writes);
 }
 
 /** Handles a follower's reply to AppendEntries or InstallSnapshot. */

@@ -11,6 +11,7 @@ export function noteForwarded({ lead }: RaftNode, { id }: Operation, via: NodeId
 /** Replies to a client, through the follower that forwarded the request if there is one. */
 export function replyToClient(node: RaftNode, operation: Operation, ctx: Ctx): void {
   const { lead, machine } = node;
+  if (operation.kind === "read") ctx.execute?.(1);
   const via = lead?.forwardedBy?.get(operation.id);
   if (via === undefined) {
     machine.answer(operation, replierOf(node, operation, ctx));

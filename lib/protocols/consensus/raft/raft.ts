@@ -37,7 +37,7 @@ import { greatestIn, leaderIn } from "../final-state.ts";
 import { pipelineDemand } from "../pipeline-use.ts";
 import { noteReply } from "../thrifty.ts";
 import { including } from "../vote-sets.ts";
-import { handleAppend, handleAppendReply, updateMatchIndex } from "./commit.ts";
+import { handleAppend, handleAppendReply, handleCommit, updateMatchIndex } from "./commit.ts";
 import { applyConfiguration, initialConfiguration } from "./config.ts";
 import { durable, type RaftDurable, type RaftRecord, recordBytes } from "./durable.ts";
 import {
@@ -295,6 +295,7 @@ export const raft: Protocol<typeof parameters, RaftNode, RaftMessage, RaftDurabl
   entry: "leader",
   traits: ({ members }) => ({ copies: members, hasFixedDemand: true, proneTo: ["overtaken appends"] }),
   calls: true,
+  executes: true,
   scans: true,
   repliesWithRange: true,
   demands: pipelineDemand,
@@ -318,6 +319,7 @@ export const raft: Protocol<typeof parameters, RaftNode, RaftMessage, RaftDurabl
     appended: handleAppendReply,
     append: handleAppend,
     stored: handleStored,
+    commitNotice: handleCommit,
     requestVote: handleVoteRequest,
     vote: handleVoteReply,
     confirm: handleConfirm,
@@ -341,6 +343,7 @@ export const raft: Protocol<typeof parameters, RaftNode, RaftMessage, RaftDurabl
   commands,
   bytes(m, settings) {
     if (m.kind === "append") return settings.headerBytes + bytesOf(m.entries);
+    if (m.kind === "commitNotice") return settings.headerBytes + m.valueBytes;
     if (m.kind === "forward") return settings.headerBytes + writtenBytes([m.operation]);
     if (m.kind === "forwardReply") return settings.headerBytes + readBytes(m.operation);
     if (m.kind === "requestBatch" || m.kind === "replyBatch") return settings.headerBytes + batchBytes(m);

@@ -4,6 +4,7 @@ import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { SystemFacts } from "../../../simulation/protocol.ts";
 import { flagged } from "../../setting-shapes.ts";
+import { piggybackedCommits } from "../commit-messages.ts";
 import {
   checkGroup,
   deriveCommon,
@@ -40,6 +41,7 @@ export const parameters = {
   ...leaderBatchSettings,
   pipeline: pipelineSetting,
   thrifty: thriftySetting,
+  ...piggybackedCommits,
   heartbeatInterval: heartbeatIntervalSetting,
   electionTimeoutMin: flagged(["zeroIsAutomatic", "isTimeout"], {
     dimension: "time",

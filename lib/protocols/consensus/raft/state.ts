@@ -92,8 +92,21 @@ export interface InstallSnapshot {
   readonly machine: StateMachine;
 }
 
+/**
+ * Announces that the entry at `index`, which is of `term`, has committed. It gets no reply. The leader first sends it
+ * to itself.
+ */
+export interface Commit {
+  readonly kind: "commitNotice";
+  readonly term: number;
+  readonly index: number;
+  /** Size of the values that the message repeats. */
+  readonly valueBytes: number;
+}
+
 export type RaftMessage =
   | AppendEntries
+  | Commit
   | AppendEntriesReply
   | RequestVote
   | Vote

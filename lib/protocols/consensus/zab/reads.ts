@@ -10,11 +10,13 @@
  * quorum, using one round for all reads that arrived during the previous round.
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
+import { piggybacks } from "../commit-messages.ts";
 import { countVotes, singleton } from "../vote-sets.ts";
 import type { Ctx, Read, ZabNode } from "./state.ts";
 
 /** Replies to a client from this server's current state. */
 export function replyToClient(node: ZabNode, operation: Operation, ctx: Ctx): void {
+  if (operation.kind === "read") ctx.execute?.(1);
   node.machine.answer(operation, ctx, ctx.settings.reads === "local" ? node.delivered : 0);
 }
 
@@ -56,7 +58,12 @@ export function maybeFinishRound(node: ZabNode, ctx: Ctx): void {
 
 function release(node: ZabNode, { operation, origin, index }: Read, ctx: Ctx): void {
   if (origin === node.id) replyToClient(node, operation, ctx);
-  else ctx.send(origin, { kind: "synced", operation, index });
+  else {
+    // Otherwise, the read would wait for the next proposal or ping.
+    if (piggybacks(ctx.settings))
+      ctx.send(origin, { kind: "commit", epoch: node.current, index, valueBytes: 0 });
+    ctx.send(origin, { kind: "synced", operation, index });
+  }
 }
 
 /** Serves the waiting reads whose required position this server has reached. */

@@ -12,6 +12,7 @@ import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import { flagged } from "../../setting-shapes.ts";
 import { type Batching, newBatching } from "../batching.ts";
+import { separateCommits } from "../commit-messages.ts";
 import {
   headerBytesSetting,
   heartbeatIntervalSetting,
@@ -29,6 +30,7 @@ export const parameters = {
   initialLeader: initialLeaderSetting,
   headerBytes: headerBytesSetting,
   ...leaderBatchSettings,
+  ...separateCommits,
   heartbeatInterval: heartbeatIntervalSetting,
   electionTimeoutMin: flagged(["zeroIsAutomatic", "isTimeout"], {
     dimension: "time",
@@ -112,9 +114,12 @@ export type ZabMessage =
       /** Consecutive transactions, starting at `index`. */
       readonly txns: readonly Txn[];
       readonly held: number;
+      /** The piggybacked commit point, or 0. */
+      readonly delivered: number;
     }
   | { readonly kind: "ack"; readonly epoch: number; readonly index: number }
-  | { readonly kind: "commit"; readonly epoch: number; readonly index: number }
+  /** `valueBytes` is the size of the values that a commit repeats. */
+  | { readonly kind: "commit"; readonly epoch: number; readonly index: number; readonly valueBytes: number }
   | {
       readonly kind: "ping";
       readonly epoch: number;
@@ -362,6 +367,7 @@ export function dropHeld(node: ZabNode): void {
 const writeBytes = (operation: Operation): number => (operation.kind === "write" ? operation.bytes : 0);
 
 export function messageBytes(m: ZabMessage, { headerBytes }: Settings): number {
+  if (m.kind === "commit") return headerBytes + m.valueBytes;
   if (m.kind === "forward") return headerBytes + writeBytes(m.operation);
   if (m.kind === "propose" || m.kind === "newLeader" || m.kind === "ackEpoch")
     return m.txns.reduce((sum, txn) => sum + writeBytes(txn.operation), headerBytes);

@@ -29,10 +29,11 @@ import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.t
 import { leaderMeasures } from "../../measure-shapes.ts";
 import { batcherFor, noteOrigin, takeOrigin } from "../batching.ts";
 import { commandOf, operationsOf } from "../commands.ts";
+import { piggybacks, repeatsValue } from "../commit-messages.ts";
 import { greatestIn, leaderIn } from "../final-state.ts";
 import { everyPair } from "../pairs.ts";
 import { checkGroup, deriveCommon } from "../settings.ts";
-import { countVotes, includes, including } from "../vote-sets.ts";
+import { countVotes, includes, including, type NodeSet, nodesIn } from "../vote-sets.ts";
 import {
   becomeCandidate,
   handleCandidacy,
@@ -123,7 +124,8 @@ function propose(node: ZabNode, operations: readonly Operation[], ctx: Ctx): voi
   );
   const index = node.log.end;
   for (const txn of txns) node.log.append(txn);
-  ctx.broadcast({ kind: "propose", epoch, index, txns, held });
+  const delivered = piggybacks(ctx.settings) ? node.delivered : 0;
+  ctx.broadcast({ kind: "propose", epoch, index, txns, held, delivered });
   ctx.rules.saveTxn(node, index, ctx);
   ctx.send(node.id, { kind: "ack", epoch, index: lastIndex(node) });
 }
@@ -143,6 +145,7 @@ function deliver(node: ZabNode, upTo: number, ctx: Ctx): void {
     const txn = node.log.get(index) as Txn;
     const { operation } = txn;
     ctx.claim("committed", index, txn.epoch * OPERATION_ID_LIMIT + operation.id);
+    ctx.execute?.(1);
     ctx.rules.apply(node, txn);
     if (txn.origin === node.id) replyToClient(node, operation, ctx);
   }
@@ -172,13 +175,24 @@ function updateMatchIndex(node: ZabNode, peer: NodeId, match: number, ctx: Ctx):
     holders = 0;
     for (let other = 0; other < matches.length; other++) if (matches[other] >= index) holders++;
   }
-  commit(node, index - 1, ctx);
+  commit(node, ctx.settings.syncCommit ? Math.min(index - 1, matches[node.id]) : index - 1, ctx);
 }
 
+/** Delivers and announces transactions. Even if commits are piggybacked, a follower whose client waits gets one. */
 function commit(node: ZabNode, index: number, ctx: Ctx): void {
   if (index <= node.delivered) return;
+  let origins: NodeSet = 0;
+  let valueBytes = 0;
+  for (let at = node.delivered + 1; at <= index; at++) {
+    const { origin, operation } = node.log.get(at) as Txn;
+    if (piggybacks(ctx.settings)) origins = including(origins, origin);
+    if (repeatsValue(ctx.settings)) valueBytes += operation.bytes;
+  }
   deliver(node, index, ctx);
-  ctx.broadcast({ kind: "commit", epoch: node.current, index });
+  if (ctx.settings.syncCommit) ctx.rules.savePromise(node, ctx);
+  const message = { kind: "commit", epoch: node.current, index, valueBytes } as const;
+  if (!piggybacks(ctx.settings)) ctx.broadcast(message);
+  else for (const origin of nodesIn(origins)) if (origin !== node.id) ctx.send(origin, message);
 }
 
 /**
@@ -217,6 +231,7 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
   entry: "any",
   traits: (_, nodes) => ({ copies: nodes, hasFixedDemand: true, proneTo: ["overtaken appends"] }),
   calls: true,
+  executes: true,
   scans: true,
   repliesWithRange: true,
   answers: ({ reads }) => (reads === "local" ? "sessions" : "register"),
@@ -293,6 +308,7 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
         for (const txn of m.txns) node.log.append(txn);
         ctx.rules.saveTxn(node, first, ctx);
         ctx.send(from, { kind: "ack", epoch: m.epoch, index: lastIndex(node) });
+        if (m.delivered > 0) deliver(node, m.delivered, ctx);
       } else if (m.index >= node.log.end) requestMissing(node, from, ctx);
     },
     commit(node, m, from, ctx) {
@@ -353,7 +369,8 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
       if (!leads(node, m.epoch)) return;
       updateMatchIndex(node, from, m.index, ctx);
       if (node.role === "broadcasting") {
-        if (from !== node.id) ctx.send(from, { kind: "commit", epoch: node.current, index: node.delivered });
+        if (from !== node.id)
+          ctx.send(from, { kind: "commit", epoch: node.current, index: node.delivered, valueBytes: 0 });
         return;
       }
       node.answers = including(node.answers, from);

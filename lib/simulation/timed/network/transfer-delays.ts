@@ -3,7 +3,9 @@
  * match.
  *
  * Only size-dependent time counts. Propagation, fsync latency, pauses, and injected slowness do not, so
- * timeouts still detect them. A node may be waiting on a transfer between two other nodes, so all transfers
+ * timeouts still detect them. Without group commit, fsyncs count too, because they queue up like bytes.
+ *
+ * A node may be waiting on a transfer between two other nodes, so all transfers
  * count, but only up to the longest delay that the node has recently seen itself. One overloaded machine
  * therefore does not lengthen every node's timeouts.
  */

@@ -1,0 +1,75 @@
+/** The inputs and flow actions for what a log does after a commit: execute, sync, and announce it. */
+import { executionTime } from "../../core/spec/setting-values.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
+import { timeInput } from "./flow-inputs.ts";
+import { type Action, type Carried, sendAll } from "./message-flow.ts";
+
+const COMMIT_MESSAGES = ["piggybacked", "separate", "with-value"] as const;
+const COMMIT_RECORDS = ["none", "synced"] as const;
+
+export interface CommitCosts {
+  readonly cpuExecute: number;
+  readonly commitMessages: (typeof COMMIT_MESSAGES)[number];
+  readonly commitRecord: (typeof COMMIT_RECORDS)[number];
+}
+
+export const FREE_COMMITS: CommitCosts = {
+  cpuExecute: 0,
+  commitMessages: "piggybacked",
+  commitRecord: "none",
+};
+
+/** Declares the inputs of `CommitCosts`, with a protocol's defaults. */
+export const commitInputs = (
+  messages: CommitCosts["commitMessages"],
+  record: CommitCosts["commitRecord"] = "none",
+) =>
+  ({
+    cpuExecute: timeInput("t_e", "CPU time to execute a command at each replica"),
+    commitMessages: {
+      kind: "choice",
+      tex: "c_m",
+      choices: COMMIT_MESSAGES,
+      default: messages,
+      meaning: "whether commits travel with other messages, in their own, or in their own with the value",
+    },
+    commitRecord: {
+      kind: "choice",
+      tex: "c_r",
+      choices: COMMIT_RECORDS,
+      default: record,
+      meaning: "whether a commit is synced before it is announced",
+    },
+  }) as const;
+
+export const readCommitCosts = (system: SystemSpec): CommitCosts => ({
+  cpuExecute: executionTime(system),
+  commitMessages: system.settings.commitMessages as CommitCosts["commitMessages"],
+  commitRecord: system.settings.syncCommit === true ? "synced" : "none",
+});
+
+export const executing = ({ cpuExecute }: CommitCosts, commands = 1): Action[] =>
+  cpuExecute * commands > 0 ? [{ compute: cpuExecute * commands }] : [];
+
+/** Returns what a follower executes after it has voted: as many commands as it received, if commits are piggybacked. */
+export const executingEarlier = (costs: CommitCosts, commands = 1): Action[] =>
+  costs.commitMessages === "piggybacked" ? executing(costs, commands) : [];
+
+export const syncing = ({ commitRecord }: CommitCosts, record: Carried): Action[] =>
+  commitRecord === "synced" ? [{ persist: record }] : [];
+
+/**
+ * Returns the commit messages to `peers`, each of which then executes the commands and runs `does`.
+ *
+ * @param message the size of a commit with its value. Only writes have one, and only they execute at the peers.
+ */
+export function announcing(
+  costs: CommitCosts,
+  peers: readonly number[],
+  message: Carried,
+  does: (peer: number) => readonly Action[] = () => [],
+): Action[] {
+  if (costs.commitMessages === "piggybacked") return [];
+  const carried = costs.commitMessages === "with-value" ? message : { ...message, operations: 0 };
+  return sendAll(peers, carried, (peer) => [...executing(costs, message.operations), ...does(peer)]);
+}

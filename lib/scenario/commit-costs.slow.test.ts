@@ -1,0 +1,162 @@
+/** Tests the costs of commits, execution, and fsyncs in models, derived formulas, and comparisons. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { defineProtocol, models, type ScenarioSettings, scenario, study } from "../index.ts";
+import { unrepresented } from "../protocols/declarations.ts";
+import { predict } from "../study/comparison/comparison.ts";
+import { fairnessWarnings } from "../study/diagnosis/fairness.ts";
+import { defaultModels } from "./default-models.ts";
+import { splitDesign } from "./designs.ts";
+import { readSystem } from "./systems.ts";
+
+const RUN = {
+  seed: 1,
+  workers: 1,
+  runs: 5,
+  operations: 600,
+  warmUp: { rule: "fixed", operations: 100 },
+} as const;
+
+function caseOf(text: string): ReturnType<typeof readSystem> & { name: string; point: object } {
+  const { system: name = "", settings } = splitDesign(text);
+  return { ...readSystem("x", name, settings), name, point: {} };
+}
+
+/** Returns the outputs of the first default model that applies. */
+function predicted(text: string): Readonly<Record<string, number>> {
+  const one = { ...caseOf(text), point: {} };
+  const all = defaultModels([one]).map((spec) => predict(spec, one).outputs);
+  return all.find((outputs) => outputs !== null) ?? {};
+}
+
+test("the models count each cost as by hand", () => {
+  const micros = (text: string): number => Math.round(1e6 * predicted(`${text} rate=1/s`).cpuUtilisation);
+  for (const name of ["raft", "multi-paxos", "flexible-paxos", "zab", "epaxos", "mencius"]) {
+    // A request, a reply, and two or three messages per follower take 5 us each.
+    assert.equal(micros(`${name} commitMessages=separate cpuExecute=7us`), 47, name);
+    if (name !== "mencius")
+      assert.equal(micros(`${name} commitMessages=piggybacked cpuExecute=7us`), 37, name);
+    const [brief, full] = ["separate", "with-value"].map((kind) =>
+      micros(`${name} commitMessages=${kind} payload=1000B cpuPerByte=1e-8s/B`),
+    );
+    assert.equal(full - brief, 20, name);
+    const { diskUtilisation } = predicted(`${name} fsync=1ms groupCommit=false syncCommit=true rate=200/s`);
+    assert.ok(Math.abs(diskUtilisation - 0.4) < 1e-9, name);
+  }
+});
+
+test("the models agree with the simulation under these costs", async () => {
+  const costs: ScenarioSettings[] = [
+    { commitMessages: "with-value", cpuExecute: "100 us", payload: "10 kB", rate: 1500 },
+    { fsync: "1 ms", groupCommit: false, syncCommit: true, rtt: "10 ms", rate: 150 },
+  ];
+  for (const settings of costs) {
+    // Idle Mencius servers learn of each other's skips from heartbeats, and then execute in bursts.
+    const names = ["raft", "multi-paxos", "zab", "epaxos", ...("cpuExecute" in settings ? [] : ["mencius"])];
+    const logs = scenario(names, { ...settings, keys: 1e6 });
+    const result = await study(logs).run(RUN);
+    assert.ok(result.agrees(), String(result.table()));
+  }
+});
+
+test("a model that lacks a cost names it", () => {
+  const { system, workload } = caseOf("raft cpuExecute=7us fsync=1ms groupCommit=false");
+  const ignored = unrepresented(models.leaderCommitLatency, system, workload);
+  assert.ok(ignored.includes("cost of execution") && ignored.includes("one fsync per record"));
+  for (const text of ["raft commitMessages=separate", "raft syncCommit=true fsync=1ms"]) {
+    const one = caseOf(text);
+    assert.throws(
+      () => models.leaderCommitLatency.fromSystem?.(one.system, one.workload),
+      /must be .* for this model/,
+    );
+  }
+});
+
+test("derive writes the cost of execution and the fsyncs into the capacity", async () => {
+  const settings = {
+    commitMessages: "separate",
+    cpuExecute: "2 ms",
+    fsync: "1 ms",
+    groupCommit: false,
+    syncCommit: true,
+    rate: 50,
+  };
+  const { model } = await study(scenario("multi-paxos", settings)).derive({ seed: 1, workers: 1 });
+  const capacityWith = (more: string): number => {
+    const { system, workload } = caseOf(
+      `multi-paxos commitMessages=separate groupCommit=false syncCommit=true rate=1/s ${more}`,
+    );
+    assert.deepEqual(unrepresented(model, system, workload), []);
+    return Math.round(model(model.fromSystem?.(system, workload) as never).capacity);
+  };
+  assert.equal(capacityWith("cpuExecute=960us fsync=0.1ms"), 1000);
+  assert.equal(capacityWith("cpuExecute=10us fsync=2ms"), 250);
+});
+
+test("a cost without an effect is rejected, and a user's protocol can pay for execution", async () => {
+  const run = (system: Parameters<typeof scenario>[0], settings: ScenarioSettings) =>
+    (async () => study(scenario(system, settings)).run(RUN))();
+  await assert.rejects(
+    run("abd", { cpuExecute: "1 us" }),
+    /cpuExecute has no effect unless the protocol calls/,
+  );
+  await assert.rejects(run("raft", { groupCommit: false }), /groupCommit has no effect without fsync/);
+  await assert.rejects(
+    run("raft", { syncCommit: true }),
+    /syncCommit has no effect unless the nodes have a disk/,
+  );
+  await assert.rejects(
+    run("raft", { fsync: "1 ms", groupCommit: "no" as "true" }),
+    /groupCommit must be true or false/,
+  );
+  const own = defineProtocol({
+    name: "executes-twice",
+    answers: "none",
+    executes: true,
+    boot: () => ({}),
+    request(_node, operation, context) {
+      context.execute(2);
+      context.reply(operation, operation.id);
+    },
+    messages: {},
+  });
+  const { rows } = await run(own, { hardware: "ideal", cpuExecute: "1 ms", users: 1 });
+  assert.ok(Math.abs(Number(rows[0].measures.throughput?.mean) - 500) < 1);
+});
+
+test("unequal costs give one warning, and only if they decide a ranking under this load", async () => {
+  const lan = "testbed=lan fsync=none payload=16B cpuRequest=2us cpuReply=2us";
+  const warned = (shared: string, ...designs: string[]): string[] =>
+    fairnessWarnings([designs.map((design) => caseOf(`${design} ${shared}`))]).map(({ message }) => message);
+  const rivals = ["multi-paxos thrifty=true", "epaxos thrifty=true", "mencius"];
+  const [warning, ...more] = warned(`${lan} users=120`, ...rivals);
+  assert.match(warning, /differ in commitMessages, which favors multi-paxos against epaxos;/);
+  assert.deepEqual(more, []);
+  assert.deepEqual(warned(`${lan} users=120 commitMessages=separate`, ...rivals), []);
+  assert.deepEqual(warned(`${lan} rate=100/s`, ...rivals), []);
+  // Raft is slower than EPaxos even with free commits.
+  assert.deepEqual(warned("testbed=lan users=120", "raft", "epaxos"), []);
+  const disks = "testbed=lan users=120 commitMessages=separate syncCommit=true";
+  assert.match(warned(disks, "raft", "epaxos groupCommit=false")[0], /groupCommit, which favors raft/);
+  assert.match(warned(disks, "raft", "epaxos cpuExecute=40us")[0], /cpuExecute, which favors raft/);
+  const capacities = await study(scenario(["raft", "zab"], { measure: "capacity" })).run({
+    seed: 1,
+    workers: 1,
+  });
+  assert.ok(capacities.warnings.some(({ code }) => code === "unequal-costs"));
+});
+
+test("a comparison with conflicts names the variant of EPaxos", async () => {
+  const table = async (settings: ScenarioSettings): Promise<string> =>
+    String(
+      (
+        await study(scenario(["raft", "epaxos"], { testbed: "regions", rate: 20, ...settings })).run({
+          ...RUN,
+          operations: 60,
+        })
+      ).table(),
+    );
+  assert.match(await table({ conflictRate: 0.5 }), /preset=paper selects/);
+  assert.doesNotMatch(await table({ conflictRate: 0.5, preset: "paper" }), /preset=paper selects/);
+  assert.doesNotMatch(await table({}), /preset=paper selects/);
+});
