@@ -226,7 +226,13 @@ test("each kind of chart keeps, drops, or introduces a note by its code", async 
   const [intervals, ...others] = source.notes(source.rows, []).map(textOf);
   const has = (text = ""): boolean[] => after.map((caption) => caption.includes(meaningless(text)));
   assert.deepEqual(has(intervals), [true, true, false, false, false]);
-  assert.deepEqual(has(others.find((text) => text.startsWith("No steady"))), [true, true, true, false, true]);
+  assert.deepEqual(has(others.find((text) => text.startsWith("No simulated value"))), [
+    true,
+    true,
+    true,
+    false,
+    true,
+  ]);
 });
 
 test("a comparison of designs and a report do not repeat overloads and lost requests", async () => {

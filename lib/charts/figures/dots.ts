@@ -282,9 +282,21 @@ function dotOf({ symbol, color }: SeriesStyle, fill: string): object {
 /** The marker that carries a bar's tooltip. */
 const UNSEEN = { symbol: "circle", size: SIZE, color: "rgba(0,0,0,0)" };
 
-const diamond = (size: number): object => ({
-  ...{ symbol: "diamond", size, color: INK.paper },
-  line: { width: 1, color: INK.text },
+/** Marks predictions on bars that are `width` pixels wide. */
+const diamonds = (
+  predictions: readonly { readonly x: number; readonly y: number }[],
+  position: (row: number) => number,
+  width: number,
+): Partial<PlotData> => ({
+  ...{ type: "scatter", mode: "markers", showlegend: false, hoverinfo: "skip" },
+  x: predictions.map(({ y }) => y),
+  y: predictions.map(({ x }) => position(x)),
+  marker: {
+    symbol: "diamond",
+    size: Math.min(6.5, 0.6 * width),
+    color: INK.paper,
+    line: { width: 1, color: INK.text },
+  },
 });
 
 type Segment = readonly [x0: number, y0: number, x1: number, y1: number];
@@ -357,14 +369,7 @@ function tracesOf(
       ),
     },
     hasDiamonds
-      ? {
-          ...common,
-          x: predictions.map(({ y }) => y),
-          y: predictions.map(({ x: row }) => position(row)),
-          mode: "markers",
-          marker: diamond(Math.min(6.5, (0.6 * width * across) / names.length)),
-          hoverinfo: "skip",
-        }
+      ? diamonds(predictions, position, (width * across) / names.length)
       : {
           ...common,
           ...strokes(predictions.map(({ x: row, y }) => [y, position(row) - half, y, position(row) + half])),

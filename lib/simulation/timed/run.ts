@@ -250,27 +250,11 @@ export function simulateRun(
   const where = `simulate ${protocol.name}`;
   refuseUnknown(where, "option", Object.keys(options), OPTIONS);
   if (options.record !== undefined) refuseStray(where, "record", options.record, ["from", "to"]);
-  const warmUp = count(where, "warmUp", options.warmUp ?? 0, 0);
-  const measured = count(where, "operations", options.operations ?? 1000, 1);
   if (workload !== null) checkLoad(where, protocol, system, workload);
   const streams = randomStreams(options.seed);
   const history = historyOf(options);
-  const { warmUpUntil = 0, completion = null, duration, idleUntil } = options;
-  if (duration !== undefined)
-    checkNumber(where, "duration", duration, { dimension: "time", above: 0, meaning: "duration" });
+  const measuring = measuringOf(where, protocol, system, options, history);
   const entry = protocol.clientMessages ? "client" : protocol.entry;
-  const expected = longestRtt(system.network, "sites") + (protocol.stay?.(system.settings) ?? 0);
-  const measuring = {
-    warmUp,
-    warmUpUntil,
-    measured,
-    duration,
-    idleUntil,
-    expected,
-    history,
-    completion,
-    batches: options.batches?.count,
-  };
   const clients = workload === null ? null : new Clients(system, workload, entry, streams, measuring);
   const tracer = options.attribution ? new Tracer() : null;
   const retry = workload?.retry ?? null;
@@ -325,6 +309,24 @@ export function simulateRun(
   const result = resultOf(protocol, engine, clients, history, audits, tracer);
   const own = { ...result.own, ...moments.times, ...afterFaults.times };
   return { ...result, own, trace: trace(), ...measuredLoad(result.throughput) };
+}
+
+/** Validates the lengths of a run, and collects what its clients need to measure it. */
+function measuringOf(
+  where: string,
+  protocol: AnyProtocol,
+  system: SystemSpec,
+  options: SimulateOptions,
+  history: HistoryRecorder | null,
+): ConstructorParameters<typeof Clients>[4] {
+  const warmUp = count(where, "warmUp", options.warmUp ?? 0, 0);
+  const measured = count(where, "operations", options.operations ?? 1000, 1);
+  const { warmUpUntil = 0, completion = null, duration, idleUntil } = options;
+  if (duration !== undefined)
+    checkNumber(where, "duration", duration, { dimension: "time", above: 0, meaning: "duration" });
+  const expected = longestRtt(system.network, "sites") + (protocol.stay?.(system.settings) ?? 0);
+  const batches = options.batches?.count;
+  return { warmUp, warmUpUntil, measured, duration, idleUntil, expected, history, completion, batches };
 }
 
 function historyOf({ history = "stream", sink = checkRowTimes }: SimulateOptions): HistoryRecorder | null {

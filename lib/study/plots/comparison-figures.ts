@@ -210,21 +210,9 @@ export function comparisonPlot(result: ResultData, options: ComparisonPlotOption
     : isDefault
       ? "the model"
       : `“${modelTitle(result, model)}”`;
-  const unmodeled = result.rows.filter(({ state }) => hasMeans(state)).length - points.length;
   const notes = [
     "Errors are those of the simulation relative to the model",
-    ...notesOn(
-      "unsteady",
-      unsteadyNotes(
-        result.rows,
-        (row) => found.some((one) => one.row === row),
-        ({ point }) => pointLabel(result.study, point, varying),
-      ),
-    ),
-    ...notesOn(
-      "unsteady",
-      unmodeled > 0 ? [`No prediction at ${unmodeled} of ${result.rows.length} points`] : [],
-    ),
+    ...notesOn("unsteady", missingPointNotes(result, compared)),
     ...ignoredSettingNotes(all.map(({ row, comparison }) => [row, comparison.model])),
   ];
   const title = studyTitle(result, `${subject} versus simulation`);
@@ -237,6 +225,17 @@ export function comparisonPlot(result: ResultData, options: ComparisonPlotOption
   const scale = scaleOf(points.flatMap((point) => [point.simulated, point.predicted]));
   const view = options.view ?? (hasErrors && points.length <= MAX_ROWS.other ? "error" : "scatter");
   return comparisonFigure({ ...text, quantity: { name, dimension, scale }, points, tolerance, view });
+}
+
+/** Says which points a comparison lacks, because they have no steady state or no prediction. */
+function missingPointNotes({ rows, study }: ResultData, compared: readonly ComparedRow[]): string[] {
+  const varying = varyingParameters(rows);
+  const isDrawn = (row: StudyRow): boolean => compared.some(([one]) => one === row);
+  const unmodeled = rows.filter(({ state }) => hasMeans(state)).length - compared.length;
+  return [
+    ...unsteadyNotes(rows, isDrawn, ({ point }) => pointLabel(study, point, varying)),
+    ...(unmodeled > 0 ? [`No prediction at ${unmodeled} of ${rows.length} points`] : []),
+  ];
 }
 
 /** Arranges the errors as lines over the numeric parameter with the most values. Returns undefined if rows suit them better. */

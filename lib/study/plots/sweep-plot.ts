@@ -109,6 +109,11 @@ function titleOfX({ x, rows }: SweepContext, name: string): string {
   return x === "system" && protocol && more.length === 0 ? `variant of ${protocolTitle(protocol)}` : name;
 }
 
+function levelNote(method: readonly Note[]): string | undefined {
+  const intervals = method.find(({ code }) => code === "intervals");
+  return intervals?.brief ?? intervals?.text;
+}
+
 const TRANSIENT = "the chart includes points without a steady state, whose values depend on the run length";
 
 /** Draws a line chart, one line chart per panel, or bars if the x parameter is not numeric. */
@@ -120,15 +125,13 @@ export function sweepPlot(
 ): Chart {
   const source = options?.baseline === undefined ? given : relativeTo(where, given, options.baseline);
   const context = contextOf(where, source, options, derived);
-  const { rows, x, metrics, categories, xScale } = context;
+  const { rows, x, metrics, categories, xScale, warned, warnings } = context;
   const groups = groupRows([...rows, ...context.measured], context.panels);
   const titles = groups.map(([{ point }]) => pointLabel(source, point, context.panels));
   const lines = groups.map((group) => linesOf(context, group));
   const heights = heightsOf(lines.flat());
   if (heights.length === 0 && !lines.flat().some(({ input }) => input.model?.length))
-    throw new UsageError(
-      `${where}: ${metrics[0].key} must have a value for at least 1 point, got none${/^p\d/.test(metrics[0].statistic) ? "; a percentile needs a steady state and enough operations per run" : ""}`,
-    );
+    throw noValues(where, metrics[0]);
   const y = metricAxis(context, heights, lines.flat().length);
   const panels = lines.map((own) => panelOf(own, y.scale, options));
   const xAxis = derived?.axis ?? { name: parameterTitle(x), dimension: source.unitOf(x) };
@@ -137,7 +140,6 @@ export function sweepPlot(
   const percent = derived ? {} : inPercent(x, swept, options, "x");
   const along = { ...axisUnit(xAxis.dimension ?? "one", xScale, drawn, swept), ...percent };
   const method = methodNotes(context);
-  const intervals = method.find(({ code }) => code === "intervals");
   const stars = context.measured.flatMap((row) => metrics.flatMap(({ key }) => row.estimate(key) ?? []));
   const models = lines.flatMap((own, i) => modelLines(own, titles[i]));
   const notes = [
@@ -152,14 +154,14 @@ export function sweepPlot(
     (name) => name !== x && !context.series.includes(name),
   );
   const plotted = metrics.map(({ key }) => given.metric(where, key));
-  const isCircled = categories === null && context.warned.size > 0;
-  const shown = { quantity, rows, notes, parameters, plotted, warnings: context.warnings, isCircled };
+  const isCircled = categories === null && warned.size > 0;
+  const shown = { quantity, rows, notes, parameters, plotted, warnings, isCircled };
   const heading = legendParameter(context);
   const common = {
     ...textOf(source, options, shown),
     ...stableColors(where, source, context.series, options),
     level: percentOf(source),
-    [LEVEL_NOTE]: intervals?.brief ?? intervals?.text,
+    [LEVEL_NOTE]: levelNote(method),
     [BARS_NOTE]: options.whisker && `Whiskers: ${options.whisker}`,
     ...(heading && { seriesName: parameterSymbol(heading) }),
   };
@@ -185,6 +187,11 @@ export function sweepPlot(
       .filter(({ series }) => series.length > 0),
   });
 }
+
+const noValues = (where: string, { key, statistic }: PlotMetric): UsageError =>
+  new UsageError(
+    `${where}: ${key} must have a value for at least 1 point, got none${/^p\d/.test(statistic) ? "; a percentile needs a steady state and enough operations per run" : ""}`,
+  );
 
 /** Returns the values that decide the scale of the y axis. Compared models count only if nothing else does. */
 function heightsOf(lines: readonly Line[]): number[] {

@@ -84,7 +84,12 @@ export function inOrderOfWork<Plan extends Parameters<typeof costOf>[0] & { read
 function progressOf(
   plans: readonly PointPlan[],
   schedule: Schedule,
-): { meter: ProgressMeter; listener: ReturnType<typeof progressListener>; ahead: Forecast } {
+): {
+  meter: ProgressMeter;
+  listener: ReturnType<typeof progressListener>;
+  ahead: Forecast;
+  report(row: StudyRow): void;
+} {
   const { name, settings, measures } = schedule;
   const meter = new ProgressMeter(plans, settings.minReplications, measures[0]);
   const listener = progressListener(name, schedule.options);
@@ -99,7 +104,12 @@ function progressOf(
     return (hasOpenLengths(settings) ? shortPlan(plan, measures, settings.quantiles) : null) ?? plan;
   };
   const ahead = forecast(schedule.executor, { name, announce, plans, settings, shortest });
-  return { meter, listener, ahead };
+  const report = (row: StudyRow): void => {
+    const { study, options } = schedule;
+    if (study && options.onProgress && plans.length > 1)
+      listener.update({ ...meter.report(), finished: finishedText(study, measures[0], row) });
+  };
+  return { meter, listener, ahead, report };
 }
 
 /** Returns a function that builds each outcome's row once. */
@@ -138,7 +148,7 @@ async function runAllPoints(
   if (signal?.aborted) abort();
   signal?.addEventListener("abort", abort, { once: true });
   const rows = new Array<StudyRow | undefined>(plans.length);
-  const { meter, listener, ahead } = progressOf(plans, schedule);
+  const { meter, listener, ahead, report } = progressOf(plans, schedule);
   const rowOf = rowMaker(schedule);
   const context: RunContext = {
     settings,
@@ -171,9 +181,7 @@ async function runAllPoints(
     rows[plan.index] = rowOf(outcome);
     preview?.add(rowOf(outcome));
     meter.ended(outcome.plan, (outcome.wholes ?? outcome.replications).length);
-    const { study, measures, options } = schedule;
-    if (study && options.onProgress && plans.length > 1)
-      listener.update({ ...meter.report(), finished: finishedText(study, measures[0], rowOf(outcome)) });
+    report(rowOf(outcome));
   };
   const fail = (error: unknown): never => {
     stop.abort(error);
