@@ -215,14 +215,15 @@ export function injectParameters(
   given: Readonly<Record<string, ParameterValue>>,
   path: string,
 ): ParameterisedNotebook {
+  const declaring = taggedCell(notebook, PARAMETERS_TAG, path);
   // Reading the declarations loads the compiler.
-  const declared = Object.keys(given).length === 0 ? [] : declaredParameters(notebook, path);
+  const declared = Object.keys(given).length === 0 ? [] : declaredIn(declaring);
   const values: Record<string, ParameterValue> = {};
   const lines: string[] = [];
   for (const [name, value] of Object.entries(given)) {
     const parameter = declared.find((p) => p.name === name);
     if (parameter === undefined) {
-      if (taggedCell(notebook, PARAMETERS_TAG, path) === undefined)
+      if (declaring === undefined)
         throw new UsageError(
           `${path}: cannot set parameter ${name}, because no cell is tagged "${PARAMETERS_TAG}"`,
         );

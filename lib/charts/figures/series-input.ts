@@ -211,7 +211,7 @@ export function isCovered({ simulated, model, modelGaps }: SeriesLine): boolean 
     const around = { left: -100, top: -100, width: 200, height: 200 };
     return clipLine(around, scaled).some(Boolean);
   });
-  return passed.length >= (2 / 3) * simulated.length;
+  return passed.length >= 0.75 * simulated.length;
 }
 
 /** Collects all x and y values that the panels' axes must cover, in SI units. */

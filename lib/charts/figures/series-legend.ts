@@ -104,12 +104,19 @@ export interface MarkWords {
   readonly form: "lines" | "dots" | "bars";
 }
 
-/** Whether diamonds mark the predictions. A tick would look like a bar's outline, but only ticks tell models apart. */
+/** Number of bars in a column up to which each is wide enough for a marker. */
+const MAX_WIDE_BARS = 20;
+
+/** Whether diamonds mark the predictions. A tick would look like a bar's outline, but only ticks tell models apart and fit thin bars. */
 export const hasDiamonds = (
   form: MarkWords["form"],
   lines: readonly SeriesLine[],
   styling: Styling,
-): boolean => form === "bars" && styling.extraDashes.size === 0 && lines.every(hasPoints);
+): boolean =>
+  form === "bars" &&
+  styling.extraDashes.size === 0 &&
+  lines.every(hasPoints) &&
+  lines.flatMap(({ simulated }) => simulated).length <= MAX_WIDE_BARS;
 
 const FILL_WORDS = {
   markers: ["Filled", "Open", "Open with a dot"],

@@ -278,7 +278,7 @@ function simulatedTrace(line: SeriesLine, axes: PanelAxes, styling: Styling, ran
       marker: markerOf(
         `${style.symbol}${fill}`,
         style.color,
-        (line.simulated.length < CROWDED ? 6.5 : 3) + 4 * rank,
+        (line.simulated.length < CROWDED ? 6 : 3) + 4 * rank,
       ),
     } as Data,
   ];

@@ -171,7 +171,10 @@ test("the legend has only the series, and the subtitle explains the marks", () =
     .filter((trace) => trace.showlegend)
     .map((trace) => trace.name);
   assert.deepEqual(names, ["payload = 1 KiB", "payload = 100 KiB", "payload = 1 MiB"]);
-  assert.match(subtitleOf(payloadFigure()), /Points: simulation\. Thick lines: model\. Error bars: 95% CI\./);
+  assert.match(
+    subtitleOf(payloadFigure()),
+    /Points: simulation\. Thick lines: model\. Thin lines join points\. Error bars: 95% CI\./,
+  );
 });
 
 test("series are labeled at their lines, unless the labels would collide or the user asks for the legend", () => {

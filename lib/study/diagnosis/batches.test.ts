@@ -41,3 +41,10 @@ test("a drift leaves a run unsettled, and a correlation does if longer runs can 
     ["unsettled", undefined, undefined],
   );
 });
+
+test("a first batch far from the others still belongs to the warm-up", () => {
+  const withSpike = (at: number) => (size: number) =>
+    unsettledBatches(batched((part) => (part === at ? 1 + 8 * size : 1)));
+  startsAt(0.05, withSpike(0));
+  assert.equal(withSpike(40)(1), null);
+});

@@ -15,6 +15,8 @@ const MAX_CORRELATION = 0.5;
  * confidence interval guards one run's slope, so an overload needs over four times that.
  */
 const CERTAIN_SLOPE = 7;
+/** Distance from the other batches, in their standard deviations, at which the first one is an outlier. */
+const OUTLIER = 6;
 /** Spread of the batch means, as a fraction of the requested precision, below which longer runs would not pay. */
 const NEGLIGIBLE_SPREAD = 0.1;
 
@@ -51,9 +53,19 @@ export function growthOverBatches({ wholes, workload: { arrivals } }: Runs): str
     : null;
 }
 
+/** Whether the first batch lies so far from the others that it still belongs to the warm-up, as while a cache fills. */
+function startsOff({ batches = [] }: Replication, precision: number): boolean {
+  const [first, ...others] = batches.map(({ latencies }) => latencies.clientLatency.moments.mean);
+  if (others.length < 2) return false;
+  const { mean, standardDeviation } = Moments.of(others);
+  return Math.abs(first - mean) > Math.max(OUTLIER * standardDeviation, precision * mean);
+}
+
 /** Checks for a drift over the batches, and for correlated batches that longer runs would separate. */
 export function unsettledBatches(runs: Runs): Steadiness | null {
   const { wholes, replications, precision, canLengthen } = runs;
+  if (wholes?.some((run) => startsOff(run, precision)))
+    return unsettled("the first batch differs from the others");
   if (wholes === undefined || !areCorrelated(runs)) return null;
   const means = Moments.of(replications.map(({ latencies }) => latencies.clientLatency.moments.mean));
   const drift = growthOf(wholes) / 2 / means.mean;

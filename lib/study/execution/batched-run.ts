@@ -25,6 +25,7 @@ export async function runInBatches(
   const { precision, level } = context.settings;
   const warmUp = plan.warmUp ?? (await findWarmUp(plan, context));
   const wholes: Replication[] = [];
+  context.begins?.(plan, count);
   const reached = await runRound(plan, context, { first: 0, count, warmUp }, wholes);
   const limit = reached ?? (wholes.every(({ batches }) => batches) ? null : STOPPED);
   const replications = limit === null ? wholes.flatMap(({ batches = [] }) => batches) : [];

@@ -63,6 +63,8 @@ export interface RunContext {
    * runs.
    */
   readonly looked: (plan: PointPlan, relative: number, expected: number) => void;
+  /** Called before runs with batches begin. Their length may differ from the planned one. */
+  readonly begins?: (plan: PointPlan, runs: number) => void;
   /**
    * Custom stopping rule, called after each round. Returns true if the runs so far are conclusive, regardless
    * of their precision. It must depend only on its arguments, so that results are the same for any number of
@@ -166,9 +168,16 @@ async function runBatchesAtLength(
   return outcome.diagnosis.state === "unsettled" && canLengthen ? null : outcome;
 }
 
-/** A repeating schedule starts without a warm-up, and then gets one period. */
-const longerWarmUp = ({ workload: { arrivals }, operations }: PointPlan, warmUp: number): number =>
-  warmUp === 0 && arrivals.process === "schedule" && arrivals.every !== null ? operations : warmUp * LENGTHEN;
+/**
+ * A repeating schedule starts without a warm-up, and then gets one period. A run with batches warms up only once, so it
+ * can afford more than one batch for that.
+ */
+function longerWarmUp({ workload: { arrivals }, operations, batches }: PointPlan, warmUp: number): number {
+  if (batches) return Math.max(warmUp * LENGTHEN, Math.ceil(operations / 2));
+  return warmUp === 0 && arrivals.process === "schedule" && arrivals.every !== null
+    ? operations
+    : warmUp * LENGTHEN;
+}
 
 /** Adds runs until there are `count` of them, and diagnoses them. */
 async function runUpTo(

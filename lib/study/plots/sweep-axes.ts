@@ -1,6 +1,6 @@
 /** Chooses the scales and units of a sweep's axes. */
 import type { AxisInput } from "../../charts/axis.ts";
-import { isFraction, scaleOf } from "./figure-text.ts";
+import { isFraction, protocolTitle, scaleOf } from "./figure-text.ts";
 import { axisTitle } from "./sweep-legend.ts";
 import type { SweepPlotOptions } from "./sweep-options.ts";
 import type { SweepContext } from "./sweep-plot.ts";
@@ -34,4 +34,13 @@ export function metricAxis(
     ...(isPlain && inPercent(metrics[0].key, heights, options, "y")),
     ...(options.yUnit && { unit: options.yUnit }),
   };
+}
+
+/** The parameters of a scenario whose values need no axis title, unlike those of its settings. */
+export const SELF_EXPLANATORY = ["system", "design", "site", "kind", "tag"];
+
+/** Names the x parameter in a title. Several setups of one protocol are its variants. */
+export function titleOfX({ x, rows }: SweepContext, name: string): string {
+  const [protocol, ...more] = new Set(rows.map(({ study }) => study?.row.system.protocol));
+  return x === "system" && protocol && more.length === 0 ? `variant of ${protocolTitle(protocol)}` : name;
 }

@@ -27,15 +27,7 @@ import {
   modelNotes,
   starNotes,
 } from "./figure-notes.ts";
-import {
-  axisName,
-  parameterSymbol,
-  parameterTitle,
-  pointLabel,
-  protocolTitle,
-  scaleOf,
-  valueLabel,
-} from "./figure-text.ts";
+import { axisName, parameterSymbol, parameterTitle, pointLabel, scaleOf, valueLabel } from "./figure-text.ts";
 import { curveOf, denseSamples, type Sample } from "./model-curve.ts";
 import { type Rival, rivalsOf, rowsFor } from "./rival-models.ts";
 import {
@@ -52,7 +44,7 @@ import {
   varyingIn,
   warnedRows,
 } from "./source.ts";
-import { inPercent, metricAxis } from "./sweep-axes.ts";
+import { inPercent, metricAxis, SELF_EXPLANATORY, titleOfX } from "./sweep-axes.ts";
 import { metricLabel, stableColors } from "./sweep-legend.ts";
 import { chooseSweep, type SweepChoice, type SweepPlotOptions } from "./sweep-options.ts";
 import { estimatePoint, overloadsOf, whiskerOf } from "./sweep-points.ts";
@@ -99,15 +91,6 @@ const suitsBars = ({ scale }: AxisInput, categories: number, series: readonly Se
   scale === "linear" &&
   categories * series.length <= MAX_BARS &&
   series.some(({ simulated }) => simulated?.length);
-
-/** The parameters of a scenario whose values need no axis title, unlike those of its settings. */
-const SELF_EXPLANATORY = ["system", "design", "site", "kind", "tag"];
-
-/** Names the x parameter in a title. Several setups of one protocol are its variants. */
-function titleOfX({ x, rows }: SweepContext, name: string): string {
-  const [protocol, ...more] = new Set(rows.map(({ study }) => study?.row.system.protocol));
-  return x === "system" && protocol && more.length === 0 ? `variant of ${protocolTitle(protocol)}` : name;
-}
 
 function levelNote(method: readonly Note[]): string | undefined {
   const intervals = method.find(({ code }) => code === "intervals");

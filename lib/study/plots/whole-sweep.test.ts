@@ -100,8 +100,8 @@ test("a single point is drawn with its model", async () => {
     .sweep({ rate: [100] })
     .compareWith(mm1, AS_FAST)
     .run(SHORT);
-  assert.match(staticSvg(single.plot()), /Ticks: model/);
-  assert.doesNotMatch(staticSvg(single.plot({ models: false })), /Ticks: model/);
+  assert.match(staticSvg(single.plot()), /Diamonds: model/);
+  assert.doesNotMatch(staticSvg(single.plot({ models: false })), /Diamonds: model/);
 });
 
 test("a dot plot that cannot tell points apart does not suggest panels", () => {

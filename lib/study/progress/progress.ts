@@ -98,6 +98,12 @@ export class ProgressMeter {
     this.current = { point: plan.key, label, measure: this.measure, precision };
   }
 
+  /** Expects other runs than before. The work that was expected so far has been spent. */
+  restarted(plan: PointPlan, replications: number): void {
+    this.knownWork += this.expected.get(plan.index)?.work ?? 0;
+    this.expect(plan, replications);
+  }
+
   ended(plan: PointPlan, replications: number): void {
     this.pointsDone++;
     this.expect(plan, replications);

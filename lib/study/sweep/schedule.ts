@@ -159,6 +159,7 @@ async function runAllPoints(
     signal: stop.signal,
     idle: new IdleMachines(plans, schedule.defaultMachines),
     isDecided: (outcome) => rowOf(outcome).comparisons.every(({ verdict }) => verdict !== "undecided"),
+    begins: (plan, runs) => meter.restarted(plan, runs),
     finished: (_plan, operations, replications) => {
       meter.finished(operations, replications);
       listener.update(meter.report());

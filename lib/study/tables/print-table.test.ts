@@ -46,7 +46,7 @@ test("the default layout has unique headings in words, and a model only where it
   assert.deepEqual(rows[5], ["Slow", "700", "unstable", "–", "–"]);
   assert.match(
     noteOf(result.table()),
-    /^Estimates with 95% confidence intervals from 5 simulated runs\. .*Model for Fast: [^\n]* within 20% in \d of 3 cases.*Unstable: no steady state exists\.$/,
+    /^Estimates with 95% confidence intervals from 5 simulated runs\. .*Model for Fast: [^\n]* within 20% in \d of 3 cases.*Unstable: the backlog grows without bound\.$/,
   );
   assert.doesNotMatch(result.table().latex().replace(/^%.*/gm, ""), /mm1|commitLatency|none seen/);
 });
