@@ -3,7 +3,13 @@ import { type PreparedCell, prepareCell } from "./cell-source.ts";
 import { CompiledCells } from "./compiled-cells.ts";
 import { CellHints, type Lookups } from "./hints.ts";
 import type { TslabParts } from "./tslab-parts.ts";
-import { checkedCell, forgetChangedInputs, skipTypes, startReadingDocumentation } from "./typescript.ts";
+import {
+  checkedCell,
+  forgetChangedInputs,
+  skipTypes,
+  startReadingDocumentation,
+  untypedDeclarations,
+} from "./typescript.ts";
 
 type Converter = import("tslab/dist/converter.js").Converter;
 type ConvertResult = import("tslab/dist/converter.js").ConvertResult;
@@ -98,7 +104,11 @@ export class CellCompiler {
     const diagnostics = [...converted.diagnostics, ...(advice?.emptySelections() ?? [])];
     if (diagnostics.length > 0)
       return { cell, result: { diagnostics }, hints: advice?.forErrors(diagnostics) ?? [] };
-    const result = cell.awaitsAtTop ? { ...converted, hasToplevelAwait: true } : converted;
+    const result = {
+      ...converted,
+      ...(cell.awaitsAtTop && { hasToplevelAwait: true }),
+      ...(this.#mode !== "" && { declOutput: declarations + untypedDeclarations() }),
+    };
     if (!cell.importsFiles) this.#cache.keep(this.#mode + declarations, text, { prepared: cell, result });
     return { cell, result };
   }

@@ -249,6 +249,12 @@ export function checkedCell(): CheckedCell | undefined {
   return { file, checker: program.getTypeChecker(), start: file.text.indexOf("\n") + 1, hasSyntaxErrors };
 }
 
+/** Declares the names of the last cell without types. The compiler emits no declarations for types that it cannot resolve. */
+export function untypedDeclarations(): string {
+  const { locals } = (checkedCell()?.file ?? {}) as { readonly locals?: ReadonlyMap<string, unknown> };
+  return [...(locals?.keys() ?? [])].map((name) => `declare var ${name}: any;\n`).join("");
+}
+
 /** Intercepts the builder that tslab receives, so that it lists no file on disk as a dependency. */
 function withCellsOnly(host: WatchHost): WatchHost {
   let callback: AfterProgramCreate | undefined;
