@@ -103,6 +103,8 @@ const UNREACHABLE_PRECISION = 1e-9;
 
 /** Factor by which runs are lengthened if they prove too short and the user did not set their length. */
 export const LENGTHEN = 4;
+/** That factor for runs with batches, which cannot make up for their length by their number. */
+const LENGTHEN_BATCHES = 8;
 /**
  * Number of times that runs may be lengthened. Runs of systems with many queues may be lengthened more often.
  */
@@ -147,25 +149,32 @@ export async function runPoint(planned: PointPlan, context: RunContext): Promise
     const isCheap = costFactorOf(plan.system, current.operations) < LENGTHEN;
     const canLengthen = !hasFixedLength(settings) && longer < maxLengthenings(plan) && isCheap;
     const outcome = await (plan.batches
-      ? runBatchesAtLength(current, context, canLengthen)
+      ? runBatchesAtLength(current, context, longer > 0, canLengthen)
       : runAtLength(current, context, LENGTHEN ** longer, canLengthen, begun.splice(0)));
     if (outcome !== null) return outcome;
     const warmUp =
       settings.warmUp === null && current.warmUp !== null
         ? longerWarmUp(current, current.warmUp)
         : plan.warmUp;
-    current = { ...lengthened(current, LENGTHEN), warmUp };
+    current = { ...lengthened(current, plan.batches ? LENGTHEN_BATCHES : LENGTHEN), warmUp };
   }
 }
 
-/** Like `runAtLength`, for a fixed number of runs with batches. */
+/**
+ * Like `runAtLength`, for a fixed number of runs with batches. A point that needed longer runs has rare episodes of
+ * congestion. Its batches can agree by chance, so they must also reach the precision.
+ */
 async function runBatchesAtLength(
   plan: PointPlan,
   context: RunContext,
+  isLengthened: boolean,
   canLengthen: boolean,
 ): Promise<PointOutcome | null> {
   const outcome = await runInBatches(plan, context, context.settings.minReplications, canLengthen);
-  return outcome.diagnosis.state === "unsettled" && canLengthen ? null : outcome;
+  const { state } = outcome.diagnosis;
+  const isTooShort =
+    state === "unsettled" || (state === "steady" && isLengthened && !outcome.precisionReached);
+  return isTooShort && canLengthen ? null : outcome;
 }
 
 /**
@@ -173,7 +182,7 @@ async function runBatchesAtLength(
  * can afford more than one batch for that.
  */
 function longerWarmUp({ workload: { arrivals }, operations, batches }: PointPlan, warmUp: number): number {
-  if (batches) return Math.max(warmUp * LENGTHEN, Math.ceil(operations / 2));
+  if (batches) return Math.max(warmUp * LENGTHEN, operations);
   return warmUp === 0 && arrivals.process === "schedule" && arrivals.every !== null
     ? operations
     : warmUp * LENGTHEN;
