@@ -47,8 +47,9 @@ const EVERYTHING: SystemSpec = {
     requestDelay: 1e-3,
     stalls: "1 ms every 1 s",
     cores: 2,
+    execute: 1e-6,
   }),
-  disk: disk.fsync(lognormal({ p50: 0.001, p99: 0.006 }), { bandwidth: 1e9 }),
+  disk: disk.fsync(lognormal({ p50: 0.001, p99: 0.006 }), { bandwidth: 1e9, groupCommit: false }),
 };
 const all = { id: "all", ignores: FEATURES };
 
@@ -161,8 +162,10 @@ test("unrepresented reports ignored and never-represented features, and rejects 
     "slow start",
     "packet loss",
     "slowly varying delays",
+    "cost of execution",
     "stalls",
     "unequal machines",
+    "one fsync per record",
   ]);
   assert.throws(() => unrepresented({ id: "m", ignores: ["disks" as never] }, PLAIN, workload.poisson(1)), {
     name: "UsageError",

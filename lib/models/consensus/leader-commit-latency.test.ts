@@ -380,7 +380,7 @@ test("bad input gives the exact message", () => {
     [{ links: two, arrivalRate: 1, storage: {} }, ""],
     [
       { links: two, arrivalRate: 1, storage: { fsync: 1, disk: 1 } },
-      'leaderCommitLatency: storage: unknown field "disk" (known: fsync, bandwidth; did you mean fsync?)',
+      'leaderCommitLatency: storage: unknown field "disk" (known: fsync, bandwidth, groupCommit; did you mean fsync?)',
     ],
   ];
   for (const [given, message] of cases) {

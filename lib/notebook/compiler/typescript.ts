@@ -252,7 +252,7 @@ export function checkedCell(): CheckedCell | undefined {
 /** Declares the names of the last cell without types. The compiler emits no declarations for types that it cannot resolve. */
 export function untypedDeclarations(): string {
   const { locals } = (checkedCell()?.file ?? {}) as { readonly locals?: ReadonlyMap<string, unknown> };
-  return [...(locals?.keys() ?? [])].map((name) => `declare var ${name}: any;\n`).join("");
+  return [...(locals?.keys() ?? [])].map((name) => `declare var ${name};\n`).join("");
 }
 
 /** Intercepts the builder that tslab receives, so that it lists no file on disk as a dependency. */

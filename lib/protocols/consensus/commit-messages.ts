@@ -9,6 +9,9 @@
  */
 import type { NodeId } from "../../simulation/protocol.ts";
 
+/** Like `NoInfer`, which older compilers lack. */
+type NotInferred<T> = [T][T extends unknown ? 0 : never];
+
 export const commitMessagesSetting = {
   kind: "choice",
   choices: ["piggybacked", "separate", "with-value"],
@@ -79,8 +82,8 @@ export function broadcastWithCommits<Commit, const Message extends object>(
   ctx: {
     readonly self: NodeId;
     readonly nodes: number;
-    send(to: NodeId, message: NoInfer<Message>): void;
-    broadcast(message: NoInfer<Message>): void;
+    send(to: NodeId, message: NotInferred<Message>): void;
+    broadcast(message: NotInferred<Message>): void;
   },
 ): void {
   if (waiting.size === 0) ctx.broadcast(message);

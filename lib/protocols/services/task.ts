@@ -8,7 +8,7 @@ import type { Slots } from "./slots.ts";
 
 /** The kinds of delay that a request's latency is broken down into at each service. */
 export const KINDS = ["waiting", "work", "pool", "retries", "network"] as const;
-export const [WAITING, WORK, POOL, RETRIES, NETWORK] = KINDS.keys();
+export const [WAITING, WORK, POOL, RETRIES, NETWORK] = [...KINDS.keys()];
 
 /** The position to which a task returns when a nested list of steps ends. */
 export interface Frame {

@@ -207,7 +207,7 @@ export function comparisonPlot(result: ResultData, options: ComparisonPlotOption
   // The method names a default model, whose title may mention another metric than the axis.
   const subject = isJoint
     ? "each system's model"
-    : isDefault
+    : isDefault && result.study.compared.length === 1
       ? "the model"
       : `“${modelTitle(result, model)}”`;
   const notes = [

@@ -10,6 +10,9 @@ export function protocolTitle(name: string): string {
   if (title === undefined) return name;
   const words = name.replace(/[^\w-]/g, "\\$&").replaceAll("-", "[- ]?");
   const [found = name] = new RegExp(`\\b${words}`, "i").exec(title) ?? [];
+  // A name may be short for a word of the title, as `postgres` is for PostgreSQL.
+  const [word = ""] = /^\w*/.exec(title) ?? [];
+  if (word.startsWith(found) && /[A-Z]$/.test(found)) return word;
   if (title.startsWith(found) || /[A-Z]/.test(found)) return found;
   if (!protocolIndex.has(name) && !productIndex.has(name)) return name;
   const spelled = name.replace(/\b(?:crdt|llm)\b/, (word) => word.toUpperCase()).replaceAll("-", " ");
