@@ -24,6 +24,8 @@ export const REPLACED: Readonly<Record<string, string>> = {
   "scenario/files": "lab/explore/page-files",
   "formula/mathjs": "lab/explore/page-mathjs",
   "products/config/readers": "lab/explore/page-readers",
+  "study/derive-study": "lab/explore/page-derive",
+  "study/place-study": "lab/explore/page-derive",
 };
 
 /** Pages forbid `eval`, so their models are compiled ahead of time. */
