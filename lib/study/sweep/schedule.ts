@@ -140,7 +140,7 @@ async function runAllPoints(
   schedule: Schedule,
   preview?: Preview,
 ): Promise<Scheduled> {
-  const { name, settings } = schedule;
+  const { name, settings, study } = schedule;
   const signal = stopSignal(schedule.options.signal);
   const stop = new AbortController();
   allowManyListeners(stop.signal);
@@ -165,7 +165,6 @@ async function runAllPoints(
       listener.update(meter.report());
     },
     looked: (plan, precision, expected) => {
-      const { study } = schedule;
       meter.checked(plan, precision, expected, study && pointText({ study }, plan.point));
       ahead.looked(plan.key, precision);
     },
