@@ -139,7 +139,9 @@ export function unsteadyNotes(
     const clauses = Object.entries(STATE_CAUSES).flatMap(([state, cause]) => {
       const labels = rows.filter((row) => row.state === state && isDrawn(row) === drawn).map(labelOf);
       if (labels.length === 0) return [];
-      return labels[0] === "" ? `, because ${cause}` : ` at ${pointList(labels, rows.length)}, where ${cause}`;
+      return labels[0] === ""
+        ? `, because ${cause}`
+        : ` at ${pointList(labels, rows.length)}, where ${cause}`;
     });
     const start = drawn ? "No steady state" : "No simulated value";
     return clauses.length === 0 ? [] : start + clauses.join(", or");
