@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { readSystem } from "../../scenario/systems.ts";
 import { areCorrelated, growthOverBatches, unsettledBatches } from "./batches.ts";
 import { CLOSED, run, runs, startsAt } from "./runs.fixture.ts";
+import { setupWarnings } from "./setup.ts";
 import type { Runs } from "./state.ts";
 
 /** Builds a run of 10,000 requests at 100/s, given the latency of each of its 80 parts. */
@@ -47,4 +49,21 @@ test("a first batch far from the others still belongs to the warm-up", () => {
     unsettledBatches(batched((part) => (part === at ? 1 + 8 * size : 1)));
   startsAt(0.05, withSpike(0));
   assert.equal(withSpike(40)(1), null);
+});
+
+test("batches get a warning only in systems whose coverage is unknown", () => {
+  const warns = (name: string, isBatched: boolean, ...settings: string[]): boolean => {
+    const { system, workload } = readSystem("x", name, settings);
+    const given = isBatched ? batched(() => 1, { system, workload }) : runs({}, { system, workload });
+    return setupWarnings(given).some(({ code }) => code === "few-runs");
+  };
+  assert.deepEqual(
+    [
+      warns("dynamo-store", true),
+      warns("dynamo-store", false),
+      warns("raft", true),
+      warns("dynamo-store", true, "nodes=1", "replicas=1", "read=1", "write=1"),
+    ],
+    [true, false, false, false],
+  );
 });

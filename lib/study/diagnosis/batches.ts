@@ -2,7 +2,9 @@
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import { Moments } from "../../statistics/moments.ts";
+import { hasFixedDemand } from "../capacity/demand-law.ts";
 import type { Replication } from "../estimation/task.ts";
+import { MIN_RUNS } from "../planning/options.ts";
 import { percent, type Runs, type Steadiness, unsettled } from "./state.ts";
 
 /**
@@ -81,3 +83,14 @@ export const CORRELATED_BATCHES: Warning = {
   message:
     "the run is too short for independent batches, so the confidence intervals may be too narrow; measure more operations, or leave out runs",
 };
+
+/**
+ * Warns that batches cannot show how much independent runs differ. It exempts single nodes and replicated logs with a
+ * fixed demand, for which the coverage of the intervals was measured.
+ */
+export function variationBetweenRuns({ wholes, system, workload }: Runs): Warning[] {
+  if (wholes === undefined || system.network.placement.length === 1 || hasFixedDemand(system, workload))
+    return [];
+  const message = `with fewer than ${MIN_RUNS} runs, the intervals may be several times too narrow, because they omit differences between runs; set runs to at least ${MIN_RUNS}`;
+  return [{ kind: "assumption", code: "few-runs", message }];
+}

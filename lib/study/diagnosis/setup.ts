@@ -14,6 +14,7 @@ import { idleSettings } from "../../protocols/idle-settings.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { replySemanticsOf } from "../../simulation/protocol.ts";
 import { metricTitle } from "../metrics/metrics.ts";
+import { variationBetweenRuns } from "./batches.ts";
 import { unrepresentedCycles } from "./cycles.ts";
 import { hiddenContention } from "./entry-nodes.ts";
 import { freePayloads } from "./free-payloads.ts";
@@ -44,6 +45,7 @@ export function setupWarnings(runs: Runs): Warning[] {
     ...stragglers(runs),
     ...unevenUsers(runs),
     ...missingEvents(runs),
+    ...variationBetweenRuns(runs),
   ];
 }
 
