@@ -119,7 +119,7 @@ export type {
 } from "../core/spec/fault-types.ts";
 export { type FaultBuilders, fault, type NodesGiven, type TimesGiven } from "../core/spec/faults.ts";
 export { allFeaturesBut, type Feature, mayFillWindow } from "../core/spec/features.ts";
-export { type CpuOptions, cpu, disk } from "../core/spec/machines.ts";
+export { type CpuOptions, cpu, type DiskOptions, disk } from "../core/spec/machines.ts";
 export type { LanOptions, MatrixOptions, PortOptions } from "../core/spec/networks.ts";
 export type { PriceSpec } from "../core/spec/prices.ts";
 export {

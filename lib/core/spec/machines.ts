@@ -99,17 +99,23 @@ export function cpu(options: CpuOptions = {}): CpuSpec {
   };
 }
 
+export interface DiskOptions {
+  /** Rate at which the disk writes. Defaults to no limit. */
+  readonly bandwidth?: BandwidthInput;
+  /** Whether one fsync covers all records that wait for it. Defaults to true. */
+  readonly groupCommit?: boolean | "true" | "false";
+}
+
 /** Builders of disk specs. */
 export const disk = builders("disk", {
   /**
    * Describes a disk by its fsync time: a duration, a distribution, or the p50 and p99 of a lognormal.
-   * With `groupCommit: false`, each record takes its own fsync.
    *
    * @example disk.fsync(ms(1)).bandwidth; // => null
    */
   fsync(
     time: DurationInput | { readonly p50: TimeInput; readonly p99: TimeInput },
-    options: { readonly bandwidth?: BandwidthInput; readonly groupCommit?: boolean | "true" | "false" } = {},
+    options: DiskOptions = {},
   ): DiskSpec {
     refuseMisplaced("disk.fsync", "option", options, ["bandwidth", "groupCommit"]);
     const percentiles = typeof time === "object" && "p50" in time ? time : null;
