@@ -45,6 +45,7 @@ const FINDINGS: Readonly<Record<string, string>> = {
   "short-warm-up": "the warm-up is too short, so the values may not be those of the steady state",
   "too-short": "the runs are short, so the values may not be those of the steady state",
   "correlated-batches": "the run is short, so the confidence intervals may be too narrow",
+  "few-runs": "the confidence intervals omit differences between runs, so they may be too narrow",
   "inexact-load": "the loads are fractions of an inexact capacity",
   "free-bytes": "latencies are lower bounds, because the CPU time per byte is not simulated",
   "instant-disk": "write latencies are lower bounds, because disk writes take no time",

@@ -63,7 +63,9 @@ test("one run of an M/D/1 queue gives the Pollaczek-Khinchine mean, and says whe
 });
 
 test("two runs have five batches each, and the same bytes on two workers", async () => {
-  const sweep = study(scenario("epaxos", { runs: 2, operations: 2500, by: "site", testbed: "zones" })).sweep({
+  const sweep = study(
+    scenario("epaxos", { runs: 2, operations: 2500, by: "site", testbed: "zones", fsync: "none" }),
+  ).sweep({
     users: [6, 30],
   });
   const [one, two] = [await sweep.run(QUIET), await sweep.run({ ...QUIET, workers: 2 })];
@@ -115,6 +117,24 @@ test("a study takes one long run only where the warm-up is long, and the length 
   assert.deepEqual([single.replications, single.batches, single.warmUp], [1, 10, 5400]);
   for (const other of [{ rtt: "1 ms" }, { operations: 2000 }, { readShare: 0.5 }])
     assert.equal((await rowOf("raft", { ...far, ...other })).batches, undefined);
+});
+
+test("disks that keep random phases for a whole run get independent runs, and the result says so", async () => {
+  const runsOf = async (name: string, settings: object): Promise<[number, boolean]> => {
+    const row = await rowOf(name, {
+      runs: 1,
+      fsync: "1 ms",
+      rate: 8000,
+      operations: 2000,
+      keys: 1e6,
+      ...settings,
+    });
+    return [row.replications, row.warnings.some(({ code }) => code === "more-runs")];
+  };
+  assert.deepEqual(await runsOf("epaxos", {}), [5, true]);
+  assert.deepEqual(await runsOf("epaxos", { rate: 1000 }), [1, false]);
+  assert.deepEqual(await runsOf("epaxos", { fsync: "exponential(mean=1 ms)" }), [1, false]);
+  assert.deepEqual(await runsOf("raft", {}), [1, false]);
 });
 
 test("progress describes each point as it finishes", async () => {

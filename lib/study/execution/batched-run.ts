@@ -6,6 +6,7 @@ import type { Runs } from "../diagnosis/state.ts";
 import { BRIEF_PRECISION_FACTOR } from "../estimation/brief-runs.ts";
 import { hasOpenLengths, widestOf } from "../estimation/short-runs.ts";
 import type { Replication } from "../estimation/task.ts";
+import { locksDisks } from "../planning/batches.ts";
 import { BATCHES, MIN_RUNS, type RunSettings } from "../planning/options.ts";
 import type { PointPlan } from "../planning/plan.ts";
 import { batchedLengths, MIN_WARM_UP } from "../planning/run-lengths.ts";
@@ -53,7 +54,7 @@ export function singleRunPlan(plan: PointPlan, settings: RunSettings): PointPlan
   const isOpen =
     hasOpenLengths(settings) && settings.minReplications === MIN_RUNS && !settings.controlVariate;
   if (!isOpen || workload.arrivals.process !== "poisson" || (warmUp ?? 0) <= MIN_WARM_UP) return null;
-  if (!hasFixedDemand(system, workload)) return null;
+  if (!hasFixedDemand(system, workload) || locksDisks(plan)) return null;
   return { ...plan, ...batchedLengths(system, workload, settings.quantiles, BATCHES), batches: BATCHES };
 }
 

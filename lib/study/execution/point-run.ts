@@ -36,6 +36,7 @@ import {
 } from "../estimation/short-runs.ts";
 import type { Pilot, Replication, ReplicationTask } from "../estimation/task.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
+import { LOCKED_DISKS, settingsAt } from "../planning/batches.ts";
 import { costFactorOf, cyclesOf } from "../planning/cycles.ts";
 import type { IdleMachines } from "../planning/idle-machines.ts";
 import { hasFixedLength, MIN_RUNS, type RunSettings } from "../planning/options.ts";
@@ -126,6 +127,13 @@ const MIN_LENGTHENED_RUNS = 13;
  * runs. If the default run length proves too short, the point restarts with longer runs.
  */
 export async function runPoint(planned: PointPlan, context: RunContext): Promise<PointOutcome> {
+  const settings = settingsAt(planned, context.settings);
+  if (settings === context.settings) return runAsPlanned(planned, context);
+  const { diagnosis, ...outcome } = await runAsPlanned(planned, { ...context, settings });
+  return { ...outcome, diagnosis: { ...diagnosis, warnings: [...diagnosis.warnings, LOCKED_DISKS] } };
+}
+
+async function runAsPlanned(planned: PointPlan, context: RunContext): Promise<PointOutcome> {
   const plan = await withMeasuredRate(built(planned), context);
   const { settings } = context;
   if (floodOf(plan.system, plan.workload) !== null) {

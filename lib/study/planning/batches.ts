@@ -1,10 +1,14 @@
 /** Decides whether a point's confidence intervals come from consecutive batches of its runs. */
+
+import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { changes } from "../../core/spec/features.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
+import { hasJitter } from "../../core/spec/one-way-delay.ts";
+import type { Warning } from "../../core/warning.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { isPermanent } from "./fault-cycles.ts";
-import { MIN_RUNS, MIN_STEADY_OPERATIONS } from "./options.ts";
+import { MIN_RUNS, MIN_STEADY_OPERATIONS, type RunSettings } from "./options.ts";
 import type { PointPlan } from "./plan.ts";
 import { pointText } from "./point-function.ts";
 
@@ -16,6 +20,38 @@ function obstacleOf({ system, workload }: Pick<PointPlan, "system" | "workload">
     return "a system without faults that begin or end during a run";
   return clocks === undefined ? null : "a system without drifting clocks";
 }
+
+/** Mean number of requests per fsync from which disks rest too rarely for batches. */
+const RESTLESS = 3;
+
+/**
+ * Whether disks keep their phases for a whole run. Disks with a constant fsync time that never rest do, and a quorum's
+ * latency depends on those phases. They are the same in every run only if one leader starts them over constant links.
+ */
+export function locksDisks({ system, workload }: Pick<PointPlan, "system" | "workload">): boolean {
+  const { disk, network } = system;
+  if (disk === null || network.placement.length === 1 || !hasClients(workload)) return false;
+  const { mean, variance } = distributionFrom(disk.fsync);
+  const { arrivals } = workload;
+  const isRestless = arrivals.process === "closed" ? arrivals.clients > 1 : arrivals.rate * mean > RESTLESS;
+  const hasRandomPhases = protocolNamed(system.protocol).entry === "any" || hasJitter(system);
+  return variance === 0 && isRestless && hasRandomPhases;
+}
+
+/** Returns the settings for one point. It gets independent runs if batches would share the phases of its disks. */
+export const settingsAt = (
+  plan: Pick<PointPlan, "system" | "workload">,
+  settings: RunSettings,
+): RunSettings =>
+  settings.minReplications < MIN_RUNS && locksDisks(plan)
+    ? { ...settings, minReplications: MIN_RUNS, maxReplications: MIN_RUNS }
+    : settings;
+
+export const LOCKED_DISKS: Warning = {
+  kind: "assumption",
+  code: "more-runs",
+  message: `${MIN_RUNS} runs were needed, because busy disks with a constant fsync time keep their phases for a whole run; give fsync a distribution to allow fewer`,
+};
 
 /** Rejects batches that would not be alike, or that would be too short. */
 export function checkBatches(

@@ -15,7 +15,7 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { requireCalls } from "../../protocols/require-calls.ts";
 import { checkRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { momentsOf } from "../metrics/metrics.ts";
-import { checkBatches } from "./batches.ts";
+import { checkBatches, settingsAt } from "./batches.ts";
 import { IdleError } from "./idle-machines.ts";
 import { batchesOf, MAX_OPERATIONS, MIN_STEADY_OPERATIONS, type RunSettings } from "./options.ts";
 import { pointText } from "./point-function.ts";
@@ -120,9 +120,10 @@ export function* planPoints(
     if (protocol.readsPayload !== true) rejectUnusedPayload(system, workload);
     const { arrivals } = workload;
     const rate = arrivals.process === "closed" ? null : arrivals.rate;
-    const lengths = plannedLengths({ system, workload, point }, settings, quantiles, rate);
+    const own = settingsAt({ system, workload }, settings);
+    const lengths = plannedLengths({ system, workload, point }, own, quantiles, rate);
     const { operations, warmUp } = lengths;
-    const batches = batchesOf(settings);
+    const batches = batchesOf(own);
     if (batches > 1) checkBatches({ system, workload, point, operations }, settings.minReplications, batches);
     rejectOverlongRun(operations + (warmUp ?? 0), system, workload, point);
     // A run that waits for a recovery condition or for closed-loop clients has no known duration.
