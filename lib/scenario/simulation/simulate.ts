@@ -116,7 +116,7 @@ async function runSteady(
 
 /** Returns the length of a row's runs, or that of a batch, so that describing one long run does not double the wait. */
 function firstBatchOf(row: StudyRow): Pick<StudyRow, "operations" | "duration" | "warmUpUntil"> {
-  const part = row.replications / (row.batches ?? row.replications);
+  const part = row.batches ? row.replications / row.batches : 1;
   const duration = row.duration && { duration: part * row.duration };
   return { operations: Math.ceil(part * row.operations), ...timesOf(row), ...duration };
 }
