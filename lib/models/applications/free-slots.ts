@@ -3,8 +3,9 @@
  *
  * Source: Ousterhout, Wendell, Zaharia, and Stoica, "Sparrow", SOSP 2013, §3.
  */
-import { incompleteBeta } from "../../core/math/special.ts";
+
 import { defineModel } from "../../formula/model.ts";
+import { BINOMIAL_TAIL } from "../binomial-tail.ts";
 
 /**
  * Computes the probability that all tasks of a job start immediately under random placement, per-task
@@ -65,13 +66,7 @@ export const freeSlots = defineModel({
     },
   },
   functions: {
-    atLeast: {
-      tex: "P_{\\mathrm{Bin}}",
-      arguments: ["one", "one", "one"],
-      result: "one",
-      meaning: "probability of at least k successes in n trials, computed with the incomplete beta function",
-      compute: (n: number, k: number, p: number) => incompleteBeta(k, n - k + 1, p),
-    },
+    atLeast: BINOMIAL_TAIL,
   },
   equations: [
     "randomStart = (1 - utilisation) ^ tasks",

@@ -5,8 +5,8 @@
  * "Flexible Paxos: Quorum Intersection Revisited" (OPODIS 2016), §3.
  */
 import type { Distribution } from "../../core/distributions.ts";
-import { incompleteBeta } from "../../core/math/special.ts";
 import { defineModel, type NumberInput } from "../../formula/model.ts";
+import { BINOMIAL_TAIL } from "../binomial-tail.ts";
 import { delayInput } from "./elections/split-vote-variable.ts";
 import { kthMean } from "./quorums/quorum-quadrature.ts";
 
@@ -85,13 +85,7 @@ export const flexiblePaxos = defineModel({
       compute: (trip: Distribution, n: number, q: number) =>
         q === 1 ? 0 : kthMean(new Array<Distribution>(n - 1).fill(trip), q - 1),
     },
-    atLeast: {
-      tex: "P_{\\mathrm{Bin}}",
-      arguments: ["one", "one", "one"],
-      result: "one",
-      meaning: "probability of at least k successes in n trials, from the incomplete beta function",
-      compute: (n: number, k: number, p: number) => incompleteBeta(k, n - k + 1, p),
-    },
+    atLeast: BINOMIAL_TAIL,
   },
   equations: [
     "accepting = replication > 0 ? replication : floor(nodes / 2) + 1",

@@ -3,6 +3,7 @@ import { type Distribution, meanOf, type toDistribution } from "../../core/distr
 import { DomainError, refuseUnknown, show, unknownName } from "../../core/errors.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { windowOf } from "../../core/spec/tcp.ts";
 import type { NumberInput, StructuredInput } from "../../formula/model.ts";
 import { arrivalMoments, delayBetween, messageDelay, readMachines } from "../consensus/commit-inputs.ts";
 import { COMMIT_INPUTS, readDelay } from "../consensus/commit-symbols.ts";
@@ -99,6 +100,11 @@ export const FLOW_INPUTS = {
   ingressPerByte,
   splitBytes: COMMIT_INPUTS.splitBytes,
   tcpWindow: COMMIT_INPUTS.tcpWindow,
+  outsideWindow: {
+    ...COMMIT_INPUTS.tcpWindow,
+    tex: "s_{\\mathrm{out}}",
+    meaning: "packet headers of a message without a payload that do not count toward that limit",
+  },
   cpuReceive,
   cpuReceiveScv,
   cpuSend,
@@ -200,8 +206,12 @@ export function readCluster(where: string, entry: Entry, system: SystemSpec, wor
     ? (1 - remoteShareOf(clients)) * (machines.headerBytes + machines.payload)
     : 0;
   const [ofWrite, ofRead] = [requestDelay, readDelay].map((delay) => (delay ? meanOf(delay) : 0));
+  // `tcpWindow` has room for the packet headers of messages with a payload. Small messages have more of them per byte.
+  const inWindow =
+    (Number(system.settings.headerBytes ?? 0) * (machines.tcpWindow ?? 0)) / windowOf(system.network);
   return {
     ...machines,
+    ...(inWindow > 0 ? { outsideWindow: Math.max(0, machines.headerBytes - inWindow) } : {}),
     requestMore: meanOf(request) - meanOf(receive) + loopbackBytes * machines.cpuPerByte,
     replyMore: meanOf(reply) - meanOf(send),
     requestDelay: ofWrite + workload.reads * (ofRead - ofWrite),

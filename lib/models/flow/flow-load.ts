@@ -20,6 +20,7 @@ export interface FlowCosts {
   readonly replyMore?: number;
   readonly splitBytes?: number;
   readonly tcpWindow?: number;
+  readonly outsideWindow?: number;
   readonly diskPerByte: number;
   readonly cpuReceive: number;
   readonly cpuReceiveScv: number;
@@ -55,6 +56,8 @@ export interface Received {
   readonly sender: number;
   readonly rate: number;
   readonly bytes: number;
+  /** The part of `bytes` that does not occupy a TCP window. */
+  readonly outside?: number;
 }
 
 /**
@@ -158,7 +161,8 @@ class LoadWalk {
         if (afterWrite) load.releasedEgress += rate * bytes * costs.egressPerByte;
         receiver.ingress += rate * bytes * costs.ingressPerByte;
         receiver.cpu += rate * receiveTime(bytes, costs);
-        receiver.received.push({ sender: node, rate, bytes });
+        const outside = action.send.operations === 0 ? (costs.outsideWindow ?? 0) : 0;
+        receiver.received.push({ sender: node, rate, bytes, outside });
         const link = this.links[node][action.to];
         link.rate += rate;
         if (afterWrite) link.written += rate;
@@ -190,6 +194,9 @@ export function flowLoad(nodes: number, classes: readonly FlowClass[], costs: Fl
   return { nodes: walk.nodes, links: walk.links };
 }
 
-/** Returns the bytes per second that one node sends to another. */
+/** Returns the bytes per second that occupy the TCP window from one node to another. */
 export const byteRate = ({ nodes }: FlowLoad, from: number, to: number): number =>
-  nodes[to].received.reduce((sum, { sender, rate, bytes }) => sum + (sender === from ? rate * bytes : 0), 0);
+  nodes[to].received.reduce(
+    (sum, { sender, rate, bytes, outside = 0 }) => sum + (sender === from ? rate * (bytes - outside) : 0),
+    0,
+  );

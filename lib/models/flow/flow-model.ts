@@ -134,6 +134,7 @@ export const COSTS = [
   ["replyMore", "time"],
   ["splitBytes", "size"],
   ["tcpWindow", "size"],
+  ["outsideWindow", "size"],
 ] as const;
 
 const ofLoad = (tex: string, meaning: string, of: (node: NodeLoad) => number): ModelFunction => ({

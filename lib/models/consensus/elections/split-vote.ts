@@ -7,15 +7,8 @@
  * candidate can win a majority. The number of terms per election has a geometric distribution.
  */
 
-import { incompleteBeta } from "../../../core/math/special.ts";
 import { defineModel } from "../../../formula/model.ts";
-
-/** Returns P(Bin(trials, p) ≥ least). */
-function atLeast(trials: number, least: number, p: number): number {
-  if (least <= 0) return 1;
-  if (least > trials) return 0;
-  return incompleteBeta(least, trials - least + 1, p);
-}
+import { BINOMIAL_TAIL } from "../../binomial-tail.ts";
 
 /**
  * Predicts Raft's split-vote probability, mean number of terms, and first timeout when latency is fixed.
@@ -72,14 +65,7 @@ export const splitVote = defineModel({
     },
   },
   functions: {
-    atLeast: {
-      tex: "P_{\\mathrm{Bin}}",
-      arguments: ["one", "one", "one"],
-      result: "one",
-      meaning:
-        "probability of at least k successes in s trials with success probability l, from the incomplete beta function",
-      compute: atLeast,
-    },
+    atLeast: BINOMIAL_TAIL,
   },
   equations: [
     "spread = min(1, latency / timeoutRange)",

@@ -5,8 +5,8 @@
  * directly as a binomial tail, not as 1 − availability, so it stays accurate even at nine nines.
  */
 
-import { incompleteBeta } from "../../../core/math/special.ts";
 import { defineModel } from "../../../formula/model.ts";
+import { BINOMIAL_TAIL } from "../../binomial-tail.ts";
 
 /**
  * Predicts the probability that a quorum is up, and the downtime per year.
@@ -44,13 +44,7 @@ export const quorumAvailability = defineModel({
     downPerYear: { tex: "d", dimension: "time", meaning: "time without a quorum per year of 365.25 days" },
   },
   functions: {
-    atLeast: {
-      tex: "P_{\\mathrm{Bin}}",
-      arguments: ["one", "one", "one"],
-      result: "one",
-      meaning: "probability of at least k successes in n trials, from the incomplete beta function",
-      compute: (n: number, k: number, p: number) => incompleteBeta(k, n - k + 1, p),
-    },
+    atLeast: BINOMIAL_TAIL,
     year: {
       tex: "\\mathrm{year}",
       arguments: ["one"],
