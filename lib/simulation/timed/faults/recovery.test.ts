@@ -47,6 +47,10 @@ test("with one retry, a load of 0.45 recovers and one of 0.55 never does", () =>
   assert.equal(recovered(even(55), retries), Number.POSITIVE_INFINITY);
 });
 
+test("a system that was down before the fault has no recovery time", () => {
+  assert.equal(recovered(even(130), { tryTimeout: 10 * service, retries: 1 }), Number.NaN);
+});
+
 test("closed-loop clients detect a pause from one slow request each", () => {
   const time = recovered(workload.closed(5, { think: 0.1 }));
   assert.ok(Math.abs(time - stop) < 0.3, `${time} s`);

@@ -21,6 +21,8 @@ import { OK } from "../history.ts";
 /** Maximum number of pre-fault requests in the baseline. The latest ones are kept. */
 const MAX_BASELINE = 10_000;
 const MIN_BASELINE = 100;
+/** A system that served less than this fraction of its last `MIN_BASELINE` requests was down before the fault. */
+const DOWN_FRACTION = 0.1;
 /** Latency limit for a good request, as a multiple of the baseline p99. */
 const LATENCY_FACTOR = 2;
 /**
@@ -64,6 +66,7 @@ export class Recovery {
   private inOutage = false;
   private lastWasPeak = false;
   private isOver = false;
+  private wasDown = false;
   private since = 0;
 
   constructor(clients: Clients) {
@@ -87,6 +90,11 @@ export class Recovery {
     times.sort((a, b) => a - b);
     this.limit = LATENCY_FACTOR * (times[Math.floor(0.99 * times.length)] ?? 0);
     const good = this.baseline.filter((one) => this.isGood(one)).length / this.baseline.length;
+    const latest = Array.from(
+      { length: MIN_BASELINE },
+      (_, i) => this.baseline[(this.count - 1 - i) % MAX_BASELINE],
+    );
+    this.wasDown = latest.filter(({ isOk }) => isOk).length < DOWN_FRACTION * MIN_BASELINE;
     this.allowed = 1 - HEALTHY_FRACTION * good;
     this.bound = Math.max(9 * (1 - this.allowed), MARGIN * this.highestBaselineSum());
     this.pace = this.clients.source.users === 0 ? 0 : this.count / now / this.clients.source.users;
@@ -95,8 +103,12 @@ export class Recovery {
     this.since = now;
   }
 
-  /** Returns the time of recovery, or Infinity if the outage lasted until `now`, the end of the run. */
+  /**
+   * Returns the time of recovery, or Infinity if the outage lasted until `now`, the end of the run. Returns NaN if the
+   * system was already down before the fault.
+   */
   at(now: number): number {
+    if (this.wasDown) return Number.NaN;
     const { due, outOfOrder } = this;
     const open = new Map(this.clients.openRows().map(({ id, invoked }) => [id, invoked]));
     while (due !== null && (due.open.length > 0 || due.next < this.clients.issued)) {
