@@ -336,4 +336,4 @@ export interface ManualSection {
 }
 
 /** The heading of the introductory notebooks. */
-export const FIRST_TOPIC = "Start here";
+export const FIRST_TOPIC = "A course in twelve lessons";

@@ -3,7 +3,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { codePath } from "../../lib/files/package-paths.ts";
 import { summarize } from "../../lib/lab/server/notebook-list.ts";
-import { TOPICS, topicOf } from "../../lib/lab/server/notebook-topics.ts";
+import { lessonOf, numbered, TOPICS, topicOf } from "../../lib/lab/server/notebook-topics.ts";
 import { readNotebook } from "../../lib/notebook/notebook-file.ts";
 import { escapeHtml } from "../../lib/notebook/report/sanitize-html.ts";
 import { keyChartOf } from "../../lib/notebook/summary-outputs.ts";
@@ -24,7 +24,7 @@ function headingOf(file: string): string {
 function card(file: string): string {
   const { title, answer } = summarize(readNotebook(root + file), file);
   return [
-    `<td width="50%" valign="top"><a href="../${file}"><b>${escapeHtml(title)}</b></a>`,
+    `<td width="50%" valign="top"><a href="../${file}"><b>${escapeHtml(numbered(file, title))}</b></a>`,
     `<p>${escapeHtml(answer)}</p>`,
     `<img src="${pictureOf(file)}" alt="The notebook's key chart"></td>`,
   ].join("\n");
@@ -35,7 +35,7 @@ export function gallery(): string {
   const sections = TOPICS.map((heading) => {
     const cards = notebookFiles()
       .filter((file) => headingOf(file) === heading)
-      .sort((a, b) => a.split("/").length - b.split("/").length)
+      .sort((a, b) => lessonOf(a) - lessonOf(b))
       .map(card);
     const rows = cards.flatMap((_, i) =>
       i % 2 === 0 ? [`<tr>\n${cards.slice(i, i + 2).join("\n")}\n</tr>`] : [],

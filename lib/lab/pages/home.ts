@@ -64,7 +64,7 @@ function item(notebook: ListedNotebook): HTMLElement {
   );
 }
 
-/** Lists the notebooks by topic. The user's own and the introductory ones start unfolded, as do search results. */
+/** Lists the notebooks by topic. The user's own and the course start unfolded, as do search results. */
 function list(): void {
   const words = filter.value.toLowerCase().split(/\s+/);
   const shown = notebooks.filter(({ title, answer, path }) => {

@@ -5,9 +5,9 @@ import { DataError } from "../../core/errors.ts";
 import { packagePath } from "../../files/package-paths.ts";
 import { joined, type Notebook, readNotebook } from "../../notebook/notebook-file.ts";
 import { findingsOf } from "../../notebook/summary-outputs.ts";
-import type { ListedNotebook } from "../messages.ts";
+import { FIRST_TOPIC, type ListedNotebook } from "../messages.ts";
 import { type Folder, notebooksIn } from "./folder.ts";
-import { TOPICS, topicOf } from "./notebook-topics.ts";
+import { lessonOf, numbered, TOPICS, topicOf } from "./notebook-topics.ts";
 
 /** The `notebooks` directory of the checkout or the installed package. */
 export const SHIPPED = [packagePath("notebooks")].find(existsSync);
@@ -35,14 +35,26 @@ export function* listNotebooks(folder: Folder): Generator<void, ListedNotebook[]
     notebooks.push(listEntry(SHIPPED as string, path, true));
     yield;
   }
-  return notebooks.sort((a, b) => TOPICS.indexOf(a.topic) - TOPICS.indexOf(b.topic));
+  return notebooks.sort(
+    (a, b) =>
+      TOPICS.indexOf(a.topic) - TOPICS.indexOf(b.topic) ||
+      (a.topic === FIRST_TOPIC ? lessonOf(a.path) - lessonOf(b.path) : 0),
+  );
 }
 
 function listEntry(root: string, file: string, shipped: boolean): ListedNotebook {
   const path = relative(root, file).replaceAll(sep, "/");
   const topic = (isShipped(file) ? topicOf(file) : undefined) ?? "In your folder";
   try {
-    return { path, shipped, topic, broken: false, ...summarize(readNotebook(file), path) };
+    const { title, answer } = summarize(readNotebook(file), path);
+    return {
+      path,
+      shipped,
+      topic,
+      broken: false,
+      title: isShipped(file) ? numbered(file, title) : title,
+      answer,
+    };
   } catch (error) {
     if (!(error instanceof DataError)) throw error;
     const answer = error.message.replace(`${file}:`, "line ");

@@ -14,14 +14,14 @@ import {
 import { type IncomingHttpHeaders, request } from "node:http";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { after, before, test } from "node:test";
 import { notebookText, writeNotebook } from "../../notebook/notebook-file.ts";
 import { exploredNotebook } from "../explore/explored-notebook.ts";
 import { readState } from "../explore/table.ts";
 import type { ListedNotebook, OpenedNotebook } from "../messages.ts";
 import { firstSentence } from "./notebook-list.ts";
-import { TOPICS } from "./notebook-topics.ts";
+import { COURSE, TOPICS } from "./notebook-topics.ts";
 import { type Lab, startLab } from "./server.ts";
 
 const outside = mkdtempSync(join(tmpdir(), "protolab-outside-"));
@@ -155,7 +155,11 @@ test("Home lists notebooks by title, and explains why one cannot be opened", asy
   const { notebooks } = JSON.parse((await ask("/api/notebooks")).text) as { notebooks: ListedNotebook[] };
   const topics = notebooks.map(({ topic }) => topic).filter((topic, i, all) => topic !== all[i - 1]);
   assert.deepEqual(topics, ["In your folder", ...TOPICS]);
-  assert.equal(notebooks.find(({ shipped }) => shipped)?.path, "start-here.ipynb");
+  const lessons = notebooks.filter(({ shipped }) => shipped).slice(0, 12);
+  assert.deepEqual(
+    lessons.map(({ path, title }) => [basename(path, ".ipynb"), Number.parseInt(title, 10)]),
+    COURSE.map((name, i) => [name, i + 1]),
+  );
   const own = notebooks.filter(({ shipped }) => !shipped);
   assert.deepEqual(
     own.map(({ path, title, broken }) => [path, title, broken]),
