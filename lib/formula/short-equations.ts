@@ -26,6 +26,10 @@ export interface Vocabulary {
   functionNamed(where: string, name: string, count: number): ModelFunction;
   /** Returns one more way to make an unknown name known, for an error message. */
   advice?(name: string): string;
+  /** Returns the meaning of a setting that has no usual symbol. */
+  meaningOf?(name: string): string | undefined;
+  /** True if equations without a metric are accepted. Their last quantity is then the output. */
+  readonly needsNoMetric?: boolean;
   /** The LaTeX and the meaning of any name, in place of the usual ones. */
   readonly notation?: Readonly<Record<string, { readonly tex?: string; readonly meaning?: string }>>;
 }
@@ -54,6 +58,10 @@ const DIMENSIONS = Object.keys(SI_UNIT) as Dimension[];
 
 /** Whether a text is an equation, and not the name or the path of a model. */
 export const isEquation = (text: string): boolean => text.includes("=");
+
+/** Returns the error for equations that a study cannot compare with anything. */
+export const withoutMetric = (text: string): DomainError =>
+  new DomainError(`model: ${show(text)} must predict a metric, as in "commitLatency = rtt + fsync"`);
 
 function quantityIn(text: string): { readonly dimension: Dimension; readonly default: number } | undefined {
   for (const dimension of Number.isNaN(Number(text)) ? DIMENSIONS : (["one"] as const)) {
@@ -223,7 +231,11 @@ class Statements {
       if (later >= 0) this.add(this.pending.splice(later, 1)[0]);
       else if (Object.hasOwn(settings, name)) {
         const { tex } = settingSymbol(name, settings[name], name);
-        const described = this.described(name, name, name.length === 1 ? name : tex);
+        const described = this.described(
+          name,
+          this.vocabulary.meaningOf?.(name) ?? name,
+          name.length === 1 ? name : tex,
+        );
         this.inputs[name] = { ...described, dimension: settings[name] };
       } else {
         const { message } = unknownName(where, "setting", name, Object.keys(settings));
@@ -323,8 +335,12 @@ export function equationModel(
   );
   const { inputs, between, outputs, functions, predicts, rights, stable, unknowns } = read;
   const text = statements.join("; ");
-  if (Object.keys(outputs).length === 0)
-    throw new DomainError(`model: ${show(text)} must predict a metric, as in "commitLatency = rtt + fsync"`);
+  const last = Object.keys(between).at(-1);
+  if (Object.keys(outputs).length === 0) {
+    if (!vocabulary.needsNoMetric || last === undefined) throw withoutMetric(text);
+    outputs[last] = between[last];
+    delete between[last];
+  }
   const title =
     name ?? `${unknowns.length > 0 ? "Fitted formula" : "Formula"}${id.replace(/\D+/, " ").trimEnd()}`;
   const equations = Object.entries(rights).map(([target, right]) => `${target} = ${right}`);

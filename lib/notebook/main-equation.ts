@@ -69,7 +69,9 @@ export function modelText(model: AnyModel): string {
   const equations = "text" in model ? String(model) : [`${model.title}:`, ...model.equations].join("\n  ");
   const inputs = model
     .symbols()
-    .flatMap(({ role, name, meaning }) => (role === "input" ? `${name} (${meaning})` : []));
+    .flatMap(({ role, name, meaning }) =>
+      role !== "input" ? [] : meaning === name ? name : `${name} (${meaning})`,
+    );
   return [equations, ...listed("Inputs", inputs), ...backgroundOf(model)].join("\n");
 }
 
@@ -82,13 +84,13 @@ export function modelBundle(model: AnyModel): MimeBundle {
       row.role === "between" || isWritten ? row : { ...row, meaning: `${row.meaning} (\`${row.name}\`)` },
     );
   const meanings = [...symbols, ...Object.values(model.functions ?? {})].flatMap(({ tex, meaning }) =>
-    meaning === "" ? [] : `$${tex}$: ${meaning}`,
+    meaning === "" || tex === `\\mathit{${meaning}}` ? [] : `$${tex}$: ${meaning}`,
   );
   return {
     "text/markdown": [
       `**${model.title}**`,
       `$$${model.latex()}$$`,
-      `${meanings.join("; ")}.`,
+      ...(meanings.length === 0 ? [] : [`${meanings.join("; ")}.`]),
       ...backgroundOf(model),
     ].join("\n\n"),
     "text/plain": modelText(model),

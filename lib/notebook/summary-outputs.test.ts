@@ -4,7 +4,7 @@ import { formula } from "../scenario/formula.ts";
 import { asMimeBundle, type MimeBundle } from "./mime.ts";
 import type { Cell, Notebook, Output } from "./notebook-file.ts";
 import { notebookReport } from "./report/report.ts";
-import { findingsOf, keyChartOf } from "./summary-outputs.ts";
+import { findingsOf, keyChartOf, liftedSummary } from "./summary-outputs.ts";
 
 const shown = (data: MimeBundle): Output => ({ output_type: "display_data", metadata: {}, data });
 const chart = (name: string): Output => shown({ "image/svg+xml": `<svg id="${name}"/>`, "text/plain": name });
@@ -47,4 +47,11 @@ test("R27: a report opens on that chart and the formula before it, and keeps bot
   assert.match(opening, /How fast\?.*key-chart.*key-findings.*key-equation.*Last guess.*katex/s);
   assert.doesNotMatch(opening, /First guess|Afterthought/);
   assert.match(rest, /First guess.*Last guess.*Afterthought/s);
+});
+
+test("without a displayed formula, the summary has the last equation of the prose above the key chart", () => {
+  const prose = (source: string): Cell => ({ cell_type: "markdown", id: "text", source, metadata: {} });
+  const cells = [prose("$$a = 1$$ and $$b = 2$$"), code([chart("key")], ["key-chart"]), prose("$$c = 3$$")];
+  const equation = liftedSummary({ cells }).at(-1);
+  assert.equal(equation && "data" in equation && equation.data["text/markdown"], "$$b = 2$$");
 });

@@ -57,9 +57,20 @@ function claimsOf(cells: Notebook["cells"]): string[] {
   ];
 }
 
+/** Returns the last displayed equation in the prose, as the data of an output. */
+function lastEquationOf(cells: Notebook["cells"]): Readonly<Record<string, string>> | undefined {
+  const equation = cells
+    .flatMap(({ cell_type, source }) =>
+      cell_type === "markdown" ? (joined(source).match(/\$\$[^$]+\$\$/g) ?? []) : [],
+    )
+    .at(-1);
+  return equation === undefined ? undefined : { "text/markdown": equation, "text/plain": equation };
+}
+
 /**
  * Returns the summary of a notebook that has a tagged cell: that cell's last chart, the notebook's claims, and the
- * last formula that is shown up to that cell. The list is empty if no tagged cell has a chart.
+ * last formula that a cell shows up to there, or else the last equation of the prose. The list is empty if no tagged
+ * cell has a chart.
  */
 export function liftedSummary({ cells }: Pick<Notebook, "cells">): Output[] {
   const at = cells.findIndex(({ metadata }) => metadata.tags?.includes(KEY_CHART_TAG));
@@ -73,7 +84,7 @@ export function liftedSummary({ cells }: Pick<Notebook, "cells">): Output[] {
   const parts: [SummaryPart, Readonly<Record<string, unknown>> | undefined][] = [
     [{ part: "chart" }, chart],
     [{ part: "findings", findings }, findings.length > 0 ? findingsBundle(findings) : undefined],
-    [{ part: "equation" }, last(0, FORMULA_MIME)],
+    [{ part: "equation" }, last(0, FORMULA_MIME) ?? lastEquationOf(cells.slice(0, at))],
   ];
   return parts.flatMap(([part, data]) =>
     data

@@ -75,18 +75,48 @@ test("F19: a constant may follow its use, and a name may have an underscore", ()
   assert.throws(() => formula("a = b; b = a; commitLatency = a"), /unknown setting "a"/);
 });
 
-test("N11: equations call the functions of shipped models, and an ambiguous one names its models", () => {
+test("N11: equations call the functions of shipped models, with or without the name of their model", () => {
   near(
     predicted("commitLatency = rtt * harmonicBetween(1, nodes)").outputs?.commitLatency,
     5e-4 * (1 / 2 + 1 / 3),
   );
   near(formula("commitLatency = rtt * log2(nodes) ** 2")({ rtt: 1, nodes: 8 }).commitLatency, 9);
-  assert.throws(
-    () => formula("commitLatency = rtt * atLeast(1, 2, 0.5)"),
-    /write .*quorumAvailability_atLeast/,
-  );
+  near(formula("commitLatency = rtt * atLeast(2, 1, 0.5)")({ rtt: 1 }).commitLatency, 0.75);
   near(formula("commitLatency = rtt * splitVote_atLeast(2, 1, 0.5)")({ rtt: 1 }).commitLatency, 0.75);
   assert.throws(() => formula("commitLatency = rtt * harmonc(2)"), /did you mean "?harmonic/);
+});
+
+test("a formula without a metric gives its last quantity, which a study cannot compare", () => {
+  const units = { up: "time", down: "time" } as const;
+  const downtime = formula("Downtime", "cycle = up + down; fraction = down / cycle", { units });
+  assert.deepEqual(Object.keys(downtime.outputs), ["fraction"]);
+  near(downtime({ up: "3 h", down: "1 h" }).fraction, 0.25);
+  assert.throws(() => predicted(downtime), /must predict a metric/);
+});
+
+test("a formula explains the settings of protocols", () => {
+  assert.match(String(formula("wait = linger / 2").symbols()[0].meaning), /a producer waits/);
+});
+
+test("a formula reads a swept parameter that is not a setting", () => {
+  const model = formula("Queue", "clientLatency = 1 ms / (1 - busy)", { units: { busy: "one" } });
+  const subject = study(scenario("station", ({ busy }: { busy: number }) => ({ rate: 1000 * busy })))
+    .sweep({ busy: [0.5] })
+    .compareWith(model);
+  const point = { busy: 0.5 };
+  const at = { point, system: subject.systemAt(point), workload: subject.workloadAt(point) };
+  near(predict(subject.compared[0], at).outputs?.clientLatency, 0.002);
+});
+
+test("packet headers of small messages do not fill the TCP window of a model", () => {
+  // Frankfurt sends Tokyo 1,100 + 76 + 76 bytes for every third request, and 3 MiB fit in a round trip of 228.5 ms.
+  const capacity = (3 * 3 * 2 ** 20) / 1252 / 0.2285;
+  const isUnstable = (load: number): boolean => {
+    const subject = study(scenario("epaxos", { testbed: "regions", nodes: 3, rate: load * capacity }));
+    const at = { point: {}, system: subject.systemAt({}), workload: subject.workloadAt({}) };
+    return Boolean(predict(subject.compareWith("leaderlessCommitLatency").compared[0], at).unstable);
+  };
+  assert.deepEqual([isUnstable(0.98), isUnstable(1.02)], [false, true]);
 });
 
 test("N11: a textbook model reads its inputs from the settings, or from its call", () => {

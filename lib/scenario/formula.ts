@@ -5,7 +5,7 @@ import { refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import type { EquationModel } from "../formula/short-equations.ts";
 import { statementsOf } from "../formula/statement-list.ts";
-import { protocolIndex } from "../protocols/index.ts";
+import { protocolIndex, protocolNamed } from "../protocols/index.ts";
 import { ownProtocols } from "../protocols/registry.ts";
 import { namedEquations, vocabularyWith } from "../study/comparison/stated-model.ts";
 import { type PointValue, withQuantities } from "../study/planning/points.ts";
@@ -33,12 +33,24 @@ export interface Formula extends EquationModel {
   ): Chart;
 }
 
+/** Longest meaning of a setting that fits in a list of symbols. */
+const MAX_MEANING = 90;
+
+/** Returns the meaning of a protocol's own setting, if it is short and no other protocol gives it another. */
+function meaningAmong(systems: readonly string[], name: string): string | undefined {
+  const [meaning, ...others] = new Set(
+    systems.flatMap((one) => protocolNamed(one).parameters[name]?.meaning ?? []),
+  );
+  return others.length === 0 && meaning?.length <= MAX_MEANING ? meaning : undefined;
+}
+
 /**
  * Defines a formula over the names of settings. A cell that ends with it shows it typeset, with its symbols.
  *
  * Each line defines a metric or an intermediate value, or states a condition for a steady state. Numbers may have
  * units, and bytes convert to bits. `k = ? us` declares a constant that a sweep fits. A comment after `#`
- * gives the meaning of the name that its line defines.
+ * gives the meaning of the name that its line defines. Without a metric, the last quantity is the result, which can be
+ * evaluated and plotted.
  *
  * @param name the name in tables and legends. It may be left out.
  * @throws DomainError for an unknown name or inconsistent units
@@ -65,6 +77,8 @@ export function formula(name: string, equations?: string, options: FormulaOption
   ]);
   const vocabulary = {
     ...vocabularyWith({ ...dimensionsOf(systems), ...units }),
+    needsNoMetric: true,
+    meaningOf: (key: string) => (key in units ? undefined : meaningAmong(systems, key)),
     notation: Object.fromEntries(notation),
     advice: (key: string) =>
       `; for an input of your own, pass { units: { ${key}: "time" } }, or "rate" or "one"`,

@@ -74,7 +74,8 @@ export function settingAt(
   }
   const texts = settingTexts(system);
   // On a testbed, `nodes` omits the machines that hold no data, and `rtt` omits the links within a site.
-  const stated = numberIn(texts === undefined ? point[name] : texts[name], dimension);
+  const isSetting = texts !== undefined && sharedRow(name) !== undefined;
+  const stated = numberIn(texts?.[name] ?? (isSetting ? undefined : point[name]), dimension);
   if (!Object.hasOwn(SETTING_VALUES, name)) return stated;
   const [unit, read] = SETTING_VALUES[name];
   if (unit !== dimension) return undefined;

@@ -12,6 +12,7 @@ import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { InputTable, Quantity } from "../../formula/model-types.ts";
+import { withoutMetric } from "../../formula/short-equations.ts";
 import { unrepresented } from "../../protocols/declarations.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { type Tolerance, type Verdict, verdict } from "../../statistics/verdict.ts";
@@ -222,6 +223,7 @@ function readMap(
     given === undefined && isShipped(model)
       ? `say which output predicts which metric, as in "commitLatency = ${model.id}.${outputs.at(-1)}"`
       : "the map option must say which output predicts which metric";
+  if (named.length === 0 && given === undefined && model.text !== undefined) throw withoutMetric(model.text);
   if (named.length === 0)
     throw new UsageError(
       `${where}: ${advice} (metrics: ${GENERAL_NAMES.join(", ")}; outputs: ${outputs.join(", ")})`,

@@ -33,15 +33,18 @@ const formatter =
   (value, digits) =>
     quantityText(numberOf(value), dimension, digits);
 
-/** Returns enough digits to keep an availability such as 99.96% from rounding to 100%. */
-const percentDigits = (fraction: number): number =>
-  fraction > 0.99 && fraction < 1 - 1e-9 ? Math.ceil(-Math.log10(1 - fraction) - 1e-6) : 2;
+/** Returns enough digits to keep an availability of 99.96%, or a load of 104%, from rounding to 100%. */
+function percentDigits(fraction: number): number {
+  if (fraction > 0.99 && fraction < 1 - 1e-9) return Math.ceil(-Math.log10(1 - fraction) - 1e-6);
+  return Math.abs(fraction) >= 1 ? 3 : 2;
+}
 
 /**
  * Formats a number in SI units, a record, or an estimate. `digits` counts significant digits. It defaults to 2 for
- * a percentage, and to 3 otherwise. A missing value becomes `unknown`. `list` joins items as in a sentence.
+ * a percentage below 100%, and to 3 otherwise. A missing value becomes `unknown`. `list` joins items as in a sentence.
  *
  * @example [format.time(0.01234), format.rate(2000), format.percent(0.0234)]; // => ["12.3 ms", "2000/s", "2.3%"]
+ * format.percent(1.04); // => "104%"
  * format.time(0.00099999); // => "1 ms"
  */
 export const format: Readonly<
