@@ -1,4 +1,4 @@
-/** Generates the table of injected bugs in `docs/guides/correctness.md` from `data/golden/mutants.csv`. */
+/** Generates the table of injected bugs in `docs/reference/comparisons.md` from `data/golden/mutants.csv`. */
 import { type Cells, readCells } from "./cells.ts";
 import { table } from "./markdown.ts";
 

@@ -1,4 +1,4 @@
-/** Generates the list of the workbench's stories in `docs/guides/workbench.md`. */
+/** Generates the list of the workbench's stories in `docs/guides/notebooks.md`. */
 import { STORIES } from "../../lib/lab/explore/stories.ts";
 import { code, plain, table } from "./markdown.ts";
 

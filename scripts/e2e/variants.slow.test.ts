@@ -1,4 +1,4 @@
-/** Tests the examples of `docs/guides/variants.md`, and the tools that debug a user's protocol. */
+/** Tests the manual's variants and client protocol, and the tools that debug a user's protocol. */
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
