@@ -67,8 +67,12 @@ function drawSvg(figure: Figure, tips: boolean): string {
 
 /** Keeps the caption's explanation and its warnings with the image, for screen readers and for checks. */
 function descriptions(figure: Figure): string[] {
-  const { note, marks, warnings } = captionParts(figure);
-  const texts = [["caption", sentences([note, ...marks])], ...warnings.map((text) => ["warning", text])];
+  const { note, marks, caveats, warnings } = captionParts(figure);
+  const texts = [
+    ["caption", sentences([note, ...marks])],
+    ["caveat", sentences(caveats)],
+    ...warnings.map((text) => ["warning", text]),
+  ];
   return texts.map(([kind, text]) => text && `<desc class="${kind}">${escapeXml(text)}</desc>`);
 }
 

@@ -38,7 +38,6 @@ const FINDINGS: Readonly<Record<string, string>> = {
   "free-conflicts": "requests hardly compete, because all clients use one node",
   "hidden-staleness": "equal, constant delays can hide stale reads",
   "one-copy": "each value has only one copy, so waiting for replication costs nothing",
-  handicap: "the default setup handicaps some of the compared systems",
   "slow-reads": "reads wait for a quorum in some of the systems, but one node serves them in others",
   lockstep: "the users move in lockstep, so the same requests share every batch or fsync",
   "uneven-users": "the users are divided unevenly among the client sites, which shifts the mean",
@@ -60,10 +59,15 @@ const FINDINGS: Readonly<Record<string, string>> = {
 
 /** Returns a warning as a caption states it, without advice if its cause has such a form. */
 export function briefly(warning: Warning): Warning {
-  const [finding, { message }] = [FINDINGS[warning.code ?? ""], warning.at ?? warning];
+  const [finding, { message }] = [warning.finding ?? FINDINGS[warning.code ?? ""], warning.at ?? warning];
   return finding === undefined ? warning : { ...warning, message: warning.message.replace(message, finding) };
 }
 
-/** Whether a warning is only a caveat in a caption: under 1% of requests were lost, or an error rounds to under 10%. */
+/**
+ * Whether a warning is only a caveat in a caption: a setting is idle, under 1% of requests were lost, or an error rounds
+ * to under 10%.
+ */
 export const isMinor = ({ code, fraction = 1 }: Warning): boolean =>
-  (code === "lost-requests" && fraction < 0.01) || (code === "few-traces" && fraction < 0.095);
+  code === "idle-setting" ||
+  (code === "lost-requests" && fraction < 0.01) ||
+  (code === "few-traces" && fraction < 0.095);

@@ -218,7 +218,9 @@ export function fairnessWarnings(
         ? `${["testbed=lan", ...settings.slice(0, -1)].join(", ")}, or ${settings.at(-1)}`
         : settings.join(" or ");
     const affected = all.filter((one) => affects(one, all));
-    return affected.length > 0 ? `by default, ${effect(namesOf(affected))}; set ${remedy}` : [];
+    if (affected.length === 0) return [];
+    const finding = effect(namesOf(affected));
+    return { ...unfair("handicap", `by default, ${finding}; set ${remedy}`), finding };
   });
   const slow = points.flatMap(slowReads).slice(0, 1);
   const differences = GUARANTEES.flatMap((one) =>
@@ -229,7 +231,7 @@ export function fairnessWarnings(
     if (costs.length === 0) costs = unequalCosts(at, showsCapacity);
   const unequal = `the systems differ in ${costs.join(", and in ")}; this can change their ranking by throughput, so state one value for all`;
   return [
-    ...handicaps.map((message) => unfair("handicap", message)),
+    ...handicaps,
     ...slow.map((message) => unfair("slow-reads", message)),
     ...differences.map((message) => unfair("unequal-guarantees", message)),
     ...(costs.length > 0 ? [unfair("unequal-costs", unequal)] : []),

@@ -84,10 +84,11 @@ function unusedNodes(small: Size, large: Size, isExplained: boolean): Warning | 
   const isFlat = workingIn(system, run) <= workingIn(small.system, before);
   const asksThroughput = workload.load !== undefined || workload.arrivals.process === "closed";
   if ((isFlat || asksThroughput) && wouldSpreadLoad(large)) {
-    const message = `by default, all clients use one node, so ${name} cannot spread the load; set testbed=lan, or clients="every node"`;
+    const finding = `all clients use one node, so ${name} cannot spread the load`;
+    const message = `by default, ${finding}; set testbed=lan, or clients="every node"`;
     // Only a relief that grows with the size changes the trend.
     if (NOTABLE_CHANGE * spreadDemand(large) < (spreadDemand(small) || 1))
-      return { kind: "unfair", code: "handicap", message };
+      return { kind: "unfair", code: "handicap", message, finding };
   }
   if (!isFlat || isExplained) return undefined;
   const { copies } = traitsOf(system);

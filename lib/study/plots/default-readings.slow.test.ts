@@ -172,3 +172,34 @@ test("an axis is logarithmic only if the points would crowd otherwise", () => {
     ["linear", "log", "log"],
   );
 });
+
+test("steep lines over a linear axis keep a linear axis", async () => {
+  const result = await sweep(
+    "raft",
+    { rate: 20, rtt: "0.1 ms" },
+    { fsync: [0.0002, 0.001, 0.002, 0.004], nodes: [1, 3] },
+  );
+  const { layout } = result.plot({ x: "fsync", quantiles: ["mean", "p90"] });
+  assert.deepEqual([layout.xaxis?.type, layout.yaxis?.type], ["linear", "linear"]);
+});
+
+test("a model's line has every count between the swept ones, except for cluster sizes", async () => {
+  const countsOf = async (settings: object, values: Record<string, number[]>): Promise<unknown> => {
+    const result = await sweep("quorum-store", settings, values);
+    const chart = result.plot({ model: (point) => Number(Object.values(point)[0]) / 1e3 });
+    return viewOf(chart).traces.find(({ mode }) => mode === "lines")?.x;
+  };
+  assert.deepEqual(await countsOf({ nodes: 5 }, { write: [1, 3, 5] }), [1, 2, 3, 4, 5]);
+  assert.deepEqual(await countsOf({}, { nodes: [3, 5] }), [3, 5]);
+});
+
+test("a caption names the series that overlap, and says how a default handicaps a system", async () => {
+  const alike = await sweep(["raft", "multi-paxos"], { rate: 10 }, { rtt: [0.01, 0.02] });
+  assert.match(alike.plot().caption, /The points of Raft and Multi-Paxos overlap/);
+  const unlike = await sweep(["raft", "epaxos"], { rate: 10 }, { rtt: [0.01, 0.02] });
+  assert.match(
+    unlike.plot().caption,
+    /Warning: all clients use one node, so epaxos cannot spread the load\./i,
+  );
+  assert.doesNotMatch(pair.plot().caption, /overlap/);
+});

@@ -147,3 +147,26 @@ export function unsteadyNotes(
     return clauses.length === 0 ? [] : start + clauses.join(", or");
   });
 }
+
+/** Distance between two lines, as a fraction of the axis, below which one hides the other. */
+const HIDDEN = 0.01;
+
+/** Names the series whose simulated points all lie on those of another. */
+export function overlapNotes(lines: readonly SeriesInput[], scale: "linear" | "log"): Note[] {
+  const height = (y: number): number => (scale === "log" ? Math.log(y) : y);
+  const [low, high] = extent(lines.flatMap(({ simulated = [] }) => simulated.map(({ y }) => height(y))));
+  const tolerance = HIDDEN * (scale === "log" ? high - low : Math.max(high, high - low));
+  const named = lines.filter(({ series, simulated = [] }) => series && simulated.length > 1);
+  const covers = (a: SeriesInput, { measure, simulated = [] }: SeriesInput): boolean =>
+    a.measure === measure &&
+    simulated.every((p) =>
+      a.simulated?.some((q) => q.x === p.x && Math.abs(height(q.y) - height(p.y)) <= tolerance),
+    );
+  const groups = named.map((a) =>
+    named.flatMap((b) => (covers(a, b) && covers(b, a) ? (b.series ?? []) : [])),
+  );
+  const texts = groups
+    .filter(({ length }) => length > 1)
+    .map((group) => `The points of ${listed(group)} overlap`);
+  return notesOn("overlap", [...new Set(texts)].slice(0, 2));
+}

@@ -255,6 +255,7 @@ const CAVEAT_CODES = [
   "implementation",
   "ignored-setting",
   "ranking",
+  "overlap",
 ];
 
 /** The short forms of notes whose full text can be long. */
@@ -327,6 +328,8 @@ const PLAIN_TITLES: ReadonlyMap<string, string> = new Map([
   ["electionTimeoutMin", "shortest election timeout"],
   ["electionTimeoutMax", "longest election timeout"],
   ["leaderIn", "leader's site"],
+  ["read", "read quorum"],
+  ["write", "write quorum"],
   ["serviceScv", "SCV of the service time"],
   ["ycsb", "YCSB workload"],
 ]);

@@ -20,6 +20,7 @@ export interface Sample {
 export interface CurveAxis {
   readonly dimension: Dimension;
   readonly log: boolean;
+  readonly isClusterSize?: boolean;
   /** Further values that the curve must reach, such as those of measurements. */
   readonly reach: readonly number[];
 }
@@ -43,7 +44,7 @@ const PRECISION = 1e-5;
 const GAP_PRECISION = 0.01;
 /** Limit on bisection steps, because an edge at 0 never reaches a relative precision. */
 const MAX_BISECTIONS = 40;
-/** Small counts, such as cluster sizes, are not interpolated, because a sweep skips even sizes on purpose. */
+/** Largest cluster size that is not interpolated, because a sweep skips even sizes on purpose. */
 const SMALL_COUNT = 15;
 
 const kindOf = ({ prediction }: Sample): string =>
@@ -90,13 +91,13 @@ export function evaluatorOf(
  */
 export function denseSamples(
   swept: readonly Sample[],
-  { dimension, log, reach }: CurveAxis,
+  { dimension, log, reach, isClusterSize }: CurveAxis,
   evaluate: Sampler["evaluate"],
 ): Sample[] {
   if (swept.every((sample) => kindOf(sample) === "inapplicable")) return sorted(swept);
   const known = sorted([...[...new Set(reach)].flatMap(evaluate), ...swept]);
   const isWhole = ["one", "size"].includes(dimension) && swept.every(({ x }) => Number.isInteger(x));
-  if (isWhole && swept.every(({ x }) => x <= SMALL_COUNT)) return known;
+  if (isClusterSize && swept.every(({ x }) => x <= SMALL_COUNT)) return known;
   const between = (from: number, to: number, fraction: number): number => {
     const x = log && from > 0 ? from * (to / from) ** fraction : from + (to - from) * fraction;
     return isWhole ? Math.round(x) : x;

@@ -44,10 +44,10 @@ test("a model sweep marks the saturation point, and can keep to the swept values
   );
 });
 
-test("counts stay whole, and cluster sizes are not interpolated", () => {
+test("counts stay whole", () => {
   const along = (servers: number[]) =>
     tracesNamed(sweepModel(mmc, { servers }, { arrivalRate: 1, serviceTime: 0.5 }).plot(), "model")[0].x;
-  assert.deepEqual(along([3, 5, 9]), [3, 5, 9]);
+  assert.deepEqual(along([3, 5, 9]), [3, 4, 5, 6, 7, 8, 9]);
   const many = along([1, 100]);
   assert.ok(many.length > 30 && many.every(Number.isInteger));
 });

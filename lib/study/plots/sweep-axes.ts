@@ -5,6 +5,9 @@ import { axisTitle } from "./sweep-legend.ts";
 import type { SweepPlotOptions } from "./sweep-options.ts";
 import type { SweepContext } from "./sweep-plot.ts";
 
+/** Ratio between the ends of a line from which a log axis visibly bends it. */
+const STEEP = 5;
+
 /** Returns the unit of an axis of fractions, unless the caller has named or changed the axis. */
 export function inPercent(
   name: string,
@@ -17,15 +20,16 @@ export function inPercent(
   return isFraction(name) && fits && !isChanged ? { unit: "%" } : {};
 }
 
-/** Describes the axis of the metrics, given the values that decide its scale and the number of lines. */
+/** Describes the axis of the metrics, given the values that decide its scale and those of each line. */
 export function metricAxis(
   { metrics, options, categories, xScale }: SweepContext,
   heights: number[],
-  lines: number,
+  lines: readonly number[][],
 ): AxisInput & { scale: "linear" | "log" } {
   const dimension = options.yDimension ?? metrics[0].dimension;
-  // A log axis keeps several lines apart, but would bend a single one that grows in proportion to x.
-  const prefersLinear = dimension === "rate" || (lines === 1 && xScale === "linear");
+  // A log axis keeps several lines apart, but over a linear x, it would make a steady rise look like a plateau.
+  const rises = lines.some((line) => Math.max(...line) > STEEP * Math.min(...line));
+  const prefersLinear = dimension === "rate" || (rises && xScale === "linear");
   const isPlain = dimension === "one" && !options.transform && !options.baseline;
   return {
     name: axisTitle(metrics),

@@ -25,6 +25,7 @@ import {
   hiddenStarWarnings,
   type ModelLine,
   modelNotes,
+  overlapNotes,
   starNotes,
 } from "./figure-notes.ts";
 import { axisName, parameterSymbol, parameterTitle, pointLabel, scaleOf, valueLabel } from "./figure-text.ts";
@@ -85,6 +86,7 @@ interface Line {
 }
 
 const MAX_BARS = 40;
+const CLUSTER_SIZES = ["nodes", "n", "replicas", "members"];
 
 /** Whether categories get bars. A bar needs a simulated value and an axis from zero. */
 const suitsBars = ({ scale }: AxisInput, categories: number, series: readonly SeriesInput[]): boolean =>
@@ -115,7 +117,11 @@ export function sweepPlot(
   const heights = heightsOf(lines.flat());
   if (heights.length === 0 && !lines.flat().some(({ input }) => input.model?.length))
     throw noValues(where, metrics[0]);
-  const y = metricAxis(context, heights, lines.flat().length);
+  const y = metricAxis(
+    context,
+    heights,
+    lines.flat().map((line) => heightsOf([line])),
+  );
   const panels = lines.map((own) => panelOf(own, y.scale, options));
   const xAxis = derived?.axis ?? { name: parameterTitle(x), dimension: source.unitOf(x) };
   const drawn = panels.flatMap(({ series }) => series);
@@ -129,6 +135,7 @@ export function sweepPlot(
     ...starNotes(source.isMeasured ? [] : context.measured.flatMap(({ experiment }) => experiment ?? [])),
     ...(derived?.notes?.(context.measured) ?? []),
     ...modelNotes(models, along),
+    ...(categories === null && panels.length === 1 ? overlapNotes(drawn, y.scale) : []),
     ...barNotes(method, drawn, stars),
   ];
   const quantity =
@@ -404,7 +411,12 @@ function modelOf(
     .flatMap(sampleAt);
   const isFree = categories === null && (dependsOnXOnly || varyingIn(rows).every((name) => name === x));
   const reach = group.filter((row) => !isSimulated(row)).map(positionOf);
-  const axis = { dimension: source.unitOf(x), log: context.xScale === "log", reach };
+  const axis = {
+    dimension: source.unitOf(x),
+    log: context.xScale === "log",
+    reach,
+    isClusterSize: CLUSTER_SIZES.includes(x),
+  };
   const curve = curveOf(isFree && along === undefined ? denseSamples(given, axis, sampleAt) : given, "y");
   const swept = given.flatMap(({ prediction }) => prediction.outputs?.y ?? []);
   // A model that applies to only one point of a line would be a stray dash.
