@@ -66,7 +66,10 @@ export function publicNames(): string {
   if (unassigned !== undefined)
     throw new Error(`docs: lib/${folderOf(unassigned)} must be listed under AUDIENCES in visible-names.ts`);
   const section = (title: string, names: readonly string[]): string => {
-    const rows = names.map((name) => [code(name), plain(firstSentence(commentOf(values.get(name)!)))]);
+    const rows = names.map((name) => [
+      code(signatureOf(name, values.get(name)!)),
+      plain(firstSentence(commentOf(values.get(name)!))),
+    ]);
     return `### ${title}\n\n${table(["name", "purpose"], rows)}`;
   };
   return [
@@ -82,27 +85,81 @@ export function publicNames(): string {
   ].join("\n\n");
 }
 
+/** Longest type that a table prints. An editor shows the others. */
+const MAX_TYPE = 48;
+
+/** Returns a declaration's type as it is written, after a colon. It is empty if the type is long or inferred. */
+function typeSuffix(declaration: ts.Node | undefined): string {
+  const text = (declaration as { type?: ts.Node } | undefined)?.type?.getText().replace(/\s+/g, " ") ?? "";
+  return text === "" || text.length > MAX_TYPE ? "" : `: ${text}`;
+}
+
+/** Returns a function's name with its parameters and its result, or the name alone for any other value. */
+function signatureOf(name: string, symbol: ts.Symbol): string {
+  const { checker } = library();
+  const declaration = checker.getTypeOfSymbol(symbol).getCallSignatures()[0]?.getDeclaration();
+  if (declaration === undefined) return name;
+  const parameters = declaration.parameters.map((one) => {
+    const rest = one.dotDotDotToken ? "..." : "";
+    const optional = one.questionToken || one.initializer ? "?" : "";
+    return `${rest}${ts.isIdentifier(one.name) ? one.name.text : "options"}${optional}${typeSuffix(one)}`;
+  });
+  return `${name}(${parameters.join(", ")})${typeSuffix(declaration)}`;
+}
+
 /** Returns the first sentence. A period after an initial or after "et al" does not end it. */
 function firstSentence(comment: string): string {
   const [paragraph] = comment.split(/\n\s*\n/);
   return /^.*?(?<!\b[A-Z]|et al)\.(?=\s+[A-Z`]|$)/s.exec(paragraph)?.[0] ?? paragraph;
 }
 
-/** Tabulates the fields of a public type with their docstrings. */
-export function fieldsOf(type: string): string {
+/** Returns the fields of a public type. */
+function fieldsIn(type: string): ts.Symbol[] {
   const { checker, names } = library();
   const symbol = names.get(type);
   if (symbol === undefined) throw new Error(`docs: the library has no type ${type}`);
   // The order of the fields of a `Pick` or `Omit` depends on the types that the checker has seen before.
   const position = ({ flags, declarations }: ts.Symbol): number =>
     flags & ts.SymbolFlags.Transient ? (declarations?.[0].pos ?? 0) : -1;
-  const rows = checker
-    .getPropertiesOfType(checker.getDeclaredTypeOfSymbol(symbol))
-    // Older names of options still work, but the manual shows only one name.
-    .filter((field) => !/^Alias of `\w+`\.$/.test(commentOf(field)))
-    .sort((a, b) => position(a) - position(b))
-    .map((field) => [code(field.name), plain(commentOf(field))]);
-  return table(["option", "meaning"], rows);
+  return (
+    checker
+      .getPropertiesOfType(checker.getDeclaredTypeOfSymbol(symbol))
+      // Older names of options still work, but the manual shows only one name.
+      .filter((field) => !/^Alias of `\w+`\.$/.test(commentOf(field)))
+      .sort((a, b) => position(a) - position(b))
+  );
+}
+
+/** Tabulates the fields of a public type with their docstrings. */
+export const fieldsOf = (type: string): string =>
+  table(
+    ["option", "meaning"],
+    fieldsIn(type).map((field) => [code(field.name), plain(commentOf(field))]),
+  );
+
+/** The types of the options of charts, by their headings. The first has those that all others share. */
+const CHART_OPTIONS: Readonly<Record<string, string>> = {
+  "Every chart": "FigureText",
+  "`plot`": "SweepPlotOptions",
+  "`latencyThroughputPlot`": "LatencyThroughputOptions",
+  "`cdfPlot`": "CdfPlotOptions",
+  "`tailPlot`": "TailPlotOptions",
+  "`timelinePlot`": "TimelinePlotOptions",
+  "`breakdownPlot`": "BreakdownPlotOptions",
+  "`comparisonPlot`": "ComparisonPlotOptions",
+  "`save`": "SaveOptions",
+};
+
+/** Tabulates the options of each kind of chart, with their types. */
+export function chartOptions(): string {
+  const common = fieldsIn("FigureText").map(({ declarations }) => declarations?.[0]);
+  const sections = Object.entries(CHART_OPTIONS).map(([heading, type], i) => {
+    const rows = fieldsIn(type)
+      .filter(({ declarations }) => i === 0 || !common.includes(declarations?.[0]))
+      .map((field) => [code(field.name + typeSuffix(field.declarations?.[0])), plain(commentOf(field))]);
+    return `## ${heading}\n\n${table(["option", "meaning"], rows)}`;
+  });
+  return sections.join("\n\n");
 }
 
 /** Returns the docstring of each property of a value, except for deprecated properties. */

@@ -20,7 +20,7 @@ import { countedCoverageTable, coverageTable } from "./coverage.ts";
 import { gallery } from "./gallery.ts";
 import { headlines } from "./headlines.ts";
 import { knownBugs } from "./known-bugs.ts";
-import { fieldsOf, membersOf, publicNames } from "./library.ts";
+import { chartOptions, fieldsOf, membersOf, publicNames } from "./library.ts";
 import { measureTable } from "./measures.ts";
 import { modelGrid } from "./model-grid.ts";
 import { formulaTopics, modelList, modelSections, questionTable } from "./models.ts";
@@ -79,7 +79,7 @@ const GENERATORS: Readonly<Record<string, () => string>> = {
   "autoscaler fields": () => fieldsOf("AutoscalerInput"),
   "store fields": () => fieldsOf("StoreInput"),
   "clients fields": () => fieldsOf("ClientsInput"),
-  "plot options": () => fieldsOf("PlotOptions"),
+  "chart options": chartOptions,
 };
 
 const root = codePath();
