@@ -120,7 +120,7 @@ export function mayBePrecise({ latencies }: Replication, settings: RunSettings):
   return halfWidth <= BRIEF_PRECISION_FACTOR * precision * mean;
 }
 
-const relativeWidth = (interval: Interval | undefined): number =>
+export const relativeWidth = (interval: Interval | undefined): number =>
   interval === undefined ? Number.POSITIVE_INFINITY : interval.halfWidth / Math.abs(interval.mean) || 0;
 
 /** Returns the largest relative half-width among the requested metrics. */

@@ -135,6 +135,8 @@ test("disks that keep random phases for a whole run get independent runs, and th
   assert.deepEqual(await runsOf("epaxos", { rate: 1000 }), [1, false]);
   assert.deepEqual(await runsOf("epaxos", { fsync: "exponential(mean=1 ms)" }), [1, false]);
   assert.deepEqual(await runsOf("raft", {}), [1, false]);
+  const far = await rowOf("epaxos", { rtt: "100 ms", fsync: "1 ms", rate: 9000, keys: 1e6 });
+  assert.deepEqual([far.replications, far.batches, far.operations], [5, undefined, 5000]);
 });
 
 test("progress describes each point as it finishes", async () => {

@@ -4,7 +4,8 @@ import { areCorrelated } from "../diagnosis/batches.ts";
 import { diagnose } from "../diagnosis/diagnose.ts";
 import type { Runs } from "../diagnosis/state.ts";
 import { BRIEF_PRECISION_FACTOR } from "../estimation/brief-runs.ts";
-import { hasOpenLengths, widestOf } from "../estimation/short-runs.ts";
+import { intervalOf } from "../estimation/estimates.ts";
+import { hasOpenLengths, relativeWidth, widestOf } from "../estimation/short-runs.ts";
 import type { Replication } from "../estimation/task.ts";
 import { locksDisks } from "../planning/batches.ts";
 import { BATCHES, MIN_RUNS, type RunSettings } from "../planning/options.ts";
@@ -54,14 +55,41 @@ export function singleRunPlan(plan: PointPlan, settings: RunSettings): PointPlan
   const isOpen =
     hasOpenLengths(settings) && settings.minReplications === MIN_RUNS && !settings.controlVariate;
   if (!isOpen || workload.arrivals.process !== "poisson" || (warmUp ?? 0) <= MIN_WARM_UP) return null;
-  if (!hasFixedDemand(system, workload) || locksDisks(plan)) return null;
+  if (!hasFixedDemand(system, workload)) return null;
   return { ...plan, ...batchedLengths(system, workload, settings.quantiles, BATCHES), batches: BATCHES };
 }
 
-/** Tries to finish a point with one long run. Returns null if its batches leave any doubt. */
+/** Utilization up to which runs as short as two batches show that a system keeps up. */
+const CLEARLY_STABLE = 0.95;
+
+/** Divides the length of one long run among independent runs. Returns null if they leave any doubt. */
+async function runDivided(
+  { batches: _, ...single }: PointPlan,
+  context: RunContext,
+): Promise<PointOutcome | null> {
+  const { precision, level } = context.settings;
+  const plan = { ...single, operations: Math.ceil(single.operations / MIN_RUNS) };
+  const [warmUp, replications] = [plan.warmUp ?? 0, [] as Replication[]];
+  context.begins?.(plan, MIN_RUNS);
+  const limit = await runRound(plan, context, { first: 0, count: MIN_RUNS, warmUp }, replications);
+  const diagnosis = diagnose(runsOf(plan, context, replications, warmUp, false), limit);
+  const busy = diagnosis.bottleneck?.utilization?.high ?? 1;
+  if (diagnosis.state !== "steady" || busy > CLEARLY_STABLE) return null;
+  // The last replies of so short a run come from the farthest sites, so its parts differ although the runs agree.
+  const relative = Math.max(
+    ...context.measures.map((one) => relativeWidth(intervalOf(replications, one, level))),
+  );
+  if (relative > BRIEF_PRECISION_FACTOR * precision) return null;
+  await refuseIdle(plan, context, replications);
+  context.looked(plan, relative, MIN_RUNS);
+  return { plan, warmUp, replications, diagnosis, precisionReached: true, control: null };
+}
+
+/** Tries to finish a point with the requests of one long run. Returns null if they leave any doubt. */
 export async function runOnlyOnce(plan: PointPlan, context: RunContext): Promise<PointOutcome | null> {
   const single = singleRunPlan(plan, context.settings);
   if (single === null) return null;
+  if (locksDisks(plan)) return runDivided(single, context);
   const { isCorrelated, relative, ...outcome } = await runInBatches(single, context, 1, true);
   const isPrecise = relative <= BRIEF_PRECISION_FACTOR * context.settings.precision;
   if (outcome.diagnosis.state !== "unstable" && (isCorrelated || !isPrecise)) return null;

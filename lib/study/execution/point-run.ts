@@ -106,6 +106,8 @@ const UNREACHABLE_PRECISION = 1e-9;
 export const LENGTHEN = 4;
 /** That factor for runs with batches, which cannot make up for their length by their number. */
 const LENGTHEN_BATCHES = 8;
+/** Number of operations to which such a run may be lengthened. It keeps the wait linear in the number of users. */
+const MAX_BATCHED_OPERATIONS = 2e6;
 /**
  * Number of times that runs may be lengthened. Runs of systems with many queues may be lengthened more often.
  */
@@ -154,7 +156,9 @@ async function runAsPlanned(planned: PointPlan, context: RunContext): Promise<Po
   if (early !== null) return early;
   let current = plan;
   for (let longer = 0; ; longer++) {
-    const isCheap = costFactorOf(plan.system, current.operations) < LENGTHEN;
+    const isCheap =
+      costFactorOf(plan.system, current.operations) < LENGTHEN &&
+      (!plan.batches || LENGTHEN_BATCHES * current.operations <= MAX_BATCHED_OPERATIONS);
     const canLengthen = !hasFixedLength(settings) && longer < maxLengthenings(plan) && isCheap;
     const outcome = await (plan.batches
       ? runBatchesAtLength(current, context, longer > 0, canLengthen)

@@ -224,8 +224,8 @@ export class Session {
         codes: this.codes,
         work,
         signal: stopSignal(this.options.signal),
-        finished: (_plan, operations, replications) => {
-          meter.finished(operations, replications);
+        finished: (plan, operations, replications) => {
+          meter.finished(plan, operations, replications);
           listener.update(meter.report());
         },
         looked: (plan, precision, expected) => meter.checked(plan, precision, expected),

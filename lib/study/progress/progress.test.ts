@@ -6,14 +6,14 @@ import type { PointPlan } from "../planning/plan.ts";
 import { study } from "../study.ts";
 import { ProgressMeter, progressText } from "./progress.ts";
 
-const PLAN = { index: 0, key: "{}", protocol: "raft", operations: 5000, warmUp: 1000 } as PointPlan;
+const PLAN = { index: 0, key: "{}", protocol: "raft", nodes: 3, operations: 5000, warmUp: 1000 } as PointPlan;
 
 test("a study is at 100% only when its points are finished, and then has no time left", () => {
   const meter = new ProgressMeter([PLAN], 5, { measure: "commitLatency", statistic: "mean" });
-  meter.finished(6000, 5);
+  meter.finished(PLAN, 6000, 5);
   assert.equal(meter.report().fraction, 0.2, "five short trial runs are a fifth of the work");
   assert.match(progressText(meter.report(), "raft"), / left$/);
-  meter.finished(30_000, 5);
+  meter.finished(PLAN, 30_000, 5);
   assert.equal(meter.report().fraction, 0.99);
   meter.ended(PLAN, 10);
   assert.equal(meter.report().fraction, 1);

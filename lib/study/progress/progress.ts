@@ -54,8 +54,8 @@ export function progressText(report: ProgressReport, name: string): string {
   return `${name}: ${points.done} of ${points.total} points, ${perSecond} operations/s${timeLeft(secondsLeft)}${at}`;
 }
 
-/** Returns the number of operations per run, including the warm-up. */
-const lengthOf = (plan: PointPlan): number => plan.operations + (plan.warmUp ?? 0);
+/** Returns the work of one run: its operations, including the warm-up, times its nodes. */
+const lengthOf = (plan: PointPlan): number => (plan.operations + (plan.warmUp ?? 0)) * plan.nodes;
 
 /** Counts finished work and estimates the remaining time of a study. */
 export class ProgressMeter {
@@ -65,8 +65,7 @@ export class ProgressMeter {
   private readonly points: number;
   /**
    * Expected number of runs, summed over the points whose precision has been checked. `knownWork` is the
-   * number of operations in those runs. `restWork` is the number of operations in a single run, summed over
-   * the remaining points.
+   * work of those runs. `restWork` is the work of a single run, summed over the remaining points.
    */
   private known = 0;
   private knownWork = 0;
@@ -75,6 +74,7 @@ export class ProgressMeter {
   private readonly measure: string;
   private replications = 0;
   private operations = 0;
+  private spent = 0;
   private pointsDone = 0;
   private current: ProgressReport["current"] = null;
 
@@ -87,7 +87,8 @@ export class ProgressMeter {
     this.measure = statisticTitle(measure, protocols);
   }
 
-  finished(operations: number, replications: number): void {
+  finished({ nodes }: PointPlan, operations: number, replications: number): void {
+    this.spent += operations * nodes;
     this.operations += operations;
     this.replications += replications;
   }
@@ -132,14 +133,14 @@ export class ProgressMeter {
     const seconds = (performance.now() - this.started) / 1000;
     const rate = seconds > 0 ? this.operations / seconds : 0;
     const isDone = this.pointsDone === this.points;
-    const left = isDone ? 0 : Math.max(0, work - this.operations);
+    const left = isDone ? 0 : Math.max(0, work - this.spent);
     return {
       done: this.replications,
       total: Math.max(this.replications, Math.round(total)),
       points: { done: this.pointsDone, total: this.points },
       rate,
-      fraction: isDone ? 1 : Math.min(NEARLY_DONE, this.operations / Math.max(1, work)),
-      secondsLeft: rate > 0 ? left / rate : null,
+      fraction: isDone ? 1 : Math.min(NEARLY_DONE, this.spent / Math.max(1, work)),
+      secondsLeft: rate > 0 ? (seconds * left) / this.spent : null,
       current: this.current,
     };
   }

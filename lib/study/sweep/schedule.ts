@@ -160,8 +160,8 @@ async function runAllPoints(
     idle: new IdleMachines(plans, schedule.defaultMachines),
     isDecided: (outcome) => rowOf(outcome).comparisons.every(({ verdict }) => verdict !== "undecided"),
     begins: (plan, runs) => meter.restarted(plan, runs),
-    finished: (_plan, operations, replications) => {
-      meter.finished(operations, replications);
+    finished: (plan, operations, replications) => {
+      meter.finished(plan, operations, replications);
       listener.update(meter.report());
     },
     looked: (plan, precision, expected) => {
