@@ -26,7 +26,7 @@ test("PreVote prevents most elections that lost heartbeats cause", () => {
 });
 
 test("forks among the honest miners make a double spend likelier", async () => {
-  const miners: ScenarioSettings = { hardware: "ideal", nodes: 7, miners: [1, 1, 1, 1, 1, 1], checkTime: 0 };
+  const miners: ScenarioSettings = { hardware: "ideal", nodes: 7, miners: "[1,1,1,1,1,1]", checkTime: 0 };
   const attack = { attack: "double-spend", attackerShare: 0.3, confirmations: 4, interval: "4 s" };
   const result = await study(scenario("proof-of-work", { ...miners, ...attack }))
     .sweep({ rtt: ["2 ms", "2 s"] })

@@ -9,6 +9,7 @@ import { protocolIndex, protocolNamed } from "../protocols/index.ts";
 import { ownProtocols } from "../protocols/registry.ts";
 import { namedEquations, vocabularyWith } from "../study/comparison/stated-model.ts";
 import { type PointValue, withQuantities } from "../study/planning/points.ts";
+import { parameterTitle } from "../study/plots/figure-text.ts";
 import { sweepModel } from "../study/plots/model-sweep.ts";
 import type { SweepPlotOptions } from "../study/plots/sweep-options.ts";
 import { dimensionsOf } from "./systems.ts";
@@ -78,7 +79,8 @@ export function formula(name: string, equations?: string, options: FormulaOption
   const vocabulary = {
     ...vocabularyWith({ ...dimensionsOf(systems), ...units }),
     needsNoMetric: true,
-    meaningOf: (key: string) => (key in units ? undefined : meaningAmong(systems, key)),
+    meaningOf: (key: string) =>
+      key in units ? undefined : (meaningAmong(systems, key) ?? parameterTitle(key)),
     notation: Object.fromEntries(notation),
     advice: (key: string) =>
       `; for an input of your own, pass { units: { ${key}: "time" } }, or "rate" or "one"`,

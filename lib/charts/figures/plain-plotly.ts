@@ -43,13 +43,17 @@ function isSimple(trace: Trace, isBar: boolean): boolean {
 /** Returns the figure with a complete layout, or undefined if it has any attribute that only Plotly can draw. */
 export function laidOut(
   given: readonly object[],
-  layout: Titled & { xaxis?: Titled; yaxis?: Titled } = {},
+  layout: Titled & { xaxis?: Titled; yaxis?: Titled; width?: number; height?: number } = {},
   size: { readonly width?: number } = {},
 ): Figure | undefined {
   const traces = given as readonly Trace[];
   const isBar = traces[0]?.type === "bar";
-  if (!hasOnly(layout, /^(?:[xy]axis\.)?title(?:\.text)?$/) || !traces.every((one) => isSimple(one, isBar)))
+  if (
+    !hasOnly(layout, /^(?:(?:[xy]axis\.)?title(?:\.text)?|width|height)$/) ||
+    !traces.every((one) => isSimple(one, isBar))
+  )
     return undefined;
+  const { width, height } = layout;
   const styles = seriesStyles(traces.length);
   const xs = [...new Set(traces.flatMap((one) => one.x))];
   const [xName, yName] = [titleOf(layout.xaxis) || "x", titleOf(layout.yaxis) || "y"];
@@ -84,7 +88,10 @@ export function laidOut(
       return { ...rectangle(sides, [0, trace.y[j]], color), ...(j === 0 && key) };
     });
   }) as Data[];
-  const [text, needs] = [{ title: titleOf(layout), ...size }, { tickWidth: tickWidth(y, 12) }];
+  const [text, needs] = [
+    { ...(width && { width }), ...(height && { height }), title: titleOf(layout), ...size },
+    { tickWidth: tickWidth(y, 12) },
+  ];
   const area = areaOf(text, data, needs);
   return { data, layout: { ...baseLayout(text, data, area, needs), ...axesIn(area, x, y) }, config: CONFIG };
 }

@@ -107,7 +107,7 @@ function streamHtml(name: string, text: string): string {
       const items = claims.map((line) =>
         line.startsWith(FALSE_CLAIM)
           ? `<li><mark>Does not hold:</mark> ${escapeHtml(line.slice(FALSE_CLAIM.length))}</li>`
-          : `<li><b>Checked:</b> ${escapeHtml(line.slice(CLAIM.length))}</li>`,
+          : `<li><b>Holds:</b> ${escapeHtml(line.slice(CLAIM.length))}</li>`,
       );
       return `<ul class="claims">${items.join("")}</ul>\n`;
     })

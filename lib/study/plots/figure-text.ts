@@ -328,6 +328,7 @@ const PLAIN_TITLES: ReadonlyMap<string, string> = new Map([
   ["electionTimeoutMin", "shortest election timeout"],
   ["electionTimeoutMax", "longest election timeout"],
   ["leaderIn", "leader's site"],
+  ["oneWay", "one-way delay"],
   ["read", "read quorum"],
   ["write", "write quorum"],
   ["serviceScv", "SCV of the service time"],

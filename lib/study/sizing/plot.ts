@@ -63,6 +63,9 @@ export function sizingPlot(
     series,
     level: Math.round(100 * measured[0].estimate.level),
     target: { y: limit },
-    knees: index === null ? [] : [{ x: Number(points[index][sought.name]), label: "result" }],
+    knees:
+      index === null
+        ? []
+        : [{ x: Number(points[index][sought.name]), label: sought.highest ? "at most" : "needed" }],
   });
 }

@@ -35,7 +35,7 @@ import { axisAt, caseAt, fixedPoint, predictorOf, type Subject, specOf } from ".
  */
 export interface ValidityOptions extends SearchOptions {
   /**
-   * The model: one that was passed to `compareWith`, the name of a shipped model, or any model with
+   * The model: one that was passed to `compareWith`, the name of a shipped model, equations, or any model with
    * `fromSystem`. Defaults to the compared model, or else to the scenario's default model.
    */
   readonly model?: ComparableModel | string;
