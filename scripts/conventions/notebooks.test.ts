@@ -3,8 +3,15 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { median } from "simple-statistics";
 import { CHECKED_NOTEBOOKS } from "../../lib/notebook/compiler/checked-notebooks.ts";
-import { type Cell, joined, type MultilineText, readNotebook } from "../../lib/notebook/notebook-file.ts";
+import {
+  type Cell,
+  joined,
+  type MultilineText,
+  type Notebook,
+  readNotebook,
+} from "../../lib/notebook/notebook-file.ts";
 import { findingsOf, keyChartOf, liftedSummary, summaryPartOf } from "../../lib/notebook/summary-outputs.ts";
 import { notebookFiles } from "../test-runner/test-files.ts";
 import { checkedList, formatted } from "./notebook-code.ts";
@@ -28,13 +35,16 @@ function shownBy(cell: Cell): string[] {
   );
 }
 
+const sourceOf = ({ cells }: Notebook, type: Cell["cell_type"]): string =>
+  cells.flatMap(({ cell_type, source }) => (cell_type === type ? joined(source) : [])).join("\n");
+const codeOf = (notebook: Notebook): string => sourceOf(notebook, "code");
+
 for (const file of notebookFiles())
   test(`${file} opens on its answer`, () => {
     const notebook = readNotebook(file);
     const [title, first] = notebook.cells;
-    assert.match(joined(title.source), /^# .*\?\n\n[^\n]{1,330}$/, "a question and one short paragraph");
-    const lifted = liftedSummary(notebook);
-    const summary = lifted.length > 0 ? lifted : first.cell_type === "code" ? first.outputs : [];
+    assert.match(joined(title.source), /^# .*\?\n\n[^\n]{1,400}$/, "a question and its answer");
+    const summary = liftedSummary(notebook);
     assert.deepEqual(
       summary.map((output) => summaryPartOf(output)?.part),
       ["chart", "findings", "equation"],
@@ -46,21 +56,24 @@ for (const file of notebookFiles())
       "the summary has an equation",
     );
     const findings = findingsOf(notebook);
-    assert.ok(
-      findings.length >= (lifted.length > 0 ? 1 : 2) && findings.length <= 5,
-      `${findings.length} findings`,
-    );
+    assert.ok(findings.length >= 1 && findings.length <= 5, `${findings.length} findings`);
+    assert.doesNotMatch(codeOf(notebook), /!\s*[\w.]+\.differs\(/, "a claim of agreement needs agrees");
+    assert.match(joined(notebook.cells.at(-1)?.source ?? ""), /## Exercises\n.*\?.*<details>.*## Sources\n/s);
     for (const finding of findings) assert.match(finding, /^.{20,220}\.$/);
     for (const text of notebook.cells.flatMap(shownBy))
       for (const [pattern, reason] of RAW)
         assert.doesNotMatch(text, pattern, `${reason}: ${pattern.exec(text)}`);
   });
 
-test("start-here has at most 25 lines of code", () => {
-  const code = readNotebook("notebooks/start-here.ipynb").cells.filter(
-    ({ cell_type }) => cell_type === "code",
-  );
-  assert.ok(code.flatMap(({ source }) => joined(source).split("\n")).length <= 25);
+test("the notebooks are short, and most derive an equation in their prose", () => {
+  const linesOf = (notebook: Notebook): number => codeOf(notebook).split("\n").length;
+  assert.ok(linesOf(readNotebook("notebooks/start-here.ipynb")) <= 25);
+  const paper = "notebooks/consensus/epaxos-paper.ipynb";
+  assert.ok(linesOf(readNotebook(paper)) <= 150);
+  const others = notebookFiles().flatMap((file) => (file === paper ? [] : readNotebook(file)));
+  assert.ok(median(others.map(linesOf)) <= 65);
+  assert.ok(others.map(codeOf).join("").replace(/\s/g, "").length <= 150_000);
+  assert.ok(others.filter((notebook) => sourceOf(notebook, "markdown").includes("$$")).length >= 35);
 });
 
 test("the code of the notebooks is formatted like the source", () => {
@@ -72,7 +85,7 @@ test("the code of the notebooks is formatted like the source", () => {
   assert.deepEqual(unformatted, [], `run npm run format for ${unformatted.join(", ")}`);
 });
 
-test("each thing to try names a variable or function that its notebook has, and sets only parameters", () => {
+test("each exercise names a variable or function that its notebook has, and sets only parameters", () => {
   const missing = notebookFiles().flatMap((file) => {
     const { cells } = readNotebook(file);
     const code = cells
@@ -82,7 +95,7 @@ test("each thing to try names a variable or function that its notebook has, and 
     const names = last.matchAll(
       /\b(?:Set|set|Call|Evaluate|Change|Replace|in|of|to) `(?:await )?([a-z]\w*)/g,
     );
-    const set = [...last.matchAll(/^- Set `(\w+)`/gm)].map(([, name]) => ["", `let ${name} `]);
+    const set = [...last.matchAll(/^\d\. Set `(\w+)`/gm)].map(([, name]) => ["", `let ${name} `]);
     return [...names, ...set].flatMap(([, name]) =>
       code.includes(name) || name === "true" ? [] : `${file}: ${name}`,
     );
