@@ -94,6 +94,14 @@ test("a formula without a metric gives its last quantity, which a study cannot c
   assert.throws(() => predicted(downtime), /must predict a metric/);
 });
 
+test("a seed in a function of the point counts like any other", async () => {
+  const seeded = study(scenario("station", ({ rate }: { rate: number }) => ({ rate, seed: 7 }))).sweep({
+    rate: [10],
+  });
+  const { seed: _, ...unseeded } = RUN;
+  assert.deepEqual((await seeded.run(unseeded)).rows, (await seeded.run({ ...RUN, seed: 7 })).rows);
+});
+
 test("a formula explains the settings of protocols", () => {
   assert.match(String(formula("wait = linger / 2").symbols()[0].meaning), /a producer waits/);
 });

@@ -143,6 +143,9 @@ export function scenario<Name extends string = string, Only extends string = str
     presets: {
       axes: names.length > 1 || designs !== undefined ? { [SYSTEM]: labels } : {},
       ...(statedSeed === undefined ? {} : { seed: readSeed("scenario", String(statedSeed)) as number }),
+      ...(typeof settings === "function" && {
+        seedAt: (point: PointShape) => seedIn(settings as never, point),
+      }),
       at(points, seed, measure) {
         register();
         const cases = sampleOf(points).map((point) => ({ ...inputAt(point), point }));
@@ -427,4 +430,18 @@ function sharedOptions([first, ...others]: readonly ReadRunOptions[]): ReadRunOp
   const isShared = ([key, value]: readonly [string, unknown]): boolean =>
     others.every((other) => JSON.stringify(other[key as keyof ReadRunOptions]) === JSON.stringify(value));
   return Object.fromEntries(Object.entries(first).filter(isShared));
+}
+
+/** Returns the seed among the settings that a function gives a point, if any. */
+function seedIn(
+  settings: (point: PointShape) => { readonly seed?: unknown },
+  point: PointShape,
+): number | undefined {
+  let seed: unknown;
+  try {
+    ({ seed } = settings(point));
+  } catch {
+    // A search adds parameters that the function may need. Any other error recurs when the point is built.
+  }
+  return seed === undefined ? undefined : (readSeed("scenario", String(seed)) as number);
 }

@@ -53,6 +53,8 @@ export interface StudyPresets {
   readonly axes: Readonly<Record<string, readonly PointValue[]>>;
   /** The seed that the scenario states, if any. */
   readonly seed?: number;
+  /** Returns the seed that the scenario's function states at a point, if any. Absent without such a function. */
+  readonly seedAt?: (point: PointShape) => number | undefined;
   /** Returns the defaults for a sweep over these points. */
   at(
     points: readonly PointShape[],

@@ -174,8 +174,11 @@ export abstract class StudyGrid<P extends PointShape> {
     return [head, ...setupLines(this.definition, points), "Run it with await ….run()"].join("\n");
   }
 
-  /** The seed that the study's scenario states, if any. */
+  /** The seed that the study's scenario states, if any. A function of the point must give all points the same one. */
   get statedSeed(): number | undefined {
-    return this.definition.presets?.seed;
+    const { presets } = this.definition;
+    if (presets?.seed !== undefined || presets?.seedAt === undefined) return presets?.seed;
+    const [seed, ...others] = new Set(this.points().map(presets.seedAt));
+    return others.length === 0 ? seed : undefined;
   }
 }
