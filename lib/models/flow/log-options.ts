@@ -13,7 +13,7 @@ const ASSUMED: Readonly<Record<string, Readonly<Record<string, unknown>> | undef
   "pig-paxos": AT_LEADER,
   "fast-paxos": UNBATCHED,
   epaxos: { ...UNBATCHED, thrifty: false, execution: "per-key" },
-  mencius: { ...UNBATCHED, execution: "in-order" },
+  mencius: { ...UNBATCHED, execution: "in-order", answerWhen: "applied" },
   zab: UNBATCHED,
   chain: UNBATCHED,
   craq: UNBATCHED,

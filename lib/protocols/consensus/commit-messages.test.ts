@@ -187,3 +187,15 @@ test("Mencius can reply before it learns that earlier slots are chosen, but not 
   const network = networks.star({ rtts: [0.01, 0.05] });
   assertNear(idleLatency("mencius", { network, answerWhen: "chosen" }), 0.05, 1e-6, "farthest server");
 });
+
+for (const name of ["chain", "craq", "primary-backup"])
+  test(`${name}: every replica executes every write, and one executes a read`, () => {
+    // One node of a chain is its master.
+    const network = networks.lan({ nodes: name === "primary-backup" ? 3 : 4, rtt: 0.01 });
+    const busy = (reads: number): number =>
+      run(name, { network, cpu: cpu({ execute: 0.002 }) }, lone({ reads })).utilisation.cpu.reduce(
+        (sum, one) => sum + one,
+      );
+    assertNear(busy(0), 3 * 10 * 0.002, 0.03, "writes");
+    assertNear(busy(1), 10 * 0.002, 0.03, "reads");
+  });

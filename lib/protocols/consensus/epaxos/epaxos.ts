@@ -83,6 +83,10 @@ import { checkStalledInstances, recordCommitTime } from "./timeouts.ts";
 import { handleTryPreAccept, handleVerdict, minFastQuorum, verdictOf } from "./try-pre-accept.ts";
 
 const NOTES = { withDisk: "waits for two fsyncs in sequence, like its authors' code" };
+const NAMED_NOTES = {
+  withDisk:
+    "waits for three fsyncs in sequence, one more than its authors' code, because it replies after syncing the commit",
+};
 const SLOW_PATH_NOTES = {
   ...NOTES,
   withConflicts:
@@ -273,7 +277,7 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
     hasFixedDemand: execution === "per-key",
     hasKeyConflicts: true,
     proneTo: ["interfering commands"],
-    notes: fastVotes === "first" && nodes === 3 ? SLOW_PATH_NOTES : NOTES,
+    notes: fastVotes === "named" ? NAMED_NOTES : nodes === 3 ? SLOW_PATH_NOTES : NOTES,
   }),
   calls: true,
   executes: true,

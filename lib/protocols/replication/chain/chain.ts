@@ -296,6 +296,7 @@ export const chain: ChainProtocol = {
   nodeLimit: "groupNodes",
   rules: chainRules,
   entry: "any",
+  executes: true,
   masters: 1,
   traits: ({ replicas, chains }) => ({
     copies: replicas,

@@ -188,6 +188,7 @@ const messages: Handlers["messages"] = {
     if (acks > 0 && !backupSync) ctx.send(from, ack);
     if (isNew) {
       ctx.persist({ kind: "write", index, write, held: 0 });
+      ctx.execute?.(node.end - node.applied);
       applyUpTo(node, node.end);
     }
     if (!acksDurably(ctx.settings)) return;
@@ -343,6 +344,7 @@ function request(node: PrimaryBackupNode, operation: Operation, ctx: Ctx): void 
   const isLocal = operation.kind === "read" && ctx.settings.reads === "nearest";
   if (isLocal) {
     const seen = versionAt({ epoch: node.epoch, end: node.applied });
+    ctx.execute?.(1);
     ctx.reply(operation, node.machine.values.get(operation.key), seen);
   } else if (node.lead !== null) serve(node, node.lead, operation, ctx);
   else if (ctx.settings.batchAt === "contact" && ctx.settings.batchMax > 1) batcher.add(node, operation, ctx);
@@ -390,6 +392,7 @@ export const primaryBackup: Protocol<
   nodeLimit: "fleetNodes",
   rules: primaryBackupRules,
   entry: "any",
+  executes: true,
   traits: ({ mode, acks }, nodes) => ({
     copies: nodes,
     isAsynchronous: mode === "asynchronous" || (mode === "semi-synchronous" && acks === 0),
