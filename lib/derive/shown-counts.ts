@@ -2,6 +2,7 @@
 import { type Count, CountFinder } from "./counts.ts";
 import { type Form, mapValues } from "./forms.ts";
 import type { Load, RoleLoad } from "./load.ts";
+import { SLOW_PATH_SIZE } from "./paths.ts";
 import type { RequestKind, Structure } from "./structure.ts";
 
 /** This term is 2 for three nodes, and 3 for any larger cluster. */
@@ -61,15 +62,30 @@ export function fromFourNodes(structure: Structure): Structure | null {
   return { ...withCounts(structure, simplified, (one) => one), finder };
 }
 
-/** Returns the structure with each fitted curve replaced by its measured value, or null if it has no such curve. */
+/** Whether a count has a fractional factor or a logarithm, which say little if they hold for only one cluster size. */
+const isObscure = ({ parts }: Count): boolean =>
+  parts.some(({ factor, term }) => term.includes("log") || (term !== "1" && !Number.isInteger(factor)));
+
+function asNumber(value: number): Count {
+  const factor = Number(value.toPrecision(3));
+  return { parts: Math.abs(factor) < NEGLIGIBLE ? [] : [{ factor, term: "1" }], isExact: false };
+}
+
+/**
+ * Returns the structure with each fitted curve replaced by its measured value, or null if it has no such curve. Its
+ * formulas then hold for one cluster size, so obscure counts become numbers too.
+ */
 export function withNumbers(structure: Structure): Structure | null {
   let hasCurve = false;
-  const numeric = (count: Count): Count => {
-    if (count.sample === undefined) return count;
-    hasCurve = true;
-    const factor = Number(count.sample.toPrecision(3));
-    return { parts: Math.abs(factor) < NEGLIGIBLE ? [] : [{ factor, term: "1" }], isExact: false };
+  const measured: Change = (count) => {
+    hasCurve ||= count.sample !== undefined;
+    return count.sample === undefined ? count : asNumber(count.sample);
   };
-  const shown = withCounts(structure, numeric, numeric);
-  return hasCurve ? shown : null;
+  const sampled = withCounts(structure, measured, measured);
+  if (!hasCurve) return null;
+  const { shape } = structure.screened.subject.at;
+  const plain: Change = (count) => (isObscure(count) ? asNumber(structure.finder.at(count, shape)) : count);
+  const shown = withCounts(sampled, plain, plain);
+  // The slow path of a small cluster is that of a larger one.
+  return shape.nodes < SLOW_PATH_SIZE ? { ...shown, slow: sampled.slow } : shown;
 }

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { captionOf } from "../charts/caption.ts";
+import { viewOf } from "../charts/svg/view.ts";
 import { sampleFiles } from "../input/sample-files.fixture.ts";
 import { near } from "../models/queueing/checks.fixture.ts";
 import { defineProtocol } from "../protocols/define-protocol.ts";
@@ -35,7 +36,15 @@ test("tied costs are fitted at one point, which is labeled everywhere and has no
     assert.deepEqual([three.fitted, three.measuredError, five.fitted], [true, Number.NaN, undefined]);
     assert.deepEqual([result.measurements.length, Math.abs(five.measuredError) < 0.05], [2, true]);
     assert.match(result.table().latex(), /fitted.*Fitted to a throughput of 10000\/s/s);
-    assert.match(JSON.stringify(result.plot().data), /measured, fitted/);
+    const stars = viewOf(result.plot()).traces.filter(({ marker }) => /^star/.test(String(marker?.symbol)));
+    assert.deepEqual(
+      stars.map(({ marker, x }) => [marker?.symbol, x]),
+      [
+        ["star", [5]],
+        ["star-open", [3]],
+      ],
+    );
+    assert.match(JSON.stringify(result.plot().layout), /Hollow stars: fitted/);
     assert.match(captionOf(result.plot()), /Fitted to .* at system raft, nodes 3: cpuSend = cpuReceive = /);
   }
 });

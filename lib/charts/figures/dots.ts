@@ -31,7 +31,15 @@ import { checkLevel } from "./series.ts";
 import { readLines, type SeriesInput, type SeriesLine, valuesOf } from "./series-input.ts";
 import { hasDiamonds, legendTraces, withMarks } from "./series-legend.ts";
 import { hasPoints } from "./series-style.ts";
-import { markerOf, measuredMarker, rangeLine, type Styling, styleLines, styleOf } from "./series-traces.ts";
+import {
+  byFitting,
+  markerOf,
+  measuredMarker,
+  rangeLine,
+  type Styling,
+  styleLines,
+  styleOf,
+} from "./series-traces.ts";
 
 /** Input to `dotsFigure`. All values are in SI units. */
 export interface DotsFigureInput extends FigureText {
@@ -354,20 +362,22 @@ function tracesOf(
       line: form === "bars" ? { color: INK.text, width: 1 } : { color: style.color, width: 2 },
       hoverinfo: "skip",
     },
-    {
-      ...common,
-      x: line.simulated.map((point) => point.y / x.factor),
-      y: line.simulated.map((point) => position(point.x)),
-      mode: "markers",
-      marker: isMeasured ? measuredMarker(styling, style, fill) : dot,
-      hoverinfo: "text",
-      hovertext: line.simulated.map((point) =>
-        text(
-          point.x,
-          `${valueText(x, point.y)}${point.low === undefined ? "" : ` (${valueText(x, point.low)} to ${valueText(x, point.high ?? point.y)})`}`,
+    ...(isMeasured ? byFitting(line.simulated) : [line.simulated]).map(
+      (points): Data => ({
+        ...common,
+        x: points.map((point) => point.y / x.factor),
+        y: points.map((point) => position(point.x)),
+        mode: "markers",
+        marker: isMeasured ? measuredMarker(styling, style, points[0].fitted ? "-open" : fill) : dot,
+        hoverinfo: "text",
+        hovertext: points.map((point) =>
+          text(
+            point.x,
+            `${valueText(x, point.y)}${point.low === undefined ? "" : ` (${valueText(x, point.low)} to ${valueText(x, point.high ?? point.y)})`}`,
+          ),
         ),
-      ),
-    },
+      }),
+    ),
     hasDiamonds
       ? diamonds(predictions, position, (width * across) / names.length)
       : {

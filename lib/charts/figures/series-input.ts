@@ -20,6 +20,8 @@ export interface EstimatePoint {
   readonly note?: string;
   /** Whether a warning concerns this point. It is then circled. */
   readonly warned?: boolean;
+  /** Whether the simulation was fitted to this measurement. Its star is then hollow. */
+  readonly fitted?: boolean;
 }
 
 /** A model's prediction at one point, in SI units, or the reason why the model is unstable there. */
@@ -87,7 +89,7 @@ export interface SeriesLine {
   readonly modelName: string;
 }
 
-const POINT_KEYS = ["x", "y", "low", "high", "range", "note", "warned"];
+const POINT_KEYS = ["x", "y", "low", "high", "range", "note", "warned", "fitted"];
 const SERIES_KEYS = [
   "name",
   "series",

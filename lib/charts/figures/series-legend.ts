@@ -157,6 +157,7 @@ export function withMarks<Text extends FrameText>(
     hasModel && `${model}: model`,
     hasModel && model === "Thick lines" && "Thin lines join points",
     hasStars && `Stars: measured${experiments.length === 1 ? ` (${experiments[0]})` : ""}`,
+    some(({ measured }) => measured.some(({ fitted }) => fitted)) && "Hollow stars: fitted",
     ...(fills.length > 1 ? fills : []),
     text[BARS_NOTE] ??
       (estimated.length > 0 &&

@@ -285,19 +285,25 @@ function simulatedTrace(line: SeriesLine, axes: PanelAxes, styling: Styling, ran
 }
 
 function measuredTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
-  if (line.measured.length === 0) return [];
   const { name, style, fill } = styleOf(styling, line);
-  return [
-    {
-      ...pointsTrace(heading(line, line.measuredName), line.measured, axes, "interval"),
-      ...errorBars(line.measured, axes, INK.text),
-      mode: "markers",
-      legendgroup: name,
-      marker: measuredMarker(styling, style, fill),
-      ...(line.simulated.length === 0 && labelFor(line, styling)),
-    } as Data,
-  ];
+  return byFitting(line.measured).map(
+    (points, i) =>
+      ({
+        ...pointsTrace(heading(line, line.measuredName), points, axes, "interval"),
+        ...errorBars(points, axes, INK.text),
+        mode: "markers",
+        legendgroup: name,
+        marker: measuredMarker(styling, style, points[0].fitted ? "-open" : fill),
+        ...(i === 0 && line.simulated.length === 0 && labelFor(line, styling)),
+      }) as Data,
+  );
 }
+
+/** Separates the fitted points from the others, which need another marker. Omits an empty group. */
+export const byFitting = (points: readonly EstimatePoint[]): EstimatePoint[][] =>
+  [false, true]
+    .map((is) => points.filter(({ fitted = false }) => fitted === is))
+    .filter(({ length }) => length > 0);
 
 /** Returns the style of a model's line. It is solid, except for further models and reference lines. */
 export function modelStroke(

@@ -23,7 +23,7 @@ test("a plain summary has no caveats", () => {
   assert.match(text, /\nLatency = 2δ \+ W\n\nPer request: n messages between nodes/);
   assert.match(text, /Capacity = min.*\n.*the leader's CPU limits it to 400\/s/);
   assert.match(text, /Symbols: n number of nodes;.*; T_write latency of a write in an idle system\.$/);
-  assert.doesNotMatch(text, /≈|full batches|Slow path|n ≥|Per read/);
+  assert.doesNotMatch(text, /≈|full batches|Conflicting write|n ≥|Per read/);
   assert.deepEqual(derivationOf().assumptions.slice(2), [
     "The formulas hold for cores=1, clients=leader, and the protocol's other settings as given.",
   ]);
@@ -51,7 +51,7 @@ test("batches, a slow path, and other paths are stated where they exist", () => 
     /Per request:.*\n.*sends.*\n\nPer request in full batches:.*\n {2}The leader uses t_recv/,
   );
   assert.doesNotMatch(summary({ write: { ...WRITE, alone: null } }), /full batches/);
-  assert.match(summary({ slow: form({ delay: roughly(4) }) }), /Slow path ≈ 4δ\n/);
+  assert.match(summary({ slow: form({ delay: roughly(4) }) }), /Conflicting write ≈ 4δ\n/);
   assert.match(
     summary({ write: { ...WRITE, paths: [...WRITE.paths, form({ fsync: 1 })] } }),
     /critical at your settings\. .* = max\(2δ, t_fsync\) \+ W/,

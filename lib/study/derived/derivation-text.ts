@@ -214,8 +214,8 @@ function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
       ? []
       : [
           [
-            ...pathParagraph(style, "Slow path", latency.slowPath, false),
-            `It is the idle latency of the slower of two simultaneous writes to one key at different nodes, for n ${latency.slowPath.exact || onlyAtNodes === undefined ? `≥ ${SLOW_PATH_SIZE}` : `= ${Math.max(SLOW_PATH_SIZE, onlyAtNodes)}`}.`,
+            ...pathParagraph(style, "Conflicting write", latency.slowPath, false),
+            `It is the idle latency of the slower of two simultaneous writes to one key at different nodes, for n ${latency.slowPath.exact || onlyAtNodes === undefined ? `≥ ${SLOW_PATH_SIZE}` : `= ${Math.max(SLOW_PATH_SIZE, onlyAtNodes)}`}. More conflicts can take longer.`,
           ],
         ]),
     ...(latency.read === null

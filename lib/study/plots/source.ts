@@ -55,6 +55,8 @@ export interface PlotRow {
   readonly byModel?: readonly PlotRow[];
   /** The name of the experiment, if the row was measured on a real system. */
   readonly experiment?: string;
+  /** Whether the simulation was fitted to that measurement. */
+  readonly isFitted?: boolean;
   /** The metrics that the experiment measured. */
   readonly metrics?: readonly string[];
   readonly warnings?: readonly Warning[];

@@ -93,7 +93,8 @@ function measuredRows({ measurements, study }: ResultData): PlotRow[] {
   }
   return [...groups.values()].map((own) => ({
     point: own[0].point,
-    experiment: own[0].fitted ? `${own[0].label}, fitted` : own[0].label,
+    experiment: own[0].label,
+    ...(own[0].fitted && { isFitted: true }),
     metrics: own.map(({ metric }) => metric),
     estimate(metric) {
       if (metric === OFFERED_RATE) return offeredAt(study, own[0].point);

@@ -328,7 +328,11 @@ function metricLines(context: SweepContext, group: readonly PlotRow[], metric: P
   const swept = ({ point }: PlotRow): number => Number(point[context.x]);
   const inOrder = context.derived ? [...group].sort((a, b) => swept(a) - swept(b)) : group;
   const pointsOf = (name?: string): EstimatePoint[] =>
-    inOrder.filter((row) => row.experiment === name).flatMap((row) => estimatePoint(context, row, metric));
+    inOrder
+      .filter((row) => row.experiment === name)
+      .flatMap((row) =>
+        estimatePoint(context, row, metric).map((one) => (row.isFitted ? { ...one, fitted: true } : one)),
+      );
   const [first, ...further] = [...new Set(group.flatMap(({ experiment }) => experiment ?? []))]
     .map((measuredName) => ({ measuredName, measured: pointsOf(measuredName) }))
     .filter(({ measured }) => measured.length > 0);
