@@ -91,7 +91,7 @@ test("each exercise names a variable or function that its notebook has, and sets
     const code = cells
       .flatMap(({ cell_type, source }) => (cell_type === "code" ? joined(source) : []))
       .join();
-    const last = joined(cells[cells.length - 1].source);
+    const [last] = joined(cells[cells.length - 1].source).split("## Sources");
     const names = last.matchAll(
       /\b(?:Set|set|Call|Evaluate|Change|Replace|in|of|to) `(?:await )?([a-z]\w*)/g,
     );

@@ -176,7 +176,7 @@ export class ValidityResult extends SearchResult implements Result<ValidityRow> 
       predicted !== null ? digits(predicted / unit.factor) : verdict === "inapplicable" ? "" : "unstable",
       simulated === null ? (state ?? "") : intervalText(simulated, unit),
       error === null ? "" : signedPercent(error),
-      verdict === "inside" || verdict === "outside" ? CELL_VERDICTS[verdict] : verdict,
+      verdict,
       String(runs),
     ]);
     const columns = [

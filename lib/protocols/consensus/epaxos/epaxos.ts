@@ -50,6 +50,7 @@ import { countVotes, includes, including } from "../vote-sets.ts";
 import { announce, sendCommit, sendDeferredCommits } from "./announcements.ts";
 import { recordExecutedAt, recordExecutedEverywhere, restore, saveHeard } from "./checkpoints.ts";
 import { execute, executeWoken, wakeIndependentWaiters } from "./execution.ts";
+import { notesOn } from "./notes.ts";
 import {
   holdBack,
   isBacklogged,
@@ -81,17 +82,6 @@ import {
 } from "./state.ts";
 import { checkStalledInstances, recordCommitTime } from "./timeouts.ts";
 import { handleTryPreAccept, handleVerdict, minFastQuorum, verdictOf } from "./try-pre-accept.ts";
-
-const NOTES = { withDisk: "waits for two fsyncs in sequence, like its authors' code" };
-const NAMED_NOTES = {
-  withDisk:
-    "waits for three fsyncs in sequence, one more than its authors' code, because it replies after syncing the commit",
-};
-const SLOW_PATH_NOTES = {
-  ...NOTES,
-  withConflicts:
-    "takes the slow path even with three replicas; preset=paper selects the paper's variant, which does not",
-};
 
 export const epaxosRules: EPaxosRules = {
   mayCommitFast: (answers, alike, fastQuorum) => alike && answers >= fastQuorum,
@@ -277,7 +267,7 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
     hasFixedDemand: execution === "per-key",
     hasKeyConflicts: true,
     proneTo: ["interfering commands"],
-    notes: fastVotes === "named" ? NAMED_NOTES : nodes === 3 ? SLOW_PATH_NOTES : NOTES,
+    notes: notesOn(fastVotes, nodes),
   }),
   calls: true,
   executes: true,
