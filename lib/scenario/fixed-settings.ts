@@ -42,8 +42,7 @@ function leaderSite(inputs: readonly SimulateInput[]): string[][] {
   return site !== undefined && others.length === 0 && inputs.every(isSpread) ? [["leaderIn", site]] : [];
 }
 
-const AT_LEADER =
-  "batches at its leader, which still handles every request; batchAt=contact spreads that work";
+const AT_LEADER = "batches at its leader, which still handles every request";
 
 /** Returns the protocol's notes on its implementation that matter to a comparison in this setup. */
 export function implementationNotes(name: string, input: SimulateInput): string[] {

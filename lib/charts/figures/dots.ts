@@ -70,6 +70,8 @@ const SPREAD = { dots: 0.6, bars: 0.82 } as const;
 const SLOT = { dots: 11, bars: 15 } as const;
 const SIZE = 8;
 const MAX_NAMES = 60;
+/** Least space between the names of neighboring categories, in pixels. */
+const NAME_GAP = 5;
 const HATCHINGS = ["", "/", "x", "\\"];
 /** The patterns to draw in rows, whose axis points up. Turning rows into columns mirrors them back. */
 const MIRRORED: Readonly<Record<string, string>> = { "": "", "/": "\\", x: "x", "\\": "/" };
@@ -191,7 +193,8 @@ function namesBelow(where: string, input: Framed<DotsFigureInput>): NamesBelow |
   if (![true, false, "vertical", "horizontal"].includes(bars))
     throw new UsageError(`${where}: bars must be true, false, vertical, or horizontal, got ${show(bars)}`);
   if (bars !== "vertical" && (bars !== true || changedAxes.length > 0)) return undefined;
-  const width = ((input.width ?? DEFAULT_WIDTH) - (isNarrow(input.width) ? 70 : 220)) / names.length;
+  const width =
+    ((input.width ?? DEFAULT_WIDTH) - (isNarrow(input.width) ? 70 : 220)) / names.length - NAME_GAP;
   const fits = (size: number): boolean =>
     names.every(
       (name) =>

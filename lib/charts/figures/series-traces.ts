@@ -195,7 +195,7 @@ function rangeTraces(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[
  */
 export function connectorWidth(line: SeriesLine, styling: Styling): number {
   if (line.simulated.length < 2 || (!isBanded(line) && isCovered(line))) return 0;
-  return styling.modelled ? 0.9 : 1.5;
+  return styling.modelled ? 1.3 : 1.5;
 }
 
 /** Requests a line's label. With several metrics, it names any but the mean. */

@@ -9,6 +9,7 @@ import { isExact } from "../../derive/forms.ts";
 import { type Formula, FormulaWriter } from "../../derive/formulas.ts";
 import { type RoleLoad, rolesAt } from "../../derive/load.ts";
 import { screen } from "../../derive/screening.ts";
+import { withNumbers } from "../../derive/shown-counts.ts";
 import { loadStructureOf, type RequestKind, type Structure } from "../../derive/structure.ts";
 import type { Subject } from "../../derive/subject.ts";
 import { saturationOf } from "../capacity/saturation.ts";
@@ -145,7 +146,10 @@ function tableOf(
     cells,
     rows,
     [
-      "± 95% confidence intervals, at the busiest node of each role. Messages include those of clients. Bytes omit packet headers.",
+      "± 95% confidence intervals, at the busiest node of each role. Messages include those of clients. Bytes omit packet headers, and those besides the payload are in units of h.",
+      ...(rows.some(({ formula }) => formula?.exact === false)
+        ? ["Formulas with ≈ hold only for this number of nodes."]
+        : []),
       ...(symbols.length === 0
         ? []
         : [`Symbols: ${symbols.map(({ text, meaning }) => `${text} ${meaning}`).join("; ")}.`]),
@@ -167,7 +171,8 @@ export async function perRequestOf(subject: Subject): Promise<PerRequest> {
     }
   };
   const workAt = await simulatedWork(subject);
-  const structure = await ifPossible(() => loadStructureOf(screen(subject)));
+  const general = await ifPossible(() => loadStructureOf(screen(subject)));
+  const structure = general && (withNumbers(general) ?? general);
   const roles = rolesAt(subject, subject.at);
   const quantities = QUANTITIES.filter((name) => name !== "disk writes" || subject.system.disk !== null);
   const rows = [...new Set(roles)].flatMap((role) => {

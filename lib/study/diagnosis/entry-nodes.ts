@@ -1,5 +1,6 @@
 /** Measures what changes if requests enter at every node, and warns if the default clients hide that. */
 import { Memo } from "../../core/collections/memo.ts";
+import { isActive } from "../../core/spec/features.ts";
 import { originOf } from "../../core/spec/origin.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
@@ -56,7 +57,10 @@ export const wouldSpreadLoad = (probed: Probed): boolean => spreadDemand(probed)
 export function hiddenContention(runs: Runs): Warning[] {
   const { system, workload } = runs;
   const { popularity, ...uniform } = workload;
-  if (popularity && traitsOf(system).hasKeyConflicts && wouldSpreadLoad({ system, workload: uniform })) {
+  const hasFewKeys =
+    !originOf(workload, "keys").isDefault && isActive("interfering commands", system, workload);
+  const unshared = { system, workload: { ...uniform, keys: Math.max(MANY_KEYS, uniform.keys) } };
+  if ((popularity || hasFewKeys) && traitsOf(system).hasKeyConflicts && wouldSpreadLoad(unshared)) {
     const message = `conflicts cost ${system.protocol} almost nothing while all clients use one node; set a testbed, or clients="every node"`;
     return [{ kind: "assumption", code: "free-conflicts", message }];
   }

@@ -174,7 +174,7 @@ function difference(
   { name, of, remedy }: Guarantee,
   contenders: readonly Contender[],
   allowsTestbed: boolean,
-): string[] {
+): Warning[] {
   // Designs of one protocol differ only where the user made them differ.
   if (new Set(contenders.map(({ system }) => system.protocol)).size < 2) return [];
   const each = contenders.map(of);
@@ -183,9 +183,8 @@ function difference(
   const parts = values.map(
     (value) => `${value} in ${namesOf(contenders.filter((_, i) => each[i] === value))}`,
   );
-  return [
-    `the systems differ in ${name} (${parts.join(", against ")}); ${remedy(contenders, allowsTestbed)}`,
-  ];
+  const finding = `the systems differ in ${name} (${parts.join(", against ")})`;
+  return [{ ...unfair("unequal-guarantees", `${finding}; ${remedy(contenders, allowsTestbed)}`), finding }];
 }
 
 const unfair = (code: string, message: string): Warning => ({ kind: "unfair", code, message });
@@ -233,7 +232,7 @@ export function fairnessWarnings(
   return [
     ...handicaps,
     ...slow.map((message) => unfair("slow-reads", message)),
-    ...differences.map((message) => unfair("unequal-guarantees", message)),
+    ...differences,
     ...(costs.length > 0 ? [unfair("unequal-costs", unequal)] : []),
   ];
 }

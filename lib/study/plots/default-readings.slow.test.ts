@@ -203,3 +203,22 @@ test("a caption names the series that overlap, and says how a default handicaps 
   );
   assert.doesNotMatch(pair.plot().caption, /overlap/);
 });
+
+test("a caption sums up the losses of all points, and only where it plots a latency", async () => {
+  const votes = await sweep("atomic-commit", {}, { noVotes: [0, 0.1, 0.2, 0.4] });
+  assert.match(votes.plot().caption, /Warning: at [^:]*, \d+% to \d+% of the requests were rejected[^:(]*$/);
+  assert.doesNotMatch(votes.plot().caption, /circled/);
+  assert.doesNotMatch(votes.plot({ y: "throughput" }).caption, /Latencies/);
+});
+
+test("a sweep of the keys says if requests cannot conflict, and draws no model that ignores conflicts", async () => {
+  const chart = (await sweep("epaxos", {}, { keys: [1, 10] })).plot();
+  assert.match(chart.caption, /requests hardly compete, because all clients use one node/);
+  assert.doesNotMatch(JSON.stringify(chart.layout), /Lines: model/);
+});
+
+test("a site's point does not get the range of all sites' runs", async () => {
+  const sites = await sweep("raft", { testbed: "regions", by: "site", rate: 50 }, {});
+  const chart = sites.withMeasurements([{ site: "Tokyo", clientLatency: 0.25 }]).plot();
+  assert.ok(!viewOf(chart).traces.some(({ line }) => line?.width === 9));
+});

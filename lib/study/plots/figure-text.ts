@@ -17,7 +17,8 @@ import { canonicalJson } from "../../core/spec/system.ts";
 import { type Dimension, formatQuantity } from "../../core/units.ts";
 import { asNote, type Note, notesOn, type Warning } from "../../core/warning.ts";
 import { listed } from "../../core/words.ts";
-import { briefly, isAboutStalls, isMinor } from "../diagnosis/caveats.ts";
+import { briefly, isAboutStalls, isMinor, isRequestLoss } from "../diagnosis/caveats.ts";
+import { percentSpan } from "../diagnosis/span-text.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { firstWarnings, type Labeled, labeledWarning } from "../diagnosis/warning-text.ts";
 import { readSelector } from "../planning/point-selector.ts";
@@ -173,6 +174,19 @@ function withoutRepeats(points: readonly Labeled[], isCircled: boolean): Labeled
     }));
 }
 
+/** Gives all points that lost requests one warning with the range of their losses, if there are several. */
+function withOneLoss(points: readonly Labeled[]): readonly Labeled[] {
+  const losses = points.flatMap(({ warnings }) =>
+    warnings.filter(isRequestLoss).flatMap((one) => one.fraction ?? []),
+  );
+  if (losses.length < 2) return points;
+  const message = `${percentSpan(...extent(losses))} of the requests were rejected or got no reply, and latencies leave them out`;
+  return points.map(({ label, warnings }) => ({
+    label,
+    warnings: warnings.map((one) => (isRequestLoss(one) ? { ...one, message } : one)),
+  }));
+}
+
 /** Words the warnings of several points for a chart. The names of settings are spelled as words. */
 export const captionWarnings = (
   points: readonly Labeled[],
@@ -183,7 +197,7 @@ export const captionWarnings = (
     [
       ...ofRank(general, minor),
       ...withoutRepeats(
-        points.map(({ label, warnings }) => ({ label, warnings: ofRank(warnings, minor) })),
+        withOneLoss(points.map(({ label, warnings }) => ({ label, warnings: ofRank(warnings, minor) }))),
         isCircled,
       ).map(({ label, warnings: [warning] }) => labeledWarning(warning, label)),
     ],
@@ -328,12 +342,21 @@ const PLAIN_TITLES: ReadonlyMap<string, string> = new Map([
   ["electionTimeoutMin", "shortest election timeout"],
   ["electionTimeoutMax", "longest election timeout"],
   ["leaderIn", "leader's site"],
+  ["noVotes", "probability of a no vote"],
   ["oneWay", "one-way delay"],
   ["read", "read quorum"],
   ["write", "write quorum"],
   ["serviceScv", "SCV of the service time"],
   ["ycsb", "YCSB workload"],
 ]);
+
+/** The values of settings that are named after people. */
+const PROPER_NAMES: ReadonlyMap<string, string> = new Map(
+  ["Poisson", "Zipf", "Lamport", "Ricart–Agrawala", "Maekawa", "Suzuki–Kasami", "Raymond"].map((name) => [
+    name.toLowerCase().replace("–", "-"),
+    name,
+  ]),
+);
 
 /** Whether charts show a setting or a metric in percent. */
 export const isFraction = (name: string): boolean => /(?:Share|^packetLoss|^conflictRate)$/.test(name);
@@ -355,7 +378,9 @@ interface Units {
 /** Formats a parameter's value for a legend or a caption. */
 export function valueLabel(units: Units, name: string, value: PointValue): string {
   if (typeof value !== "number")
-    return /^(protocol|system)$/.test(name) ? protocolTitle(String(value)) : String(value);
+    return /^(protocol|system)$/.test(name)
+      ? protocolTitle(String(value))
+      : (PROPER_NAMES.get(String(value)) ?? String(value));
   const dimension = units.unitOf(name);
   if (dimension !== "one") return withPrintUnits(formatQuantity(value, dimension));
   return isFraction(name) && value <= 1 ? `${Number((100 * value).toPrecision(12))}%` : `${value}`;

@@ -4,7 +4,7 @@ import type { FigureText } from "../../charts/figure-text.ts";
 import { show, UsageError, unknownName } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
-import type { Note, Warning } from "../../core/warning.ts";
+import { type Note, notesOn, type Warning } from "../../core/warning.ts";
 import type { CompareSpec } from "../comparison/comparison.ts";
 import { isAboutStalls, isMinor } from "../diagnosis/caveats.ts";
 import { hasMeans } from "../diagnosis/state.ts";
@@ -226,9 +226,9 @@ export function warnedRows(rows: readonly PlotRow[], plotted: readonly PlotMetri
       .map(({ code, message }) => code ?? message),
   );
   const valued = causes.filter((_, i) => plotted.some(({ key }) => rows[i].estimate(key)));
-  return new Set(
-    rows.filter((_, i) => causes[i].some((cause) => valued.some((own) => !own.includes(cause)))),
-  );
+  const warned = rows.filter((_, i) => causes[i].some((cause) => valued.some((own) => !own.includes(cause))));
+  // Rings around most points would only hide them.
+  return new Set(2 * warned.length > rows.length ? [] : warned);
 }
 
 /** Builds a chart's title, subtitle, note, and warnings, and applies the caller's overrides. */
@@ -250,16 +250,23 @@ export function textOf(
   const all = captionWarnings(labeled, source.warnings, { isCircled: shown.isCircled });
   const alarms = all.filter(({ code }) => code === "unsafe");
   const intended = all.filter(({ code, at }) => given.unequal && code === "unequal-guarantees" && !at);
+  const stalls = stallNotes([source, ...rows]);
+  const hasTail =
+    shown.plotted?.some(({ dimension, statistic }) => dimension === "time" && statistic !== "mean") ?? true;
   // The caller's label keeps its spelling, as in `etcd latency`.
   const alone = given.yLabel && quantity.startsWith(given.yLabel) ? quantity : capitalized(quantity);
   return generatedText(given, {
     title: source.title === "" ? alone : `${source.title}: ${quantity}`,
     fixed: pointLabel(source, rows[0].point, fixed),
-    notes: [...notes, ...warningDetails(labeled, source.warnings)],
+    notes: [
+      ...notes,
+      ...warningDetails(labeled, source.warnings),
+      ...notesOn("stalls", hasTail ? [] : stalls),
+    ],
     alarms: alarms.map(({ message }) => message),
     caveats: [
       ...intended.map(({ message }) => capitalized(message)),
-      ...stallNotes([source, ...rows]),
+      ...(hasTail ? stalls : []),
       ...minorNotes(labeled, source.warnings),
     ],
     warnings: [

@@ -23,8 +23,10 @@ export function metricBehind(row: StudyRow, latency: string): string {
 function splitRow(row: StudyRow): StudyRow[] {
   return groupsOf(row.system, row.workload).map(({ label, values }) => {
     const latencies = LATENCY_NAMES.map((name) => [name, row.measures[groupMetric(name, label)] ?? null]);
+    // The ranges of single runs are those of all requests.
+    const { runRanges: _, ...shared } = row;
     const own = {
-      ...row,
+      ...shared,
       point: { ...row.point, ...values },
       measures: { ...row.measures, ...Object.fromEntries(latencies) },
       transient: null,

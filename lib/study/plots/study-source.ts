@@ -4,6 +4,7 @@ import type { Feature } from "../../core/spec/features.ts";
 import { type Note, notesOn, type Warning } from "../../core/warning.ts";
 import { listed } from "../../core/words.ts";
 import { causeOf } from "../../formula/model-point.ts";
+import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { withKnownCapacities } from "../capacity/saturation.ts";
 import { type CompareSpec, ignoredBy, inputsOf, type Prediction } from "../comparison/comparison.ts";
 import { freeResourceClauses } from "../diagnosis/free-resources.ts";
@@ -184,6 +185,8 @@ const FEATURE_OF: Readonly<Record<string, Feature>> = {
   machine: "unequal machines",
   batchMax: "batching",
   arrivals: "non-Poisson arrivals",
+  keys: "interfering commands",
+  conflictRate: "interfering commands",
 };
 
 /** Lists the swept settings that a prediction does not depend on, although the simulation does. */
@@ -252,6 +255,15 @@ function predictAt(origin: RowOrigin, metric: string, changes: PointShape, evalu
 
 const unique = <T>(items: readonly T[]): T[] => [...new Set(items)];
 
+/** Whether a note on failures concerns the plotted metrics. A chart that names none shows latencies. */
+function concerns({ code }: Note, plotted: readonly string[]): boolean {
+  const measures = plotted.map(metricIn);
+  if (code === "censored") return measures.some((name) => readRecoveryMetric(name));
+  const hasLatency =
+    measures.length === 0 || measures.some((name) => (LATENCY_NAMES as string[]).includes(name));
+  return code !== "lost-requests" || hasLatency;
+}
+
 /** Describes the runs behind some rows, which may come from several studies, and the limits of their models. */
 export function studyNotes(
   shown: readonly PlotRow[],
@@ -310,7 +322,7 @@ export function studyNotes(
         ({ code, model }) => ["equation", "fit"].includes(code) && used.some((one) => one.model.id === model),
       ),
     ...results.flatMap(calibrationNotes),
-    ...failureNotes(rows),
+    ...failureNotes(rows).filter((note) => concerns(note, plotted)),
     ...notesOn("free-resources", freeResourceClauses(rows)),
     ...originNotes(rows),
     ...notesOn("setup", setupNotes(setup)),

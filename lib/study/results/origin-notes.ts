@@ -9,16 +9,17 @@ export function originNotes(rows: readonly StudyRow[]): Note[] {
   const distinct = (textsOf: (row: StudyRow) => readonly string[]): string[] => [
     ...new Set(rows.flatMap(textsOf).map((text) => text.replace(/\.$/, ""))),
   ];
-  const ofProtocol = ({ system }: StudyRow): string[] => {
-    const { notes = [], implementation = [] } = originOf(system, "protocol");
-    const name = new RegExp(`(?<=^| )${system.protocol}(?= )`);
-    return [...notes, ...implementation].map((text) => text.replace(name, protocolTitle));
-  };
+  const ofProtocol = (kind: "notes" | "implementation"): string[] =>
+    distinct(({ system }) => {
+      const name = new RegExp(`(?<=^| )${system.protocol}(?= )`);
+      return (originOf(system, "protocol")[kind] ?? []).map((text) => text.replace(name, protocolTitle));
+    });
   return [
     ...notesOn(
       "network",
       distinct(({ system }) => originOf(system, "network").notes ?? []),
     ),
-    ...notesOn("implementation", distinct(ofProtocol)),
+    ...notesOn("own-settings", ofProtocol("notes")),
+    ...notesOn("implementation", ofProtocol("implementation")),
   ];
 }

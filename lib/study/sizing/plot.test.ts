@@ -20,8 +20,8 @@ test("overloaded trials, headroom trials, and trials without an estimate are not
 
 test("the chart marks the result and shows warnings only if there are any", () => {
   assert.match(chartOf({}), /"x":\[4,5\]/);
-  assert.match(chartOf({}), /result/);
-  assert.doesNotMatch(chartOf({ index: null }), /result/);
+  assert.match(chartOf({}), /needed: \d/);
+  assert.doesNotMatch(chartOf({ index: null }), /needed: \d/);
   assert.match(chartOf({}, [{ kind: "assumption", message: "no stalls" }]), /no stalls/i);
 });
 

@@ -20,9 +20,9 @@ export abstract class SearchResult extends BaseResult {
   /** Returns the text of a chart, with the caller's changes. */
   protected chartText(title: string, subtitle: string, words: FigureWords = {}): FigureText {
     refuseUnknown("plot", "option", Object.getOwnPropertyNames(words), WORD_KEYS);
-    const note = `${this.operations.toLocaleString("en-US")} operations simulated, seed ${this.seed}`;
+    const method = `${this.operations.toLocaleString("en-US")} operations simulated, seed ${this.seed}`;
     return withOverrides(
-      { title, [DEFAULT_TITLE]: title, subtitle, note, ...warned(this.warnings, 1) },
+      { title, [DEFAULT_TITLE]: title, subtitle, method, ...warned(this.warnings, 1) },
       words,
     );
   }

@@ -189,7 +189,7 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
       notes:
         execution === "in-order"
           ? {
-              acrossSites: "waits for all earlier slots; execution=out-of-order lets commuting commands pass",
+              acrossSites: "waits for all earlier slots, because its execution is in order",
             }
           : {},
       hasKeyConflicts: execution !== "in-order",
