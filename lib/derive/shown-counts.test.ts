@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fromFourNodes } from "./shown-counts.ts";
+import { fromFourNodes, withNumbers } from "./shown-counts.ts";
 import { count, kind, load, RING, role, structureFor, subjectFor, WRITE } from "./structures.fixture.ts";
 
 const SPECIAL = "min(nodes - 1, 3)";
@@ -25,4 +25,17 @@ test("an exact count that differs only for three nodes is shortened for users of
   );
   assert.equal(shortened(4, { ...sending(SPECIAL), alone: null })?.write.alone, null);
   assert.deepEqual([shortened(3), shortened(4, WRITE)], [null, null]);
+});
+
+test("beside a fitted curve, a fractional count becomes a number, but a logarithm stays", () => {
+  const curve = { ...count({ "sqrt(nodes)": 0.8 }), isExact: false, sample: 1.79 };
+  const depth = count({ "floor(log(nodes) / log(2))": 2 });
+  const cpu = { cpuSend: curve, cpuReceive: count({ nodes: 0.25 }), cpuReply: depth };
+  const shown = withNumbers(structureFor({ write: kind(load(role("leader", { cpu }))) }));
+  const { cpuSend, cpuReceive, cpuReply } = shown?.write.saturated.roles[0].busy.cpu ?? {};
+  assert.deepEqual(
+    [cpuSend.parts, cpuReceive.parts],
+    [1.79, 1.25].map((factor) => [{ factor, term: "1" }]),
+  );
+  assert.deepEqual(cpuReply, depth);
 });

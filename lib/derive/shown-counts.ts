@@ -1,6 +1,6 @@
 /** Simplifies the counts of a derivation for readers. The model keeps the general ones. */
 import { type Count, CountFinder } from "./counts.ts";
-import { type Form, mapValues } from "./forms.ts";
+import { type Form, isExact, mapValues } from "./forms.ts";
 import type { Load, RoleLoad } from "./load.ts";
 import { SLOW_PATH_SIZE } from "./paths.ts";
 import type { RequestKind, Structure } from "./structure.ts";
@@ -62,9 +62,9 @@ export function fromFourNodes(structure: Structure): Structure | null {
   return { ...withCounts(structure, simplified, (one) => one), finder };
 }
 
-/** Whether a count has a fractional factor or a logarithm, which say little if they hold for only one cluster size. */
+/** Whether a count has a fractional factor, which says little if the formula holds for only one cluster size. */
 const isObscure = ({ parts }: Count): boolean =>
-  parts.some(({ factor, term }) => term.includes("log") || (term !== "1" && !Number.isInteger(factor)));
+  parts.some(({ factor, term }) => term !== "1" && !Number.isInteger(factor));
 
 function asNumber(value: number): Count {
   const factor = Number(value.toPrecision(3));
@@ -84,8 +84,10 @@ export function withNumbers(structure: Structure): Structure | null {
   const sampled = withCounts(structure, measured, measured);
   if (!hasCurve) return null;
   const { shape } = structure.screened.subject.at;
-  const plain: Change = (count) => (isObscure(count) ? asNumber(structure.finder.at(count, shape)) : count);
-  const shown = withCounts(sampled, plain, plain);
-  // The slow path of a small cluster is that of a larger one.
-  return shape.nodes < SLOW_PATH_SIZE ? { ...shown, slow: sampled.slow } : shown;
+  const atShape: Change = (count) => asNumber(structure.finder.at(count, shape));
+  const plain: Change = (count) => (isObscure(count) ? atShape(count) : count);
+  // The slow path is measured at few sizes, so its terms can fit by chance. A small cluster shows that of a larger one.
+  const isApproximate = sampled.slow !== null && !isExact(sampled.slow) && shape.nodes >= SLOW_PATH_SIZE;
+  const { slow } = isApproximate ? withCounts(sampled, plain, atShape) : sampled;
+  return { ...withCounts(sampled, plain, plain), slow };
 }

@@ -117,18 +117,14 @@ export function sweepPlot(
   const heights = heightsOf(lines.flat());
   if (heights.length === 0 && !lines.flat().some(({ input }) => input.model?.length))
     throw noValues(where, metrics[0]);
-  const y = metricAxis(
-    context,
-    heights,
-    lines.flat().map((line) => heightsOf([line])),
-  );
+  const y = metricAxis(context, heights, lines.flat().map(heightsOfLine));
   const panels = lines.map((own) => panelOf(own, y.scale, options));
   const xAxis = derived?.axis ?? { name: parameterTitle(x), dimension: source.unitOf(x) };
   const drawn = panels.flatMap(({ series }) => series);
   const swept = rows.map(({ point }) => point[x] as number);
   const percent = derived ? {} : inPercent(x, swept, options, "x");
   const along = { ...axisUnit(xAxis.dimension ?? "one", xScale, drawn, swept), ...percent };
-  const method = methodNotes(context);
+  const [method, heading] = [methodNotes(context), legendParameter(context)];
   const stars = context.measured.flatMap((row) => metrics.flatMap(({ key }) => row.estimate(key) ?? []));
   const models = lines.flatMap((own, i) => modelLines(own, titles[i]));
   const notes = [
@@ -146,7 +142,6 @@ export function sweepPlot(
   const plotted = metrics.map(({ key }) => given.metric(where, key));
   const isCircled = categories === null && warned.size > 0;
   const shown = { quantity, rows, notes, parameters, plotted, warnings, isCircled };
-  const heading = legendParameter(context);
   const common = {
     ...textOf(source, options, shown),
     ...stableColors(where, source, context.series, options),
@@ -191,6 +186,8 @@ function heightsOf(lines: readonly Line[]): number[] {
   ]);
   return heights.length > 0 ? heights : lines.flatMap(({ swept }) => swept);
 }
+
+const heightsOfLine = (line: Line): number[] => heightsOf([line]);
 
 /** Labels the models of one panel for the caption. */
 const modelLines = (lines: readonly Line[], panel: string): ModelLine[] =>
