@@ -27,7 +27,9 @@ function anchors(page: string): Set<string> {
 /** Returns the description of each name in the library reference. */
 function referenceEntries(): Map<string, string> {
   const [names] = readPage("docs/reference/library.md").split("<!-- end -->");
-  return new Map([...names.matchAll(/^\| `(\w+)` \| (.*) \|$/gm)].map(([, name, text]) => [name, text]));
+  return new Map(
+    [...names.matchAll(/^\| `(\w+)(?:\([^`]*)?` \| (.*) \|$/gm)].map(([, name, text]) => [name, text]),
+  );
 }
 
 /** Returns the names that a file imports from the library, and those that a page's own text puts in code font. */
