@@ -237,7 +237,7 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
     await page.waitForSelector("#results li");
     assert.deepEqual(await complaints(page), []);
     await page.keyboard.press("Enter");
-    await page.waitForURL(/manual\/guides\/slurm\.html/);
+    await page.waitForURL(/manual\/guides\/many-machines\.html#slurm/);
     for (const path of ["start/tutorial", "gallery", "notebooks/start-here"]) {
       await page.setViewportSize({ width: 390, height: 844 });
       await page.goto(pathToFileURL(join(folder, "manual", `${path}.html`)).href);

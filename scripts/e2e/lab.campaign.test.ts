@@ -52,13 +52,11 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
       await page.waitForSelector(".figure svg");
       assert.equal(page.url(), `${lab.origin}/`, "the token is removed from the URL");
       await page.waitForSelector('.stories a:has-text("What happens when the leader dies?") img');
-      assert.equal(await page.isVisible('.questions a:has-text("why do two choices work?")'), false);
-      await page.fill("#filter", "two choices");
-      assert.ok(await page.isVisible('.questions a:has-text("why do two choices work?")'));
-      assert.match(
-        await textOf(page, ".questions"),
-        /why do two choices work\?Least connections is the fastest/,
-      );
+      assert.ok(await page.isVisible('.questions a:has-text("8. Which load balancing policy")'));
+      assert.equal(await page.isVisible('.questions a:has-text("How many virtual nodes")'), false);
+      await page.fill("#filter", "virtual nodes");
+      assert.ok(await page.isVisible('.questions a:has-text("How many virtual nodes")'));
+      assert.match(await textOf(page, ".questions"), /consistent hashing need\?[A-Z].*virtual nodes/);
       assert.doesNotMatch(await textOf(page, ".questions"), /gossip/i);
       for (const colorScheme of ["dark", "light"] as const) {
         await page.emulateMedia({ colorScheme });
