@@ -20,7 +20,7 @@ const INTERVAL = "mean, low, high, halfWidth, level, n";
 const QUANTILES = `quantiles: { LABEL: { ${INTERVAL} } }`;
 
 const WARNINGS =
-  "warnings: [{ kind, code?, message, metrics?: [], fraction?, at?: { label, point?: { PARAMETER }, message } }]";
+  "warnings: [{ kind, code?, message, finding?, metrics?: [], fraction?, at?: { label, point?: { PARAMETER }, message } }]";
 const CAVEATS = `${WARNINGS}, assumptions: []`;
 const BOTTLENECK = `bottleneck: { resource, utilization: { ${INTERVAL} }, demand }`;
 const CONFIGURATIONS =

@@ -174,12 +174,12 @@ function withoutRepeats(points: readonly Labeled[], isCircled: boolean): Labeled
     }));
 }
 
-/** Gives all points that lost requests one warning with the range of their losses, if there are several. */
+/** Gives all points that lost requests one warning with the range of their losses, if they are too many to list. */
 function withOneLoss(points: readonly Labeled[]): readonly Labeled[] {
   const losses = points.flatMap(({ warnings }) =>
     warnings.filter(isRequestLoss).flatMap((one) => one.fraction ?? []),
   );
-  if (losses.length < 2) return points;
+  if (new Set(losses).size <= MAX_WARNINGS_PER_KIND) return points;
   const message = `${percentSpan(...extent(losses))} of the requests were rejected or got no reply, and latencies leave them out`;
   return points.map(({ label, warnings }) => ({
     label,
