@@ -148,7 +148,14 @@ test("intended differences between systems go into the caption", async () => {
     { readShare: 0.5, replicas: 1, read: 1, write: 1 },
     [100, 200],
   );
-  assertSameSelection(result, /systems differ/, { latency: "warning", unequal: "caption" });
+  // The caption has the finding, and the method has the full message.
+  assertSameSelection(result, /systems differ/, { latency: "method", unequal: "method" });
+  const finding =
+    "the systems differ in copies of each value (3 in raft and epaxos, against 1 in quorum-store)";
+  assert.deepEqual(
+    ["latency", "unequal"].map((view) => placeOf(finding, VIEWS[view](result))),
+    ["warning", "caption"],
+  );
   assertSameSelection(result, /by default/, { unequal: "method" });
 });
 
