@@ -59,6 +59,36 @@ test("the models agree with the simulation under these costs", async () => {
   }
 });
 
+test("the models of relays, chains, backups, and fast rounds count these costs too", async () => {
+  const micros = (text: string): number => Math.round(1e6 * predicted(`${text} rate=1/s`).cpuUtilisation);
+  const names = ["pig-paxos", "chain", "craq", "primary-backup", "fast-paxos"];
+  for (const name of names) assert.equal(micros(`${name} cpuExecute=7us`) - micros(name), 7, name);
+  assert.equal(micros("pig-paxos nodes=5 commitMessages=separate") - micros("pig-paxos nodes=5"), 4 * 5);
+  const { diskUtilisation } = predicted("pig-paxos fsync=1ms groupCommit=false syncCommit=true rate=200/s");
+  assert.ok(Math.abs(diskUtilisation - 0.4) < 1e-9);
+  const result = await study(scenario(names, { cpuExecute: "200 us", rate: 500 })).run(RUN);
+  assert.ok(result.agrees(), String(result.table()));
+});
+
+test("with serialExecution, more cores do not execute more commands", async () => {
+  const settings = { cores: 4, cpuExecute: "100 us", users: 64, measure: "throughput" };
+  const designs = { parallel: "raft", serial: "raft serialExecution=true" };
+  const { rows } = await study(scenario(designs, settings)).run({ ...RUN, operations: 3000, warmUp: 1000 });
+  const [parallel, serial] = rows.map(({ measures }) => Number(measures.throughput?.mean));
+  assert.ok(parallel > 20_000 && Math.abs(serial / 10_000 - 1) < 0.02, `${parallel}, ${serial}`);
+  assert.equal(rows[1].bottleneck?.resource.includes("state machine"), true);
+  const { system, workload } = caseOf("raft cores=4 cpuExecute=100us serialExecution=true load=50%");
+  assert.ok(unrepresented(models.routedCommitLatency, system, workload).includes("serial execution"));
+  const { load } = study(
+    scenario("raft", { cores: 4, cpuExecute: 1e-4, serialExecution: true, load: 0.5 }),
+  ).workloadAt({});
+  assert.ok(Math.abs(Number(load?.capacity) / 10_000 - 1) < 0.02);
+  await assert.rejects(
+    async () => study(scenario("raft", { serialExecution: true })).run(RUN),
+    /no effect unless/,
+  );
+});
+
 test("a model that lacks a cost names it", () => {
   const { system, workload } = caseOf("raft cpuExecute=7us fsync=1ms groupCommit=false");
   const ignored = unrepresented(models.leaderCommitLatency, system, workload);

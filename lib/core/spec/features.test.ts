@@ -163,6 +163,7 @@ test("unrepresented reports ignored and never-represented features, and rejects 
     "packet loss",
     "slowly varying delays",
     "cost of execution",
+    "serial execution",
     "stalls",
     "unequal machines",
     "one fsync per record",

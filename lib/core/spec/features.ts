@@ -148,6 +148,7 @@ const FEATURE_TESTS = {
   cores: (s) => s.cpu.cores > 1,
   "cost of requests": (s) => s.cpu.request !== undefined || s.cpu.reply !== undefined,
   "cost of execution": (s) => s.cpu.execute !== undefined && meanOf(s.cpu.execute) > 0,
+  "serial execution": ({ cpu }) => cpu.serialExecution === true && cpu.cores > 1,
   "delay of requests": (s) => (s.cpu.requestDelay ?? s.cpu.readDelay) !== undefined,
   "delay of messages": (s) => s.cpu.delay !== undefined,
   stalls: (s) => s.cpu.stalls !== undefined,

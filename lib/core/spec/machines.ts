@@ -33,6 +33,8 @@ export interface CpuOptions {
   readonly reply?: DurationInput;
   /** CPU time to execute one command of a replicated log. Defaults to 0. */
   readonly execute?: DurationInput;
+  /** Whether a node with several cores executes one command at a time. Defaults to false. */
+  readonly serialExecution?: boolean | "true" | "false";
   /**
    * Extra latency of each message between nodes, from thread handoffs, the kernel, or the RPC stack.
    *
@@ -94,6 +96,7 @@ export function cpu(options: CpuOptions = {}): CpuSpec {
         return given === undefined ? [] : [[name, duration(`cpu: ${name}`, given)]];
       }),
     ),
+    ...(flag("cpu: serialExecution", options.serialExecution ?? false) ? { serialExecution: true } : {}),
     ...(flag("cpu: loopback", options.loopback ?? false) ? { loopback: true } : {}),
     ...(options.stalls === undefined ? {} : { stalls: stallsOf("cpu: stalls", options.stalls) }),
   };

@@ -64,6 +64,7 @@ export const IS_GIVEN = {
   cores: (s) => s.cpu.cores > 1,
   cpuPerByte: (s) => s.cpu.perByte > 0,
   cpuExecute: (s) => [s, ...(s.machines ?? [])].some(({ cpu }) => cpu && executionTime({ cpu }) > 0),
+  serialExecution: (s) => s.cpu.serialExecution === true,
   cpuDelay: (s) => s.cpu.delay !== undefined,
   groupCommit: (s) => [s, ...(s.machines ?? [])].some(({ disk }) => disk?.groupCommit === false),
   fsync: (s) => s.disk !== null && !originOf(s, "disk").isDefault,

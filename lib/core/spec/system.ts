@@ -86,6 +86,8 @@ export interface CpuSpec {
   readonly reply?: DistributionSpec;
   /** CPU time to execute one command of a replicated log, in seconds. None if absent. */
   readonly execute?: DistributionSpec;
+  /** Whether a node with several cores executes one command at a time. False if absent. */
+  readonly serialExecution?: boolean;
   /** Extra latency of each message between nodes, in seconds. It uses no CPU time. None if absent. */
   readonly delay?: DistributionSpec;
   /** Extra latency of a client request and its reply combined, in seconds. It uses no CPU time. */

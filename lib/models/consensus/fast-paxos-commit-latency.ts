@@ -7,12 +7,19 @@
  * the quorum or the announcement.
  */
 
+import { EXECUTION, executing, readExecution } from "../flow/commit-costs.ts";
 import { leaderInput, leaderOf, readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
 import { ANY_OPERATIONS } from "../readers/coverage.ts";
 
-function proposedBy(proposer: number, nodes: number, coordinator: number, fastQuorum: number): Flow {
+function proposedBy(
+  proposer: number,
+  nodes: number,
+  coordinator: number,
+  fastQuorum: number,
+  execute: readonly Action[],
+): Flow {
   const toCoordinator = (from: number): Action =>
     from === coordinator ? { vote: "round" } : { send: HEADER, to: coordinator, does: [{ vote: "round" }] };
   const toProposer: Action = { send: HEADER, to: proposer, does: [{ vote: "own" }] };
@@ -41,7 +48,7 @@ function proposedBy(proposer: number, nodes: number, coordinator: number, fastQu
             at: coordinator,
             needed,
             inOrder: true,
-            does: [...sendAll(others, HEADER, () => []), answer],
+            does: [...sendAll(others, HEADER, () => execute), ...execute, answer],
           },
         ]
       : [
@@ -50,9 +57,9 @@ function proposedBy(proposer: number, nodes: number, coordinator: number, fastQu
             name: "round",
             at: coordinator,
             needed,
-            does: sendAll(others, HEADER, (node) => (node === proposer ? [known] : [])),
+            does: [...sendAll(others, HEADER, (node) => (node === proposer ? [known] : execute)), ...execute],
           },
-          { name: "known", at: proposer, needed: 1, inStep: true, inOrder: true, does: [answer] },
+          { name: "known", at: proposer, needed: 1, inStep: true, inOrder: true, does: [...execute, answer] },
         ],
   };
 }
@@ -68,7 +75,7 @@ export const fastPaxosCommitLatency = defineFlowModel({
   title: "Commit latency of fast rounds (Fast Paxos)",
   cites: ["Lamport 2006, §3.1"],
   assumes: ["there are no collisions: two nodes never propose in the same slot"],
-  covers: ANY_OPERATIONS,
+  covers: [...ANY_OPERATIONS, "cost of execution"],
   own: {
     leader: leaderInput("index of the coordinator node"),
     fastQuorum: {
@@ -78,14 +85,18 @@ export const fastPaxosCommitLatency = defineFlowModel({
       min: 1,
       meaning: "number of acceptors that must vote for the same value, including the proposer",
     },
+    ...EXECUTION,
   },
-  flows: (nodes, { leader, fastQuorum }) =>
-    Array.from({ length: nodes }, (_, proposer) => proposedBy(proposer, nodes, leader, fastQuorum)),
+  flows: (nodes, { leader, fastQuorum, ...costs }) =>
+    Array.from({ length: nodes }, (_, proposer) =>
+      proposedBy(proposer, nodes, leader, fastQuorum, executing(costs)),
+    ),
   requires: ["leader < size(oneWay)", "fastQuorum <= size(oneWay)"],
   view: "leader",
   reads: "fast-paxos",
   fromSystem: (system, workload) => ({
     ...readFlowInputs("fastPaxosCommitLatency", "fast-paxos", "any", system, workload),
+    ...readExecution(system),
     leader: leaderOf(system),
     fastQuorum: Number(system.settings.fastQuorum),
   }),

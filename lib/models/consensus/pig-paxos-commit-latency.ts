@@ -10,8 +10,18 @@
 import { DomainError, show } from "../../core/errors.ts";
 import { majority } from "../../core/spec/system.ts";
 import type { StructuredInput } from "../../formula/model.ts";
+import {
+  announcing,
+  type CommitCosts,
+  commitInputs,
+  executing,
+  executingEarlier,
+  readCommitCosts,
+  syncing,
+} from "../flow/commit-costs.ts";
 import { leaderInput, leaderOf, quorumInput, readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
+import { TO_ALL } from "../flow/log-options.ts";
 import {
   type Action,
   allBut,
@@ -71,6 +81,7 @@ function byRelay(
   group: readonly number[],
   relay: number,
   slack: number,
+  costs: CommitCosts,
 ): { does: Action[]; votes: Quorum[] } {
   const soon = Math.max(1, group.length - slack);
   const answers = soon === group.length ? [soon] : [soon, group.length];
@@ -80,9 +91,16 @@ function byRelay(
   const forward = sendAll(others, OPERATION, () => [
     { persist: OPERATION },
     { send: HEADER, to: relay, does: vote },
+    ...executingEarlier(costs),
   ]);
   return {
-    does: [{ send: OPERATION, to: relay, does: [...forward, { persist: OPERATION }, ...vote] }],
+    does: [
+      {
+        send: OPERATION,
+        to: relay,
+        does: [...forward, { persist: OPERATION }, ...vote, ...executingEarlier(costs)],
+      },
+    ],
     votes: answers.map((needed, i) => ({
       name: names[i],
       at: relay,
@@ -105,8 +123,15 @@ function ledBy(
   groups: readonly (readonly number[])[],
   slack: number,
   inOrder: boolean,
+  costs: CommitCosts,
 ): Flow {
-  const parts = groups.map((group) => group.map((relay) => byRelay(leader, group, relay, slack)));
+  const parts = groups.map((group) => group.map((relay) => byRelay(leader, group, relay, slack, costs)));
+  const does: Action[] = [
+    ...executing(costs),
+    { answer: true },
+    ...syncing(costs, HEADER),
+    ...announcing(costs, groups.flat(), OPERATION),
+  ];
   return {
     at: leader,
     does: [
@@ -116,7 +141,7 @@ function ledBy(
     ],
     quorums: [
       ...parts.flat().flatMap(({ votes }) => votes),
-      { name: "accepted", at: leader, needed: quorum, inOrder, does: [{ answer: true }] },
+      { name: "accepted", at: leader, needed: quorum, inOrder, does },
     ],
   };
 }
@@ -135,7 +160,7 @@ export const pigPaxosCommitLatency = defineFlowModel({
     "all clients send requests to one stable leader, and no relay times out",
     "each operation picks a random relay in each group",
   ],
-  covers: [...ANY_OPERATIONS, "requests timed by replies"],
+  covers: [...ANY_OPERATIONS, "requests timed by replies", "cost of execution"],
   own: {
     leader: leaderInput(),
     quorum: quorumInput("number of nodes that must store an entry, including the leader"),
@@ -157,20 +182,22 @@ export const pigPaxosCommitLatency = defineFlowModel({
       default: 0,
       meaning: "number of slowest group members that a relay does not wait for",
     },
+    ...commitInputs("piggybacked"),
   },
-  flows: (nodes, { leader, quorum, groups, answers, regions, relaySlack }) => {
+  flows: (nodes, { leader, quorum, groups, answers, regions, relaySlack, ...costs }) => {
     const parts = groupsOf(allBut(leader, nodes), groups, regions);
-    return [ledBy(leader, quorum || majority(nodes), parts, relaySlack, answers === "applied")];
+    return [ledBy(leader, quorum || majority(nodes), parts, relaySlack, answers === "applied", costs)];
   },
   requires: ["leader < size(oneWay)", "quorum <= size(oneWay)", "groups <= size(oneWay) - 1"],
   view: "leader",
   reads: "pig-paxos",
   fromSystem: (system, workload) => {
     const leader = leaderOf(system);
-    const common = readFlowInputs("pigPaxosCommitLatency", "pig-paxos", leader, system, workload);
+    const common = readFlowInputs("pigPaxosCommitLatency", "pig-paxos", leader, system, workload, TO_ALL);
     votersOf("pigPaxosCommitLatency", system, leader);
     return {
       ...common,
+      ...readCommitCosts(system),
       leader,
       quorum: Number(system.settings.quorum),
       groups: Math.max(1, Number(system.settings.groups)),

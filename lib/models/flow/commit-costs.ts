@@ -19,13 +19,20 @@ export const FREE_COMMITS: CommitCosts = {
   commitRecord: "none",
 };
 
+/** The input of a protocol whose only cost after a commit is the execution. */
+export const EXECUTION = { cpuExecute: timeInput("t_e", "CPU time to execute a command at each replica") };
+
+export type Execution = Pick<CommitCosts, "cpuExecute">;
+
+export const readExecution = (system: SystemSpec): Execution => ({ cpuExecute: executionTime(system) });
+
 /** Declares the inputs of `CommitCosts`, with a protocol's defaults. */
 export const commitInputs = (
   messages: CommitCosts["commitMessages"],
   record: CommitCosts["commitRecord"] = "none",
 ) =>
   ({
-    cpuExecute: timeInput("t_e", "CPU time to execute a command at each replica"),
+    ...EXECUTION,
     commitMessages: {
       kind: "choice",
       tex: "c_m",
@@ -43,12 +50,12 @@ export const commitInputs = (
   }) as const;
 
 export const readCommitCosts = (system: SystemSpec): CommitCosts => ({
-  cpuExecute: executionTime(system),
+  ...readExecution(system),
   commitMessages: system.settings.commitMessages as CommitCosts["commitMessages"],
   commitRecord: system.settings.syncCommit === true ? "synced" : "none",
 });
 
-export const executing = ({ cpuExecute }: CommitCosts, commands = 1): Action[] =>
+export const executing = ({ cpuExecute }: Execution, commands = 1): Action[] =>
   cpuExecute * commands > 0 ? [{ compute: cpuExecute * commands }] : [];
 
 /** Returns what a follower executes after it has voted: as many commands as it received, if commits are piggybacked. */

@@ -173,6 +173,7 @@ export const leaderOf = ({ settings }: SystemSpec): number =>
 /**
  * Reads the shared flow inputs from a system and its workload.
  *
+ * @param assumed the settings that the model requires, if they are not the usual ones for the protocol
  * @throws DomainError if the system does not run `protocol`
  */
 export function readFlowInputs(
@@ -181,10 +182,11 @@ export function readFlowInputs(
   entry: Entry,
   system: SystemSpec,
   workload: WorkloadSpec,
+  assumed?: Readonly<Record<string, unknown>>,
 ) {
   if (system.protocol !== protocol)
     throw new DomainError(`${where}: protocol must be ${protocol}, got ${JSON.stringify(system.protocol)}`);
-  requireModeledOptions(where, system);
+  requireModeledOptions(where, system, assumed);
   return readCluster(where, entry, system, workload);
 }
 

@@ -3,7 +3,9 @@ import { DomainError } from "../../core/errors.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 
 const UNBATCHED = { batchMax: 1 };
-const AT_LEADER = { batchAt: "leader", thrifty: false, commitMessages: "piggybacked", syncCommit: false };
+/** A leader that receives every request and sends it to every follower. */
+export const TO_ALL = { batchAt: "leader", thrifty: false };
+const AT_LEADER = { ...TO_ALL, commitMessages: "piggybacked", syncCommit: false };
 
 /** For each protocol, the values that its models of messages and capacity assume. */
 const ASSUMED: Readonly<Record<string, Readonly<Record<string, unknown>> | undefined>> = {

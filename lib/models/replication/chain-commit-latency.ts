@@ -10,6 +10,7 @@
  */
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { NumberInput } from "../../formula/model.ts";
+import { EXECUTION, type Execution, executing, readExecution } from "../flow/commit-costs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, type Flow, forwardTo, HEADER, OPERATION, ringFrom } from "../flow/message-flow.ts";
 import { readRegisterInputs } from "./register-inputs.ts";
@@ -18,23 +19,24 @@ import { readRegisterInputs } from "./register-inputs.ts";
  * Returns the flow actions that pass an update from `member` to the end of the chain. The tail replies to the
  * client before it sends the ack back up the chain.
  */
-function updateAt(chain: readonly number[], member: number): readonly Action[] {
-  const write: Action = { persist: OPERATION };
+function updateAt(chain: readonly number[], member: number, execute: readonly Action[]): readonly Action[] {
+  const write: readonly Action[] = [...execute, { persist: OPERATION }];
   if (member + 1 < chain.length)
-    return [write, { send: OPERATION, to: chain[member + 1], does: updateAt(chain, member + 1) }];
+    return [...write, { send: OPERATION, to: chain[member + 1], does: updateAt(chain, member + 1, execute) }];
   const back = chain
     .slice(0, -1)
     .reduce((rest: readonly Action[], to): readonly Action[] => [{ send: HEADER, to, does: rest }], []);
-  return [write, { answer: true }, ...back];
+  return [...write, { answer: true }, ...back];
 }
 
-interface Layout {
+interface Layout extends Execution {
   readonly replicas: number;
   readonly chains: number;
   readonly reads: number;
 }
 
-function flowsOf(nodes: number, { replicas, chains, reads }: Layout, anyReads: boolean): Flow[] {
+function flowsOf(nodes: number, { replicas, chains, reads, ...costs }: Layout, anyReads: boolean): Flow[] {
+  const execute = executing(costs);
   const servers = nodes - 1;
   const length = replicas || servers;
   const flows: Flow[] = [];
@@ -42,8 +44,8 @@ function flowsOf(nodes: number, { replicas, chains, reads }: Layout, anyReads: b
     for (let first = 0; first < chains; first++) {
       const chain = ringFrom(first, length, servers);
       const reader = !anyReads ? chain[length - 1] : chain.includes(at) ? at : chain[at % length];
-      const update = forwardTo(at, chain[0], OPERATION, updateAt(chain, 0));
-      const query = forwardTo(at, reader, HEADER, [{ answer: true }]);
+      const update = forwardTo(at, chain[0], OPERATION, updateAt(chain, 0, execute));
+      const query = forwardTo(at, reader, HEADER, [...execute, { answer: true }]);
       flows.push({ at, share: (1 - reads) / chains, does: update, quorums: [] });
       flows.push({ at, share: reads / chains, does: query, quorums: [] });
     }
@@ -74,12 +76,14 @@ const LAYOUT = {
     default: 0,
     meaning: "fraction of operations that are queries",
   },
+  ...EXECUTION,
 } as const satisfies Record<string, NumberInput>;
 
 function readLayout(where: string, protocol: string, system: SystemSpec, workload: WorkloadSpec) {
   const { replicas, chains } = system.settings;
   return {
     ...readRegisterInputs(where, protocol, system, workload),
+    ...readExecution(system),
     replicas: Number(replicas),
     chains: Number(chains),
     reads: workload.reads,
@@ -87,13 +91,13 @@ function readLayout(where: string, protocol: string, system: SystemSpec, workloa
 }
 
 const COMMON = {
-  covers: ["reads", "requests timed by replies"],
+  covers: ["reads", "requests timed by replies", "cost of execution"],
   own: LAYOUT,
   requires: ["replicas < size(oneWay)"],
   view: "0",
 } as const;
 const NO_WORK =
-  "servers do no work other than handling messages; the last node is the master and is not part of any chain";
+  "servers do no work other than handling messages and executing commands; the last node is the master and is not part of any chain";
 
 /**
  * Predicts the latency of updates and queries in chain replication as the sum of their hops.

@@ -8,6 +8,7 @@
  */
 import type { SystemSpec } from "../../core/spec/system.ts";
 import type { StructuredInput } from "../../formula/model.ts";
+import { EXECUTION, executing, readExecution } from "../flow/commit-costs.ts";
 import { leaderInput, leaderOf, readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
@@ -44,6 +45,7 @@ function writeAt(
   primary: number,
   acks: number,
   voters: readonly number[],
+  execute: readonly Action[],
 ): Flow {
   const answer: Action =
     entry === primary ? { answer: true } : { send: HEADER, to: entry, does: [{ answer: true }] };
@@ -53,14 +55,22 @@ function writeAt(
     does: voters.length === 0 || voters.includes(from) ? [{ vote: "copies" }] : [],
   });
   const copies = sendAll(allBut(primary, nodes), OPERATION, (backup) => [
+    ...execute,
     { persist: OPERATION },
     ...(acks > 0 ? [ack(backup)] : []),
   ]);
-  const take: readonly Action[] = [{ persist: OPERATION }, ...copies, ...(acks > 0 ? [] : [answer])];
+  const take: readonly Action[] = [
+    { persist: OPERATION },
+    ...copies,
+    ...(acks > 0 ? [] : [...execute, answer]),
+  ];
   return {
     at: entry,
     does: entry === primary ? take : [{ send: OPERATION, to: primary, does: take }],
-    quorums: acks > 0 ? [{ name: "copies", at: primary, needed: acks, inOrder: true, does: [answer] }] : [],
+    quorums:
+      acks > 0
+        ? [{ name: "copies", at: primary, needed: acks, inOrder: true, does: [...execute, answer] }]
+        : [],
   };
 }
 
@@ -75,7 +85,7 @@ export const primaryBackupLatency = defineFlowModel({
   title: "Latency of primary-backup replication",
   cites: ["Budhiraja, Marzullo, Schneider, Toueg 1993, §8.2"],
   assumes: ["there is one primary, and all operations are writes"],
-  covers: ["uneven keys", "requests timed by replies"],
+  covers: ["uneven keys", "requests timed by replies", "cost of execution"],
   own: {
     primary: leaderInput("index of the primary node"),
     acks: {
@@ -87,9 +97,12 @@ export const primaryBackupLatency = defineFlowModel({
       meaning: "number of backups that must store a write before the reply; 0 means asynchronous replication",
     },
     voters: VOTERS,
+    ...EXECUTION,
   },
-  flows: (nodes, { primary, acks, voters }) =>
-    Array.from({ length: nodes }, (_, entry) => writeAt(entry, nodes, primary, acks, voters)),
+  flows: (nodes, { primary, acks, voters, ...costs }) =>
+    Array.from({ length: nodes }, (_, entry) =>
+      writeAt(entry, nodes, primary, acks, voters, executing(costs)),
+    ),
   requires: ["primary < size(oneWay)", "acks < size(oneWay)"],
   view: "primary",
   reads: "primary-backup",
@@ -98,5 +111,6 @@ export const primaryBackupLatency = defineFlowModel({
     ...readFlowInputs("primaryBackupLatency", "primary-backup", "any", system, workload),
     acks: Number(system.settings.acks),
     voters: votersOf(system),
+    ...readExecution(system),
   }),
 });

@@ -3,7 +3,9 @@
  * protocols are defined in this folder rather than with each protocol, so that simulation workers do not load
  * them.
  */
+
 import type { ParameterTable, ValuesOf } from "../../core/settings/parameters.ts";
+import { IS_GIVEN } from "../../core/spec/setting-values.ts";
 import type { Conditions } from "../../simulation/conditions.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { protocolIndex } from "../index.ts";
@@ -42,11 +44,17 @@ const NO_EXECUTION = rejecting({
   holds: () => false,
 });
 
+const SLOW_EXECUTION = rejecting({
+  unless: "commands take CPU time to execute (cpuExecute)",
+  holds: ({ system }) => IS_GIVEN.cpuExecute(system),
+});
+
 /** Returns the conditions for a protocol's own settings and for the shared settings that it may ignore. */
 export function conditionsOf(protocol: AnyProtocol): AnyConditions {
   const { name, parameters, recordBytes, executes, conditions } = protocol;
   const costs = {
     ...(executes || "cpuExecute" in parameters ? {} : { cpuExecute: [NO_EXECUTION] }),
+    serialExecution: [SLOW_EXECUTION],
     ...(recordBytes === undefined ? { groupCommit: [rejecting(NO_WRITES)] } : {}),
   };
   if (!protocolIndex.has(name))

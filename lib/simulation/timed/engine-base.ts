@@ -174,6 +174,8 @@ export abstract class EngineBase {
   /** Per-node overrides of the default CPU. Null if no node has one. */
   protected readonly ownCpus: readonly (NodeCpu | undefined)[] | null;
   protected readonly executionTimes: ReturnType<typeof executionTimes>;
+  /** For each node, when it may execute again, and how long it has executed. Null if cores execute in parallel. */
+  readonly executors: readonly { free: number; busy: number }[] | null;
   protected readonly sized: boolean;
   /**
    * True if the fast receive path applies: no ingress limit, one core, constant service time, and no tracing.
@@ -226,6 +228,9 @@ export abstract class EngineBase {
     this.disks = nodeDisks(system, streams);
     this.ownCpus = nodeCpus(system, this.cpu);
     this.executionTimes = executionTimes(system);
+    this.executors = system.cpu.serialExecution
+      ? system.network.placement.map(() => ({ free: 0, busy: 0 }))
+      : null;
     this.dispatcher = new Dispatcher(protocol);
     this.selfDispatcher = new Dispatcher(protocol);
     const timers = timersOf(protocol, system.settings);

@@ -159,8 +159,15 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
 
   execute(commands: number): void {
     const time = this.executionTimes?.[this.self];
-    if (time === undefined) return;
+    if (time === undefined || commands === 0) return;
+    const executor = this.executors?.[this.self];
+    // The handler keeps its core while it waits for its turn.
+    const start = Math.max(this.clock, executor?.free ?? 0);
+    this.clock = start;
     for (let i = 0; i < commands; i++) this.spend(time.sample(this.cpu));
+    if (executor === undefined) return;
+    executor.free = this.clock;
+    executor.busy += this.clock - start;
   }
 
   /** Advances the current handler by work that takes `seconds` on a healthy node. */

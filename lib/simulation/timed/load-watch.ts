@@ -77,6 +77,7 @@ export const MACHINE_RESOURCES: readonly string[] = [
   "disk bandwidth",
   "TCP window",
   "disk",
+  "state machine",
 ];
 /** Maximum number of resources reported. Keeps results small for systems with hundreds of roles. */
 const MAX_RESOURCES = 8;

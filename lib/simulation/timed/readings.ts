@@ -15,7 +15,7 @@ import {
   samplesFor,
 } from "./load-watch.ts";
 
-const [CPU, EGRESS, INGRESS, DISK_BYTES, WINDOW, DISK] = MACHINE_RESOURCES;
+const [CPU, EGRESS, INGRESS, DISK_BYTES, WINDOW, DISK, STATE_MACHINE] = MACHINE_RESOURCES;
 
 /** The load of a whole run, and of each of its batches if it has several. */
 export interface Loads {
@@ -75,6 +75,9 @@ export function readingsOf(engine: TimedEngine, protocol: AnyProtocol, time: num
     if (!engine.isNodeUp(node)) continue;
     const cpuAhead = ahead(cpuFree[node]);
     add(node, CPU, (cpuBusy[node] - cpuAhead) / coresPerNode[node], cores?.waitingAt(node) ?? cpuAhead);
+    const executor = engine.executors?.[node];
+    if (executor !== undefined)
+      add(node, STATE_MACHINE, executor.busy - ahead(executor.free), ahead(executor.free));
     const sent = network.sentUntil(time, node, cpuFree[node], cpuBusy[node]);
     // Subtract the CPU's backlog. Messages that the CPU has not produced yet do not count as waiting for the
     // link.

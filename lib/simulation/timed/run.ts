@@ -222,7 +222,7 @@ export interface RunResult {
    * had already discarded their recorded steps.
    */
   readonly untraced: number;
-  /** Number of times that an adaptive timeout was postponed because large messages were in transit. */
+  /** Number of times that an adaptive timeout was postponed because messages queued at links or disks. */
   readonly postponedTimeouts: number;
   /** The fraction by which waiting for earlier messages on in-order links lengthened the delays. */
   readonly orderDelay: number;

@@ -203,7 +203,7 @@ function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
   const mentioned = [capacity, ...latency.wait].map(({ text }) => text).join();
   const symbols = result.symbols.filter(
     ({ name, text }) =>
-      inputs.includes(name) || (name.endsWith("Latency") && text !== "T" && mentioned.includes(text)),
+      inputs.includes(name) || (/Latency$|^capacity$/.test(name) && text !== "T" && mentioned.includes(text)),
   );
   return [
     ...leadingMiss(style, result),

@@ -231,6 +231,6 @@ test("a result says when it depends on timeouts that were extended for large mes
   const few = { operations: 20, warmUp: { rule: "fixed", operations: 2 } } as const;
   const warned = async (payload: string): Promise<string> =>
     warningsOf(await rowOf(slow, workload.deterministic(0.3, { payload, timeout: 60 }), few), "assumption");
-  assert.match(await warned("5 MB"), /^timeouts were extended while large messages were in transit/);
+  assert.match(await warned("5 MB"), /^timeouts were extended while messages queued at links or disks/);
   assert.equal(await warned("1 kB"), "");
 });

@@ -99,7 +99,7 @@ function missedFaults({ system: { faults = [] }, replications }: Runs): Warning[
 function extendedTimeouts({ replications }: Runs): Warning[] {
   if (!replications.some(({ postponedTimeouts = 0 }) => postponedTimeouts > 0)) return [];
   const message =
-    "timeouts were extended while large messages were in transit; real software with fixed timeouts may time out here";
+    "timeouts were extended while messages queued at links or disks; real software with fixed timeouts may time out here";
   return [{ kind: "assumption", code: "extended-timeouts", message }];
 }
 
@@ -168,8 +168,8 @@ function missingEvents({ system, workload, measures: [main], replications }: Run
     ...(roles.size > 1 ? [`add nodes if a role is missing (present: ${[...roles].join(", ")})`] : []),
   ];
   const advice = new Intl.ListFormat("en-US", { type: "disjunction" }).format(remedies);
-  const message = `no run measured the ${metricTitle(main.measure, [system.protocol])}; ${advice}`;
-  return [{ kind: "unfinished", code: "missing-event", message }];
+  const finding = `no run measured the ${metricTitle(main.measure, [system.protocol])}`;
+  return [{ kind: "unfinished", code: "missing-event", message: `${finding}; ${advice}`, finding }];
 }
 
 /** Warns if a few users cannot be divided evenly among distant sites, so that their placement decides the mean. */

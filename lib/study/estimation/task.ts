@@ -70,7 +70,7 @@ export interface Replication {
   readonly quarters?: Readonly<Record<string, readonly number[]>>;
   /** Number of measurements still in progress when the run ended, by observed metric. */
   readonly unfinished?: Readonly<Record<string, number>>;
-  /** Number of times that a timeout was extended because large messages were in transit. */
+  /** Number of times that a timeout was extended because messages queued at links or disks. */
   readonly postponedTimeouts?: number;
   /** See `RunResult.orderDelay`. */
   readonly orderDelay?: number;

@@ -176,6 +176,13 @@ export const MACHINE_SETTINGS = {
     meaning:
       "CPU time to execute one command of a replicated log: a write at every replica, and a read at the replica that serves it",
   },
+  serialExecution: {
+    choices: BOOLEAN,
+    cpu: "serialExecution",
+    shadowable: true,
+    meaning:
+      "true if a node executes one command at a time, as with a lock around its state machine; by default, all cores execute",
+  },
   cpuDelay: {
     ...DURATION,
     cpu: "delay",
