@@ -6,6 +6,7 @@
  * compiler throw a UsageError.
  */
 
+import { svgImage } from "./charts/export/html.ts";
 import type * as plotlyFiles from "./charts/export/plotly-file.ts";
 import type * as saving from "./charts/export/save-figure.ts";
 import type * as spaceTimePages from "./charts/space-time/html.ts";
@@ -79,7 +80,9 @@ export const saveEdited: typeof saving.saveEdited = needsDisk("figure.save");
 export const saveDrawing: typeof saving.saveDrawing = needsDisk("diagram.save");
 export const plotlyFile: typeof plotlyFiles.plotlyFile = needsNode("standaloneHtml");
 export const plotlyLibrary: typeof plotlyFiles.plotlyLibrary = needsNode("standaloneHtml");
-export const spaceTimeFragment: typeof spaceTimePages.spaceTimeFragment = needsNode("spaceTime");
+/** Shows only the still image of a diagram. */
+export const spaceTimeFragment: typeof spaceTimePages.spaceTimeFragment = (view, svg) =>
+  svgImage(svg, view.text.title);
 export const spaceTimePage: typeof spaceTimePages.spaceTimePage = needsNode("spaceTime");
 
 /**

@@ -35,17 +35,20 @@ export function codeOf(e: Expression): string {
   }
 }
 
-/** Expands small integer powers into products, which are faster and bit-identical on every engine. */
+/** Rewrites a square root or a small integer power in a form that is faster, and bit-identical on every engine. */
+export function expandedPower(base: Expression, power: Expression): Expression | undefined {
+  if (power.kind !== "number") return undefined;
+  if (power.value === 0.5) return { kind: "call", name: "sqrt", args: [base] };
+  const whole = Number.isInteger(power.value) && power.value >= 2 && power.value <= MAX_EXPANDED_POWER;
+  // Expanding the power repeats its base. The JIT evaluates repeated arithmetic only once, but it would
+  // repeat a call to a model function, so a base with such a call is not expanded.
+  if (!whole || callsOf(base).size > 0) return undefined;
+  return new Array<Expression>(power.value)
+    .fill(base)
+    .reduce((left, right) => ({ kind: "arithmetic", op: "*", left, right }));
+}
+
 function powerCode(base: Expression, power: Expression): string {
-  const code = codeOf(base);
-  if (power.kind === "number") {
-    if (power.value === 0.5) return `Math.sqrt(${code})`;
-    const whole = Number.isInteger(power.value) && power.value >= 2 && power.value <= MAX_EXPANDED_POWER;
-    // Expanding the power repeats its base. The JIT evaluates repeated arithmetic only once, but it would
-    // repeat a call to a model function, so a base with such a call is not expanded.
-    if (whole && callsOf(base).size === 0) {
-      return `(${new Array<string>(power.value).fill(code).join(" * ")})`;
-    }
-  }
-  return `Math.pow(${code}, ${codeOf(power)})`;
+  const expanded = expandedPower(base, power);
+  return expanded ? codeOf(expanded) : `Math.pow(${codeOf(base)}, ${codeOf(power)})`;
 }

@@ -5,7 +5,6 @@
  * Both use plain arithmetic on scalar variables, so the engine optimizes them like handwritten code. The
  * model's declared functions are passed as arguments to an enclosing factory.
  */
-import { UsageError } from "../core/errors.ts";
 import type { Expression } from "./expression.ts";
 import { codeOf } from "./expression-code.ts";
 import type { Program, Statement } from "./model-program.ts";
@@ -57,17 +56,4 @@ export function buildWherePossible<F>(source: string, program: Program): F | nul
     if (error instanceof EvalError) return null;
     throw error;
   }
-}
-
-/**
- * Compiles source with the model's functions in scope.
- *
- * @throws UsageError if this process disallows code generation from strings
- */
-export function build<F>(source: string, program: Program): F {
-  const built = buildWherePossible<F>(source, program);
-  if (built !== null) return built;
-  throw new UsageError(
-    `${program.id}: cannot compile a new model, because this process disallows code generation from strings`,
-  );
 }

@@ -1,5 +1,7 @@
 /** Builds the compiled form of a model, from its definition or from the built package's precompiled code. */
-import { build, type PointFunction, pointSource } from "./model-code.ts";
+
+import { buildWherePossible, type PointFunction, pointSource } from "./model-code.ts";
+import { interpreted } from "./model-interpreter.ts";
 import type { Workings } from "./model-point.ts";
 import { notationOf } from "./model-print.ts";
 import { type AnyDefinition, isNumberInput, programOf } from "./model-program.ts";
@@ -46,7 +48,7 @@ export function workingsOf(definition: AnyDefinition, prepared: PreparedModel | 
     program,
     names: Object.keys(definition.inputs),
     prepared,
-    point: code ?? build<PointFunction>(pointSource(program), program),
+    point: code ?? buildWherePossible<PointFunction>(pointSource(program), program) ?? interpreted(program),
     out: new Float64Array(Math.max(2, program.outputs.length)),
     notation: notationOf(definition),
   };

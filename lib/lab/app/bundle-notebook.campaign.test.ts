@@ -20,7 +20,8 @@ const FILES = {
   "paper/queue.ts":
     'import { models } from "protolab";\n' +
     "export const wait = models.mm1({ arrivalRate: 1, serviceTime: 0.5 }).waitingTime;",
-  "paper/model.ts": 'import { defineModel } from "protolab";\nexport const own = defineModel({} as never);',
+  "paper/model.ts":
+    'import { formula } from "protolab";\nexport const own = formula("F", "commitLatency = nodes^2 * rtt");',
 };
 for (const [name, text] of Object.entries(FILES)) writeFileSync(join(root, name), text);
 
@@ -39,7 +40,11 @@ function outputOf({ script }: PageNotebook): Promise<string> {
       },
     };
     const web = { AbortController, TextDecoder, TextEncoder, URL, clearTimeout, performance, setTimeout };
-    runInNewContext(script, { ...web, setInterval, clearInterval, structuredClone, self });
+    runInNewContext(
+      script,
+      { ...web, setInterval, clearInterval, structuredClone, btoa, self },
+      { contextCodeGeneration: { strings: false } },
+    );
     self.onmessage({ data: { run: "cell", given: {} } });
   });
 }
@@ -54,9 +59,21 @@ test("imports resolve from the notebook's folder first, and may use models that 
   assert.match(await outputOf(await bundle(lines.join("\n"))), /paper 7 0\.5\b/);
 });
 
+test("a page evaluates formulas without generating code, and has published tables and diagrams", async () => {
+  const lines = [
+    'import { publishedTable, scenario, study } from "protolab";',
+    'import { own } from "./model.ts";',
+    'const { rows } = publishedTable("queue_erlang_c");',
+    'console.log(own({ nodes: 3, rtt: "2 s" }).commitLatency, rows[0].Wq_over_service_time);',
+    'const result = await study(scenario("raft")).run({ seed: 1, progress: false, runs: 5, operations: 100 });',
+    "(await result.point({}).explain({ request: 0 })).diagram();",
+  ];
+  assert.match(await outputOf(await bundle(lines.join("\n"))), /18 1\b.*<img alt="raft/s);
+});
+
 test("an import that cannot run in a browser is named", async () => {
-  await assert.rejects(bundle('import { own } from "./model.ts";\nown'), {
-    message: "model.ts calls defineModel",
+  await assert.rejects(bundle('import { spawn } from "node:child_process";\nspawn'), {
+    message: "a cell imports spawn from node:child_process",
   });
   await assert.rejects(bundle('import { x } from "./none.ts";\nx'), {
     message: "a cell imports ./none.ts, which is missing or does not compile",

@@ -1,11 +1,13 @@
 /** Bundles a notebook's cells, and the modules of Protolab that they use, into one web worker script. */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { builtinModules } from "node:module";
-import { basename, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
 import type { BuildFailure } from "esbuild";
+import { packageFile } from "../../files/package-file.ts";
 import type { AnyDefinition } from "../../formula/model-program.ts";
 import { preparedSource } from "../../formula/prepared-source.ts";
 import { projectFile } from "../../input/project-file.ts";
+import { publishedNames } from "../../input/published-table.ts";
 import { modelIndex } from "../../models/index.ts";
 import { importsOf } from "../../notebook/archive-files.ts";
 import { isRelative } from "../../notebook/compiler/imported-files.ts";
@@ -19,11 +21,10 @@ import { pageCells } from "./page-cells.ts";
 /** Modules that a notebook uses instead of their browser stubs. The files that they read are embedded. */
 const KEPT = ["scenario/files", "study/comparison/protocol-formulas", "study/costs/prices"];
 
-/**
- * Calls that cannot run in the worker, because they need the formula compiler, all published tables, or a
- * separate page.
- */
-const NEEDS_NODE = /\b(defineModel|formula|publishedTable|spaceTime|diagram)\(/;
+/** Calls that parse equations. Only their pages include mathjs, which is large. */
+const NEEDS_MATHJS = /\b(?:defineModel|formula|derive|holds)\(/;
+/** Matches the name of a published table, or the start of a name that is computed. */
+const PUBLISHED = /\bpublishedTable\(\s*["`]?(\w*)/g;
 /** Matches quoted names of data files. Only files smaller than `MAX_FILE_BYTES` are embedded. */
 const DATA_FILE = /"([\w./ -]+\.(?:csv|tsv|json|txt))"/g;
 const MAX_FILE_BYTES = 2e6;
@@ -41,6 +42,10 @@ function readDataFiles(code: string, folder: string): Record<string, string> {
   const named = [...code.matchAll(DATA_FILE)].map(([, name]) => name);
   // Scenarios and testbeds name the shipped round-trip tables without a path.
   if (/\b(?:rttMatrix|testbed)\b/.test(code)) named.push(...RTT_TABLES);
+  for (const [, start] of code.matchAll(PUBLISHED))
+    named.push(
+      ...publishedNames().flatMap((name) => (name.startsWith(start) ? `data/published/${name}.csv` : [])),
+    );
   for (const name of USES_PRICES.test(code) ? [...named, ...PRICES] : named) {
     // Never publish files from outside the project.
     if (name.startsWith("/") || name.includes("..")) continue;
@@ -107,16 +112,10 @@ export async function bundleNotebook(
   for (const name of [...imports.keys()].filter(isRelative))
     own.set(name, await resolveOwnImport(name, notebook));
   const sources = [
-    ...cells.map(({ source }) => ["a cell", source]),
-    ...[...own.values()].flatMap(({ files }) =>
-      files.map((file) => [basename(file), readFileSync(file, "utf8")]),
-    ),
+    ...cells.map(({ source }) => source),
+    ...[...own.values()].flatMap(({ files }) => files.map((file) => readFileSync(file, "utf8"))),
   ];
-  for (const [where, source] of sources) {
-    const [, call] = NEEDS_NODE.exec(source) ?? [];
-    if (call !== undefined) throw new Error(`${where} calls ${call}`);
-  }
-  const code = sources.map(([, source]) => source).join("\n");
+  const code = sources.join("\n");
   const files = readDataFiles(code, folder);
   const modules = [...imports].map(([name, names], i) => {
     const from = JSON.stringify(own.get(name)?.path ?? name);
@@ -130,15 +129,24 @@ export async function bundleNotebook(
     `startCells({ ${[...functions].map(([id, text]) => `${JSON.stringify(id)}: ${text}`).join(",\n")} },`,
     `{ ${modules.map(({ entry }) => entry).join(", ")} });`,
   ].join("\n");
-  return { script: await workerScript(entry, folder, files), files: Object.keys(files) };
+  return {
+    script: await workerScript(entry, folder, files, NEEDS_MATHJS.test(code)),
+    files: Object.keys(files),
+  };
 }
 
-async function workerScript(entry: string, folder: string, files: Record<string, string>): Promise<string> {
-  // The page's security policy forbids `eval`, so the models are precompiled.
+async function workerScript(
+  entry: string,
+  folder: string,
+  files: Record<string, string>,
+  hasMathjs: boolean,
+): Promise<string> {
+  // The page's security policy forbids `eval`, so the shipped models are precompiled, and others are interpreted.
+  const mathjs = `import mathjs from ${JSON.stringify(packageFile("mathjs/lib/browser/math.js"))};\nexport const loadMathjs = () => mathjs;`;
   const table = preparedSource([...modelIndex.values()] as unknown as AnyDefinition[]);
   const { outputs } = await bundleForPage(workerOptions(entry, folder, { PAGE_FILES: files }), {
     replaced: Object.fromEntries(KEPT.map((name) => [name, name])),
-    generated: { "formula/prepared-formulas": table },
+    generated: { "formula/prepared-formulas": table, ...(hasMathjs && { "formula/mathjs": mathjs }) },
   }).catch(({ errors, message }: BuildFailure) => Promise.reject(new Error(errors?.[0].text ?? message)));
   return outputs[0].code;
 }

@@ -22,6 +22,12 @@ const STUBS: Readonly<Record<string, object>> = {
   fs: {
     readFileSync,
     existsSync: (path: unknown) => embeddedFile(path) !== undefined,
+    readdirSync: (folder: unknown) => {
+      const start = `${normalizePath(folder)}/`;
+      return Object.keys(PAGE_FILES).flatMap((path) =>
+        path.startsWith(start) ? path.slice(start.length) : [],
+      );
+    },
     statSync: (path: unknown) => ({
       size: embeddedFile(path)?.length ?? 0,
       isFile: () => embeddedFile(path) !== undefined,
