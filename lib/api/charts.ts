@@ -28,7 +28,8 @@ export {
   type ComparisonPoint,
   comparisonFigure,
 } from "../charts/figures/comparison.ts";
-export { type DotsFigureInput, dotsFigure, rectangle } from "../charts/figures/dots.ts";
+export { rectangle } from "../charts/figures/dot-marks.ts";
+export { type DotsFigureInput, dotsFigure } from "../charts/figures/dots.ts";
 export {
   type HeatmapCell,
   type HeatmapFigureInput,

@@ -25,7 +25,7 @@ const SIZE = 12;
 const [HEIGHT, LINE] = [13, 16];
 const MAX_LABELS = 8;
 /** Largest fraction of a figure's width that is given up for labels to the right of the plot. */
-const MAX_ROOM = 0.22;
+const MAX_ROOM = 0.25;
 /** Limit on the positions that are tried for all labels together. */
 const MAX_TRIES = 3000;
 /** Pixels that a label keeps from the marks of its own line, and from others. */
@@ -98,7 +98,8 @@ export function withLineLabels(
   if (!keepsLegend && replacesLegend && names.length > 0 && names.length <= MAX_LABELS) {
     const room = Math.ceil(Math.max(...names.map((name) => textWidth(name, SIZE)))) + LEADER.to;
     const tight = draw({ ...text, labelRoom: 0 });
-    const isSmall = isNarrow(layout.width);
+    // A narrow figure needs its width for the plot, but among many lines, only labels at the ends are clear.
+    const isSmall = isNarrow(layout.width) && names.length < 4;
     const roomy = (): Figure | undefined =>
       room <= MAX_ROOM * layout.width
         ? labeled(draw({ ...text, labelRoom: room }), atEnd(AROUND))
@@ -106,7 +107,6 @@ export function withLineLabels(
     const along = (): Figure | undefined => labeled(tight, spotsBeside);
     const found =
       (scenesOf(tight).some(endsMeet) ? along() : undefined) ??
-      // A narrow figure needs its width for the plot.
       labeled(tight, atEnd(isSmall ? AROUND : AFTER)) ??
       roomy() ??
       labeled(tight, atEnd(AROUND)) ??

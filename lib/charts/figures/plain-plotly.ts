@@ -4,7 +4,7 @@ import { axesIn, makeAxis, tickWidth, withTicks } from "../axis.ts";
 import { areaOf, baseLayout, CONFIG, type Figure } from "../figure.ts";
 import { isFields } from "../layout-changes.ts";
 import { seriesStyles } from "../palette.ts";
-import { rectangle } from "./dots.ts";
+import { rectangle } from "./dot-marks.ts";
 
 interface Trace {
   readonly type?: string;
@@ -43,13 +43,18 @@ function isSimple(trace: Trace, isBar: boolean): boolean {
 /** Returns the figure with a complete layout, or undefined if it has any attribute that only Plotly can draw. */
 export function laidOut(
   given: readonly object[],
-  layout: Titled & { xaxis?: Titled; yaxis?: Titled; width?: number; height?: number } = {},
+  layout: Titled & {
+    xaxis?: Titled;
+    yaxis?: Titled & { rangemode?: string };
+    width?: number;
+    height?: number;
+  } = {},
   size: { readonly width?: number } = {},
 ): Figure | undefined {
   const traces = given as readonly Trace[];
   const isBar = traces[0]?.type === "bar";
   if (
-    !hasOnly(layout, /^(?:(?:[xy]axis\.)?title(?:\.text)?|width|height)$/) ||
+    !hasOnly(layout, /^(?:(?:[xy]axis\.)?title(?:\.text)?|width|height|yaxis\.rangemode)$/) ||
     !traces.every((one) => isSimple(one, isBar))
   )
     return undefined;
@@ -67,7 +72,7 @@ export function laidOut(
     "y",
     { name: yName },
     traces.flatMap((one) => (isBar ? [0, ...one.y] : one.y)),
-    { fromZero: isBar },
+    { fromZero: isBar || layout.yaxis?.rangemode === "tozero" },
   );
   const data = traces.flatMap((trace, i): object[] => {
     const { color } = styles[i];

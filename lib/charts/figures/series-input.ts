@@ -42,6 +42,8 @@ export interface SeriesInput {
   readonly keepsOrder?: boolean;
   /** The x values at which the simulation was overloaded. They are marked at the end of the value axis. */
   readonly overloaded?: readonly number[];
+  /** The categories that have no simulated value for another reason. A chart of categories marks them. */
+  readonly missing?: readonly number[];
   /** Measurements of a real system. They are drawn as stars, with their own error bars. */
   readonly measured?: readonly EstimatePoint[];
   /** Legend name for the measurements. Defaults to `measured`. */
@@ -82,6 +84,7 @@ export interface SeriesLine {
   readonly measure: string;
   readonly simulated: readonly EstimatePoint[];
   readonly overloaded: readonly number[];
+  readonly missing: readonly number[];
   readonly measured: readonly EstimatePoint[];
   readonly measuredName: string;
   readonly model: readonly ModelPoint[];
@@ -101,6 +104,7 @@ const SERIES_KEYS = [
   "modelGaps",
   "modelName",
   "overloaded",
+  "missing",
   "keepsOrder",
 ];
 
@@ -134,8 +138,8 @@ function readLine(where: string, name: string, input: SeriesInput): SeriesLine {
     throw new DomainError(`${where}: ${name} must be { series, simulated, model }, got ${show(input)}`);
   refuseUnknown(where, `option of ${name}`, Object.keys(input), SERIES_KEYS);
   const { series = input.name ?? "", measure = "", simulated = [], model = [], modelName = "" } = input;
-  const { measured = [], measuredName = "measured", modelGaps = [], overloaded = [] } = input;
-  if (simulated.length + measured.length + model.length + overloaded.length === 0)
+  const { measured = [], measuredName = "measured", modelGaps = [], overloaded = [], missing = [] } = input;
+  if ([simulated, measured, model, overloaded, missing].every(({ length }) => length === 0))
     throw new DomainError(`${where}: ${name} must contain at least one simulated or model point, got none`);
   for (const [kind, points] of Object.entries({ simulated, measured }))
     for (const [i, point] of points.entries()) {
@@ -167,6 +171,7 @@ function readLine(where: string, name: string, input: SeriesInput): SeriesLine {
     modelGaps,
     modelName,
     overloaded,
+    missing,
   };
 }
 
@@ -232,7 +237,11 @@ export function valuesOf(
     for (const { model } of lines)
       for (const value of predictionsToShow(evenlyWeighted(model, xScale), observed, y)) ys.push(value);
     for (const knee of input.knees ?? []) xs.push(knee.x);
-    if (input.target !== undefined) ys.push(input.target.y);
+    // Leave space for a target's label, and for the marks of overload, which must not look like values.
+    const headroom = y.scale === "log" ? 1.2 : 1.08;
+    if (input.target !== undefined) ys.push(input.target.y, headroom * input.target.y);
+    if (observed.length > 0 && lines.some(({ overloaded }) => overloaded.length > 0))
+      ys.push(headroom * extent(observed)[1]);
     for (const { y } of input.tolerance?.edge ?? []) ys.push(1.4 * y, -1.4 * y);
   }
   return { xs, ys };

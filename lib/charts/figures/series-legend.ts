@@ -7,7 +7,7 @@ import { INK } from "../palette.ts";
 import { hasPrediction, limitsOf, type SeriesLine } from "./series-input.ts";
 import { hasPoints, hasSeveralSeries, labelOf, type Styling, styleOf } from "./series-style.ts";
 import {
-  connectorWidth,
+  connectorOf,
   crossesOf,
   isBanded,
   markerOf,
@@ -42,10 +42,8 @@ function seriesKeys(lines: readonly SeriesLine[], styling: Styling): Data[] {
   return named.map(([name, style], i) => {
     const own = lines.filter((line) => styleOf(styling, line).name === name);
     const modeled = own.find(hasPrediction);
-    const line = modeled
-      ? modelStroke(modeled, styling)
-      : { color: style.color, width: connectorWidth(own[0], styling) };
-    const parts = own.some((one) => one.simulated.length + one.overloaded.length > 0)
+    const line = modeled ? modelStroke(modeled, styling) : connectorOf(own[0], styling);
+    const parts = own.some((one) => one.simulated.length + one.overloaded.length + one.missing.length > 0)
       ? { mode: "lines+markers", line, marker: markerOf(style.symbol, style.color) }
       : modeled === undefined && own.some((one) => one.measured.length > 0)
         ? { mode: "markers", marker: measuredMarker(styling, style) }
@@ -102,6 +100,7 @@ export interface MarkWords {
   readonly level: number;
   readonly points: PointWord;
   readonly form: "lines" | "dots" | "bars";
+  readonly missingSign?: string;
 }
 
 /** Number of bars in a column up to which each is wide enough for a marker. */
@@ -128,13 +127,13 @@ export function withMarks<Text extends FrameText>(
   text: Text,
   lines: readonly SeriesLine[],
   styling: Styling,
-  { level, points, form }: MarkWords,
+  { level, points, form, missingSign }: MarkWords,
 ): Text {
   const some = (test: (line: SeriesLine) => boolean): boolean => lines.some(test);
   const simulated = lines.filter((line) => line.simulated.length > 0);
   const experiments = experimentsIn(lines).filter((name) => name !== "measured");
-  const isConnected = simulated.some((line) => connectorWidth(line, styling) > 0);
-  const lineWord = isConnected ? "Thick lines" : "Lines";
+  const isConnected = simulated.some((line) => connectorOf(line, styling).width > 0);
+  const lineWord = isConnected && styling.modelled ? "Solid lines" : "Lines";
   const model = form === "lines" ? lineWord : hasDiamonds(form, lines, styling) ? "Diamonds" : "Ticks";
   const hasModel = some(
     (line) => hasPrediction(line) && (form !== "lines" || hasPoints(line) || !some(hasPoints)),
@@ -155,7 +154,7 @@ export function withMarks<Text extends FrameText>(
       (hasStars || some(hasPrediction)) &&
       `${form === "bars" ? "Bars" : "Points"}: ${points === "simulated" ? "simulation" : "measured"}`,
     hasModel && `${model}: model`,
-    hasModel && model === "Thick lines" && "Thin lines join points",
+    hasModel && model === "Solid lines" && "Dotted lines join points",
     hasStars && `Stars: measured${experiments.length === 1 ? ` (${experiments[0]})` : ""}`,
     some(({ measured }) => measured.some(({ fitted }) => fitted)) && "Hollow stars: fitted",
     ...(fills.length > 1 ? fills : []),
@@ -166,6 +165,7 @@ export function withMarks<Text extends FrameText>(
     some((line) => line.simulated.some(({ range }) => range !== undefined)) &&
       "Pale bars: range of single runs",
     some(({ overloaded }) => overloaded.length > 0) && "Triangles at the edge: overloaded",
+    missingSign === "×" && some(({ missing }) => missing.length > 0) && "×: no value",
     hasSeveralSeries(styling) &&
       some((line) => limitsOf(line.model).length > 0) &&
       "Vertical lines: saturation",

@@ -23,7 +23,7 @@ export interface Styling {
   readonly bySeries: boolean;
   /** The parameter that varies between series. */
   readonly parameter: string;
-  /** True if any line has a model prediction. */
+  /** True if a line has both points and a model. */
   readonly modelled: boolean;
 }
 
@@ -33,8 +33,8 @@ const MARKER_FILLS = ["", "-open", "-open-dot"];
 /** Dash patterns of the further models, in charts that compare several. */
 export const EXTRA_DASHES = DASHES.slice(0, 3);
 
-export const hasPoints = ({ simulated, measured, overloaded }: SeriesLine): boolean =>
-  simulated.length + measured.length + overloaded.length > 0;
+export const hasPoints = ({ simulated, measured, overloaded, missing }: SeriesLine): boolean =>
+  simulated.length + measured.length + overloaded.length + missing.length > 0;
 
 /**
  * Assigns a style to each series and metric.
@@ -82,7 +82,7 @@ export function styleLines(
     bySeries,
     parameter: seriesName,
     dashes: new Map(dashed.map((name, i) => [name, DASHES[i]])),
-    modelled: lines.some(hasPrediction),
+    modelled: lines.some((line) => hasPrediction(line) && hasPoints(line)),
     colours: new Map(named.map((name, i) => [name, styles[i]])),
     fills: new Map(fills.map((name, i) => [name, MARKER_FILLS[i]])),
     extraDashes: new Map(further.map((name, i) => [name, EXTRA_DASHES[i]])),

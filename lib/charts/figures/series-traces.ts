@@ -190,12 +190,16 @@ function rangeTraces(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[
 }
 
 /**
- * Returns the width of the line that connects simulated points. Points that a model's curve covers are not
- * connected, so that the only curve through them is the prediction. Beside models, the connector is thin.
+ * Returns the style of the line that connects simulated points. Points that a model's curve covers are not
+ * connected, so that the only curve through them is the prediction. Beside models, the connector is dotted.
  */
-export function connectorWidth(line: SeriesLine, styling: Styling): number {
-  if (line.simulated.length < 2 || (!isBanded(line) && isCovered(line))) return 0;
-  return styling.modelled ? 1.3 : 1.5;
+export function connectorOf(
+  line: SeriesLine,
+  styling: Styling,
+): { color: string; width: number; dash?: Dash } {
+  const { color } = styleOf(styling, line).style;
+  if (line.simulated.length < 2 || (!isBanded(line) && isCovered(line))) return { color, width: 0 };
+  return { color, width: 1.5, ...(styling.modelled && { dash: "2px,2px" as Dash }) };
 }
 
 /** Requests a line's label. With several metrics, it names any but the mean. */
@@ -266,7 +270,7 @@ const CROWDED = 25;
 function simulatedTrace(line: SeriesLine, axes: PanelAxes, styling: Styling, rank: number): Data[] {
   if (line.simulated.length === 0) return [];
   const { name, style, fill } = styleOf(styling, line);
-  const connector = { color: style.color, width: connectorWidth(line, styling) };
+  const connector = connectorOf(line, styling);
   return [
     {
       ...pointsTrace(heading(line, axes.points), line.simulated, axes, `${axes.level}% interval`),

@@ -48,7 +48,7 @@ test("simulated points are markers in display units, and the model is a solid li
   const [model] = traces(figure, "a · model");
   assert.deepEqual(simulated.y, [10, 20]);
   assert.match(simulated.mode, /markers/);
-  assert.equal(simulated.line.dash, undefined);
+  assert.equal(simulated.line.dash, "2px,2px");
   assert.equal(model.line.dash, "solid");
   assert.equal(model.mode, "lines");
   assert.equal(model.line.color, simulated.marker.color);
@@ -173,7 +173,7 @@ test("the legend has only the series, and the subtitle explains the marks", () =
   assert.deepEqual(names, ["payload = 1 KiB", "payload = 100 KiB", "payload = 1 MiB"]);
   assert.match(
     subtitleOf(payloadFigure()),
-    /Points: simulation\. Thick lines: model\. Thin lines join points\. Error bars: 95% CI\./,
+    /Points: simulation\. Solid lines: model\. Dotted lines join points\. Error bars: 95% CI\./,
   );
 });
 
@@ -242,7 +242,7 @@ test("points are connected at full strength, unless a model's curve covers them"
     ["markers", "lines+markers", "lines+markers", "lines+markers"],
   );
   assert.equal(drawn[3].line.color, drawn[3].marker.color);
-  assert.match(subtitleOf(figure), /Thick lines: model/);
+  assert.match(subtitleOf(figure), /Solid lines: model/);
 });
 
 test("points are sorted by x", () => {

@@ -1,6 +1,6 @@
 /** Line charts of a sweep: simulated and measured points with error bars, and models as lines. */
 import { DomainError, show, UsageError } from "../../core/errors.ts";
-import { type AxisInput, axesIn, makeAxis, tickWidth } from "../axis.ts";
+import { type AxisInput, axesIn, fractionAt, makeAxis, tickWidth } from "../axis.ts";
 import { type Chart, chart } from "../chart.ts";
 import { areaOf, baseLayout, CONFIG, type Figure, labelAnnotations, placeLabels } from "../figure.ts";
 import type { FigureText, Framed } from "../figure-text.ts";
@@ -52,7 +52,9 @@ function draw(where: string, input: Framed<SeriesFigureInput>): Figure {
   const keys = legendTraces(lines, styling);
   const text = withMarks(input, lines, styling, { level, points, form: "lines" });
   const data = [...withEntries(keys, input.width), ...panel.data];
-  const needs = { tickWidth: tickWidth(y, 12), labels: panel.labels };
+  // The label of a tick at the end of the axis reaches beyond the plot.
+  const overhang = x.ticks.some(({ at }) => fractionAt(x, at) > 0.985) && { right: tickWidth(x, 12) / 2 + 2 };
+  const needs = { tickWidth: tickWidth(y, 12), labels: panel.labels, ...overhang };
   const area = areaOf(text, data, needs);
   const layout = baseLayout(text, data, area, needs);
   const placed = placeLabels(panel.labels, area.width - area.left - area.right);

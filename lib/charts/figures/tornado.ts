@@ -158,7 +158,7 @@ function axisFor(
 const textOf = ({ label, value }: TornadoEnd): string =>
   value === undefined ? `${label}: no steady state` : label;
 
-const [DARK, LIGHT] = seriesStyles(2).map(({ color }) => color);
+const [DARK, LIGHT] = [seriesStyles(1)[0].color, "#f2c14e"];
 const colourOf = (isHigh: boolean): string => (isHigh ? DARK : LIGHT);
 
 function barOf({ name, end, isHigh, bottom, top }: DrawnBar, centre: number, x: Axis): Data[] {

@@ -4,9 +4,11 @@ import type { Chart } from "../../charts/chart.ts";
 import type { FigureText } from "../../charts/figure-text.ts";
 import { type AttributionGroup, attributionFigure } from "../../charts/figures/attribution.ts";
 import { type ComparisonPoint, comparisonFigure } from "../../charts/figures/comparison.ts";
+import { dotsFigure } from "../../charts/figures/dots.ts";
 import { type HeatmapCell, heatmapFigure } from "../../charts/figures/heatmap.ts";
 import { toleranceName } from "../../charts/figures/reference-traces.ts";
 import { seriesFigure } from "../../charts/figures/series.ts";
+import type { SeriesInput } from "../../charts/figures/series-input.ts";
 import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { refuseUnknown, UsageError, unknownName } from "../../core/errors.ts";
 import { notesOn } from "../../core/warning.ts";
@@ -24,7 +26,7 @@ import {
 import type { ResultData } from "../results/result-data.ts";
 import type { RowAttribution, StudyRow } from "../results/row.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
-import { unsteadyNotes } from "./figure-notes.ts";
+import { noneSeenNotes, unsteadyNotes } from "./figure-notes.ts";
 import {
   axisName,
   chartText,
@@ -35,6 +37,7 @@ import {
   modelTitle,
   parameterTitle,
   pointLabel,
+  pointList,
   protocolTitle,
   requireDistinct,
   requireNumbers,
@@ -210,32 +213,52 @@ export function comparisonPlot(result: ResultData, options: ComparisonPlotOption
     : isDefault && result.study.compared.length === 1
       ? "the model"
       : `“${modelTitle(result, model)}”`;
+  const hasErrors = points.every(({ predicted }) => predicted !== 0);
+  const values = sideBySide(points);
   const notes = [
-    "Errors are those of the simulation relative to the model",
-    ...notesOn("unsteady", missingPointNotes(result, compared)),
+    ...(hasErrors ? ["Errors are those of the simulation relative to the model"] : noneSeenNotes([values])),
+    ...notesOn("unsteady", missingPointNotes(result, compared, reference)),
     ...ignoredSettingNotes(all.map(({ row, comparison }) => [row, comparison.model])),
   ];
   const title = studyTitle(result, `${subject} versus simulation`);
   const text = chartText(result, options, title, "", { notes, ...(!isJoint && { model }) });
   const name = statisticTitle(reference, protocolsOf(result.rows));
-  const hasErrors = points.every(({ predicted }) => predicted !== 0);
   const lines = hasErrors && options.view === undefined && errorLines(result, compared, tolerance);
   if (lines) return seriesFigure({ ...text, ...lines, y: { name: `error in ${name}`, unit: "%" } });
   const { dimension } = metricInfo(reference.measure, protocolsOf(result.rows));
+  if (!hasErrors && options.view === undefined && points.length <= MAX_ROWS.other) {
+    const rows = {
+      name: varying.map(parameterTitle).join(", ") || "system",
+      names: points.map(({ label }) => label),
+    };
+    return dotsFigure({ ...text, ...rows, x: { name, dimension }, series: [values] });
+  }
   const scale = scaleOf(points.flatMap((point) => [point.simulated, point.predicted]));
   const view = options.view ?? (hasErrors && points.length <= MAX_ROWS.other ? "error" : "scatter");
   return comparisonFigure({ ...text, quantity: { name, dimension, scale }, points, tolerance, view });
 }
 
-/** Says which points a comparison lacks, because they have no steady state or no prediction. */
-function missingPointNotes({ rows, study }: ResultData, compared: readonly ComparedRow[]): string[] {
+/** Gives each point a row with both of its values, for predictions of 0, which have no relative error. */
+const sideBySide = (points: readonly ComparisonPoint[]): SeriesInput => ({
+  simulated: points.map(({ simulated: y, low = y, high = y }, x) => ({ x, y, low, high })),
+  model: points.map(({ predicted: y }, x) => ({ x, y })),
+});
+
+/** Says which points a comparison lacks, because they have no simulated value or no prediction. */
+function missingPointNotes(
+  { rows, study }: ResultData,
+  compared: readonly ComparedRow[],
+  reference: MeasureReference,
+): string[] {
   const varying = varyingParameters(rows);
   const isDrawn = (row: StudyRow): boolean => compared.some(([one]) => one === row);
-  const unmodeled = rows.filter(({ state }) => hasMeans(state)).length - compared.length;
-  return [
-    ...unsteadyNotes(rows, isDrawn, ({ point }) => pointLabel(study, point, varying)),
-    ...(unmodeled > 0 ? [`No prediction at ${unmodeled} of ${rows.length} points`] : []),
-  ];
+  const labelOf = ({ point }: StudyRow): string => pointLabel(study, point, varying);
+  const omitted = rows.filter((row) => hasMeans(row.state) && !isDrawn(row));
+  const lacking = ["simulated value", "prediction"].flatMap((what, i) => {
+    const labels = omitted.filter((row) => Number(!!simulatedAt(row, reference)) === i).map(labelOf);
+    return labels.length === 0 ? [] : [`No ${what} at ${pointList(labels, rows.length)}`];
+  });
+  return [...unsteadyNotes(rows, isDrawn, labelOf), ...lacking];
 }
 
 /** Arranges the errors as lines over the numeric parameter with the most values. Returns undefined if rows suit them better. */

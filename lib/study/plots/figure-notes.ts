@@ -148,6 +148,16 @@ export function unsteadyNotes(
   });
 }
 
+/** Says that a chart has only upper bounds, if every simulated value is 0. */
+export function noneSeenNotes(lines: readonly SeriesInput[]): Note[] {
+  const points = lines.flatMap(({ simulated = [] }) => simulated);
+  const isEmpty = points.length > 0 && points.every(({ y, high = 0 }) => y === 0 && high > 0);
+  return notesOn(
+    "none-seen",
+    isEmpty ? ["None occurred in any run, so the error bars are upper bounds"] : [],
+  );
+}
+
 /** Distance between two lines, as a fraction of the axis, below which one hides the other. */
 const HIDDEN = 0.01;
 

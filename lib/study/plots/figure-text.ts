@@ -152,6 +152,12 @@ export const warned = (warnings: readonly Warning[], most = MAX_WARNINGS_PER_KIN
 export function pointList(labels: readonly string[], total: number): string {
   if (labels.length > 3) return `${labels.length} of ${total} points`;
   const [name] = /^[^,]* = /.exec(labels[0]) ?? [""];
+  const [last] = /, [^,]*$/.exec(labels[0]) ?? [""];
+  if (labels.length > 1 && last !== "" && labels.every((label) => label.endsWith(last)))
+    return `${pointList(
+      labels.map((label) => label.slice(0, -last.length)),
+      total,
+    )} (${last.slice(2)})`;
   if (labels.some((label) => label.includes(", "))) return labels.join("; ");
   const isOfOneParameter = labels.every((label) => label.startsWith(name));
   return listed(labels.map((label, i) => (i > 0 && isOfOneParameter ? label.slice(name.length) : label)));
@@ -270,6 +276,7 @@ const CAVEAT_CODES = [
   "ignored-setting",
   "ranking",
   "overlap",
+  "none-seen",
 ];
 
 /** The short forms of notes whose full text can be long. */
@@ -338,24 +345,51 @@ export const studyTitle = (result: ResultData, text: string): string =>
 
 /** The settings whose names do not read as words. */
 const PLAIN_TITLES: ReadonlyMap<string, string> = new Map([
+  ["answerWhen", "stage at the reply"],
+  ["antiEntropy", "anti-entropy interval"],
   ["batchMax", "maximum batch size"],
+  ["cpuExecute", "CPU time to execute"],
+  ["cpuPerByte", "CPU time per byte"],
+  ["cpuReceive", "CPU time to receive"],
+  ["cpuSend", "CPU time to send"],
   ["electionTimeoutMin", "shortest election timeout"],
   ["electionTimeoutMax", "longest election timeout"],
+  ["fanOut", "fan-out"],
+  ["gossip", "gossip interval"],
+  ["heartbeat", "heartbeat interval"],
+  ["kind", "kind of request"],
   ["leaderIn", "leader's site"],
+  ["minInSync", "minimum in-sync replicas"],
   ["noVotes", "probability of a no vote"],
   ["oneWay", "one-way delay"],
+  ["pipeline", "pipeline depth"],
   ["read", "read quorum"],
+  ["readShare", "read fraction"],
+  ["snapshotAfter", "entries per snapshot"],
+  ["think", "think time"],
   ["write", "write quorum"],
   ["serviceScv", "SCV of the service time"],
   ["ycsb", "YCSB workload"],
+  ["zipfExponent", "Zipf exponent"],
 ]);
 
-/** The values of settings that are named after people. */
+/** The values of settings that papers spell with capitals or without hyphens. */
 const PROPER_NAMES: ReadonlyMap<string, string> = new Map(
-  ["Poisson", "Zipf", "Lamport", "Ricart–Agrawala", "Maekawa", "Suzuki–Kasami", "Raymond"].map((name) => [
-    name.toLowerCase().replace("–", "-"),
-    name,
-  ]),
+  [
+    ...[
+      "Poisson",
+      "Zipf",
+      "Lamport",
+      "Ricart–Agrawala",
+      "Maekawa",
+      "Suzuki–Kasami",
+      "Raymond",
+      "NFD-S",
+      "NFD-E",
+    ],
+    ...["round robin", "d choices", "least connections", "least requests", "fixed timeout", "phi accrual"],
+    ...["presumed abort", "presumed commit", "in order", "out of order", "read committed", "repeatable read"],
+  ].map((name) => [name.toLowerCase().replace(/[– ]/g, "-"), name]),
 );
 
 /** Whether charts show a setting or a metric in percent. */

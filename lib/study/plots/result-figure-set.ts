@@ -329,6 +329,18 @@ function alongParameters(result: ResultData): Suggestion[] {
   ];
 }
 
+/** Least distance between a p99 and its mean, as a fraction of the largest p99, at which a marker does not hide the mean. */
+const DISTINCT_TAIL = 0.05;
+
+function hasOwnTail(rows: readonly StudyRow[], measure: string): boolean {
+  const pairs = rows.flatMap((row) => {
+    const [mean, p99] = ["mean", "p99"].map((statistic) => simulatedAt(row, { measure, statistic })?.mean);
+    return mean === undefined || p99 === undefined ? [] : [{ mean, p99 }];
+  });
+  const [, top] = extent(pairs.map(({ p99 }) => p99));
+  return pairs.some(({ mean, p99 }) => Math.abs(p99 - mean) > DISTINCT_TAIL * top);
+}
+
 /** Splits a sweep into charts of the main metric, each with one parameter for x and one for the series. */
 function sweepParts(result: ResultData): PlotOptions[] {
   const { rows } = result;
@@ -351,7 +363,7 @@ function sweepParts(result: ResultData): PlotOptions[] {
     chosen.every(({ model }) => `${measure}.p99` in predictedMetrics(model)) &&
     result.measurements.every(({ metric }) => metric !== measure) &&
     hasQuantiles(measure) &&
-    rows.some((row) => simulatedAt(row, { measure, statistic: "p99" }) !== undefined);
+    hasOwnTail(rows, measure);
   const combinations = new Map<string, Record<string, PointValue>>();
   for (const row of rows) {
     const at = Object.fromEntries(fixed.map((name) => [name, row.point[name]]));

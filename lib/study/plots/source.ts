@@ -250,6 +250,7 @@ export function textOf(
   const all = captionWarnings(labeled, source.warnings, { isCircled: shown.isCircled });
   const alarms = all.filter(({ code }) => code === "unsafe");
   const intended = all.filter(({ code, at }) => given.unequal && code === "unequal-guarantees" && !at);
+  const differences = intended.map(({ message }) => capitalized(message));
   const stalls = stallNotes([source, ...rows]);
   const hasTail =
     shown.plotted?.some(({ dimension, statistic }) => dimension === "time" && statistic !== "mean") ?? true;
@@ -262,10 +263,11 @@ export function textOf(
       ...notes,
       ...warningDetails(labeled, source.warnings),
       ...notesOn("stalls", hasTail ? [] : stalls),
+      ...notesOn("unequal", given.note ? differences : []),
     ],
     alarms: alarms.map(({ message }) => message),
     caveats: [
-      ...intended.map(({ message }) => capitalized(message)),
+      ...(given.note ? [] : differences),
       ...(hasTail ? stalls : []),
       ...minorNotes(labeled, source.warnings),
     ],

@@ -207,6 +207,22 @@ export function ignoredSettingNotes(used: readonly (readonly [row: StudyRow, mod
   return notesOn("ignored-setting", titles.length === 0 ? [] : [`The model ignores the ${listed(titles)}`]);
 }
 
+/** States the largest error of a single model, if it exceeds the tolerance. */
+function missNotes(
+  used: readonly { readonly row: StudyRow; readonly model: { readonly id: string } }[],
+  metrics: readonly string[],
+): Note[] {
+  const errors = used.flatMap(({ row, model }) =>
+    row.comparisons
+      .filter((one) => one.model === model.id && metrics.includes(one.measure) && one.verdict === "differs")
+      .flatMap(({ error }) => (error === null ? [] : Math.abs(error))),
+  );
+  if (errors.length === 0 || new Set(used.map(({ row }) => row)).size * metrics.length < used.length)
+    return [];
+  const text = `The simulation is up to ${Number((100 * Math.max(...errors)).toPrecision(2))}% off the model`;
+  return [{ code: "miss", text, brief: text }];
+}
+
 /** Warns that the commit latency can mislead in a study that leads with the client latency. */
 function rankingNotes(results: readonly ResultData[], plotted: readonly string[]): Note[] {
   const measures = plotted.map(metricIn);
@@ -315,6 +331,7 @@ export function studyNotes(
     ),
     ...rankingNotes(results, plotted),
     ...ignoredSettingNotes(used.map(({ row, model }) => [row, model.id])),
+    ...missNotes(used, metrics),
     ...notesOn("ignored-features", limits),
     ...results
       .flatMap(({ facts }) => facts.notes ?? [])

@@ -41,7 +41,7 @@ export function metricAxis(
 }
 
 /** The parameters of a scenario whose values need no axis title, unlike those of its settings. */
-export const SELF_EXPLANATORY = ["system", "design", "site", "kind", "tag"];
+export const SELF_EXPLANATORY = ["system", "design", "placement", "site", "kind", "tag"];
 
 /** Names the x parameter in a title. Several setups of one protocol are its variants. */
 export function titleOfX({ x, rows }: SweepContext, name: string): string {

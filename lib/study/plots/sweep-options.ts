@@ -57,7 +57,7 @@ export interface SweepPlotOptions extends FigureWords {
   readonly whisker?: string;
   /** Divides each value by that of the same point with these parameters, such as `{ system: "raft" }`. */
   readonly baseline?: PointShape;
-  /** Whether the systems differ in their guarantees on purpose. The caption then states that as a plain fact. */
+  /** Whether the systems differ in their guarantees on purpose. The caption then states that as a plain fact, or the method if `note` is given. */
   readonly unequal?: boolean;
   readonly knees?: readonly KneeInput[];
   readonly target?: TargetInput;

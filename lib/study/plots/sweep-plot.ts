@@ -25,6 +25,7 @@ import {
   hiddenStarWarnings,
   type ModelLine,
   modelNotes,
+  noneSeenNotes,
   overlapNotes,
   starNotes,
 } from "./figure-notes.ts";
@@ -48,7 +49,7 @@ import {
 import { inPercent, metricAxis, SELF_EXPLANATORY, titleOfX } from "./sweep-axes.ts";
 import { metricLabel, stableColors } from "./sweep-legend.ts";
 import { chooseSweep, type SweepChoice, type SweepPlotOptions } from "./sweep-options.ts";
-import { estimatePoint, overloadsOf, whiskerOf } from "./sweep-points.ts";
+import { estimatePoint, gapsOf, whiskerOf } from "./sweep-points.ts";
 
 /** An x axis that shows a quantity other than the swept parameter, such as the achieved throughput. */
 export interface DerivedAxis {
@@ -132,6 +133,7 @@ export function sweepPlot(
     ...(derived?.notes?.(context.measured) ?? []),
     ...modelNotes(models, along),
     ...(categories === null && panels.length === 1 ? overlapNotes(drawn, y.scale) : []),
+    ...noneSeenNotes(drawn),
     ...barNotes(method, drawn, stars),
   ];
   const quantity =
@@ -350,7 +352,7 @@ function metricLines(context: SweepContext, group: readonly PlotRow[], metric: P
         measure,
         simulated: pointsOf(),
         keepsOrder: context.derived !== undefined,
-        ...overloadsOf(context, group, metric),
+        ...gapsOf(context, group, metric),
         ...first,
         ...(primary && { modelName: primary.title }),
       },
@@ -440,8 +442,8 @@ function panelOf(lines: readonly Line[], scale: "linear" | "log", { knees, targe
   const fits = (point: ModelPoint): boolean => scale === "linear" || !("y" in point) || point.y > 0;
   const series: SeriesInput[] = lines
     .map(({ input }) => ({ ...input, model: input.model?.filter(fits) ?? [] }))
-    .filter(({ simulated = [], measured = [], overloaded = [], model }) =>
-      [simulated, measured, overloaded, model].some(({ length }) => length > 0),
+    .filter(({ simulated = [], measured = [], overloaded = [], missing = [], model }) =>
+      [simulated, measured, overloaded, missing, model].some(({ length }) => length > 0),
     );
   return { series, ...(knees === undefined ? {} : { knees }), ...(target === undefined ? {} : { target }) };
 }

@@ -8,17 +8,26 @@ import type { SweepContext } from "./sweep-plot.ts";
 const positionIn = ({ derived, categories, x }: SweepContext, row: PlotRow): number | undefined =>
   derived ? derived.simulated(row) : (categories?.indexOf(row.point[x]) ?? (row.point[x] as number));
 
-/** Finds the points that have no value because of overload. Only the line of the first metric marks them. */
-export function overloadsOf(
-  context: SweepContext,
-  group: readonly PlotRow[],
-  metric: PlotMetric,
-): SeriesInput {
-  const overloaded = group
-    .filter((row) => row.study?.row.state === "unstable" && row.estimate(metric.key) === undefined)
-    .flatMap((row) => positionIn(context, row) ?? [])
-    .filter((x) => x > 0 || context.xScale === "linear");
-  return overloaded.length > 0 && metric === context.metrics[0] ? { overloaded } : {};
+/**
+ * Finds the points that have no simulated value. Only the line of the first metric marks overload. Among categories,
+ * a series that lacks only a few also marks those that were not simulated.
+ */
+export function gapsOf(context: SweepContext, group: readonly PlotRow[], metric: PlotMetric): SeriesInput {
+  const own = group.filter(({ experiment }) => experiment === undefined);
+  const positions = (test: (row: PlotRow) => unknown): number[] =>
+    own.filter(test).flatMap((row) => positionIn(context, row) ?? []);
+  const overloaded = positions(
+    (row) => row.study?.row.state === "unstable" && row.estimate(metric.key) === undefined,
+  ).filter((x) => x > 0 || context.xScale === "linear");
+  const [present, valued] = [positions(() => true), positions((row) => row.estimate(metric.key))];
+  const categories = context.rows.some((row) => row.estimate(metric.key)) ? (context.categories ?? []) : [];
+  const missing = [...categories.keys()]
+    .filter((x) => present.includes(x) || 2 * present.length > categories.length)
+    .filter((x) => !valued.includes(x) && !overloaded.includes(x));
+  return {
+    ...(overloaded.length > 0 && metric === context.metrics[0] && { overloaded }),
+    ...(missing.length > 0 && { missing }),
+  };
 }
 
 /** Returns the name of the percentile that a metric's whisker reaches. */

@@ -2,6 +2,7 @@
 
 import type { Chart } from "../../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
+import { DEFAULT_TITLE } from "../../charts/figure-text.ts";
 import { type TornadoEnd, tornadoFigure } from "../../charts/figures/tornado.ts";
 import { withPrintUnits } from "../../charts/text.ts";
 import { refuseUnknown, unknownName } from "../../core/errors.ts";
@@ -15,6 +16,7 @@ import { metricInfo, metricTitle, readMetric, shownReference } from "../metrics/
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { type FigureWords, parameterTitle, WORD_KEYS, warned } from "../plots/figure-text.ts";
 import { BaseResult, type Result } from "../presentation/common.ts";
+import { protocolTitle } from "../results/protocol-title.ts";
 import { columnUnit, digits, plusMinus, TextTable, withTable } from "../tables/text-table.ts";
 import type { ParameterEffect, RangeEnd } from "./effects.ts";
 import type { Corner, Corners } from "./interactions.ts";
@@ -280,9 +282,11 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
     const title = metricTitle(reference.measure, [this.facts.protocol]);
     const name = reference.statistic === "mean" ? title : `${reference.statistic} of ${title}`;
     const centre = found[1]?.mean ?? 0;
+    const heading = `${protocolTitle(this.facts.protocol)}: sensitivity of the ${name} to each parameter`;
     return tornadoFigure({
-      title: `Sensitivity of the ${name} to each parameter`,
-      note: withPrintUnits(`Labels give the parameters' values. ${this.source()}`),
+      ...{ title: heading, [DEFAULT_TITLE]: heading },
+      note: "Parameters were varied one at a time, and labels give their values.",
+      method: withPrintUnits(this.source()),
       ...warned(this.warnings, 1),
       ...words,
       x: { name, dimension },

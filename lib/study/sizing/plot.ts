@@ -14,8 +14,7 @@ import type { SearchFindings } from "./facts.ts";
 const MAX_LINES = 8;
 
 /**
- * Charts the first target's metric for each candidate. Omits overloaded candidates, which have no steady
- * state.
+ * Charts the first target's metric for each candidate. Overloaded candidates are marked at the edge.
  * @throws DomainError if no candidate reached a steady state
  */
 export function sizingPlot(
@@ -51,6 +50,9 @@ export function sizingPlot(
     simulated: measured
       .filter(({ scenario }) => scenario === name)
       .map(({ value, estimate: { mean, low, high } }) => ({ x: Number(value), y: mean, low, high })),
+    overloaded: facts.trials
+      .filter(({ scenario, state }) => scenario.text === name && scenario.load === 1 && state === "unstable")
+      .map(({ point }) => Number(point[sought.name])),
   }));
   const major = warnings.filter((warning) => !isMinor(warning));
   return seriesFigure({
