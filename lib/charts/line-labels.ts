@@ -105,15 +105,17 @@ export function withLineLabels(
         ? labeled(draw({ ...text, labelRoom: room }), atEnd(AROUND))
         : undefined;
     const along = (): Figure | undefined => labeled(tight, spotsBeside);
-    const found =
-      (scenesOf(tight).some(endsMeet) ? along() : undefined) ??
+    const meeting = Math.max(0, ...scenesOf(tight).map(meetingEnds));
+    const atEnds = (): Figure | undefined =>
       labeled(tight, atEnd(isSmall ? AROUND : AFTER)) ??
       roomy() ??
       labeled(tight, atEnd(AROUND)) ??
       labeled(tight, (scene, label) => [
-        ...(endsMeet(scene) ? [] : atEnd(AROUND)(scene, label)),
+        ...(meetingEnds(scene) > 0 ? [] : atEnd(AROUND)(scene, label)),
         ...spotsBeside(scene, label),
       ]);
+    // Labels can tell two lines apart at a common end, but not three.
+    const found = (meeting > 0 ? along() : undefined) ?? (meeting > 1 ? undefined : atEnds());
     if (found !== undefined) return found;
   }
   const references = new Set(
@@ -288,13 +290,14 @@ function pathOf({ inks }: Scene, label: string): Point[] {
   return [...paths.reduce((longest, path) => (path.length > longest.length ? path : longest), [])];
 }
 
-/** Whether two series end in one point, where labels would not tell them apart. */
-function endsMeet(scene: Scene): boolean {
+/** Counts the series that end in the same point as an earlier one. */
+function meetingEnds(scene: Scene): number {
   const labels = new Set(
     scene.inks.flatMap(({ trace }) => (trace?.meta && !trace.meta.isReference ? trace.meta.label : [])),
   );
   const ends = [...labels].flatMap((label) => pathOf(scene, label).slice(-1));
-  return ends.some(([x, y], i) => ends.slice(0, i).some(([u, v]) => Math.hypot(x - u, y - v) < APART));
+  return ends.filter(([x, y], i) => ends.slice(0, i).some(([u, v]) => Math.hypot(x - u, y - v) < APART))
+    .length;
 }
 
 /** Lists the free positions beside a series' line, from its end backward, where no other line is near. */

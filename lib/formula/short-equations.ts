@@ -26,7 +26,7 @@ export interface Vocabulary {
   functionNamed(where: string, name: string, count: number): ModelFunction;
   /** Returns one more way to make an unknown name known, for an error message. */
   advice?(name: string): string;
-  /** Returns the meaning of a setting that has no usual symbol. */
+  /** Returns the meaning of a setting or a metric that has no usual symbol. */
   meaningOf?(name: string): string | undefined;
   /** True if equations without a metric are accepted. Their last quantity is then the output. */
   readonly needsNoMetric?: boolean;
@@ -176,7 +176,11 @@ class Statements {
       throw new DomainError(`${where} has the unit ${unit}, but ${name} has the unit ${wanted}`);
     this.typeset[target] = this.latexOf(right);
     (metric ? this.outputs : this.between)[target] = {
-      ...this.described(name, metric ? name : "", metric && texOfName(name.split(".")[0])),
+      ...this.described(
+        name,
+        metric ? (this.vocabulary.meaningOf?.(name) ?? name) : "",
+        metric && texOfName(name.split(".")[0]),
+      ),
       dimension: metric?.dimension ?? unit,
     };
     if (metric) this.predicts[metric.reference] = target;

@@ -163,7 +163,7 @@ export function withMarks<Text extends FrameText>(
         !isStated &&
         `${estimated.every(isBanded) ? "Bands" : "Error bars"}: ${level}% CI`),
     some((line) => line.simulated.some(({ range }) => range !== undefined)) &&
-      "Pale bars: range of single runs",
+      "Pale bars: range of simulated runs",
     some(({ overloaded }) => overloaded.length > 0) && "Triangles at the edge: overloaded",
     missingSign === "×" && some(({ missing }) => missing.length > 0) && "×: no value",
     hasSeveralSeries(styling) &&

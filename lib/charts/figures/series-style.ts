@@ -30,8 +30,8 @@ export interface Styling {
 /** Plotly symbol suffixes for the first, second, and third metric: filled, open, and open with a dot. */
 const MARKER_FILLS = ["", "-open", "-open-dot"];
 
-/** Dash patterns of the further models, in charts that compare several. */
-export const EXTRA_DASHES = DASHES.slice(0, 3);
+/** Dash patterns of the further models, in charts that compare several. None is dotted, like a line that joins points. */
+export const EXTRA_DASHES = [DASHES[0], DASHES[2], DASHES[3]];
 
 export const hasPoints = ({ simulated, measured, overloaded, missing }: SeriesLine): boolean =>
   simulated.length + measured.length + overloaded.length + missing.length > 0;

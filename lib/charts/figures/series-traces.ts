@@ -64,14 +64,20 @@ export function drawPanel(
     text: `${knee.label ?? "knee"}: ${valueText(axes.x, knee.x)}`,
   }));
   const rankOf = (i: number): number =>
-    isBanded(lines[i]) ? 0 : Math.min(2, hiddenBy(lines[i], lines.slice(i + 1), axes));
+    isBanded(lines[i]) || input.tolerance ? 0 : Math.min(2, hiddenBy(lines[i], lines.slice(i + 1), axes));
+  // Errors all lie near zero, so their series stand side by side.
+  const spacingOf = (i: number): Spacing => ({
+    rank: rankOf(i),
+    isOnTop: lines.some((_, earlier) => earlier < i && rankOf(earlier) > 0),
+    shift: input.tolerance ? Math.min(SHIFT, 0.07 / lines.length) * (i - (lines.length - 1) / 2) : 0,
+  });
   return {
     data: [
       ...toleranceTraces(input, axes),
       ...lines.flatMap((line) => bandTraces(line, axes, styling)),
       ...lines.flatMap((line) => rangeTraces(line, axes, styling)),
       ...lines.flatMap((line) => modelTrace(line, axes, styling)),
-      ...lines.flatMap((line, i) => simulatedTrace(line, axes, styling, rankOf(i))),
+      ...lines.flatMap((line, i) => simulatedTrace(line, axes, styling, spacingOf(i))),
       ...lines.flatMap((line) => warningMarks(line, axes)),
       ...lines.flatMap((line) => measuredTrace(line, axes, styling)),
       ...lines.flatMap((line) => unstableMarks(line, axes, styling)),
@@ -267,7 +273,25 @@ function pointsTrace(
 /** Number of points from which markers are small, so that they do not merge. */
 const CROWDED = 25;
 
-function simulatedTrace(line: SeriesLine, axes: PanelAxes, styling: Styling, rank: number): Data[] {
+/** Distance between series that stand side by side, as a fraction of the x axis. */
+const SHIFT = 0.023;
+
+/** Keeps the markers of coinciding lines visible. */
+interface Spacing {
+  /** The number of smaller markers that are drawn inside this one. */
+  readonly rank: number;
+  /** Whether the marker may lie on a larger one. It then gets a white edge. */
+  readonly isOnTop: boolean;
+  /** Sideways offset, as a fraction of the x axis. */
+  readonly shift: number;
+}
+
+function simulatedTrace(
+  line: SeriesLine,
+  axes: PanelAxes,
+  styling: Styling,
+  { rank, isOnTop, shift }: Spacing,
+): Data[] {
   if (line.simulated.length === 0) return [];
   const { name, style, fill } = styleOf(styling, line);
   const connector = connectorOf(line, styling);
@@ -279,14 +303,21 @@ function simulatedTrace(line: SeriesLine, axes: PanelAxes, styling: Styling, ran
       legendgroup: name,
       line: connector,
       ...labelFor(line, styling),
-      marker: markerOf(
-        `${style.symbol}${fill}`,
-        style.color,
-        (line.simulated.length < CROWDED ? 6 : 3) + 4 * rank,
-      ),
+      ...(shift !== 0 && { x: line.simulated.map(({ x }) => shifted(axes.x, x / axes.x.factor, shift)) }),
+      marker: {
+        ...markerOf(
+          `${style.symbol}${fill}`,
+          style.color,
+          (line.simulated.length < CROWDED ? 6 : 3) + 5 * rank,
+        ),
+        ...(isOnTop && fill === "" && { line: { width: 0.9, color: INK.paper } }),
+      },
     } as Data,
   ];
 }
+
+const shifted = ({ log, range: [low, high] }: Axis, at: number, fraction: number): number =>
+  log ? at * (high / low) ** fraction : at + fraction * (high - low);
 
 function measuredTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
   const { name, style, fill } = styleOf(styling, line);
@@ -397,7 +428,7 @@ function warningMarks(line: SeriesLine, axes: PanelAxes): Data[] {
   const points = line.simulated.filter(({ warned }) => warned);
   const marker = {
     symbol: "circle",
-    size: 16,
+    size: 13,
     color: "rgba(0,0,0,0)",
     line: { width: 0.8, color: INK.text },
   };

@@ -50,7 +50,12 @@ function draw(where: string, input: Framed<SeriesFigureInput>): Figure {
   const axes = { x, y, xref: "x", yref: "y", domain: [0, 1] as const, level, points };
   const panel = drawPanel(lines, input, axes, styling);
   const keys = legendTraces(lines, styling);
-  const text = withMarks(input, lines, styling, { level, points, form: "lines" });
+  const offset = input.tolerance && lines.length > 1 ? ["Series are offset sideways"] : [];
+  const text = withMarks({ ...input, marks: [...offset, ...(input.marks ?? [])] }, lines, styling, {
+    level,
+    points,
+    form: "lines",
+  });
   const data = [...withEntries(keys, input.width), ...panel.data];
   // The label of a tick at the end of the axis reaches beyond the plot.
   const overhang = x.ticks.some(({ at }) => fractionAt(x, at) > 0.985) && { right: tickWidth(x, 12) / 2 + 2 };

@@ -48,6 +48,7 @@ const EVERYTHING: SystemSpec = {
     stalls: "1 ms every 1 s",
     cores: 2,
     execute: 1e-6,
+    serialExecution: true,
   }),
   disk: disk.fsync(lognormal({ p50: 0.001, p99: 0.006 }), { bandwidth: 1e9, groupCommit: false }),
 };

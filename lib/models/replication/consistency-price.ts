@@ -1,4 +1,5 @@
 /** The latency cost of consistency when there is no partition (the "else" case of PACELC). */
+import { DomainError } from "../../core/errors.ts";
 import { majority } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import {
@@ -91,6 +92,11 @@ export const consistencyPrice = defineModel({
   covers: ["client distance", "reads"],
   fromSystem(system, workload) {
     const { oneWay, clients } = readFlowInputs("consistencyPrice", "quorum-store", "any", system, workload);
-    return { oneWay, clients, quorum: Number(system.settings.write) };
+    const { read, write } = system.settings;
+    if (workload.reads > 0 && read !== write)
+      throw new DomainError(
+        `consistencyPrice: with reads, read must equal write (${write}) for this model, got ${read}`,
+      );
+    return { oneWay, clients, quorum: Number(write) };
   },
 });

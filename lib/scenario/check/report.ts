@@ -1,6 +1,7 @@
 /** Formats the result of one fuzzing task. */
 
 import { columns } from "../../core/text-table.ts";
+import { counted } from "../../core/words.ts";
 import { type CampaignResult, runsFor95 } from "../../fuzzing/campaign.ts";
 import type { CampaignTask } from "../../fuzzing/run-campaigns.ts";
 import { mutantNamed } from "../../protocols/mutants.ts";
@@ -22,7 +23,7 @@ export function resultText(task: CampaignTask, { walks, schedules }: CampaignRes
   const label = name === task.mutant ? "" : ` ${name}`;
   const count = (tally: CampaignResult["walks"], what: string): string[] => [
     `  ${tally.tried} ${what}`,
-    `${tally.violations} violations`,
+    counted(tally.violations, "violation"),
     tally.first === null
       ? ""
       : `first at seed ${tally.first}; ${runsFor95(tally.violations / tally.tried)} runs find it with 95% probability`,

@@ -23,7 +23,14 @@ import * as slotColumns from "./event-slots.ts";
 import type { Network } from "./network/network.ts";
 import { networkOf } from "./network/run-network.ts";
 import { type SmallMessages, smallMessages } from "./network/small-messages.ts";
-import { executionTimes, type NodeCpu, nodeCores, nodeCpus, nodeDisks } from "./node-machines.ts";
+import {
+  executionLocks,
+  executionTimes,
+  type NodeCpu,
+  nodeCores,
+  nodeCpus,
+  nodeDisks,
+} from "./node-machines.ts";
 import { Stalls } from "./stalls.ts";
 import { TimerTable } from "./timers.ts";
 import type { Tracer } from "./tracer.ts";
@@ -174,8 +181,8 @@ export abstract class EngineBase {
   /** Per-node overrides of the default CPU. Null if no node has one. */
   protected readonly ownCpus: readonly (NodeCpu | undefined)[] | null;
   protected readonly executionTimes: ReturnType<typeof executionTimes>;
-  /** For each node, when it may execute again, and how long it has executed. Null if cores execute in parallel. */
-  readonly executors: readonly { free: number; busy: number }[] | null;
+  /** Null if cores execute commands in parallel. */
+  readonly executors: ReturnType<typeof executionLocks>;
   protected readonly sized: boolean;
   /**
    * True if the fast receive path applies: no ingress limit, one core, constant service time, and no tracing.
@@ -228,9 +235,7 @@ export abstract class EngineBase {
     this.disks = nodeDisks(system, streams);
     this.ownCpus = nodeCpus(system, this.cpu);
     this.executionTimes = executionTimes(system);
-    this.executors = system.cpu.serialExecution
-      ? system.network.placement.map(() => ({ free: 0, busy: 0 }))
-      : null;
+    this.executors = executionLocks(system);
     this.dispatcher = new Dispatcher(protocol);
     this.selfDispatcher = new Dispatcher(protocol);
     const timers = timersOf(protocol, system.settings);

@@ -6,6 +6,7 @@
  * NIC. After `persist`, the handler's remaining sends are held until the write completes.
  */
 
+import type { Distribution } from "../../core/distributions.ts";
 import { meanOf } from "../../core/distributions.ts";
 import { DomainError, unknownName } from "../../core/errors.ts";
 import type { NodeId } from "../../core/spec/system.ts";
@@ -134,21 +135,18 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
   /** Charges the CPU time for sending one message. */
   protected chargeSend(bytes: number): void {
     const own = this.ownCpus?.[this.self];
-    if (own !== undefined) this.spend(own.cost("send", bytes));
-    else
-      this.spend(
-        (this.fixedSend >= 0 ? this.fixedSend : this.sendTime.sample(this.cpu)) + this.perByte * bytes,
-      );
+    this.spend(own?.cost("send", bytes) ?? this.sharedCost(this.fixedSend, this.sendTime, bytes));
   }
 
   /** Charges the CPU time for sending one reply to a client. */
   protected chargeReply(bytes: number): void {
     const own = this.ownCpus?.[this.self];
-    if (own !== undefined) this.spend(own.cost("reply", bytes));
-    else
-      this.spend(
-        (this.fixedReply >= 0 ? this.fixedReply : this.replyTime.sample(this.cpu)) + this.perByte * bytes,
-      );
+    this.spend(own?.cost("reply", bytes) ?? this.sharedCost(this.fixedReply, this.replyTime, bytes));
+  }
+
+  /** Returns a message's cost on the default CPU. `fixed` is negative unless the time is constant. */
+  private sharedCost(fixed: number, time: Distribution, bytes: number): number {
+    return (fixed >= 0 ? fixed : time.sample(this.cpu)) + this.perByte * bytes;
   }
 
   compute(seconds: number): void {
@@ -160,14 +158,9 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
   execute(commands: number): void {
     const time = this.executionTimes?.[this.self];
     if (time === undefined || commands === 0) return;
-    const executor = this.executors?.[this.self];
-    // The handler keeps its core while it waits for its turn.
-    const start = Math.max(this.clock, executor?.free ?? 0);
-    this.clock = start;
+    this.clock = this.executors?.[this.self].acquire(this.clock) ?? this.clock;
     for (let i = 0; i < commands; i++) this.spend(time.sample(this.cpu));
-    if (executor === undefined) return;
-    executor.free = this.clock;
-    executor.busy += this.clock - start;
+    this.executors?.[this.self].release(this.clock);
   }
 
   /** Advances the current handler by work that takes `seconds` on a healthy node. */

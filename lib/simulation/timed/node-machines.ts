@@ -50,6 +50,27 @@ export function executionTimes({
   return specs.some(Boolean) ? specs.map((spec) => spec && distributionFrom(spec)) : null;
 }
 
+/** The lock on a node's state machine under `serialExecution`. A handler keeps its core while it waits for it. */
+class ExecutionLock {
+  /** When the lock is next free, and for how many seconds it will have been held by then. */
+  free = 0;
+  busy = 0;
+
+  /** Returns the time at which a handler gets the lock. */
+  acquire(now: number): number {
+    this.free = Math.max(this.free, now);
+    return this.free;
+  }
+
+  release(now: number): void {
+    this.busy += now - this.free;
+    this.free = now;
+  }
+}
+
+export const executionLocks = ({ cpu, network }: SystemSpec): readonly ExecutionLock[] | null =>
+  cpu.serialExecution ? network.placement.map(() => new ExecutionLock()) : null;
+
 /** Returns each node's number of cores. */
 export function nodeCores({ machines = [], cpu, network }: SystemSpec): readonly number[] {
   const cores = network.placement.map(() => cpu.cores);

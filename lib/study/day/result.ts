@@ -148,9 +148,7 @@ function tableOf({ measures, warnings, billed, assumptions }: DayAnswer): TextTa
   return new TextTable(columns, cells, records, notes);
 }
 
-const TITLE = "Mean latency over the day";
-
-function plotOf({ timeline, warnings, runs, isFull, seed }: DayData, options: FigureWords): Chart {
+function plotOf({ timeline, warnings, runs, isFull, seed, requests }: DayData, options: FigureWords): Chart {
   const where = "simulateDay: plot";
   refuseUnknown(where, "option", Object.getOwnPropertyNames(options), WORD_KEYS);
   const simulated = timeline.flatMap(({ at, clientLatency, lostShare }) => {
@@ -159,8 +157,9 @@ function plotOf({ timeline, warnings, runs, isFull, seed }: DayData, options: Fi
   });
   if (simulated.length === 0)
     throw new DomainError(`${where}: there is no latency to plot, because no request succeeded`);
+  const title = `Mean latency over a day of ${Math.round(requests).toLocaleString("en-US")} requests`;
   return seriesFigure({
-    ...{ title: TITLE, [DEFAULT_TITLE]: TITLE },
+    ...{ title, [DEFAULT_TITLE]: title },
     note: `Each point is the mean of ${runs} runs${isFull ? "" : " of a short sample at that time"}`,
     method: `Seed ${seed}.`,
     ...options,

@@ -22,7 +22,10 @@ test("a plain summary has no caveats", () => {
   const text = summary({});
   assert.match(text, /\nLatency = 2δ \+ W\n\nPer request: n messages between nodes/);
   assert.match(text, /Capacity = min.*\n.*the leader's CPU limits it to 400\/s/);
-  assert.match(text, /Symbols: n number of nodes;.*; T_write latency of a write in an idle system\.$/);
+  assert.match(
+    text,
+    /Symbols: n number of nodes;.*; T_write latency of a write in an idle system; C [^;]+\.$/,
+  );
   assert.doesNotMatch(text, /≈|full batches|Conflicting write|n ≥|Per read/);
   assert.deepEqual(derivationOf().assumptions.slice(2), [
     "The formulas hold for cores=1, clients=leader, and the protocol's other settings as given.",

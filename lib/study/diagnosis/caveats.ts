@@ -40,6 +40,8 @@ const FINDINGS: Readonly<Record<string, string>> = {
   "one-copy": "each value has only one copy, so waiting for replication costs nothing",
   "slow-reads": "reads wait for a quorum in some of the systems, but one node serves them in others",
   lockstep: "the users move in lockstep, so the same requests share every batch or fsync",
+  "unequal-costs":
+    "the systems differ in their costs per commit, which can change their ranking by throughput",
   "uneven-users": "the users are divided unevenly among the client sites, which shifts the mean",
   "short-warm-up": "the warm-up is too short, so the values may not be those of the steady state",
   "too-short": "the runs are short, so the values may not be those of the steady state",

@@ -1,4 +1,5 @@
 /** Warns if a default handicaps a contender of a comparison, or if the contenders give different guarantees. */
+
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { originOf } from "../../core/spec/origin.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
@@ -7,6 +8,7 @@ import { traitsOf } from "../../protocols/declarations.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { type Answers, type AnyProtocol, replySemanticsOf } from "../../simulation/protocol.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
+import { protocolTitle } from "../metrics/protocol-title.ts";
 import type { PointShape } from "../planning/points.ts";
 import { wouldSpreadLoad } from "./entry-nodes.ts";
 import { sweptSizeWarnings } from "./node-sweep.ts";
@@ -180,11 +182,13 @@ function difference(
   const each = contenders.map(of);
   const values = [...new Set(each.flatMap((value) => value ?? []))];
   if (values.length < 2) return [];
-  const parts = values.map(
-    (value) => `${value} in ${namesOf(contenders.filter((_, i) => each[i] === value))}`,
-  );
-  const finding = `the systems differ in ${name} (${parts.join(", against ")})`;
-  return [{ ...unfair("unequal-guarantees", `${finding}; ${remedy(contenders, allowsTestbed)}`), finding }];
+  const statement = (named: readonly Contender[]): string => {
+    const parts = values.map((value) => `${value} in ${namesOf(named.filter((_, i) => each[i] === value))}`);
+    return `the systems differ in ${name} (${parts.join(", against ")})`;
+  };
+  const message = `${statement(contenders)}; ${remedy(contenders, allowsTestbed)}`;
+  const finding = statement(contenders.map((one) => ({ ...one, name: protocolTitle(one.name) })));
+  return [{ ...unfair("unequal-guarantees", message), finding }];
 }
 
 const unfair = (code: string, message: string): Warning => ({ kind: "unfair", code, message });

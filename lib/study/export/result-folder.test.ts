@@ -61,7 +61,7 @@ test("a sweep over strings gives bars, or dots on request, with confidence inter
   assert.ok(defaultFigures(at(points))["clientLatency"].data.some((trace) => "fill" in trace));
   const figure = at(points).plot({ bars: false });
   const { ticktext } = figure.layout.yaxis as { ticktext: string[] };
-  assert.deepEqual(ticktext, ["random", "round-robin", "join-shortest-queue"]);
+  assert.deepEqual(ticktext, ["random", "round robin", "join-shortest-queue"]);
   const { mean, low, high } = one.rows[0].measures.clientLatency as {
     mean: number;
     low: number;
@@ -70,7 +70,8 @@ test("a sweep over strings gives bars, or dots on request, with confidence inter
   const drawn = figure.data as { mode: string; x: (number | null)[]; y: (number | null)[] }[];
   const dots = drawn.find(({ mode, x }) => mode === "markers" && x.length === 3);
   assert.ok(dots?.x.every((x) => Math.abs((x as number) / (1000 * mean) - 1) < 1e-9));
-  const bars = drawn.find(({ mode, x }) => mode === "lines" && x.length === 9 && x[2] === null);
+  // The model's ticks come first, because they lie behind the dots.
+  const bars = drawn.filter(({ mode, x }) => mode === "lines" && x.length === 9 && x[2] === null).at(-1);
   assert.deepEqual(
     bars?.x.slice(0, 2).map((x) => (x as number) / 1000),
     [low, high],

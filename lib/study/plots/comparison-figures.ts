@@ -135,7 +135,7 @@ export function errorMap(result: ResultData, options: ErrorMapOptions): Chart {
     `error of “${modelTitle(result, model)}” in predicting ${statisticTitle(reference, protocolsOf(rows))}`,
   );
   return heatmapFigure({
-    ...chartText(result, options, title, fixedText(result, rows, [x, y]), { model }),
+    ...chartText(result, options, title, fixedText(result, rows, [x, y]), { model, showsErrors: true }),
     x: axis(x),
     y: axis(y),
     value: { name: "relative error", kind: "error" },
@@ -221,7 +221,11 @@ export function comparisonPlot(result: ResultData, options: ComparisonPlotOption
     ...ignoredSettingNotes(all.map(({ row, comparison }) => [row, comparison.model])),
   ];
   const title = studyTitle(result, `${subject} versus simulation`);
-  const text = chartText(result, options, title, "", { notes, ...(!isJoint && { model }) });
+  const text = chartText(result, options, title, "", {
+    notes,
+    showsErrors: true,
+    ...(!isJoint && { model }),
+  });
   const name = statisticTitle(reference, protocolsOf(result.rows));
   const lines = hasErrors && options.view === undefined && errorLines(result, compared, tolerance);
   if (lines) return seriesFigure({ ...text, ...lines, y: { name: `error in ${name}`, unit: "%" } });

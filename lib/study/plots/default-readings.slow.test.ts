@@ -12,7 +12,7 @@ import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { staticSvg } from "../../charts/svg/svg.ts";
 import { viewOf } from "../../charts/svg/view.ts";
 import { scenario } from "../../scenario/scenario.ts";
-import { protocolTitle } from "../results/protocol-title.ts";
+import { protocolTitle } from "../metrics/protocol-title.ts";
 import { study } from "../study.ts";
 import type { StudyResult } from "../study-result.ts";
 import { pointLabel, scaleOf } from "./figure-text.ts";

@@ -159,7 +159,7 @@ export function noneSeenNotes(lines: readonly SeriesInput[]): Note[] {
 }
 
 /** Distance between two lines, as a fraction of the axis, below which one hides the other. */
-const HIDDEN = 0.01;
+const HIDDEN = 0.02;
 
 /** Names the series whose simulated points all lie on those of another. */
 export function overlapNotes(lines: readonly SeriesInput[], scale: "linear" | "log"): Note[] {

@@ -21,16 +21,17 @@ import { briefly, isAboutStalls, isMinor, isRequestLoss } from "../diagnosis/cav
 import { percentSpan } from "../diagnosis/span-text.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { firstWarnings, type Labeled, labeledWarning } from "../diagnosis/warning-text.ts";
+import { protocolTitle } from "../metrics/protocol-title.ts";
 import { readSelector } from "../planning/point-selector.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { unsafeNotes } from "../results/fault-text.ts";
 import { originNotes } from "../results/origin-notes.ts";
-import { protocolTitle } from "../results/protocol-title.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { pointText, valueText } from "../results/row-warnings.ts";
 import { setupNotes } from "../results/setup.ts";
 import { notesOf, parameterNames } from "../tables/estimate-tables.ts";
+import { PLAIN_TITLES, PROPER_NAMES } from "./display-names.ts";
 
 export { pointText, protocolTitle, valueText };
 
@@ -103,6 +104,8 @@ export interface ExtraText {
   readonly notes?: readonly (Note | string)[];
   /** Limits the notes to this model. By default, they cover all compared models. */
   readonly model?: string;
+  /** True for a chart of errors, which do not depend on whether the systems are comparable. */
+  readonly showsErrors?: boolean;
   /** False if the chart draws no confidence intervals. */
   readonly hasIntervals?: boolean;
 }
@@ -152,12 +155,18 @@ export const warned = (warnings: readonly Warning[], most = MAX_WARNINGS_PER_KIN
 export function pointList(labels: readonly string[], total: number): string {
   if (labels.length > 3) return `${labels.length} of ${total} points`;
   const [name] = /^[^,]* = /.exec(labels[0]) ?? [""];
+  const [first] = /^[^,]*, /.exec(labels[0]) ?? [""];
+  if (labels.length > 1 && first !== "" && labels.every((label) => label.startsWith(first)))
+    return `${first.slice(0, -2)} with ${pointList(
+      labels.map((label) => label.slice(first.length)),
+      total,
+    )}`;
   const [last] = /, [^,]*$/.exec(labels[0]) ?? [""];
   if (labels.length > 1 && last !== "" && labels.every((label) => label.endsWith(last)))
     return `${pointList(
       labels.map((label) => label.slice(0, -last.length)),
       total,
-    )} (${last.slice(2)})`;
+    )} with ${last.slice(2)}`;
   if (labels.some((label) => label.includes(", "))) return labels.join("; ");
   const isOfOneParameter = labels.every((label) => label.startsWith(name));
   return listed(labels.map((label, i) => (i > 0 && isOfOneParameter ? label.slice(name.length) : label)));
@@ -229,11 +238,15 @@ export function chartText(
   given: FigureWords,
   fallback: string,
   fixed: string,
-  { notes = [], model, hasIntervals = true }: ExtraText = {},
+  { notes = [], model, hasIntervals = true, showsErrors = false }: ExtraText = {},
 ): FigureText {
+  const drawn = drawnWarnings(result).map(({ label, warnings }) => ({
+    label,
+    warnings: warnings.filter(({ kind }) => !showsErrors || kind !== "unfair"),
+  }));
   const warnings = [
     ...(result.complete ? [] : [`stopped after ${result.rows.length} of ${result.facts.points} points`]),
-    ...captionWarnings(drawnWarnings(result)).map(({ message }) => message),
+    ...captionWarnings(drawn).map(({ message }) => message),
   ];
   return generatedText(given, {
     title: fallback,
@@ -245,10 +258,10 @@ export function chartText(
         hasIntervals || note.code !== "intervals" ? note : { ...note, brief: "" },
       ),
       ...originNotes(result.rows),
-      ...warningDetails(drawnWarnings(result)),
+      ...warningDetails(drawn),
       ...notesOn("setup", setupNotes(result.facts.setup)),
     ],
-    caveats: [...stallNotes(result.rows), ...minorNotes(drawnWarnings(result))],
+    caveats: [...stallNotes(result.rows), ...minorNotes(drawn)],
     warnings,
     alarms: unsafeNotes(result.rows),
   });
@@ -342,55 +355,6 @@ export function subjectOf({ study: { title }, rows }: ResultData): string {
 /** Prefixes a chart's title with the study's title, if the study has one. */
 export const studyTitle = (result: ResultData, text: string): string =>
   subjectOf(result) === "" ? capitalized(text) : `${subjectOf(result)}: ${text}`;
-
-/** The settings whose names do not read as words. */
-const PLAIN_TITLES: ReadonlyMap<string, string> = new Map([
-  ["answerWhen", "stage at the reply"],
-  ["antiEntropy", "anti-entropy interval"],
-  ["batchMax", "maximum batch size"],
-  ["cpuExecute", "CPU time to execute"],
-  ["cpuPerByte", "CPU time per byte"],
-  ["cpuReceive", "CPU time to receive"],
-  ["cpuSend", "CPU time to send"],
-  ["electionTimeoutMin", "shortest election timeout"],
-  ["electionTimeoutMax", "longest election timeout"],
-  ["fanOut", "fan-out"],
-  ["gossip", "gossip interval"],
-  ["heartbeat", "heartbeat interval"],
-  ["kind", "kind of request"],
-  ["leaderIn", "leader's site"],
-  ["minInSync", "minimum in-sync replicas"],
-  ["noVotes", "probability of a no vote"],
-  ["oneWay", "one-way delay"],
-  ["pipeline", "pipeline depth"],
-  ["read", "read quorum"],
-  ["readShare", "read fraction"],
-  ["snapshotAfter", "entries per snapshot"],
-  ["think", "think time"],
-  ["write", "write quorum"],
-  ["serviceScv", "SCV of the service time"],
-  ["ycsb", "YCSB workload"],
-  ["zipfExponent", "Zipf exponent"],
-]);
-
-/** The values of settings that papers spell with capitals or without hyphens. */
-const PROPER_NAMES: ReadonlyMap<string, string> = new Map(
-  [
-    ...[
-      "Poisson",
-      "Zipf",
-      "Lamport",
-      "Ricart–Agrawala",
-      "Maekawa",
-      "Suzuki–Kasami",
-      "Raymond",
-      "NFD-S",
-      "NFD-E",
-    ],
-    ...["round robin", "d choices", "least connections", "least requests", "fixed timeout", "phi accrual"],
-    ...["presumed abort", "presumed commit", "in order", "out of order", "read committed", "repeatable read"],
-  ].map((name) => [name.toLowerCase().replace(/[– ]/g, "-"), name]),
-);
 
 /** Whether charts show a setting or a metric in percent. */
 export const isFraction = (name: string): boolean => /(?:Share|^packetLoss|^conflictRate)$/.test(name);

@@ -65,7 +65,10 @@ test("the setup and method are folded in HTML and saved in their own file, and w
     /model “Commit latency of a stable leader”.*seed 1.*Setup: .*fsync=0.3 ms/,
   );
   assert.doesNotMatch(chart.caption, /Setup|seed|stable leader/);
-  assert.match(chart.caption, /No simulated value at .*; .*, where the backlog grows without bound/);
+  assert.match(
+    chart.caption,
+    /No simulated value at payload = 1 KiB and 32 KiB with rate = 100000\/s, where the backlog grows without bound/,
+  );
   assert.match(results.payloads.plot({ x: "rate", note: "Mine" }).caption, /^Mine\..*No simulated value/);
   assert.match(
     figureHtml(chart),

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { captionOf } from "../../charts/caption.ts";
 import type { Figure } from "../../charts/figure.ts";
 import { viewOf } from "../../charts/svg/view.ts";
+import { models } from "../../models/index.ts";
 import { scenario } from "../../scenario/scenario.ts";
 import { study } from "../study.ts";
 import type { StudyResult } from "../study-result.ts";
@@ -34,6 +35,20 @@ test("a series keeps its slot where it was not simulated", async () => {
     .run(RUN);
   assert.deepEqual(signsIn(result.plot({ bars: true })), ["n/a"]);
   assert.deepEqual(signsIn(result.plot({ bars: true, at: { nodes: [3, 5] } })), []);
+});
+
+test("coinciding errors stand side by side, and a caption states the mix of requests", async () => {
+  const result = await study(scenario("quorum-store", { nodes: 5, readShare: 0.5 }))
+    .sweep({ read: [1, 2, 3], write: [1, 3] })
+    .run(RUN);
+  assert.match(captionOf(result.plot()), /Reads are 50% of the operations/);
+  const [one, other] = viewOf(result.comparisonPlot()).traces.filter(({ error_y }) => error_y);
+  assert.ok(Number(one.x[0]) < 1 && Number(other.x[0]) > 1 && Number(other.x[0]) < 1.05);
+  const { system, workload } = result.rows.find(({ point }) => point.read === 3 && point.write === 1) ?? {};
+  assert.throws(
+    () => models.consistencyPrice.fromSystem?.(system as never, workload as never),
+    /read must equal write/,
+  );
 });
 
 test("a p99 that would hide the mean is left out, and a model's miss is stated", async () => {

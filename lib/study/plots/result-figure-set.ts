@@ -19,6 +19,7 @@ import { defaultColumns } from "../tables/default-columns.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
 import { attributionPlot, comparisonPlot, takeTurns } from "./comparison-figures.ts";
 import {
+  type FigureWords,
   type FixedValues,
   parameterTitle,
   pointLabel,
@@ -102,7 +103,7 @@ export function releasedFigures(
   const suggestions = [
     ...(leadsAtClient ? alongParameters(downsample(atLeader)) : []),
     ...(takeTurns(result) ? comparisons(downsample(result), result.study.compared, true).slice(1) : []),
-    ...comparisons(downsample(released), replaced),
+    ...comparisons(downsample(released), replaced, false, { subtitle: "not the default model" }),
   ];
   return drawAll(suggestions, onFailure);
 }
@@ -458,6 +459,7 @@ function comparisons(
   result: ResultData,
   specs: ResultData["study"]["compared"],
   isJoint = false,
+  words: FigureWords = {},
 ): Suggestion[] {
   const leading = result.facts.measures.map(referenceText);
   return specs.flatMap(({ model, map }): Suggestion[] => {
@@ -467,7 +469,8 @@ function comparisons(
       );
     const measure = [...leading, ...map.map(({ reference }) => referenceText(reference))].find(isCompared);
     if (measure === undefined) return [];
-    const draw = (): Chart => comparisonPlot(result, { measure, ...(!isJoint && { model: model.id }) });
+    const draw = (): Chart =>
+      comparisonPlot(result, { ...words, measure, ...(!isJoint && { model: model.id }) });
     return [[`comparison-${model.id}`, draw]];
   });
 }

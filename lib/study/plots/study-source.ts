@@ -212,15 +212,28 @@ function missNotes(
   used: readonly { readonly row: StudyRow; readonly model: { readonly id: string } }[],
   metrics: readonly string[],
 ): Note[] {
-  const errors = used.flatMap(({ row, model }) =>
-    row.comparisons
-      .filter((one) => one.model === model.id && metrics.includes(one.measure) && one.verdict === "differs")
-      .flatMap(({ error }) => (error === null ? [] : Math.abs(error))),
+  const compared = used.flatMap(({ row, model }) =>
+    row.comparisons.filter(
+      (one) => one.model === model.id && metrics.includes(one.measure) && one.error !== null,
+    ),
   );
-  if (errors.length === 0 || new Set(used.map(({ row }) => row)).size * metrics.length < used.length)
-    return [];
+  const hasRivals = new Set(used.map(({ row }) => row)).size * metrics.length < used.length;
+  if (hasRivals || !compared.some(({ verdict }) => verdict === "differs")) return [];
+  const errors = compared.map(({ error }) => Math.abs(error ?? 0));
   const text = `The simulation is up to ${Number((100 * Math.max(...errors)).toPrecision(2))}% off the model`;
   return [{ code: "miss", text, brief: text }];
+}
+
+/** States the mix of requests behind a latency of reads and writes together. */
+function mixNotes(rows: readonly StudyRow[], plotted: readonly string[]): Note[] {
+  const [reads, ...others] = unique(
+    rows.map(({ workload, point }) => ("kind" in point ? 0 : workload.reads)),
+  );
+  const isLatency = plotted.some((name) => (LATENCY_NAMES as string[]).includes(metricIn(name)));
+  const text = `Reads are ${Number((100 * reads).toPrecision(3))}% of the operations`;
+  return isLatency && others.length === 0 && reads > 0 && reads < 1
+    ? [{ code: "mix", text, brief: text }]
+    : [];
 }
 
 /** Warns that the commit latency can mislead in a study that leads with the client latency. */
@@ -330,6 +343,7 @@ export function studyNotes(
       unsteadyNotes(rows, (row) => drawn.has(row), pointName),
     ),
     ...rankingNotes(results, plotted),
+    ...mixNotes(rows, plotted),
     ...ignoredSettingNotes(used.map(({ row, model }) => [row, model.id])),
     ...missNotes(used, metrics),
     ...notesOn("ignored-features", limits),

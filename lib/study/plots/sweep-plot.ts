@@ -136,8 +136,10 @@ export function sweepPlot(
     ...noneSeenNotes(drawn),
     ...barNotes(method, drawn, stars),
   ];
-  const quantity =
-    source.subject ?? `${options.yLabel ?? y.name} by ${options.xLabel ?? titleOfX(context, xAxis.name)}`;
+  // Rows of categories have the metric on their x axis.
+  const labels = [options.xLabel, options.yLabel];
+  const [by, of] = categories === null || options.bars === "vertical" ? labels : labels.reverse();
+  const quantity = source.subject ?? `${of ?? y.name} by ${by ?? titleOfX(context, xAxis.name)}`;
   const parameters = (rows[0].study ? parametersOf(rows) : varyingIn(source.rows)).filter(
     (name) => name !== x && !context.series.includes(name),
   );

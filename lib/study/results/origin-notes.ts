@@ -1,7 +1,7 @@
 /** The notes on how systems were built, which printed tables and captions share. */
 import { originOf } from "../../core/spec/origin.ts";
 import { type Note, notesOn } from "../../core/warning.ts";
-import { protocolTitle } from "./protocol-title.ts";
+import { protocolTitle } from "../metrics/protocol-title.ts";
 import type { StudyRow } from "./row.ts";
 
 /** Returns the notes on the network, and those on the protocols, which can change a ranking. */

@@ -1,6 +1,7 @@
 /** Formats swept parameters and their values in a table for print. */
+
+import { protocolTitle } from "../metrics/protocol-title.ts";
 import type { PointValue } from "../planning/points.ts";
-import { protocolTitle } from "../results/protocol-title.ts";
 import { capitalized, type PrintContext, unitText } from "./print-columns.ts";
 import { fixed, parameterDecimals } from "./print-numbers.ts";
 import { type ColumnUnit, columnUnit } from "./text-table.ts";

@@ -199,7 +199,11 @@ export class ValidityResult extends SearchResult implements Result<ValidityRow> 
    */
   plot(words?: FigureWords): Chart {
     const title = `Where “${this.#modelTitle}” is within ${this.within} of the simulation`;
-    const text = this.chartText(title, `Error in ${this.metric.name}: (simulated − model) / model`, words);
+    const text = this.chartText(
+      title,
+      `error of the simulated ${this.metric.name}, relative to the model`,
+      words,
+    );
     const [first, second] = this.found.axes;
     if (second === undefined) return seriesFigure({ ...text, ...this.errorCurve(first) });
     const isRelative = this.rows[0].load !== null;
