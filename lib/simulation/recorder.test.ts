@@ -70,3 +70,22 @@ test("a commit is labeled with its write's ID rather than its log index", () => 
     answered.map((write) => `committed ${write}`),
   );
 });
+
+test("only a write's request and a read's reply carry the value", () => {
+  const system = raft({ network: networks.lan({ nodes: 3, rtt: 0.001 }) });
+  const sizes = (reads: number): (number | undefined)[] => {
+    const load = workload.poisson(100, { payload: 1000, reads, clients: "node 1" });
+    const options = { seed: 1, operations: 20, record: { from: 0, to: 1 } };
+    const messages = simulateRun(protocolNamed("raft"), system, load, options).trace?.messages ?? [];
+    return [reads ? "read" : "write", "answer"].map(
+      (kind) => messages.find((one) => one.kind === kind)?.bytes,
+    );
+  };
+  assert.deepEqual(
+    [sizes(0), sizes(1)],
+    [
+      [1064, 64],
+      [64, 1064],
+    ],
+  );
+});

@@ -275,12 +275,17 @@ export class Recorder {
       from: process,
       to: engine.self,
       kind: operation.kind,
-      bytes: operation.bytes,
+      bytes: this.clientBytes(operation, "write"),
       sent: sentAt,
       left: sentAt,
       arrived,
       handled: this.clock,
     });
+  }
+
+  /** Returns the size of a request or a reply, which has a value only for operations of the kind `carrier`. */
+  private clientBytes({ kind, bytes }: Operation, carrier: Operation["kind"]): number {
+    return Number((this.engine as TimedEngine).settings.headerBytes ?? 0) + (kind === carrier ? bytes : 0);
   }
 
   private recordReply(operation: Operation): void {
@@ -294,7 +299,7 @@ export class Recorder {
     const arrived = beside ? sent : network.firstBit + network.transmission;
     const process = engine.nodes + place;
     const left = beside ? sent : sent + network.egressWait + network.transmission;
-    const { bytes } = operation;
+    const bytes = this.clientBytes(operation, "read");
     this.marks.push({ process, time: arrived, kind: "answer", label: operationLabel(operation) });
     if (process === engine.self) return;
     this.add(operation, {
