@@ -6,6 +6,6 @@ export const BINOMIAL_TAIL: ModelFunction = {
   tex: "P_{\\mathrm{Bin}}",
   arguments: ["one", "one", "one"],
   result: "one",
-  meaning: "probability of at least k successes in n trials, from the incomplete beta function",
+  meaning: "probability of at least k successes in n trials",
   compute: (n: number, k: number, p: number) => (k <= 0 ? 1 : k > n ? 0 : incompleteBeta(k, n - k + 1, p)),
 };

@@ -196,7 +196,10 @@ function namesBelow(where: string, input: Framed<DotsFigureInput>): NamesBelow |
         wrap(name, width, size).length <= 2 &&
         name.split(" ").every((word) => textWidth(word, size) <= width),
     );
-  const size = [12, 11, 10, 9].find(fits) ?? (bars === "vertical" ? 9 : undefined);
+  // A single series loses nothing in rows, so it needs no small print.
+  const size =
+    (input.series.length > 1 ? [12, 11, 10, 9] : [12, 11, 10]).find(fits) ??
+    (bars === "vertical" ? 9 : undefined);
   return size === undefined
     ? undefined
     : { size, texts: names.map((name) => wrap(name, width, size).join("\n")) };

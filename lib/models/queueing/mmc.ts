@@ -55,8 +55,7 @@ export const mmc = defineModel({
       tex: "\\mathrm{C}",
       arguments: ["one", "one"],
       result: "one",
-      meaning:
-        "Erlang C, computed from the Erlang B recursion B(n) = aB(n−1)/(n + aB(n−1)), with a relative error below 1e-11",
+      meaning: "Erlang C, the probability that all servers are busy; its relative error is below 1e-11",
       compute: erlangC,
     },
     response: {

@@ -40,6 +40,8 @@ const FINDINGS: Readonly<Record<string, string>> = {
   "one-copy": "each value has only one copy, so waiting for replication costs nothing",
   "slow-reads": "reads wait for a quorum in some of the systems, but one node serves them in others",
   lockstep: "the users move in lockstep, so the same requests share every batch or fsync",
+  "unused-nodes": "the added nodes get no requests",
+  "counted-masters": "the number of nodes includes a master without data",
   "unequal-costs":
     "the systems differ in their costs per commit, which can change their ranking by throughput",
   "uneven-users": "the users are divided unevenly among the client sites, which shifts the mean",

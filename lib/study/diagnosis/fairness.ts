@@ -27,6 +27,10 @@ const protocolOf = ({ system }: Contender): AnyProtocol => protocolNamed(system.
 const listed = (texts: readonly string[]): string => new Intl.ListFormat("en-US").format(new Set(texts));
 const namesOf = (some: readonly Contender[]): string => listed(some.map(({ name }) => name));
 
+/** Gives contenders the names that a caption uses. */
+const titled = (some: readonly Contender[]): Contender[] =>
+  some.map((one) => ({ ...one, name: protocolTitle(one.name) }));
+
 /** Defaults that put some protocols at a disadvantage. A testbed or any of the settings removes each one. */
 const HANDICAPS: readonly (readonly [
   affects: (one: Contender, all: readonly Contender[]) => unknown,
@@ -187,7 +191,7 @@ function difference(
     return `the systems differ in ${name} (${parts.join(", against ")})`;
   };
   const message = `${statement(contenders)}; ${remedy(contenders, allowsTestbed)}`;
-  const finding = statement(contenders.map((one) => ({ ...one, name: protocolTitle(one.name) })));
+  const finding = statement(titled(contenders));
   return [{ ...unfair("unequal-guarantees", message), finding }];
 }
 
@@ -222,8 +226,8 @@ export function fairnessWarnings(
         : settings.join(" or ");
     const affected = all.filter((one) => affects(one, all));
     if (affected.length === 0) return [];
-    const finding = effect(namesOf(affected));
-    return { ...unfair("handicap", `by default, ${finding}; set ${remedy}`), finding };
+    const finding = effect(namesOf(titled(affected)));
+    return { ...unfair("handicap", `by default, ${effect(namesOf(affected))}; set ${remedy}`), finding };
   });
   const slow = points.flatMap(slowReads).slice(0, 1);
   const differences = GUARANTEES.flatMap((one) =>

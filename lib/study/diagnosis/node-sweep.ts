@@ -71,8 +71,15 @@ function movedClients(small: Size, large: Size): Warning | undefined {
   const added = large.workload.clients.map(({ at }) => at).filter((at) => !known.includes(at));
   const isNotable = Math.abs(after - before) > Math.max(NOTABLE_DISTANCE, NOTABLE_SHIFT * before);
   if (added.length === 0 || !isNotable || large.workload.by?.includes("site")) return undefined;
-  const message = `more nodes also add clients (${added.join(", ")}), which changes the mean latency by itself; keep them fixed with clients="${known.join()}", or use by=site`;
-  return { kind: "unfair", code: "moved-clients", metrics: ["clientLatency", "commitLatency"], message };
+  const finding = `more nodes also add clients (${added.join(", ")}), which changes the mean latency by itself`;
+  const message = `${finding}; keep them fixed with clients="${known.join()}", or use by=site`;
+  return {
+    kind: "unfair",
+    code: "moved-clients",
+    metrics: ["clientLatency", "commitLatency"],
+    message,
+    finding,
+  };
 }
 
 /** @param isExplained true if only the clients' location remains to be checked */

@@ -208,11 +208,12 @@ export function comparisonPlot(result: ResultData, options: ComparisonPlotOption
   );
   const points = compared.map(([, , point]) => point);
   // The method names a default model, whose title may mention another metric than the axis.
-  const subject = isJoint
-    ? "each system's model"
-    : isDefault && result.study.compared.length === 1
-      ? "the model"
-      : `“${modelTitle(result, model)}”`;
+  const subject =
+    isJoint && protocolsOf(result.rows).length > 1
+      ? "each system's model"
+      : isJoint || (isDefault && result.study.compared.length === 1)
+        ? "the model"
+        : `“${modelTitle(result, model)}”`;
   const hasErrors = points.every(({ predicted }) => predicted !== 0);
   const values = sideBySide(points);
   const notes = [

@@ -25,7 +25,7 @@ export const PLAIN_TITLES: ReadonlyMap<string, string> = new Map([
   ["snapshotAfter", "entries per snapshot"],
   ["think", "think time"],
   ["write", "write quorum"],
-  ["serviceScv", "SCV of the service time"],
+  ["serviceScv", "service SCV"],
   ["ycsb", "YCSB workload"],
   ["zipfExponent", "Zipf exponent"],
 ]);

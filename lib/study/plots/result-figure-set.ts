@@ -18,6 +18,7 @@ import type { StudyRow } from "../results/row.ts";
 import { defaultColumns } from "../tables/default-columns.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
 import { attributionPlot, comparisonPlot, takeTurns } from "./comparison-figures.ts";
+import { downsample, valuesOf } from "./downsample.ts";
 import {
   type FigureWords,
   type FixedValues,
@@ -38,8 +39,6 @@ import { timelinePlot } from "./timeline-plot.ts";
 const MAX_FIGURES = 12;
 const MAX_PANELS = 4;
 const MAX_BARS = 12;
-const MAX_POINTS = 5000;
-const MAX_VALUES = 250;
 
 /**
  * A chart's name and a function that draws it. The function returns null if there is nothing to draw. An optional
@@ -272,29 +271,6 @@ function panelLayout(rows: readonly StudyRow[], parts: readonly PlotOptions[]): 
 /** Whether every line along `x` can have its own color. */
 const fitsPalette = (rows: readonly StudyRow[], x: string): boolean =>
   new Set(rows.map(({ point }) => canonicalJson({ ...point, [x]: null }))).size <= SERIES_COLOURS.length;
-
-const valuesOf = (rows: readonly StudyRow[], name: string): PointValue[] => [
-  ...new Set(rows.map((row) => row.point[name])),
-];
-
-/**
- * Downsamples a result that has too many points to plot. It takes the swept parameter with the most values
- * and keeps an evenly spaced subset of them.
- */
-function downsample(result: ResultData): ResultData {
-  const { rows } = result;
-  if (rows.length <= MAX_POINTS) return result;
-  const lists = parameterNames(rows).map((name) => [name, valuesOf(rows, name)] as const);
-  const [finest, values] = lists.reduce((a, b) => (b[1].length > a[1].length ? b : a));
-  const step = (values.length - 1) / (MAX_VALUES - 1);
-  const kept = new Set(
-    step <= 1 ? values : Array.from({ length: MAX_VALUES }, (_, i) => values[Math.round(i * step)]),
-  );
-  // Inherit everything from the result except its rows.
-  return Object.create(result, {
-    rows: { value: rows.filter((row) => kept.has(row.point[finest])) },
-  }) as ResultData;
-}
 
 /**
  * Whether a numeric x axis has too little to show for lines. That is so with two values for several series, and with a

@@ -224,6 +224,14 @@ function missNotes(
   return [{ code: "miss", text, brief: text }];
 }
 
+/** Says so if the models cover only some points of the protocols that have one. */
+function coverageNotes(rows: readonly StudyRow[], modeled: readonly StudyRow[]): Note[] {
+  const protocols = protocolsOf(modeled);
+  const lacking = rows.filter((row) => protocols.includes(row.system.protocol) && !modeled.includes(row));
+  const text = `No model at ${lacking.length} of ${rows.length} points`;
+  return lacking.length === 0 ? [] : [{ code: "unmodeled", text, brief: text }];
+}
+
 /** States the mix of requests behind a latency of reads and writes together. */
 function mixNotes(rows: readonly StudyRow[], plotted: readonly string[]): Note[] {
   const [reads, ...others] = unique(
@@ -346,6 +354,7 @@ export function studyNotes(
     ...mixNotes(rows, plotted),
     ...ignoredSettingNotes(used.map(({ row, model }) => [row, model.id])),
     ...missNotes(used, metrics),
+    ...coverageNotes(rows, unique(used.map(({ row }) => row))),
     ...notesOn("ignored-features", limits),
     ...results
       .flatMap(({ facts }) => facts.notes ?? [])

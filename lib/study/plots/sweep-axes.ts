@@ -1,5 +1,6 @@
 /** Chooses the scales and units of a sweep's axes. */
 import type { AxisInput } from "../../charts/axis.ts";
+import type { SeriesInput } from "../../charts/figures/series-input.ts";
 import { isFraction, protocolTitle, scaleOf } from "./figure-text.ts";
 import { axisTitle } from "./sweep-legend.ts";
 import type { SweepPlotOptions } from "./sweep-options.ts";
@@ -30,18 +31,33 @@ export function metricAxis(
   // A log axis keeps several lines apart, but over a linear x, it would make a steady rise look like a plateau.
   const rises = lines.some((line) => Math.max(...line) > STEEP * Math.min(...line));
   const prefersLinear = dimension === "rate" || (rises && xScale === "linear");
+  // One value near zero does not call for a log axis, which would flatten the others.
+  const sorted = [...heights].sort((a, b) => a - b);
+  const scaled = prefersLinear && lines.length === 1 && sorted.length > 3 ? sorted.slice(1) : heights;
   const isPlain = dimension === "one" && !options.transform && !options.baseline;
   return {
     name: axisTitle(metrics),
     dimension,
-    scale: options.yScale ?? (categories === null ? scaleOf(heights, dimension, prefersLinear) : "linear"),
+    scale: options.yScale ?? (categories === null ? scaleOf(scaled, dimension, prefersLinear) : "linear"),
     ...(isPlain && inPercent(metrics[0].key, heights, options, "y")),
     ...(options.yUnit && { unit: options.yUnit }),
   };
 }
 
+const MAX_BARS = 40;
+
+/** Whether categories get bars. A bar needs a simulated value and an axis from zero. */
+export const suitsBars = (
+  { scale }: AxisInput,
+  categories: number,
+  series: readonly SeriesInput[],
+): boolean =>
+  scale === "linear" &&
+  categories * series.length <= MAX_BARS &&
+  series.some(({ simulated }) => simulated?.length);
+
 /** The parameters of a scenario whose values need no axis title, unlike those of its settings. */
-export const SELF_EXPLANATORY = ["system", "design", "placement", "site", "kind", "tag"];
+export const SELF_EXPLANATORY = ["system", "design", "placement", "variant", "site", "kind", "tag"];
 
 /** Names the x parameter in a title. Several setups of one protocol are its variants. */
 export function titleOfX({ x, rows }: SweepContext, name: string): string {

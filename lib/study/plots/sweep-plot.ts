@@ -46,7 +46,7 @@ import {
   varyingIn,
   warnedRows,
 } from "./source.ts";
-import { inPercent, metricAxis, SELF_EXPLANATORY, titleOfX } from "./sweep-axes.ts";
+import { inPercent, metricAxis, SELF_EXPLANATORY, suitsBars, titleOfX } from "./sweep-axes.ts";
 import { metricLabel, stableColors } from "./sweep-legend.ts";
 import { chooseSweep, type SweepChoice, type SweepPlotOptions } from "./sweep-options.ts";
 import { estimatePoint, gapsOf, whiskerOf } from "./sweep-points.ts";
@@ -86,14 +86,7 @@ interface Line {
   readonly swept: readonly number[];
 }
 
-const MAX_BARS = 40;
 const CLUSTER_SIZES = ["nodes", "n", "replicas", "members"];
-
-/** Whether categories get bars. A bar needs a simulated value and an axis from zero. */
-const suitsBars = ({ scale }: AxisInput, categories: number, series: readonly SeriesInput[]): boolean =>
-  scale === "linear" &&
-  categories * series.length <= MAX_BARS &&
-  series.some(({ simulated }) => simulated?.length);
 
 function levelNote(method: readonly Note[]): string | undefined {
   const intervals = method.find(({ code }) => code === "intervals");
