@@ -89,6 +89,13 @@ test("with serialExecution, more cores do not execute more commands", async () =
   );
 });
 
+test("derive states no capacity for execution on one of several cores", async () => {
+  const serial = scenario("raft", { cores: 4, cpuExecute: "100 us", serialExecution: true });
+  const { at, warnings } = await study(serial).derive({ seed: 1, workers: 1 });
+  assert.equal(at.capacity, null);
+  assert.ok(warnings.some(({ code }) => code === "unknown-capacity"));
+});
+
 test("a model that lacks a cost names it", () => {
   const { system, workload } = caseOf("raft cpuExecute=7us fsync=1ms groupCommit=false");
   const ignored = unrepresented(models.leaderCommitLatency, system, workload);

@@ -67,7 +67,8 @@ const ANY_PART: readonly IdlePart[] = ["egress", "ingress", "disk", "payload"];
 const UNKNOWN_CAPACITY: Warning = {
   kind: "assumption",
   code: "unknown-capacity",
-  message: "the capacity formula assumes identical, healthy nodes, so it does not apply to yours",
+  message:
+    "the capacity formula assumes identical, healthy nodes whose cores share all work, so it does not apply to yours",
 };
 
 /** Seconds after which clients give up on the requests that a permanent crash loses during the warm-up. */
@@ -135,9 +136,10 @@ export function ignoredFeatures(model: AnyModel, system: SystemSpec, workload: W
   ];
 }
 
-/** Whether the nodes differ for good from the identical, healthy ones that the capacity formula assumes. */
-const hasOtherNodes = (system: SystemSpec): boolean =>
+/** Whether the nodes differ for good from those that the capacity formula assumes. */
+const breaksCapacity = (system: SystemSpec): boolean =>
   system.machines !== undefined ||
+  (system.cpu.serialExecution === true && system.cpu.cores > 1) ||
   (system.faults ?? []).some((one) => lastingTargets(system, one).length > 0);
 
 export function warningsOf(
@@ -259,7 +261,7 @@ function checkedModel(
   const wait = utilization < 1 ? values["wait"] : Infinity;
   const latency = causal ? causal.prediction.commit.mean + wait : values["commitLatency"];
   const predicted = rate === null || utilization >= 1 || latency === Infinity ? null : latency;
-  const isKnown = !hasOtherNodes(system);
+  const isKnown = !breaksCapacity(system);
   const at: OperatingPoint = {
     commitLatency: predicted,
     capacity: isKnown && capacity <= UNLIMITED_RATE ? capacity : null,
@@ -323,7 +325,7 @@ export async function deriveFrom(
       ...[parts.geography?.miss ?? [], caveats]
         .flat()
         .map((message) => ({ kind: "assumption", code: "formula-caveat", message }) as const),
-      ...(hasOtherNodes(system) ? [UNKNOWN_CAPACITY] : []),
+      ...(breaksCapacity(system) ? [UNKNOWN_CAPACITY] : []),
       ...warningsOf(parts.at, validation, ignoredFeatures(parts.model, system, workload)),
       ...(own?.warnings ?? []),
     ];

@@ -140,7 +140,7 @@ function capacitySentence({ at, capacity, validation, warnings }: Derivation): s
   if (warnings.some(({ code }) => code === "ignored-window"))
     return "It does not apply at your settings, because the formula and its validation leave out TCP's window. Sweep the rate to find the capacity.";
   if (warnings.some(({ code }) => code === "unknown-capacity"))
-    return "It assumes identical, healthy nodes, so at your settings the capacity is unknown. Sweep with measure=capacity to find it.";
+    return "It assumes identical, healthy nodes whose cores share all work, so at your settings the capacity is unknown. Sweep with measure=capacity to find it.";
   if (at.capacity === null) return "At your settings, nothing limits it.";
   return `At your settings, ${capacity.bottleneck} limits it to ${rateText(at.capacity)}.`;
 }
