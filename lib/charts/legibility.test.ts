@@ -43,6 +43,8 @@ test("a breakdown keeps its colors in a panel, and a leader ties each name to it
 test("a displaced label has a leader, and a target's label never covers a mark", () => {
   const close = [..."abc"].map((name, i) => ({ name, simulated: through(1 + 0.1 * i, 5 + 0.1 * i) }));
   assert.ok(leadersOf(lines(close, { width: 860 })).length > 0);
+  const merged = [..."abc"].map((name, i) => ({ name, simulated: through(1 + 0.05 * i, 5) }));
+  assert.deepEqual(leadersOf(lines(merged, { width: 860 })), []);
   const zigzag = through(...Array.from({ length: 20 }, (_, i) => 1 + 2 * (i % 2)));
   const texts = lines([{ simulated: zigzag }], { target: { y: 2 } }).layout.annotations?.map(
     ({ text }) => text,

@@ -50,6 +50,8 @@ const BESIDE: readonly Point[] = [-1, 1].flatMap((side): Point[] => [
 const STOPS = [0.9, 0.8, 0.7, 0.6, 0.5, 0.4, 0.3, 0.2, 0.1, 0];
 /** Pixels that such a label, and its point, keep from other lines, so that it can mean only its own. */
 const APART = 9;
+/** Pixels within which two markers merge. */
+const MERGED = 6;
 
 /** Lists the free positions for the label of a series. */
 type Placing = (scene: Scene, label: LineLabel) => Spot[];
@@ -105,17 +107,18 @@ export function withLineLabels(
         ? labeled(draw({ ...text, labelRoom: room }), atEnd(AROUND))
         : undefined;
     const along = (): Figure | undefined => labeled(tight, spotsBeside);
-    const meeting = Math.max(0, ...scenesOf(tight).map(meetingEnds));
+    const meet = (count: number, distance: number): boolean =>
+      scenesOf(tight).some((scene) => meetingEnds(scene, distance) >= count);
     const atEnds = (): Figure | undefined =>
       labeled(tight, atEnd(isSmall ? AROUND : AFTER)) ??
       roomy() ??
       labeled(tight, atEnd(AROUND)) ??
       labeled(tight, (scene, label) => [
-        ...(meetingEnds(scene) > 0 ? [] : atEnd(AROUND)(scene, label)),
+        ...(meetingEnds(scene, APART) > 0 ? [] : atEnd(AROUND)(scene, label)),
         ...spotsBeside(scene, label),
       ]);
     // Labels can tell two lines apart at a common end, but not three.
-    const found = (meeting > 0 ? along() : undefined) ?? (meeting > 1 ? undefined : atEnds());
+    const found = (meet(1, APART) ? along() : undefined) ?? (meet(2, MERGED) ? undefined : atEnds());
     if (found !== undefined) return found;
   }
   const references = new Set(
@@ -290,13 +293,13 @@ function pathOf({ inks }: Scene, label: string): Point[] {
   return [...paths.reduce((longest, path) => (path.length > longest.length ? path : longest), [])];
 }
 
-/** Counts the series that end in the same point as an earlier one. */
-function meetingEnds(scene: Scene): number {
+/** Counts the series that end within some pixels of an earlier one. */
+function meetingEnds(scene: Scene, distance: number): number {
   const labels = new Set(
     scene.inks.flatMap(({ trace }) => (trace?.meta && !trace.meta.isReference ? trace.meta.label : [])),
   );
   const ends = [...labels].flatMap((label) => pathOf(scene, label).slice(-1));
-  return ends.filter(([x, y], i) => ends.slice(0, i).some(([u, v]) => Math.hypot(x - u, y - v) < APART))
+  return ends.filter(([x, y], i) => ends.slice(0, i).some(([u, v]) => Math.hypot(x - u, y - v) < distance))
     .length;
 }
 
