@@ -209,13 +209,9 @@ export abstract class EngineBase {
     options: EngineOptions,
   ) {
     this.protocol = protocol;
-    this.own = customCountsOf(
-      measuring(protocol, system),
-      this.states,
-      (at) => this.endOf(at),
-      system.settings,
-    );
-    this.observations = observationsOf(measuring(protocol, system), clients, options.observation);
+    const measured = measuring(protocol, system);
+    this.own = customCountsOf(measured, this.states, (at) => this.endOf(at), system.settings);
+    this.observations = observationsOf(measured, clients, options.observation);
     this.clockChecker = protocol.clocks === undefined ? null : new ClockChecker();
     this.invariants = Object.entries(protocol.always);
     this.coverage = new Coverage(protocol);

@@ -164,6 +164,20 @@ export const takeTurns = ({ study: { compared } }: ResultData): boolean =>
 
 type ComparedRow = readonly [row: StudyRow, model: string, point: ComparisonPoint];
 
+/** Finds each row's simulated value and its comparison with one model, or with any. Skips rows that lack either. */
+const comparisonsIn = (rows: readonly StudyRow[], reference: MeasureReference, model: string | undefined) =>
+  rows.flatMap((row) => {
+    const comparison = row.comparisons.find(
+      (one) =>
+        one.model === (model ?? one.model) &&
+        one.measure === referenceText(reference) &&
+        one.prediction !== null &&
+        one.verdict !== null,
+    );
+    const simulated = simulatedAt(row, reference);
+    return comparison && simulated ? [{ row, comparison, simulated }] : [];
+  });
+
 /** Plots the relative error, or the simulated against the predicted value, of every steady point with a prediction. */
 export function comparisonPlot(result: ResultData, options: ComparisonPlotOptions): Chart {
   const where = "study: comparisonPlot";
@@ -176,17 +190,7 @@ export function comparisonPlot(result: ResultData, options: ComparisonPlotOption
   const { model, reference, tolerance } = chooseComparison(where, result, options);
   const wanted = referenceText(reference);
   const isJoint = options.model === undefined && takeTurns(result);
-  const all = result.rows.flatMap((row) => {
-    const comparison = row.comparisons.find(
-      (one) =>
-        (isJoint || one.model === model) &&
-        one.measure === wanted &&
-        one.prediction !== null &&
-        one.verdict !== null,
-    );
-    const simulated = simulatedAt(row, reference);
-    return comparison && simulated ? [{ row, comparison, simulated }] : [];
-  });
+  const all = comparisonsIn(result.rows, reference, isJoint ? undefined : model);
   // A default model that ignores a swept setting would seem to be confirmed for it.
   const isDefault = result.study.compared.every(({ protocols }) => protocols !== undefined);
   const fair = all.filter(

@@ -59,8 +59,15 @@ export const suitsBars = (
 /** The parameters of a scenario whose values need no axis title, unlike those of its settings. */
 export const SELF_EXPLANATORY = ["system", "design", "placement", "variant", "site", "kind", "tag"];
 
+/** Says what a chart shows, such as `latency by nodes`. Rows of categories have the metric on their x axis. */
+export function subjectOfAxes(context: SweepContext, parameter: string, metric: string): string {
+  const { xLabel, yLabel, bars } = context.options;
+  const [by, of] = context.categories === null || bars === "vertical" ? [xLabel, yLabel] : [yLabel, xLabel];
+  return `${of ?? metric} by ${by ?? titleOfX(context, parameter)}`;
+}
+
 /** Names the x parameter in a title. Several setups of one protocol are its variants. */
-export function titleOfX({ x, rows }: SweepContext, name: string): string {
+function titleOfX({ x, rows }: SweepContext, name: string): string {
   const [protocol, ...more] = new Set(rows.map(({ study }) => study?.row.system.protocol));
   return x === "system" && protocol && more.length === 0 ? `variant of ${protocolTitle(protocol)}` : name;
 }

@@ -46,7 +46,7 @@ import {
   varyingIn,
   warnedRows,
 } from "./source.ts";
-import { inPercent, metricAxis, SELF_EXPLANATORY, suitsBars, titleOfX } from "./sweep-axes.ts";
+import { inPercent, metricAxis, SELF_EXPLANATORY, subjectOfAxes, suitsBars } from "./sweep-axes.ts";
 import { metricLabel, stableColors } from "./sweep-legend.ts";
 import { chooseSweep, type SweepChoice, type SweepPlotOptions } from "./sweep-options.ts";
 import { estimatePoint, gapsOf, whiskerOf } from "./sweep-points.ts";
@@ -129,10 +129,7 @@ export function sweepPlot(
     ...noneSeenNotes(drawn),
     ...barNotes(method, drawn, stars),
   ];
-  // Rows of categories have the metric on their x axis.
-  const labels = [options.xLabel, options.yLabel];
-  const [by, of] = categories === null || options.bars === "vertical" ? labels : labels.reverse();
-  const quantity = source.subject ?? `${of ?? y.name} by ${by ?? titleOfX(context, xAxis.name)}`;
+  const quantity = source.subject ?? subjectOfAxes(context, xAxis.name, y.name);
   const parameters = (rows[0].study ? parametersOf(rows) : varyingIn(source.rows)).filter(
     (name) => name !== x && !context.series.includes(name),
   );
