@@ -77,12 +77,13 @@ test("a changed definition is recompiled, and mathjs is loaded only then", async
   assert.match(defineModel({ ...same, inputs: tex } as never).latex(), /\\tau/);
 });
 
-test("defining a new model where code generation is disabled gives a one-line error", () => {
+test("a new model is interpreted where code generation is disabled", () => {
+  cpSync(resolve("node_modules/mathjs/lib/browser/math.js"), join(folder, INCLUDED_MATHJS));
   const text = `import { defineModel } from "./lib/formula/model.js";
     const one = { tex: "x", dimension: "one", meaning: "x" };
     const given = { id: "own", title: "", cites: [], assumes: [], inputs: { x: one }, outputs: { y: one } };
-    try { defineModel({ ...given, equations: ["y = 2 * x"] }); } catch (error) { console.log(String(error)); }`;
-  assert.match(run(text), /^UsageError: own: cannot compile a new model, .* from strings\n$/);
+    console.log(defineModel({ ...given, equations: ["y = 2 * x"] })({ x: 21 }).y);`;
+  assert.equal(run(text), "42\n");
 });
 
 test("a derivative is made on demand, and is evaluated by differences where code generation is disabled", () => {
