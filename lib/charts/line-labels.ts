@@ -117,7 +117,7 @@ export function withLineLabels(
         ...(meetingEnds(scene, APART) > 0 ? [] : atEnd(AROUND)(scene, label)),
         ...spotsBeside(scene, label),
       ]);
-    // Labels can tell two lines apart at a common end, but not three.
+    // If three or more lines end in one point, end labels are ambiguous, so the legend stays.
     const found = (meet(1, APART) ? along() : undefined) ?? (meet(2, MERGED) ? undefined : atEnds());
     if (found !== undefined) return found;
   }
