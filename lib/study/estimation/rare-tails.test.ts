@@ -19,7 +19,7 @@ import { raft, station } from "../../protocols/builders.ts";
 import { closeWorkers } from "../../runs/threads.ts";
 import type { RunOptions } from "../planning/options.ts";
 import { study } from "../study.ts";
-import { operationsToSee } from "./rare-tails.ts";
+import { operationsToSee, runsForRecovery } from "./rare-tails.ts";
 
 after(closeWorkers);
 
@@ -131,4 +131,8 @@ test("short runs suffice when WAN latency dwarfs rare slow writes", async () => 
   });
   const row = await few(system, workload.poisson(10), { operations: 5000, minOperations: 500 });
   assert.deepEqual([row.precisionReached, row.operations], [true, 500]);
+});
+
+test("a recovery time asks for 100 runs, or for as many as fit into ten million events", () => {
+  assert.deepEqual([0, 2000, 1e5, 1e6, 3e7].map(runsForRecovery), [100, 100, 100, 10, 0]);
 });

@@ -268,3 +268,13 @@ export function operationsForTails(
     ),
   );
 }
+
+/** The runs that a recovery time should get, and the events that they may take together. */
+const [RECOVERY_RUNS, RECOVERY_EVENTS] = [100, 1e7];
+
+/**
+ * Returns the number of runs needed to see the slow recoveries, such as those with a split vote. Their distribution is
+ * unknown, and a run gives only one value. If five runs could suffice, only 80% of some 95% intervals would cover.
+ */
+export const runsForRecovery = (eventsPerRun: number): number =>
+  Math.min(RECOVERY_RUNS, Math.floor(RECOVERY_EVENTS / eventsPerRun));

@@ -24,7 +24,7 @@ import {
 } from "../estimation/brief-runs.ts";
 import { ControlVariates, PILOT_RUNS, supportsControlVariates } from "../estimation/control-variates.ts";
 import { intervalOf } from "../estimation/estimates.ts";
-import { operationsForTails } from "../estimation/rare-tails.ts";
+import { operationsForTails, runsForRecovery } from "../estimation/rare-tails.ts";
 import {
   coversRow,
   hasOpenLengths,
@@ -35,7 +35,7 @@ import {
   widestOf,
 } from "../estimation/short-runs.ts";
 import type { Pilot, Replication, ReplicationTask } from "../estimation/task.ts";
-import type { MeasureReference } from "../metrics/metrics.ts";
+import { type MeasureReference, momentsAmong } from "../metrics/metrics.ts";
 import { LOCKED_DISKS, settingsAt } from "../planning/batches.ts";
 import { costFactorOf, cyclesOf } from "../planning/cycles.ts";
 import type { IdleMachines } from "../planning/idle-machines.ts";
@@ -299,11 +299,17 @@ async function runBriefly(plan: PointPlan, context: RunContext): Promise<PointOu
 }
 
 /** Returns the number of runs expected to include enough of the rare events that affect the metrics. */
-const replicationsForTails = (
+function replicationsForTails(
   plan: PointPlan,
-  { measures, settings: { precision, level } }: RunContext,
+  { measures, settings: { precision, level, maxReplications } }: RunContext,
   replications: readonly Replication[],
-): number => Math.ceil(operationsForTails(plan, replications, measures, precision, level) / plan.operations);
+): number {
+  const isRecovery = momentsAmong(measures).some((moment) => plan.moments.includes(moment));
+  return Math.max(
+    isRecovery ? Math.min(runsForRecovery(replications[0].events), maxReplications) : 0,
+    Math.ceil(operationsForTails(plan, replications, measures, precision, level) / plan.operations),
+  );
+}
 
 /** Returns the number of times that a point's runs may be lengthened. */
 function maxLengthenings({ system, operations }: PointPlan): number {

@@ -56,6 +56,50 @@ thorough(
   },
 );
 
+/** With nine nodes, most elections take nearly the same time, and a few split votes take much longer. */
+const nineNodes = raft({
+  network: networks.lan({ nodes: 9, rtt: 0.01 }),
+  faults: [fault.crash({ node: "leader", at: 1 })],
+});
+const election = async (options: { seed: number; precision?: number; maxRuns?: number; runs?: number }) =>
+  (
+    await study({ system: nineNodes }).run({
+      ...quiet,
+      measure: "leaderElectedAfterCrash",
+      workers: 1,
+      ...options,
+    })
+  ).rows[0];
+
+test("a recovery time gets 100 runs even if the first ones agree, unless the user allows fewer", async () => {
+  const rows = [
+    await election({ seed: 1, precision: 0.3 }),
+    await election({ seed: 1, precision: 0.3, maxRuns: 8 }),
+  ];
+  assert.deepEqual(
+    rows.map(({ replications, precisionReached }) => [replications, precisionReached]),
+    [
+      [100, true],
+      [8, true],
+    ],
+  );
+});
+
+thorough(
+  "at least 90% of the intervals of a skewed recovery time contain the mean of 5,000 runs",
+  async () => {
+    const meanOf = async (options: Parameters<typeof election>[0]) =>
+      (await election(options)).measures.leaderElectedAfterCrash ?? assert.fail("no election");
+    const { mean } = await meanOf({ seed: 0, runs: 5000 });
+    let covered = 0;
+    for (let seed = 1; seed <= 200; seed++) {
+      const { low, high } = await meanOf({ seed });
+      if (low <= mean && mean <= high) covered++;
+    }
+    assert.ok(covered >= 180, `${covered} of 200`);
+  },
+);
+
 test("elections() reports exactly the same times as the recovery metrics, with and without clients", () => {
   const system = raft({ network });
   for (const load of [undefined, workload.closed(3, { clients: "LAN", think: 0.01, retry: 0.02 })]) {
