@@ -6,6 +6,7 @@ import { after, test } from "node:test";
 import { isAsBuilt } from "./drawing.ts";
 import { seriesFigure } from "./figures/series.ts";
 import { gridFigure, nodesFigure } from "./figures.fixture.ts";
+import { isStaticLayout } from "./layout-changes.ts";
 import { clipLine } from "./svg/clip.ts";
 import { staticSvg } from "./svg/svg.ts";
 
@@ -31,6 +32,24 @@ test("a new range gets new ticks and hides the points outside it, without changi
   assert.ok(textsOf(svg).includes("12") && !textsOf(svg).includes("100"));
   assert.equal(heightsOf(staticSvg(chart.withLayout({ showlegend: true }))).length, 3);
   assert.deepEqual(gridFigure().withLayout({ xaxis: { range: [1, 2] } }).layout.xaxis2?.range, [1, 2]);
+});
+
+test("dtick spaces the ticks, in powers of ten on a log axis, and only a named step needs a browser", () => {
+  const ticksOf = (yaxis: object): unknown => chart.withLayout({ yaxis }).layout.yaxis?.tickvals;
+  assert.deepEqual(ticksOf({ range: [0, 0.35], dtick: 0.1 }), [0, 0.1, 0.2, 0.3]);
+  assert.deepEqual(ticksOf({ range: [0, 100], dtick: 40, tick0: 50 }), [10, 50, 90]);
+  assert.deepEqual(ticksOf({ type: "log", range: [-0.5, 4], dtick: 2 }), [1, 100, 10_000]);
+  assert.ok(textsOf(staticSvg(chart.withLayout({ yaxis: { dtick: 35 } }))).includes("70"));
+  assert.equal(chart.withLayout({ yaxis: { dtick: "D1" } }).layout.yaxis?.tickmode, "linear");
+  assert.deepEqual(
+    [35, "D1"].map((dtick) => isStaticLayout({ yaxis: { dtick } })),
+    [true, false],
+  );
+  for (const dtick of [0, -1, 0.001])
+    assert.throws(
+      () => ticksOf({ dtick }),
+      /layout\.yaxis\.dtick must be a positive number that gives <= 100 ticks/,
+    );
 });
 
 test("switching an axis to log fits its range to the data, and switching back restores a linear one", () => {

@@ -93,9 +93,33 @@ function withAxis(where: string, figure: Figure, key: string, change: Partial<La
   const hasNames = old.ticktext?.some((label) => /[a-z]{2}/i.test(label)) === true;
   const isRescaled = !hasNames && (change.range !== undefined || (change.type ?? old.type) !== old.type);
   const adjusted = isRescaled ? rescaled(where, figure, key, change) : figure;
-  if (change.tickvals === undefined) return adjusted;
-  const ticktext = change.tickvals.map((at, _, all) => tickText(Number(at), all.map(Number)));
-  return { ...adjusted, layout: mergeLayout(adjusted.layout, { [key]: { tickmode: "array", ticktext } }) };
+  const axis = { ...((adjusted.layout as Fields)[key] as Partial<LayoutAxis>), ...change };
+  const tickvals =
+    change.tickvals ?? (typeof change.dtick === "number" ? steppedTicks(where, axis) : undefined);
+  // Only Plotly knows steps such as "D1", and it uses them only in this mode.
+  if (tickvals === undefined)
+    return change.dtick === undefined
+      ? adjusted
+      : { ...adjusted, layout: mergeLayout(adjusted.layout, { [key]: { tickmode: "linear" } }) };
+  const ticktext = tickvals.map((at, _, all) => tickText(Number(at), all.map(Number)));
+  const ticks = { tickmode: "array", tickvals, ticktext };
+  return { ...adjusted, layout: mergeLayout(adjusted.layout, { [key]: ticks }) };
+}
+
+const MAX_TICKS = 100;
+
+/** Returns the ticks that `dtick` and `tick0` describe. On a log axis, both are powers of ten, as the range is. */
+function steppedTicks(where: string, { dtick, tick0 = 0, range = [], type }: Partial<LayoutAxis>): number[] {
+  const [step, origin] = [Number(dtick), Number(tick0)];
+  const [low, high] = extent(range.map((end) => (Number(end) - origin) / step));
+  const first = Math.ceil(low - 1e-9);
+  const length = Math.floor(high + 1e-9) - first + 1;
+  if (!(step > 0 && length <= MAX_TICKS))
+    throw new DomainError(
+      `${where}.dtick must be a positive number that gives <= ${MAX_TICKS} ticks, got ${show(dtick)}`,
+    );
+  const positions = Array.from({ length }, (_, i) => Number((origin + (first + i) * step).toPrecision(12)));
+  return type === "log" ? positions.map((power) => 10 ** power) : positions;
 }
 
 /** The attributes of an axis that follow from its type and range. */

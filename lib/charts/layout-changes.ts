@@ -51,7 +51,7 @@ const STATIC_PATH = new RegExp(
   `^(?:${[
     "colorway|showlegend|font\\.size|margin\\.[lrtb]|(?:paper|plot)_bgcolor|title\\.font\\.(?:size|color)",
     "legend\\.(?:[xy]|[xy]anchor|orientation|bgcolor|font\\.size)",
-    "[xy]axis\\d*\\.(?:range|type|title(?:\\.text|\\.font\\.size)?|tickfont\\.size|tickvals|ticktext|showgrid|showticklabels)",
+    "[xy]axis\\d*\\.(?:range|type|title(?:\\.text|\\.font\\.size)?|tickfont\\.size|tickvals|ticktext|dtick|tick0|showgrid|showticklabels)",
   ].join("|")})$`,
 );
 
@@ -60,6 +60,7 @@ export function isStaticLayout(changes: object, prefix = ""): boolean {
   return Object.entries(changes).every(([key, value]) => {
     if (isFields(value)) return isStaticLayout(value, `${prefix}${key}.`);
     const isReversed = key === "range" && Array.isArray(value) && value[0] > value[1];
-    return value === undefined || (STATIC_PATH.test(prefix + key) && !isReversed);
+    const isNamedStep = key === "dtick" && typeof value === "string";
+    return value === undefined || (STATIC_PATH.test(prefix + key) && !isReversed && !isNamedStep);
   });
 }
