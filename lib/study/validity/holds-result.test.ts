@@ -112,7 +112,7 @@ test("the claim is limited to the tested values if a count was skipped", () => {
 });
 
 test("the table distinguishes an unstable model from one that does not apply", () => {
-  const { cells } = resultOf([
+  const table = resultOf([
     lineThrough(
       checked(100, "outside", 0.5, {
         bottleneck: { resource: "CPU", utilization: interval(0.3, 0.1), demand: null },
@@ -121,7 +121,10 @@ test("the table distinguishes an unstable model from one that does not apply", (
       checked(300, "inapplicable", null, { predicted: null, state: null }),
     ),
   ]).table();
-  assert.match(cells[0].join(), /^100,30%,10,15(\.00)? ± 0.25,\+50(\.0+)?%,outside,5$/);
+  const { cells } = table;
+  assert.match(cells[0].join(), /^100,30%,10,15(\.00)? ± 0.25,\+50(\.0+)?%,differs,5$/);
+  assert.match(table.markdown(), /\| differs \|/);
+  assert.match(table.csv(), /,outside,5\r?$/m);
   assert.deepEqual(cells.slice(1).map(String), [
     "200,,unstable,unstable,,overloaded,5",
     "300,,,,,inapplicable,5",

@@ -51,6 +51,7 @@ interface Found {
   readonly seed: number;
 }
 
+/** The words of `compareWith`, which tables and charts show. CSV and JSON have the verdicts themselves. */
 const CELL_VERDICTS = { inside: "agrees", outside: "differs", undecided: "undecided" } as const;
 
 /** Where a model agrees with the simulation. `String(result)` gives a text summary. */
@@ -170,15 +171,16 @@ export class ValidityResult extends SearchResult implements Result<ValidityRow> 
       this.metric.dimension,
       rows.flatMap(({ predicted, simulated }) => simulated?.mean ?? predicted ?? []),
     );
-    const cells = rows.map(({ point, predicted, simulated, state, error, verdict, bottleneck, runs }) => [
-      ...axes.map(({ name }, i) => digits((point[name] as number) / units[i].factor)),
-      bottleneck?.utilization ? percent(bottleneck.utilization.mean) : "",
-      predicted !== null ? digits(predicted / unit.factor) : verdict === "inapplicable" ? "" : "unstable",
-      simulated === null ? (state ?? "") : intervalText(simulated, unit),
-      error === null ? "" : signedPercent(error),
-      verdict,
-      String(runs),
-    ]);
+    const cellsWith = (words: Partial<Record<Agreement, string>>): string[][] =>
+      rows.map(({ point, predicted, simulated, state, error, verdict, bottleneck, runs }) => [
+        ...axes.map(({ name }, i) => digits((point[name] as number) / units[i].factor)),
+        bottleneck?.utilization ? percent(bottleneck.utilization.mean) : "",
+        predicted !== null ? digits(predicted / unit.factor) : verdict === "inapplicable" ? "" : "unstable",
+        simulated === null ? (state ?? "") : intervalText(simulated, unit),
+        error === null ? "" : signedPercent(error),
+        words[verdict] ?? verdict,
+        String(runs),
+      ]);
     const columns = [
       ...axes.map(({ name }, i) => ({ heading: headed(name, units[i]) })),
       { heading: "utilization" },
@@ -189,7 +191,16 @@ export class ValidityResult extends SearchResult implements Result<ValidityRow> 
       { heading: "runs" },
     ];
     const work = `${this.operations.toLocaleString("en-US")} operations simulated. Intervals have ${percent(this.level)} confidence.`;
-    return new TextTable(columns, cells, rows, [work, ...notesOf(this)]);
+    const table: TextTable = new TextTable(
+      columns,
+      cellsWith(CELL_VERDICTS),
+      rows,
+      [work, ...notesOf(this)],
+      {
+        forPrint: (names) => (names === "ids" ? new TextTable(columns, cellsWith({}), rows) : table),
+      },
+    );
+    return table;
   }
 
   /**
