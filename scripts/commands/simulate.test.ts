@@ -1,4 +1,4 @@
-/** Tests how `simulate` reports precision, rare events, and control variates. */
+/** Tests how `simulate` reports precision, rare events, and control variates, and the size of `explain`'s output. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -201,4 +201,12 @@ test("users that move in lockstep get a warning, unless they pause at random or 
   assert.match(await printed(`${line} batchMax=100`), /Warning: the users move in lockstep/);
   assert.doesNotMatch(await printed(`${line} batchMax=100 think=exponential(mean=20us)`), /lockstep/);
   assert.doesNotMatch(await printed("raft users=2 runs=5 operations=100"), /lockstep/);
+});
+
+test("explain abridges a store with many keys in each step", async () => {
+  const said = recordingTerminal();
+  const words = "explain raft keys=100000 operations=300 warmUp=100 runs=5 seed=1 --workers 1 --quiet";
+  assert.equal(await runCli(words.split(" "), said), 0, said.written.err);
+  assert.match(said.written.out, /values \(\d+ more\)/);
+  assert.ok(said.written.out.split("\n").every((line) => line.length < 1000));
 });
