@@ -61,6 +61,7 @@ export function windowWait(rate: number, bytes: number, rtt: number, window: num
     const [service, load] = [rtt / fitting, (rate * rtt) / fitting];
     return (Math.ceil(1 / fitting) - 1) * rtt + (service * load) / (2 * (1 - load));
   }
+  if (rate === 0) return 0;
   let [mean, logIdle] = [0, 0];
   for (let k = 1; k <= MAX_TERMS; k++) {
     const arriving = k * rate * rtt;
