@@ -71,6 +71,11 @@ test("a page evaluates formulas without generating code, and has published table
   assert.match(await outputOf(await bundle(lines.join("\n"))), /18 1\b.*<img alt="raft/s);
 });
 
+test("a page has every built-in table of round trips", async () => {
+  const source = 'import { scenario } from "protolab";\nscenario("raft", { rttMatrix: "epaxos-ec2-2013" });';
+  assert.ok((await bundle(source)).files.includes("epaxos-ec2-2013"));
+});
+
 test("an import that cannot run in a browser is named", async () => {
   await assert.rejects(bundle('import { spawn } from "node:child_process";\nspawn'), {
     message: "a cell imports spawn from node:child_process",

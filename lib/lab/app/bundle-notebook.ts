@@ -1,7 +1,7 @@
 /** Bundles a notebook's cells, and the modules of Protolab that they use, into one web worker script. */
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { builtinModules } from "node:module";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import type { BuildFailure } from "esbuild";
 import { packageFile } from "../../files/package-file.ts";
 import type { AnyDefinition } from "../../formula/model-program.ts";
@@ -31,7 +31,6 @@ const MAX_FILE_BYTES = 2e6;
 
 /** The price tables. Cells use them indirectly, by naming a machine type. */
 const PRICES = ["data/prices/machines.csv", "data/prices/traffic.csv"];
-const RTT_TABLES = ["azure-regions-2026", "ibm-cloud-regions-2026", "ibm-cloud-zones-2026"];
 const USES_PRICES = /"(?:aws|azure|gcp)\/|\b(?:prices|rentedMachines?)\b/;
 
 /**
@@ -41,7 +40,12 @@ function readDataFiles(code: string, folder: string): Record<string, string> {
   const files: Record<string, string> = {};
   const named = [...code.matchAll(DATA_FILE)].map(([, name]) => name);
   // Scenarios and testbeds name the shipped round-trip tables without a path.
-  if (/\b(?:rttMatrix|testbed)\b/.test(code)) named.push(...RTT_TABLES);
+  if (/\b(?:rttMatrix|testbed)\b/.test(code))
+    named.push(
+      ...readdirSync(projectFile("data/rtt"))
+        .sort()
+        .map((file) => basename(file, ".csv")),
+    );
   for (const [, start] of code.matchAll(PUBLISHED))
     named.push(
       ...publishedNames().flatMap((name) => (name.startsWith(start) ? `data/published/${name}.csv` : [])),

@@ -191,7 +191,7 @@ function indexPage(pages: Pages, reports: readonly Report[]): string {
     `${navigationBar("", true)}
 <main class="gallery">
 <h1>How fast is this distributed system, and how well does a model predict it?</h1>
-<p>Each question opens its chart with sliders. Dashed curves are a model's predictions. Everything else is simulated in your browser.</p>
+<p>Each question opens its chart with sliders. Solid curves are a model's predictions. The points are simulated in your browser.</p>
 ${own.length === 0 ? "" : `<h2>Protocols of this project</h2>\n<ul>\n${own.join("\n")}\n</ul>\n<h2>Stories</h2>`}
 <ul class="stories">
 ${(JSON.parse(pages["stories.json"]) as StoryCard[]).map(card).join("\n")}
