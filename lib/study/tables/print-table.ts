@@ -206,6 +206,21 @@ export function printTable(
   options: PrintOptions,
   names: "titles" | "ids",
 ): TextTable {
+  const { columns, cells, footnote } = contentsOf(result, lines, defaults, options, names);
+  const table: TextTable = new TextTable(columns, cells, recordsOf(lines), tableNotes(result), {
+    footnote,
+    forPrint: (wanted) => (wanted === names ? table : printTable(result, lines, defaults, options, wanted)),
+  });
+  return table;
+}
+
+function contentsOf(
+  result: ResultData,
+  lines: readonly Line[],
+  defaults: readonly MeasureReference[],
+  options: PrintOptions,
+  names: "titles" | "ids",
+): { readonly columns: TableColumn[]; readonly cells: string[][]; readonly footnote: string } {
   const { headings = {}, intervals = true } = options;
   const choice = readChoice(result, options.columns);
   if (choice.metrics.length > 0 && "measures" in options)
@@ -255,17 +270,7 @@ export function printTable(
     );
   const constants = others.filter((parameter) => !keys.includes(parameter));
   const footnote = printNote(context, { blocks, metrics, parameters, constants, cells: cells.flat() });
-  const table: TextTable = new TextTable(
-    columns.map(({ cells: _, ...column }) => column),
-    cells,
-    recordsOf(lines),
-    tableNotes(result),
-    {
-      footnote,
-      forPrint: (wanted) => (wanted === names ? table : printTable(result, lines, defaults, options, wanted)),
-    },
-  );
-  return table;
+  return { columns: columns.map(({ cells: _, ...column }) => column), cells, footnote };
 }
 
 /** Returns the column of the rates that result from the setting `load`, if the table on the screen has one. */
