@@ -21,15 +21,20 @@ const found = findBrowser();
 const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 const CURVE = ".answer .figure svg";
 
-/** Writes a notebook with a cell that cannot run in a browser. */
-function needsNode(folder: string): string {
-  const file = join(folder, "threads.ipynb");
-  const source = 'import { cpus } from "node:os";\ncpus().length';
+/** Writes a notebook of code cells. A cell that starts with `let` has the parameters. */
+function notebookOf(file: string, ...sources: string[]): string {
   writeNotebook(file, {
     nbformat: 4,
     nbformat_minor: 5,
     metadata: { kernelspec: { name: "protolab", display_name: "Protolab", language: "typescript" } },
-    cells: [{ cell_type: "code", id: "a", source, metadata: {}, execution_count: null, outputs: [] }],
+    cells: sources.map((source, i) => ({
+      cell_type: "code",
+      id: `c${i}`,
+      source,
+      metadata: source.startsWith("let ") ? { tags: ["parameters"] } : {},
+      execution_count: null,
+      outputs: [],
+    })),
   });
   return file;
 }
@@ -45,7 +50,11 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
   before(async () => {
     await writeSite(folder, {
       pages: await (await pagesWith(["scripts/e2e/lab-protocol.fixture.ts"], ".")).build(),
-      notebooks: ["scripts/e2e/published/start-here.ipynb", needsNode(folder)],
+      notebooks: [
+        "scripts/e2e/published/start-here.ipynb",
+        notebookOf(join(folder, "threads.ipynb"), 'import { cpus } from "node:os";\ncpus().length'),
+        notebookOf(join(folder, "days.ipynb"), "let day = 24 * 3600;\nlet days = 2;", "days * day"),
+      ],
     });
     server = createServer((request, response) => {
       const path = new URL(request.url ?? "/", "http://host").pathname;
@@ -274,6 +283,13 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
     const again = await open(link);
     assert.equal(await again.inputValue("#rate"), "3000");
     await again.close();
+  });
+
+  test("a parameter whose default is an expression keeps it when another one changes", async () => {
+    const page = await open(`${host}notebooks/days.html#days=3`);
+    await page.waitForSelector('.verdict:text-matches("up to date|Stopped")');
+    assert.match((await page.textContent('[data-cell="c1"]')) ?? "", /259200/);
+    await page.close();
   });
 
   test("a notebook that requires Node shows its saved results and the command to run it", async () => {

@@ -80,6 +80,9 @@ test("an import that cannot run in a browser is named", async () => {
   await assert.rejects(bundle('import { spawn } from "node:child_process";\nspawn'), {
     message: "a cell imports spawn from node:child_process",
   });
+  await assert.rejects(bundle('import { importTraces } from "protolab";\nimportTraces'), {
+    message: "a cell imports importTraces",
+  });
   await assert.rejects(bundle('import { x } from "./none.ts";\nx'), {
     message: "a cell imports ./none.ts, which is missing or does not compile",
   });

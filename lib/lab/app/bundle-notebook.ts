@@ -107,6 +107,8 @@ export async function bundleNotebook(
   const { functions, imports } = pageCells(given);
   for (const [module, names] of imports) {
     if (module === "mathjs") throw new Error("a cell imports mathjs");
+    // Traces are streamed from files, which are too large to embed.
+    if (module === "protolab" && names?.has("importTraces")) throw new Error("a cell imports importTraces");
     const own = module.replace(/^node:/, "");
     const missing = [...(names ?? [])].find((name) => !hasStub(own, name));
     if (builtinModules.includes(own) && (missing !== undefined || !["fs", "path"].includes(own)))

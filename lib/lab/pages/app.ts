@@ -39,6 +39,13 @@ const codeOf = (): string => cells.find(({ isParameters }) => isParameters)?.sou
 const sectionOf = (id: string): HTMLElement | null =>
   document.querySelector(`[data-cell="${CSS.escape(id)}"]`);
 
+/** Returns the code of each parameter that differs from its default. */
+function changedValues(): Record<string, string> {
+  const defaults = new Map(declaredIn(original).map(({ name, value }) => [name, value]));
+  const changed = declaredIn(codeOf()).filter(({ name, value }) => defaults.get(name) !== value);
+  return Object.fromEntries(changed.map(({ name, value }) => [name, value]));
+}
+
 function complain(text: string): void {
   notice.replaceChildren(element("span", {}, text));
   notice.hidden = text === "";
@@ -58,7 +65,7 @@ const listener: RunnerListener = {
   },
   lost: complain,
 };
-const runner = isPublished ? workerRunner(codeOf, listener) : kernelRunner(path, listener);
+const runner = isPublished ? workerRunner(changedValues, listener) : kernelRunner(path, listener);
 
 /** Marks the results that are out of date. */
 function markOutOfDate(): void {
@@ -128,12 +135,12 @@ const recompute = new DebouncedTask(() => compute().catch((error) => complain(re
 
 /** Warns that the prose describes the original parameter values, and stores the changed values in the URL. */
 function showChangedValues(): void {
-  const now = new Map(declaredIn(codeOf()).map(({ name, value }) => [name, value]));
-  const changed = declaredIn(original).filter(({ name, value }) => now.get(name) !== value);
+  const now = changedValues();
+  const changed = declaredIn(original).filter(({ name }) => Object.hasOwn(now, name));
   const values = changed.map(({ name, value }) => `${name} = ${value}`).join(", ");
   writtenFor.textContent = `The text describes the results for ${values}. Tables, charts, and findings use the current values.`;
   writtenFor.hidden = changed.length === 0;
-  const state = changed.map(({ name }) => `${name}=${encodeURIComponent(now.get(name) ?? "")}`).join("&");
+  const state = changed.map(({ name }) => `${name}=${encodeURIComponent(now[name])}`).join("&");
   history.replaceState(null, "", `${location.pathname}${location.search}${state === "" ? "" : `#${state}`}`);
 }
 

@@ -1,5 +1,4 @@
 /** The two backends that run the cells of a notebook app: a web worker, and the workbench's kernel. */
-import { declaredIn } from "../cell-parameters.ts";
 import type { CellReply, CellRequest, NotebookEvent, RanCode, WrittenCode } from "../messages.ts";
 import { Connection } from "./connection.ts";
 import { newWorker } from "./hosting.ts";
@@ -25,9 +24,9 @@ const STOP_TIMEOUT_MS = 700;
 /**
  * Returns a runner that executes the compiled cells in a web worker.
  *
- * @param parameters returns the source of the parameters cell, with the current values
+ * @param changed returns the code of each changed parameter. The others keep their defaults, which may be expressions.
  */
-export function workerRunner(parameters: () => string, listener: RunnerListener): CellRunner {
+export function workerRunner(changed: () => Record<string, string>, listener: RunnerListener): CellRunner {
   let worker: Worker | undefined;
   let isStopped = false;
   let end: (ok: boolean | null) => void = () => {};
@@ -51,8 +50,7 @@ export function workerRunner(parameters: () => string, listener: RunnerListener)
   return {
     run: async ({ id, source }) => {
       isStopped = false;
-      const declared = declaredIn(parameters());
-      send({ run: id, given: Object.fromEntries(declared.map(({ name, value }) => [name, value])) });
+      send({ run: id, given: changed() });
       const ok = await new Promise<boolean | null>((resolve) => {
         end = resolve;
       });
