@@ -16,6 +16,7 @@ import { defaultFigures, releasedFigures } from "../plots/result-figure-set.ts";
 import type { ResultData } from "../results/result-data.ts";
 import { MEASURED_FILE, measuredCsv } from "../tables/measured-columns.ts";
 import { studyTable } from "../tables/study-table.ts";
+import { TextTable } from "../tables/text-table.ts";
 import { columnsOf } from "./columns.ts";
 import { latexNumbers } from "./latex-numbers.ts";
 import { withReleasedModels } from "./released-models.ts";
@@ -118,7 +119,7 @@ async function writeAll(
   await into.write(PROVENANCE, () => jsonText(resultProvenance(result.facts, result.rows)));
   if (wants("tex") && result.rows.length > 0) {
     // Any print option skips the table for the screen, which takes much memory in a large sweep.
-    await into.write("table.tex", () => `${studyTable(result, { intervals: true }).latex()}\n`);
+    await into.write("table.tex", () => texParts(studyTable(result, { intervals: true })));
     await into.write("numbers.tex", () => latexNumbers(released));
     // Import lazily, because this module loads every model and would slow down the start of every study.
     const { bibtex, hasSources } = await import("./references.ts");
@@ -147,6 +148,11 @@ function namesIn({ rows }: ResultData): string[] {
     ...predictions.map(({ model }) => model),
   ]);
   return [...new Set(names)];
+}
+
+function* texParts(table: TextTable): Generator<string> {
+  yield* TextTable.latexParts(table);
+  yield "\n";
 }
 
 function resultParts(result: ResultData): Generator<string> {

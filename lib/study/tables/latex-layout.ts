@@ -171,32 +171,35 @@ function sideBySide(columns: readonly Column[], fits: (some: readonly Column[]) 
   return tables;
 }
 
-/** Returns one `tabular` environment for each page of the rows with the given indexes. */
-function tabulars(columns: readonly Column[], indexes: readonly number[]): string[] {
-  const pages: string[][] = [[]];
-  let used = 0;
-  for (const i of indexes) {
-    const cells = columns.map((column) => cellText(column, column.cells[i]));
-    const height = largest(cells.map((cell) => cell.split("\\\\").length));
-    if (used > 0 && used + height > PAGE_LINES) [pages[pages.length], used] = [[], 0];
-    pages[pages.length - 1].push(row(cells));
-    used += height;
-  }
+/** Yields one `tabular` environment for each page of the rows with the given indexes. */
+function* tabulars(columns: readonly Column[], indexes: readonly number[]): Generator<string> {
   const top = [
     `\\begin{tabular}{${columns.map(alignOf).join("")}}`,
     "\\toprule",
     ...header(columns),
     "\\midrule",
   ];
-  return pages.map((rows) => [...top, ...rows, "\\bottomrule", "\\end{tabular}"].join("\n"));
+  let [rows, used] = [[] as string[], 0];
+  const page = (): string => [...top, ...rows, "\\bottomrule", "\\end{tabular}"].join("\n");
+  for (const i of indexes) {
+    const cells = columns.map((column) => cellText(column, column.cells[i]));
+    const height = largest(cells.map((cell) => cell.split("\\\\").length));
+    if (used > 0 && used + height > PAGE_LINES) {
+      yield page();
+      [rows, used] = [[], 0];
+    }
+    rows.push(row(cells));
+    used += height;
+  }
+  yield page();
 }
 
 /**
- * Returns a table with booktabs rules. The notes become comments above it, and the footnote is printed below.
+ * Yields a table with booktabs rules, page by page. The notes become comments above it, and the footnote is printed below.
  *
  * @param width the available width in points
  */
-export function latexTable(
+export function* latexTable(
   table: {
     readonly columns: readonly TableColumn[];
     readonly cells: readonly (readonly string[])[];
@@ -204,7 +207,7 @@ export function latexTable(
   },
   footnote: string,
   width: number,
-): string {
+): Generator<string> {
   const columns = table.columns.map((column, i) =>
     measured(
       column,
@@ -221,14 +224,13 @@ export function latexTable(
     part.some((column) => !parts.every((other) => other.includes(column)) && column.cells[i] !== MISSING);
   const rowsOf = (part: readonly Column[]): number[] =>
     [...table.cells.keys()].filter((i) => hasValue(part, i) || !parts.some((other) => hasValue(other, i)));
-  return [
-    ...table.notes.flatMap((note) => note.split(/\r?\n|\r/)).map((line) => `% ${line}`),
-    parts.flatMap((part) => tabulars(part, rowsOf(part)).map(sized)).join("\n\\par\\medskip\n"),
-    ...(footnote === ""
-      ? []
-      : [
-          "\\par\\smallskip",
-          `\\noindent\\parbox{\\linewidth}{\\footnotesize\\raggedright ${latexText(footnote)}}\\par`,
-        ]),
-  ].join("\n");
+  for (const line of table.notes.flatMap((note) => note.split(/\r?\n|\r/))) yield `% ${line}\n`;
+  let gap = "";
+  for (const part of parts)
+    for (const page of tabulars(part, rowsOf(part))) {
+      yield gap + sized(page);
+      gap = "\n\\par\\medskip\n";
+    }
+  if (footnote !== "")
+    yield `\n\\par\\smallskip\n\\noindent\\parbox{\\linewidth}{\\footnotesize\\raggedright ${latexText(footnote)}}\\par`;
 }

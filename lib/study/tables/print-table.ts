@@ -206,8 +206,10 @@ export function printTable(
   options: PrintOptions,
   names: "titles" | "ids",
 ): TextTable {
+  // The notes come first, so that the memory which they need for a while is free again for the cells.
+  const notes = tableNotes(result);
   const { columns, cells, footnote } = contentsOf(result, lines, defaults, options, names);
-  const table: TextTable = new TextTable(columns, cells, recordsOf(lines), tableNotes(result), {
+  const table: TextTable = new TextTable(columns, cells, recordsOf(lines), notes, {
     footnote,
     forPrint: (wanted) => (wanted === names ? table : printTable(result, lines, defaults, options, wanted)),
   });

@@ -181,8 +181,12 @@ export class TextTable {
 
   /** Returns the table as LaTeX for `\input`, sized to fit the page. The document needs `\usepackage{booktabs}`. */
   latex(options: TableFileOptions = {}): string {
+    return [...TextTable.latexParts(this, options)].join("");
+  }
+
+  /** Yields the text of `latex` in parts, so that a large table can be written without holding all of it. */
+  static latexParts({ printed }: TextTable, options: TableFileOptions = {}): Generator<string> {
     const { points, note } = readFileOptions("table.latex", options);
-    const { printed } = this;
     return latexTable(printed, (note && printed.#layout.footnote) || "", points);
   }
 
