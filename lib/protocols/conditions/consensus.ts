@@ -145,7 +145,7 @@ const fastPaxosConditions: ConditionsOf<typeof fastPaxos> = {
 const epaxosConditions: ConditionsOf<typeof epaxos> = {
   ...BATCHES,
   ...COMMITS,
-  preset: [rejecting(peers)],
+  preset: [rejecting(anyOf(peers, disk))],
   answerWhen: [rejecting(writes), oneProposer("answerWhen")],
   patience: [peersOrFaults],
   thrifty: [rejecting(peers)],
@@ -163,6 +163,15 @@ const zabConditions: ConditionsOf<typeof zab> = {
 const menciusConditions: ConditionsOf<typeof mencius> = {
   ...BATCHES,
   ...COMMITS,
+  syncCommit: [
+    rejecting(anyOf(disk, peersOrFaults)),
+    {
+      shortfall: (setup) =>
+        anyOf(disk, faults).holds(setup)
+          ? null
+          : "without a disk (fsync), syncCommit only moves a reply before the commit's messages",
+    },
+  ],
   answerWhen: [rejecting(writes), oneProposer("answerWhen")],
   suspectAfter: [peersOrFaults],
   execution: [rejecting(peersOrFaults), oneProposer("execution")],
