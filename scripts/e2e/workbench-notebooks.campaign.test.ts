@@ -46,7 +46,10 @@ for (const folder of new Set(notebookFiles().map(dirname)))
         const page = await lab.open(lab.address);
         t.after(() => page.close());
         const name = encodeURIComponent(file.replace("notebooks/", ""));
-        await page.click(`a[href="/notebook?path=${name}"]`);
+        const link = `a[href="/notebook?path=${name}"]`;
+        const topic = page.locator(`details:has(${link})`);
+        if ((await topic.getAttribute("open")) === null) await topic.locator("summary").click();
+        await page.click(link);
         await page.waitForSelector(".cell .outputs :is(img, svg):visible");
         if (RUN.includes(file)) {
           await page.click("text=Run all");
