@@ -20,7 +20,8 @@ const [interval, oneWay] = [0.1, 0.001];
 
 /** Each detector's settings, and how long it trusts the primary after a heartbeat. */
 const DETECTORS = {
-  "fixed-timeout": { settings: { failoverTimeout: 0.5 }, patience: 0 },
+  // Writes restart this timeout too. The last one precedes the crash by 5 ms, and the last heartbeat by 50 ms.
+  "fixed-timeout": { settings: { failoverTimeout: 0.5 }, patience: 0.5 + interval / 2 - 1 / 200 },
   "nfd-e": { settings: { failoverTimeout: 0.2, margin: 0.4 }, patience: 0.5 },
   // φ = 1 corresponds to 1.2816 standard deviations above the mean.
   "phi-accrual": {
