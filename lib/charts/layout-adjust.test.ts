@@ -4,9 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { isAsBuilt } from "./drawing.ts";
+import type { Figure } from "./figure.ts";
 import { seriesFigure } from "./figures/series.ts";
 import { gridFigure, nodesFigure } from "./figures.fixture.ts";
-import { isStaticLayout } from "./layout-changes.ts";
+import { drawAdjusted } from "./layout-adjust.ts";
+import { isStaticLayout, mergeLayout } from "./layout-changes.ts";
 import { clipLine } from "./svg/clip.ts";
 import { staticSvg } from "./svg/svg.ts";
 
@@ -50,6 +52,13 @@ test("dtick spaces the ticks, in powers of ten on a log axis, and only a named s
       () => ticksOf({ dtick }),
       /layout\.yaxis\.dtick must be a positive number that gives <= 100 ticks/,
     );
+});
+
+test("dtick leaves the names on an axis alone", () => {
+  const xaxis = { tickmode: "array", tickvals: [0, 1], ticktext: ["Raft", "EPaxos"], range: [-0.5, 1.5] };
+  const draw = (): Figure => ({ ...chart, layout: mergeLayout(chart.layout, { xaxis }) });
+  const { layout } = drawAdjusted("plot", { title: "Names" }, { xaxis: { dtick: 1 } }, draw);
+  assert.deepEqual([layout.xaxis?.tickmode, layout.xaxis?.ticktext], ["array", xaxis.ticktext]);
 });
 
 test("switching an axis to log fits its range to the data, and switching back restores a linear one", () => {

@@ -93,6 +93,7 @@ function withAxis(where: string, figure: Figure, key: string, change: Partial<La
   const hasNames = old.ticktext?.some((label) => /[a-z]{2}/i.test(label)) === true;
   const isRescaled = !hasNames && (change.range !== undefined || (change.type ?? old.type) !== old.type);
   const adjusted = isRescaled ? rescaled(where, figure, key, change) : figure;
+  if (hasNames && change.tickvals === undefined) return adjusted;
   const axis = { ...((adjusted.layout as Fields)[key] as Partial<LayoutAxis>), ...change };
   const tickvals =
     change.tickvals ?? (typeof change.dtick === "number" ? steppedTicks(where, axis) : undefined);
