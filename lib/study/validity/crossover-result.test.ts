@@ -45,15 +45,15 @@ const crossed = (changes: Partial<Matched>, axis = RATE) =>
 test("the headline states how the simulation relates to each crossing", () => {
   assert.equal(
     crossed({}).headline,
-    "B beats A in capacity above rate = 300/s (confirmed by simulation: the winner changes between 200/s and 574/s).",
+    "B beats A in capacity above rate = 300/s (the simulation agrees: its winner changes between 200/s and 574/s).",
   );
   assert.match(
     crossed({ status: "contradicted", above: 0 }).headline,
-    /^The models predict that A beats B .* contradicts them: its winner changes between/,
+    /^The models predict that A beats B .* differs: its winner changes between/,
   );
   assert.match(
     crossed({ status: "undecided", simulated: null }).headline,
-    /too close to confirm it: it finds no such crossover/,
+    /is undecided: it finds no such crossover/,
   );
   assert.match(
     crossed({ status: "unpredicted", predicted: null }).headline,
@@ -73,9 +73,9 @@ test("without a crossing, the headline compares the predicted and the simulated 
       .headline;
   assert.equal(
     headline(0, 0),
-    "No crossover from rate = 100/s to 900/s: A beats B in capacity (confirmed at 2 of 3 simulated values).",
+    "No crossover from rate = 100/s to 900/s: A beats B in capacity (the simulation agrees at 2 of 3 simulated values).",
   );
-  assert.match(headline(0, 1), /contradicts the models: B beats A/);
+  assert.match(headline(0, 1), /differs from the models: B beats A/);
   assert.match(headline(1, null), /predict that B beats A .* no clear difference/);
   assert.match(headline(null, null), /neither the models nor the simulation/);
 });

@@ -163,8 +163,8 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
       return `In simulation, ${beats} above a crossover at ${axis.name} ${bracket}${this.hasModels ? ", which the models do not predict" : ""}.`;
     const isCount = axis.dimension === "one" && Number.isInteger(predicted);
     const claim = `${beats} ${isCount ? `from ${this.at(predicted)} on` : `above ${this.at(predicted)}`}`;
-    if (status === "confirmed") return `${claim} (confirmed by simulation: the winner changes ${bracket}).`;
-    const finding = status === "contradicted" ? "contradicts them" : "is too close to confirm it";
+    if (status === "confirmed") return `${claim} (the simulation agrees: its winner changes ${bracket}).`;
+    const finding = status === "contradicted" ? "differs" : "is undecided";
     const located = bracket === null ? "it finds no such crossover" : `its winner changes ${bracket}`;
     return `The models predict that ${claim}, but the simulation ${finding}: ${located}.`;
   }
@@ -184,8 +184,8 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
       return predicted === null
         ? `${range}: neither the models nor the simulation show a difference in ${this.metric.name}.`
         : `${range}: the models predict that ${beats(predicted)}, but the simulation shows no clear difference.`;
-    if (predicted === simulated) return `${range}: ${beats(simulated)} (confirmed at ${count}).`;
-    return `${range}, but the simulation contradicts the models: ${beats(simulated)} at ${count}.`;
+    if (predicted === simulated) return `${range}: ${beats(simulated)} (the simulation agrees at ${count}).`;
+    return `${range}, but the simulation differs from the models: ${beats(simulated)} at ${count}.`;
   }
 
   private detailTexts(): string[] {

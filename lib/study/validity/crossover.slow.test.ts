@@ -27,7 +27,10 @@ test("a crossover is solved from the models and confirmed on either side", async
   assert.deepEqual([others, more], [{ below: "fast", above: "steady", status: "confirmed" }, []]);
   assert.ok(Math.abs(Number(predicted) - FIRST) < 0.01, `${predicted}`);
   assert.ok(simulated !== null && simulated.low < FIRST && FIRST < simulated.high);
-  assert.match(result.headline, /^steady beats fast in client latency above rate = 262\/s \(confirmed by/);
+  assert.match(
+    result.headline,
+    /^steady beats fast in client latency above rate = 262\/s \(the simulation agrees/,
+  );
 });
 
 thorough("every crossing of the models is reported, even if the simulation cannot confirm it", async () => {
@@ -69,10 +72,7 @@ test("if the simulation contradicts the models, its own crossover is located", a
     );
     assert.ok(simulated.high - simulated.low < 300);
   }
-  assert.match(
-    early.headline,
-    /above rate = 80\.2\/s, but the simulation contradicts them: its winner changes/,
-  );
+  assert.match(early.headline, /above rate = 80\.2\/s, but the simulation differs: its winner changes/);
   assert.match(late.headline, /which the models do not predict\.$/);
 });
 
