@@ -23,6 +23,8 @@ export const FILE_FORMATS = {
   notebook: 1,
   /** The description of a deployment that was imported from traces. */
   deployment: 1,
+  /** `.protolab-files.json`. A list that has no version, or a higher one, counts as missing. */
+  writtenFiles: 1,
 } as const;
 
 /**

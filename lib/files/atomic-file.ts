@@ -4,6 +4,12 @@ import { dirname } from "node:path";
 
 let tempFileCount = 0;
 
+/** Returns an unused path in the directory of a file. */
+export function tempPathFor(path: string): string {
+  tempFileCount += 1;
+  return `${path}.${process.pid}-${tempFileCount}.tmp`;
+}
+
 /**
  * Sets a system error's `path` to the path that the caller requested. Otherwise, a disk-full error would name
  * no path, and other errors would name the temporary file.
@@ -21,8 +27,7 @@ export async function writeAtomic(
   path: string,
   content: string | Uint8Array | Iterable<string>,
 ): Promise<void> {
-  tempFileCount += 1;
-  const tempPath = `${path}.${process.pid}-${tempFileCount}.tmp`;
+  const tempPath = tempPathFor(path);
   try {
     await mkdir(dirname(path), { recursive: true });
     const file = await open(tempPath, "w");

@@ -2,15 +2,17 @@
  * Implements `protolab notebook FILE -p sets.csv`, which runs a notebook once per row of a table and collects
  * the results.
  */
+
 import { existsSync } from "node:fs";
 import { basename, extname, join } from "node:path";
 import { DataError, DomainError, UsageError } from "../core/errors.ts";
 import { readSettings, type Settings } from "../core/settings/setting-texts.ts";
 import { columns } from "../core/text-table.ts";
+import { saveFile } from "../files/output-folder.ts";
 import { readSheet } from "../input/tables/json-sheet.ts";
 import type { CellValue } from "../study/export/columns.ts";
 import { csvText } from "../study/export/table-files.ts";
-import { publishFile, readNotebook } from "./notebook-file.ts";
+import { readNotebook } from "./notebook-file.ts";
 import { injectParameters, type ParameterValue } from "./notebook-parameters.ts";
 
 /** The parameters of one run, and their line number in the table (0 if there is no table). */
@@ -109,7 +111,7 @@ export function batchTable(rows: readonly BatchRow[], folder: string | undefined
   ]);
   if (folder === undefined) return { lines };
   const file = join(folder, "results.csv");
-  publishFile(file, csvText(table));
+  saveFile(file, csvText(table));
   return { lines, file };
 }
 

@@ -11,11 +11,11 @@
  * `failedFile`).
  */
 
-import { rmSync } from "node:fs";
 import { dirname, parse, relative, resolve } from "node:path";
 import { refuseMisplaced } from "../core/errors.ts";
 import { FILE_FORMATS } from "../core/file-format.ts";
 import { checkNumber } from "../core/settings/parameters.ts";
+import { removeIfUnedited, saveFile } from "../files/output-folder.ts";
 import { type CellOutputs, OutputCollector, withoutProgress } from "./cell-outputs.ts";
 import { isChecked } from "./compiler/checked-notebooks.ts";
 import type { CellFailure } from "./kernel/cell-failure.ts";
@@ -26,6 +26,7 @@ import {
   type ErrorOutput,
   joined,
   type Notebook,
+  notebookText,
   readNotebook,
   writeNotebook,
 } from "./notebook-file.ts";
@@ -184,9 +185,9 @@ export async function runNotebook(path: string, options: RunOptions = {}): Promi
             },
           },
         };
-  if (output !== undefined) writeNotebook(output, copy);
-  if (options.output !== undefined && failed === undefined)
-    rmSync(failedFile(options.output), { force: true });
+  if (output !== undefined && resolve(output) === resolve(path)) writeNotebook(output, copy);
+  else if (output !== undefined) saveFile(output, notebookText(copy));
+  if (options.output !== undefined && failed === undefined) removeIfUnedited(failedFile(options.output));
   return {
     notebook: copy,
     ok: failed === undefined,

@@ -10,7 +10,7 @@ import { readGraph } from "../core/services/read-graph.ts";
 import { columns, significant } from "../core/text-table.ts";
 import { parseQuantity, type RateInput } from "../core/units.ts";
 import type { Warning } from "../core/warning.ts";
-import { writeAtomic } from "../files/atomic-file.ts";
+import { saveFile } from "../files/output-folder.ts";
 import { descriptionText } from "../input/traces/describe.ts";
 import { type DeploymentFacts, readFacts } from "../input/traces/facts.ts";
 import { readTraces, type TracedCall, type TracedDeployment } from "../input/traces/read-traces.ts";
@@ -114,7 +114,7 @@ export class TraceImport extends BaseResult implements Result<ImportedEndpoint> 
   async save(path: string): Promise<string> {
     if (typeof path !== "string" || !path.endsWith(".json"))
       throw new UsageError(`${WHERE}: the description's path must end in .json, got ${show(path)}`);
-    await writeAtomic(path, descriptionText({ format: FILE_FORMATS.deployment, ...this.#description }));
+    saveFile(path, descriptionText({ format: FILE_FORMATS.deployment, ...this.#description }));
     return path;
   }
 

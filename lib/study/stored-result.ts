@@ -104,7 +104,7 @@ export function readStoredResult(path: string): StudyResult {
     );
   const folder = dirname(path);
   checkColumns(join(folder, "columns.json"));
-  const { workers, started, ended, notes: onFiles } = provenanceOf(folder);
+  const { workers, started, ended, notes: onFiles, provenance } = provenanceOf(folder, stored.settings.seed);
   const measures = stored.settings.measures.map((text) => readMetric(path, text));
   // Files from earlier versions lack the diagnosis fields.
   const plain = stored.rows.map((row) => ({
@@ -130,6 +130,7 @@ export function readStoredResult(path: string): StudyResult {
     workers,
     started: new Date(started),
     ended: new Date(ended),
+    ...(provenance && { provenance }),
   };
   const { measurements = [] } = stored;
   if (!Array.isArray(measurements))
@@ -193,17 +194,22 @@ function checkColumns(path: string): void {
   readFormat(path, "columns", columns?.[0]?.["format"]);
 }
 
-function provenanceOf(folder: string): {
+/** Reads the provenance beside a result. One with another seed comes from a later export of another result. */
+function provenanceOf(
+  folder: string,
+  seed: number,
+): {
+  readonly provenance: object | undefined;
   readonly workers: number;
   readonly started: string;
   readonly ended: string;
   readonly notes: readonly string[];
 } {
-  const stored = readOptionalJson(join(folder, "provenance.json")) as
-    | Partial<Record<string, unknown>>
-    | undefined;
+  const found = readOptionalJson(join(folder, "provenance.json")) as Record<string, unknown> | undefined;
+  const stored = found?.["seed"] === seed ? found : undefined;
   const time = (value: unknown): string => (typeof value === "string" ? value : new Date(0).toISOString());
   return {
+    provenance: stored,
     workers: Number(stored?.["workers"] ?? 1),
     started: time(stored?.["started"]),
     ended: time(stored?.["ended"]),

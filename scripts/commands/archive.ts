@@ -6,11 +6,11 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, extname, join, relative, resolve, sep } from "node:path";
 import { type Zippable, zipSync } from "fflate";
 import { DataError, UsageError } from "../../lib/core/errors.ts";
-import { writeAtomic } from "../../lib/files/atomic-file.ts";
+import { BACKUPS, saveFile } from "../../lib/files/output-folder.ts";
 import { neededBy } from "../../lib/notebook/archive-files.ts";
 import { reasonOf } from "../../lib/runs/file-error.ts";
 import { quoted } from "../../lib/scenario/source.ts";
-import { PROVENANCE } from "../../lib/study/export/result-folder.ts";
+import { PROVENANCE } from "../../lib/study/export/earlier-files.ts";
 import { protolabVersion } from "../../lib/study/export/version.ts";
 import { checkOutputFile } from "./output-paths.ts";
 import { packProtolab } from "./package-tarball.ts";
@@ -19,13 +19,14 @@ import type { Terminal } from "./terminal.ts";
 /** Fixed timestamp for all zip entries, so that the same contents always produce the same archive. */
 const MTIME = new Date(1980, 0, 1);
 
-/** Lists all files in a result folder. */
+/** Lists the files in a result folder, without the copies of replaced ones. */
 function filesIn(folder: string): string[] {
   if (!existsSync(join(folder, PROVENANCE)))
     throw new DataError(
       `${folder}: must be a folder written by sweep or result.export, but it has no ${PROVENANCE}`,
     );
   return readdirSync(folder, { recursive: true, encoding: "utf8" })
+    .filter((name) => !name.startsWith(BACKUPS + sep))
     .map((name) => resolve(folder, name))
     .filter((path) => statSync(path).isFile())
     .sort((a, b) => (a < b ? -1 : 1));
@@ -140,7 +141,7 @@ export async function archive(
     [name]: [bytes, { level: 0 }],
     ...Object.fromEntries(all.map((path) => [inside(path), read(path)])),
   };
-  await writeAtomic(out, zipSync(contents, { mtime: MTIME }));
+  saveFile(out, zipSync(contents, { mtime: MTIME }));
   terminal.out(
     `${out}: contains ${all.length} of your files and Protolab itself; its README.md explains how to reproduce the study\n`,
   );

@@ -5,7 +5,7 @@ import { spaceTime } from "../../lib/charts/space-time/space-time.ts";
 import { UsageError } from "../../lib/core/errors.ts";
 import { readSettings } from "../../lib/core/settings/setting-texts.ts";
 import type { SpaceTime } from "../../lib/core/trace.ts";
-import { writeAtomic } from "../../lib/files/atomic-file.ts";
+import { saveFile } from "../../lib/files/output-folder.ts";
 import { type CampaignResult, reportWalk } from "../../lib/fuzzing/campaign.ts";
 import { type CampaignTask, runCampaigns } from "../../lib/fuzzing/run-campaigns.ts";
 import { readFileText } from "../../lib/input/file-text.ts";
@@ -108,7 +108,7 @@ export async function check(
     if (flags.json) terminal.out(`${JSON.stringify(rows, null, 2)}\n`);
     else if (terminal.signal.aborted)
       terminal.out(`stopped: ${finished.length} of ${tasks.length} checks are finished\n`);
-    await writeTable(terminal, finished, flags);
+    writeTable(terminal, finished, flags);
   });
   return verdict(terminal, tasks, results, flags, baseline) || Number(faultFree.flat().length > 0);
 }
@@ -130,14 +130,10 @@ function readTable(path: string | undefined): MutantRow[] | null {
 type Finished = readonly [task: CampaignTask, result: CampaignResult];
 
 /** Writes the mutants' detection counts to `--out`, if it was given. */
-async function writeTable(
-  terminal: Terminal,
-  finished: readonly Finished[],
-  flags: CheckFlags,
-): Promise<void> {
+function writeTable(terminal: Terminal, finished: readonly Finished[], flags: CheckFlags): void {
   const rows = finished.flatMap(([task, result]) => rowOf(task, result));
   if (flags.out === undefined || rows.length === 0) return;
-  await writeAtomic(flags.out, mutantTable(rows));
+  saveFile(flags.out, mutantTable(rows));
   if (!flags.json) terminal.out(`${fileLines([flags.out]).join("\n")}\n`);
 }
 
@@ -198,15 +194,15 @@ async function reproduceSchedule(
   const choice = readRequestChoice("check", flags.explain === true ? undefined : flags.explain);
   const report = scheduleOf(task, seed);
   const explanation = flags.explain || flags.diagram ? explainSchedule(task, seed, choice) : undefined;
-  if (explanation) await writeDiagram(flags, explanation.trace);
+  if (explanation) writeDiagram(flags, explanation.trace);
   return print(terminal, flags, { ...report, explanation }, () => [
     scheduleText(nameOf(task), report),
     ...(explanation ? ["", String(explanation)] : []),
   ]);
 }
 
-async function writeDiagram({ diagram: file }: CheckFlags, trace: SpaceTime): Promise<void> {
-  if (file !== undefined) await writeAtomic(file, spaceTime(trace)[file.endsWith(".svg") ? "svg" : "html"]());
+function writeDiagram({ diagram: file }: CheckFlags, trace: SpaceTime): void {
+  if (file !== undefined) saveFile(file, spaceTime(trace)[file.endsWith(".svg") ? "svg" : "html"]());
 }
 
 /** Replays one random walk and prints its trace hash and a minimized script that has the same failure. */
@@ -223,7 +219,7 @@ async function reproduceWalk(
   const { protocol, system } = systemUnderTest(task);
   const report = reportWalk(protocol, seed, system);
   const { trace, events = [], ...summary } = report;
-  await writeDiagram(flags, trace);
+  writeDiagram(flags, trace);
   if (flags.json) {
     terminal.out(`${JSON.stringify(flags.explain ? { ...summary, events } : summary, null, 2)}\n`);
     return 0;

@@ -1,4 +1,5 @@
 /** `protolab coverage`: measures how often confidence intervals contain a known true value. */
+
 import { UsageError } from "../../lib/core/errors.ts";
 import { readParameter } from "../../lib/core/settings/parameters.ts";
 import { columns, significant } from "../../lib/core/text-table.ts";
@@ -14,7 +15,7 @@ import {
   LOADS,
   measureCoverage,
 } from "../../lib/evidence/interval-coverage.ts";
-import { publishFile } from "../../lib/notebook/notebook-file.ts";
+import { saveFile } from "../../lib/files/output-folder.ts";
 import { openBackend } from "../../lib/runs/backends.ts";
 import { processors } from "../../lib/runs/builtin.ts";
 import { replications } from "../../lib/study/estimation/replication.ts";
@@ -63,7 +64,7 @@ export async function coverage(terminal: Terminal, flags: CoverageFlags): Promis
   if (measured === null) return 1;
   terminal.out(`${measured.lines.join("\n")}\n`);
   if (flags.out !== undefined) {
-    publishFile(flags.out, measured.csv);
+    saveFile(flags.out, measured.csv);
     terminal.out(`${fileLines([flags.out]).join("\n")}\n`);
   }
   return 0;

@@ -1,7 +1,7 @@
 /**
  * `protolab export FOLDER|result.json`: regenerates charts and tables from a stored result or stored figures.
  */
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import {
   type ExportJob,
@@ -11,9 +11,8 @@ import {
 } from "../../lib/charts/export/export.ts";
 import type { Figure } from "../../lib/charts/figure.ts";
 import { DataError, UsageError, unknownName } from "../../lib/core/errors.ts";
-import { publishFile } from "../../lib/notebook/notebook-file.ts";
 import { exportResult as writeResult } from "../../lib/study/export/result-export.ts";
-import { PROVENANCE } from "../../lib/study/export/result-folder.ts";
+import type { FolderChanges } from "../../lib/study/export/result-folder.ts";
 import { readJsonFile, readStoredResult } from "../../lib/study/stored-result.ts";
 import { fileLines } from "./file-list.ts";
 import { checkOutputFolder } from "./output-paths.ts";
@@ -25,10 +24,8 @@ type Format = (typeof FORMATS)[number];
 const TABLES = ["csv", "parquet", "tex"] as const;
 
 /** The files that a command wrote, and those it skipped because they need a browser. */
-export interface Written {
-  readonly files: readonly string[];
+export interface Written extends FolderChanges {
   readonly skipped: readonly string[];
-  readonly hint?: string;
 }
 
 type WriteOptions = Required<Pick<ExportOptions, "warn" | "signal" | "onFile">>;
@@ -47,16 +44,21 @@ export async function exportResult(
   const stored = storedResultAt(path);
   checkOutputFolder(flags.out);
   const write = stored === undefined ? drawFigures : writeStored;
+  const warn = (line: string): void => terminal.err(`${line}\n`);
   const written = await untilStopped(terminal.signal, (onFile) =>
-    write(stored ?? path, formats, flags.out, { warn: () => {}, signal: terminal.signal, onFile }),
+    write(stored ?? path, formats, flags.out, { warn, signal: terminal.signal, onFile }),
   );
-  if (flags.json)
-    terminal.out(`${JSON.stringify({ files: written.files, skipped: written.skipped }, null, 2)}\n`);
+  if (flags.json) terminal.out(`${JSON.stringify(filesJson(written), null, 2)}\n`);
   else terminal.out(`${fileLines(written.files).join("\n")}\n`);
   if (terminal.signal.aborted && !flags.json)
     terminal.out(`stopped: ${written.files.length} files were written\n`);
-  if (written.hint !== undefined) terminal.err(`${written.hint}\n`);
   return 0;
+}
+
+/** Returns the fields of a command's JSON that describe its files. */
+export function filesJson(written: Written | null): object {
+  const { files = [], skipped = [], removed, stale, backups } = written ?? {};
+  return { files, skipped, removed, stale, backups };
 }
 
 /** Calls `write`. If the call is interrupted, returns the files written so far. */
@@ -96,15 +98,7 @@ async function writeStored(
   out: string | undefined,
   options: WriteOptions,
 ): Promise<Written> {
-  const result = readStoredResult(path);
-  const beside = join(dirname(path), PROVENANCE);
-  const provenance = existsSync(beside) ? readFileSync(beside, "utf8") : undefined;
-  const onFile = (file: string): void => {
-    // Restore the original provenance, because exporting again does not change how the numbers were produced.
-    if (basename(file) === PROVENANCE && provenance !== undefined) publishFile(file, provenance);
-    options.onFile(file);
-  };
-  return writeResult(result, out ?? dirname(path), { ...options, onFile, formats });
+  return writeResult(readStoredResult(path), out ?? dirname(path), { ...options, formats });
 }
 
 async function drawFigures(

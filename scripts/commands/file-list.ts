@@ -2,6 +2,7 @@
 import { readdirSync, statSync } from "node:fs";
 import { dirname, extname, join, relative, sep } from "node:path";
 import { columns } from "../../lib/core/text-table.ts";
+import { WRITTEN_FILES } from "../../lib/files/written-files.ts";
 
 const KINDS: readonly (readonly [string, readonly string[]])[] = [
   ["report", [".html"]],
@@ -72,7 +73,7 @@ function countText(files: readonly string[]): string {
  */
 export function filesSince(folder: string, since: number): string[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
+    .filter((entry) => entry.isFile() && entry.name !== WRITTEN_FILES)
     .map((entry) => join(entry.parentPath, entry.name))
     .filter((file) => statSync(file).mtimeMs >= since)
     .sort((a, b) => (a < b ? -1 : 1));

@@ -25,6 +25,7 @@ const CAVEATS = `${WARNINGS}, assumptions: []`;
 const BOTTLENECK = `bottleneck: { resource, utilization: { ${INTERVAL} }, demand }`;
 const CONFIGURATIONS =
   "configurations?: [{ files: [], sections: [], read: [{ file, line, setting, value }], ignored: [{ file, line, name, reason }], notes: [], warnings: [] }]";
+const FILES = "files: [], skipped: [], removed?: [], stale?: [], backups?: []";
 const DIAGNOSIS = `${WARNINGS}, ${BOTTLENECK}, unfinished: { MEASURE }`;
 
 const SITES = `[{ site, mean: { predicted, simulated: { ${INTERVAL} }, error }, p50, p99 }]`;
@@ -69,7 +70,7 @@ const MEASUREMENTS =
 const STUDY =
   "{ format, study, title, complete, points, settings: { seed, precision, level, minReplications, maxReplications, operations, duration?, minOperations?, warmUp, " +
   "attribution, histories, quantiles: [], maxEvents, measures: [], commonRandomNumbers, controlVariate?, maxPoints }, units: { NAME }, " +
-  `compared: [{ model, title, tolerance: {…}, map: { MEASURE }, tolerances: { MEASURE } }], notes: [{ code, text, model? }], ${CAVEATS}, ${CONFIGURATIONS}, ${MEASUREMENTS}, rows: [${ROW}], files: [], skipped: [] }`;
+  `compared: [{ model, title, tolerance: {…}, map: { MEASURE }, tolerances: { MEASURE } }], notes: [{ code, text, model? }], ${CAVEATS}, ${CONFIGURATIONS}, ${MEASUREMENTS}, rows: [${ROW}], ${FILES} }`;
 
 const CORNER = `{ at: { PARAMETER }, value: { ${INTERVAL} }, reason }`;
 const RANGE_END = `{ at, value: { ${INTERVAL} }, change: { ${INTERVAL} }, reason }`;
@@ -190,7 +191,7 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
   sweep: [["", STUDY]],
   collect: [["", STUDY]],
   notebook: [["", "[{ notebook, ok, error, seconds, findings: [], files: [], results?: { RESULT } }]"]],
-  export: [["", "{ files: [], skipped: [] }"]],
+  export: [["", `{ ${FILES} }`]],
   explain: [["", "{ summary, events: [{ time, at, trigger, actions: [], state }] }"]],
   check: [
     [

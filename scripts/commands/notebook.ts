@@ -1,9 +1,10 @@
 /** `protolab notebook FILE.ipynb`: runs notebooks from top to bottom and writes HTML reports. */
-import { existsSync, readdirSync, rmSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { basename, extname, isAbsolute, join, relative, resolve } from "node:path";
 import { DomainError, UsageError } from "../../lib/core/errors.ts";
 import { checkNumber } from "../../lib/core/settings/parameters.ts";
 import { parseQuantity } from "../../lib/core/units.ts";
+import { removeIfUnedited, saveFile } from "../../lib/files/output-folder.ts";
 import { packagePath } from "../../lib/files/package-paths.ts";
 import { projectFile } from "../../lib/input/project-file.ts";
 import { HINT } from "../../lib/notebook/kernel/cell-failure.ts";
@@ -15,7 +16,7 @@ import {
   readParameters,
   runName,
 } from "../../lib/notebook/notebook-batch.ts";
-import { type Notebook, publishFile, readNotebook, writeNotebook } from "../../lib/notebook/notebook-file.ts";
+import { type Notebook, readNotebook, writeNotebook } from "../../lib/notebook/notebook-file.ts";
 import {
   declaredParameters,
   FOLDER_PARAMETER,
@@ -306,8 +307,8 @@ function writeReport(
     }),
   });
   const whole = join(folder, `${nameOf(file)}.html`);
-  publishFile(run.ok ? whole : failedFile(whole), page);
-  if (run.ok) rmSync(failedFile(whole), { force: true });
+  saveFile(run.ok ? whole : failedFile(whole), page);
+  if (run.ok) removeIfUnedited(failedFile(whole));
   // Allow 2 s of slack, because file system timestamps can be coarse.
   return filesSince(folder, startTime - 2000);
 }

@@ -2,12 +2,13 @@
  * `protolab policies [POLICY…]`: compares simulated load-balancing policies with their models and with each
  * other.
  */
+
 import { UsageError } from "../../lib/core/errors.ts";
 import { readParameter } from "../../lib/core/settings/parameters.ts";
 import { columns, paragraph, significant } from "../../lib/core/text-table.ts";
 import { policyGrid } from "../../lib/evidence/policies/policy-grid.ts";
 import type { Grid, GridRow, OrderRow } from "../../lib/evidence/policies/run-grid.ts";
-import { publishFile } from "../../lib/notebook/notebook-file.ts";
+import { saveFile } from "../../lib/files/output-folder.ts";
 import type { Interval } from "../../lib/statistics/interval.ts";
 import { fileLines } from "./file-list.ts";
 import { checkOutputFile } from "./output-paths.ts";
@@ -48,8 +49,7 @@ export async function policies(
     signal: terminal.signal,
     progress: (fraction, text) => progress.update(fraction, text),
   }).finally(() => progress.end());
-  if (flags.out !== undefined && grid.rows.length > 0)
-    publishFile(flags.out, `${csvLines(grid).join("\n")}\n`);
+  if (flags.out !== undefined && grid.rows.length > 0) saveFile(flags.out, `${csvLines(grid).join("\n")}\n`);
   if (flags.json) terminal.out(`${JSON.stringify(grid, null, 2)}\n`);
   else {
     const written = flags.out === undefined || grid.rows.length === 0 ? [] : fileLines([flags.out]);

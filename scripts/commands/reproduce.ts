@@ -17,6 +17,7 @@ import {
 } from "../../lib/evidence/published/reproduced-table.ts";
 import { classify, GROUPS, tally } from "../../lib/evidence/published/tally.ts";
 import { writeAtomic } from "../../lib/files/atomic-file.ts";
+import { saveFile } from "../../lib/files/output-folder.ts";
 import { publishedTable } from "../../lib/input/published-table.ts";
 import { fileLines } from "./file-list.ts";
 import { checkOutputFile } from "./output-paths.ts";
@@ -71,7 +72,7 @@ export async function reproduce(
   } finally {
     progress.end();
     // Save and print the finished tables even after Ctrl-C.
-    if (out !== undefined && all.length > 0) await writeAtomic(out, reproducedTable(all));
+    if (out !== undefined && all.length > 0) saveFile(out, reproducedTable(all));
     if (update !== undefined && all.length > 0) await updateFile(update, all);
     if (flags.json) terminal.out(`${JSON.stringify(all, null, 2)}\n`);
   }

@@ -7,7 +7,7 @@ import type { PointShape } from "../../lib/study/planning/points.ts";
 import { progressText } from "../../lib/study/progress/progress.ts";
 import type { Study } from "../../lib/study/study.ts";
 import type { StudyResult } from "../../lib/study/study-result.ts";
-import { untilStopped, type Written } from "./export.ts";
+import { filesJson, untilStopped, type Written } from "./export.ts";
 import { fileLines } from "./file-list.ts";
 import type { Progress } from "./progress.ts";
 import type { Terminal } from "./terminal.ts";
@@ -137,8 +137,4 @@ async function exportTo(
     return result.export(folder, { warn, onFile: both, ...signal });
   };
   return untilStopped(terminal.signal, write).catch((error: unknown) => ({ files, skipped: [], error }));
-}
-
-function filesJson(exported: Written | null): object {
-  return { files: exported?.files ?? [], skipped: exported?.skipped ?? [] };
 }

@@ -4,9 +4,9 @@
  * Images come from Protolab's own SVG and bundled fonts. `browser-images.ts` lists the exceptions.
  */
 
-import { rmSync } from "node:fs";
 import { DomainError, refuseMisplaced, show, unknownName } from "../../core/errors.ts";
-import { writeAtomic } from "../../files/atomic-file.ts";
+import { listed } from "../../core/words.ts";
+import { FileSaver, isTaken } from "../../files/output-folder.ts";
 import { type Drawing, isAsBuilt, isDrawing } from "../drawing.ts";
 import type { Figure } from "../figure.ts";
 import { DEFAULT_WIDTH } from "../page-width.ts";
@@ -42,7 +42,7 @@ export interface ExportJob {
 /** Options for `exportFigures`. */
 export interface ExportOptions {
   readonly signal?: AbortSignal;
-  /** Receives the warning about a missing browser or font. Defaults to `console.warn`. */
+  /** Receives notes on replaced files, and the warning about a missing browser or font. Defaults to `console.warn`. */
   readonly warn?: (line: string) => void;
   /** Called with each file's path once the file is complete. Use it to track progress before an abort. */
   readonly onFile?: (path: string) => void;
@@ -56,7 +56,7 @@ export interface ExportOptions {
 /** The files that an export wrote and skipped. */
 export interface ExportResult {
   readonly files: string[];
-  /** Images of hand-written Plotly JSON that were skipped without a browser. Older copies are deleted. */
+  /** Images of hand-written Plotly JSON that were skipped without a browser. */
   readonly skipped: string[];
   /** A one-line explanation of why images were skipped or may be incomplete, with advice on how to fix it. */
   readonly hint?: string;
@@ -65,7 +65,8 @@ export interface ExportResult {
 /**
  * Exports figures as SVG, PNG, PDF, HTML, or JSON files.
  *
- * Each file is written atomically. Charts and drawings need no browser. A local Chromium renders Plotly JSON
+ * Each file is written atomically. An edited or unknown file of the same name is first copied to
+ * `protolab-backups`. Charts and drawings need no browser. A local Chromium renders Plotly JSON
  * that was edited or written by hand, and characters that the bundled fonts lack. Without one, such images
  * are approximated or skipped, with one warning.
  *
@@ -80,6 +81,24 @@ export async function exportFigures(
   options: ExportOptions = {},
 ): Promise<ExportResult> {
   refuseMisplaced("exportFigures", "option", options, ["signal", "warn", "onFile", "onFailure"]);
+  const { warn = (line: string) => console.warn(line) } = options;
+  const saver = new FileSaver();
+  try {
+    const result = await renderFigures(jobs, (file, content) => saver.write(file, content), options);
+    const stale = result.skipped.filter(isTaken);
+    if (stale.length > 0) warn(`Note: not updated, and possibly stale: ${listed(stale)}`);
+    return result;
+  } finally {
+    saver.report(warn);
+  }
+}
+
+/** Renders figures as `exportFigures` does, and passes each file's contents to `write`. */
+export async function renderFigures(
+  jobs: readonly ExportJob[],
+  write: (file: string, content: string | Uint8Array) => void | Promise<void>,
+  options: ExportOptions,
+): Promise<ExportResult> {
   checkJobs(jobs);
   const { signal, warn = (line: string) => console.warn(line) } = options;
   signal?.throwIfAborted();
@@ -96,12 +115,10 @@ export async function exportFigures(
       const content = await render[format]();
       signal?.throwIfAborted();
       if (content === undefined) {
-        // Delete a stale image, which could be mistaken for a rendering of the new data.
-        rmSync(file, { force: true });
         skipped.push(file);
         continue;
       }
-      await writeAtomic(file, content);
+      await write(file, content);
       files.push(file);
       options.onFile?.(file);
     }

@@ -1,7 +1,7 @@
 /** Saves one chart to a file, at the size and font size of its target page. */
 import { extname } from "node:path";
 import { DataError, DomainError, refuseUnknown, show, UsageError, unknownName } from "../../core/errors.ts";
-import { writeAtomic } from "../../files/atomic-file.ts";
+import { FileSaver } from "../../files/output-folder.ts";
 import { captionFiles } from "../caption.ts";
 import { type Drawing, isAsBuilt, REDRAW } from "../drawing.ts";
 import type { Figure } from "../figure.ts";
@@ -9,7 +9,7 @@ import { type FigureText, TEXT_KEYS, withLayoutOptions } from "../figure-text.ts
 import { mergeLayout } from "../layout-changes.ts";
 import { DEFAULT_WIDTH, type FigureWidth, pixelsOf } from "../page-width.ts";
 import { staticSvg } from "../svg/svg.ts";
-import { type ExportJob, exportFigures, FIGURE_FORMATS, type FigureFormat } from "./export.ts";
+import { type ExportJob, FIGURE_FORMATS, type FigureFormat, renderFigures } from "./export.ts";
 import { figureTitle, standaloneHtml } from "./html.ts";
 
 /**
@@ -124,16 +124,19 @@ function checkDpi(where: string, dpi: number): void {
  * file or an I/O error as a DataError.
  */
 async function exportOne(job: ExportJob, file: string, captioned?: Figure): Promise<string> {
+  const saver = new FileSaver();
   try {
-    const { skipped, hint } = await exportFigures([job], { warn: () => {} });
+    const { skipped, hint } = await renderFigures([job], saver.write.bind(saver), { warn: () => {} });
     if (skipped.length > 0) throw new DataError(String(hint));
     if (hint !== undefined) console.warn(hint);
     if (captioned !== undefined && !["html", "json"].includes(job.formats[0]))
-      for (const [path, text] of captionFiles(job.path, captioned)) await writeAtomic(path, text);
+      for (const [path, text] of captionFiles(job.path, captioned)) saver.write(path, text);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (typeof code !== "string") throw error;
     throw new DataError(`${file}: cannot be written (${message})`);
+  } finally {
+    saver.report();
   }
   return `${job.path}.${job.formats[0]}`;
 }

@@ -22,12 +22,12 @@ const at = (name: string): string => join(folder, name);
 const titled = (title: string): Chart =>
   cdfFigure({ title, x: { name: "latency" }, series: [{ name: "a", samples: [1, 2] }] });
 
-/** Exports a figure's three images, and checks that the hint is the only warning. */
-async function exportImages(figure: Figure, name: string): Promise<ExportResult> {
+/** Exports a figure's three images, and checks that the hint and the given notes are the only warnings. */
+async function exportImages(figure: Figure, name: string, notes: string[] = []): Promise<ExportResult> {
   const lines: string[] = [];
   const job = { figure, path: at(name), formats: ["svg", "png", "pdf"], scale: 0.5 } as const;
   const result = await exportFigures([job], { warn: (line) => lines.push(line) });
-  assert.deepEqual(lines, result.hint === undefined ? [] : [result.hint]);
+  assert.deepEqual(lines, result.hint === undefined ? [] : [result.hint, ...notes]);
   return result;
 }
 
@@ -96,15 +96,16 @@ test("an edited chart is approximated with a warning", async (t) => {
   );
 });
 
-test("hand-written Plotly JSON is skipped with a warning, and its stale images are deleted", async () => {
+test("hand-written Plotly JSON is skipped with a warning, and its stale images are named", async () => {
   writeFileSync(at("pie.png"), "of an earlier run");
   const pie: Figure = { data: [{ type: "pie", values: [1, 2] }], layout: {}, config: {} };
-  assert.deepEqual(await exportImages(pie, "pie"), {
+  const stale = `Note: not updated, and possibly stale: ${at("pie.png")}`;
+  assert.deepEqual(await exportImages(pie, "pie", [stale]), {
     files: [],
     skipped: ["svg", "png", "pdf"].map((end) => at(`pie.${end}`)),
     hint: `${at("pie")}: no image was written. ${NO_BROWSER_HINT}`,
   });
-  assert.ok(!existsSync(at("pie.png")));
+  assert.ok(existsSync(at("pie.png")));
   const chart = titled("T");
   chart.data.push(...pie.data);
   await assert.rejects(chart.save(at("pie.pdf")), { name: "DataError", message: /no image was written/ });

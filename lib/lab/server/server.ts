@@ -13,7 +13,8 @@ import { basename, dirname, extname, join } from "node:path";
 import type { Duplex } from "node:stream";
 import { plotlyFile } from "../../charts/export/plotly-file.ts";
 import { DataError, DomainError, UsageError } from "../../core/errors.ts";
-import { publishFile, readNotebook, writeNotebook } from "../../notebook/notebook-file.ts";
+import { saveFile } from "../../files/output-folder.ts";
+import { readNotebook, writeNotebook } from "../../notebook/notebook-file.ts";
 import { provenance } from "../../notebook/report/provenance.ts";
 import { notebookReport } from "../../notebook/report/report.ts";
 import { escapeHtml } from "../../notebook/report/sanitize-html.ts";
@@ -348,7 +349,7 @@ class Routes {
       folder: dirname(file),
       provenance: provenance({ path: file, notebook }),
     });
-    publishFile(this.#folder.file(name, ".html"), page);
+    saveFile(this.#folder.file(name, ".html"), page);
     return { path: name.replaceAll("\\", "/") };
   }
 

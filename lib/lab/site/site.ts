@@ -5,10 +5,12 @@
  * script in `systems/`, the manual is in `manual/`, and the other pages are self-contained. Each page embeds its
  * own Content Security Policy.
  */
+
 import { existsSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { DataError, UsageError } from "../../core/errors.ts";
-import { publishFile, readNotebook } from "../../notebook/notebook-file.ts";
+import { FileSaver } from "../../files/output-folder.ts";
+import { readNotebook } from "../../notebook/notebook-file.ts";
 import { formulaStyle } from "../../notebook/report/formulas.ts";
 import { provenance } from "../../notebook/report/provenance.ts";
 import { notebookReport, provenanceSection } from "../../notebook/report/report.ts";
@@ -65,10 +67,12 @@ export async function writeSite(
     "explore.html": explorePage(pages),
     ...Object.fromEntries(reports.map(({ name, page }) => [name, page])),
   };
+  const saver = new FileSaver();
   for (const [name, content] of Object.entries({ ...files, ...systemScripts(pages) }))
-    publishFile(join(folder, name), content);
+    saver.write(join(folder, name), content);
   for (const [name, render] of manualFiles(pages, { home: "index.html", explore: "explore.html" }))
-    publishFile(join(folder, "manual", name), render());
+    saver.write(join(folder, "manual", name), render());
+  saver.report();
   return { files: Object.keys(files), fixed: reports.flatMap(({ fixed }) => fixed ?? []) };
 }
 

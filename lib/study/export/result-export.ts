@@ -4,14 +4,15 @@
  * Each file is written atomically. Data files contain no timestamps, so the same seed gives byte-identical
  * files.
  */
-import { basename, join, relative } from "node:path";
+import { basename, join } from "node:path";
 import { captionFiles } from "../../charts/caption.ts";
 import { isAsBuilt } from "../../charts/drawing.ts";
-import { type ExportJob, exportFigures, type FigureFormat } from "../../charts/export/export.ts";
+import { type ExportJob, type FigureFormat, renderFigures } from "../../charts/export/export.ts";
 import { printed } from "../../charts/export/save-figure.ts";
 import type { Figure } from "../../charts/figure.ts";
 import { DEFAULT_WIDTH, type FigureWidth, pixelsOf } from "../../charts/page-width.ts";
 import { DomainError, refuseUnknown, show } from "../../core/errors.ts";
+import { checksum } from "../../files/written-files.ts";
 import { defaultFigures, releasedFigures } from "../plots/result-figure-set.ts";
 import type { ResultData } from "../results/result-data.ts";
 import { MEASURED_FILE, measuredCsv } from "../tables/measured-columns.ts";
@@ -21,12 +22,11 @@ import { columnsOf } from "./columns.ts";
 import { latexNumbers } from "./latex-numbers.ts";
 import { withReleasedModels } from "./released-models.ts";
 import { reportPage } from "./report-page.ts";
-import { messageOf, PROVENANCE, ResultFolder } from "./result-folder.ts";
+import { type FolderChanges, messageOf, ResultFolder } from "./result-folder.ts";
 import { resultJson } from "./result-json.ts";
 import { resultProvenance } from "./result-provenance.ts";
-import { checkExport, printExportSummary, writeTables } from "./row-export.ts";
-import { jsonParts, jsonText } from "./table-files.ts";
-import { checksum, numbersIn } from "./written-files.ts";
+import { checkExport, printExportSummary, writeProvenance, writeTables } from "./row-export.ts";
+import { jsonParts } from "./table-files.ts";
 
 /** The export formats: tables, `result.json`, the HTML report, LaTeX and BibTeX files, and charts. */
 export const RESULT_FORMATS = ["csv", "parquet", "json", "html", "tex", "svg", "png", "pdf"] as const;
@@ -46,7 +46,7 @@ export interface ExportOptions {
    * own, and spans two columns if its panels are side by side.
    */
   readonly figureWidth?: FigureWidth;
-  /** Receives warnings, such as one about a missing browser. Defaults to printing them to standard error. */
+  /** Receives notes on removed, stale, and copied files, and warnings. Defaults to printing them to standard error. */
   readonly warn?: (line: string) => void;
   /**
    * Cancels the export, which then rejects with the signal's reason. Files that were already written are
@@ -57,10 +57,9 @@ export interface ExportOptions {
   readonly onFile?: (path: string) => void;
 }
 
-/** The files that an export wrote or skipped. */
-export interface ExportedFiles {
+/** The files that an export wrote or skipped, and those that it replaced. */
+export interface ExportedFiles extends FolderChanges {
   readonly folder: string;
-  readonly files: readonly string[];
   /** Files that were not written because they need a browser. */
   readonly skipped: readonly string[];
   /** The command that installs the missing browser. */
@@ -71,8 +70,9 @@ export interface ExportedFiles {
  * Writes `rows.csv`, `rows.parquet`, `columns.json`, `result.json`, `provenance.json`, `report.html`,
  * `table.tex`, `numbers.tex`, `references.bib`, and `figures/` with the charts and their captions.
  *
- * If one file fails, the others are still written. If the folder already holds a complete result, the new
- * files go into the subfolder `unfinished` and replace the old ones only once they are complete.
+ * If one file fails, the others are still written. A complete result in the folder stays until the new one is
+ * complete. An edited or unknown file is copied to `protolab-backups` before it is overwritten. Only a full
+ * export, with neither `formats` nor `figures`, removes files: the unedited ones of an earlier full export.
  *
  * @throws DataError listing the files that failed, after all others are written
  * @throws UsageError for an unknown format
@@ -83,24 +83,26 @@ export async function exportResult(
   options: ExportOptions,
 ): Promise<ExportedFiles> {
   const formats = readOptions(folder, options);
-  const into = new ResultFolder(folder, options);
-  try {
-    const drawn = await writeAll(result, into, formats, options);
-    const skipped = drawn.skipped.map((path) => relative(into.place, path));
-    for (const name of skipped) into.markStale(name);
-    const files = into.finish(result.complete, checksum(numbersIn(result.rows)));
-    if (options.onFile === undefined) printExportSummary(folder, files);
-    const { hint } = drawn;
-    return {
-      folder,
-      files,
-      skipped: skipped.map((name) => join(folder, name)),
-      ...(hint === undefined ? {} : { hint }),
-    };
-  } catch (error) {
-    if (options.signal?.aborted) into.reportStaged();
-    throw error;
-  }
+  const isFull = options.formats === undefined && options.figures === undefined;
+  const author = { result: checksum(identityOf(result)), ...(isFull && { fullExport: "study" }) };
+  const into = new ResultFolder(folder, author, options);
+  let drawn: Drawn = { skipped: [] };
+  const changes = await into.fill(result.complete, async () => {
+    drawn = await writeAll(result, into, formats, options);
+  });
+  if (options.onFile === undefined) printExportSummary(folder, changes.files);
+  const { skipped, hint } = drawn;
+  return { folder, ...changes, skipped: skipped.map((name) => join(folder, name)), ...(hint && { hint }) };
+}
+
+/** The images that could not be drawn without a browser. */
+type Drawn = Pick<ExportedFiles, "skipped" | "hint">;
+
+/** Yields the values that identify a result. They are the same after it is stored and read again. */
+function* identityOf({ rows, measurements }: ResultData): Generator<string> {
+  for (const { key, system, workload, measures, comparisons } of rows)
+    yield JSON.stringify([key, system, workload, measures, comparisons]);
+  for (const { point, metric, mean } of measurements) yield JSON.stringify([point, metric, mean]);
 }
 
 async function writeAll(
@@ -108,15 +110,14 @@ async function writeAll(
   into: ResultFolder,
   formats: readonly ResultFormat[],
   options: ExportOptions,
-): Promise<{ readonly skipped: readonly string[]; readonly hint?: string }> {
+): Promise<Drawn> {
   const wants = (format: ResultFormat): boolean => formats.includes(format);
   const released = withReleasedModels(result);
   await writeTables(into, () => columnsOf(released), formats);
   if (wants("csv") && result.measurements.length > 0)
     await into.write(MEASURED_FILE, () => measuredCsv(result));
-  else if (wants("csv")) into.markStale(MEASURED_FILE);
   if (wants("json")) await into.write("result.json", () => resultParts(result));
-  await into.write(PROVENANCE, () => jsonText(resultProvenance(result.facts, result.rows)));
+  await writeProvenance(into, formats, () => resultProvenance(result.facts, result.rows));
   if (wants("tex") && result.rows.length > 0) {
     // Any print option skips the table for the screen, which takes much memory in a large sweep.
     await into.write("table.tex", () => texParts(studyTable(result, { intervals: true })));
@@ -127,11 +128,8 @@ async function writeAll(
   }
   const wanted = FIGURES.filter(wants);
   if (wanted.length === 0 && !wants("html")) return { skipped: [] };
-  const onDrawFailure = (name: string, error: unknown): void => {
-    into.recordFailure(join("figures", name), `cannot be drawn (${messageOf(error)})`);
-    for (const end of [...FIGURES, "caption.txt", "caption.tex", "method.txt"])
-      into.markStale(join("figures", `${name}.${end}`));
-  };
+  const onDrawFailure = (name: string, error: unknown): void =>
+    into.recordFailure(`figures/${name}`, `cannot be drawn (${messageOf(error)})`);
   const onOmitted = (name: string, error: unknown): void =>
     (options.warn ?? console.error)(`export: no chart ${name}: ${messageOf(error)}`);
   const isDefault = options.figures === undefined && result.rows.length > 0;
@@ -193,18 +191,18 @@ async function draw(
   formats: readonly FigureFormat[],
   options: ExportOptions,
   onDrawFailure: (name: string, error: unknown) => void,
-): Promise<{ readonly skipped: readonly string[]; readonly hint?: string }> {
+): Promise<Drawn> {
   if (formats.length === 0) return { skipped: [] };
   const jobs: ExportJob[] = [];
   for (const [name, given] of Object.entries(figures)) {
-    const path = join("figures", name);
+    const path = `figures/${name}`;
     const width = options.figureWidth ?? (options.figures === undefined ? "column" : printWidthOf(given));
     try {
       const { figure, image } =
         width === undefined ? { figure: given, image: given } : printed("export", given, { width });
       jobs.push({
         figure: image,
-        path: join(into.place, path),
+        path,
         formats,
         ...(width === undefined ? {} : { scale: PRINT_SCALE }),
       });
@@ -214,21 +212,9 @@ async function draw(
       onDrawFailure(name, error);
     }
   }
-  if (jobs.length === 0) return { skipped: [] };
-  const failed = (path: string, error: unknown): void => {
-    if (typeof (error as NodeJS.ErrnoException | null)?.code === "string") into.notWritten(path, error);
-    else onDrawFailure(basename(path), error);
-  };
-  try {
-    return await exportFigures(jobs, {
-      ...(options.signal === undefined ? {} : { signal: options.signal }),
-      ...(options.warn === undefined ? {} : { warn: options.warn }),
-      onFile: (path) => into.wrote(path),
-      onFailure: failed,
-    });
-  } catch (error) {
-    options.signal?.throwIfAborted();
-    failed(join(into.place, "figures"), error);
-    return { skipped: [] };
-  }
+  return renderFigures(jobs, (file, content) => into.write(file, () => content), {
+    ...(options.signal === undefined ? {} : { signal: options.signal }),
+    ...(options.warn === undefined ? {} : { warn: options.warn }),
+    onFailure: (path, error) => onDrawFailure(basename(path), error),
+  });
 }

@@ -3,15 +3,7 @@
  * complete.
  */
 import assert from "node:assert/strict";
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -138,18 +130,17 @@ test("a complete result is kept until a new one is complete", async () => {
   );
 
   // If one write fails, no new file may be mixed in with the old ones.
-  rmSync(unfinished, { recursive: true });
-  mkdirSync(join(unfinished, "result.json", "x"), { recursive: true });
-  await assert.rejects(at([{ rate: 7 }]).export(into, { ...quiet, formats }), { name: "DataError" });
+  mkdirSync(join(into, "rows.parquet"));
+  await assert.rejects(at([{ rate: 7 }]).export(into, quiet), { name: "DataError" });
   assert.deepEqual(contents(), before);
+  assert.match(readFileSync(join(unfinished, "rows.csv"), "utf8"), /\r\n7,/);
 
-  rmSync(unfinished, { recursive: true });
-  await at([{ rate: 9 }, { rate: 8 }]).export(into, { ...quiet, formats });
+  rmSync(join(into, "rows.parquet"), { recursive: true });
+  await at([{ rate: 9 }]).export(into, quiet);
   assert.match(contents()["rows.csv"], /\r\n9,/);
-  assert.ok(!existsSync(unfinished), "the staging folder is removed");
-  writeFileSync(join(into, "rows.csv"), "edited");
+  assert.ok(!existsSync(unfinished), "the partial result is removed");
   assert.deepEqual(
-    readdirSync(into).sort((a, b) => (a < b ? -1 : 1)),
-    [".protolab-files.json", "columns.json", "figures", "provenance.json", "result.json", "rows.csv"],
+    readdirSync(into).filter((name) => name.startsWith(".")),
+    [".protolab-files.json"],
   );
 });

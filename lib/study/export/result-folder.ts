@@ -2,19 +2,18 @@
  * Writes a result's files into a folder.
  *
  * If one file fails, the others are still written, and all failures are reported at the end. If the folder
- * already holds a complete result, new files are staged in the subfolder `unfinished` until the new result is
- * complete. The remaining files of the replaced result are then removed.
+ * already holds a complete result, the new files wait in a hidden subfolder until all of them are ready. If they
+ * are incomplete, they go to the subfolder `unfinished`, so that the complete result stays.
  */
-import { mkdirSync, readFileSync, renameSync, rmdirSync, rmSync } from "node:fs";
-import { dirname, join, relative, sep } from "node:path";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { join, relative } from "node:path";
 import { DataError } from "../../core/errors.ts";
+import { listed } from "../../core/words.ts";
 import { writeAtomic } from "../../files/atomic-file.ts";
+import { OutputFolder, type StagedFile } from "../../files/output-folder.ts";
+import { type Author, attempt } from "../../files/written-files.ts";
 import { reasonOf } from "../../runs/file-error.ts";
-import { readWritten, replaceWritten, WRITTEN_FILES } from "./written-files.ts";
-
-/** The file that records, among other things, whether a folder's result is complete. */
-export const PROVENANCE = "provenance.json";
-const UNFINISHED = "unfinished";
+import { EarlierFiles, type Leftovers, PROVENANCE, UNFINISHED } from "./earlier-files.ts";
 
 /** A file's contents. An iterable supports contents that exceed the maximum string length. */
 type Content = string | Uint8Array | Iterable<string>;
@@ -26,47 +25,53 @@ export interface FolderOptions {
   readonly warn?: (line: string) => void;
 }
 
-/** Returns whether a folder holds the result of a study that ran to completion. */
-function holdsCompleteResult(folder: string): boolean {
-  try {
-    const stored = JSON.parse(readFileSync(join(folder, PROVENANCE), "utf8")) as {
-      complete?: unknown;
-    } | null;
-    return stored?.complete === true;
-  } catch {
-    return false;
-  }
+/** The changes that an export made to a folder. The last three fields are absent if they would be empty. */
+export interface FolderChanges {
+  readonly files: readonly string[];
+  /** Unedited files of an earlier full export, which this full export removed. */
+  readonly removed?: readonly string[];
+  /** Files that show another result, or may do so. */
+  readonly stale?: readonly string[];
+  /** Copies of the files that the export overwrote, other than those that it replaces by design. */
+  readonly backups?: readonly string[];
 }
+
+/** Returns whether a folder holds the result of a study that ran to completion. */
+const holdsCompleteResult = (folder: string): boolean =>
+  attempt(() => JSON.parse(readFileSync(join(folder, PROVENANCE), "utf8")).complete) === true;
 
 /** The destination folder of one export. */
 export class ResultFolder {
-  /**
-   * The folder that files are first written to. This is the destination itself, unless the destination
-   * already holds a complete result. In that case, it is a subfolder.
-   */
-  readonly place: string;
-  private readonly folder: string;
-  private readonly options: FolderOptions;
-  private files: string[] = [];
+  readonly earlier: EarlierFiles;
+  readonly #folder: OutputFolder;
+  readonly #author: Author;
+  readonly #options: FolderOptions;
+  /** Whether the new files must wait until all are ready. */
+  readonly #waits: boolean;
+  #staging: string | undefined;
+  readonly #staged: StagedFile[] = [];
+  /** Names of the new files that are in place. */
+  readonly #written: string[] = [];
   /** Names of the files that failed, grouped by reason. */
-  private readonly missing = new Map<string, string[]>();
-  private readonly stale: string[] = [];
-  private allWritten = true;
-  private readonly before: ReturnType<typeof readWritten>;
+  readonly #missing = new Map<string, string[]>();
+  #allWritten = true;
 
-  constructor(folder: string, options: FolderOptions) {
-    this.folder = folder;
-    this.options = options;
-    this.before = readWritten(folder);
-    this.place = holdsCompleteResult(folder) ? join(folder, UNFINISHED) : folder;
+  constructor(folder: string, author: Author, options: FolderOptions) {
+    this.#folder = new OutputFolder(folder, author);
+    this.#author = author;
+    this.#options = options;
+    this.#waits = holdsCompleteResult(folder);
+    this.earlier = new EarlierFiles(this.#folder, author);
   }
 
   /**
    * Generates and writes a file. A failure is recorded instead of thrown, so that other files can still be
    * written.
+   *
+   * @param name the file's path in the folder, with forward slashes
    */
   async write(name: string, make: () => Content | Promise<Content>): Promise<void> {
-    this.options.signal?.throwIfAborted();
+    this.#options.signal?.throwIfAborted();
     let content: Content;
     try {
       content = await make();
@@ -74,26 +79,17 @@ export class ResultFolder {
       this.recordFailure(name, `cannot be generated (${messageOf(error)})`);
       return;
     }
-    const path = join(this.place, name);
     try {
-      await writeAtomic(path, content);
+      mkdirSync(this.#folder.path, { recursive: true });
+      this.#staging ??= mkdtempSync(join(this.#folder.path, ".protolab-new-"));
+      await writeAtomic(join(this.#staging, name), content);
     } catch (error) {
-      this.notWritten(path, error);
+      this.#notWritten(name, error);
       return;
     }
-    this.wrote(path);
-  }
-
-  /** Records a file that has been written into `place`. */
-  wrote(path: string): void {
-    this.files.push(path);
-    if (this.place === this.folder) this.options.onFile?.(path);
-  }
-
-  /** Records a failed write, which makes the result incomplete. */
-  notWritten(path: string, error: unknown): void {
-    this.allWritten = false;
-    this.recordFailure(relative(this.place, path), `cannot be written (${reasonOf(error)})`);
+    const file = { name, path: join(this.#staging, name) };
+    if (this.#waits) this.#staged.push(file);
+    else this.#putAlone(file);
   }
 
   /**
@@ -101,78 +97,91 @@ export class ResultFolder {
    * result.
    */
   recordFailure(name: string, reason: string): void {
-    this.missing.set(reason, [...new Set([...(this.missing.get(reason) ?? []), name])]);
+    this.#missing.set(reason, [...new Set([...(this.#missing.get(reason) ?? []), name])]);
   }
 
   /**
-   * Marks a file for deletion because this result lacks it. A copy from an earlier export would be
-   * misleading.
-   */
-  markStale(name: string): void {
-    this.stale.push(name);
-  }
-
-  /**
-   * Passes the files in the staging folder to `onFile`. Call it if they will not be moved to the destination,
-   * such as after an abort.
-   */
-  reportStaged(): void {
-    if (this.place !== this.folder) for (const file of this.files) this.options.onFile?.(file);
-  }
-
-  /**
-   * Moves the staged files into the destination if the result is complete, and reports any failures.
+   * Calls a function that writes the files, puts them in place, and says what became of the earlier ones.
    *
    * @param complete whether the study ran to completion
-   * @param result a checksum of the result. Earlier files of the same result stay, such as other formats.
-   * @returns the final paths of the files
-   * @throws DataError listing the files that failed
+   * @throws DataError listing the files that failed; any error of `writeAll`, after keeping its files
    */
-  finish(complete: boolean, result: string): readonly string[] {
-    const keeps = this.place !== this.folder && !(complete && this.allWritten);
-    if (keeps) this.reportStaged();
-    else {
-      if (this.place !== this.folder) this.publish();
-      for (const name of this.stale) rmSync(join(this.folder, name), { force: true });
-      const names = this.files.map((file) => relative(this.folder, file).replaceAll(sep, "/"));
-      try {
-        if (names.length > 0) replaceWritten(this.folder, this.before, result, names);
-      } catch (error) {
-        this.notWritten(join(this.place, WRITTEN_FILES), error);
-      }
+  async fill(complete: boolean, writeAll: () => Promise<void>): Promise<FolderChanges> {
+    const { warn = console.error } = this.#options;
+    const { path } = this.#folder;
+    const stopped = await writeAll().then(
+      () => undefined,
+      (error: unknown) => ({ error }),
+    );
+    let keeps = false;
+    try {
+      keeps =
+        this.#waits && !(stopped === undefined && complete && this.#allWritten && this.#put(this.#staged));
+      if (keeps)
+        for (const file of this.#staged.filter(({ name }) => !this.#written.includes(name)))
+          this.#putAlone({ name: `${UNFINISHED}/${file.name}`, path: file.path });
+    } finally {
+      if (this.#staging !== undefined) rmSync(this.#staging, { recursive: true, force: true });
     }
-    const kept = `${this.folder} keeps its previous complete result; the new, partial result is in ${this.place}`;
-    if (this.missing.size > 0) {
-      const lines = [...this.missing].map(
-        ([reason, names]) => `${join(keeps ? this.place : this.folder, names[0])}${others(names)}: ${reason}`,
+    const isWhole = !keeps && stopped === undefined && this.#missing.size === 0;
+    const changes = this.#settle(isWhole && this.#author.fullExport !== undefined, keeps, warn);
+    if (stopped !== undefined) throw stopped.error;
+    const kept = `${path} keeps its previous complete result; the new, partial result is in ${join(path, UNFINISHED)}`;
+    if (this.#missing.size > 0) {
+      const lines = [...this.#missing].map(
+        ([why, names]) => `${join(path, names[0])}${others(names)}: ${why}`,
       );
       throw new DataError([...lines, ...(keeps ? [kept] : [])].join("; "));
     }
-    if (keeps) (this.options.warn ?? console.error)(kept);
-    return this.files;
+    if (keeps) warn(kept);
+    return changes;
   }
 
-  private publish(): void {
-    this.files = this.files.map((file) => {
-      const path = join(this.folder, relative(this.place, file));
-      mkdirSync(dirname(path), { recursive: true });
-      try {
-        renameSync(file, path);
-      } catch (error) {
-        this.notWritten(file, error);
-        return file;
-      }
-      this.options.onFile?.(path);
-      return path;
-    });
-    const folders = new Set(this.files.map((file) => dirname(relative(this.folder, file))));
-    for (const folder of [...folders].filter((one) => one !== ".").concat(".")) {
-      try {
-        rmdirSync(join(this.place, folder));
-      } catch {
-        // The folder is not empty or was never created.
-      }
+  /** Removes or names the earlier files. Those of a result that is kept on purpose are not stale. */
+  #settle(replaces: boolean, keeps: boolean, warn: (line: string) => void): FolderChanges {
+    const { path, copies } = this.#folder;
+    const none: Leftovers = { removed: [], stale: [], doubtful: [] };
+    const found = this.#written.length === 0 ? none : this.earlier.settle(this.#written, replaces);
+    const isConcerned = (name: string): boolean => !keeps || name.startsWith(`${UNFINISHED}/`);
+    const [stale, doubtful] = [found.stale.filter(isConcerned), found.doubtful.filter(isConcerned)];
+    const lines = [
+      this.#folder.copiesNote(),
+      found.removed.length > 0 && `removed from ${path}, with the earlier result: ${listed(found.removed)}`,
+      stale.length > 0 && `still from another result in ${path}: ${listed(stale)}`,
+      doubtful.length > 0 && `not updated in ${path}, and possibly stale: ${listed(doubtful)}`,
+    ];
+    for (const line of lines) if (line) warn(`export: ${line}`);
+    const paths = (names: readonly string[]): string[] => names.map((name) => join(path, name));
+    return {
+      files: paths(this.#written),
+      ...(found.removed.length > 0 && { removed: paths(found.removed) }),
+      ...(stale.length + doubtful.length > 0 && { stale: paths([...stale, ...doubtful]) }),
+      ...(copies.size > 0 && { backups: [...copies.values()] }),
+    };
+  }
+
+  /** Puts files in place, and returns whether all of them are. */
+  #put(files: readonly StagedFile[]): boolean {
+    const { path } = this.#folder;
+    try {
+      this.#folder.put(files);
+    } catch (error) {
+      this.#notWritten(relative(path, (error as NodeJS.ErrnoException).path ?? path), error);
     }
+    const placed = files.filter((file) => file.path === join(path, file.name));
+    this.#written.push(...placed.map(({ name }) => name));
+    for (const file of placed) this.#options.onFile?.(file.path);
+    return placed.length === files.length;
+  }
+
+  #putAlone(file: StagedFile): void {
+    if (!this.#put([file])) attempt(() => rmSync(file.path));
+  }
+
+  /** Records a failed write, which makes the result incomplete. */
+  #notWritten(name: string, error: unknown): void {
+    this.#allWritten = false;
+    this.recordFailure(name, `cannot be written (${reasonOf(error)})`);
   }
 }
 

@@ -33,7 +33,9 @@ export interface ResultProvenance {
 export const resultProvenance = (
   facts: RunFacts,
   rows: readonly Pick<StudyRow, "system" | "workload">[],
-): ResultProvenance => provenanceOf({ ...facts, seed: facts.settings.seed }, rows);
+): ResultProvenance =>
+  (facts.provenance as ResultProvenance | undefined) ??
+  provenanceOf({ ...facts, seed: facts.settings.seed }, rows);
 
 /** Collects the provenance of any job, given the systems and workloads that it simulated. */
 export function provenanceOf(

@@ -4,14 +4,15 @@ import type { Chart } from "../../charts/chart.ts";
 import { staticSvg } from "../../charts/svg/svg.ts";
 import { DomainError, refuseUnknown, show, unknownName } from "../../core/errors.ts";
 import { FILE_FORMATS } from "../../core/file-format.ts";
+import { checksum } from "../../files/written-files.ts";
 import type { Result } from "../presentation/common.ts";
 import { type Origin, originOf } from "../results/origin.ts";
 import type { CellValue, DataColumn } from "./columns.ts";
+import { PROVENANCE } from "./earlier-files.ts";
 import type { ExportedFiles, ExportOptions } from "./result-export.ts";
-import { PROVENANCE, ResultFolder } from "./result-folder.ts";
+import { ResultFolder } from "./result-folder.ts";
 import { provenanceOf } from "./result-provenance.ts";
 import { csvParts, jsonParts, jsonText, parquetBytes } from "./table-files.ts";
-import { checksum } from "./written-files.ts";
 
 const ROW_FORMATS = ["csv", "parquet", "json", "tex", "svg"] as const;
 
@@ -33,6 +34,16 @@ export async function writeTables(
   if (formats.includes("parquet")) await into.write("rows.parquet", () => parquetBytes(all));
   const described = all.map(({ values: _, ...column }) => ({ format: FILE_FORMATS.columns, ...column }));
   await into.write("columns.json", () => jsonText(described));
+}
+
+/** Writes `provenance.json`, unless the export only adds charts to the data of another result, which it describes. */
+export async function writeProvenance(
+  into: ResultFolder,
+  formats: readonly string[],
+  provenance: () => object,
+): Promise<void> {
+  const hasData = formats.some((format) => !["svg", "png", "pdf"].includes(format));
+  if (hasData || !into.earlier.hasOtherData) await into.write(PROVENANCE, () => jsonText(provenance()));
 }
 
 /** Prints a one-line summary of an export. Notebooks skip it, because they display the return value. */
@@ -72,8 +83,10 @@ export async function exportRows(
   checkExport(folder, formats, ROW_FORMATS);
   const { rows, warnings, assumptions } = result;
   const { name, facts, cases, inputs = cases[0], columns } = originOf(result);
-  const into = new ResultFolder(folder, options);
-  try {
+  const identity = checksum([name, ...[inputs, ...rows].map((part) => JSON.stringify(part) ?? "")]);
+  const author = { result: identity, ...(options.formats === undefined && { fullExport: name }) };
+  const into = new ResultFolder(folder, author, options);
+  const changes = await into.fill(true, async () => {
     await writeTables(into, () => columnsOf(rows, columns), formats);
     const head = { measured: name, seed: facts.seed, ...inputs, warnings, assumptions };
     if (formats.includes("json"))
@@ -82,15 +95,10 @@ export async function exportRows(
     const chart = formats.includes("svg") ? chartOf(result) : null;
     if (chart !== null) await into.write("chart.svg", () => staticSvg(chart));
     for (const [file, text] of captionFiles("chart", chart ?? {})) await into.write(file, () => text);
-    const provenance = provenanceOf({ ...facts, complete: true }, cases);
-    await into.write(PROVENANCE, () => jsonText(provenance));
-    const files = into.finish(true, checksum(rows.map((row) => JSON.stringify(row))));
-    if (onFile === undefined) printExportSummary(folder, files);
-    return { folder, files, skipped: [] };
-  } catch (error) {
-    if (options.signal?.aborted) into.reportStaged();
-    throw error;
-  }
+    await writeProvenance(into, formats, () => provenanceOf({ ...facts, complete: true }, cases));
+  });
+  if (onFile === undefined) printExportSummary(folder, changes.files);
+  return { folder, ...changes, skipped: [] };
 }
 
 /** Replaces NaN, which marks a metric that a run could not measure, with null. */

@@ -30,6 +30,8 @@ export interface RunFacts {
   readonly workers: number;
   readonly started: Date;
   readonly ended: Date;
+  /** The `provenance.json` of a stored result. Exporting it again does not change how its numbers were produced. */
+  readonly provenance?: object;
 }
 
 /** The subject of a sweep. Charts build systems between the swept points to evaluate the models there. */

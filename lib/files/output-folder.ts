@@ -1,0 +1,215 @@
+/**
+ * Puts files into a user's folder without losing any of its contents.
+ *
+ * Every change is synchronous, from reading the folder's list to writing it, so concurrent exports of one process
+ * cannot interleave. A record that another process or a crash loses only leads to a needless copy.
+ */
+import * as fs from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { listed } from "../core/words.ts";
+import { atPath, tempPathFor } from "./atomic-file.ts";
+import {
+  type Author,
+  attempt,
+  checksumOf,
+  readWritten,
+  WRITTEN_FILES,
+  type WrittenFile,
+  writtenText,
+} from "./written-files.ts";
+
+/** The subfolder for copies of replaced files. It gets a numbered folder for each export that needs one. */
+export const BACKUPS = "protolab-backups";
+/** The subfolder for the charts of an export. */
+export const FIGURES = "figures";
+
+/** A complete file that waits to be put into the folder. */
+export interface StagedFile {
+  /** Its future path in the folder, with forward slashes. */
+  readonly name: string;
+  /** Its present path, which `put` updates. */
+  path: string;
+}
+
+/** Whether anything has this path, including a broken link. */
+export const isTaken = (path: string): boolean => attempt(() => fs.lstatSync(path)) !== undefined;
+
+/** Copies a file or a link to a free path, and flushes it, because the original is about to go. */
+function copyDurably(from: string, to: string): void {
+  fs.cpSync(from, to, { force: false, errorOnExist: true, preserveTimestamps: true });
+  attempt(() => {
+    const file = fs.openSync(to, "r");
+    attempt(() => fs.fsyncSync(file));
+    fs.closeSync(file);
+  });
+}
+
+/** Moves a staged file into the directory of its destination, from where a rename is atomic. */
+function moveNear(file: StagedFile, destination: string): void {
+  fs.mkdirSync(dirname(destination), { recursive: true });
+  if (attempt(() => fs.lstatSync(destination))?.isDirectory())
+    throw Object.assign(new Error("EISDIR: a folder has this name"), { code: "EISDIR" });
+  const near = tempPathFor(destination);
+  try {
+    fs.renameSync(file.path, near);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "EXDEV") throw error;
+    try {
+      copyDurably(file.path, near);
+    } catch (failure) {
+      fs.rmSync(near, { force: true });
+      throw failure;
+    }
+    fs.rmSync(file.path);
+  }
+  file.path = near;
+}
+
+/** A folder to which one export, or one call that saves files, writes. */
+export class OutputFolder {
+  readonly path: string;
+  /** The path of the copy of each replaced file, by that file's name. */
+  readonly copies = new Map<string, string>();
+  readonly #author: Author;
+  #backups: string | undefined;
+
+  constructor(path: string, author: Author = {}) {
+    this.path = path;
+    this.#author = author;
+  }
+
+  /**
+   * Moves files to their names. It replaces nothing until all of them have arrived and all copies are made.
+   *
+   * @throws the system's error, whose `path` is the destination that failed
+   */
+  put(files: readonly StagedFile[]): void {
+    const forAll = (step: (file: StagedFile, destination: string) => void): void => {
+      for (const file of files) {
+        const destination = join(this.path, file.name);
+        try {
+          step(file, destination);
+        } catch (error) {
+          throw atPath(error, destination);
+        }
+      }
+    };
+    forAll(moveNear);
+    const before = readWritten(this.path);
+    forAll((file, destination) => {
+      if (!isTaken(destination)) return;
+      const [found, record] = [checksumOf(destination), before?.get(file.name)];
+      const isUnedited = record !== undefined && found === record.checksum;
+      if (isUnedited && this.#supersedes(record)) return;
+      if (found === undefined || found !== checksumOf(file.path)) this.#keepCopy(file.name);
+    });
+    this.update((records) =>
+      forAll((file, destination) => {
+        const [checksum, earlier] = [checksumOf(file.path) ?? null, records.get(file.name)];
+        fs.renameSync(file.path, destination);
+        file.path = destination;
+        // A file that is written again with the same bytes still belongs to its full export.
+        const kept = earlier?.checksum === checksum && earlier.result === this.#author.result ? earlier : {};
+        records.set(file.name, { ...kept, checksum, ...this.#author });
+      }),
+    );
+  }
+
+  /** Lets a function change the folder's records, and stores them even if it throws. */
+  update(change: (records: Map<string, WrittenFile>) => void): void {
+    const [list, found] = [join(this.path, WRITTEN_FILES), readWritten(this.path)];
+    const [records, temp] = [found ?? new Map<string, WrittenFile>(), tempPathFor(list)];
+    try {
+      change(records);
+    } finally {
+      attempt(() => {
+        if (found === undefined && isTaken(list)) this.#keepCopy(WRITTEN_FILES);
+        fs.writeFileSync(temp, writtenText(records));
+        fs.renameSync(temp, list);
+      });
+      attempt(() => fs.rmSync(temp));
+    }
+  }
+
+  /** Returns a sentence that says where the copies are, or undefined if there are none. */
+  copiesNote(): string | undefined {
+    const names = [...this.copies.keys()].filter((name) => name !== WRITTEN_FILES);
+    if (names.length === 0) return undefined;
+    const where = names.length === 1 ? `is now ${this.copies.get(names[0])}` : `are now in ${this.#backups}`;
+    return `the previous ${listed(names)} ${where}`;
+  }
+
+  /** Whether an unedited file may be overwritten without a copy. */
+  #supersedes(record: WrittenFile): boolean {
+    const { result, fullExport } = this.#author;
+    if (result === undefined) return true;
+    return record.result === result || (fullExport !== undefined && record.fullExport === fullExport);
+  }
+
+  #keepCopy(name: string): void {
+    for (let number = 1; this.#backups === undefined; number++) {
+      const free = join(this.path, BACKUPS, String(number));
+      // The call returns undefined if another process has just created the folder.
+      if (!isTaken(free) && fs.mkdirSync(free, { recursive: true }) !== undefined) this.#backups = free;
+    }
+    const copy = join(this.#backups, name);
+    if (this.copies.has(name) && checksumOf(copy) === checksumOf(join(this.path, name))) return;
+    copyDurably(join(this.path, name), copy);
+    this.copies.set(name, copy);
+  }
+}
+
+/** Returns the folder whose list records a file, and the file's name there. An export's list covers its charts. */
+function listedAs(path: string): readonly [folder: string, name: string] {
+  const [folder, name] = [dirname(path), basename(path)];
+  const isExported = basename(folder) === FIGURES && readWritten(dirname(folder)) !== undefined;
+  return isExported && readWritten(folder)?.has(name) !== true
+    ? [dirname(folder), `${FIGURES}/${name}`]
+    : [folder, name];
+}
+
+/** Writes the files that a user asked for by name. It keeps a copy of an edited or unknown file that is in the way. */
+export class FileSaver {
+  readonly #folders = new Map<string, OutputFolder>();
+
+  /** Writes a file atomically. */
+  write(path: string, content: string | Uint8Array): void {
+    const [folder, name] = listedAs(path);
+    const into = this.#folders.get(folder) ?? new OutputFolder(folder);
+    this.#folders.set(folder, into);
+    const file = { name, path: tempPathFor(path) };
+    try {
+      fs.mkdirSync(dirname(path), { recursive: true });
+      fs.writeFileSync(file.path, content, { flush: true });
+      into.put([file]);
+    } catch (error) {
+      attempt(() => fs.rmSync(file.path));
+      throw atPath(error, path);
+    }
+  }
+
+  /** Says where the copies are. */
+  report(warn: (line: string) => void = console.error): void {
+    for (const folder of this.#folders.values()) {
+      const note = folder.copiesNote();
+      if (note !== undefined) warn(`Note: ${note}`);
+    }
+  }
+}
+
+/** Writes one file that a user asked for by name, as `FileSaver` does. */
+export function saveFile(path: string, content: string | Uint8Array, warn?: (line: string) => void): void {
+  const saver = new FileSaver();
+  try {
+    saver.write(path, content);
+  } finally {
+    saver.report(warn);
+  }
+}
+
+/** Removes a file if Protolab wrote it and it is unedited. */
+export function removeIfUnedited(path: string): void {
+  const [folder, name] = listedAs(path);
+  const record = readWritten(folder)?.get(name);
+  if (record !== undefined && record.checksum === checksumOf(path)) fs.rmSync(path);
+}
