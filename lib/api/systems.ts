@@ -335,6 +335,7 @@ export {
 } from "../protocols/variants/extend-protocol.ts";
 export type { ExtensionPoints, QuorumRule } from "../protocols/variants/extension-points.ts";
 export { WorkerError } from "../runs/executor.ts";
+export { liftLimits } from "../runs/lift-limits.ts";
 export { closeWorkers } from "../runs/threads.ts";
 export { defineSemantics, semanticsIndex, semanticsOf } from "../semantics/index.ts";
 export type { Asker, Call, CallRule, Plain, Semantics, SemanticsDefinition } from "../semantics/semantics.ts";

@@ -38,6 +38,8 @@ export const LIMITS = {
   tasksPerJob: 1e6,
   /** Operators and parentheses in one statement of a model that is given as text. */
   statementOperators: 1500,
+  /** Values in one `linspace` or `logspace`. */
+  gridValues: 1e7,
   /** Designs in one scenario. */
   designs: 2000,
   /** Sites among which `place` chooses. The search grows with the square of this number. */
@@ -47,7 +49,10 @@ export const LIMITS = {
    * unknown, as with closed-loop clients or a recovery condition.
    */
   timerEvents: 1e9,
-} as const;
+};
+
+/** The end of an error about a size that someone may really want. */
+export const HOW_TO_LIFT = "; liftLimits() or PROTOLAB_LIMITS=off allows more";
 
 const [QUOTE, BACKSLASH, COMMA, OPEN_LIST, OPEN_OBJECT, CLOSE_LIST, CLOSE_OBJECT] = [...'"\\,[{]}'].map(
   (sign) => sign.charCodeAt(0),
@@ -69,7 +74,7 @@ export function scanJson(
   let depth = 0;
   let most = 1;
   /** Entries so far in the open array or object at each depth. */
-  const entries = new Int32Array(LIMITS.jsonDepth + 2);
+  const entries = [0];
   let inString = false;
   let i = 0;
   for (const text of pieces) {

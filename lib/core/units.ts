@@ -9,6 +9,7 @@
  * decision.
  */
 import { DomainError, nearest, show, UsageError } from "./errors.ts";
+import { LIMITS } from "./limits.ts";
 
 declare const brand: unique symbol;
 /** A number that is branded with its kind at compile time. */
@@ -307,13 +308,11 @@ export function halfOf(rtt: RoundTripTime): OneWayDelay {
   return (rtt / 2) as number as OneWayDelay;
 }
 
-const MAX_GRID_SIZE = 1e7;
-
 function checkGrid(name: string, from: number, to: number, count: number): void {
   if (!Number.isInteger(count) || count < 1)
     throw new DomainError(`${name}: count must be an integer >= 1, got ${show(count)}`);
-  if (count > MAX_GRID_SIZE)
-    throw new DomainError(`${name}: count must be <= ${MAX_GRID_SIZE}, got ${show(count)}`);
+  if (count > LIMITS.gridValues)
+    throw new DomainError(`${name}: count must be <= ${LIMITS.gridValues}, got ${show(count)}`);
   const mayBeZero = name === "linspace";
   if (!(from > 0 || (mayBeZero && from === 0)) || !Number.isFinite(from))
     throw new DomainError(`${name}: from must be ${mayBeZero ? ">=" : ">"} 0, got ${show(from)}`);

@@ -1,7 +1,7 @@
 /** Reads a user's file as text, detecting its encoding. */
 import { closeSync, existsSync, openSync, readFileSync, readSync, statSync } from "node:fs";
 import { DataError, show } from "../core/errors.ts";
-import { LIMITS, rejectDeepJson } from "../core/limits.ts";
+import { HOW_TO_LIFT, LIMITS, rejectDeepJson } from "../core/limits.ts";
 import { reasonOf } from "../runs/file-error.ts";
 import { projectFile } from "./project-file.ts";
 import { tidy } from "./tables/column-names.ts";
@@ -89,7 +89,7 @@ function readBytes(path: string): Uint8Array {
     const start = binaryFormatOf(startOf(file, 16));
     if (start !== undefined) throw new DataError(`${path}: file must be text, got ${start[1]}: ${start[2]}`);
     throw new DataError(
-      `${path}: file must be <= ${LIMITS.fileBytes / 1e6} MB, got ${Math.ceil(size / 1e6)} MB; keep only the rows and columns that you need`,
+      `${path}: file must be <= ${LIMITS.fileBytes / 1e6} MB, got ${Math.ceil(size / 1e6)} MB; keep only the rows and columns that you need${HOW_TO_LIFT}`,
     );
   } catch (error) {
     if (error instanceof DataError) throw error;

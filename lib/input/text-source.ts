@@ -1,7 +1,7 @@
 /** Reads small text files whole and streams large ones, so that memory use does not grow with file size. */
 import { closeSync, openSync, readSync, statSync } from "node:fs";
 import { DataError } from "../core/errors.ts";
-import { rejectDeepJson, scanJson } from "../core/limits.ts";
+import { HOW_TO_LIFT, rejectDeepJson, scanJson } from "../core/limits.ts";
 import { encodingError, isPlainText, readFileText, startOf, stripPasteArtifacts } from "./file-text.ts";
 import { projectFile } from "./project-file.ts";
 
@@ -70,7 +70,9 @@ export function openText(path: string): TextSource {
 
 /** Returns the error for a table with more than `limit` rows. */
 export const tooManyRows = (path: string, limit: number): DataError =>
-  new DataError(`${path}: table must have <= ${limit} rows, got more; keep only the part that you need`);
+  new DataError(
+    `${path}: table must have <= ${limit} rows, got more; keep only the part that you need${HOW_TO_LIFT}`,
+  );
 
 /**
  * Rejects a file that has more than `limit` rows by counting its lines or the entries of its JSON lists, which

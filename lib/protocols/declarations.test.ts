@@ -73,7 +73,7 @@ test("a user's protocol may have a million nodes, unless it declares a lower lim
   const large = { network: networks.lan({ nodes: 20_001, rtt: 0.001 }) };
   assert.equal(defineProtocol({ name: "open", ...HANDLERS })(large).protocol, "open");
   assert.throws(() => defineProtocol({ name: "mesh", ...HANDLERS, nodeLimit: "groupNodes" })(large), {
-    message: "mesh: nodes must be <= 20000, got 20001",
+    message: /^mesh: nodes must be <= 20000, got 20001; liftLimits/,
   });
   assert.throws(() => defineProtocol({ name: "mesh", ...HANDLERS, nodeLimit: 5 as never }), /nodeLimit/);
 });

@@ -6,6 +6,7 @@
  * retried, stored in a journal, or moved to another worker.
  */
 import { DataError, DomainError, LimitError, UsageError } from "../core/errors.ts";
+import "./lift-limits.ts";
 import { type ProgressAddress, sendProgressTo } from "./run-progress.ts";
 
 /** A batch of runs with the same configuration. */

@@ -13,6 +13,7 @@ import { setEngineFlags } from "./builtin.ts";
 import { type ThreadCode, threadCode } from "./code/thread-code.ts";
 import { bundleName } from "./code/worker-bundle.ts";
 import type { Executor } from "./executor.ts";
+import { limitsAreLifted } from "./lift-limits.ts";
 import type { Outcomes, Work } from "./task.ts";
 
 const pools = new Map<string, Promise<Piscina>>();
@@ -52,7 +53,7 @@ export function codeOf({ module, where }: Pick<Work<never, unknown>, "module" | 
 }
 
 function poolOf(workers: number, execArgv: ThreadCode["execArgv"]): Promise<Piscina> {
-  const key = `${workers} ${execArgv.join(" ")}`;
+  const key = `${workers} ${limitsAreLifted()} ${execArgv.join(" ")}`;
   let pool = pools.get(key);
   if (pool === undefined) {
     pool = startPool(workers, execArgv);

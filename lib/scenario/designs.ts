@@ -1,7 +1,7 @@
 /** Reads designs. A design is a named system with its own settings, such as `Leases: raft reads=lease`. */
 
 import { show, UsageError } from "../core/errors.ts";
-import { LIMITS } from "../core/limits.ts";
+import { HOW_TO_LIFT, LIMITS } from "../core/limits.ts";
 import { readSettings } from "../core/settings/setting-texts.ts";
 import type { PointShape } from "../study/planning/points.ts";
 import { SYSTEM } from "./systems.ts";
@@ -70,7 +70,7 @@ export function systemsOf(where: string, designs: Designs): string[] {
   const { length } = Object.keys(designs);
   if (length > LIMITS.designs)
     throw new UsageError(
-      `${where}: there must be <= ${LIMITS.designs} designs, got ${length}; sweep their settings instead`,
+      `${where}: there must be <= ${LIMITS.designs} designs, got ${length}; sweep their settings instead${HOW_TO_LIFT}`,
     );
   return Object.entries(designs).map(([name, { [SYSTEM]: system }]) => {
     if (typeof system === "string") return system;

@@ -107,7 +107,7 @@ test("the notes on a schedule reach the user and the result", async () => {
 });
 
 test("the number of nodes is limited by the kind of protocol", () => {
-  assert.throws(() => read("zab", "nodes=100000"), { message: "zab: nodes must be <= 20000, got 100000" });
+  assert.throws(() => read("zab", "nodes=100000"), { message: /^zab: nodes must be <= 20000, got 100000;/ });
   assert.throws(
     () => read("services", 'services={"db":{"store":"multi-paxos","servers":50000}}'),
     /nodes must be <= 20000/,

@@ -1,7 +1,7 @@
 /** Reads a scenario for `place`, which chooses the sites of the nodes itself. */
 
 import { refuseUnknown, UsageError } from "../core/errors.ts";
-import { LIMITS } from "../core/limits.ts";
+import { HOW_TO_LIFT, LIMITS } from "../core/limits.ts";
 import { namesIn } from "../core/settings/names-in.ts";
 import { checkNumber } from "../core/settings/parameters.ts";
 import type { PointShape } from "../study/planning/points.ts";
@@ -97,7 +97,7 @@ function sitesOf(
   if (candidates.length === 0) throw new UsageError("place: every site is excluded");
   if (candidates.length > LIMITS.placeSites)
     throw new UsageError(
-      `place: sites must name <= ${LIMITS.placeSites} candidates, got ${candidates.length}`,
+      `place: sites must name <= ${LIMITS.placeSites} candidates, got ${candidates.length}${HOW_TO_LIFT}`,
     );
   const withClients = namesIn((located ?? "").replace(/\s*=[^,]*/g, ""), table).filter((site) =>
     table.includes(site),

@@ -1,6 +1,6 @@
 /** Rejects systems that are too large to simulate. */
 import { DomainError } from "../core/errors.ts";
-import { LIMITS } from "../core/limits.ts";
+import { HOW_TO_LIFT, LIMITS } from "../core/limits.ts";
 
 /** The entries of `LIMITS` that a protocol can choose as its `nodeLimit`. */
 export const NODE_LIMITS = ["groupNodes", "fleetNodes", "nodes"] as const;
@@ -12,7 +12,7 @@ export function rejectTooManyNodes(
   nodes: number,
 ): void {
   const limit = LIMITS[nodeLimit];
-  if (nodes > limit) throw new DomainError(`${name}: nodes must be <= ${limit}, got ${nodes}`);
+  if (nodes > limit) throw new DomainError(`${name}: nodes must be <= ${limit}, got ${nodes}${HOW_TO_LIFT}`);
 }
 
 /** Throws a `DomainError` if a system has too many groups or partitions. */
@@ -20,6 +20,6 @@ export function rejectTooManyGroups(protocol: string, groups: number, nodes: num
   const limit = Math.min(LIMITS.groups, Math.floor(LIMITS.nodesTimesGroups / nodes));
   if (groups > limit)
     throw new DomainError(
-      `${protocol}: groups, partitions, or slots must be <= ${limit} with ${nodes} nodes, got ${groups}`,
+      `${protocol}: groups, partitions, or slots must be <= ${limit} with ${nodes} nodes, got ${groups}${HOW_TO_LIFT}`,
     );
 }

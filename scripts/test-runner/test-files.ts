@@ -31,10 +31,10 @@ const SHARED = new RegExp(
 );
 /**
  * Matches tests that need a process of their own even if `SHARED` matches them. They start a browser, kernel,
- * or server, terminate worker threads, or change JIT flags.
+ * or server, terminate worker threads, or change JIT flags or limits.
  */
 const ALONE =
-  /(browser|export|execution|worker-bundle|long-runs|\/kernel|notebook-run|server)(\.slow)?\.test\.ts$/;
+  /(browser|export|execution|worker-bundle|long-runs|\/kernel|notebook-run|server|lifted-limits)(\.slow)?\.test\.ts$/;
 /**
  * Matches tests that use the TypeScript compiler. They share a process so that the sources are parsed only
  * once.

@@ -1,6 +1,6 @@
 /** Rejects a system whose periodic timers would cause more events than a run can handle. */
 import { DomainError, EventLimitError } from "../../core/errors.ts";
-import { LIMITS } from "../../core/limits.ts";
+import { HOW_TO_LIFT, LIMITS } from "../../core/limits.ts";
 import { preferredName } from "../../core/settings/preferred-names.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
@@ -61,6 +61,6 @@ export function rejectTimerFlood(system: SystemSpec, seconds: number): void {
   );
   const estimate = Number.isFinite(events) ? `about ${events.toExponential(1)}` : "more";
   throw new DomainError(
-    `${name}: timers must cause <= ${LIMITS.timerEvents.toExponential(0)} events in a run, got ${estimate} in ${formatQuantity(seconds, "time")}; increase ${causes.join(" or ")}, or shorten the run`,
+    `${name}: timers must cause <= ${LIMITS.timerEvents.toExponential(0)} events in a run, got ${estimate} in ${formatQuantity(seconds, "time")}; increase ${causes.join(" or ")}, or shorten the run${HOW_TO_LIFT}`,
   );
 }

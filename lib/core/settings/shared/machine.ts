@@ -23,7 +23,9 @@ export const MACHINE_SETTINGS = {
   },
   nodes: {
     ...COUNT,
-    max: LIMITS.nodes,
+    get max(): number {
+      return LIMITS.nodes;
+    },
     replaces: ["place", "rtts"],
     decisive: true,
     default: "3",

@@ -19,7 +19,7 @@
 
 import { distributionFrom, exponential } from "../../../core/distributions.ts";
 import { DomainError } from "../../../core/errors.ts";
-import { LIMITS } from "../../../core/limits.ts";
+import { HOW_TO_LIFT, LIMITS } from "../../../core/limits.ts";
 import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import { knownAs } from "../../../core/settings/preferred-names.ts";
 import { type Counts, observed, perOther } from "../../../simulation/custom-metrics.ts";
@@ -183,7 +183,7 @@ function check({ stages, heartbeat, deadAfter }: JobSchedulerSettings, nodes: nu
   const tasks = stages.reduce((sum, stage) => sum + stage.tasks, 0);
   if (tasks > LIMITS.tasksPerJob)
     throw new DomainError(
-      `job-scheduler: stages must have <= ${LIMITS.tasksPerJob} tasks in total, got ${tasks}`,
+      `job-scheduler: stages must have <= ${LIMITS.tasksPerJob} tasks in total, got ${tasks}${HOW_TO_LIFT}`,
     );
   for (const [i, { after, duration }] of stages.entries()) {
     const wrong = after.find((one) => one > i);
