@@ -5,3 +5,7 @@ export const counted = (count: number, noun: string): string => `${count} ${noun
 
 /** Joins items as in "a, b, and c". */
 export const listed = (items: Iterable<string>): string => new Intl.ListFormat("en-US").format(items);
+
+/** Whether a file name has an extension such as `.json`, in any case. */
+export const hasExtension = (name: string, extension: string): boolean =>
+  name.toLowerCase().endsWith(extension);

@@ -1,4 +1,5 @@
 /** Applies a scenario's settings and faults to the description of a deployment (the `services` protocol). */
+
 import { DomainError, show, UsageError, unknownName } from "../core/errors.ts";
 import { firstNodes } from "../core/services/graph.ts";
 import { isServicePath, withCores, withPaths } from "../core/services/paths.ts";
@@ -6,12 +7,13 @@ import { descriptionIn, readServices } from "../core/services/read-graph.ts";
 import { type Settings, without } from "../core/settings/setting-texts.ts";
 import type { NetworkSpec } from "../core/spec/system.ts";
 import type { Dimension } from "../core/units.ts";
+import { hasExtension } from "../core/words.ts";
 import { placesItself, spreadReplicas } from "../protocols/services/service-layout.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import type { UsedSetting } from "./setting-reader.ts";
 
 /** Whether a system's name is the path of a deployment's description. */
-export const isDescriptionFile = (name: string): boolean => name.endsWith(".json");
+export const isDescriptionFile = (name: string): boolean => hasExtension(name, ".json");
 
 /** Whether a setting of a protocol is a path into its description, such as `stock.replicas`. */
 export const isPathOf = ({ deployment }: AnyProtocol, key: string): boolean =>

@@ -10,6 +10,7 @@ import { readGraph } from "../core/services/read-graph.ts";
 import { columns, significant } from "../core/text-table.ts";
 import { parseQuantity, type RateInput } from "../core/units.ts";
 import type { Warning } from "../core/warning.ts";
+import { hasExtension } from "../core/words.ts";
 import { saveFile } from "../files/output-folder.ts";
 import { descriptionText } from "../input/traces/describe.ts";
 import { type DeploymentFacts, readFacts } from "../input/traces/facts.ts";
@@ -112,7 +113,7 @@ export class TraceImport extends BaseResult implements Result<ImportedEndpoint> 
 
   /** Writes the description to a `.json` file, which commands and `scenario` accept as a system. Returns the path. */
   async save(path: string): Promise<string> {
-    if (typeof path !== "string" || !path.endsWith(".json"))
+    if (typeof path !== "string" || !hasExtension(path, ".json"))
       throw new UsageError(`${WHERE}: the description's path must end in .json, got ${show(path)}`);
     saveFile(path, descriptionText({ format: FILE_FORMATS.deployment, ...this.#description }));
     return path;

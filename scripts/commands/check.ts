@@ -5,6 +5,7 @@ import { spaceTime } from "../../lib/charts/space-time/space-time.ts";
 import { UsageError } from "../../lib/core/errors.ts";
 import { readSettings } from "../../lib/core/settings/setting-texts.ts";
 import type { SpaceTime } from "../../lib/core/trace.ts";
+import { hasExtension } from "../../lib/core/words.ts";
 import { saveFile } from "../../lib/files/output-folder.ts";
 import { type CampaignResult, reportWalk } from "../../lib/fuzzing/campaign.ts";
 import { type CampaignTask, runCampaigns } from "../../lib/fuzzing/run-campaigns.ts";
@@ -202,7 +203,7 @@ async function reproduceSchedule(
 }
 
 function writeDiagram({ diagram: file }: CheckFlags, trace: SpaceTime): void {
-  if (file !== undefined) saveFile(file, spaceTime(trace)[file.endsWith(".svg") ? "svg" : "html"]());
+  if (file !== undefined) saveFile(file, spaceTime(trace)[hasExtension(file, ".svg") ? "svg" : "html"]());
 }
 
 /** Replays one random walk and prints its trace hash and a minimized script that has the same failure. */

@@ -1,6 +1,7 @@
 /**
  * `protolab export FOLDER|result.json`: regenerates charts and tables from a stored result or stored figures.
  */
+
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import {
@@ -11,6 +12,7 @@ import {
 } from "../../lib/charts/export/export.ts";
 import type { Figure } from "../../lib/charts/figure.ts";
 import { DataError, UsageError, unknownName } from "../../lib/core/errors.ts";
+import { hasExtension } from "../../lib/core/words.ts";
 import { exportResult as writeResult } from "../../lib/study/export/result-export.ts";
 import type { FolderChanges } from "../../lib/study/export/result-folder.ts";
 import { readJsonFile, readStoredResult } from "../../lib/study/stored-result.ts";
@@ -115,7 +117,7 @@ async function drawFigures(
       `export: formats for a figure must be svg, png, pdf, or html, got ${formats.join(",")}`,
     );
   const jobs = figureFiles(path).map(([file, figure]): ExportJob => {
-    const name = basename(file).replace(/(\.plotly)?\.json$/, "");
+    const name = basename(file).replace(/(\.plotly)?\.json$/i, "");
     return { figure, path: join(out ?? dirname(file), name), formats: wanted as FigureFormat[] };
   });
   if (jobs.length === 0)
@@ -127,7 +129,7 @@ async function drawFigures(
 function figureFiles(path: string): [string, Figure][] {
   const files = statSync(path).isDirectory()
     ? readdirSync(path)
-        .filter((name) => name.endsWith(".json"))
+        .filter((name) => hasExtension(name, ".json"))
         .sort((a, b) => (a < b ? -1 : 1))
         .map((name) => join(path, name))
     : [path];

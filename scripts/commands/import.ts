@@ -1,7 +1,9 @@
 /** `protolab import traces`: builds the description of a deployment from distributed traces. */
+
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { show, UsageError, unknownName } from "../../lib/core/errors.ts";
+import { hasExtension } from "../../lib/core/words.ts";
 import { writeAtomic } from "../../lib/files/atomic-file.ts";
 import { importTraces } from "../../lib/scenario/import-traces.ts";
 import { readSeed } from "../../lib/scenario/settings/run-settings.ts";
@@ -23,7 +25,7 @@ export async function importFiles(
 ): Promise<number> {
   if (kind !== "traces") throw unknownName("import", "kind", kind, ["traces"]);
   const { facts, rate, out } = flags;
-  if (out !== undefined && !out.endsWith(".json"))
+  if (out !== undefined && !hasExtension(out, ".json"))
     throw new UsageError(`import: --out must end in .json, got ${show(out)}`);
   if (
     out !== undefined &&
@@ -43,7 +45,7 @@ export async function importFiles(
       : `Wrote ${out}. Next: npx protolab simulate ${quoted(out)} rate=${Number((2 * result.rate).toPrecision(2))}/s`,
   ];
   if (facts === undefined) {
-    const template = out?.replace(/\.json$/, ".facts.json") ?? "facts.json";
+    const template = out?.replace(/\.json$/i, ".facts.json") ?? "facts.json";
     const isNew = !existsSync(template);
     if (isNew) await writeAtomic(template, `${JSON.stringify(result.facts, null, 2)}\n`);
     files.push(...(isNew ? [template] : []));

@@ -1,4 +1,4 @@
-/** Parses the text reports of fio, YCSB, vegeta, k6, memtier, redis-benchmark, and ab. */
+/** Parses the text reports of fio, YCSB, vegeta, k6, memtier, redis-benchmark, ab, and cockroach workload. */
 
 import { type Format, numbered, type ToolOutput } from "../latency/output.ts";
 import { type Entry, shortNames, summaryOf } from "../latency/statistics-by-name.ts";
@@ -227,6 +227,21 @@ const apacheBench: Format = (_path, text) => {
   return outputOf("ApacheBench", "run", found);
 };
 
+/** Parses the totals of `cockroach workload`, whose header separates the column names by underscores. */
+const cockroach: Format = (_path, text) => {
+  const totals = [...text.matchAll(/^_elapsed_+errors_+ops\(total\).*\r?\n(.*)/gm)].map(
+    ([lines, row]): Found => {
+      const [names, cells] = [lines.split(/\s/)[0].split(/_+/).slice(1), row.trim().split(/\s+/)];
+      const times = names.flatMap((name, i): Entry[] =>
+        name.endsWith("(ms)") ? [[name.slice(0, -4).replace("pMax", "max"), Number(cells[i]) / 1000]] : [],
+      );
+      const name = cells[names.length - 1] ?? names[names.length - 1];
+      return { name: [name], entries: [...times, ["count", Number(cells[2])]] };
+    },
+  );
+  return outputOf("cockroach workload", "operation", totals, "result");
+};
+
 /** The parsers in this module, in the order tried. */
 export const namedQuantiles: readonly Format[] = [
   fio,
@@ -236,4 +251,5 @@ export const namedQuantiles: readonly Format[] = [
   memtier,
   redisBenchmark,
   apacheBench,
+  cockroach,
 ];

@@ -204,7 +204,10 @@ test("errors for unusable files show the offending content", () => {
   );
   refused("latency_ms\n1.5\nfast\n", ':3: column "latency_ms" must be a number >= 0, got "fast"');
   refused("latency_ms\n1.5\n-2\n", ':3: column "latency_ms" must be a number >= 0, got "-2"');
-  refused("nothing here\nat all\n", ':1: table must have a column of numbers, got "nothing here"');
+  refused(
+    "nothing here\nat all\n",
+    ':1: unknown format: a table must have a column of numbers, got "nothing here"',
+  );
 });
 
 test("fittedLaws ranks the true distribution first and reports its distance", () => {

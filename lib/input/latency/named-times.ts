@@ -73,9 +73,13 @@ function sectionsOf(text: string): Section[] {
       .split(/[,;[\]()]+/)
       .map(parseStatistic);
     const inOrder = parseSlashSeparated(line);
-    sections[sections.length - 1].stated.push(
-      ...(inOrder.length > 0 ? inOrder : parts.flatMap((one) => (one === undefined ? [] : [one]))),
-    );
+    const stated = inOrder.length > 0 ? inOrder : parts.filter((one) => one !== undefined);
+    const last = sections[sections.length - 1];
+    const differs = ([name, value]: LabeledValue): boolean =>
+      last.stated.some(([known, was]) => known === name && was !== value);
+    // A line that states several statistics again describes other requests, as progress lines and totals do.
+    if (stated.length > 1 && stated.some(differs)) sections.push({ title: last.title, stated });
+    else last.stated.push(...stated);
   }
   return sections;
 }

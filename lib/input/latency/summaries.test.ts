@@ -51,3 +51,69 @@ test("a percentile may be followed by words that say what was timed", () => {
     [0.0075, 0.034],
   );
 });
+
+test("a mean that lies in the tail is kept, with or without a median", () => {
+  const tail = [
+    [0.95, 0.021],
+    [0.99, 0.04],
+  ] as const;
+  for (const [quantiles, mean] of [
+    [tail, 0.00265],
+    [[[0.5, 0.001], ...tail], 0.003],
+    [[[0.5, 0.001], ...tail], 0.008],
+  ] as const) {
+    const found =
+      fromSummary({ quantiles, mean, least: 0.0004, most: 0.098, count: 100_000 }) ?? assert.fail();
+    assert.ok(Math.abs(found.mean / mean - 1) < 1e-3, `${found.mean} for ${mean}`);
+    assert.deepEqual(
+      quantiles.map(([p]) => found.quantile(p)),
+      quantiles.map(([, time]) => time),
+    );
+  }
+});
+
+test("a mean that the quantiles rule out does not distort them", () => {
+  const summary = {
+    quantiles: [
+      [0.5, 0.01],
+      [0.99, 0.04],
+    ],
+    least: 0.005,
+    most: 0.1,
+  } as const;
+  assert.equal(fromSummary({ ...summary, mean: 0.001 })?.mean, fromSummary(summary)?.mean);
+});
+
+test("progress lines do not replace the totals of Kafka's producer test", () => {
+  const lines = [
+    "900 records sent, 180.0 records/sec (0.17 MB/sec), 350.5 ms avg latency, 700.0 ms max latency.",
+    "9000 records sent, 1800.0 records/sec (1.72 MB/sec), 3.0 ms avg latency, 25.0 ms max latency.",
+    "90000 records sent, 1790.0 records/sec (1.71 MB/sec), 7.50 ms avg latency, 700.00 ms max latency, 4 ms 50th, 10 ms 95th, 60 ms 99th, 500 ms 99.9th.",
+  ];
+  const { distribution, notes } = measuredLatency(write(lines.join("\n")));
+  assert.match(notes.join(), /reported 7\.5 ms/);
+  assert.ok(Math.abs(distribution.mean / 0.0075 - 1) <= 0.02, String(distribution.mean));
+});
+
+test("the totals of cockroach workload are read, for all requests or for one kind", () => {
+  const header =
+    "_elapsed___errors_____ops(total)___ops/sec(cum)__avg(ms)__p50(ms)__p95(ms)__p99(ms)_pMax(ms)__";
+  const lines = [
+    "_elapsed___errors__ops/sec(inst)___ops/sec(cum)__p50(ms)__p95(ms)__p99(ms)_pMax(ms)",
+    "    1.0s        0          900.0          900.0     30.0     60.0     90.0    120.0 write",
+    `\n${header}total`,
+    "   30.0s        0          30000         1000.0      6.0      5.0     12.0     20.0    120.0  write",
+    `\n${header}result`,
+    "   30.0s        0          60000         2000.0      4.0      3.0      9.0     16.0    120.0",
+  ];
+  const path = write(lines.join("\r\n"));
+  assert.deepEqual(
+    [quantilesOf(path), quantilesOf(`${path}#write`)],
+    [
+      [0.003, 0.016],
+      [0.005, 0.02],
+    ],
+  );
+  assert.equal(measuredLatency(path).count, 60_000);
+  assert.match(measuredLatency(path).notes.join(), /reported 4 ms/);
+});

@@ -24,6 +24,7 @@ const STEPS = 180;
 
 /**
  * Builds a distribution that passes through the stated quantiles, with lognormal interpolation between them.
+ * If that misses the stated mean, the interpolation is skewed until it does not.
  *
  * If there are too few quantiles, fits a lognormal distribution to the mean and standard deviation instead.
  * Returns undefined if that is not possible either.
@@ -32,23 +33,43 @@ export function fromSummary(summary: LatencySummary): Distribution | undefined {
   const { mean, quantiles, least = 0 } = summary;
   const [lowest = 0, ceiling = 0] = quantiles[0] ?? [];
   const plain = interpolated(summary);
-  if (plain === undefined || mean === undefined || lowest <= 0.5 || !(ceiling > least)) return plain;
-  // The quantiles say nothing about the typical request, so choose the median that keeps the mean.
+  if (plain === undefined || mean === undefined) return plain;
+  const keepsMean = (one: Distribution | undefined): boolean =>
+    one !== undefined && Math.abs(one.mean - mean) <= MEAN_TOLERANCE * mean;
+  // If the quantiles say nothing about the typical request, choose the median that keeps the mean.
   const withMedian = (median: number): Distribution | undefined =>
     interpolated({ ...summary, quantiles: [[0.5, median], ...quantiles] });
-  let [low, high] = [least, ceiling];
-  for (let step = 0; step < MEDIAN_STEPS; step++) {
-    const middle = (low + high) / 2;
-    if ((withMedian(middle)?.mean ?? 0) > mean) high = middle;
-    else low = middle;
-  }
-  return withMedian(high) ?? plain;
+  const centered =
+    lowest > 0.5 && ceiling > least ? (withMean(withMedian, mean, least, ceiling) ?? plain) : plain;
+  if (keepsMean(centered)) return centered;
+  const skewed = withMean((skew) => interpolated(summary, Math.exp(-skew)), mean, -MAX_SKEW, MAX_SKEW);
+  return keepsMean(skewed) ? skewed : centered;
 }
 
-/** Number of bisections in the search for a median. */
-const MEDIAN_STEPS = 24;
+/** The relative difference from a reported mean that its rounding may explain. */
+const MEAN_TOLERANCE = 0.02;
+/** The logarithm of the largest exponent that moves latencies toward one end of the range between two quantiles. */
+const MAX_SKEW = 4;
+const BISECTIONS = 24;
 
-function interpolated(summary: LatencySummary): Distribution | undefined {
+/** Finds the distribution with a given mean, in a family whose mean grows with its parameter. */
+function withMean(
+  family: (parameter: number) => Distribution | undefined,
+  mean: number,
+  least: number,
+  most: number,
+): Distribution | undefined {
+  let [low, high] = [least, most];
+  for (let step = 0; step < BISECTIONS; step++) {
+    const middle = (low + high) / 2;
+    if ((family(middle)?.mean ?? 0) > mean) high = middle;
+    else low = middle;
+  }
+  return family(high);
+}
+
+/** @param exponent moves latencies toward the lower of their two quantiles if it exceeds 1 */
+function interpolated(summary: LatencySummary, exponent = 1): Distribution | undefined {
   const { mean, deviation, quantiles, least = 0, most = Number.POSITIVE_INFINITY } = summary;
   const known = knots(summary);
   // A single quantile suffices if the minimum and maximum are also known.
@@ -66,13 +87,13 @@ function interpolated(summary: LatencySummary): Distribution | undefined {
       const end = Math.round(reached + step);
       const stated = known.find(([p]) => Math.abs(p - end / whole) < 1e-12);
       const between = (): number =>
-        Math.min(most, Math.max(least, timeAt(known, (reached + end) / 2 / whole)));
+        Math.min(most, Math.max(least, timeAt(known, (reached + end) / 2 / whole, exponent)));
       values.push(stated?.[1] ?? between());
       weights.push(end - reached);
       reached = end;
     }
   }
-  values.push(summary.most ?? timeAt(known, (reached + whole) / 2 / whole));
+  values.push(summary.most ?? timeAt(known, (reached + whole) / 2 / whole, exponent));
   weights.push(whole - reached);
   // Extrapolating from two quantiles that are close together can overflow.
   return values.every(Number.isFinite) ? empirical({ values, weights }) : undefined;
@@ -97,11 +118,12 @@ function knots({
 }
 
 /** Interpolates or extrapolates the p-quantile, treating log latency as linear in the normal quantile. */
-function timeAt(known: readonly (readonly [number, number])[], p: number): number {
+function timeAt(known: readonly (readonly [number, number])[], p: number, exponent: number): number {
   const next = known.findIndex(([share]) => share >= p);
   const right = Math.max(1, next < 0 ? known.length - 1 : next);
   const [[p0, low], [p1, high]] = [known[right - 1], known[right]];
-  const part = (normalQuantile(p) - normalQuantile(p0)) / (normalQuantile(p1) - normalQuantile(p0));
+  const even = (normalQuantile(p) - normalQuantile(p0)) / (normalQuantile(p1) - normalQuantile(p0));
+  const part = even > 0 && even < 1 ? even ** exponent : even;
   // Histograms in whole milliseconds can start at 0, which has no logarithm, so interpolate linearly.
   if (low <= 0) return Math.max(0, low + Math.min(1, part) * (high - low));
   return low * (high / low) ** part;

@@ -117,7 +117,7 @@ export function numberTable(
   const measured = firstMeasured(rows, isValue);
   if (measured < 0)
     throw new DataError(
-      `${path}:${rows[0].line}: table must have a column of ${what}, got ${cellsText(rows[0].cells)}`,
+      `${path}:${rows[0].line}: unknown format: a table must have a column of ${what}, got ${cellsText(rows[0].cells)}`,
     );
   const first = firstDataRow(rows, measured, isValue);
   const names = first === 0 ? [] : rows[first - 1].cells;

@@ -128,7 +128,7 @@ test("a testbed finds the files in its own folder", () => {
     machine: "1: fsync=disk.csv",
   };
   const { network, machines = [] } = readSystem("x", "raft", {
-    testbed: saved(settings, "lab/ours.json"),
+    testbed: saved(settings, "lab/ours.JSON"),
   }).system;
   assert.equal(meanOf(network.oneWay[1][2]), 0.015);
   assert.ok(Math.abs(meanOf(machines[0].disk!.fsync) - 0.004) < 1e-12);

@@ -10,10 +10,12 @@
  *
  * A stronger source replaces a setting's whole value, and cancels the alternatives that its row lists.
  */
+
 import { refuseUnknown, UsageError, unknownName } from "../../core/errors.ts";
 import { preferredName, preferredNames, withStoredKeys } from "../../core/settings/preferred-names.ts";
 import { only, type Settings, without } from "../../core/settings/setting-texts.ts";
 import { SHARED_KEYS, sharedKeysWhere, sharedRow } from "../../core/settings/shared-settings.ts";
+import { hasExtension } from "../../core/words.ts";
 import { type Product, simulationSettings, skipsDisk } from "../../products/product.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { sharedSettingsOf } from "../../simulation/shared-settings.ts";
@@ -95,7 +97,7 @@ export function testbedOf(
   { testbed: given = "none" }: Settings,
 ): { readonly testbed?: Settings; readonly file?: TestbedFile | undefined } {
   if (given === "none") return {};
-  const file = given.endsWith(".json") ? readTestbedFile(given) : undefined;
+  const file = hasExtension(given, ".json") ? readTestbedFile(given) : undefined;
   const name = file?.base ?? given;
   if (Object.hasOwn(TESTBEDS, name)) return { testbed: TESTBEDS[name], file };
   throw unknownName(where, "testbed", name, [...Object.keys(TESTBEDS), "FILE.json"]);

@@ -1,5 +1,7 @@
 /** Reads the files that a protocol's own settings name. */
+
 import type { Settings } from "../../core/settings/setting-texts.ts";
+import { hasExtension } from "../../core/words.ts";
 import type { FileRecords } from "../../input/record-file.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { fileExists, fileText, recordsIn } from "../files.ts";
@@ -24,7 +26,7 @@ export function withFiles(
   const read = ([key, text]: readonly [string, string]): [string, string] => {
     const p = parameters[key];
     const mayBeFile =
-      p?.kind === "list" || p?.kind === "table" || (p?.kind === "text" && text.endsWith(".json"));
+      p?.kind === "list" || p?.kind === "table" || (p?.kind === "text" && hasExtension(text, ".json"));
     if (!mayBeFile || !(fileExists(text) || (p.kind === "table" && isFile(text)))) return [key, text];
     if (p.kind !== "table") return [key, fileText(text)];
     const table = recordsIn(text, p, replay);

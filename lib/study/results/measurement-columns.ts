@@ -18,7 +18,14 @@ import {
   referenceText,
 } from "../metrics/metrics.ts";
 import { type PointValue, pointKey } from "../planning/points.ts";
-import { GROUPINGS, type Group, groupingOf, groupMeaning, isLatency } from "./measurement-groups.ts";
+import {
+  GROUPINGS,
+  type Group,
+  groupingOf,
+  groupMeaning,
+  isLatency,
+  wordyMeaning,
+} from "./measurement-groups.ts";
 import {
   isPeak,
   isRepetition,
@@ -145,6 +152,15 @@ function columnsOf(scope: MeasuredScope, headers: readonly string[], options: Me
     const unit = meaning?.unit ?? (isRenamed ? nameAndUnit(header)[1] : undefined);
     return { index, header, name, unit, meaning: isRead ? meaning : undefined };
   });
+  for (const [index, column] of columns.entries()) {
+    const isFree = column.meaning === undefined && (select?.includes(column.header) ?? true);
+    const meaning = isFree ? wordyMeaning(scope, column.name ?? "") : undefined;
+    const isNew = !columns.some((other) =>
+      other.meaning?.metrics.some((one) => meaning?.metrics.includes(one)),
+    );
+    if (meaning !== undefined && isNew)
+      columns[index] = { ...column, unit: meaning.unit ?? column.unit, meaning };
+  }
   for (const parameter of scope.swept.keys()) {
     if (Object.hasOwn(at, parameter) || columns.some(({ meaning }) => meaning?.parameter === parameter))
       continue;
@@ -316,7 +332,7 @@ function unknownColumn(
   );
   const index = guesses.findIndex((guess) => guess !== undefined);
   const guess = index < 0 ? "" : ` (did you mean ${guesses[index]}?)`;
-  const { header } = columns.at(index) ?? columns[0];
+  const header = columns[index]?.header ?? (columns.length === 1 ? columns[0].header : "COLUMN");
   return new DataError(
     `${where}: ${problem}, such as ${known.join(" or ")}, got ${cellsText(columns.map(({ name, header }) => name ?? header))}${guess}; name the metric, as with ${remedy("rename", [header, guesses[index] ?? known[0]])}`,
   );

@@ -52,6 +52,28 @@ export function groupMeaning(scope: MeasuredScope, header: string, by = scope.by
   return { ...meaning, metrics, unit: unit ?? meaning.unit, group };
 }
 
+/**
+ * Returns the meaning of a header whose extra words change nothing, such as `latency per request`, or `write QPS` in a
+ * study that only writes.
+ */
+export function wordyMeaning(scope: MeasuredScope, header: string): Meaning | undefined {
+  const [name, unit] = nameAndUnit(header);
+  const { kind } = scope.groups;
+  const extra = [
+    "per",
+    "request",
+    "req",
+    "operation",
+    "op",
+    ...(kind.length === 1 ? spellings(kind[0]) : []),
+  ];
+  const rest = words(name)
+    .split(" ")
+    .filter((word) => !extra.includes(word));
+  const meaning = meaningOf(scope, `${rest.join(" ")}${unit === undefined ? "" : ` (${unit})`}`);
+  return meaning?.metrics.length && meaning.spread === undefined ? meaning : undefined;
+}
+
 /** Returns the grouping whose values a column holds, if any. */
 export const groupingOf = (header: string): Grouping | undefined =>
   GROUPINGS.find((grouping) => HEADERS[grouping].test(words(header)));

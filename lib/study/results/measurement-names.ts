@@ -162,7 +162,7 @@ export interface Meaning {
 
 /** Returns true if a header that names no metric may hold a throughput, as `put/s` or `write_tput` may. */
 export const resemblesThroughput = (header: string): boolean =>
-  /throughput|(?<!ou)tput|\/s(?:ec)?$/i.test(header);
+  /throughput|(?<!ou)tput|\b[rqt]ps\b|\/s(?:ec)?$/i.test(header);
 
 /** Returns true for a column that only numbers the repetitions of a point. */
 export const isRepetition = (header: string): boolean => REPETITION.test(words(nameAndUnit(header)[0]));
@@ -174,7 +174,10 @@ export function meaningOf(scope: MeasuredScope, header: string): Meaning | undef
   for (const [name, unit] of [nameAndUnit(header), [header]]) {
     const parameter = parameters.find((p) => p === name) ?? parameters.find((p) => key(p) === key(name));
     if (parameter !== undefined) return { parameter, metrics: [], unit };
-    const metrics = metricsNamed(scope, words(name));
+    // The unit of `average QPS` is all that names its metric.
+    const isRate =
+      unit !== undefined && unitSize(unit, "rate") > 0 && nameAndStatistic(words(name))[0].trim() === "";
+    const metrics = metricsNamed(scope, words(isRate ? `${name} throughput` : name));
     // A throughput in MB/s is not a request rate.
     if (["throughput", "capacity"].includes(metrics[0]) && Number.isNaN(unitSize(unit ?? "1/s", "rate")))
       return undefined;

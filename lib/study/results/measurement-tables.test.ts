@@ -104,7 +104,7 @@ test("a curve of latency against throughput has a point for each row", () => {
   assert.deepEqual(values(text), ["100 throughput 100", "100  0.0011", "190 throughput 190", "190  0.0012"]);
   assert.match(load(text).assumptions.join(), /rate of each row is taken to be its throughput/);
   assert.throws(() => load("db,tput,latency_ms\netcd,100,1\nzk,190,2"), /differ in column "db"/);
-  assert.throws(() => load("put_tput,latency_ms\n100,1"), /--rename put_tput=throughput/);
+  assert.throws(() => load("get_tput,latency_ms\n100,1"), /--rename get_tput=throughput/);
 });
 
 test("measured latencies are drawn against their throughputs, for open and closed loops", () => {
@@ -172,4 +172,15 @@ test("a one-way latency is a setting, and its error shows the point without roun
     () => load("one_way_latency,mean_ms\n1,3\n2,5", {}, [{ rtt: 100 * 1e-6 }]),
     /rows of \{"rtt":0.0001\} differ in column "one_way_latency"/,
   );
+});
+
+test("words that change nothing do not hide a metric, and advice names no unrelated column", () => {
+  const header = "rate,Average write QPS,Average latency per request,Average server RSS";
+  assert.deepEqual(values(`${header}\n100,99,1.5ms,50 MB`), ["100 throughput 99", "100  0.0015"]);
+  assert.deepEqual(values("rate,write tput,throughput\n100,50,99"), ["100 throughput 99"]);
+  assert.throws(
+    () => values("rate,Average read QPS,RSS\n100,99,50 MB"),
+    /--rename 'Average read QPS=throughput'/,
+  );
+  assert.throws(() => values("rate,Average server RSS\n100,50 MB"), /--rename '?COLUMN=/);
 });
