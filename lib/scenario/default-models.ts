@@ -1,73 +1,20 @@
-/** Chooses the analytical models that a scenario is compared with, for each point and metric. */
-
-import { distributionFrom } from "../core/distributions.ts";
-import type { Feature } from "../core/spec/features.ts";
+/** Chooses the analytical models that a scenario is compared with. */
 import { hasClients } from "../core/spec/no-clients.ts";
-import { coarsely } from "../models/consensus/quorums/atoms.ts";
-import { unrepresented } from "../protocols/declarations.ts";
-import {
-  type ComparableModel,
-  type CompareSpec,
-  DEFAULT_TOLERANCE,
-  lacksClosedLoop,
-  type Prediction,
-  predict,
-} from "../study/comparison/comparison.ts";
-import { predictedMetrics, withImpliedMetrics } from "../study/comparison/predicted-metrics.ts";
-import { formulasReading } from "../study/comparison/protocol-formulas.ts";
+import type { Case } from "../study/comparison/bound-inputs.ts";
+import type { CompareSpec } from "../study/comparison/comparison.ts";
+import { chooseModels } from "../study/comparison/model-choice.ts";
 import { LATENCY_NAMES, readMetric, referenceText } from "../study/metrics/metrics.ts";
-import type { PointPlan } from "../study/planning/plan.ts";
 import { defaultMetricsWithoutWorkload } from "../study/sweep/default-metrics.ts";
 
-type Case = Pick<PointPlan, "point" | "system" | "workload">;
-
-/** A model that ignores one of these costs is a rule of thumb. It never replaces a model that has the cost. */
-const MAIN_COSTS: readonly Feature[] = ["cpu", "egress bandwidth"];
+export { whyNoModel } from "../study/comparison/model-choice.ts";
 
 /**
- * Returns the default models of the protocols among `cases`, best first. At each point, the first model that applies
- * predicts a metric.
+ * Returns the default models of the protocols among `cases`, best first.
  *
  * @param measures the metrics that the user has named
  */
-export function defaultModels(cases: readonly Case[], measures: readonly string[] = []): CompareSpec[] {
-  const chosen = new Map<ComparableModel, { protocols: Set<string>; metrics: Set<string> }>();
-  for (const protocol of new Set(cases.map(({ system }) => system.protocol))) {
-    const own = cases.filter(({ system }) => system.protocol === protocol);
-    const wanted = wantedMetrics(own, measures);
-    const predictionOf = predictorFor(protocol, wanted);
-    for (const metric of wanted) {
-      let open = own;
-      const candidates = candidatesFor(metric, own);
-      for (const model of candidates) {
-        const output = outputsOf(model)[metric];
-        const covers = (one: Case): boolean => hasValue(predictionOf(model, one), metric, output);
-        if (!open.some(covers)) continue;
-        const { protocols = new Set<string>(), metrics = new Set<string>() } = chosen.get(model) ?? {};
-        chosen.set(model, { protocols: protocols.add(protocol), metrics: metrics.add(metric) });
-        if (model !== candidates.at(-1)) open = open.filter((one) => !covers(one));
-      }
-    }
-  }
-  return [...chosen].map(([model, { protocols, metrics }]) => specOf(model, [...protocols], [...metrics]));
-}
-
-/** Says why no default model predicts a metric at a point. */
-export function whyNoModel(one: Case, metric: string): string {
-  const { protocol } = one.system;
-  const candidates = candidatesFor(metric, [one]);
-  const { faults = [], ...healthy } = one.system;
-  const isUsual = (model: ComparableModel): boolean =>
-    predict(specOf(model, [protocol], [metric]), { ...one, system: healthy }).inapplicable === null;
-  const best = (faults.length > 0 ? candidates.find(isUsual) : undefined) ?? candidates[0];
-  if (best === undefined) {
-    const related = metric.replace(/^clientLatency/, "commitLatency");
-    if (candidatesFor(related, [one]).length > 0) return `its models predict ${related} instead`;
-    return "none is built in; search with protolab models, or state your own with --model or compareWith";
-  }
-  const { inapplicable } = predict(specOf(best, [protocol], [metric]), one);
-  return inapplicable ?? `${best.id} does not predict it with these settings`;
-}
+export const defaultModels = (cases: readonly Case[], measures: readonly string[] = []): CompareSpec[] =>
+  chooseModels(cases, (own) => wantedMetrics(own, measures));
 
 function wantedMetrics(cases: readonly Case[], measures: readonly string[]): string[] {
   const named = measures.map((text) => referenceText(readMetric("study", text)));
@@ -78,66 +25,4 @@ function wantedMetrics(cases: readonly Case[], measures: readonly string[]): str
       : defaultMetricsWithoutWorkload(cases[0].system.protocol).map(referenceText);
   const isClosed = loads.some(({ arrivals }) => arrivals.process === "closed");
   return [...new Set([...LATENCY_NAMES, ...named, ...(isClosed ? ["throughput"] : [])])];
-}
-
-const outputsOf = (model: ComparableModel): Readonly<Record<string, string>> =>
-  withImpliedMetrics(predictedMetrics(model));
-
-function specOf(
-  model: ComparableModel,
-  protocols: readonly string[],
-  metrics: readonly string[],
-): CompareSpec {
-  const [outputs, tolerance] = [outputsOf(model), DEFAULT_TOLERANCE];
-  const map = metrics
-    .filter((metric) => metric in outputs)
-    .map((metric) => ({ reference: readMetric("study", metric), output: outputs[metric], tolerance }));
-  return { model, tolerance, map, inputs: null, protocols };
-}
-
-/** Returns a function that evaluates each model at most once per case. */
-function predictorFor(
-  protocol: string,
-  metrics: readonly string[],
-): (model: ComparableModel, one: Case) => Prediction {
-  const known = new Map<Case, Record<string, Prediction>>();
-  return (model, one) => {
-    const byModel = known.get(one) ?? {};
-    known.set(one, byModel);
-    // Only the presence of a value matters here.
-    byModel[model.id] ??= coarsely(() => predict(specOf(model, [protocol], metrics), one));
-    return byModel[model.id];
-  };
-}
-
-/** A latency of zero does not count, because the real one consists of costs that the model ignores. */
-const hasValue = ({ outputs, unstable }: Prediction, metric: string, output: string): boolean =>
-  unstable !== null ||
-  (outputs?.[output] !== undefined && !(outputs[output] === 0 && /Latency/.test(metric)));
-
-/** Whether the way between clients and nodes may take a random time. The models' quantiles assume a constant. */
-function hasRandomTrips({ system: { network, cpu }, workload }: Case): boolean {
-  const links = workload.clients.every(({ at }) => at === "leader") ? [] : network.oneWay.flat();
-  return [cpu.requestDelay, ...links].some((delay) => delay && distributionFrom(delay).variance > 0);
-}
-
-/** Lists the models of a metric, starting with the one that ignores the fewest features of the cases. */
-function candidatesFor(metric: string, cases: readonly Case[]): ComparableModel[] {
-  if (metric.startsWith("clientLatency.") && cases.some(hasRandomTrips)) return [];
-  const scored = formulasReading(cases[0].system.protocol)
-    .filter((model) => metric in outputsOf(model))
-    .map((model) => {
-      const ignored = cases.flatMap(({ system, workload }) => unrepresented(model, system, workload));
-      const approximated = cases.filter((one) => lacksClosedLoop(model, one)).length;
-      const others = ignored.filter((name) => approximated === 0 || name !== "non-Poisson arrivals");
-      const score = others.length + approximated;
-      return { model, ignored, score, gaps: MAIN_COSTS.filter((cost) => ignored.includes(cost)).length };
-    });
-  const fewest = Math.min(...scored.map(({ gaps }) => gaps));
-  const isPartial = (ignored: readonly Feature[]): boolean =>
-    metric.startsWith("clientLatency") && ignored.includes("delay of requests");
-  return scored
-    .filter(({ gaps, ignored }) => gaps === fewest && !isPartial(ignored))
-    .sort((a, b) => a.score - b.score)
-    .map(({ model }) => model);
 }

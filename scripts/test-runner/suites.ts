@@ -36,6 +36,8 @@ const IN_CI: readonly (string | RegExp)[] = [
   "notebooks/",
   "scripts/pack/first-paper",
   "scripts/docs/editor-help",
+  // The names in the exports of every release
+  "scripts/compatibility/exported-names",
   // Pages in a browser
   "scripts/e2e/lab",
   "scripts/e2e/out-of-date",

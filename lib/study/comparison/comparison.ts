@@ -269,9 +269,10 @@ export function inputsOf(spec: CompareSpec, one: Case): object | undefined {
 /**
  * Evaluates a model at a point. If the model throws a DomainError, the prediction records it as the reason
  * why the model does not apply.
+ * @param tolerated major omissions that do not rule a default model out
  * @throws UsageError if an input has an unknown name
  */
-export function predict(spec: CompareSpec, stated: Case): Prediction {
+export function predict(spec: CompareSpec, stated: Case, tolerated: readonly string[] = []): Prediction {
   const plan = seenBy(spec, stated);
   const { model } = spec;
   const { point, system, workload } = plan;
@@ -311,8 +312,8 @@ export function predict(spec: CompareSpec, stated: Case): Prediction {
       ...(unread.length > 0 && given === null && { ignoredSettings: unread }),
       ...(wrong.length > 0 && { contradictions: wrong }),
     };
-    const gap =
-      spec.protocols === undefined ? undefined : majorGap(spec, ignoredBy(known), workload, result.stable);
+    const omitted = ignoredBy(known).filter((name) => !tolerated.includes(name));
+    const gap = spec.protocols === undefined ? undefined : majorGap(spec, omitted, workload, result.stable);
     if (gap !== undefined) return { ...empty, inapplicable: `${model.id} does not model ${gap}` };
     if (!result.stable) return { ...known, unstable: result.reason };
     const { outputs } = result;

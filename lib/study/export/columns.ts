@@ -318,10 +318,10 @@ function comparisonColumns(compared: readonly CompareSpec[], rows: readonly Stud
     const own = measures.flatMap((reference): DataColumn[] => {
       const text =
         reference.statistic === "mean" ? reference.measure : `${reference.measure}.${reference.statistic}`;
-      const found = (cell: (comparison: Comparison) => CellValue): CellValues =>
+      const found = (cell: (comparison: Comparison, row: StudyRow) => CellValue): CellValues =>
         cellsOf(rows, (row) => {
           const comparison = row.comparisons.find((c) => c.model === model.id && c.measure === text);
-          return comparison === undefined ? null : cell(comparison);
+          return comparison === undefined ? null : cell(comparison, row);
         });
       const unit = unitText(metricInfo(reference.measure, protocolsOf(rows)).dimension);
       const base = columnName(model.id, text);
@@ -346,7 +346,9 @@ function comparisonColumns(compared: readonly CompareSpec[], rows: readonly Stud
           unit: "",
           meaning:
             "agrees, differs, or undecided, based on the tolerance set before the run; null if the model does not apply",
-          values: found((c) => c.verdict),
+          values: found((c, { predictions }) =>
+            predictions.find((p) => p.model === model.id)?.inapplicable ? null : c.verdict,
+          ),
         },
       ];
     });

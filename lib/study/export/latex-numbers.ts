@@ -12,6 +12,7 @@ import {
   metricInfo,
   protocolsOf,
   quantileLabel,
+  referenceText,
 } from "../metrics/metrics.ts";
 import type { PointShape } from "../planning/points.ts";
 import type { ResultData } from "../results/result-data.ts";
@@ -135,6 +136,13 @@ function numbersOf(
   return numbers;
 }
 
+/** Lists the keys of a point's default models. They stay defined where a model stops applying. */
+const predictionNames = ({ study }: ResultData, { row }: Line): string[] =>
+  study.compared
+    .filter(({ protocols }) => row !== undefined && protocols?.includes(row.system.protocol))
+    .flatMap(({ model, map }) => map.map(({ reference }) => `${referenceText(reference)}.${model.id}`))
+    .flatMap((name) => [name, `${name}.error`]);
+
 /**
  * Yields `numbers.tex` point by point, with a macro for every estimate, prediction, measurement, and error. A
  * large sweep has hundreds of megabytes of them.
@@ -146,7 +154,9 @@ export function* latexNumbers(result: ResultData): Generator<string> {
   const pointArguments = argumentsAmong(lines.flatMap(({ point }) => pointTexts(point)));
   for (const line of lines) {
     const missing = line.row ? missingLatencies(line.row, result.facts.settings.quantiles) : [];
-    const numbers = [...numbersOf(line, protocols), ...missing];
+    const own = numbersOf(line, protocols);
+    const absent = predictionNames(result, line).filter((name) => !own.some(([known]) => known === name));
+    const numbers = [...own, ...missing, ...absent.map((name) => [name, "n/a"] as const)];
     const nameArguments = argumentsAmong(numbers.map(([name]) => name));
     const named = numbers.flatMap(([name, text]) => nameArguments(name).map((key) => [key, text]));
     for (const point of pointTexts(line.point).flatMap(pointArguments))

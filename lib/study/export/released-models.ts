@@ -1,9 +1,11 @@
-/** Keeps the models that were defaults in 53764d1 in exports, because scripts and papers refer to their names. */
+/** Keeps the models that were defaults in a release in exports, because scripts and papers refer to their names. */
 import { type CompareSpec, predict } from "../comparison/comparison.ts";
+import { chooseModels, specOf } from "../comparison/model-choice.ts";
 import { shippedModel } from "../comparison/protocol-formulas.ts";
 import { compare } from "../comparison/verdicts.ts";
 import type { Estimates } from "../estimation/estimates.ts";
 import { unservedShare } from "../estimation/requests.ts";
+import { LATENCY_NAMES, protocolsOf, referenceText } from "../metrics/metrics.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 
@@ -17,44 +19,97 @@ const PREDECESSORS: Readonly<Record<string, string>> = {
 /** The default models of closed loops that replaced `rttPlusFsync`. */
 const CLOSED_SUCCESSORS = ["leaderCommitLatency", "naturalBatchLatency"];
 
-/** Returns the result with the replaced models among the compared ones, and with their predictions and verdicts. */
+/** The default model of each protocol whose model has since been given a narrower domain. */
+const NARROWED: Readonly<Record<string, string>> = { narwhal: "narwhalLatency" };
+
+const SINCE_8065473 = ["faults", "one fsync per record"];
+const BATCHES = ["batching", "batches of a busy leader"];
+const SINCE_53764D1 = [...SINCE_8065473, "forwarding", "concurrent proposers", ...BATCHES];
+
+const isClosed = ({ workload }: StudyRow): boolean => workload.arrivals.process === "closed";
+
+/** Returns the default models that were compared before some omission ruled them out. */
+function withdrawnModels({ rows, facts }: ResultData): CompareSpec[] {
+  if (!facts.notes?.some(({ code }) => code === "no-model")) return [];
+  const named = [...LATENCY_NAMES, ...facts.measures.map(referenceText)];
+  const metrics = [...new Set([...named, ...(rows.some(isClosed) ? ["throughput"] : [])])];
+  const narrowed = protocolsOf(rows).filter((protocol) => protocol in NARROWED);
+  return [
+    ...[SINCE_8065473, SINCE_53764D1].flatMap((tolerated) => chooseModels(rows, () => metrics, tolerated)),
+    ...narrowed.map((protocol) => specOf(shippedModel(NARROWED[protocol]), [protocol], metrics)),
+  ];
+}
+
+function predecessorsOf(spec: CompareSpec, rows: readonly StudyRow[]): CompareSpec[] {
+  const own = rows.filter(({ system }) => spec.protocols?.includes(system.protocol));
+  if (own.length === 0) return [];
+  const wasIdle = CLOSED_SUCCESSORS.includes(spec.model.id) && own.some(isClosed);
+  const ids = [PREDECESSORS[spec.model.id] ?? [], wasIdle ? "rttPlusFsync" : []].flat();
+  return ids.map(shippedModel).map((model) => ({
+    ...spec,
+    model,
+    inputs: null,
+    map: spec.map.filter(({ output }) => output in model.outputs),
+  }));
+}
+
+/** Joins the comparisons with one model, so that they cover the protocols and metrics of both. */
+function joined(first: CompareSpec | undefined, second: CompareSpec): CompareSpec {
+  if (first?.protocols === undefined) return first ?? second;
+  const known = first.map.map(({ reference }) => referenceText(reference));
+  return {
+    ...first,
+    protocols: [...new Set([...first.protocols, ...(second.protocols ?? [])])],
+    map: [...first.map, ...second.map.filter(({ reference }) => !known.includes(referenceText(reference)))],
+  };
+}
+
+/**
+ * Returns the result with the replaced and withdrawn models after the compared ones, and with their predictions. A
+ * prediction that an omission rules out keeps its reason in `inapplicable`, so that no verdict is exported for it.
+ */
 export function withReleasedModels(result: ResultData): ResultData {
   const { compared } = result.study;
-  const isClosed = ({ workload }: StudyRow): boolean => workload.arrivals.process === "closed";
-  const replaced = compared.flatMap((spec): CompareSpec[] => {
-    const own = result.rows.filter(({ system }) => spec.protocols?.includes(system.protocol));
-    if (own.length === 0) return [];
-    const wasIdle = CLOSED_SUCCESSORS.includes(spec.model.id) && own.some(isClosed);
-    const ids = [PREDECESSORS[spec.model.id] ?? [], wasIdle ? "rttPlusFsync" : []].flat();
-    return ids.map(shippedModel).map((model) => ({
-      ...spec,
-      model,
-      inputs: null,
-      map: spec.map.filter(({ output }) => output in model.outputs),
-    }));
-  });
-  if (replaced.length === 0) return result;
-  const all = [...compared, ...replaced].filter(
-    ({ model }, i, specs) => specs.findIndex((other) => other.model.id === model.id) === i,
-  );
+  const withdrawn = withdrawnModels(result);
+  const former = [
+    ...withdrawn,
+    ...[...compared, ...withdrawn].flatMap((spec) => predecessorsOf(spec, result.rows)),
+  ];
+  if (former.length === 0) return result;
+  const [added, all] = [
+    new Map<string, CompareSpec>(),
+    new Map(compared.map((spec) => [spec.model.id, spec])),
+  ];
+  for (const spec of former)
+    for (const specs of [added, all]) specs.set(spec.model.id, joined(specs.get(spec.model.id), spec));
   return Object.create(result, {
-    study: { value: Object.create(result.study, { compared: { value: all } }) },
-    rows: { value: result.rows.map((row) => replaced.reduce(withModel, row)) },
+    study: { value: Object.create(result.study, { compared: { value: [...all.values()] } }) },
+    rows: { value: result.rows.map((row) => [...added.values()].reduce(withModel, row)) },
   }) as ResultData;
 }
 
 function withModel(row: StudyRow, spec: CompareSpec): StudyRow {
-  const prediction = predict(spec, row);
+  const isOwn = ({ model }: { readonly model: string }): boolean => model === spec.model.id;
+  const known = row.comparisons
+    .filter((one) => isOwn(one) && one.verdict !== null)
+    .map(({ measure }) => measure);
+  const map = spec.map.filter(({ reference }) => !known.includes(referenceText(reference)));
+  if (map.length === 0) return row;
+  const strict = predict(spec, row);
+  const prediction = strict.inapplicable === null ? strict : predict(spec, row, SINCE_53764D1);
   if (prediction.inapplicable !== null) return row;
   const measured = Object.entries(row.measures ?? {}).filter(([, estimate]) => estimate !== null);
-  const comparisons = compare(spec, prediction, {
+  const comparisons = compare({ ...spec, map }, prediction, {
     state: row.state,
     estimates: Object.fromEntries(measured) as Estimates,
     unserved: unservedShare(row, row.system),
   });
   return {
     ...row,
-    predictions: [prediction, ...row.predictions],
-    comparisons: [...comparisons, ...row.comparisons],
+    predictions: [
+      { ...prediction, inapplicable: strict.inapplicable },
+      ...row.predictions.filter((one) => !isOwn(one)),
+    ],
+    comparisons: [...comparisons, ...row.comparisons.filter((one) => !isOwn(one) || one.verdict !== null)],
   };
 }

@@ -15,6 +15,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { parse } from "csv-parse/sync";
 import { BACKUPS } from "../../files/output-folder.ts";
 import { WRITTEN_FILES } from "../../files/written-files.ts";
 import { scenario } from "../../scenario/scenario.ts";
@@ -195,6 +196,26 @@ for (const [system, settings, model] of [
       assert.ok(chartsIn(one).includes(`comparison-${model}.svg`));
     }
   });
+
+test("a model that a fault rules out keeps its predictions in exports, without a verdict", async () => {
+  const folder = join(root, "crash");
+  const crashing = scenario("raft", { ...SHORT, rate: 100, timeout: "1 s" }, [
+    "crash node=2 at=0.5s lasts=0.5s",
+  ]);
+  const result = await study(crashing)
+    .sweep({ nodes: [3] })
+    .run(RUN);
+  await result.export(folder, QUIET);
+  const [row] = parse(textOf(folder, "rows.csv"), { columns: true, bom: true }) as Record<string, string>[];
+  const cell = (name: string): string => row[`leaderCommitLatency_${name}`];
+  assert.equal(result.record().model, null);
+  assert.equal(
+    Number(cell("clientLatency_prediction")),
+    raft.record({ rate: 100 }, "clientLatency").prediction,
+  );
+  assert.deepEqual([cell("clientLatency_verdict"), /faults/.test(cell("notRepresented"))], ["", true]);
+  assert.match(textOf(folder, "numbers.tex"), /nodes=3:clientLatency\.leaderCommitLatency\\endcsname\{\d/);
+});
 
 test("an export says why it omits a chart", async () => {
   const result = await study(

@@ -86,9 +86,9 @@ export function defaultFigures(
 }
 
 /**
- * Draws the charts that 53764d1 exported and that are no longer defaults, because papers include them by name.
+ * Draws the charts that a release exported and that are no longer defaults, because papers include them by name.
  *
- * @param released the result with the default models of that release
+ * @param released the result with the default models of all releases
  */
 export function releasedFigures(
   result: ResultData,
@@ -102,7 +102,13 @@ export function releasedFigures(
   const suggestions = [
     ...(leadsAtClient ? alongParameters(downsample(atLeader)) : []),
     ...(takeTurns(result) ? comparisons(downsample(result), result.study.compared, true).slice(1) : []),
-    ...comparisons(downsample(released), replaced, false, { subtitle: "not the default model" }),
+    ...replaced.map((spec): Suggestion => {
+      const [errors] = comparisons(downsample(released), [spec], false, {
+        subtitle: "not the default model",
+      });
+      const subtitle = `${spec.model.title} has no prediction to compare`;
+      return errors ?? [`comparison-${spec.model.id}`, () => studyPlot(result, { subtitle }), "optional"];
+    }),
   ];
   return drawAll(suggestions, onFailure);
 }
