@@ -150,8 +150,9 @@ test("measurements reach the exported files and survive reopening", async () => 
   const stored = readStoredResult(join(folder, "result.json"));
   assert.deepEqual(new Set(stored.measurements), new Set(measured.measurements));
   assert.equal(`${stored.table().latex()}\n`, text("table.tex"));
+  const before = text("rows-measured.csv");
   await result.export(folder, options);
-  assert.throws(() => text("rows-measured.csv"), /ENOENT/);
+  assert.equal(text("rows-measured.csv"), before, "an export of chosen formats removes nothing");
 });
 
 test("\\result boxes its value for math mode, and finds a parameter without its rounding noise", () => {
