@@ -81,6 +81,8 @@ export const MACHINE_RESOURCES: readonly string[] = [
 ];
 /** Maximum number of resources reported. Keeps results small for systems with hundreds of roles. */
 const MAX_RESOURCES = 8;
+/** Utilization from which a resource counts as saturated. */
+const ALWAYS_BUSY = 0.99;
 
 /**
  * Summarizes the samples of a run.
@@ -102,7 +104,10 @@ export function profileOf(
     const { name, node, batches = false, layers = 0 } = reading;
     const role = roleOf(node);
     const key = `${name}/${role}`;
-    const early = reading.busy - (start?.busy ?? 0);
+    const worked = reading.busy - (start?.busy ?? 0);
+    // Busy time cannot tell saturated nodes apart, so the one with the largest backlog is the busiest.
+    const elapsed = middle.time - first.time;
+    const early = worked > 0 && worked >= ALWAYS_BUSY * elapsed ? elapsed + reading.waiting : worked;
     if (early <= (busiest.get(key)?.early ?? Number.NEGATIVE_INFINITY)) continue;
     const seconds = last.time - middle.time;
     const utilization = seconds > 0 ? Math.min(1, Math.max(0, (end.busy - reading.busy) / seconds)) : 0;

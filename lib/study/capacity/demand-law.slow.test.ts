@@ -45,3 +45,11 @@ test("a point warns if its utilization contradicts the law", () => {
     lawWarnings(workload, interval(utilization)).map(({ code }) => code);
   assert.deepEqual([0.75, 0.77, 0.83, 0.85].map(codesAt), [["inexact-load"], [], [], ["inexact-load"]]);
 });
+
+test("a follower that falls behind sets the capacity, although the quorum runs ahead", () => {
+  // It receives an append and sends an acknowledgment for each request.
+  for (const receive of [200, 40]) {
+    const { load } = described("raft", { machine: `node 2: cpuReceive=${receive}us` }).workloadAt({});
+    assert.ok(Math.abs(Number(load?.capacity) * (receive + 5) * 1e-6 - 1) < 0.02, JSON.stringify(load));
+  }
+});

@@ -9,7 +9,7 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
 import { protocolIndex } from "../../protocols/index.ts";
 import type { Interval } from "../../statistics/interval.ts";
-import { runSaturated, type SaturatedRun } from "./saturated-run.ts";
+import { fallsBehind, runSaturated, type SaturatedRun } from "./saturated-run.ts";
 import type { Saturation } from "./saturation-search.ts";
 
 /** The features with which the work per request depends on the load, or with which a window may limit it first. */
@@ -65,7 +65,10 @@ export function capacityByLaw(
   for (const [seed, { users, length, agreement }] of TRIALS.entries()) {
     const short = closedLoop(users);
     const run = { ...short, operations: length * short.operations };
-    const { load, throughput, operations } = runSaturated(protocol, system, run, seed);
+    const result = runSaturated(protocol, system, run, seed);
+    const { load, throughput, operations } = result;
+    // The law counts the work that was done, which is less than the demand if a resource falls behind.
+    if (load?.resources.some((resource) => fallsBehind(resource, result, users, system))) return null;
     const limit = load?.resources.find(({ batches }) => !batches);
     if (!limit?.utilization || operations.failed > 0) return null;
     // By Little's law, users / utilization requests are in flight at the capacity.

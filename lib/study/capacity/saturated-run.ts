@@ -1,7 +1,7 @@
 /** Measures the capacity of a system in one run. Workers execute this module. */
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
-import type { ResourceUse } from "../../simulation/timed/load-watch.ts";
+import { MACHINE_RESOURCES, type ResourceUse } from "../../simulation/timed/load-watch.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
 import { coveringCycles, cyclesOf, isAffordable } from "../planning/cycles.ts";
 import { type Cycle, faultCycles, isPermanent } from "../planning/fault-cycles.ts";
@@ -110,4 +110,17 @@ export function overCycles(run: SaturatedRun, given: SystemSpec, rate: number): 
   const maxSeconds = run.maxSeconds + 2 * (duration + warmUpUntil);
   const recurs = faultCycles(system).length > 0;
   return { ...run, warmUpUntil, operations, duration, maxSeconds, ...(recurs && { recurs }) };
+}
+
+/** Whether a resource's backlog grows beyond the work of the requests that are still in flight. */
+export function fallsBehind(
+  { name, utilization, backlog: [middle, late, end] }: ResourceUse,
+  { throughput }: RunResult,
+  users: number,
+  { cpu, machines = [], network }: SystemSpec,
+): boolean {
+  const queuesJobs = [{ cpu }, ...machines].some((one) => (one.cpu?.cores ?? 1) > 1 || one.cpu?.stalls);
+  const isInSeconds = name === "CPU" ? !queuesJobs : MACHINE_RESOURCES.includes(name);
+  const inFlight = isInSeconds ? users / throughput : users * network.placement.length;
+  return utilization > 0.99 && middle < late && late < end && end > 1.25 * middle && end > 1.5 * inFlight;
 }

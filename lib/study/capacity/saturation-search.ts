@@ -13,12 +13,19 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { type Outcomes, outcomeOf, type Task } from "../../runs/task.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
-import { MACHINE_RESOURCES, type ResourceUse } from "../../simulation/timed/load-watch.ts";
+import type { ResourceUse } from "../../simulation/timed/load-watch.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { startUpOf } from "../planning/run-lengths.ts";
 import { capacityByLaw } from "./demand-law.ts";
-import { capacityIn, overCycles, runSaturated, type SaturatedRun, withoutStalls } from "./saturated-run.ts";
+import {
+  capacityIn,
+  fallsBehind,
+  overCycles,
+  runSaturated,
+  type SaturatedRun,
+  withoutStalls,
+} from "./saturated-run.ts";
 
 /** A run at the capacity, and what it found. */
 export interface Saturation {
@@ -251,19 +258,6 @@ function openLoop(
     maxSeconds,
     ...(idleUntil && { idleUntil }),
   };
-}
-
-/** Whether a resource's backlog grows beyond the work of the requests that are still in flight. */
-function fallsBehind(
-  { name, utilization, backlog: [middle, late, end] }: ResourceUse,
-  { throughput }: RunResult,
-  users: number,
-  { cpu, machines = [], network }: SystemSpec,
-): boolean {
-  const queuesJobs = [{ cpu }, ...machines].some((one) => (one.cpu?.cores ?? 1) > 1 || one.cpu?.stalls);
-  const isInSeconds = name === "CPU" ? !queuesJobs : MACHINE_RESOURCES.includes(name);
-  const inFlight = isInSeconds ? users / throughput : users * network.placement.length;
-  return utilization > 0.99 && middle < late && late < end && end > 1.25 * middle && end > 1.5 * inFlight;
 }
 
 /** Finds a rate at which a background resource is busy, but keeps up. */
