@@ -33,8 +33,8 @@ defineProtocol({
   messages: {},
 });
 
-async function rowOf(name: string, settings: ScenarioSettings) {
-  const { rows } = await study(scenario(name, { ...SHORT, ...settings })).run(QUIET);
+async function rowOf(name: string, settings: ScenarioSettings, faults: string[] = []) {
+  const { rows } = await study(scenario(name, { ...SHORT, ...settings }, faults)).run(QUIET);
   return { ...rows[0], starvation: rows[0].warnings.filter(({ code }) => code === "starved") };
 }
 
@@ -74,6 +74,14 @@ test("starved users are named in a user's protocol, also without a warm-up or wi
     const { state, starvation } = await rowOf("uneven", { ...EVERYWHERE, ...more });
     assert.deepEqual([state, starvation.length], ["partly answered", 1], JSON.stringify(more));
     assert.match(starvation[0].message, /^2 of 6 users, at node 2,/);
+  }
+});
+
+test("users that are cut off during a run count, although each loses only one request", async () => {
+  const settings = { nodes: 5, clients: "every node", users: 10, timeout: "200 ms", operations: 1500 };
+  for (const at of ["10ms", "90ms"]) {
+    const { starvation } = await rowOf("raft", settings, [`partition groups=0,1,2|3,4 at=${at}`]);
+    assert.match(starvation[0]?.message ?? "", /^4 of 10 users, at node 3 and node 4,/, at);
   }
 });
 

@@ -286,12 +286,7 @@ export class Clients extends Measuring {
   /** Lists the clients that still wait in vain at the end of the run. */
   unserved(end: number): Unserved[] {
     if (Number.isNaN(this.measuredFrom)) return [];
-    return this.waits.unserved(
-      this.pending(),
-      this.measuredFrom,
-      end,
-      this.lost / (this.issued - this.inFlight),
-    );
+    return this.waits.unserved(this.pending(), this.measuredFrom, end);
   }
 
   private pending(): PendingRequest[] {

@@ -35,27 +35,36 @@ export interface PendingRequest {
 export const OVERDUE = 5;
 /** The same multiple for a wait that is too long to be an outlier of a heavy-tailed distribution. */
 export const FAR_OVERDUE = 100;
-/** Successes in this first fraction of the measured window do not count, because starvation can take time to set in. */
-const ONSET = 0.1;
-/** Consecutive failures single out a client if there are this many, and if random losses are this unlikely to cause them. */
-const [MIN_FAILURES, SIGNIFICANCE] = [3, 0.001];
+/**
+ * A negligible fraction of the measured window. Successes in this first part do not count, because starvation can take
+ * time to set in. Neither does a wait that is confined to this last part.
+ */
+const BRIEF = 0.1;
+/** Consecutive failures single out a client if random losses are this unlikely to cause them. */
+const SIGNIFICANCE = 0.001;
 
 /** A client's requests since its last success. */
 interface Wait {
   readonly client: number;
   readonly since: number;
   readonly failures: number;
+  /** Seconds that these requests took, or have taken so far. Unlike the time since the first, it omits think times. */
+  readonly waited: number;
   readonly fromWarmUp: number;
 }
 
 export class ClientWaits {
   private readonly workload: WorkloadSpec;
   private readonly users: number;
-  /** By client: its latest location, its last success, and the number and the first of its failures since then. */
+  /** By client: its latest location, its last success, and the number, the first, and the total time of its failures since then. */
   private readonly place: Int32Array;
   private readonly servedAt: Float64Array;
   private readonly failures: Int32Array;
   private readonly failingSince: Float64Array;
+  private readonly waited: Float64Array;
+  /** Numbers of successes, and of the failures that a success of the same client followed. */
+  private successes = 0;
+  private overcome = 0;
   /** The longest time that a request is known to need, in seconds. */
   longest = 0;
 
@@ -69,6 +78,7 @@ export class ClientWaits {
     this.servedAt = new Float64Array(clients).fill(Number.NEGATIVE_INFINITY);
     this.failures = new Int32Array(clients);
     this.failingSince = new Float64Array(clients);
+    this.waited = new Float64Array(clients);
   }
 
   /** Records the end of a request. */
@@ -76,51 +86,64 @@ export class ClientWaits {
     this.place[client] = place;
     if (isSuccess) {
       this.servedAt[client] = time;
+      this.successes++;
+      this.overcome += this.failures[client];
       this.failures[client] = 0;
+      this.waited[client] = 0;
       if (time - invoked > this.longest) this.longest = time - invoked;
-    } else if (this.failures[client]++ === 0) this.failingSince[client] = invoked;
+      return;
+    }
+    this.waited[client] += time - invoked;
+    if (this.failures[client]++ === 0) this.failingSince[client] = invoked;
   }
 
   /**
-   * Lists the clients without a success in the measured window whose wait is overdue, or began in the warm-up.
-   * An outage of all clients singles out none.
-   * @param lossRate fraction of all requests that ended without success
+   * Lists the clients whose wait is overdue, or began in the warm-up. An outage of all clients singles out none.
+   *
+   * By Little's law, a closed-loop user is missing from the latencies for as long as it waits in vain, however few
+   * requests it loses. So a user counts even if it was served earlier in the measured window.
    */
-  unserved(pending: readonly PendingRequest[], from: number, to: number, lossRate: number): Unserved[] {
-    const isServed = (client: number): boolean => this.servedAt[client] >= from + ONSET * (to - from);
+  unserved(pending: readonly PendingRequest[], from: number, to: number): Unserved[] {
+    const [brief, overdue] = [BRIEF * (to - from), OVERDUE * this.longest];
+    const isServed = (client: number): boolean => this.servedAt[client] >= from + brief;
     const served = new Set(this.place.filter((_, client) => isServed(client)));
     if (served.size === 0) return [];
+    const lastSuccess = this.servedAt.reduce((last, time) => Math.max(last, time));
+    const randomLoss = this.overcome / (this.overcome + this.successes);
     const isTelling = (failures: number): boolean =>
-      failures >= MIN_FAILURES && lossRate ** failures * this.place.length < SIGNIFICANCE;
-    return this.waitsByPlace(pending, isServed).flatMap((all, place) => {
+      randomLoss ** Math.max(1, failures) * this.place.length < SIGNIFICANCE;
+    return this.waitsByPlace(pending, to).flatMap((all, place) => {
       const isCutOff = !served.has(place) && isTelling(sum(all, "failures"));
-      const waits = all.filter(({ failures }) => failures === 0 || isCutOff || isTelling(failures));
-      const late = waits.filter(
-        ({ since, fromWarmUp }) => fromWarmUp > 0 || to - since > OVERDUE * this.longest,
-      );
+      const late = all.filter(({ client, since, failures, waited, fromWarmUp }) => {
+        const isOverdue = Math.min(waited, to - since) > overdue;
+        if (!isServed(client))
+          return (isOverdue || fromWarmUp > 0) && (failures === 0 || isCutOff || isTelling(failures));
+        const isLeftBehind = client < this.users && waited > brief && lastSuccess - since > overdue;
+        return isLeftBehind && isOverdue && isTelling(failures);
+      });
       return late.length === 0 ? [] : [this.describe(place, late, to)];
     });
   }
 
-  private waitsByPlace(pending: readonly PendingRequest[], isServed: (client: number) => boolean): Wait[][] {
+  private waitsByPlace(pending: readonly PendingRequest[], to: number): Wait[][] {
     const waits = new Map<number, Wait>();
     this.failures.forEach((failures, client) => {
-      if (failures > 0)
-        waits.set(client, { client, since: this.failingSince[client], failures, fromWarmUp: 0 });
+      const [since, waited] = [this.failingSince[client], this.waited[client]];
+      if (failures > 0) waits.set(client, { client, since, failures, waited, fromWarmUp: 0 });
     });
     for (const { client, place, invoked, isWarmUp } of pending) {
-      const { since = invoked, failures = 0, fromWarmUp = 0 } = waits.get(client) ?? {};
+      const { since = invoked, failures = 0, waited = 0, fromWarmUp = 0 } = waits.get(client) ?? {};
       this.place[client] = place;
       waits.set(client, {
         client,
         since: Math.min(since, invoked),
         failures,
+        waited: waited + to - invoked,
         fromWarmUp: fromWarmUp + Number(isWarmUp),
       });
     }
     const byPlace = this.workload.clients.map((): Wait[] => []);
-    for (const wait of waits.values())
-      if (!isServed(wait.client)) byPlace[this.place[wait.client]].push(wait);
+    for (const wait of waits.values()) byPlace[this.place[wait.client]].push(wait);
     return byPlace;
   }
 
