@@ -1,6 +1,7 @@
 /** Computes estimates with confidence intervals from independent runs. */
 import { unknownName } from "../../core/errors.ts";
 import { neverName, readRecoveryMetric, timeName } from "../../simulation/recovery-metric-names.ts";
+import { readGroupMetric } from "../../simulation/request-groups.ts";
 import { BucketCounts } from "../../statistics/bucket-counts.ts";
 import { countedInterval, shareOfRuns } from "../../statistics/counted.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
@@ -159,18 +160,26 @@ export function estimateOwn(
       if (readRecoveryMetric(name) !== undefined) return estimateRecoveryTime(name, values, quantiles, level);
       const interval = ownInterval(replications, name, level);
       if (interval === undefined) return [];
-      const isObserved = replications[0].observed?.[name] !== undefined;
-      return [
-        [name, estimateOf(interval, isObserved ? quantilesOf(replications, name, quantiles, level) : NONE)],
-      ];
+      const sampled = withSamples(replications, name);
+      const isObserved = sampled.length > 1 && sampled[0].observed?.[name] !== undefined;
+      return [[name, estimateOf(interval, isObserved ? quantilesOf(sampled, name, quantiles, level) : NONE)]];
     }),
   );
 }
 
 /**
+ * Leaves out the runs that have no weight in a mean over events: any without a request of a group, and batches without an
+ * observation. A whole run without an observation stays, because it may have ended too early for one.
+ */
+function withSamples(runs: readonly Replication[], name: string): readonly Replication[] {
+  const sampled = runs.filter(({ observed }) => observed?.[name] !== undefined);
+  return sampled.length > 0 && (runs[0].isBatch || readGroupMetric(name)) ? sampled : runs;
+}
+
+/**
  * Returns the confidence interval of a protocol-specific metric, or undefined if there is not enough data.
  * The interval of an event count stays valid for rare events and for zero events. Any other metric needs a
- * value from every run.
+ * value from every run that `withSamples` keeps.
  */
 function ownInterval(
   replications: readonly Replication[],
@@ -180,10 +189,14 @@ function ownInterval(
   if (replications.length < 2) return undefined;
   const tallies = replications.flatMap((r) => r.tallies?.[name] ?? []);
   if (tallies.length === replications.length) return countedInterval(tallies, tallies[0], level);
-  const values = ownValues(replications, name);
+  const values = ownValues(withSamples(replications, name), name);
   if (values.every((value) => value === undefined))
     throw unknownName("this system", "metric", name, [...SHARE_NAMES, ...Object.keys(replications[0].own)]);
-  return values.some(Number.isNaN) ? undefined : meanInterval(values, level);
+  if (values.some(Number.isNaN)) return undefined;
+  if (values.length > 1) return meanInterval(values, level);
+  // One value has no spread, so report a relative half-width of 100%.
+  const [mean, halfWidth] = [values[0], Math.abs(values[0])];
+  return { mean, low: mean - halfWidth, high: mean + halfWidth, halfWidth, level, n: 1 };
 }
 
 /**
@@ -290,7 +303,10 @@ export function intervalOf(
   }
   if (statistic !== "mean") {
     const p = Number((Number(statistic.slice(1)) / 100).toPrecision(12));
-    return quantilesOf(replications, measure, [p], level)[statistic];
+    const sampled = withSamples(replications, measure);
+    return sampled.length < Math.min(2, replications.length)
+      ? undefined
+      : quantilesOf(sampled, measure, [p], level)[statistic];
   }
   if ((SHARE_NAMES as string[]).includes(measure))
     return requestShare(replications, measure as ShareName, level);

@@ -189,7 +189,8 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
     const own = asRun(run, batch, parts[i]);
     const summary = summaryOf(task, own, parts[i], to && combined(to, -1, from), Math.abs(seed - i));
     // In the order of completion, slow requests would come last in every batch.
-    return { ...summary, ...hung, seconds: run.seconds, eighths: batch.load?.byArrival.latency ?? null };
+    const eighths = batch.load?.byArrival.latency ?? null;
+    return { ...summary, ...hung, seconds: run.seconds, eighths, isBatch: true };
   });
   return { ...whole, ...hung, ...(batches && { batches }) };
 }

@@ -102,6 +102,8 @@ export interface Replication {
   /** Whether any disk, egress link, or ingress link was used. */
   readonly used: { readonly disk: boolean; readonly egress: boolean; readonly ingress: boolean };
   readonly events: number;
+  /** Present if this summarizes only a batch of a run. */
+  readonly isBatch?: true;
   /** The summaries of the run's consecutive batches. Absent unless the task asks for them. */
   readonly batches?: readonly Replication[];
 }
