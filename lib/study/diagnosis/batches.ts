@@ -5,6 +5,7 @@ import { Moments } from "../../statistics/moments.ts";
 import { hasFixedDemand } from "../capacity/demand-law.ts";
 import type { Replication } from "../estimation/task.ts";
 import { MIN_RUNS } from "../planning/options.ts";
+import { fewRelaxations } from "./relaxation.ts";
 import { percent, type Runs, type Steadiness, unsettled } from "./state.ts";
 
 /**
@@ -63,11 +64,12 @@ function startsOff({ batches = [] }: Replication, precision: number): boolean {
   return Math.abs(first - mean) > Math.max(OUTLIER * standardDeviation, precision * mean);
 }
 
-/** Checks for a drift over the batches, and for correlated batches that longer runs would separate. */
+/** Checks for a drift over the batches, and for correlated or short batches that longer runs would remedy. */
 export function unsettledBatches(runs: Runs): Steadiness | null {
   const { wholes, replications, precision, canLengthen } = runs;
   if (wholes?.some((run) => startsOff(run, precision)))
     return unsettled("the first batch differs from the others");
+  if (canLengthen && fewRelaxations(runs).length > 0) return unsettled("the run spans too few busy periods");
   if (wholes === undefined || !areCorrelated(runs)) return null;
   const means = Moments.of(replications.map(({ latencies }) => latencies.clientLatency.moments.mean));
   const drift = growthOf(wholes) / 2 / means.mean;

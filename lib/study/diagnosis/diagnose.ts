@@ -30,6 +30,7 @@ import { staysFaulty } from "./lasting-faults.ts";
 import * as latency from "./latency.ts";
 import * as metrics from "./metrics.ts";
 import { productCostWarnings } from "./product-costs.ts";
+import { fewRelaxations } from "./relaxation.ts";
 import {
   backlogText,
   busiestOf,
@@ -123,6 +124,7 @@ export function diagnose(runs: Runs, limit: string | null = null): Diagnosis {
     warnings: [
       ...runWarnings(runs, steadiness, overloaded),
       ...(hasMeans(steadiness.state) && areCorrelated(runs) ? [CORRELATED_BATCHES] : []),
+      ...(hasMeans(steadiness.state) ? fewRelaxations(runs) : []),
       ...lawWarnings(runs.workload, resources.find(({ batches }) => !batches)?.utilization),
       ...setupWarnings(runs),
       ...hardwareWarnings(runs.system),

@@ -153,7 +153,7 @@ export function operationsToSee(delay: Delay, statistic: LatencyStatistic): numb
 /**
  * Lists a system's sources of delay: service times, CPU times, disk writes, propagation, and transmission.
  */
-function* delaysOf(
+export function* delaysOf(
   system: SystemSpec,
   { arrivals, reads, payload }: WorkloadSpec,
   rate: number,
