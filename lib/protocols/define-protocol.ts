@@ -235,6 +235,7 @@ const KEYS = [
   "scans",
   "repliesWithRange",
   "executes",
+  "sentAfterExecution",
   "noWriteRetry",
   "asksOnce",
   "calls",
@@ -314,6 +315,11 @@ function checkDefinition(definition: AnyDefinition): void {
   for (const field of TEXT_FIELDS)
     if (definition[field] !== undefined && typeof definition[field] !== "string")
       throw new DomainError(`${name}: ${field} must be a string, got ${show(definition[field])}`);
+  const { sentAfterExecution: kinds = [], messages } = definition;
+  if (!Array.isArray(kinds))
+    throw new DomainError(`${name}: sentAfterExecution must be a list of message kinds, got ${show(kinds)}`);
+  const known = Object.keys({ ...messages, ...definition.client?.messages });
+  refuseUnknown(`${name}: sentAfterExecution`, "message", kinds, known);
   checkDeclarations(definition);
   checkConditions(definition);
 }

@@ -114,8 +114,11 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
    */
   compute?(seconds: number): void;
   /**
-   * Like `compute`, but spends the machine's `cpuExecute` for each of `commands` commands. Call it when a replica
-   * applies a write or serves a read, and declare `executes` in the protocol.
+   * Spends the machine's `cpuExecute` for each of `commands` commands. Call it when a replica applies a write or
+   * serves a read, and declare `executes` in the protocol.
+   *
+   * The commands run in order, and take turns with incoming messages. The handler continues at once, but its later
+   * replies, messages, and disk writes wait for them. With `blockingExecution`, this method works like `compute`.
    */
   execute?(commands: number): void;
   /**

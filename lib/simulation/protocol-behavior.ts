@@ -91,6 +91,11 @@ export interface ClientContract<Settings> {
   readonly readsPayload?: true;
   /** Whether handlers call `context.execute`. Otherwise, a study rejects the setting `cpuExecute`. */
   readonly executes?: boolean;
+  /**
+   * The only kinds of messages that wait for their handler's commands, such as a forwarded reply. Other messages and
+   * disk writes then overtake them, as if another thread executed the commands. By default, all output waits, in order.
+   */
+  readonly sentAfterExecution?: readonly string[];
 }
 
 /** Additions to the required handlers of messages and timers. */

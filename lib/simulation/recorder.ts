@@ -116,7 +116,7 @@ export class Recorder {
     };
     const reply = engine.reply.bind(engine);
     engine.reply = (operation, value, seen, answer) => {
-      const wasOpen = !engine.isHolding && clients?.isOpen(operation) === true;
+      const wasOpen = !engine.holdsReply(operation) && clients?.isOpen(operation) === true;
       this.labelCommit(operation);
       reply(operation, value, seen, answer);
       if (wasOpen) this.recordReply(operation);

@@ -49,6 +49,7 @@ const EVERYTHING: SystemSpec = {
     cores: 2,
     execute: 1e-6,
     serialExecution: true,
+    blockingExecution: true,
   }),
   disk: disk.fsync(lognormal({ p50: 0.001, p99: 0.006 }), { bandwidth: 1e9, groupCommit: false }),
 };
@@ -165,6 +166,7 @@ test("unrepresented reports ignored and never-represented features, and rejects 
     "slowly varying delays",
     "cost of execution",
     "serial execution",
+    "blocking execution",
     "stalls",
     "unequal machines",
     "one fsync per record",

@@ -149,6 +149,7 @@ const FEATURE_TESTS = {
   "cost of requests": (s) => s.cpu.request !== undefined || s.cpu.reply !== undefined,
   "cost of execution": (s) => s.cpu.execute !== undefined && meanOf(s.cpu.execute) > 0,
   "serial execution": ({ cpu }) => cpu.serialExecution === true && cpu.cores > 1,
+  "blocking execution": ({ cpu }) => cpu.blockingExecution === true,
   "delay of requests": (s) => (s.cpu.requestDelay ?? s.cpu.readDelay) !== undefined,
   "delay of messages": (s) => s.cpu.delay !== undefined,
   stalls: (s) => s.cpu.stalls !== undefined,

@@ -35,6 +35,8 @@ export interface CpuOptions {
   readonly execute?: DurationInput;
   /** Whether a node with several cores executes one command at a time. Defaults to false. */
   readonly serialExecution?: boolean | "true" | "false";
+  /** Whether a handler executes all of its commands before its core reads another message. Defaults to false. */
+  readonly blockingExecution?: boolean | "true" | "false";
   /**
    * Extra latency of each message between nodes, from thread handoffs, the kernel, or the RPC stack.
    *
@@ -97,6 +99,9 @@ export function cpu(options: CpuOptions = {}): CpuSpec {
       }),
     ),
     ...(flag("cpu: serialExecution", options.serialExecution ?? false) ? { serialExecution: true } : {}),
+    ...(flag("cpu: blockingExecution", options.blockingExecution ?? false)
+      ? { blockingExecution: true }
+      : {}),
     ...(flag("cpu: loopback", options.loopback ?? false) ? { loopback: true } : {}),
     ...(options.stalls === undefined ? {} : { stalls: stallsOf("cpu: stalls", options.stalls) }),
   };

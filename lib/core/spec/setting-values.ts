@@ -65,6 +65,7 @@ export const IS_GIVEN = {
   cpuPerByte: (s) => s.cpu.perByte > 0,
   cpuExecute: (s) => [s, ...(s.machines ?? [])].some(({ cpu }) => cpu && executionTime({ cpu }) > 0),
   serialExecution: (s) => s.cpu.serialExecution === true,
+  blockingExecution: (s) => s.cpu.blockingExecution === true,
   cpuDelay: (s) => s.cpu.delay !== undefined,
   groupCommit: (s) => [s, ...(s.machines ?? [])].some(({ disk }) => disk?.groupCommit === false),
   fsync: (s) => s.disk !== null && !originOf(s, "disk").isDefault,

@@ -88,6 +88,8 @@ export interface CpuSpec {
   readonly execute?: DistributionSpec;
   /** Whether a node with several cores executes one command at a time. False if absent. */
   readonly serialExecution?: boolean;
+  /** Whether a handler executes all of its commands before its core reads another message. False if absent. */
+  readonly blockingExecution?: boolean;
   /** Extra latency of each message between nodes, in seconds. It uses no CPU time. None if absent. */
   readonly delay?: DistributionSpec;
   /** Extra latency of a client request and its reply combined, in seconds. It uses no CPU time. */

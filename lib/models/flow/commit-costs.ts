@@ -56,7 +56,7 @@ export const readCommitCosts = (system: SystemSpec): CommitCosts => ({
 });
 
 export const executing = ({ cpuExecute }: Execution, commands = 1): Action[] =>
-  cpuExecute * commands > 0 ? [{ compute: cpuExecute * commands }] : [];
+  cpuExecute * commands > 0 ? [{ execute: cpuExecute * commands }] : [];
 
 /** Returns what a follower executes after it has voted: as many commands as it received, if commits are piggybacked. */
 export const executingEarlier = (costs: CommitCosts, commands = 1): Action[] =>

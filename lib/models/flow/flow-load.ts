@@ -70,6 +70,8 @@ export interface NodeLoad {
   ingress: number;
   records: number;
   recordBytes: number;
+  /** The part of `cpu` that executes commands. */
+  commands: number;
   /** CPU seconds per second spent on work that runs when a disk write completes. */
   releasedCpu: number;
   /** Like `releasedCpu`, for the egress link. */
@@ -106,6 +108,7 @@ class LoadWalk {
       ingress: 0,
       records: 0,
       recordBytes: 0,
+      commands: 0,
       releasedCpu: 0,
       releasedEgress: 0,
       received: [],
@@ -177,6 +180,9 @@ class LoadWalk {
         load.egress += rate * remoteShare * replyBytes(costs) * costs.egressPerByte;
       } else if ("compute" in action) {
         spend(action.compute);
+      } else if ("execute" in action) {
+        spend(action.execute);
+        load.commands += rate * action.execute;
       } else if ("oneOf" in action) {
         for (const branch of action.oneOf)
           this.act(branch, node, rate / action.oneOf.length, remoteShare, afterWrite, votes);

@@ -110,6 +110,8 @@ export interface Turn {
 export interface Stations {
   /** Wait at a node's CPU. A message has a `sender`, and the work after a disk write has none. */
   cpu(node: number, sender?: number): number;
+  /** Wait of a handler's commands behind earlier commands, and behind the messages that take turns with them. */
+  commands(node: number, sender?: number): number;
   /** Extra time that the CPU job with index `turn` waits behind other jobs of the same operation. */
   own(turn: number): number;
   /**
@@ -211,6 +213,10 @@ const WRAP_OFFSET = 1e6;
 const withVisit = (visits: readonly number[], node: number): number[] =>
   visits.map((visit, i) => (i === node ? visit + 1 : visit));
 
+/** Returns the weight of a branch's work in a CPU job: its probability, if all branches of a `oneOf` share the job. */
+const partOf = (turn: Turn, branch: Branch | null): number =>
+  turn.branch === branch ? 1 : (branch?.chance ?? 1);
+
 /** Traces one operation through a message flow, using the current estimates of the delay at each resource. */
 export class FlowPath {
   readonly turns: Turn[] = [];
@@ -310,21 +316,16 @@ export class FlowPath {
     progress: Progress = { cpu: 0, port: 0 },
   ): Progress {
     const { costs, stations } = this;
-    let [turn, at, visits, held, early] = [first, begun, seen, written, unplaced];
-    let { cpu, port } = progress;
-    // If a CPU job is shared by all branches of a `oneOf`, weight the work of each branch by that branch's
-    // probability.
-    const partOf = ({ branch: its }: Turn): number => (its === branch ? 1 : (branch?.chance ?? 1));
+    let [turn, at, visits, held, early, { cpu, port }] = [first, begun, seen, written, unplaced, progress];
     const spend = (time: number, payloads: number, scv = costs.cpuSendScv): void => {
-      const [part, { job }] = [partOf(this.turns[turn]), this.turns[turn]];
+      const [part, { job }] = [partOf(this.turns[turn], branch), this.turns[turn]];
       job.mean += part * time;
       job.variance += part * scv * costs.cpuSend ** 2;
       job.payloads += part * payloads;
       cpu += time;
     };
     const transmit = (bytes: number, payloads: number, share: number): void => {
-      const part = share * partOf(this.turns[turn]);
-      const out = this.turns[turn].port;
+      const [part, out] = [share * partOf(this.turns[turn], branch), this.turns[turn].port];
       out.mean += part * bytes * costs.egressPerByte;
       out.payloads += part * payloads;
       port = Math.max(port, cpu) + bytes * costs.egressPerByte;
@@ -354,7 +355,10 @@ export class FlowPath {
         transmit(replyBytes(costs), 0, this.remoteShare);
         this.answer = { node, moment: afterWork(at, cpu, 0), egress: port - cpu };
       } else if ("compute" in action) spend(action.compute, 0, 0);
-      else if ("wait" in action) at = afterWork(at, 0, action.wait);
+      else if ("execute" in action) {
+        at = queuedAt(at, cpuQueue(node), stations.commands(node, this.turns[turn].from ?? undefined));
+        spend(action.execute, 0, 0);
+      } else if ("wait" in action) at = afterWork(at, 0, action.wait);
       else if ("oneOf" in action) {
         const [choice, chance] = [this.choices++, 1 / action.oneOf.length];
         const before = { cpu, port, shared: sharing[i] };

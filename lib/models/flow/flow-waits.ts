@@ -188,10 +188,25 @@ export class FlowWaits {
     return windowWait(byteRate(this.load, from, to) / bytes, bytes, rtt, tcpWindow);
   }
 
+  /**
+   * Returns the waits of messages and of commands at a CPU, relative to those in a single FIFO queue. A message waits
+   * for no command but the running one, as under non-preemptive priority (Cobham 1954).
+   */
+  private turnFactors(node: number): { readonly messages: number; readonly commands: number } {
+    const { cpu, commands } = this.load.nodes[node];
+    const { cores } = this.costs;
+    const free = cores - (cpu - commands);
+    // The handler's own wait already includes the running command.
+    return { messages: commands === 0 ? 1 : (cores - cpu) / free, commands: cpu / free };
+  }
+
   private stationsFor(c: number): Stations {
     const { waits } = this;
+    const inOrder = (node: number, sender: number): number =>
+      waits.cpu[node] - (waits.saved[node]?.get(sender)?.cpu ?? 0);
     return {
-      cpu: (node, sender = -1) => waits.cpu[node] - (waits.saved[node]?.get(sender)?.cpu ?? 0),
+      cpu: (node, sender = -1) => inOrder(node, sender) * this.turnFactors(node).messages,
+      commands: (node, sender = -1) => inOrder(node, sender) * this.turnFactors(node).commands,
       own: (turn) => waits.own[c][turn] ?? 0,
       egress: (node, sender) =>
         Math.max(0, waits.egress[node] - (waits.saved[node]?.get(sender)?.egress ?? 0)),

@@ -28,6 +28,8 @@ export type Action =
   | { readonly persist: Carried }
   /** Uses the CPU for this many seconds, such as to sign a message. */
   | { readonly compute: number }
+  /** Executes commands for this many seconds. They wait for earlier commands, but take turns with messages. */
+  | { readonly execute: number }
   /** Delays the later steps by this many seconds, without using any resource. */
   | { readonly wait: number }
   /** Casts `weight` votes (default 1) in the named quorum. */

@@ -55,9 +55,9 @@ function writeAt(
     does: voters.length === 0 || voters.includes(from) ? [{ vote: "copies" }] : [],
   });
   const copies = sendAll(allBut(primary, nodes), OPERATION, (backup) => [
-    ...execute,
     { persist: OPERATION },
     ...(acks > 0 ? [ack(backup)] : []),
+    ...execute,
   ]);
   const take: readonly Action[] = [
     { persist: OPERATION },

@@ -55,6 +55,7 @@ export function conditionsOf(protocol: AnyProtocol): AnyConditions {
   const costs = {
     ...(executes || "cpuExecute" in parameters ? {} : { cpuExecute: [NO_EXECUTION] }),
     serialExecution: [SLOW_EXECUTION],
+    blockingExecution: [SLOW_EXECUTION],
     ...(recordBytes === undefined ? { groupCommit: [rejecting(NO_WRITES)] } : {}),
   };
   if (!protocolIndex.has(name))

@@ -11,8 +11,8 @@ import type { DiskSpec } from "../../core/spec/system.ts";
 
 /** A submitted record, with the sends and replies that are waiting for it to become durable, in order. */
 export interface Held {
-  /** When the record was submitted. */
-  readonly time: number;
+  /** When the record was submitted. It is Infinity while the record waits for a command to execute. */
+  time: number;
   readonly bytes: number;
   actions: HeldAction[];
   /** Start time of the write that includes the record. */
@@ -23,14 +23,20 @@ export interface Held {
 
 /** A message, reply, or rejection that is waiting for the disk. */
 export interface HeldAction {
-  readonly what: "send" | "reply" | "refuse";
+  /** The body of a "call" is a function. Only commands hold those. */
+  readonly what: "send" | "reply" | "refuse" | "call";
   readonly to: number;
   readonly value: number;
   readonly body: object;
   /** The tracer step of the handler that issued the action, for latency attribution. */
   readonly trace: number;
   readonly issuedAt: number;
+  /** The command for which the action must also wait. */
+  after?: Held | null;
 }
+
+/** The resource for which held actions wait. */
+export type Holder = "disk" | "cpu";
 
 /**
  * Appends an entry to a list and returns the list. An empty list is replaced, because a first `push` makes V8
@@ -101,6 +107,7 @@ export class Disk {
     const { waiting } = this;
     if (this.end >= 0 || waiting.length === 0) return -1;
     const first = waiting[0].time;
+    if (first === Number.POSITIVE_INFINITY) return -1;
     const start = first > now ? first : now;
     let count = 0;
     let bytes = 0;

@@ -12,10 +12,11 @@ import { type CustomCounts, customCountsOf, type EndOfNode } from "../custom-met
 import { measuring } from "../deployment.ts";
 import type { Busy, EngineOptions } from "../engine-options.ts";
 import { type Observations, observationsOf } from "../observations.ts";
-import { type AnyProtocol, type MessageShape, timersOf } from "../protocol.ts";
+import { type AnyProtocol, type MessageShape, type Operation, timersOf } from "../protocol.ts";
 import { addKind, type ByKind, messagesInFlight } from "../sent-messages.ts";
 import type { Clients } from "./clients/clients.ts";
 import { ClockChecker } from "./clock-checker.ts";
+import { type Command, type CommandQueue, commandQueues } from "./command-queue.ts";
 import { Cores } from "./cores.ts";
 import type { Disk, Held } from "./disk.ts";
 import { Dispatcher } from "./dispatcher.ts";
@@ -142,6 +143,8 @@ export abstract class EngineBase {
   protected nextCheck = 1;
   protected workloadStarted = false;
   protected holding: Held | null = null;
+  /** The command for which the current handler's output waits. */
+  protected awaited: Command | null = null;
   protected readonly queue = new EventQueue();
   protected readonly slots = new slotColumns.EventSlots();
   protected readonly timers: TimerTable;
@@ -183,6 +186,8 @@ export abstract class EngineBase {
   protected readonly executionTimes: ReturnType<typeof executionTimes>;
   /** Null if cores execute commands in parallel. */
   readonly executors: ReturnType<typeof executionLocks>;
+  /** Each node's pending commands. Null if handlers execute their commands themselves. */
+  readonly commands: CommandQueue[] | null;
   protected readonly sized: boolean;
   /**
    * True if the fast receive path applies: no ingress limit, one core, constant service time, and no tracing.
@@ -232,6 +237,7 @@ export abstract class EngineBase {
     this.ownCpus = nodeCpus(system, this.cpu);
     this.executionTimes = executionTimes(system);
     this.executors = executionLocks(system);
+    this.commands = commandQueues(system);
     this.dispatcher = new Dispatcher(protocol);
     this.selfDispatcher = new Dispatcher(protocol);
     const timers = timersOf(protocol, system.settings);
@@ -347,8 +353,8 @@ export abstract class EngineBase {
     return this.now;
   }
 
-  /** True while the current handler's sends are waiting for a disk write. */
-  get isHolding(): boolean {
+  /** Whether the current handler's reply would have to wait for a disk write or a command. */
+  holdsReply(_operation: Operation): boolean {
     return this.holding !== null;
   }
 

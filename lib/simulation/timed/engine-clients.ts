@@ -4,7 +4,7 @@
  * A client that is colocated with a node reaches it without using the network.
  */
 
-import type { Operation } from "../protocol.ts";
+import type { Operation, TimeInterval } from "../protocol.ts";
 import type { ArrivalProcess } from "./clients/arrivals.ts";
 import type { Clients } from "./clients/clients.ts";
 import type { ClockChecker } from "./clock-checker.ts";
@@ -52,6 +52,19 @@ export abstract class EngineClients extends EngineContext {
     const clients = this.clients as Clients;
     if (this.clockChecker !== null) this.sampleClocks(this.clockChecker);
     this.sendRequest(clients.issue(this.now, clients.source.placeOfUser(user), user), this.now);
+  }
+
+  /** Returns each node's current estimate of the true time, or null where it has none. */
+  protected readClocks(): (TimeInterval | null)[] {
+    const { self, clock, protocol } = this;
+    this.clock = this.now;
+    const read = this.states.map((state, node) => {
+      this.self = node;
+      return protocol.clocks?.read(state, this) ?? null;
+    });
+    this.self = self;
+    this.clock = clock;
+    return read;
   }
 
   /** Samples the protocol's clocks, except during warm-up. */

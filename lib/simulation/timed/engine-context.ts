@@ -12,11 +12,11 @@ import { DomainError, unknownName } from "../../core/errors.ts";
 import type { NodeId } from "../../core/spec/system.ts";
 import type { Plain } from "../../semantics/semantics.ts";
 import { createOracle, type NodeStatus } from "../oracle.ts";
-import type { HandlerContext, MessageShape, Operation, TimeInterval } from "../protocol.ts";
+import type { HandlerContext, MessageShape, Operation } from "../protocol.ts";
 import { tagIndex } from "../request-groups.ts";
 import { messagesInFlight } from "../sent-messages.ts";
 import type { Clients } from "./clients/clients.ts";
-import { appended, type Disk, type Held } from "./disk.ts";
+import { appended, type Disk, type Held, type HeldAction } from "./disk.ts";
 import { EngineBase, type Settings } from "./engine-base.ts";
 import * as slotColumns from "./event-slots.ts";
 import { OK } from "./history.ts";
@@ -155,6 +155,7 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
     this.spend(seconds);
   }
 
+  /** Executes within the handler, as with `blockingExecution`. Otherwise, `engine-execution.ts` replaces this. */
   execute(commands: number): void {
     const time = this.executionTimes?.[this.self];
     if (time === undefined || commands === 0) return;
@@ -257,26 +258,18 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
     const bytes = this.protocol.recordBytes?.(record, this.settings) ?? 0;
     const demand = disk.perRecord + disk.perByte * bytes;
     if (demand > 0) this.transfers.recordWrite(this.self, demand, this.clock);
-    this.holding = disk.write(this.clock, bytes);
+    this.holding = this.submitRecord(disk, bytes);
+  }
+
+  protected submitRecord(disk: Disk, bytes: number): Held {
+    const record = disk.write(this.clock, bytes);
     this.startWrite(this.self, disk, this.clock);
+    return record;
   }
 
   barrier(): void {
     const pending = this.disks[this.self]?.pending(this.clock) ?? null;
     if (pending !== null) this.holding = pending;
-  }
-
-  /** Returns each node's current estimate of the true time, or null where it has none. */
-  protected readClocks(): (TimeInterval | null)[] {
-    const { self, clock, protocol } = this;
-    this.clock = this.now;
-    const read = this.states.map((state, node) => {
-      this.self = node;
-      return protocol.clocks?.read(state, this) ?? null;
-    });
-    this.self = self;
-    this.clock = clock;
-    return read;
   }
 
   isAwaited(operation: Operation): boolean {
@@ -349,6 +342,12 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
       trace: this.tracer?.current ?? -1,
       issuedAt: this.clock,
     });
+  }
+
+  protected perform({ what, to, body, value }: HeldAction): void {
+    if (what === "send") this.send(to, body as MessageShape);
+    else if (what === "reply") this.reply(body as Operation, value);
+    else this.refuse(body as Operation, to < 0 ? null : to);
   }
 
   reply(operation: Operation, given: number, seen = 0, answer?: Plain): void {

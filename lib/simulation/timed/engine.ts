@@ -18,7 +18,7 @@
  */
 import type { MessageShape, Operation } from "../protocol.ts";
 import type { Cores } from "./cores.ts";
-import type { Disk, Held } from "./disk.ts";
+import type { Disk, Held, Holder } from "./disk.ts";
 import { EngineClients } from "./engine-clients.ts";
 import * as slotColumns from "./event-slots.ts";
 import type { Connections } from "./network/connections.ts";
@@ -32,6 +32,7 @@ const {
   CHECKPOINT,
   CORE_FREE,
   DEAD,
+  EXECUTE,
   FIRST_BIT,
   FROM,
   INTS,
@@ -166,6 +167,7 @@ export class TimedEngine extends EngineClients {
         return;
       case PASSED:
       case REQUEST_PASSED:
+      case EXECUTE:
         this.reachCpu(slot, node, this.slots.reals[slot * REALS + FIRST_BIT]);
         return;
       case TAKEN_IN:
@@ -311,7 +313,7 @@ export class TimedEngine extends EngineClients {
       const fire = this.timerHandlers[from];
       fire(state, this);
     } else if (type === WRITTEN) {
-      this.release(body as Held[], arrived);
+      this.release(body as Held[], arrived, "disk");
     } else {
       this.protocol.request(state, body as Operation, this);
     }
@@ -455,21 +457,17 @@ export class TimedEngine extends EngineClients {
   /** Hook that runs when a write completes. The fault engine uses it to update the durable state. */
   protected onDurable(_node: number, _groups: readonly Held[]): void {}
 
-  /** Performs the sends and replies that were waiting for a write that completed at time `written`. */
-  protected release(groups: readonly Held[], written: number): void {
+  /** Performs the sends and replies that were waiting for a write or a command that completed at `ready`. */
+  protected release(groups: readonly Held[], ready: number, holder: Holder): void {
     for (let record = 0; record < groups.length; record++) {
       const held = groups[record];
       for (let i = 0; i < held.actions.length; i++) {
-        const action = held.actions[i];
+        const { trace, issuedAt } = held.actions[i];
         // Another core can process the disk write's completion while the handler that issued the write is
         // still computing this message.
-        if (action.issuedAt > this.clock) this.clock = action.issuedAt;
-        if (this.tracer !== null) {
-          this.tracer.released(action.trace, this.self, action.issuedAt, held.begun, written, this.clock);
-        }
-        if (action.what === "send") this.send(action.to, action.body as MessageShape);
-        else if (action.what === "reply") this.reply(action.body as Operation, action.value);
-        else this.refuse(action.body as Operation, action.to < 0 ? null : action.to);
+        if (issuedAt > this.clock) this.clock = issuedAt;
+        this.tracer?.released(trace, this.self, issuedAt, held.begun, ready, this.clock, holder);
+        this.perform(held.actions[i]);
       }
     }
   }

@@ -41,8 +41,10 @@ export const REPLYING = 15;
 export const WINDOW = 16;
 /** A window that measures by time takes a load sample, or ends. */
 export const CHECKPOINT = 17;
+/** A command is ready to execute, and reaches the CPU. */
+export const EXECUTE = 18;
 /** An unused slot. */
-const IDLE = 18;
+const IDLE = 19;
 
 /**
  * Event queue entries at or above this value are not slot numbers. The entry `THINKING + user` marks the end

@@ -50,7 +50,7 @@ export function executionTimes({
   return specs.some(Boolean) ? specs.map((spec) => spec && distributionFrom(spec)) : null;
 }
 
-/** The lock on a node's state machine under `serialExecution`. A handler keeps its core while it waits for it. */
+/** The lock on a node's state machine under `serialExecution`. A blocking handler keeps its core while it waits. */
 class ExecutionLock {
   /** When the lock is next free, and for how many seconds it will have been held by then. */
   free = 0;

@@ -74,10 +74,15 @@ export function readingsOf(engine: TimedEngine, protocol: AnyProtocol, time: num
   for (let node = 0; node < engine.nodes; node++) {
     if (!engine.isNodeUp(node)) continue;
     const cpuAhead = ahead(cpuFree[node]);
-    add(node, CPU, (cpuBusy[node] - cpuAhead) / coresPerNode[node], cores?.waitingAt(node) ?? cpuAhead);
-    const executor = engine.executors?.[node];
-    if (executor !== undefined)
-      add(node, STATE_MACHINE, executor.busy - ahead(executor.free), ahead(executor.free));
+    const [executor, commands] = [engine.executors?.[node], engine.commands?.[node]];
+    // Commands wait for the CPU, unless the state machine leaves cores free.
+    const forCpu = commands?.width === coresPerNode[node] ? commands : { length: 0, seconds: 0 };
+    const waiting = cores === null ? cpuAhead + forCpu.seconds : cores.waitingAt(node) + forCpu.length;
+    add(node, CPU, (cpuBusy[node] - cpuAhead) / coresPerNode[node], waiting);
+    if (executor !== undefined) {
+      const locked = ahead(executor.free);
+      add(node, STATE_MACHINE, executor.busy - locked, locked + (commands?.seconds ?? 0));
+    }
     const sent = network.sentUntil(time, node, cpuFree[node], cpuBusy[node]);
     // Subtract the CPU's backlog. Messages that the CPU has not produced yet do not count as waiting for the
     // link.

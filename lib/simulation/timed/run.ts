@@ -26,8 +26,10 @@ import { type Batch, watchBatches } from "./batches.ts";
 import { Clients, type Completion } from "./clients/clients.ts";
 import { withSerialUse } from "./clients/serial-engine.ts";
 import type { Unserved } from "./clients/unserved.ts";
+import { queuesCommands } from "./command-queue.ts";
 import { TimedEngine } from "./engine.ts";
 import { CHECK_INTERVAL } from "./engine-base.ts";
+import { withCommandQueues } from "./engine-execution.ts";
 import { withRemoteClients } from "./engine-remote-clients.ts";
 import { type Deviants, deviantsOf } from "./faults/byzantine-nodes.ts";
 import { CHECK_INTERVAL_WITH_FAULTS, FaultEngine } from "./faults/fault-engine.ts";
@@ -273,7 +275,8 @@ export function simulateRun(
   const engineOptions = engineOptionsOf(protocol, options, tracer, retry, deviants);
   const Plain = faulty ? FaultEngine : TimedEngine;
   const Base = protocol.isSerial ? withSerialUse(Plain) : Plain;
-  const Engine = protocol.clientMessages ? withRemoteClients(Base) : Base;
+  const WithClients = protocol.clientMessages ? withRemoteClients(Base) : Base;
+  const Engine = queuesCommands(system) ? withCommandQueues(WithClients) : WithClients;
   const engine = new Engine(traced, system, clients, streams, engineOptions);
   invariants?.listenTo(engine);
   // Without clients, stop as soon as every condition that a `timeUntil` or recovery metric waits for has been

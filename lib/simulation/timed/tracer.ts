@@ -16,6 +16,8 @@
  *   `quorumWait`, the cost of waiting for a more distant node.
  */
 
+import type { Holder } from "./disk.ts";
+
 /** The components into which latency attribution splits an operation's latency, in column order. */
 export const PARTS = [
   "clientPropagation",
@@ -200,8 +202,8 @@ export class Tracer {
   }
 
   /**
-   * Adds a step for a send that waited for the disk. The send was issued at `asked`, the write lasted from
-   * `begun` to `written`, and the send resumed at `released`.
+   * Adds a step for a send that waited for a disk write or a command. The send was issued at `asked`, that work
+   * lasted from `begun` to `written`, and the send resumed at `released`.
    */
   released(
     parent: number,
@@ -210,15 +212,16 @@ export class Tracer {
     begun: number,
     written: number,
     released: number,
+    holder: Holder,
   ): void {
     const since = this.has(parent) ? this.end[parent % this.capacity] : asked;
     const id = this.step(parent, node, false, since, released);
     const wait = begun > asked ? begun - asked : 0;
     this.add(id, CPU, asked - since);
-    this.add(id, DISK_WAIT, wait);
+    this.add(id, holder === "disk" ? DISK_WAIT : CPU_WAIT, wait);
     // The write may have completed while the handler was still computing.
     const free = Math.max(written, asked);
-    this.add(id, DISK, free - asked - wait);
+    this.add(id, holder === "disk" ? DISK : CPU, free - asked - wait);
     this.add(id, CPU_WAIT, released - free);
     this.current = id;
   }

@@ -131,6 +131,7 @@ const SWITCHES: Readonly<Partial<Record<Feature | "faults", Switch>>> = {
   "cost of requests": ofCpu("no cpuRequest or cpuReply", { request: undefined, reply: undefined }),
   "cost of execution": ofCpu("cpuExecute=0", { execute: undefined }),
   "serial execution": ofCpu("serialExecution=false", { serialExecution: undefined }),
+  "blocking execution": ofCpu("blockingExecution=false", { blockingExecution: undefined }),
   "delay of requests": ofCpu("requestDelay=0", { requestDelay: undefined, readDelay: undefined }),
   "delay of messages": ofCpu("cpuDelay=0", { delay: undefined }),
   stalls: ofCpu("no stalls", { stalls: undefined }),

@@ -185,6 +185,13 @@ export const MACHINE_SETTINGS = {
     meaning:
       "true if a node executes one command at a time, as with a lock around its state machine; by default, all cores execute",
   },
+  blockingExecution: {
+    choices: BOOLEAN,
+    cpu: "blockingExecution",
+    shadowable: true,
+    meaning:
+      "true if a handler executes all of its commands before its core reads another message, as in a single-threaded server; by default, they take turns",
+  },
   cpuDelay: {
     ...DURATION,
     cpu: "delay",

@@ -271,6 +271,7 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
   }),
   calls: true,
   executes: true,
+  sentAfterExecution: [],
   scans: true,
   repliesWithRange: true,
   derive(settings, { nodes, longestRtt }) {

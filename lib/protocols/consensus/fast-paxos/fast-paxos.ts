@@ -234,6 +234,7 @@ export const fastPaxos: Protocol<
   traits: (_, nodes) => ({ copies: nodes, proneTo: ["concurrent proposers"] }),
   calls: true,
   executes: true,
+  sentAfterExecution: [],
   scans: true,
   repliesWithRange: true,
   derive: deriveFast,

@@ -223,6 +223,7 @@ export const multiPaxos: Protocol<
   traits: (_, nodes) => ({ copies: nodes, hasFixedDemand: true }),
   calls: true,
   executes: true,
+  sentAfterExecution: ["replyBatch"],
   scans: true,
   repliesWithRange: true,
   demands: pipelineDemand,

@@ -296,6 +296,7 @@ export const raft: Protocol<typeof parameters, RaftNode, RaftMessage, RaftDurabl
   traits: ({ members }) => ({ copies: members, hasFixedDemand: true, proneTo: ["overtaken appends"] }),
   calls: true,
   executes: true,
+  sentAfterExecution: ["forwardReply", "replyBatch"],
   scans: true,
   repliesWithRange: true,
   demands: pipelineDemand,

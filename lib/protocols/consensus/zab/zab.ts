@@ -232,6 +232,8 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
   traits: (_, nodes) => ({ copies: nodes, hasFixedDemand: true, proneTo: ["overtaken appends"] }),
   calls: true,
   executes: true,
+  // Otherwise, the followers could serve their clients faster than the leader executes.
+  sentAfterExecution: ["commit"],
   scans: true,
   repliesWithRange: true,
   answers: ({ reads }) => (reads === "local" ? "sessions" : "register"),

@@ -393,6 +393,7 @@ export const primaryBackup: Protocol<
   rules: primaryBackupRules,
   entry: "any",
   executes: true,
+  sentAfterExecution: ["answer", "replyBatch"],
   traits: ({ mode, acks }, nodes) => ({
     copies: nodes,
     isAsynchronous: mode === "asynchronous" || (mode === "semi-synchronous" && acks === 0),

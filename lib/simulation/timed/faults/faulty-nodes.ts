@@ -1,8 +1,8 @@
 /**
  * Adds node faults to the timed engine: crashes, restarts, pauses, and clock faults.
  *
- * A crash discards everything that is not durable: queued and running jobs, timers, unfinished writes, and
- * the messages waiting for those writes. Messages already handed to the NIC are still delivered. A paused
+ * A crash discards everything that is not durable: queued and running jobs, timers, pending commands, unfinished
+ * writes, and the messages waiting for them. Messages already handed to the NIC are still delivered. A paused
  * process does no work and later resumes where it stopped.
  *
  * All CPUs go through the event queue here. If handlers ran ahead of the event clock, a node could act after
@@ -17,6 +17,7 @@ import type { NodeStatus } from "../../oracle.ts";
 import type { AnyProtocol, MessageShape, TimeInterval } from "../../protocol.ts";
 import { addKind } from "../../sent-messages.ts";
 import type { Clients } from "../clients/clients.ts";
+import { CommandQueue } from "../command-queue.ts";
 import type { Cores } from "../cores.ts";
 import type { Held } from "../disk.ts";
 import { TimedEngine } from "../engine.ts";
@@ -24,7 +25,7 @@ import * as slotColumns from "../event-slots.ts";
 import { NodeClocks } from "../node-clocks.ts";
 import { FaultLog, type FaultSpan } from "./fault-log.ts";
 
-const { CORE_FREE, DEAD, MESSAGE, PASSED, TAKEN_IN, TIMERS, WRITTEN } = slotColumns;
+const { CORE_FREE, DEAD, EXECUTE, MESSAGE, PASSED, TAKEN_IN, TIMERS, WRITTEN } = slotColumns;
 
 /** The timed engine with nodes that can fail. */
 export class FaultyNodes extends TimedEngine {
@@ -102,7 +103,7 @@ export class FaultyNodes extends TimedEngine {
     for (const slot of here) {
       const type = slots.type(slot);
       if (type === TAKEN_IN) this.dropJob(slot, cores?.type[slot] ?? TAKEN_IN);
-      else if (type !== CORE_FREE && type !== WRITTEN) continue;
+      else if (type !== CORE_FREE && type !== WRITTEN && type !== EXECUTE) continue;
       slots.setType(slot, DEAD);
       if (type === TAKEN_IN && cores?.waitsInOrder(slot)) early.push(slot);
     }
@@ -115,6 +116,7 @@ export class FaultyNodes extends TimedEngine {
     this.workBusy[node] -= Math.max(0, this.workFree[node] - this.now - pauseLeft);
     this.workFree[node] = 0;
     this.timers.reset(node);
+    if (this.commands !== null) this.commands[node] = new CommandQueue(this.commands[node].width);
     this.disks[node]?.lose(this.now);
   }
 
