@@ -114,6 +114,16 @@ for (const name of LOGS) {
   });
 }
 
+test("a thrifty leader sends the value only once to the nodes outside its quorum", () => {
+  const network = networks.lan({ nodes: 5, rtt: 0.01, egress: 1e15 });
+  for (const name of ["raft", "multi-paxos", "flexible-paxos"]) {
+    const [brief, full] = ["separate", "with-value"].map((commitMessages) =>
+      perRequest(name, { network, thrifty: true, quorum: 3, commitMessages }, ({ bytes }) => bytes),
+    );
+    assert.equal(full - brief, 2 * PAYLOAD, name);
+  }
+});
+
 test("the other logs execute every write at every replica too", () => {
   const free = { signTime: 0, verifyTime: 0, network: networks.lan({ nodes: 4, rtt: 0.01 }) };
   for (const [name, given] of Object.entries({

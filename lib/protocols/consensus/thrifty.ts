@@ -59,6 +59,13 @@ export function nearestQuorum(thrift: Thrift, voters: NodeSet, size: number, ctx
   return quorum;
 }
 
+/** Returns the commit message for a peer. One outside `quorum` gets the value in bulk, so its commit has none. */
+export const commitFor = <Commit extends { readonly valueBytes: number }>(
+  commit: Commit,
+  peer: NodeId,
+  quorum: NodeSet | null,
+): Commit => (quorum === null || includes(quorum, peer) ? commit : { ...commit, valueBytes: 0 });
+
 /** Counts a proposal that went only to a quorum. Returns true if a bulk message to the other peers is due. */
 export function defer(thrift: Thrift, bytes: number): boolean {
   thrift.deferredBytes += bytes;

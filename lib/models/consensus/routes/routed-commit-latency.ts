@@ -63,6 +63,7 @@ function logged(
   further: readonly Action[] = [],
 ): Flow {
   const [leader, ...near] = voters;
+  const piggybacked = costs.commitMessages === "piggybacked";
   const vote = { vote: "acks" };
   const append = [
     { persist: entry },
@@ -74,7 +75,9 @@ function logged(
     ...executing(costs),
     ...forwardTo(leader, at, entry === HEADER ? OPERATION : HEADER, ANSWER),
     ...syncing(costs, HEADER),
-    ...announcing(costs, [...near, ...far], entry),
+    ...announcing(costs, near, entry),
+    // The other followers get the value in bulk.
+    ...announcing(piggybacked ? costs : { ...costs, commitMessages: "separate" }, far, entry),
   ];
   return {
     at,

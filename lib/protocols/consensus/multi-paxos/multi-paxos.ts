@@ -53,6 +53,7 @@ import {
   SNAPSHOT_INSTALLED,
   TOOK_OVER,
 } from "./state.ts";
+import { broadcastCommit } from "./thrifty-leader.ts";
 
 /** A factor just below 1, because floating-point rounding can make a timer fire slightly early. */
 const ROUNDING_FACTOR = 1 - 1e-9;
@@ -142,7 +143,7 @@ function takeAccept(node: MultiPaxosNode, m: Accept, ctx: Ctx): void {
 function handleCommit(node: MultiPaxosNode, m: Commit, from: number, ctx: Ctx): void {
   if (from === ctx.self) {
     if (ctx.settings.syncCommit) ctx.persist({ kind: "promised", ballot: m.ballot });
-    if (!piggybacks(ctx.settings)) ctx.broadcast(m);
+    if (!piggybacks(ctx.settings)) broadcastCommit(node, m, ctx);
   } else if (node.role !== "leader") applyUpTo(node, m.chosen, m.ballot, 0, ctx);
 }
 

@@ -4,13 +4,13 @@
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { commitsAreFree, piggybacks, repeatsValue } from "../commit-messages.ts";
-import { noteReply } from "../thrifty.ts";
+import { commitFor, noteReply } from "../thrifty.ts";
 import { including, nodesAtLeast } from "../vote-sets.ts";
 import { refreshConfiguration } from "./config.ts";
 import { replyToClient } from "./forwarding.ts";
 import { onCommitAdvanced, onMatchAdvanced } from "./membership.ts";
 import { resumeReads } from "./reads.ts";
-import { backtrack, endProbing, flush } from "./replication.ts";
+import { backtrack, endProbing, flush, thriftyQuorum } from "./replication.ts";
 import {
   type AppendEntries,
   type AppendEntriesReply,
@@ -67,7 +67,9 @@ function advanceCommit(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
 export function handleCommit(node: RaftNode, m: Commit, from: NodeId, ctx: Ctx): void {
   if (from === node.id) {
     if (ctx.settings.syncCommit) ctx.persist(ctx.rules.record(node, 0, NO_ENTRIES));
-    if (!piggybacks(ctx.settings)) for (const peer of node.lead?.peers ?? []) ctx.send(peer, m);
+    if (piggybacks(ctx.settings) || node.lead === null) return;
+    const quorum = m.valueBytes > 0 ? thriftyQuorum(node, node.lead, ctx) : null;
+    for (const peer of node.lead.peers) ctx.send(peer, commitFor(m, peer, quorum));
   } else if (node.lead === null && termAt(node, m.index) === m.term) {
     const writes = applyUpTo(node, m.index, ctx);
     ctx.execute?.(writes);
