@@ -38,6 +38,10 @@ export const LIMITS = {
   tasksPerJob: 1e6,
   /** Operators and parentheses in one statement of a model that is given as text. */
   statementOperators: 1500,
+  /** Statements in such a model. */
+  statements: 1000,
+  /** Points at which `sweepModel`, or the chart of a formula, evaluates a model. */
+  modelPoints: 1e6,
   /** Values in one `linspace` or `logspace`. */
   gridValues: 1e7,
   /** Designs in one scenario. */

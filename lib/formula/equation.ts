@@ -87,13 +87,25 @@ export function readCondition(id: string, text: string): Condition {
 export interface Notation {
   readonly symbol: (name: string) => string;
   readonly call: (name: string) => string;
+  /** Whether a symbol needs parentheses as the base of a power, as a number with a unit does. */
+  readonly isCompound?: (name: string) => boolean;
 }
+
+const operands = (node: MathNode, op: string): MathNode[] | undefined =>
+  node instanceof loadMathjs().OperatorNode && node.op === op ? node.args : undefined;
+
+const withoutParentheses = (node: MathNode): MathNode =>
+  node instanceof loadMathjs().ParenthesisNode ? withoutParentheses(node.content) : node;
 
 /** Returns the LaTeX for one side of an equation. */
 export function latexOf(tree: MathNode, notation: Notation): string {
   const options: { parenthesis: "auto"; handler?: unknown } = { parenthesis: "auto" };
   options.handler = (node: MathNode): string | undefined => {
     if (node.type === "SymbolNode") return ` ${notation.symbol((node as SymbolNode).name)}`;
+    const [base, exponent] = operands(node, "^") ?? [];
+    const name = (base && (withoutParentheses(base) as SymbolNode).name) ?? "";
+    if (notation.isCompound?.(name))
+      return `{\\left(${notation.symbol(name)}\\right)}^{${exponent.toTex(options)}}`;
     if (node.type !== "FunctionNode") return undefined;
     const call = expressionOf("latex", node);
     if (call.kind !== "call") return undefined;
@@ -110,15 +122,18 @@ export function latexOf(tree: MathNode, notation: Notation): string {
     .trim();
 }
 
-/** Regroups each product so that no fraction is nested in a numerator: `a / b * c / d` becomes `(a / b) * (c / d)`. */
+/**
+ * Regroups each product so that no fraction is nested in a numerator: `a / b * c / d` becomes `(a / b) * (c / d)`, and
+ * `a / b / c` becomes `a / (b * c)`.
+ */
 export function withFlatFractions(tree: MathNode): MathNode {
   const { OperatorNode } = loadMathjs();
-  const operands = (node: MathNode, op: string): MathNode[] | undefined =>
-    node instanceof OperatorNode && node.op === op ? node.args : undefined;
   const times = (left: MathNode, right: MathNode): MathNode =>
     new OperatorNode("*", "multiply", [left, right]);
   const node = tree.map(withFlatFractions);
   const [numerator, denominator] = operands(node, "/") ?? [];
+  const inner = numerator && operands(numerator, "/");
+  if (inner) return new OperatorNode("/", "divide", [inner[0], times(inner[1], denominator)]);
   const factors: MathNode[] = [];
   for (let pair = numerator && operands(numerator, "*"); pair; pair = operands(pair[0], "*")) {
     factors.unshift(pair[1]);

@@ -69,12 +69,13 @@ export function settingSymbol(setting: string, dimension: Dimension, meaning: st
   return { text, tex, dimension, meaning };
 }
 
-const GREEK = /^(?:alpha|beta|gamma|delta|epsilon|eta|theta|kappa|lambda|mu|nu|rho|sigma|tau|phi|omega)$/i;
+const GREEK =
+  /^(?:alpha|beta|gamma|delta|epsilon|zeta|eta|theta|kappa|lambda|mu|nu|xi|rho|sigma|tau|phi|chi|psi|omega)$/i;
 
 /** Typesets a name that a user chose, such as `rho`, `t_cpu`, or `send`. */
 export function texOfName(name: string): string {
   const [stem, ...index] = name.split("_");
-  const isGreek = GREEK.test(stem) && /^(?:[a-z]|Gamma|Delta|Theta|Lambda|Sigma|Phi|Omega)/.test(stem);
+  const isGreek = GREEK.test(stem) && /^(?:[a-z]|Gamma|Delta|Theta|Lambda|Xi|Sigma|Phi|Psi|Omega)/.test(stem);
   const tex = isGreek ? `\\${stem}` : stem.length === 1 ? stem : `\\mathit{${stem}}`;
   return index.length === 0 ? tex : `${tex}_{\\mathrm{${index.join(",")}}}`;
 }

@@ -1,16 +1,17 @@
 /** Builds a model from a line of equations, such as `commitLatency = rtt + (nodes - 1) * payload / bandwidth`. */
 
 import { DomainError, show, unknownName } from "../core/errors.ts";
-import { LIMITS } from "../core/limits.ts";
-import { type Dimension, parseQuantity, SI_UNIT } from "../core/units.ts";
+import { HOW_TO_LIFT, LIMITS } from "../core/limits.ts";
+import type { Dimension } from "../core/units.ts";
 import { DIMENSIONLESS, readDimension, unitText } from "./dimension.ts";
 import { type Kind, kindOf, type Scope } from "./dimension-check.ts";
 import { expanded, latexOf, readCondition, readEquation, withFlatFractions } from "./equation.ts";
 import { BUILT_IN, CONSTANTS, type Expression, partsOf, symbolsOf } from "./expression.ts";
 import { FIELD, settingSymbol, texOfName } from "./field-symbols.ts";
+import { amountIn, replaceLiterals } from "./literals.ts";
 import { defineModel } from "./model.ts";
 import type { AnyModel, ModelFunction, NumberInput, Quantity, SymbolRow } from "./model-types.ts";
-import { commentsOf, statementsOf } from "./statement-list.ts";
+import { commentsOf, inAscii, statementsOf } from "./statement-list.ts";
 
 // biome-ignore lint/suspicious/noTsIgnore: the error occurs only in a project that has not installed mathjs
 /** @ts-ignore The declaration keeps this comment, so that mathjs stays optional. */
@@ -48,13 +49,11 @@ export interface EquationModel extends AnyModel {
   toMathjs(name?: string): MathNode;
 }
 
-/** Matches a number with a unit, such as `2 ms`, `1Gbit/s`, or `500/s`. */
-const LITERAL =
-  /(?<![\w.])(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?\s*(?:[a-zµ]+(?:\/(?:s|B)\b)?|\/s\b|%)(?![\w(])/gi;
 const ASSIGNMENT = /^([A-Za-z][\w.]*)\s*=(?!=)\s*(.*)$/s;
 /** Matches the LaTeX of a short fraction in a floor or a ceiling, which papers write on one line. */
 const ROUNDED_FRACTION = /\\left\\l(floor|ceil)\\frac\{ ?(\w+)\}\{ ?(\w+)\}\\right\\r\1/g;
-const DIMENSIONS = Object.keys(SI_UNIT) as Dimension[];
+/** Matches the name of a statistic, such as `commitLatency.p99`. */
+const DOTTED = /(?<![\w.])[A-Za-z]\w*(?:\.\w+)+/g;
 
 /** Whether a text is an equation, and not the name or the path of a model. */
 export const isEquation = (text: string): boolean => text.includes("=");
@@ -63,18 +62,9 @@ export const isEquation = (text: string): boolean => text.includes("=");
 export const withoutMetric = (text: string): DomainError =>
   new DomainError(`model: ${show(text)} must predict a metric, as in "commitLatency = rtt + fsync"`);
 
-function quantityIn(text: string): { readonly dimension: Dimension; readonly default: number } | undefined {
-  for (const dimension of Number.isNaN(Number(text)) ? DIMENSIONS : (["one"] as const)) {
-    try {
-      return { dimension, default: parseQuantity("", text, dimension) };
-    } catch {
-      // The unit belongs to another dimension.
-    }
-  }
-  return undefined;
-}
-
 const targetOf = (name: string): string => name.replace(/\.(\w)/g, (_, first: string) => first.toUpperCase());
+
+const definedBy = (statement: string): string => targetOf(ASSIGNMENT.exec(statement)?.[1] ?? "");
 
 /** Collects the parts of a model definition, one statement at a time. */
 class Statements {
@@ -98,6 +88,11 @@ class Statements {
   private readonly convertsBits: boolean;
   private readonly comments: Readonly<Record<string, string>>;
   private readonly pending: string[];
+  /** The names that the statements define, and those whose definitions are being read. */
+  private readonly targets: ReadonlySet<string>;
+  private readonly open: string[] = [];
+  /** What to compute in place of each literal whose unit has an exponent. */
+  private readonly powers: Record<string, string> = {};
   /** The LaTeX of the names that the user defines. The usual symbol of a setting gives way to them. */
   private readonly ownTex: readonly string[];
 
@@ -110,6 +105,7 @@ class Statements {
     this.vocabulary = vocabulary;
     this.convertsBits = !statements.join().includes("bitsPerByte");
     this.pending = [...statements];
+    this.targets = new Set(statements.map(definedBy));
     this.ownTex = [
       ...statements.map((one) => texOfName(ASSIGNMENT.exec(one)?.[1] ?? "")),
       ...Object.values(vocabulary.notation ?? {}).flatMap(({ tex }) => tex ?? []),
@@ -143,22 +139,22 @@ class Statements {
         `${where} must have <= ${LIMITS.statementOperators} operators and parentheses, got ${operators}`,
       );
     const [, name, right] = ASSIGNMENT.exec(statement) ?? [];
-    if (name === undefined) this.addCondition(where, this.withoutLiterals(statement));
+    if (name === undefined) this.addCondition(where, this.withPlainNames(where, statement));
     else if (this.symbolOf(name) !== undefined)
       throw new DomainError(`${where} must define a new name, but ${name} is already in use`);
     else if (right.startsWith("?")) this.addUnknown(where, name, right.slice(1).trim());
-    else this.addEquation(where, name, this.withoutLiterals(right));
+    else this.addEquation(where, name, this.withPlainNames(where, right));
   }
 
   private addCondition(where: string, text: string): void {
     this.declare(where, readCondition("model", text).expression);
-    this.stable.push(this.inBytes(text));
+    this.stable.push(this.computed(text));
     const last = Object.keys(this.typeset).at(-1) ?? "";
     this.conditions[last] = [...(this.conditions[last] ?? []), this.latexOf(text)];
   }
 
   private addUnknown(where: string, name: string, unit: string): void {
-    const start = quantityIn(`1 ${unit}`.trim());
+    const start = amountIn(`1 ${unit}`.trim());
     if (start === undefined) throw new DomainError(`${where} must end in a unit, such as "${name} = ? ms"`);
     this.inputs[name] = { ...start, ...this.described(name, "fitted constant") };
     this.unknowns.push(name);
@@ -166,9 +162,12 @@ class Statements {
 
   private addEquation(where: string, name: string, right: string): void {
     const target = targetOf(name);
+    this.open.push(target);
     this.declare(where, readEquation("model", `${target} = ${right}`).expression);
-    const converted = this.inBytes(right);
-    const kind = kindOf(readEquation("model", `${target} = ${converted}`).expression, this.scopeOf(where));
+    this.open.pop();
+    const converted = this.computed(right);
+    const { expression } = readEquation("model", `${target} = ${converted}`);
+    const kind = kindOf(expression, this.scopeOf(where, expression));
     const metric = this.vocabulary.metric(name);
     const unit = unitText(typeof kind === "string" ? DIMENSIONLESS : kind);
     const wanted = metric && unitText(readDimension(where, metric.dimension));
@@ -187,9 +186,11 @@ class Statements {
     this.rights[target] = converted;
   }
 
-  private scopeOf(where: string): Scope {
+  private scopeOf(where: string, expression: Expression): Scope {
     const kind = (dimension: string): Kind => readDimension(where, dimension as Quantity["dimension"]);
-    const symbols = Object.entries({ ...this.inputs, ...this.between, ...this.outputs });
+    const symbols = [...symbolsOf(expression)].map(
+      (name) => [name, this.symbolOf(name) as Quantity] as const,
+    );
     const functions = Object.entries(this.functions);
     return {
       where,
@@ -207,20 +208,30 @@ class Statements {
     const latex = latexOf(withFlatFractions(readEquation("model", `x = ${text}`).tree()), {
       symbol: (name) => this.symbolOf(name)?.tex ?? (name === "pi" ? "\\pi" : "8"),
       call: (name) => this.functions[name]?.tex ?? "",
+      isCompound: (name) => this.literals.includes(name),
     }).replace(ROUNDED_FRACTION, "\\l$1 $2/$3 \\r$1");
     // Papers write products of letters without a dot. Words and numbers need it.
-    return /\\mathit|\\text/.test(latex) ? latex : latex.replace(/\\cdot\s*(?![\s\d])/g, "\\, ");
+    return /\\mathit|\\text/.test(latex) || this.literals.some((name) => text.includes(name))
+      ? latex
+      : latex.replace(/\\cdot\s*(?![\s\d])/g, "\\, ");
   }
 
-  /** Replaces each number that has a unit with a constant input. */
-  private withoutLiterals(text: string): string {
-    return text.replace(LITERAL, (literal) => {
-      const quantity = quantityIn(literal);
-      if (quantity === undefined) return literal;
+  /** Replaces each number that has a unit with a constant input, and each statistic with its symbol's name. */
+  private withPlainNames(where: string, text: string): string {
+    const constant = (input: NumberInput): string => {
       const name = `literal${Object.keys(this.inputs).length}`;
-      this.inputs[name] = { ...quantity, tex: `\\text{${literal.replace("%", "\\%")}}`, meaning: literal };
+      this.inputs[name] = input;
       this.literals.push(name);
       return name;
+    };
+    return replaceLiterals(text, ({ text: meaning, times, ...amount }) => {
+      const name = constant({ ...amount, meaning });
+      if (times !== undefined)
+        this.powers[name] = `(${name} * ${constant({ ...times.unit, tex: "1", meaning })}^(${times.power}))`;
+      return name;
+    }).replace(DOTTED, (name) => {
+      if (this.targets.has(targetOf(name))) return targetOf(name);
+      throw new DomainError(`${where} uses ${name}, which no statement defines`);
     });
   }
 
@@ -230,8 +241,9 @@ class Statements {
     for (const { name, args } of callsIn(expression))
       if (!Object.hasOwn(BUILT_IN, name)) this.functions[name] = functionNamed(where, name, args.length);
     for (const name of symbolsOf(expression)) {
-      const later = this.pending.findIndex((one) => targetOf(ASSIGNMENT.exec(one)?.[1] ?? "") === name);
       if (this.symbolOf(name) !== undefined) continue;
+      if (this.open.includes(name)) throw cycleError(where, this.open.slice(this.open.indexOf(name)));
+      const later = this.pending.findIndex((one) => definedBy(one) === name);
       if (later >= 0) this.add(this.pending.splice(later, 1)[0]);
       else if (Object.hasOwn(settings, name)) {
         const { tex } = settingSymbol(name, settings[name], name);
@@ -250,29 +262,42 @@ class Statements {
     }
   }
 
-  /** Converts each bandwidth to bytes per second. */
-  private inBytes(text: string): string {
-    return text.replace(/\b[A-Za-z]\w*/g, (name) =>
-      this.convertsBits && this.inputs[name]?.dimension === "bandwidth" ? `(${name} / bitsPerByte)` : name,
-    );
+  /** Applies the exponents of units, and converts each bandwidth to bytes per second. */
+  private computed(text: string): string {
+    return text
+      .replace(/\bliteral\d+/g, (name) => this.powers[name] ?? name)
+      .replace(/\b[A-Za-z]\w*/g, (name) =>
+        this.convertsBits && this.inputs[name]?.dimension === "bandwidth" ? `(${name} / bitsPerByte)` : name,
+      );
   }
 }
+
+const cycleError = (where: string, names: readonly string[]): DomainError =>
+  new DomainError(
+    `${where}: ${names.join(" and ")} ${names.length > 1 ? "depend on each other" : "depends on itself"}`,
+  );
 
 const callsIn = (e: Expression): Extract<Expression, { kind: "call" }>[] => [
   ...(e.kind === "call" ? [e] : []),
   ...partsOf(e).flatMap(callsIn),
 ];
 
-/** Makes an expression reject mathjs's units, which would convert bytes to bits a second time. */
-function ofPlainNumbers(tree: MathNode): MathNode {
+/** Gives an expression the functions that it calls. It rejects mathjs's units, which would convert bytes to bits twice. */
+function ofPlainNumbers(tree: MathNode, functions: Readonly<Record<string, ModelFunction>>): MathNode {
+  const code = tree.compile();
+  const known = Object.entries(functions).map(([name, { compute }]) => [name, compute] as const);
   const evaluate = (scope: object = {}): unknown => {
-    const [name] = Object.entries(scope).find(([, value]) => value?.isUnit) ?? [];
-    if (name === undefined) return tree.compile().evaluate(scope);
+    const values = scope instanceof Map ? [...scope] : Object.entries(scope);
+    const [name] = values.find(([, value]) => value?.isUnit) ?? [];
+    if (name === undefined) return code.evaluate(new Map([...known, ...values]));
     throw new DomainError(
       `toMathjs: ${name} must be a plain number in seconds, bytes, or bit/s; for units, call the formula itself`,
     );
   };
-  return Object.defineProperty(tree, "evaluate", { value: evaluate });
+  return Object.defineProperties(tree, {
+    evaluate: { value: evaluate },
+    compile: { value: () => ({ evaluate }) },
+  });
 }
 
 /** Returns the methods that show the equations as the user wrote them, without constant inputs or a factor of 8. */
@@ -280,10 +305,11 @@ function writtenForms(
   read: Statements,
   model: AnyModel,
 ): Pick<EquationModel, "latex" | "symbols" | "toMathjs"> {
-  const { typeset, conditions, rights, inputs, literals, outputs } = read;
+  const { typeset, conditions, rights, inputs, literals, outputs, functions } = read;
   const rows: readonly SymbolRow[] = model.symbols().filter(({ name }) => !literals.includes(name));
   const known = (name: string): string => {
-    if (Object.hasOwn(rights, targetOf(name))) return targetOf(name);
+    const target = targetOf(inAscii(name));
+    if (Object.hasOwn(rights, target)) return target;
     throw unknownName(model.id, "symbol", name, Object.keys(rights));
   };
   const line = (name: string, mark = ""): string => `${read.symbolOf(name)?.tex} ${mark}= ${typeset[name]}`;
@@ -310,7 +336,10 @@ function writtenForms(
     },
     symbols: () => rows,
     toMathjs: (name = Object.keys(outputs).at(-1) as string) =>
-      ofPlainNumbers(expanded(readEquation(model.id, `x = ${rights[known(name)]}`).tree(), definitionOf)),
+      ofPlainNumbers(
+        expanded(readEquation(model.id, `x = ${rights[known(name)]}`).tree(), definitionOf),
+        functions,
+      ),
   };
 }
 
@@ -331,6 +360,10 @@ export function equationModel(
   name?: string,
 ): EquationModel {
   const statements = statementsOf(given);
+  if (statements.length > LIMITS.statements)
+    throw new DomainError(
+      `model must have <= ${LIMITS.statements} statements, got ${statements.length}${HOW_TO_LIFT}`,
+    );
   const isUnknown = (line: string): boolean => /=\s*\?/.test(line);
   const read = new Statements(
     vocabulary,

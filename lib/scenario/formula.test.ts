@@ -72,7 +72,7 @@ test("a formula is typeset with the field's symbols, flat fractions, and its con
 test("F19: a constant may follow its use, and a name may have an underscore", () => {
   near(predicted("commitLatency = rtt + k; k = 33.6 us").outputs?.commitLatency, 533.6e-6);
   assert.deepEqual(formula("commitLatency = rtt + t_cpu; t_cpu = ? us").unknowns, ["t_cpu"]);
-  assert.throws(() => formula("a = b; b = a; commitLatency = a"), /unknown setting "a"/);
+  assert.throws(() => formula("a = b; b = a; commitLatency = a"), /a and b depend on each other/);
 });
 
 test("N11: equations call the functions of shipped models, with or without the name of their model", () => {
@@ -244,4 +244,86 @@ test("a typo in a function, an unknown input, and units in an expression each ge
     () => own.evaluate({ nodes: 4, mu: loadMathjs().unit("3 Hz"), rate: 1 }),
     /mu must be a plain number/,
   );
+});
+
+const evaluated = (text: string, at: object = {}): unknown =>
+  Object.values(formula(text)(at as never)).at(-1);
+
+test("an exponent after a unit belongs to the unit, as it is typeset", () => {
+  const queue = `variance = 4 ms^2
+    commitLatency = serviceTime + rate * (serviceTime^2 + variance) / (2 * (1 - rate * serviceTime))`;
+  near(evaluated(queue, { serviceTime: "1 ms", rate: 500 }), 0.0035);
+  near(formula(queue).toMathjs().evaluate({ serviceTime: 0.001, rate: 500 }), 0.0035);
+  for (const [right, value] of [
+    ["sqrt(4 ms²)", 0.002],
+    ["sqrt(4ms ** 2)", 0.002],
+    ["sqrt(4 ms^(2))", 0.002],
+    ["sqrt((4 ms)^2)", 0.004],
+    ["1 / 4 ms^-1", 0.00025],
+    ["1 / sqrt(4/s^2)", 0.5],
+    ["sqrt(9 kB^2) / 8 Mbit/s", 0.003],
+    ["8 Mbit/s / 16 Mbit/s^2", 0.5],
+    ["2 KiB * 3 us/KiB", 6e-6],
+    ["1 s * 50%^2", 0.25],
+  ] as const)
+    near(evaluated(`commitLatency = ${right}`), value);
+  const bare = (text: string): string => formula(text).latex().replace(/\s/g, "");
+  assert.equal(bare("v = 4 ms^2"), "v=4\\,\\mathrm{ms}^{2}");
+  assert.equal(bare("v = (4 ms)^2"), "v={\\left(4\\,\\mathrm{ms}\\right)}^{2}");
+});
+
+test("Greek letters and typographic signs are read, and give LaTeX in ASCII", () => {
+  const text = "ρ = rate × cpuSend  # load\nρ ≤ 1; Δt = 5 μs; commitLatency = cpuSend / (1 − ρ²) + Δt + 1 µs";
+  near(evaluated(text, { rate: 500, cpuSend: 0.001 }), 0.001 / 0.75 + 6e-6);
+  const latex = formula(text).latex();
+  assert.match(latex, /^[ -~]*$/);
+  assert.ok(latex.includes("5\\,\\mu\\mathrm{s}"), latex);
+  assert.match(formula(text).latex("ρ"), /^\\rho =/);
+  assert.equal(
+    formula(text)
+      .symbols()
+      .find(({ name }) => name === "rho")?.meaning,
+    "load",
+  );
+  katex.renderToString(latex, { displayMode: true });
+});
+
+test("a mathjs expression evaluates the shipped functions that it calls", () => {
+  const tree = formula("commitLatency = rtt * harmonic(nodes) * ln(exp(2))").toMathjs();
+  near(tree.evaluate({ rtt: 1, nodes: 3 }), 11 / 3);
+  near(
+    tree.compile().evaluate(
+      new Map([
+        ["rtt", 1],
+        ["nodes", 2],
+      ]),
+    ),
+    3,
+  );
+  near(formula("p = erlangC(2, 1)").toMathjs().evaluate(), 1 / 3);
+});
+
+test("a right-hand side can use a statistic that the formula defines", () => {
+  const text =
+    "clientLatency.p99 = commitLatency.p99 + rtt; commitLatency.p99 = 2 * rtt; commitLatency.p99 < 1 s";
+  near(evaluated(text, { rtt: 0.001 }), 0.003);
+  assert.throws(
+    () => formula("clientLatency = commitLatency.p99"),
+    /uses commitLatency\.p99, which no statement defines/,
+  );
+});
+
+test("circular definitions are named", () => {
+  assert.throws(() => formula("a = b + rtt; b = a; commitLatency = a"), /: a and b depend on each other$/);
+  assert.throws(() => formula("commitLatency = a; a = a + rtt"), /: a depends on itself$/);
+});
+
+test("an oversized formula or chart is refused at once", () => {
+  const values = Array.from({ length: 1000 }, (_, i) => i + 1);
+  assert.throws(
+    () => formula("commitLatency = rtt * nodes + fsync").plot({ rtt: values, nodes: values, fsync: values }),
+    /grid must be <= 1000000 points, got 1000000000/,
+  );
+  const lines = Array.from({ length: 3000 }, (_, i) => `a${i + 1} = a${i} + rtt`);
+  assert.throws(() => formula(`a0 = rtt; ${lines.join("; ")}`), /must have <= 1000 statements, got 3001/);
 });

@@ -1,11 +1,12 @@
 /** Evaluates an analytical model over a grid of inputs, without a simulation. */
 import type { Chart } from "../../charts/chart.ts";
 import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts";
+import { HOW_TO_LIFT, LIMITS } from "../../core/limits.ts";
 import { type Dimension, SI_UNIT } from "../../core/units.ts";
 import type { AnyModel } from "../../formula/model-types.ts";
 import { atOnce } from "../../runs/yielding.ts";
 import type { ComparableModel } from "../comparison/comparison.ts";
-import { expandPoints, gridFactors, type PointShape, type PointValue } from "../planning/points.ts";
+import { expandPoints, gridFactors, gridSize, type PointShape, type PointValue } from "../planning/points.ts";
 import { parameterTitle } from "./figure-text.ts";
 import { type ModelValue, type PlotSource, plainMetric } from "./source.ts";
 import type { AnyPoint, SweepPlotOptions } from "./sweep-options.ts";
@@ -74,7 +75,12 @@ export function sweepModel(
       throw error;
     }
   };
-  const points = atOnce(expandPoints(gridFactors(axes), []));
+  const factors = gridFactors(axes);
+  if (gridSize(factors) > LIMITS.modelPoints)
+    throw new DomainError(
+      `${model.id}: grid must be <= ${LIMITS.modelPoints} points, got ${gridSize(factors)}${HOW_TO_LIFT}`,
+    );
+  const points = atOnce(expandPoints(factors, []));
   let rows: ModelSweepRow[] | undefined;
   const names = Object.keys(model.outputs);
   const declared = (model as { inputs?: Readonly<Record<string, { dimension?: string }>> }).inputs ?? {};
