@@ -1,5 +1,6 @@
 /** Tests completion, false claims, and hand-written figures in a real kernel. */
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { KernelClient } from "./kernel/client.ts";
@@ -67,4 +68,20 @@ test("after a false claim, a notebook draws its figures, lists the claim, and th
   assert.deepEqual(findingsOf(notebook), ["No longer holds: 1 is even.", "Raft wins."]);
   assert.match(keyChartOf(notebook) ?? "", /Raft.*PBFT/s);
   assert.ok(JSON.stringify(notebook.cells[3]).includes("<iframe sandbox"));
+});
+
+test("a file that is missing at the project's root, but lies beside the notebook, gets its path", async (t) => {
+  writeFileSync(join(topic, "links.csv"), "from,to,rtt_ms\nA,B,20\n");
+  const kernel = await KernelClient.start({ folder: topic });
+  t.after(() => kernel.shutdown());
+  for (const code of [
+    'import { network } from "protolab"; network.fromRttMatrix("links.csv", { place: { A: 1, B: 1 } });',
+    'import { readFileSync } from "node:fs"; readFileSync("links.csv");',
+  ]) {
+    const { traceback } = await kernel.request("execute_request", { code });
+    assert.match(
+      String(traceback),
+      /Paths start at the project's root, .*write "notebooks\/topic\/links\.csv"/,
+    );
+  }
 });

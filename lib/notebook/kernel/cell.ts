@@ -19,7 +19,7 @@ import type { WireContent } from "./jupyter-wire.ts";
 import { inEquations, modelHelp } from "./model-help.ts";
 import { charactersBefore, unitsBefore } from "./positions.ts";
 import { documentedAt, withinQuotes } from "./quoted-names.ts";
-import { fileState, statesOf, watchReads } from "./read-files.ts";
+import { besideNotebook, fileState, statesOf, watchReads } from "./read-files.ts";
 import { Interrupted, interruptHelpers, type OwningCell, stopControl } from "./stop.ts";
 
 type Converter = import("tslab/dist/converter.js").Converter;
@@ -55,6 +55,9 @@ export class CellRunner {
   #context: CellContext | undefined;
   readonly #owningCell = new AsyncLocalStorage<StartedCell>();
   readonly #folder: string;
+  /** The files that the last cell looked for, whether or not it read them. */
+  readonly #sought = new Set<string>();
+  readonly #notebookFolder: string;
   #files = new Set<string>();
   #imports = new Map<string, string>();
   readonly #shared: Int32Array;
@@ -75,6 +78,7 @@ export class CellRunner {
   constructor(folder: string, notebookFolder: string, shared: Int32Array) {
     this.#shared = shared;
     this.#folder = folder;
+    this.#notebookFolder = notebookFolder;
     const imported = new ImportedFiles(folder, notebookFolder);
     this.#compiler = new CellCompiler(this.#tslab, folder, (specifier) => imported.prefixOf(specifier));
     const node: Converter = {
@@ -96,7 +100,10 @@ export class CellRunner {
       ),
       importedText: (path: string) => imported.textOf(path),
     });
-    watchReads((path) => this.#owningCell.getStore()?.files.add(path));
+    watchReads(
+      (path) => this.#owningCell.getStore()?.files.add(path),
+      (path) => this.#sought.add(path),
+    );
   }
 
   /** The JavaScript that the last cell compiled to. Empty if it did not compile. */
@@ -166,6 +173,7 @@ export class CellRunner {
     // Evict the previous cell's JSON imports, so that they are read from disk again.
     for (const file of this.#files) delete cellScope().require.cache[file];
     this.#files = new Set();
+    this.#sought.clear();
     this.#imports = new Map();
     let earlier: readonly unknown[] = [];
     let ok = false;
@@ -374,8 +382,10 @@ export class CellRunner {
     if (this.#interrupted || this.#problems.some(isSignalInterrupt))
       return { ename: "Interrupted", evalue: "the cell was interrupted", traceback: ["Interrupted"] };
     const thrown = this.#problems.find((problem) => "thrown" in problem);
-    if (thrown !== undefined && "thrown" in thrown)
-      return withHints(describeThrown(thrown.thrown), this.#compiled);
+    if (thrown !== undefined && "thrown" in thrown) {
+      const paths = besideNotebook([...this.#files, ...this.#sought], this.#folder, this.#notebookFolder);
+      return withHints(describeThrown(thrown.thrown), { hints: [...paths, ...(this.#compiled.hints ?? [])] });
+    }
     const messages = this.#problems.filter((problem): problem is Diagnostic => "message" in problem);
     return compileFailure(messages, this.#source, this.#compiled);
   }
@@ -392,7 +402,7 @@ function compileFailure(messages: readonly Diagnostic[], source: string, compile
   return withHints(failure, compiled);
 }
 
-function withHints(failure: CellFailure, { hints = [] }: Compilation): CellFailure {
+function withHints(failure: CellFailure, { hints = [] }: Pick<Compilation, "hints">): CellFailure {
   return { ...failure, traceback: [...failure.traceback, ...hints.map((hint) => HINT + hint)] };
 }
 

@@ -21,27 +21,40 @@ type Open = (path: unknown, ...rest: unknown[]) => unknown;
 /** Returns true if the `open` flags are write-only. */
 const onlyWrites = (flags: unknown): boolean => typeof flags === "string" && /^[wa]x?$/.test(flags);
 
-/** Calls `onRead` with the absolute path of each input file that is read from now on. */
-export function watchReads(onRead: (path: string) => void): void {
-  const note = (path: unknown): void => {
+type OnFile = (path: string) => void;
+
+/** Calls `onRead` with the absolute path of each input file that is read from now on, and `onSeek` if it is only looked for. */
+export function watchReads(onRead: OnFile, onSeek: OnFile): void {
+  const note = (path: unknown, onFile: OnFile): void => {
     if (typeof path !== "string" && !(path instanceof URL)) return;
     const file = resolve(path instanceof URL ? fileURLToPath(path) : path);
-    if (!IGNORED_PATHS.test(file)) onRead(file);
+    if (!IGNORED_PATHS.test(file)) onFile(file);
   };
   const watch = (owner: object, ...names: readonly string[]): void => {
     const functions = owner as Record<string, Open>;
     for (const name of names) {
       const original = functions[name]!;
       functions[name] = function (this: unknown, path, ...rest) {
-        if (!name.startsWith("open") || !onlyWrites(rest[0])) note(path);
+        if (!name.startsWith("open") || !onlyWrites(rest[0]))
+          note(path, name === "existsSync" ? onSeek : onRead);
         return Reflect.apply(original, this, [path, ...rest]);
       };
     }
   };
-  watch(fs, "readFileSync", "readFile", "openSync", "open", "createReadStream");
+  watch(fs, "readFileSync", "readFile", "openSync", "open", "createReadStream", "existsSync");
   watch(fs.promises, "readFile", "open");
   // Deno lacks this function, so a named import of it would keep the whole library from loading.
   nodeModule.syncBuiltinESMExports?.();
+}
+
+/** Returns a hint for each file that is missing at its path from `root`, but lies at that path from `folder`. */
+export function besideNotebook(files: Iterable<string>, root: string, folder: string): string[] {
+  return [...new Set(files)].flatMap((file) => {
+    const beside = resolve(folder, relative(root, file));
+    if (fs.existsSync(file) || !fs.existsSync(beside)) return [];
+    const path = JSON.stringify(relative(root, beside).replaceAll(sep, "/"));
+    return `Paths start at the project's root, ${root}. For the file beside this notebook, write ${path}.`;
+  });
 }
 
 /** Returns a fingerprint of a file's content, or `none` if it is not a readable regular file. */
