@@ -1,5 +1,6 @@
 /** Formats equations for a cell's result or a notebook's summary, with the meaning of each symbol. */
 import { DomainError, show } from "../core/errors.ts";
+import { markdownText } from "../core/markdown-text.ts";
 import type { AnyModel } from "../formula/model-types.ts";
 import type { MimeBundle } from "./mime.ts";
 import { FORMULA_MIME } from "./summary-outputs.ts";
@@ -30,7 +31,9 @@ export function mainEquation(source: EquationSource): MimeBundle {
     throw new DomainError(
       `summary: equation must be { model, output } or { latex, symbols }, got ${show(source)}`,
     );
-  const where = meanings.map(([tex, meaning]) => `- $${tex}$: ${meaning}`).join("\n");
+  // A written equation's meanings are Markdown, and a model's are plain text.
+  const shown = "model" in source ? markdownText : String;
+  const where = meanings.map(([tex, meaning]) => `- $${tex}$: ${shown(meaning)}`).join("\n");
   return {
     "text/markdown": [...lines.map((line) => `$$${line}$$`), where].join("\n\n"),
     "text/plain": [...lines, ...meanings.map(([tex, meaning]) => `  ${tex}: ${meaning}`)].join("\n"),
@@ -78,20 +81,22 @@ export function modelText(model: AnyModel): string {
 /** Returns a model's typeset equations with the meanings of their symbols, as the result of a cell. */
 export function modelBundle(model: AnyModel): MimeBundle {
   const isWritten = "text" in model;
-  const symbols = model
-    .symbols()
-    .map((row) =>
-      row.role === "between" || isWritten ? row : { ...row, meaning: `${row.meaning} (\`${row.name}\`)` },
-    );
-  const meanings = [...symbols, ...Object.values(model.functions ?? {})].flatMap(({ tex, meaning }) =>
-    meaning === "" || tex === `\\mathit{${meaning}}` ? [] : `$${tex}$: ${meaning}`,
-  );
+  const functions = Object.values(model.functions ?? {}).map((one) => ({
+    ...one,
+    role: "between",
+    name: "",
+  }));
+  const meanings = [...model.symbols(), ...functions].flatMap(({ tex, meaning, role, name }) => {
+    const typed = role === "between" || isWritten ? "" : ` (\`${name}\`)`;
+    const isSilent = typed === "" && (meaning === "" || tex === `\\mathit{${meaning}}`);
+    return isSilent ? [] : `$${tex}$: ${markdownText(meaning)}${typed}`;
+  });
   return {
     "text/markdown": [
-      `**${model.title}**`,
+      `**${markdownText(model.title).trim()}**`,
       `$$${model.latex()}$$`,
       ...(meanings.length === 0 ? [] : [`${meanings.join("; ")}.`]),
-      ...backgroundOf(model),
+      ...backgroundOf(model).map(markdownText),
     ].join("\n\n"),
     "text/plain": modelText(model),
     [FORMULA_MIME]: { id: model.id },

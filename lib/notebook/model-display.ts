@@ -1,4 +1,5 @@
 /** Displays an analytical model in a notebook: its typeset equations and a table of its symbols. */
+import { markdownText } from "../core/markdown-text.ts";
 import type { AnyModel, SymbolRow } from "../formula/model-types.ts";
 import { displayBundle } from "./display.ts";
 
@@ -27,9 +28,8 @@ const rowsOf = (model: Pick<ShownModel, "symbols" | "functions">): Row[] => [
  * @example symbolTable({ symbols: () => [{ name: "rate", tex: "\\lambda", unit: "1/s", meaning: "arrivals", role: "input", domain: "", default: undefined }] }).split("\n")[2]; // => "| $\\lambda$ | 1/s | rate | arrivals |"
  */
 export function symbolTable(model: Pick<ShownModel, "symbols" | "functions">): string {
-  const cell = (text: string): string => text.replaceAll("|", "\\|");
   const row = ({ tex, unit, name, meaning }: Row): string =>
-    `| $${tex}$ | ${cell(unit)} | ${name} | ${cell(meaning)} |`;
+    `| $${tex}$ | ${[unit, name, meaning].map(markdownText).join(" | ")} |`;
   return [SYMBOL_HEAD, "| --- | --- | --- | --- |", ...rowsOf(model).map(row)].join("\n");
 }
 

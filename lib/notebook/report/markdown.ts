@@ -7,7 +7,7 @@ import { extname, resolve, sep } from "node:path";
 import { Marked, type Token, type TokenizerAndRendererExtension } from "marked";
 import { joined, type TextCell } from "../notebook-file.ts";
 import { typeset } from "./formulas.ts";
-import { sanitizeHtml } from "./sanitize-html.ts";
+import { escapeStrayTags, sanitizeHtml } from "./sanitize-html.ts";
 
 export interface Heading {
   readonly level: number;
@@ -112,7 +112,7 @@ export class MarkdownRenderer {
       .replace(FORMULAS, (found) =>
         found.startsWith("$") ? found.replace(/(?<!\\)\|/g, PIPE_PLACEHOLDER) : found,
       );
-    return this.#withFormulas(sanitizeHtml(this.#marked.parse(source, { async: false })));
+    return this.#withFormulas(sanitizeHtml(escapeStrayTags(this.#marked.parse(source, { async: false }))));
   }
 
   #heading(inner: string, level: number): string {

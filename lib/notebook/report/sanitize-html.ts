@@ -26,7 +26,7 @@ const ATTRIBUTES = new Set(
 const TOKEN = new RegExp(
   [
     "<!--[\\s\\S]*?(?:-->|$)", // comments
-    `<(${DROPPED})\\b[\\s\\S]*?(?:</\\1\\s*>|$)`, // a dropped element and its content, even if it is unclosed
+    `<(${DROPPED})(?![\\w:-])[\\s\\S]*?(?:</\\1\\s*>|$)`, // a dropped element and its content, even if it is unclosed
     "<[!?][^>]*>", // doctype, processing instruction
     "<(/?)([a-zA-Z][a-zA-Z0-9:-]*)((?:[^\"'<>]|\"[^\"]*\"|'[^']*')*)>", // a tag
   ].join("|"),
@@ -37,6 +37,20 @@ const ATTRIBUTE = /([^\s"'<>/=]+)(?:\s*=\s*("[^"]*"|'[^']*'|[^\s"'=<>`]+))?/g;
 /** Escapes text for use in HTML content or a double-quoted attribute. */
 export function escapeHtml(text: string): string {
   return text.replace(/[&<>"]/g, (c) => ({ "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;" })[c] ?? c);
+}
+
+/** Elements that authors commonly leave unclosed, or close in a later cell. */
+const LEFT_OPEN = new Set([...VOID, ..."center dd details div dt li p td th tr".split(" ")]);
+
+/**
+ * Escapes the words in angle brackets that a prose text means literally, as in `Promise<Object>` or `<file name>`.
+ * They have no attribute with a value, and no closing tag.
+ */
+export function escapeStrayTags(html: string): string {
+  const closed = new Set([...html.matchAll(/<\/([a-z][\w:-]*)/gi)].map(([, name]) => name.toLowerCase()));
+  return html.replace(/<([a-z][\w:-]*)(?:[\s/][^<>=]*)?>/gi, (tag, name: string) =>
+    closed.has(name.toLowerCase()) || LEFT_OPEN.has(name.toLowerCase()) ? tag : text(tag),
+  );
 }
 
 /** Removes all elements and attributes that are not on the allowlist, and balances the remaining tags. */

@@ -1,4 +1,5 @@
 /** Formats a table's cells as Markdown or CSV. */
+import { markdownText } from "../../core/markdown-text.ts";
 import type { TableColumn } from "./text-table.ts";
 
 /** Marks a cell of a printed table that has no value. */
@@ -59,9 +60,6 @@ export function csvTable(columns: readonly TableColumn[], cells: readonly (reado
     )
     .join("");
 }
-
-const markdownText = (text: string): string =>
-  text.replace(/[\\|*_`<$~]|\](?=\()/g, "\\$&").replace(/\s+/g, " ");
 
 /** Returns the table in GitHub's Markdown, with each note as a paragraph below it. */
 export function markdownTable(
