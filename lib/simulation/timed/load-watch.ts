@@ -105,9 +105,10 @@ export function profileOf(
     const role = roleOf(node);
     const key = `${name}/${role}`;
     const worked = reading.busy - (start?.busy ?? 0);
-    // Busy time cannot tell saturated nodes apart, so the one with the largest backlog is the busiest.
+    // Busy time cannot tell saturated machines apart, so the one with the largest backlog is the busiest.
     const elapsed = middle.time - first.time;
-    const early = worked > 0 && worked >= ALWAYS_BUSY * elapsed ? elapsed + reading.waiting : worked;
+    const isSaturated = worked > 0 && worked >= ALWAYS_BUSY * elapsed && MACHINE_RESOURCES.includes(name);
+    const early = isSaturated ? elapsed + reading.waiting : worked;
     if (early <= (busiest.get(key)?.early ?? Number.NEGATIVE_INFINITY)) continue;
     const seconds = last.time - middle.time;
     const utilization = seconds > 0 ? Math.min(1, Math.max(0, (end.busy - reading.busy) / seconds)) : 0;
