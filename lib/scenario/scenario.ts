@@ -298,7 +298,13 @@ function setupOf(
       });
     const inputs = sample.filter((point) => labelOf(point) === label).map(inputAt);
     const named = label === system ? [] : [{ name: SYSTEM, text: String(system) }];
-    return [...named, ...fixedSettings(inputs, Object.fromEntries(stated), [...swept, ...computed], units)];
+    // A design's own setting replaces a computed one.
+    const varying = computed.filter((key) => !(key in own));
+    const unlisted = varying
+      .filter((name) => !swept.includes(name) && hasSetting(String(system), name))
+      .map((name): FixedSetting => ({ name, text: "(computed per point)", isComputed: true }));
+    const fixed = fixedSettings(inputs, Object.fromEntries(stated), [...swept, ...varying], units);
+    return [...named, ...unlisted, ...fixed];
   };
   return mergeSetups([...new Set(sample.map(labelOf))].map((label) => [label, ofSystem(label)]));
 }

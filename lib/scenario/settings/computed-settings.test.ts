@@ -16,10 +16,8 @@ test("a function computes settings from any swept name, and swept settings still
   assert.ok(result.agrees());
   const { rate, oneWay } = result.records()[1];
   assert.deepEqual([rate, oneWay], [100, 0.002]);
-  assert.ok(
-    !result.facts.setup?.some(({ name }) => name === "oneWay"),
-    "the setup has only constant settings",
-  );
+  const { isComputed, value } = result.facts.setup?.find(({ name }) => name === "oneWay") ?? {};
+  assert.deepEqual([isComputed, value], [true, undefined]);
   assert.throws(() => result.toCommand(), /computed settings cannot be printed/);
 });
 

@@ -104,7 +104,8 @@ export function columnsOf(result: ResultData): DataColumn[] {
 }
 
 /** Returns a column for each fixed setting, with the name and unit that it would have if it were swept. */
-function setupColumns({ facts: { setup = [] }, rows }: ResultData): DataColumn[] {
+function setupColumns({ facts, rows }: ResultData): DataColumn[] {
+  const setup = (facts.setup ?? []).filter(({ isComputed }) => !isComputed);
   const fixed = [...new Set(setup.map(({ name }) => name))].map((name): DataColumn => {
     const own = setup.filter((one) => one.name === name);
     const isNumber = own.every(({ value }) => value !== undefined);

@@ -37,7 +37,7 @@ function rivalOf(
   const isNumber = /^[\d.]/.test(cell);
   if (numeric === undefined) {
     const stated = scope.setup?.find(
-      (one) => one.name === name && (one.system ?? at.point.system) === at.point.system,
+      (one) => one.name === name && !one.isComputed && (one.system ?? at.point.system) === at.point.system,
     );
     const own = settings[storedKey(findProtocol(protocol)?.parameters ?? {}, name)] ?? stated?.text;
     const isOther =

@@ -12,6 +12,8 @@ export interface FixedSetting {
   readonly system?: string;
   /** True for a default of a scenario that names a testbed. */
   readonly isImplied?: true;
+  /** True if a function of the point gives the value, so that `text` only says so. */
+  readonly isComputed?: true;
 }
 
 /** Returns the setup line, or nothing for a result that has no setup. */

@@ -78,7 +78,7 @@ const WHERE = "study: records";
 /** Returns a point's settings. With `load`, they include the `rate` and the `capacity` from which it results. */
 function settingsOf({ facts, study }: ResultData, { point, rate, workload: { load } }: StudyRow): PointShape {
   const fixed = (facts.setup ?? [])
-    .filter(({ system }) => system === undefined || system === point.system)
+    .filter(({ system = point.system, isComputed }) => !isComputed && system === point.system)
     .map(({ name, value, text }) => [name, value ?? text]);
   return {
     ...point,
