@@ -23,6 +23,8 @@ export interface Traits {
   readonly spreadsLoad?: boolean;
   /** True if concurrent requests take longer when they use the same key. */
   readonly hasKeyConflicts?: boolean;
+  /** True if concurrent writes to one key are all kept, so that its value grows with their number. */
+  readonly keepsConflicts?: boolean;
   /**
    * True if only CPUs, links, and disks limit unbatched writes, and each costs the same work at any load. The capacity
    * behind `load` then follows from the utilization law, and one long run may replace several.

@@ -20,7 +20,10 @@ test("the warnings of an older result get fields, and keep their place in tables
       ["no-stalls", undefined, undefined],
     ],
   );
-  assert.match(String(result.table()), /^Note: kafka: treat the p99 as a lower bound/m);
+  assert.match(
+    String(result.table({ measures: ["clientLatency.p99"] })),
+    /^Note: kafka: treat the p99 as a lower bound/m,
+  );
   const warns = (y: string): boolean[] => {
     const { caption } = result.plot({ y });
     return [caption.includes("88.6%"), caption.includes("90.5%")];

@@ -139,7 +139,8 @@ test("the other warnings about latencies stay out of a chart of throughput", asy
 
 test("a product's permanent caveat is a note", async () => {
   const result = await sweep("etcd", { fsync: "1 ms" }, [100, 200]);
-  assertSameSelection(result, /no stalls/, { table: "note", latency: "none" });
+  const tail: View = (one) => String(one.table({ measures: ["clientLatency.p99"], verbose: true }));
+  assertSameSelection(result, /no stalls/, { tail: "note", table: "none", latency: "none" }, { tail });
 });
 
 test("intended differences between systems go into the caption", async () => {

@@ -47,7 +47,7 @@ import {
   undecidedResource,
   unsampledResources,
 } from "./resources.ts";
-import { setupWarnings } from "./setup.ts";
+import { setupWarnings, singleKey } from "./setup.ts";
 import { endsOf, silenceOf } from "./silence.ts";
 import { missesEvents, shortWarmUp } from "./start-up.ts";
 import { starvationWarning, unmeasuredUsers } from "./starvation.ts";
@@ -126,6 +126,7 @@ export function diagnose(runs: Runs, limit: string | null = null): Diagnosis {
       ...(hasMeans(steadiness.state) && areCorrelated(runs) ? [CORRELATED_BATCHES] : []),
       ...(hasMeans(steadiness.state) ? fewRelaxations(runs) : []),
       ...lawWarnings(runs.workload, resources.find(({ batches }) => !batches)?.utilization),
+      ...(steadiness.state === "limit" || steadiness.state === "unstable" ? singleKey(runs) : []),
       ...setupWarnings(runs),
       ...hardwareWarnings(runs.system),
       ...(limit === null ? transportWarnings(runs, steadiness.state === "unstable") : []),

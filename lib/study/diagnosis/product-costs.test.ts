@@ -13,8 +13,9 @@ test("a sweep chart mentions the missing stalls in its caption instead of a bann
   })
     .sweep({ rate: [100, 200] })
     .run({ seed: 1, operations: 200, maxRuns: 5, workers: 1 });
-  assert.match(String(result.table()), /treat the p99 as a lower bound/);
-  const chart = JSON.stringify(result.plot({ x: "rate" }));
+  assert.match(String(result.table({ measures: ["commitLatency.p50"] })), /treat the p99 as a lower bound/);
+  const chart = JSON.stringify(result.plot({ x: "rate", y: "commitLatency.p50" }));
   assert.doesNotMatch(chart, /treat the p99/);
   assert.match(chart, /No stalls are simulated/);
+  assert.doesNotMatch(JSON.stringify(result.plot({ x: "rate", y: "commitLatency" })), /No stalls/);
 });

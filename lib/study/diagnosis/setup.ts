@@ -16,6 +16,7 @@ import { replySemanticsOf } from "../../simulation/protocol.ts";
 import { metricTitle } from "../metrics/metrics.ts";
 import { variationBetweenRuns } from "./batches.ts";
 import { unrepresentedCycles } from "./cycles.ts";
+import { demandsOf } from "./demand.ts";
 import { hiddenContention } from "./entry-nodes.ts";
 import { freePayloads } from "./free-payloads.ts";
 import { earlyFaults, lateFaults, startOf } from "./lasting-faults.ts";
@@ -199,7 +200,7 @@ function hiddenStaleness({ system, workload, measures, replications }: Runs): Wa
   if (replications.length === 0 || replications.some(({ own }) => own.staleShare > 0)) return [];
   const message =
     "equal, constant delays can hide stale reads; give the one-way delay a distribution, or set testbed=regions";
-  return [{ kind: "assumption", code: "hidden-staleness", message }];
+  return [{ kind: "assumption", code: "hidden-staleness", metrics: ["staleShare"], message }];
 }
 
 /** Warns of a replica with a different machine in a saturated closed loop. Only the busiest node's backlog is sampled. */
@@ -212,4 +213,16 @@ function stragglers(runs: Runs): Warning[] {
   const { copies = 1 } = traitsOf(system);
   const message = `if node ${node} is slower and the others do not wait for it, it falls behind, so this throughput may not be sustainable`;
   return copies > 1 && maySaturate(runs) ? [{ kind: "assumption", code: "straggler", message }] : [];
+}
+
+/** Names the default of one key, for an overloaded system whose requests conflict or queue by key. */
+export function singleKey({ system, workload }: Runs): Warning[] {
+  if (!hasClients(workload) || workload.keys > 1 || !originOf(workload, "keys").isDefault) return [];
+  const { hasKeyConflicts, keepsConflicts, shards = 1 } = traitsOf(system);
+  const hasConflicts = (hasKeyConflicts || keepsConflicts) && workload.reads < 1;
+  if (!hasConflicts && shards === 1 && !demandsOf(system, workload).some(({ scope }) => scope === "key"))
+    return [];
+  const finding = "all requests use one key";
+  const message = `by default, ${finding}, which may cause the overload; set keys, such as keys=10000`;
+  return [{ kind: "assumption", code: "single-key", message, finding }];
 }

@@ -16,6 +16,7 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { placeOf } from "../../simulation/timed/clients/clients.ts";
 import { OK } from "../../simulation/timed/history.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import { saturationOf, wantsCapacity } from "../capacity/saturation.ts";
 import { LATENCY_NAMES } from "../metrics/metrics.ts";
 import { percent, type Runs } from "./state.ts";
 
@@ -40,7 +41,31 @@ export function transportWarnings(runs: Runs, isOverloaded: boolean): Warning[] 
     return [{ kind: "assumption", code: "packet-loss", metrics: LATENCY_NAMES, message: NO_TIMEOUTS }];
   if (transport === "tcp") return clientWindows(runs);
   if (transport !== undefined || order !== "stream" || placement.length < 2) return [];
-  const operations = hasClients(workload) && !changes(workload) ? trialLength(runs) : 0;
+  if (!hasClients(workload) || changes(workload)) return [];
+  if (isOverloaded) return idealTransport(system, workload, trialLength(runs), true);
+  const metrics = [...LATENCY_NAMES, ...("clients" in workload.arrivals ? ["throughput"] : [])];
+  return [
+    ...idealTransport(system, workload, trialLength(runs), false).map((one) => ({ ...one, metrics })),
+    ...(wantsCapacity(runs.measures, system.protocol) ? capacityOverTcp(runs) : []),
+  ];
+}
+
+/** Tries the load at which the capacity was found, if a link or a window may limit it. */
+function capacityOverTcp({ system, workload }: Runs): Warning[] {
+  const { run, limit } = saturationOf(system, workload);
+  if (!isLink(limit?.name) && !mayFillWindow(system, run.workload, DEFAULT_WINDOW)) return [];
+  const warnings = idealTransport(system, run.workload, run.operations, true);
+  return warnings.map((one) => ({ ...one, metrics: ["capacity"] }));
+}
+
+const isLink = (resource?: string): boolean => resource === "outgoing link" || resource === "incoming link";
+
+function idealTransport(
+  system: SystemSpec,
+  workload: WorkloadSpec,
+  operations: number,
+  isOverloaded: boolean,
+): Warning[] {
   if (operations === 0) return [];
   const known = causes[Number(isOverloaded)].get(system) ?? new WeakMap<WorkloadSpec, string | null>();
   causes[Number(isOverloaded)].set(system, known);
@@ -70,8 +95,7 @@ function clientWindows({ system, workload }: Runs): Warning[] {
 function trialLength({ system, workload, replications: [run], operations, warmUp }: Runs): number {
   if (!run?.load) return 0;
   const { resources, byArrival } = run.load;
-  const busy =
-    resources.find(({ name }) => name === "outgoing link" || name === "incoming link")?.utilization ?? 0;
+  const busy = resources.find(({ name }) => isLink(name))?.utilization ?? 0;
   const latency = byArrival.latency.reduce((sum, part) => sum + part, 0) / byArrival.latency.length;
   const inFlight = run.scalars.throughput * latency;
   if (!(inFlight > 0)) return 0;

@@ -5,6 +5,7 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { Interval, PairedInterval } from "../../statistics/interval.ts";
 import type { Bottleneck } from "../diagnosis/diagnose.ts";
+import { warningsFor } from "../diagnosis/relevance.ts";
 import { hasMeans, type LoadState } from "../diagnosis/state.ts";
 import { intervalOf } from "../estimation/estimates.ts";
 import { countRequests, lostShare } from "../estimation/requests.ts";
@@ -132,10 +133,12 @@ function readNames(systems: Readonly<Record<string, SystemSpec>>): string[] {
 
 function simulated(
   design: string,
-  { replications, diagnosis: { state, reason, bottleneck, warnings } }: PairedPoint,
+  point: PairedPoint,
   references: readonly MeasureReference[],
   level: number,
 ): SimulatedDesign {
+  const { replications, diagnosis } = point;
+  const { state, reason, bottleneck } = diagnosis;
   const measures = references.flatMap((reference) => {
     const interval = hasMeans(state) ? intervalOf(replications, reference, level) : undefined;
     return interval === undefined ? [] : [[referenceText(reference), interval] as const];
@@ -150,7 +153,7 @@ function simulated(
     goodput: goodput ?? null,
     lost,
     bottleneck,
-    warnings,
+    warnings: warningsFor(point, references),
   };
   return { ...known, measures: Object.fromEntries(measures) };
 }

@@ -135,7 +135,11 @@ export function errorMap(result: ResultData, options: ErrorMapOptions): Chart {
     `error of “${modelTitle(result, model)}” in predicting ${statisticTitle(reference, protocolsOf(rows))}`,
   );
   return heatmapFigure({
-    ...chartText(result, options, title, fixedText(result, rows, [x, y]), { model, showsErrors: true }),
+    ...chartText(result, options, title, fixedText(result, rows, [x, y]), {
+      model,
+      showsErrors: true,
+      metrics: [reference],
+    }),
     x: axis(x),
     y: axis(y),
     value: { name: "relative error", kind: "error" },
@@ -229,6 +233,7 @@ export function comparisonPlot(result: ResultData, options: ComparisonPlotOption
   const text = chartText(result, options, title, "", {
     notes,
     showsErrors: true,
+    metrics: [reference],
     ...(!isJoint && { model }),
   });
   const name = statisticTitle(reference, protocolsOf(result.rows));
@@ -366,7 +371,10 @@ export function attributionPlot(result: ResultData, options: AttributionPlotOpti
   }));
   const title = studyTitle(result, "latency breakdown");
   return breakdownFigure(
-    chartText(result, options, title, fixedText(result, rows, varying), { hasIntervals: false }),
+    chartText(result, options, title, fixedText(result, rows, varying), {
+      hasIntervals: false,
+      metrics: [{ measure: "clientLatency", statistic: "mean" }],
+    }),
     bars,
     varying.map(parameterTitle).join(", "),
   );

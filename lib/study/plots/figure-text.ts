@@ -21,6 +21,7 @@ import { briefly, isAboutStalls, isMinor, isRequestLoss } from "../diagnosis/cav
 import { percentSpan } from "../diagnosis/span-text.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { firstWarnings, type Labeled, labeledWarning } from "../diagnosis/warning-text.ts";
+import type { MeasureReference } from "../metrics/metrics.ts";
 import { protocolTitle } from "../metrics/protocol-title.ts";
 import { readSelector } from "../planning/point-selector.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
@@ -28,7 +29,7 @@ import { unsafeNotes } from "../results/fault-text.ts";
 import { originNotes } from "../results/origin-notes.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import { pointText, valueText } from "../results/row-warnings.ts";
+import { pointText, rowsBeside, valueText } from "../results/row-warnings.ts";
 import { setupNotes } from "../results/setup.ts";
 import { notesOf, parameterNames } from "../tables/estimate-tables.ts";
 import { PLAIN_TITLES, PROPER_NAMES } from "./display-names.ts";
@@ -101,6 +102,8 @@ export function requireDistinct(where: string, rows: readonly StudyRow[], used: 
 
 /** Additional notes for a chart. */
 export interface ExtraText {
+  /** The metrics in the chart. Without them, it shows the warnings about every metric. */
+  readonly metrics?: readonly MeasureReference[];
   readonly notes?: readonly (Note | string)[];
   /** Limits the notes to this model. By default, they cover all compared models. */
   readonly model?: string;
@@ -238,9 +241,10 @@ export function chartText(
   given: FigureWords,
   fallback: string,
   fixed: string,
-  { notes = [], model, hasIntervals = true, showsErrors = false }: ExtraText = {},
+  { notes = [], model, hasIntervals = true, showsErrors = false, metrics }: ExtraText = {},
 ): FigureText {
-  const drawn = drawnWarnings(result).map(({ label, warnings }) => ({
+  const rows = rowsBeside(result.rows, metrics);
+  const drawn = drawnWarnings(result, rows).map(({ label, warnings }) => ({
     label,
     warnings: warnings.filter(({ kind }) => !showsErrors || kind !== "unfair"),
   }));
@@ -261,7 +265,7 @@ export function chartText(
       ...warningDetails(drawn),
       ...notesOn("setup", setupNotes(result.facts.setup)),
     ],
-    caveats: [...stallNotes(result.rows), ...minorNotes(drawn)],
+    caveats: [...stallNotes(rows), ...minorNotes(drawn)],
     warnings,
     alarms: unsafeNotes(result.rows),
   });

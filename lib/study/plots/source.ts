@@ -7,8 +7,9 @@ import type { Dimension } from "../../core/units.ts";
 import { type Note, notesOn, type Warning } from "../../core/warning.ts";
 import type { CompareSpec } from "../comparison/comparison.ts";
 import { isAboutStalls, isMinor } from "../diagnosis/caveats.ts";
+import { concerns } from "../diagnosis/relevance.ts";
 import { hasMeans } from "../diagnosis/state.ts";
-import { LATENCY_NAMES } from "../metrics/metrics.ts";
+import { metricIn } from "../metrics/metrics.ts";
 import { readSelector } from "../planning/point-selector.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import type { ResultData } from "../results/result-data.ts";
@@ -203,26 +204,27 @@ export interface Shown {
   readonly isCircled?: boolean;
 }
 
-/**
- * Whether a chart of these metrics needs a warning. A warning about a latency applies to every duration. Lost
- * work needs a warning only if the chart does not show it already.
- */
-function isRelevant({ code, metrics }: Warning, plotted: readonly PlotMetric[]): boolean {
-  if (metrics === undefined) return true;
-  const isOfLatency = LATENCY_NAMES.some((name) => metrics.includes(name));
-  const isPlotted = plotted.some(
-    ({ key, statistic, dimension }) =>
-      (isOfLatency && dimension === "time") ||
-      metrics.some((name) => [name, `${name}.${statistic}`].includes(key)),
-  );
-  return code === "lost-work" ? !isPlotted : isPlotted;
+/** Returns a test for the warnings that a chart needs. Lost work needs one only if the chart does not show it already. */
+function relevanceOf(
+  plotted: readonly PlotMetric[],
+  rows: readonly PlotRow[],
+): (warning: Warning) => boolean {
+  const isClosed = rows.some(({ study }) => !study || "clients" in study.row.workload.arrivals);
+  const shown = plotted.map(({ key, statistic, dimension }) => ({
+    measure: metricIn(key),
+    statistic,
+    dimension,
+    isClosed,
+  }));
+  return (warning) => concerns(warning, shown) !== (warning.code === "lost-work");
 }
 
 /** Returns the rows that a chart circles: those with a warning about a plotted metric that not all rows share. */
 export function warnedRows(rows: readonly PlotRow[], plotted: readonly PlotMetric[]): Set<PlotRow> {
+  const isRelevant = relevanceOf(plotted, rows);
   const causes = rows.map(({ warnings = [] }) =>
     warnings
-      .filter((warning) => isRelevant(warning, plotted) && !isMinor(warning) && !isAboutStalls(warning))
+      .filter((warning) => isRelevant(warning) && !isMinor(warning) && !isAboutStalls(warning))
       .map(({ code, message }) => code ?? message),
   );
   const valued = causes.filter((_, i) => plotted.some(({ key }) => rows[i].estimate(key)));
@@ -240,20 +242,22 @@ export function textOf(
   const { quantity, rows, notes, parameters = varyingIn(source.rows) } = shown;
   const fixed = parameters.filter((name) => countValues(rows, name) === 1);
   const varying = varyingIn(rows);
+  const isRelevant = shown.plotted ? relevanceOf(shown.plotted, rows) : () => true;
   // A point without a mean is not drawn, and has its own note.
   const labeled = rows
     .filter(({ study, warnings }) => !study || hasMeans(study.row.state) || warnings?.length)
     .map(({ point, warnings = [] }) => ({
       label: pointLabel(source, point, varying),
-      warnings: warnings.filter((warning) => !shown.plotted || isRelevant(warning, shown.plotted)),
+      warnings: warnings.filter(isRelevant),
     }));
-  const all = captionWarnings(labeled, source.warnings, { isCircled: shown.isCircled });
+  // A loss of the whole result stays, because no row shows it.
+  const general = (source.warnings ?? []).filter(
+    (warning) => warning.kind === "losses" || isRelevant(warning),
+  );
+  const all = captionWarnings(labeled, general, { isCircled: shown.isCircled });
   const alarms = all.filter(({ code }) => code === "unsafe");
   const intended = all.filter(({ code, at }) => given.unequal && code === "unequal-guarantees" && !at);
   const differences = intended.map(({ message }) => capitalized(message));
-  const stalls = stallNotes([source, ...rows]);
-  const hasTail =
-    shown.plotted?.some(({ dimension, statistic }) => dimension === "time" && statistic !== "mean") ?? true;
   // The caller's label keeps its spelling, as in `etcd latency`.
   const alone = given.yLabel && quantity.startsWith(given.yLabel) ? quantity : capitalized(quantity);
   return generatedText(given, {
@@ -261,15 +265,14 @@ export function textOf(
     fixed: pointLabel(source, rows[0].point, fixed),
     notes: [
       ...notes,
-      ...warningDetails(labeled, source.warnings),
-      ...notesOn("stalls", hasTail ? [] : stalls),
+      ...warningDetails(labeled, general),
       ...notesOn("unequal", given.note ? differences : []),
     ],
     alarms: alarms.map(({ message }) => message),
     caveats: [
       ...(given.note ? [] : differences),
-      ...(hasTail ? stalls : []),
-      ...minorNotes(labeled, source.warnings),
+      ...stallNotes([{ warnings: general }, ...labeled]),
+      ...minorNotes(labeled, general),
     ],
     warnings: [
       ...all.flatMap((one) => ([...intended, ...alarms].includes(one) ? [] : one.message)),

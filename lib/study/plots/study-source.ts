@@ -8,6 +8,7 @@ import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { withKnownCapacities } from "../capacity/saturation.ts";
 import { type CompareSpec, ignoredBy, inputsOf, type Prediction } from "../comparison/comparison.ts";
 import { freeResourceClauses } from "../diagnosis/free-resources.ts";
+import { noteConcerns, shownStatistics } from "../diagnosis/relevance.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { sharesText } from "../estimation/requests.ts";
 import {
@@ -292,13 +293,14 @@ function predictAt(origin: RowOrigin, metric: string, changes: PointShape, evalu
 
 const unique = <T>(items: readonly T[]): T[] => [...new Set(items)];
 
-/** Whether a note on failures concerns the plotted metrics. A chart that names none shows latencies. */
-function concerns({ code }: Note, plotted: readonly string[]): boolean {
-  const measures = plotted.map(metricIn);
-  if (code === "censored") return measures.some((name) => readRecoveryMetric(name));
-  const hasLatency =
-    measures.length === 0 || measures.some((name) => (LATENCY_NAMES as string[]).includes(name));
-  return code !== "lost-requests" || hasLatency;
+/** Whether a note concerns the plotted metrics. A chart that names none shows latencies. */
+function concerns({ code }: Note, plotted: readonly string[], rows: readonly StudyRow[]): boolean {
+  const references = (plotted.length === 0 ? ["clientLatency"] : plotted).map((key) => ({
+    measure: metricIn(key),
+    statistic: key.slice(metricIn(key).length + 1) || "mean",
+  }));
+  if (code === "censored") return references.some(({ measure }) => readRecoveryMetric(measure));
+  return noteConcerns(code, shownStatistics(references, rows));
 }
 
 /** Describes the runs behind some rows, which may come from several studies, and the limits of their models. */
@@ -345,7 +347,7 @@ export function studyNotes(
   const setup = mergeSetups(results.map((result) => [labelOf(result), result.facts.setup ?? []]));
   return [
     ...notesOn("downsampled", results.flatMap(downsamplingNotes)),
-    ...runNotes(rows, results),
+    ...runNotes(rows, results).filter((note) => concerns(note, plotted, rows)),
     ...notesOn(
       "unsteady",
       unsteadyNotes(rows, (row) => drawn.has(row), pointName),
@@ -362,7 +364,7 @@ export function studyNotes(
         ({ code, model }) => ["equation", "fit"].includes(code) && used.some((one) => one.model.id === model),
       ),
     ...results.flatMap(calibrationNotes),
-    ...failureNotes(rows).filter((note) => concerns(note, plotted)),
+    ...failureNotes(rows).filter((note) => concerns(note, plotted, rows)),
     ...notesOn("free-resources", freeResourceClauses(rows)),
     ...originNotes(rows),
     ...notesOn("setup", setupNotes(setup)),

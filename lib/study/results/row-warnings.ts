@@ -1,7 +1,11 @@
 /** Collects the warnings of a result's rows and labels them with their points. */
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
+import { isRequestLoss } from "../diagnosis/caveats.ts";
+import { concerns, shownStatistics, warningsAbout } from "../diagnosis/relevance.ts";
 import { mergeWarnings } from "../diagnosis/warning-text.ts";
+import { sharesText } from "../estimation/requests.ts";
+import type { MeasureReference } from "../metrics/metrics.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import type { ResultData } from "./result-data.ts";
 import type { StudyRow } from "./row.ts";
@@ -32,4 +36,21 @@ export function warningsOf(result: ResultData, rows: readonly StudyRow[] = resul
     warnings,
   }));
   return mergeWarnings(labeled);
+}
+
+/** Returns rows with only the warnings that belong beside some metrics. Without metrics, they keep all. */
+export function rowsBeside(
+  rows: readonly StudyRow[],
+  metrics?: readonly MeasureReference[],
+): readonly StudyRow[] {
+  if (metrics === undefined) return rows;
+  const shown = shownStatistics(metrics, rows);
+  return rows.map((row) => {
+    if (!row.warnings?.length) return row;
+    const worded = (one: Warning): Warning =>
+      isRequestLoss(one) && !concerns(one, shown)
+        ? { ...one, message: sharesText(row, " of the requests") }
+        : one;
+    return { ...row, warnings: warningsAbout(row.warnings, shown).map(worded) };
+  });
 }

@@ -1,5 +1,7 @@
 /** Evaluates the points of a sensitivity analysis by simulation with common random numbers. */
+
 import { replicationSeed } from "../../runs/seeds.ts";
+import { warningsFor } from "../diagnosis/relevance.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { intervalOf, intervalOnly } from "../estimation/estimates.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
@@ -49,7 +51,7 @@ function outcomesFrom(points: readonly PairedPoint[], reference: MeasureReferenc
       const change = differenceOf(points[from], points[to], reference, level);
       return change === undefined ? null : intervalOnly(change);
     },
-    warnings: (point) => points[point].diagnosis.warnings,
+    warnings: (point) => warningsFor(points[point], [reference]),
     reason: (point) => {
       const { state, reason } = points[point].diagnosis;
       return isKnown(point) ? null : (reason ?? state);

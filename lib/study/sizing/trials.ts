@@ -1,6 +1,7 @@
 /**
  * Simulates one candidate system in one scenario until it is clear whether the candidate meets the targets.
  */
+
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { NodeId, SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
@@ -11,6 +12,7 @@ import { atOnce } from "../../runs/yielding.ts";
 import { Moments } from "../../statistics/moments.ts";
 import { offeredLoad, overloadText, provenOverload } from "../diagnosis/demand.ts";
 import type { Bottleneck, Diagnosis } from "../diagnosis/diagnose.ts";
+import { warningsFor } from "../diagnosis/relevance.ts";
 import { hasMeans, type LoadState } from "../diagnosis/state.ts";
 import { replications as work } from "../estimation/replication.ts";
 import { countRequests, lostShare } from "../estimation/requests.ts";
@@ -257,7 +259,9 @@ async function measure(plan: PointPlan, settings: RunSettings, context: TrialCon
       return isWhole && doubt < error / MAX_INTERIM_CHECKS;
     },
   });
-  return { ...summaryOf(outcome, checkAll(outcome), isWhole), operations };
+  const summary = summaryOf(outcome, checkAll(outcome), isWhole);
+  const targets = summary.judgements.map(({ requirement }) => requirement.reference);
+  return { ...summary, ...(targets.length > 0 && { warnings: warningsFor(outcome, targets) }), operations };
 }
 
 /** Relative precision to which runs of two lengths must agree for an estimate to count as converged. */

@@ -12,6 +12,7 @@ import type { ComparableModel, CompareSpec, Comparison } from "../comparison/com
 import { ignoredBy } from "../comparison/comparison.ts";
 import { hasInferredCoverage } from "../comparison/inferred-coverage.ts";
 import { modelLabel } from "../comparison/model-names.ts";
+import { noteConcerns, shownStatistics } from "../diagnosis/relevance.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { warningSentences } from "../diagnosis/warning-text.ts";
 import { pickEstimate } from "../estimation/estimates.ts";
@@ -32,7 +33,7 @@ import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
 import { loadNotes, offeredRateNotes } from "../results/load-notes.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import { warningsOf } from "../results/row-warnings.ts";
+import { rowsBeside, warningsOf } from "../results/row-warnings.ts";
 import { runLengthText, samplesText } from "../results/run-length-text.ts";
 import { defaultColumns, limitColumn, rateColumn } from "./default-columns.ts";
 import { measuredColumns, measurementNotes, percentileNotes } from "./measured-columns.ts";
@@ -161,7 +162,7 @@ export function resultTable(
     ...(firstLatency === undefined ? [] : unseenNotes(rows)),
   ];
   const notes = [...new Set([...tableNotes(result, references), ...more])];
-  const screen = screenNotes(result, shownNotes(result, references), notes, verbose);
+  const screen = screenNotes(result, shownNotes(result, references), notes, verbose, references);
   return new TextTable(columns, transposed(columns), recordsOf(lines), notes, { forPrint, screen });
 }
 
@@ -320,17 +321,20 @@ const hiddenModels = ({ study }: ResultData, metrics?: readonly MeasureReference
   );
 
 /** Returns the notes on the runs and on the models of some metrics. */
-export const shownNotes = (result: ResultData, metrics?: readonly MeasureReference[]): Note[] =>
-  notesOf(result)
+export function shownNotes(result: ResultData, metrics?: readonly MeasureReference[]): Note[] {
+  const shown = metrics && shownStatistics(metrics, result.rows);
+  return notesOf(result)
     .filter(({ model }) => !hiddenModels(result, metrics).some((id) => id === model))
+    .filter(({ code }) => shown === undefined || noteConcerns(code, shown))
     .map((note) => (note.code === "intervals" ? { ...note, text: `± ${note.text}` } : note));
+}
 
 /** Returns all notes of a table. Unlike a chart's notes, they also explain how input files were parsed. */
 export const tableNotes = (result: ResultData, metrics?: readonly MeasureReference[]): string[] => [
   ...shownNotes(result, metrics).map(({ text }) => text),
   ...(result.facts.modelNotes ?? []),
   ...measurementNotes(result),
-  ...warningSentences(warningsOf(result)),
+  ...warningSentences(warningsOf(result, rowsBeside(result.rows, metrics))),
   ...result.assumptions,
 ];
 

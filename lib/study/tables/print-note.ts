@@ -3,6 +3,7 @@
 import type { Tolerance } from "../../statistics/verdict.ts";
 import type { CompareSpec, Comparison } from "../comparison/comparison.ts";
 import { STATE_CAUSES } from "../diagnosis/caveats.ts";
+import { noteConcerns, shownStatistics } from "../diagnosis/relevance.ts";
 import { referenceText } from "../metrics/metrics.ts";
 import type { PointValue } from "../planning/points.ts";
 import { captionWarnings, drawnWarnings, minorNotes, stallNotes } from "../plots/figure-text.ts";
@@ -11,6 +12,7 @@ import { calibrationNotes } from "../results/calibration.ts";
 import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
 import { loadNotes } from "../results/load-notes.ts";
 import { originNotes } from "../results/origin-notes.ts";
+import { rowsBeside } from "../results/row-warnings.ts";
 import { range, samplesText } from "../results/run-length-text.ts";
 import { briefSetupNotes } from "../results/setup.ts";
 import { levelText } from "./estimate-tables.ts";
@@ -119,15 +121,19 @@ function modelNote(
 }
 
 /** Returns the caveats that a reader needs for the printed numbers. */
-function caveats({ result, lines }: PrintContext, { cells }: Shown): string[] {
-  const rows = lines.flatMap(({ row }) => row ?? []);
+function caveats({ result, lines, references }: PrintContext, { cells }: Shown): string[] {
+  const rows = rowsBeside(
+    lines.flatMap(({ row }) => row ?? []),
+    references,
+  );
+  const shown = shownStatistics(references, rows);
   const points = drawnWarnings(result, rows);
   return [
     ...Object.entries(STATE_CAUSES).flatMap(([state, meaning]) =>
       cells.includes(state) ? [`${capitalized(state)}: ${meaning}`] : [],
     ),
     ...calibrationNotes(result).map(({ text }) => text),
-    ...loadNotes(rows).map(({ text }) => text),
+    ...loadNotes(rows).flatMap(({ code, text }) => (noteConcerns(code, shown) ? text : [])),
     ...originNotes(rows).map(({ text }) => capitalized(text)),
     ...faultNotes(rows),
     ...unsafeNotes(rows).map(capitalized),

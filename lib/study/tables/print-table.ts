@@ -207,7 +207,8 @@ export function printTable(
   names: "titles" | "ids",
 ): TextTable {
   // The notes come first, so that the memory which they need for a while is free again for the cells.
-  const notes = tableNotes(result);
+  const { metrics } = readChoice(result, options.columns);
+  const notes = tableNotes(result, metrics.length > 0 ? metrics : defaults);
   const { columns, cells, footnote } = contentsOf(result, lines, defaults, options, names);
   const table: TextTable = new TextTable(columns, cells, recordsOf(lines), notes, {
     footnote,

@@ -3,8 +3,9 @@ import { sentences } from "../../charts/caption.ts";
 import type { Note } from "../../core/warning.ts";
 import { isCaveat } from "../diagnosis/caveats.ts";
 import { warningSentences } from "../diagnosis/warning-text.ts";
+import type { MeasureReference } from "../metrics/metrics.ts";
 import type { ResultData } from "../results/result-data.ts";
-import { warningsOf } from "../results/row-warnings.ts";
+import { rowsBeside, warningsOf } from "../results/row-warnings.ts";
 import { briefSetupNotes, setupNotes } from "../results/setup.ts";
 import type { ScreenNotes } from "./text-table.ts";
 
@@ -29,11 +30,13 @@ export function screenNotes(
   method: readonly Note[],
   all: readonly string[],
   verbose: boolean,
+  metrics?: readonly MeasureReference[],
 ): ScreenNotes {
   const { notes = [], setup } = result.facts;
   const about = (...codes: string[]): string[] =>
     [...method, ...notes].flatMap(({ code, text }) => (codes.includes(code) ? text : []));
-  const problems = warningSentences(warningsOf(result).filter((warning) => !isCaveat(warning)));
+  const relevant = warningsOf(result, rowsBeside(result.rows, metrics));
+  const problems = warningSentences(relevant.filter((warning) => !isCaveat(warning)));
   const warnings = [...problems, ...about(...ALARMING)];
   const rest = all.filter((text) => !warnings.includes(text));
   if (verbose) return { warnings, shown: rest, folded: [] };

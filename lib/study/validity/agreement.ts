@@ -1,10 +1,12 @@
 /** Decides whether a model is within its tolerance at one point, with as few runs as that takes. */
+
 import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { relativeError, type Tolerance, verdict } from "../../statistics/verdict.ts";
 import { type Prediction, predict } from "../comparison/comparison.ts";
 import { overloadText, provenOverload } from "../diagnosis/demand.ts";
 import type { Bottleneck } from "../diagnosis/diagnose.ts";
+import { warningsFor } from "../diagnosis/relevance.ts";
 import { hasMeans, type LoadState, percent } from "../diagnosis/state.ts";
 import { intervalOf, intervalOnly } from "../estimation/estimates.ts";
 import { countRequests, isIncomplete, unservedShare } from "../estimation/requests.ts";
@@ -114,7 +116,7 @@ export async function checkPoint(
       );
     },
   });
-  const { state, bottleneck, warnings } = outcome.diagnosis;
+  const { state, bottleneck } = outcome.diagnosis;
   const found = find(outcome);
   const finding: Finding = isWhole || found.simulated === null ? found : { ...found, verdict: "undecided" };
   const runs = outcome.replications.length;
@@ -122,7 +124,7 @@ export async function checkPoint(
     row: { point, load, ...finding, state, predicted, bottleneck, runs, operations },
     plan: { ...outcome.plan, warmUp: outcome.warmUp },
     prediction,
-    warnings: hasMeans(state) ? warnings : [],
+    warnings: hasMeans(state) ? warningsFor(outcome, [claim.reference]) : [],
   };
 }
 

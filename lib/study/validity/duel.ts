@@ -1,7 +1,9 @@
 /** Simulates both sides of a crossover at one value of the parameter, and decides which is better. */
+
 import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { provenOverload } from "../diagnosis/demand.ts";
+import { warningsFor } from "../diagnosis/relevance.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { intervalOf } from "../estimation/estimates.ts";
 import { countRequests, isIncomplete, unservedShare } from "../estimation/requests.ts";
@@ -76,7 +78,7 @@ export async function latencyDuel(
   const overloaded = sides.map((one) => one === undefined || fails(one));
   const difference = boundsOf(differenceIn(sides));
   const survivor = ([0, 1] as const).find((i) => simulated[i] !== null && overloaded[1 - i]);
-  const warnings = sides.map((one, i) => (overloaded[i] ? [] : (one?.diagnosis.warnings ?? [])));
+  const warnings = sides.map((one, i) => (overloaded[i] || !one ? [] : warningsFor(one, [reference])));
   return { winner: survivor ?? lowerOf(difference), simulated, overloaded, difference, warnings };
 }
 

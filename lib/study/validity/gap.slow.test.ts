@@ -121,3 +121,14 @@ test("a change that only crosses the tolerance does not close the gap", () => {
   );
   assert.equal(closes(row(0.2, "differs"), row(2, "differs")), false);
 });
+
+test("an open loop cannot explain a gap in throughput just by offering that throughput", async () => {
+  const settings = { users: 1, stalls: "20 ms every 50 ms", measure: "throughput", operations: 500 };
+  const result = await study(scenario("etcd", settings)).run({ seed: 1, ...QUIET });
+  const { rows } = await result.whyItDiffers(QUIET);
+  assert.ok(rows.some(({ change }) => change.startsWith("arrivals=poisson")));
+  assert.deepEqual(
+    rows.filter((row) => closes(row, rows[0])).map(({ features }) => features),
+    [["stalls"]],
+  );
+});

@@ -1,10 +1,11 @@
 /** Finds the omitted feature that makes a model differ from the simulation, by simulating without each in turn. */
+import { meanOf } from "../../core/distributions.ts";
 import { DomainError, refuseMisplaced, refuseUnknown, UsageError } from "../../core/errors.ts";
 import { relativeError, verdict } from "../../statistics/verdict.ts";
 import { type CompareSpec, type Comparison, ignoredBy, predict } from "../comparison/comparison.ts";
 import { chosenModelId, type ModelChoice } from "../comparison/model-names.ts";
 import { intervalOnly } from "../estimation/estimates.ts";
-import { metricInfo, metricTitle, referenceText } from "../metrics/metrics.ts";
+import { metricInfo, metricTitle, referenceText, SCALAR_NAMES } from "../metrics/metrics.ts";
 import type { PairedSystems } from "../paired/session.ts";
 import { JOB_KEYS, type JobOptions } from "../planning/job-options.ts";
 import { type PointSelector, readSelector } from "../planning/point-selector.ts";
@@ -12,19 +13,20 @@ import type { PointShape } from "../planning/points.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import { pointText } from "../results/row-warnings.ts";
+import { pointText, rowsBeside } from "../results/row-warnings.ts";
 import { simulatedAt } from "../tables/estimate-tables.ts";
 import { type Checked, type Claim, checkPoint } from "./agreement.ts";
 import { simulatedCapacity } from "./capacity.ts";
 import { closes, GapResult, type GapRow } from "./gap-result.ts";
 import { componentsText } from "./missed-component.ts";
 import { type Simulator, settingsOf, withSimulator } from "./simulator.ts";
-import { isIdle, type Measured, type Setup, type Switch, switchOf } from "./switches.ts";
+import { isIdle, type Measured, opensLoop, type Setup, type Switch, switchOf } from "./switches.ts";
 
 const WHERE = "whyItDiffers";
 const MIN_RUNS = 5;
 /** A trial that is still undecided after this many runs is too close to the tolerance to matter. */
 const MAX_RUNS = 20;
+const UTILIZATIONS: readonly string[] = SCALAR_NAMES.filter((name) => name.includes("Utilisation"));
 
 /** Options of `whyItDiffers`. By default, it explains the largest error of any model. */
 export interface GapOptions<P = PointShape> extends JobOptions {
@@ -91,18 +93,48 @@ function measuredAt({ measures, workload, transient }: StudyRow): Measured {
   };
 }
 
+/** Returns the same model's claim about the mean latency, preferably that at the client. */
+function latencyClaim(claim: Claim): Claim | undefined {
+  const [entry] = ["clientLatency", "commitLatency"].flatMap((name) =>
+    claim.spec.map.filter(({ reference }) => referenceText(reference) === name),
+  );
+  return entry && { ...claim, ...entry };
+}
+
+/** Converts the latencies of an open loop to the throughputs that the point's users would reach, by Little's law. */
+function asThroughput(trial: GapRow, row: StudyRow, { tolerance }: Claim): GapRow {
+  const { arrivals } = row.workload;
+  const { throughput, latency } = measuredAt(row);
+  const think = arrivals.process === "closed" ? meanOf(arrivals.think) : 0;
+  const users = arrivals.process === "closed" ? arrivals.clients : throughput * latency;
+  const rateAt = (seconds: number): number => users / (seconds + think);
+  const change = `${trial.change}, by Little's law`;
+  const predicted = trial.predicted === null ? null : rateAt(trial.predicted);
+  if (trial.simulated === null) return { ...trial, change, predicted };
+  const [mean, low, high] = [trial.simulated.mean, trial.simulated.high, trial.simulated.low].map(rateAt);
+  const simulated = { ...trial.simulated, mean, low, high, halfWidth: (high - low) / 2 };
+  const judged = predicted !== null && {
+    error: relativeError(mean, predicted),
+    ...(trial.verdict !== "undecided" && { verdict: verdict(simulated, predicted, tolerance) }),
+  };
+  return { ...trial, change, predicted, simulated, ...judged };
+}
+
 /** Groups the omissions by their switch. Those without one are returned apart. */
 function suspectsOf(
   row: StudyRow,
   { model, measure }: Comparison,
+  claim: Claim,
 ): { suspects: Suspect[]; untested: string[] } {
   const prediction = row.predictions.find((one) => one.model === model);
   // A capacity does not depend on the offered load, and an idle system has no queues to turn off.
   const mayQueue = measure !== "capacity" && !isIdle(measuredAt(row));
   const omitted = ignoredBy(prediction).filter((name) => mayQueue || name !== "queueing");
-  const switches = omitted.map((name) =>
-    switchOf(name, row.system, prediction?.ignoredSettings?.includes(name) === true),
-  );
+  // Any model predicts the rate that an open loop offers, and a utilization follows from that rate.
+  const followsRate = measure === "throughput" ? !latencyClaim(claim) : UTILIZATIONS.includes(measure);
+  const switches = omitted
+    .map((name) => switchOf(name, row.system, prediction?.ignoredSettings?.includes(name) === true))
+    .map((one) => (one && followsRate && opensLoop(one, row) ? undefined : one));
   const using = (one: Switch | undefined): string[] => omitted.filter((_, i) => switches[i] === one);
   return {
     suspects: [...new Set(switches)].flatMap((one) => (one ? { features: using(one), switches: [one] } : [])),
@@ -153,10 +185,19 @@ async function attempt(on: Simulator, claim: Claim, row: StudyRow, suspect: Susp
       };
       return { suspect, row: { ...named, predicted, simulated, ...judged, reason: null } };
     }
-    const checked = await checkPoint({ ...on, plan: (at) => on.plan(at, viewOf(setup)) }, claim, point, null);
+    const isOpened =
+      claim.reference.measure === "throughput" && suspect.switches.some((one) => opensLoop(one, row));
+    const tested = (isOpened && latencyClaim(claim)) || claim;
+    const checked = await checkPoint(
+      { ...on, plan: (at) => on.plan(at, viewOf(setup)) },
+      tested,
+      point,
+      null,
+    );
     const { predicted, simulated, error, reason, verdict: found } = checked.row;
     const word = found === "inside" ? "agrees" : found === "outside" ? "differs" : "undecided";
-    return { suspect, checked, row: { ...named, predicted, simulated, error, verdict: word, reason } };
+    const trial: GapRow = { ...named, predicted, simulated, error, verdict: word, reason };
+    return { suspect, checked, row: isOpened ? asThroughput(trial, row, claim) : trial };
   } catch (error) {
     if (!(error instanceof DomainError)) throw error;
     const nothing = { predicted: null, simulated: null, error: null };
@@ -207,7 +248,7 @@ export async function explainGap(result: ResultData, options: GapOptions): Promi
     MIN_RUNS,
   );
   const protocols = [row.system.protocol];
-  const { suspects, untested } = suspectsOf(row, one);
+  const { suspects, untested } = suspectsOf(row, one, claim);
   const setup = { where: WHERE, from: viewOf(row), points: [row.point], settings, options };
   return withSimulator(setup, async (on) => {
     const run = (suspect: Suspect): Promise<Trial> => attempt(on, claim, row, suspect);
@@ -243,7 +284,7 @@ export async function explainGap(result: ResultData, options: GapOptions): Promi
         components,
       },
       settings: row.predictions.find(({ model }) => model === one.model)?.ignoredSettings ?? [],
-      warnings: row.warnings,
+      warnings: rowsBeside([row], [reference])[0].warnings,
       operations: on.operations(),
     });
     return withOrigin(explained, {

@@ -81,6 +81,10 @@ const EVEN_KEYS = ofWorkload("keys=1000000, popularity=uniform", () => ({
 const POISSON = ofWorkload("arrivals=poisson", ({ arrivals }, { throughput }) =>
   arrivals.process === "poisson" ? {} : { arrivals: { process: "poisson", rate: throughput } },
 );
+/** Whether a switch makes a closed loop open, so that the setup itself states the throughput. */
+export const opensLoop = (one: Switch, { workload }: Setup): boolean =>
+  one === POISSON && "clients" in workload.arrivals;
+
 const NO_LIMIT = ofNetwork("bandwidth=none", { egress: UNLIMITED, ingress: UNLIMITED });
 const DATAGRAMS = ofNetwork("order=datagram", { order: "datagram" });
 const NO_BATCHES = ofSetting("batchMax", 1);

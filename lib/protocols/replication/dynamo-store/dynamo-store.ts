@@ -318,8 +318,9 @@ export const dynamoStore: Protocol<typeof parameters, DynamoNode, DynamoMessage,
   nodeLimit: "fleetNodes",
   rules: dynamoRules,
   entry: "any",
-  traits: ({ replicas, read, write }, nodes) => ({
+  traits: ({ replicas, read, write, conflicts }, nodes) => ({
     copies: replicas,
+    keepsConflicts: conflicts === "siblings",
     isAsynchronous: write === 1,
     quorumsOverlap: read + write > replicas,
     shards: replicas < nodes ? nodes : 1,
