@@ -47,8 +47,37 @@ const BANDWIDTHS: Readonly<Record<string, readonly string[]>> = {
 const WITHOUT_BANDWIDTH = ["station", "clock-sync"];
 const LOADS = ["10%", "40%", "70%"];
 
+/** The logs whose models cover the cost of execution. */
+const EXECUTING =
+  "raft multi-paxos flexible-paxos fast-paxos epaxos zab mencius pig-paxos primary-backup chain craq".split(
+    " ",
+  );
+
+/** Lists the points with a cost of execution, which are at the highest load and the default bandwidth. */
+const pointsWithExecution = (): Cells[] =>
+  EXECUTING.flatMap((system) =>
+    // Fast Paxos has no model for the concurrent proposers of a testbed.
+    (system === "fast-paxos" ? ["none"] : ["none", "lan"]).flatMap((testbed) =>
+      ["nodes=3", "nodes=7"].flatMap((size) =>
+        ["100 us", "300 us"].map((cpuExecute) => ({
+          system,
+          testbed,
+          size,
+          bandwidth: "",
+          load: "70%",
+          cpuExecute,
+        })),
+      ),
+    ),
+  );
+
 /** Lists the points of the grid. A setting that does not apply is empty. */
-export function gridPoints(): Cells[] {
+export const gridPoints = (): Cells[] => [
+  ...pointsWithoutExecution().map((point) => ({ ...point, cpuExecute: "" })),
+  ...pointsWithExecution(),
+];
+
+function pointsWithoutExecution(): Cells[] {
   return Object.entries(BANDWIDTHS).flatMap(([testbed, bandwidths]) =>
     SIZES.flatMap(([setting, small, large, systems]) =>
       systems
@@ -68,12 +97,14 @@ export function gridPoints(): Cells[] {
 }
 
 /** Returns the settings of a point. A recorded rate replaces the load, which saves measuring the capacity. */
-export function settingsAt({ system, testbed, size, bandwidth, load, rate }: Cells): ScenarioSettings {
+export function settingsAt(cells: Cells): ScenarioSettings {
+  const { system, testbed, size, bandwidth, load, cpuExecute, rate } = cells;
   return {
     ...(testbed !== "none" && { testbed }),
     ...(system === "station" && { serviceTime: "1 ms" }),
     ...Object.fromEntries([size.split("=")]),
     ...(bandwidth && { bandwidth }),
+    ...(cpuExecute && { cpuExecute }),
     ...(rate ? { rate: Number(rate) } : load && { load }),
   };
 }
@@ -103,7 +134,7 @@ function errorAt({ simulated, predicted }: Cells): number {
 const agrees = (cells: Cells): boolean => Math.abs(errorAt(cells)) <= DEFAULT_TOLERANCE;
 
 function missText(cells: Cells): string {
-  const { size, bandwidth, load, simulated, predicted, state } = cells;
+  const { size, bandwidth, load, cpuExecute, simulated, predicted, state } = cells;
   const error = errorAt(cells);
   const zero = Number(simulated) === 0 ? "both are 0" : "model gives 0";
   const percent = `${error > 0 ? "+" : "−"}${Math.abs(100 * error).toFixed(0)}%`;
@@ -115,12 +146,14 @@ function missText(cells: Cells): string {
         : Number.isFinite(error)
           ? percent
           : zero;
-  return `${[size.split("=")[1], bandwidth.replace(/ (.)bit\/s/, "$1"), load].filter(Boolean).join("/")}: ${simulated === "" ? `simulation: ${state === "steady" ? "no event" : state}` : ofModel}`;
+  return `${[size.split("=")[1], bandwidth.replace(/ (.)bit\/s/, "$1"), cpuExecute, load].filter(Boolean).join("/")}: ${simulated === "" ? `simulation: ${state === "steady" ? "no event" : state}` : ofModel}`;
 }
 
-/** Tabulates the recorded results on one testbed, with every miss. */
-export function modelGrid(testbed: string): string {
-  const points = readCells(GRID_FILE).filter((cells) => cells.testbed === testbed);
+/** Tabulates the recorded results on one testbed, with or without a cost of execution, and every miss. */
+export function modelGrid(testbed: string, executes = false): string {
+  const isShown = (cells: Cells): boolean =>
+    cells.testbed === testbed && Boolean(cells.cpuExecute) === executes;
+  const points = readCells(GRID_FILE).filter(isShown);
   const systems = [...new Set(points.map(({ system }) => system))]
     .sort((a, b) => (a < b ? -1 : 1))
     .map((name) => points.filter(({ system }) => system === name));
@@ -137,7 +170,7 @@ export function modelGrid(testbed: string): string {
           .join("; ")
       : "no model",
   ]);
-  const planned = gridPoints().filter((cells) => cells.testbed === testbed);
+  const planned = gridPoints().filter(isShown);
   const count = (all: readonly Cells[], name: string): number =>
     all.filter(({ system }) => system === name).length;
   const open = planned.filter(({ system }) => count(points, system) < count(planned, system));

@@ -53,6 +53,8 @@ const GENERATORS: Readonly<Record<string, () => string>> = {
   "default models": () => modelGrid("none"),
   "default models on lan": () => modelGrid("lan"),
   "default models on regions": () => modelGrid("regions"),
+  "default models with execution": () => modelGrid("none", true),
+  "default models with execution on lan": () => modelGrid("lan", true),
   coverage: coverageTable,
   "counted coverage": countedCoverageTable,
   speeds: speedTables,

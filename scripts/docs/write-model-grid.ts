@@ -1,6 +1,6 @@
 /**
  * Simulates the points of the model grid that its file lacks, and evaluates the models again at all points. Arguments
- * limit both to some systems or testbeds. To simulate a point again, delete its line. With `--models`, nothing is
+ * limit both to some systems or testbeds, or to the points with `cpuExecute`. To simulate a point again, delete its line. With `--models`, nothing is
  * simulated.
  */
 import { existsSync, writeFileSync } from "node:fs";
@@ -12,7 +12,7 @@ import { simulatedAt } from "../../lib/study/tables/estimate-tables.ts";
 import { type Cells, readCells } from "./cells.ts";
 import { GRID_FILE, gridPoints, predictionAt, settingsAt } from "./model-grid.ts";
 
-const KEY = ["system", "testbed", "size", "bandwidth", "load"];
+const KEY = ["system", "testbed", "size", "bandwidth", "load", "cpuExecute"];
 const COLUMNS = [...KEY, "rate", "metric", "state", "simulated", "low", "high", "model", "predicted"];
 const HEADER = [
   "# source: Protolab's simulator and default models, written by scripts/docs/write-model-grid.ts with seed 1",
@@ -50,7 +50,8 @@ const known = new Map(
   (existsSync(GRID_FILE) ? readCells(GRID_FILE) : []).map((one) => [lineOf(one, KEY), one]),
 );
 for (const point of points) {
-  if (wanted.length > 0 && !wanted.includes(point.system) && !wanted.includes(point.testbed)) continue;
+  const names = [point.system, point.testbed, point.cpuExecute && "cpuExecute"];
+  if (wanted.length > 0 && !names.some((name) => wanted.includes(name))) continue;
   const key = lineOf(point, KEY);
   if (process.argv.includes("--models") && !known.has(key)) continue;
   const cells = known.get(key) ?? (await simulate(point));

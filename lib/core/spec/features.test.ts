@@ -92,6 +92,7 @@ test("a minimal system only queues, and a fully configured one uses all that app
     "short round trips at a busy processor",
     "interfering commands",
     "concurrent proposers",
+    "commands that wait for skipped slots",
     "batches of a busy leader",
     "changing load",
     "requests timed by replies",

@@ -37,9 +37,16 @@ function hasFrequentInterference(
   return interfering * longestRtt(network, "sites") > CONFLICT_THRESHOLD;
 }
 
+const hasExecutionCost = ({ cpu }: SystemSpec): boolean =>
+  cpu.execute !== undefined && meanOf(cpu.execute) > 0;
+
+const hasSpreadClients = ({ clients }: WorkloadSpec): boolean =>
+  new Set(clients.filter(({ share }) => share > 0).map(({ at }) => at)).size > 1;
+
 /** Returns true if proposals from different client locations often overlap in time. */
-function hasConcurrentProposers({ network }: SystemSpec, { arrivals, clients }: WorkloadSpec): boolean {
-  if (new Set(clients.filter(({ share }) => share > 0).map(({ at }) => at)).size < 2) return false;
+function hasConcurrentProposers({ network }: SystemSpec, workload: WorkloadSpec): boolean {
+  const { arrivals } = workload;
+  if (!hasSpreadClients(workload)) return false;
   if (arrivals.process === "closed") return true;
   return arrivals.rate * longestRtt(network, "sites") > CONFLICT_THRESHOLD;
 }
@@ -147,7 +154,10 @@ const FEATURE_TESTS = {
     isHighlyVariable(s.cpu.receive) || isHighlyVariable(s.cpu.send),
   cores: (s) => s.cpu.cores > 1,
   "cost of requests": (s) => s.cpu.request !== undefined || s.cpu.reply !== undefined,
-  "cost of execution": (s) => s.cpu.execute !== undefined && meanOf(s.cpu.execute) > 0,
+  "cost of execution": hasExecutionCost,
+  // A Mencius server hears of the others' skips mostly in the votes for its own request, and must then catch up.
+  "commands that wait for skipped slots": (s, w) =>
+    s.protocol === "mencius" && hasExecutionCost(s) && hasSpreadClients(w),
   "serial execution": ({ cpu }) => cpu.serialExecution === true && cpu.cores > 1,
   "blocking execution": ({ cpu }) => cpu.blockingExecution === true,
   "delay of requests": (s) => (s.cpu.requestDelay ?? s.cpu.readDelay) !== undefined,

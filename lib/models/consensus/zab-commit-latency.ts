@@ -15,17 +15,34 @@ import {
   readCommitCosts,
   syncing,
 } from "../flow/commit-costs.ts";
-import { leaderInput, leaderOf, quorumInput, readFlowInputs } from "../flow/flow-inputs.ts";
+import { FLOW_INPUTS, leaderInput, leaderOf, quorumInput, readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
 
+interface Costs extends CommitCosts {
+  readonly arrivalRate: number;
+  readonly cores: number;
+}
+
+/**
+ * Returns a proposal's extra wait at a follower. If the request waited for a command at the leader, its proposal comes
+ * right after that command's commit. It then waits for the whole command at the follower, instead of half of it.
+ */
+function behindCommit({ commitMessages, cpuExecute, arrivalRate, cores }: Costs): Action[] {
+  const time = cpuExecute / cores;
+  return commitMessages === "piggybacked" || time === 0
+    ? []
+    : [{ wait: ((arrivalRate * time) ** cores * time) / 2 }];
+}
+
 /** Returns the flow of a write that a client sends to server `entry`. */
-function writeAt(entry: number, nodes: number, leader: number, quorum: number, costs: CommitCosts): Flow {
+function writeAt(entry: number, nodes: number, leader: number, quorum: number, costs: Costs): Flow {
   const others = allBut(leader, nodes);
   const isPiggybacked = costs.commitMessages === "piggybacked";
   const ack: readonly Action[] = [{ send: HEADER, to: leader, does: [{ vote: "acks" }] }];
   const propose: readonly Action[] = [
     ...sendAll(others, OPERATION, (server) => [
+      ...behindCommit(costs),
       { persist: OPERATION },
       ...ack,
       ...(server === entry ? [] : executingEarlier(costs)),
@@ -73,6 +90,8 @@ export const zabCommitLatency = defineFlowModel({
     leader: leaderInput(),
     quorum: quorumInput("number of servers that must have a transaction on disk, including the leader"),
     ...commitInputs("separate"),
+    arrivalRate: FLOW_INPUTS.arrivalRate,
+    cores: FLOW_INPUTS.cores,
   },
   flows: (nodes, { leader, quorum, ...costs }) =>
     Array.from({ length: nodes }, (_, entry) =>

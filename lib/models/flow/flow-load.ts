@@ -181,7 +181,7 @@ class LoadWalk {
       } else if ("compute" in action) {
         spend(action.compute);
       } else if ("execute" in action) {
-        spend(action.execute);
+        load.cpu += rate * action.execute;
         load.commands += rate * action.execute;
       } else if ("oneOf" in action) {
         for (const branch of action.oneOf)

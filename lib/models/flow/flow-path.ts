@@ -58,8 +58,10 @@ export interface Trigger {
   readonly bytes: number;
   /** The longest transmission time on the links that it passed last, before the receiver's link. */
   readonly spacing: number;
-  /** The mean CPU time of the job that sent it. */
+  /** The mean CPU time of the job that sent it, without commands. */
   readonly sendingJob: number;
+  /** The CPU time of the commands for which it waited. */
+  readonly commands: number;
 }
 
 /**
@@ -80,6 +82,8 @@ export interface Turn {
    */
   readonly visit: number;
   readonly job: Job;
+  /** The part of the CPU time in `job` that executes commands. */
+  commands: number;
   /** The part of the CPU time in `job` that is spent receiving the triggering message. */
   readonly receiveCost: number;
   /** Transmission time of all messages that this CPU job sends. */
@@ -110,13 +114,13 @@ export interface Turn {
 export interface Stations {
   /** Wait at a node's CPU. A message has a `sender`, and the work after a disk write has none. */
   cpu(node: number, sender?: number): number;
-  /** Wait of a handler's commands behind earlier commands, and behind the messages that take turns with them. */
-  commands(node: number, sender?: number): number;
+  /** Wait of a job's commands, which take `seconds`, beyond the job's own wait. They may be part of a burst. */
+  commands(turn: Turn, seconds: number, inBurst: boolean): number;
   /** Extra time that the CPU job with index `turn` waits behind other jobs of the same operation. */
   own(turn: number): number;
   /**
    * Mean CPU time of the job with index `turn`. It includes the expected work that follows if this job
-   * completes a quorum.
+   * completes a quorum, but no commands.
    */
   job(turn: number): number;
   /** Wait at a node's egress link of a message whose job was triggered by `sender`. */
@@ -191,6 +195,8 @@ interface Vote {
   readonly sameBranch: number;
 }
 
+type Cast = Omit<Vote, "weight" | "sameBranch">;
+
 /** The reply to the client. */
 export interface Answer {
   /** The node that sends the reply. */
@@ -238,7 +244,7 @@ export class FlowPath {
       remoteShare * stations.ingress(flow.at, CLIENT),
     );
     const visits = new Array<number>(nodes).fill(NEVER);
-    const request = { sender: CLIENT, bytes: meanRequestBytes, spacing: 0, sendingJob: 0 };
+    const request = { sender: CLIENT, bytes: meanRequestBytes, spacing: 0, sendingJob: 0, commands: 0 };
     this.receive(flow.does, flow.at, start, request, remoteShare, visits, null, false);
     for (const quorum of flow.quorums) this.decide(quorum);
   }
@@ -262,6 +268,7 @@ export class FlowPath {
       arrival: time,
       visit,
       job,
+      commands: 0,
       port,
       from,
       trigger,
@@ -316,7 +323,8 @@ export class FlowPath {
     progress: Progress = { cpu: 0, port: 0 },
   ): Progress {
     const { costs, stations } = this;
-    let [turn, at, visits, held, early, { cpu, port }] = [first, begun, seen, written, unplaced, progress];
+    let [turn, at, visits, held, early, commands] = [first, begun, seen, written, unplaced, 0];
+    let { cpu, port } = progress;
     const spend = (time: number, payloads: number, scv = costs.cpuSendScv): void => {
       const [part, { job }] = [partOf(this.turns[turn], branch), this.turns[turn]];
       job.mean += part * time;
@@ -340,7 +348,8 @@ export class FlowPath {
         const alone = port + sharing[i] + (turn === first ? (progress.shared ?? 0) : 0);
         const link = stations.link(node, to, at.alone, held, branch?.chance ?? 1);
         const arrival = this.arrive(this.leave(at, alone, turn, to, bytes), link, node, to, bytes);
-        this.receive(does, to, arrival, this.sentBy(turn, bytes), send.operations, visits, branch, held);
+        const trigger = this.sentBy(turn, bytes, commands);
+        this.receive(does, to, arrival, trigger, send.operations, visits, branch, held);
       } else if ("persist" in action) {
         const disk = stations.disk(node);
         if (disk === null) continue;
@@ -356,7 +365,7 @@ export class FlowPath {
         this.answer = { node, moment: afterWork(at, cpu, 0), egress: port - cpu };
       } else if ("compute" in action) spend(action.compute, 0, 0);
       else if ("execute" in action) {
-        at = queuedAt(at, cpuQueue(node), stations.commands(node, this.turns[turn].from ?? undefined));
+        [at, commands] = [this.afterCommands(at, turn, action.execute, held), action.execute];
         spend(action.execute, 0, 0);
       } else if ("wait" in action) at = afterWork(at, 0, action.wait);
       else if ("oneOf" in action) {
@@ -367,26 +376,28 @@ export class FlowPath {
         );
         cpu = ends.reduce((sum, end) => sum + chance * end.cpu, 0);
         port = ends.reduce((sum, end) => sum + chance * end.port, 0);
-      } else {
-        const { vote, weight = 1 } = action;
-        this.addVote(vote, { moment: afterWork(at, cpu, 0), turn, weight, visits, sameBranch: 1, early });
-      }
+      } else this.addVote(action, { moment: afterWork(at, cpu, 0), turn, visits, early });
     }
     return { cpu, port };
   }
 
+  /** Records the commands of the job with index `turn`, and returns when they start. */
+  private afterCommands(at: RandomTime, turn: number, seconds: number, held: boolean): RandomTime {
+    const job = this.turns[turn];
+    job.commands += seconds;
+    return queuedAt(at, cpuQueue(job.node), this.stations.commands(job, seconds, held || job.inBurst));
+  }
+
   /** Describes a message that the job with index `turn` sends. */
-  private sentBy(turn: number, bytes: number): Trigger {
+  private sentBy(turn: number, bytes: number, commands: number): Trigger {
     const { node, trigger } = this.turns[turn];
     const { egressPerByte, ingressPerByte } = this.costs;
     const spacing = Math.max(bytes * egressPerByte, trigger.bytes * ingressPerByte);
-    return { sender: node, bytes, spacing, sendingJob: this.stations.job(turn) };
+    return { sender: node, bytes, spacing, sendingJob: this.stations.job(turn), commands };
   }
 
-  private addVote(quorum: string, vote: Vote): void {
-    const votes = this.votes.get(quorum) ?? [];
-    votes.push(vote);
-    this.votes.set(quorum, votes);
+  private addVote({ vote: quorum, weight = 1 }: Extract<Action, { vote: string }>, cast: Cast): void {
+    this.votes.set(quorum, [...(this.votes.get(quorum) ?? []), { ...cast, weight, sameBranch: 1 }]);
   }
 
   /** Returns when a message has passed its link and its receiver's NIC. */

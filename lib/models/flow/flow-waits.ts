@@ -21,6 +21,7 @@ import {
 import { inOrder, overtaken } from "../consensus/quorums/link-order.ts";
 import { type Cluster, mixedClusterWaits } from "../queueing/cluster-wait.ts";
 import { Bursts } from "./bursts.ts";
+import { commandWait, messageWait } from "./command-waits.ts";
 import type { Delays } from "./flow-inputs.ts";
 import { byteRate, type FlowClass, type FlowCosts, type FlowLoad, flowLoad } from "./flow-load.ts";
 import { type Branch, cpuQueue, FlowPath, portQueue, type Stations, type Turn } from "./flow-path.ts";
@@ -45,11 +46,14 @@ interface Storage extends Delay {
 }
 
 /** Seconds at a node's CPU and its two links, by the sender of the message that the node receives. */
-type SavedWaits = ReadonlyMap<number, Readonly<Record<"ingress" | "cpu" | "egress", number>>>;
+type SavedWaits = ReadonlyMap<number, Readonly<Record<Queue, number>>>;
+type Queue = "ingress" | "cpu" | "commands" | "egress";
 
 /** The mean waits estimated in one iteration. */
 interface Waits {
   readonly cpu: readonly number[];
+  /** The wait at each CPU without bursts, if messages and commands shared one queue. */
+  readonly fifo: readonly number[];
   /** Fraction of each CPU's wait that is ordinary queueing rather than waiting behind bursts. */
   readonly queueing: readonly number[];
   /**
@@ -123,6 +127,7 @@ export class FlowWaits {
     const none = new Array<number>(nodes).fill(0);
     this.waits = {
       cpu: none,
+      fifo: none,
       queueing: none,
       typicalCpu: none,
       egress: none,
@@ -188,25 +193,22 @@ export class FlowWaits {
     return windowWait(byteRate(this.load, from, to) / bytes, bytes, rtt, tcpWindow);
   }
 
-  /**
-   * Returns the waits of messages and of commands at a CPU, relative to those in a single FIFO queue. A message waits
-   * for no command but the running one, as under non-preemptive priority (Cobham 1954).
-   */
-  private turnFactors(node: number): { readonly messages: number; readonly commands: number } {
-    const { cpu, commands } = this.load.nodes[node];
+  private commandWait({ node, from, trigger }: Turn, seconds: number, inBurst: boolean): number {
     const { cores } = this.costs;
-    const free = cores - (cpu - commands);
-    // The handler's own wait already includes the running command.
-    return { messages: commands === 0 ? 1 : (cores - cpu) / free, commands: cpu / free };
+    const ownBurst = ((this.storages[node]?.commit.companions ?? 0) * seconds) / cores;
+    const burst = !inBurst ? 0 : from === null ? ownBurst : this.burstOf(from, node, seconds)[0];
+    const fifo = this.waits.fifo[node];
+    const spaced =
+      fifo - (trigger.commands > 0 ? (this.waits.saved[node]?.get(trigger.sender)?.commands ?? 0) : 0);
+    const load = this.load.nodes[node];
+    return commandWait(load, cores, spaced, burst, seconds) - messageWait(load, cores, fifo);
   }
 
   private stationsFor(c: number): Stations {
     const { waits } = this;
-    const inOrder = (node: number, sender: number): number =>
-      waits.cpu[node] - (waits.saved[node]?.get(sender)?.cpu ?? 0);
     return {
-      cpu: (node, sender = -1) => inOrder(node, sender) * this.turnFactors(node).messages,
-      commands: (node, sender = -1) => inOrder(node, sender) * this.turnFactors(node).commands,
+      cpu: (node, sender = -1) => waits.cpu[node] - (waits.saved[node]?.get(sender)?.cpu ?? 0),
+      commands: (turn, seconds, inBurst) => this.commandWait(turn, seconds, inBurst),
       own: (turn) => waits.own[c][turn] ?? 0,
       egress: (node, sender) =>
         Math.max(0, waits.egress[node] - (waits.saved[node]?.get(sender)?.egress ?? 0)),
@@ -329,7 +331,7 @@ export class FlowWaits {
   ): SavedWaits {
     const { payload, payloadScv, egressPerByte, ingressPerByte, cores } = this.costs;
     const perByte = Math.max(egressPerByte, ingressPerByte);
-    const streams = new Map<number, Record<"ingress" | "cpu" | "egress", SpacedStream>>();
+    const streams = new Map<number, Record<Queue, SpacedStream>>();
     let jobVariance = 0;
     for (const [c, path] of paths.entries())
       for (const turn of path?.turns ?? []) {
@@ -338,6 +340,7 @@ export class FlowWaits {
         const own = streams.get(trigger.sender) ?? {
           ingress: new SpacedStream(),
           cpu: new SpacedStream(),
+          commands: new SpacedStream(),
           egress: new SpacedStream(),
         };
         streams.set(trigger.sender, own);
@@ -349,6 +352,8 @@ export class FlowWaits {
         // A message that returns to a node falls between the jobs that caused it, so its spacing saves nothing.
         if (!turn.dropped && turn.visit === 0)
           own.cpu.add(rate, spacing, jobTime((path as FlowPath).turns, turn) / cores);
+        if (trigger.commands > 0 && turn.commands > 0)
+          own.commands.add(rate, (trigger.sendingJob + trigger.commands) / cores, turn.job.mean / cores);
         jobVariance = Math.max(jobVariance, this.jobOf(turn).variance);
       }
     const sizes = payloadScv * (payload * perByte) ** 2;
@@ -358,10 +363,13 @@ export class FlowWaits {
     return new Map(
       [...streams].map(([sender, own]) => {
         const variance = this.delays[sender][node].variance + this.fsyncVariance + sizes;
-        const cpu = Math.min(cpuWait, scale * own.cpu.savedWait(variance + jobVariance));
+        const [all, commands] = [own.cpu, own.commands].map((stream) =>
+          Math.min(cpuWait, scale * stream.savedWait(variance + jobVariance)),
+        );
+        const cpu = messageWait(this.load.nodes[node], cores, all);
         // The link's wait counts only where it exceeds the CPU's.
         const egress = Math.max(0, own.egress.savedWait(variance) - cpu);
-        return [sender, { ingress: own.ingress.savedWait(variance), cpu, egress }];
+        return [sender, { ingress: own.ingress.savedWait(variance), cpu, commands, egress }];
       }),
     );
   }
@@ -369,6 +377,7 @@ export class FlowWaits {
   private waitsOf(paths: readonly (FlowPath | null)[]): Waits {
     const own: number[][] = this.classes.map(() => []);
     const cpu: number[] = [];
+    const fifo: number[] = [];
     const queueing: number[] = [];
     const typicalCpu: number[] = [];
     const egress: number[] = [];
@@ -391,7 +400,9 @@ export class FlowWaits {
         }
       }
       const found = mixedClusterWaits("mg1", clusters, 1, this.costs.cores);
-      const bursts = new Bursts(this.load.nodes[node].cpu / this.costs.cores);
+      const load = this.load.nodes[node];
+      const bursts = new Bursts((load.cpu - load.commands) / this.costs.cores);
+      const wait = messageWait(load, this.costs.cores, found.others);
       for (const [i, { of, rate, turns }] of clusters.entries()) {
         for (const [k, turn] of turns.entries()) {
           own[of][turn] = found.own[i][k];
@@ -400,8 +411,9 @@ export class FlowWaits {
         }
       }
       allBursts.push(bursts);
-      cpu.push(found.others + bursts.wait());
-      queueing.push(found.others > 0 ? found.others / cpu[node] : 0);
+      fifo.push(found.others);
+      cpu.push(wait + bursts.wait());
+      queueing.push(wait > 0 ? wait / cpu[node] : 0);
       typicalCpu.push(found.typicalJob);
       saved.push(this.savedWaits(node, paths, found.others, found.typicalJob));
       const port = this.isolatedEgressWait(node, paths);
@@ -409,7 +421,7 @@ export class FlowWaits {
       typicalEgress.push(port.typical);
     }
     const jobs = paths.map((path) => path?.turns.map((turn) => jobTime(path.turns, turn)) ?? []);
-    return { cpu, queueing, typicalCpu, egress, saved, typicalEgress, own, jobs, bursts: allBursts };
+    return { cpu, fifo, queueing, typicalCpu, egress, saved, typicalEgress, own, jobs, bursts: allBursts };
   }
 
   private jobOf({ time, visit, job }: Turn): Cluster["jobs"][number] {
@@ -448,14 +460,14 @@ export class FlowWaits {
 }
 
 /**
- * Returns the mean CPU time of a job. The work that follows a quorum is charged to the job that completes the
+ * Returns the mean CPU time of a job without its commands. The work that follows a quorum is charged to the job that completes the
  * quorum.
  */
-function jobTime(turns: readonly Turn[], { job, receiveCost, decides }: Turn): number {
-  if (decides.length === 0) return job.mean;
+function jobTime(turns: readonly Turn[], { job, commands, receiveCost, decides }: Turn): number {
+  if (decides.length === 0) return job.mean - commands;
   return decides.reduce((sum, { share, ending }) => {
-    const { job: its, receiveCost: before } = turns[ending];
-    return sum + share * (its.mean - before);
+    const { job: its, commands: executed, receiveCost: before } = turns[ending];
+    return sum + share * (its.mean - executed - before);
   }, receiveCost);
 }
 
