@@ -17,10 +17,15 @@ const BURSTY = "station serviceTime=1ms serviceScv=25 rate=700/s";
 const warns = (...given: Parameters<typeof oneRun>): boolean => fewRelaxations(oneRun(...given)).length > 0;
 
 test("a run must span 400 relaxation times, even if it measured a low utilization", () => {
-  // 400 × (1 + 25)/(1 − 0.7)² is about 115,600.
-  assert.deepEqual([warns(BURSTY, 0.6, 115_000), warns(BURSTY, 0.6, 116_000)], [true, false]);
-  assert.match(fewRelaxations(oneRun(BURSTY, 0.7, 25_000))[0].message, /about 120000 operations/);
-  assert.equal(unsettledBatches({ ...oneRun(BURSTY, 0.7, 25_000), canLengthen: true })?.state, "unsettled");
+  // 400 × (1 + 1)/(1 − 0.95)² is 320,000.
+  const busy = "station serviceTime=1ms serviceScv=1 rate=950/s";
+  assert.deepEqual([warns(busy, 0.9, 319_000), warns(busy, 0.9, 321_000)], [true, false]);
+  assert.match(fewRelaxations(oneRun(busy, 0.95, 25_000))[0].message, /about 320000 operations/);
+  assert.equal(unsettledBatches({ ...oneRun(busy, 0.95, 25_000), canLengthen: true })?.state, "unsettled");
+});
+
+test("a heavy tail needs a run that meets its rare requests", () => {
+  assert.deepEqual([warns(BURSTY, 0.7, 300_000), warns(BURSTY, 0.7, 1e9)], [true, false]);
 });
 
 test("a light load, or a queue that adds little to long paths, needs no longer run", () => {

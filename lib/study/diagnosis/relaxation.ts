@@ -10,7 +10,7 @@
 import { distributionFrom } from "../../core/distributions.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import type { Warning } from "../../core/warning.ts";
-import { delaysOf } from "../estimation/rare-tails.ts";
+import { delaysOf, operationsToSee } from "../estimation/rare-tails.ts";
 import { countRequests } from "../estimation/requests.ts";
 import { queuesOf } from "../planning/run-lengths.ts";
 import { demandsOf } from "./demand.ts";
@@ -50,8 +50,10 @@ export function fewRelaxations(runs: Runs): Warning[] {
   if (wholes === undefined || arrivals.process === "closed") return [];
   const busiest = measuredResources(runs).find(({ batches }) => !batches);
   const declared = demandsOf(system, workload).find(({ isBounded, isEstimate }) => !isBounded && !isEstimate);
-  // A lucky run also measures a low utilization, so the declared demand is a floor.
-  const busy = Math.max(busiest?.utilization.mean ?? 0, declared?.utilization ?? 0);
+  // A lucky run also measures a low utilization, so the declared demand decides unless the run clearly exceeds it.
+  const { low = 0, mean = 0 } = busiest?.utilization ?? {};
+  const least = declared?.utilization ?? 0;
+  const busy = low > least ? mean : least;
   const { requests, answers } = countRequests(wholes);
   // A queue that sheds load is bounded, so it forgets its state sooner.
   if (busy === 0 || answers < (1 - precision / 10) * requests) return [];
@@ -63,9 +65,15 @@ export function fewRelaxations(runs: Runs): Warning[] {
   const relaxation = variability / (1 - busy) ** 2;
   const wait = (variability * busy ** 2) / (2 * rate * (1 - busy));
   const error = Math.sqrt((2 * relaxation) / requests) / (1 + delay / wait);
-  if (variability === 0 || requests >= RELAXATIONS * relaxation || error < NEGLIGIBLE_ERROR * precision)
-    return [];
-  const needed = Number(((RELAXATIONS * relaxation) / wholes.length).toPrecision(2));
+  const statistic = { value: delay + wait, precision, level: runs.level };
+  // The mean wait grows with the second moment of the work, which very rare requests dominate if its tail is heavy.
+  const forTails = [...delaysOf(system, workload, rate)]
+    .filter(({ arriving }) => arriving > 0 && Number.isFinite(wait))
+    .map((one) => operationsToSee({ ...one, isExact: false }, statistic));
+  const matters = variability > 0 && !(error < NEGLIGIBLE_ERROR * precision);
+  const enough = Math.max(matters ? RELAXATIONS * relaxation : 0, ...forTails);
+  if (requests >= enough) return [];
+  const needed = Number((enough / wholes.length).toPrecision(2));
   const advice = Number.isFinite(needed) ? `measure about ${needed} operations` : "leave out runs";
   const finding = "the run may be too short for its longest busy periods, so latencies may be too low";
   const message = `at a utilization of ${percent(busy)}, ${finding}; ${advice}`;
