@@ -44,6 +44,11 @@ test("a closed loop keeps every replica executing", async () => {
   for (const { measures } of rows) assertNear(measures.throughput?.mean, 4000, 0.01);
 });
 
+test("HotStuff votes on the next block while it executes the last one", async () => {
+  const { rows } = await run("hotstuff", { cpuExecute: "300 us", rate: 1500 }, { runs: 2, operations: 1500 });
+  assert.ok(Number(rows[0].measures.commitLatency?.mean) < 0.007);
+});
+
 test("the capacity is that of the CPU, or of a serial state machine", async () => {
   for (const [settings, capacity] of [
     [{}, 1 / 130e-6],

@@ -356,6 +356,7 @@ export const hotstuff: Protocol<typeof parameters, Replica, Message, Disk, HotSt
   parameters,
   nodeLimit: "fleetNodes",
   ...bftDefaults,
+  sentAfterExecution: [],
   rules: hotStuffRules,
   derive: (settings, { longestRtt }) => ({
     ...settings,
