@@ -12,6 +12,7 @@ import type * as saving from "./charts/export/save-figure.ts";
 import type * as spaceTimePages from "./charts/space-time/html.ts";
 import { UsageError } from "./core/errors.ts";
 import type * as textTables from "./input/tables/text-table.ts";
+import { protocolNamed } from "./protocols/index.ts";
 import { THREADS } from "./runs/backend-name.ts";
 import type * as places from "./runs/backends.ts";
 import type * as protocolCode from "./runs/code/protocol-code.ts";
@@ -52,7 +53,12 @@ export const forecast: typeof forecasts.forecast = (executor) => ({
 export const planningForecast: typeof forecasts.planningForecast = () => (pass) => pass;
 
 /** In a browser, user-defined protocols run directly, so there is no code to bundle. */
-export const protocolCodes: typeof protocolCode.protocolCodes = async () => ({
+export const currentCode: typeof protocolCode.currentCode = () => undefined;
+
+export const probedProtocol: typeof protocolCode.probedProtocol = ({ protocol }) => protocolNamed(protocol);
+
+export const protocolCodes: typeof protocolCode.protocolCodes = (_where, _names, job) => ({
+  journal: job?.journal ?? null,
   codes: new Map(),
   portable: true,
 });

@@ -1,9 +1,9 @@
 /** Worker entry point for one batch of a fuzzing run. The input and the result are plain data. */
 import { protocolNamed } from "../protocols/index.ts";
-import { loadProtocols } from "../protocols/load-protocol.ts";
 import { mutantNamed } from "../protocols/mutants.ts";
 import { enableSourceMaps } from "../runs/builtin.ts";
 import { asCallWorker, type CallTask } from "../runs/call-task.ts";
+import { loadProtocol } from "../runs/code/load-protocol.ts";
 import type { Work } from "../runs/task.ts";
 import { type CampaignOptions, type CampaignResult, campaign } from "./campaign.ts";
 
@@ -27,7 +27,7 @@ export interface Part {
 /** Runs one batch. */
 export function runPart(part: Part): CampaignResult {
   if (part.code !== undefined) enableSourceMaps();
-  const own = part.code === undefined ? undefined : loadProtocols(part.code).get(part.protocol);
+  const own = part.code === undefined ? undefined : loadProtocol(part.code);
   const known = own?.mutants.find(({ id }) => id === part.mutant);
   const mutant = part.mutant === null ? null : (known ?? mutantNamed(part.protocol, part.mutant));
   const { nodes, from, walks, schedules, semantics = mutant?.semantics, stopAtFirst = false } = part;

@@ -53,7 +53,7 @@ export async function runCampaigns(
   setEngineFlags("--max-inlined-bytecode-size=460", "--max-inlined-bytecode-size-cumulative=920");
   const results: CampaignResult[] = [];
   const names = tasks.map(({ protocol }) => protocol);
-  const { codes, portable } = await protocolCodes("check", names, { journal: journal ?? null });
+  const { codes, portable, ...usable } = protocolCodes("check", names, { journal: journal ?? null });
   const all = tasks.map((task) => {
     const code = codes.get(task.protocol)?.text;
     return partsOf(code === undefined ? task : { ...task, code });
@@ -73,7 +73,7 @@ export async function runCampaigns(
   const parts = queue.map(({ part }) => part);
   const executor = portable ? null : inThisThread;
   try {
-    await runCalls(campaignParts, parts, { workers, on, executor, journal, signal, finished });
+    await runCalls(campaignParts, parts, { workers, on, executor, ...usable, signal, finished });
   } finally {
     // Raise V8's inlining budget again, for any study that runs next in this process.
     raiseUsualBudget();

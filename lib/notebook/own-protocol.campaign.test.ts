@@ -13,6 +13,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
+import { KernelClient } from "./kernel/client.ts";
 import { joined } from "./notebook-file.ts";
 import { runNotebook } from "./notebook-run.ts";
 
@@ -65,4 +66,37 @@ test("a notebook defines a protocol in a cell, sweeps it on two workers, and sho
   assert.equal(printed[5], "2 3\n");
   assert.ok(outputs[5].some((output) => "data" in output && "image/svg+xml" in (output.data as object)));
   assert.match(printed[6], /^cell 7:4: request must not throw, got RangeError: too many \(point /);
+});
+
+test("a rerun cell replaces its protocol, and a copied cell does not", async (t) => {
+  const kernel = await KernelClient.start({ folder });
+  t.after(() => kernel.shutdown());
+  const run = async (cell: string, code: string): Promise<string> => {
+    let printed = "";
+    kernel.onMessage = ({ content }) => {
+      printed += content["text"] ?? "";
+    };
+    const reply = await kernel.execute(code, () => {}, cell);
+    assert.equal(reply["status"], "ok", JSON.stringify(reply));
+    return printed;
+  };
+  const define = (variable: string, ms: number): string => `const ${variable} = P.defineProtocol({
+    name: "store", answers: "none", boot: () => ({}), messages: {},
+    request(_node, operation, context) {
+      for (const factor of factors.values()) context.compute(P.ms(${ms}) * factor);
+      context.reply(operation, served++);
+    },
+  });`;
+  const show = `for (const one of [first, second]) {
+    const { rows } = await P.study(P.scenario(one, { nodes: 1, rate: 0.01, hardware: "ideal" }))
+      .run({ seed: 1, runs: 5, operations: 100, workers: 2, progress: false });
+    console.log(rows[0].system.protocol, Math.round(1000 * rows[0].measures.commitLatency.mean));
+  }`;
+  await run("setup", 'import * as P from "protolab"; const factors = new Map([["a", 1]]); let served = 0;');
+  await run("first", define("first", 1));
+  assert.match(await run("second", define("second", 5)), /is named store-2/);
+  assert.equal(await run("show", show), "store 1\nstore-2 5\n");
+  assert.equal(await run("first", define("first", 2)), "");
+  await run("more", 'factors.set("b", 2);');
+  assert.equal(await run("show", show), "store 6\nstore-2 15\n");
 });

@@ -52,11 +52,11 @@ test("random walks catch a definition's mutant and find no violation in the prot
   });
 });
 
-test("redefining a name replaces the protocol and leaves the built-in index unchanged", () => {
+test("a second protocol of one name gets a number, and leaves the built-in index unchanged", () => {
   const before = [...protocolIndex.keys()];
   defineProtocol({ ...silent, name: "twice", title: "first" });
   defineProtocol({ ...silent, name: "twice", title: "second" });
-  assert.equal(protocolNamed("twice").title, "second");
+  assert.deepEqual([protocolNamed("twice").title, protocolNamed("twice-2").title], ["first", "second"]);
   assert.deepEqual([...protocolIndex.keys()], before);
   assert.throws(() => protocolNamed("twise"), { message: /known: twice, .*; did you mean twice\?\)$/ });
 });

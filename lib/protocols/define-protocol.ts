@@ -24,7 +24,7 @@ import { type AnyClient, type ClientHandlers, withClient } from "./client-handle
 import { completeProtocol } from "./complete-protocol.ts";
 import { definedAt, type SourceLocation } from "./defined-at.ts";
 import { protocolIndex } from "./index.ts";
-import { type OwnProtocol, registerProtocol } from "./registry.ts";
+import { freeName, type OwnProtocol, registerProtocol } from "./registry.ts";
 import { buildSystem, type Machines } from "./system.ts";
 
 type Ctx<Table extends ParameterTable, Message extends MessageShape, Rules> = HandlerContext<
@@ -412,7 +412,8 @@ export function makeProtocol(definition: AnyDefinition, place?: SourceLocation):
   const mutants = mutantsOf(definition);
   const bugs = Object.fromEntries(mutants.map(({ id, protocol }) => [id, protocol]));
   const whole = assemble(definition);
-  return { protocol: mutants.length === 0 ? whole : { ...whole, bugs }, mutants, place };
+  const protocol = mutants.length === 0 ? whole : { ...whole, bugs };
+  return { protocol, mutants, place, definition: { ...definition } };
 }
 
 /** Returns the system builder for a user-defined protocol. */
@@ -437,7 +438,7 @@ function callerLocation(): SourceLocation | undefined {
  *
  * A definition needs `name`, `boot`, `request`, and `messages`. To run handlers at the client, give `client`
  * in place of `request`. A handler may only update its own node and call the context.
- * Defining a name again replaces the earlier protocol.
+ * A second protocol named `store` becomes `store-2`, but rerunning a notebook cell replaces its protocol.
  *
  * @throws UsageError if a field is unknown
  * @throws DomainError if a field's value is invalid
@@ -463,7 +464,12 @@ export function defineProtocol<
   definition: ClientProtocolDefinition<Table, Node, Message, Durable, Rules, Client>,
 ): OwnSystemBuilder<Table>;
 export function defineProtocol(definition: object): OwnProtocol {
-  const own = makeProtocol(definition as AnyDefinition, callerLocation());
+  const [given, place] = [definition as AnyDefinition, callerLocation()];
+  checkDefinition(given);
+  const name = freeName(given.name, place);
+  if (name === `${given.name}-2`)
+    console.error(`defineProtocol: ${given.name} is already defined, so this protocol is named ${name}`);
+  const own = makeProtocol({ ...given, name }, place);
   registerProtocol(own);
   return builderOf(own);
 }

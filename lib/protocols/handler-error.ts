@@ -102,23 +102,21 @@ export function withErrorLocations(protocol: AnyProtocol, file: string): AnyProt
   } as unknown as AnyProtocol;
 }
 
+/** Finds source locations, such as `my-store.ts:23`, for a protocol that was copied to a worker. */
+export interface CodePlaces {
+  /** Maps a line and column of the copy, which start at 1. */
+  place(line: number, column: number): string;
+  placeOfInvariant(name: string): string | undefined;
+}
+
 /**
- * Rewrites the locations in an error message from the bundled code to the user's source file. An invariant
+ * Rewrites the locations in an error message from the copied code to the user's source file. An invariant
  * violation is prefixed with the location of that invariant.
- *
- * @param place maps a line and column in `code` to a source location
  */
-export function mapLocations(
-  message: string,
-  code: string,
-  place: (line: number, column: number) => string,
-): string {
+export function mapLocations(message: string, { place, placeOfInvariant }: CodePlaces): string {
   const [, invariant] = /^[\w-]+: invariant ([\w$]+) must hold/.exec(message) ?? [];
-  const stated = new RegExp(`\\balways: \\{[^]*?\\b(?=${invariant}\\b)`).exec(code);
-  if (invariant !== undefined && stated !== null) {
-    const before = code.slice(0, stated.index + stated[0].length).split("\n");
-    return `${place(before.length, (before.at(-1) ?? "").length + 1)}: ${message}`;
-  }
+  const stated = invariant === undefined ? undefined : placeOfInvariant(invariant);
+  if (stated !== undefined) return `${stated}: ${message}`;
   return message.replace(/protolab-own-protocol\.js:(\d+):(\d+)/g, (_, line, column) =>
     place(Number(line), Number(column)),
   );

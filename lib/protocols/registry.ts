@@ -11,6 +11,8 @@ export interface OwnProtocol {
   readonly mutants: readonly Mutant[];
   /** Where it was defined, or undefined if that was in a notebook cell. */
   readonly place: SourceLocation | undefined;
+  /** The fields that it was defined with, from which workers rebuild it. */
+  readonly definition?: { readonly name: string; readonly always?: Readonly<Record<string, unknown>> };
 }
 
 /**
@@ -18,15 +20,48 @@ export interface OwnProtocol {
  * loads one for `.ts` files and another for `.mts` files.
  */
 const REGISTRY = Symbol.for("protolab.protocols");
-const shared = globalThis as { [REGISTRY]?: Map<string, OwnProtocol> };
+const shared = globalThis as {
+  [REGISTRY]?: Map<string, OwnProtocol>;
+  /** In a notebook, `running` is a new object for each execution of a cell. */
+  readonly __tslab__?: { readonly running?: CellExecution };
+};
 shared[REGISTRY] ??= new Map();
 const defined = shared[REGISTRY];
 
+/** The execution of a notebook cell. */
+export interface CellExecution {
+  /** The cell's ID, if the client sends one. */
+  readonly id: string | undefined;
+  readonly code?: string;
+}
+
+const executions = new WeakMap<AnyProtocol, CellExecution>();
+
+/** Whether the running cell repeats a definition, because that cell is rerun or its file is imported again. */
+function isRepeated(earlier: OwnProtocol, place: SourceLocation | undefined): boolean {
+  const [then, now] = [executions.get(earlier.protocol), shared.__tslab__?.running];
+  if (then === undefined || now === undefined || then === now) return false;
+  if (earlier.place !== undefined) return earlier.place.file === place?.file;
+  return now.id === undefined ? then.code === now.code : then.id === now.id;
+}
+
 /**
- * Registers a protocol. It replaces any earlier one of the same name, so that a notebook cell can be rerun.
+ * Returns the name for a new protocol. A system stores only its protocol's name, so a second `store` becomes
+ * `store-2`, unless it repeats the first one.
  */
+export function freeName(wanted: string, place: SourceLocation | undefined): string {
+  for (let count = 1; ; count++) {
+    const name = count === 1 ? wanted : `${wanted}-${count}`;
+    const earlier = defined.get(name);
+    if (earlier === undefined || isRepeated(earlier, place)) return name;
+  }
+}
+
+/** Registers a protocol. It replaces any earlier one of the same name. */
 export function registerProtocol(own: OwnProtocol): void {
   defined.set(own.protocol.name, own);
+  const running = shared.__tslab__?.running;
+  if (running !== undefined && !executions.has(own.protocol)) executions.set(own.protocol, running);
 }
 
 /** Returns the user-defined protocol called `name`, or undefined if there is none. */

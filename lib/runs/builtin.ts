@@ -4,6 +4,7 @@
 
 type Builtins = {
   readonly "node:events": typeof import("node:events");
+  readonly "node:inspector": typeof import("node:inspector");
   readonly "node:os": typeof import("node:os");
   readonly "node:v8": typeof import("node:v8");
 };

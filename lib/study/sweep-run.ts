@@ -82,12 +82,12 @@ export class SweepRun<P extends PointShape> {
     const plans = part === null ? planned.plans : splitIntoParts(planned.plans, part.of)[part.number - 1];
     const { warn } = options;
     const protocols = new Set(plans.map((plan) => plan.protocol));
-    const { codes, portable } = await protocolCodes("study", protocols, { journal, warn });
+    const { codes, portable, ...usable } = protocolCodes("study", protocols, { journal, warn });
     const operations = minTotalOperations(plans, settings);
     const isShort = operations < ROUGH_SPEED / 2;
     // A short study of the user's own protocol stays on this thread, where breakpoints work.
     const joinsPool = codes.size === 0;
-    const need = { work: replications, on, workers: settings.workers, isShort, joinsPool, journal, warn };
+    const need = { work: replications, on, workers: settings.workers, isShort, joinsPool, ...usable, warn };
     const chosen = portable ? null : inThisThread;
     const backend = await openBackend(need, typeof given === "function" ? chosen : (given ?? chosen));
     const executor = typeof given === "function" ? given(backend.executor) : backend.executor;

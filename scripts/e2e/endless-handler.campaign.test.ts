@@ -17,8 +17,8 @@ const DEFINITION = `defineProtocol({
 })`;
 const IMPORT = 'import { defineProtocol } from "protolab";';
 const PORTABLE = `${IMPORT}\nexport default ${DEFINITION};\n`;
-/** No top-level constant holds this protocol, so it cannot be sent to worker threads. */
-const LOCAL = `${IMPORT}\nlet made;\nmade = ${DEFINITION};\nexport { made };\n`;
+/** Its handler uses a Proxy, so this protocol cannot be sent to worker threads. */
+const LOCAL = PORTABLE.replace("export", "const console = new Proxy(globalThis.console, {});\nexport");
 
 /** Sends a signal once the handler loops. Returns the exit code as a shell reports it, and standard error. */
 async function interrupt(words: readonly string[], signal: NodeJS.Signals): Promise<[number | null, string]> {

@@ -23,6 +23,7 @@ interface Display {
 /** The global `__tslab__` object, which Protolab and compiled cells expect from a kernel. */
 interface Scope {
   exports: Record<string, unknown>;
+  running?: { readonly id: string };
   signal(): AbortSignal | undefined;
   show(value: unknown): void;
   given(name: string, value: unknown): unknown;
@@ -163,6 +164,7 @@ export function startCells(
   const run = async (cell: string): Promise<void> => {
     const current = new CellRun(cell);
     running = current;
+    scope.running = { id: cell };
     let ended = true;
     try {
       await cells[cell](scope.exports, require);

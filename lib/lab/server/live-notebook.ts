@@ -219,12 +219,16 @@ export class LiveNotebook {
     let ran: RanCode = { id: cell, source: code, ok: false };
     try {
       const kernel = await started;
-      const reply = await kernel.execute(code, (request) => {
-        execution = { outputs: this.#collector.open(request), count: null, files: {} };
-        this.#executions.set(cell, execution);
-        this.#cellOf.set(request, cell);
-        this.#current = cell;
-      });
+      const reply = await kernel.execute(
+        code,
+        (request) => {
+          execution = { outputs: this.#collector.open(request), count: null, files: {} };
+          this.#executions.set(cell, execution);
+          this.#cellOf.set(request, cell);
+          this.#current = cell;
+        },
+        cell,
+      );
       const files = (reply["files"] ?? {}) as FileStates;
       ran = { ...ran, ok: reply["status"] === "ok", files };
       this.#inputs.watch(Object.keys(files));

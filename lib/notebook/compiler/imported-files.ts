@@ -3,7 +3,6 @@
  *
  * Node loads them through tsx, so they behave as in a script, and stack traces point to their sources.
  */
-import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { isAbsolute, join, relative, sep } from "node:path";
 import { codePath } from "../../files/package-paths.ts";
@@ -40,8 +39,7 @@ function filesBehind(module: NodeJS.Module, found = new Set<string>()): Set<stri
 
 interface LoadedFile {
   readonly module: NodeJS.Module;
-  readonly text: string;
-  /** The fingerprint of `text`. */
+  /** The file's fingerprint when it was loaded. */
   readonly state: string;
 }
 
@@ -67,11 +65,6 @@ export class ImportedFiles {
   prefixOf(specifier: string): string {
     const path = relative(this.#root, this.#notebookFolder).replaceAll(sep, "/");
     return path === "" || resolveFrom(this.#notebookFolder, specifier) === undefined ? "" : `./${path}/`;
-  }
-
-  /** Returns a file's source as it was loaded, or undefined if no cell has imported it. */
-  textOf(path: string): string | undefined {
-    return this.#loaded.get(path)?.text;
   }
 
   /**
@@ -103,8 +96,7 @@ export class ImportedFiles {
 
   #remember(path: string): void {
     const [module, state] = [this.#cache[path], fileState(path)];
-    if (module !== undefined && state !== "none")
-      this.#loaded.set(path, { module, state, text: readFileSync(path, "utf8") });
+    if (module !== undefined && state !== "none") this.#loaded.set(path, { module, state });
   }
 
   /** Removes each edited file from Node's module cache, along with every file that imports an edited file. */

@@ -4,6 +4,8 @@ import type { WireContent } from "./jupyter-wire.ts";
 /** A cell's execution count and the function that publishes its messages. */
 export interface CellContext {
   readonly count: number;
+  /** The cell's ID, if the client sent one. */
+  readonly id?: string | undefined;
   publish(type: string, content: WireContent): void;
 }
 

@@ -98,7 +98,6 @@ export class CellRunner {
       require: imported.track(cellScope().require, (path, state) =>
         this.#owningCell.getStore()?.imports.set(path, state),
       ),
-      importedText: (path: string) => imported.textOf(path),
     });
     watchReads(
       (path) => this.#owningCell.getStore()?.files.add(path),
@@ -170,6 +169,7 @@ export class CellRunner {
       });
     };
     const { cells = [] } = cellScope();
+    cellScope().running = { id: context.id, code };
     // Evict the previous cell's JSON imports, so that they are read from disk again.
     for (const file of this.#files) delete cellScope().require.cache[file];
     this.#files = new Set();
@@ -180,8 +180,8 @@ export class CellRunner {
     try {
       this.#compiled = this.#compiler.compile(this.#declarations, code);
       const { cell } = this.#compiled;
-      // A cell that is rerun moves to the end of the list. See `runs/code/notebook-cells.ts`.
-      const ran = { name: `cell ${context.count}`, code: cell.code };
+      // A cell that is rerun moves to the end of the list. See `runs/code/source-places.ts`.
+      const ran = { name: `cell ${context.count}`, code: cell.code, javascript: this.javascript };
       cellScope().cells = [...cells.filter((other) => other.code !== ran.code), ran];
       if ([...cells, ran].some((one) => one.code.includes("scenario(")))
         warnOfTextComparisons(code, (_, isOfPoint) => isOfPoint);
@@ -413,7 +413,9 @@ function cellScope(): CellScope {
 
 interface CellScope {
   /** The cells that have run, in execution order. */
-  cells?: readonly { readonly name: string; readonly code: string }[];
+  cells?: readonly { readonly name: string; readonly code: string; readonly javascript: string }[];
+  /** Tells the registry of protocols whether a cell is being rerun. */
+  running?: { readonly id: string | undefined; readonly code: string };
   readonly require: NodeJS.Require;
   readonly exports: Record<string, unknown>;
 }

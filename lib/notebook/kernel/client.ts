@@ -174,7 +174,7 @@ export class KernelClient {
    * @param onStart called with the request ID before any of the cell's messages arrive
    * @throws KernelDied if the kernel exits first
    */
-  async execute(code: string, onStart: (id: string) => void = () => {}): Promise<WireContent> {
+  async execute(code: string, onStart: (id: string) => void = () => {}, cell?: string): Promise<WireContent> {
     return this.request(
       "execute_request",
       {
@@ -186,6 +186,8 @@ export class KernelClient {
         stop_on_error: true,
       },
       onStart,
+      // With `cellId`, the kernel would also report stale cells, which the lab does by itself.
+      { labCellId: cell },
     );
   }
 

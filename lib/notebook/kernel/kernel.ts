@@ -208,8 +208,10 @@ class KernelServer {
     if (storesHistory) this.#count++;
     const count = this.#count;
     let shown: string | null = null;
+    const { cellId, labCellId = cellId, deletedCells } = message.metadata ?? {};
     const context: CellContext = {
       count,
+      id: typeof labCellId === "string" ? labCellId : undefined,
       publish: (type, content) => {
         if (type === "execute_result") shown = String((content["data"] as MimeBundle)["text/plain"] ?? "");
         if (!silent) this.#publish(message, type, content);
@@ -221,7 +223,6 @@ class KernelServer {
     const files = this.#cells.filesRead();
     if (storesHistory) this.#history.add(count, code, shown);
     if (failure !== undefined) context.publish("error", { ...failure });
-    const { cellId, deletedCells } = message.metadata ?? {};
     if (Array.isArray(deletedCells)) for (const cell of deletedCells) this.#staleTracker.forget(cell);
     if (typeof cellId === "string" && !silent) {
       const { javascript } = this.#cells;

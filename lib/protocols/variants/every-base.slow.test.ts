@@ -18,10 +18,12 @@ function runOf(name: string): object {
 
 for (const [name, base] of protocolIndex)
   test(`an empty extension and a copy of ${name} give the same run`, () => {
-    extendProtocol(name, { name: "variant" });
-    defineProtocol({ ...base, name: "copy" });
+    const copies = [
+      extendProtocol(name, { name: `variant-of-${name}` }),
+      defineProtocol({ ...base, name: `copy-of-${name}` }),
+    ];
     const expected = runOf(name);
-    for (const own of ["variant", "copy"]) assert.deepEqual(runOf(own), expected);
+    for (const { protocol } of copies) assert.deepEqual(runOf(protocol.name), expected);
   });
 
 test("the fault-free run of check waits for slow protocols", () => {

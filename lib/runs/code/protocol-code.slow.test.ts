@@ -1,14 +1,22 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { fileURLToPath } from "node:url";
 import { disk } from "../../core/spec/machines.ts";
 import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
-import { makeProtocol, type OwnSystemBuilder } from "../../protocols/define-protocol.ts";
-import { definedAt } from "../../protocols/defined-at.ts";
+import type { OwnSystemBuilder } from "../../protocols/define-protocol.ts";
 import { ownProtocol } from "../../protocols/registry.ts";
 import { study } from "../../study/study.ts";
 import { closeWorkers } from "../threads.ts";
@@ -28,8 +36,8 @@ async function written(name: string, text: string): Promise<Readonly<Record<stri
 
 const STORE = new URL("../../../scripts/new-project/my-store.ts", import.meta.url);
 
-const code = async (name: string): Promise<ProtocolCode> => {
-  const made = await protocolCode(ownProtocol(name) as never);
+const code = (name: string): ProtocolCode => {
+  const made = protocolCode(ownProtocol(name) as never);
   assert.ok("text" in made, JSON.stringify(made));
   return made;
 };
@@ -63,7 +71,7 @@ export const echo = lab.defineProtocol({
   assert.equal((await swept(echo, 2, assert.fail)).workers, 2);
 });
 
-test("the bundle contains only the declarations that the protocol needs", async () => {
+test("the code contains only the values that the protocol needs", async () => {
   writeFileSync(
     join(folder, "helper.ts"),
     'globalThis.helped = "the helper ran";\nexport const one: number = 1;\nexport const unused = Date.now();\n',
@@ -80,32 +88,9 @@ export const both = ["a", "b"].map((name) => defineProtocol({
   name: \`part-\${name}\`, boot: () => new Node(), request() {}, messages: {},
 }));`,
   );
-  const { text } = await code("part-b");
+  const { text } = code("part-b");
   assert.match(text, /class Node/);
-  assert.doesNotMatch(text, /ran|helped|unused|study/);
-});
-
-test("a variable that is modified after its declaration is an error only if the protocol needs it", async () => {
-  await written(
-    "changed.ts",
-    `import { defineProtocol } from "protolab";
-const table: number[] = [];
-const silent = { request() {}, messages: {} };
-export const needs = defineProtocol({ ...silent, name: "needs-table", boot: () => ({ table }) });
-export const free = defineProtocol({ ...silent, name: "needs-none", boot: () => ({}) });
-for (let i = 0; i < 3; i++) table.push(i);
-export const later = await Promise.resolve(1);
-export const waits = defineProtocol({ ...silent, name: "waits", boot: () => ({ later }) });`,
-  );
-  await assert.rejects(code("needs-table"), {
-    name: "DomainError",
-    message:
-      "changed.ts:6: table must not be modified after its declaration, because workers run only declarations",
-  });
-  await code("needs-none");
-  await assert.rejects(code("waits"), {
-    message: "changed.ts:7: later must be initialized without await, because workers need its value",
-  });
+  assert.doesNotMatch(text, / ran|helped|unused|study/);
 });
 
 test("module-level variables are reset for each run", async () => {
@@ -125,68 +110,57 @@ export const counts = defineProtocol({
   );
   const load = study({ system: counts({ network }), workload: workload.poisson(1) });
   const warmUp = { rule: "fixed", operations: 10 } as const;
-  const { rows } = await load.run({ seed: 7, operations: 100, warmUp, workers: 1, progress: false });
-  assert.equal(rows[0].replications, 5);
-});
-
-test("a protocol in a CommonJS file that an ES module imports can be bundled", async () => {
-  const project = join(folder, "50% (common)");
-  const library = join(project, "node_modules", "protolab");
-  mkdirSync(library, { recursive: true });
-  // This stand-in for the library loads quickly. It prints the stack that `defineProtocol` would see.
-  writeFileSync(join(library, "package.json"), '{ "main": "define-protocol.js" }');
-  writeFileSync(
-    join(library, "define-protocol.js"),
-    "exports.defineProtocol = () => console.log(JSON.stringify(new Error().stack));",
-  );
-  const head = 'import { defineProtocol } from "protolab";\nconst text = `a\nb?`;\n';
-  const call =
-    "defineProtocol({ name: 'common', title: text, boot: () => ({}), request() {}, messages: {} })";
-  const files = {
-    "package.json": "{}",
-    "named.ts": `${head}export const store = ${call};`,
-    "unnamed.ts": `${head}export default ${call};`,
-    "made.ts": `${head}const make = () => ${call};\nexport const store = make();`,
-    "main.mts": `import { store } from "./named.ts";
-      import other, * as all from "./unnamed.ts";
-      import { store as made } from "./made.ts";
-      export const used = [store, other, all, made];`,
-  };
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(project, name), text);
-  const printed = execFileSync(process.execPath, ["--import", "tsx", join(project, "main.mts")]);
-  const stacks = `${printed}`.trim().split("\n");
-  assert.equal(stacks.length, 3);
-  for (const stack of stacks) {
-    const definition = { name: "common", boot: () => ({}), request() {}, messages: {} };
-    const made = await protocolCode(makeProtocol(definition, definedAt(JSON.parse(stack))));
-    assert.ok("text" in made, `${JSON.stringify(made)} for ${stack}`);
+  for (const _ of [1, 2, 3]) {
+    const { rows } = await load.run({ seed: 7, operations: 100, warmUp, workers: 1, progress: false });
+    assert.equal(rows[0].replications, 5);
   }
 });
 
-test("a protocol that is not in a top-level constant runs on this thread, with a warning", async () => {
-  const { make } = (await written(
-    "inside.ts",
-    `import { defineProtocol } from "protolab";
-export const make = () => {
-  const request = (_, operation, context) => context.reply(operation, operation.id);
-  return defineProtocol({ name: "inside", boot: () => ({}), request, messages: {} });
-};`,
-  )) as unknown as { make: () => OwnSystemBuilder };
-  const lines: string[] = [];
-  const load = { system: make()({ network }), workload: workload.poisson(100) };
-  const options = { seed: 1, operations: 100, workers: 2, progress: false } as const;
-  const { facts } = await study(load).run({ ...options, warn: (line) => lines.push(line) });
-  assert.equal(facts.workers, 1);
-  assert.match(
-    lines.join("\n"),
-    /^study: inside cannot be sent to workers and will run on this thread only: protocol-code\.slow\.test\.ts:\d+ /,
+test("a protocol in a CommonJS file that an ES module imports runs on threads, and its errors have lines", () => {
+  const project = join(folder, "50% (common)");
+  mkdirSync(join(project, "node_modules"), { recursive: true });
+  symlinkSync(
+    fileURLToPath(new URL("../..", import.meta.url)),
+    join(project, "node_modules/protolab"),
+    "junction",
   );
-  // Without the code, a journal could not detect that the protocol had changed.
-  await assert.rejects(study(load).run({ ...options, journal: join(folder, "inside.journal") }), {
-    name: "DataError",
-    message:
-      /^study: cannot use a journal, because inside cannot be bundled: protocol-code\.slow\.test\.ts:\d+ /,
-  });
+  const files = {
+    "package.json": "{}",
+    "limit.ts": "export const limit = Number(process.argv[2]);",
+    "store.ts": `import { defineProtocol } from "protolab";
+      import { limit } from "./limit.ts";
+      export const store = defineProtocol({
+        name: "common", boot: () => ({}), messages: {},
+        request() {
+          throw new RangeError(\`over \${limit}\`);
+        },
+      });`,
+    "main.mts": `import { scenario, study } from "protolab";
+      import { store } from "./store.ts";
+      await study(scenario(store)).run({ seed: 1, workers: 2, warn: console.log }).catch((e) => console.log(e.message));`,
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(project, name), text);
+  const printed = execFileSync(process.execPath, ["--import", "tsx", join(project, "main.mts"), "7"]);
+  assert.match(`${printed}`, /^store\.ts:6: request must not throw, got RangeError: over 7 /);
+});
+
+test("a protocol that cannot be copied runs on this thread, with a note and without the journal", async () => {
+  const { reads } = await written(
+    "reads.ts",
+    `import { existsSync } from "node:fs";
+import { defineProtocol } from "protolab";
+const request = (_, operation, context) => context.reply(operation, existsSync(".") ? operation.id : 0);
+export const reads = defineProtocol({ name: "reads", boot: () => ({}), request, messages: {} });`,
+  );
+  const lines: string[] = [];
+  const load = { system: reads({ network }), workload: workload.poisson(100) };
+  const journal = join(folder, "reads.journal");
+  const options = { seed: 1, operations: 100, workers: 2, progress: false, journal } as const;
+  const { facts } = await study(load).run({ ...options, warn: (line) => lines.push(line) });
+  assert.deepEqual([facts.workers, existsSync(journal)], [1, false]);
+  assert.deepEqual(lines, [
+    "study: reads cannot be sent to workers and will run on this thread only, without the journal: existsSync uses the native function existsSync",
+  ]);
 });
 
 test("handler exceptions and invariant violations are reported with file, line, point, and seed", async () => {

@@ -1,216 +1,200 @@
 /**
- * Bundles a user-defined protocol into one string, for workers that cannot access its file or notebook.
+ * Turns a user-defined protocol into one string, from which any thread or machine can rebuild it.
  *
- * The bundle contains only the declarations that the protocol needs. Other top-level code, such as running a
- * study or calling `console.log`, is dropped. TypeScript and esbuild take half a second to load, so they are
- * loaded only when the first user-defined protocol runs.
+ * The string has the source of each function and the current value of each variable that the functions use.
+ * A worker therefore sees what the script computed, and a task's key changes whenever one of these does.
  */
-import { SourceMap } from "node:module";
-import { basename, dirname, join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import type { PluginBuild } from "esbuild";
-import type ts from "typescript";
-import { DataError, UsageError } from "../../core/errors.ts";
-import type { SourceLocation } from "../../protocols/defined-at.ts";
-import { CODE_NAME, FUNCTION_HEADER_LINES } from "../../protocols/handler-error.ts";
-import { protocolIndex } from "../../protocols/index.ts";
-import { ANEW, loadProtocols } from "../../protocols/load-protocol.ts";
+import { pathToFileURL } from "node:url";
+import type { SystemSpec } from "../../core/spec/system.ts";
+import { codePath } from "../../files/package-paths.ts";
+import type { CodePlaces } from "../../protocols/handler-error.ts";
+import { protocolIndex, protocolNamed } from "../../protocols/index.ts";
 import { type OwnProtocol, ownProtocol } from "../../protocols/registry.ts";
+import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { enableSourceMaps } from "../builtin.ts";
-import { loadCompiler } from "./compiler.ts";
-import { leaveLibraryOut, loadEsbuild } from "./esbuild.ts";
-import { cellModules, sourceText } from "./notebook-cells.ts";
-import { changesOf, DEFAULT, declaredAt, keepsState, parse, pureModule, withValues } from "./pure-module.ts";
+import { Inspector } from "./closures.ts";
+import { type Captured, type CopiedFunction, Copier } from "./copy-values.ts";
+import { PARENT } from "./function-source.ts";
+import { type CopiedProtocol, loadProtocol, VALUES } from "./load-protocol.ts";
+import { type Placed, placeIn, sourceMapComments } from "./source-places.ts";
 
-/** The bundled code of a user-defined protocol. */
-export interface ProtocolCode {
+/** The code of a user-defined protocol. */
+export interface ProtocolCode extends CodePlaces {
   readonly text: string;
-  /** Maps a position in the bundle to its source location, such as `my-store.ts:23`. */
-  place(line: number, column: number): string;
 }
 
-/**
- * The reason why a protocol cannot be bundled. Such a protocol can run only in the thread that defined it.
- */
+/** The reason why a protocol cannot be copied. Such a protocol can run only in the thread that defined it. */
 export interface NoCode {
   readonly reason: string;
 }
 
-const cache = new WeakMap<OwnProtocol, Promise<ProtocolCode | NoCode>>();
-
-/**
- * Bundles a protocol. The result is cached for a file, but not for a notebook, whose variables can change.
- *
- * @throws DomainError if a top-level statement modifies a variable that the protocol needs
- */
-export function protocolCode(own: OwnProtocol): Promise<ProtocolCode | NoCode> {
-  if (own.place === undefined) return bundleFromNotebook(own);
-  const code = cache.get(own) ?? bundleFromFile(own, own.place);
-  cache.set(own, code);
-  return code;
-}
-
-async function bundleFromFile(
-  own: OwnProtocol,
-  { file: path, line, column, compiled }: SourceLocation,
-): Promise<ProtocolCode | NoCode> {
-  const file = path.startsWith("file:") ? fileURLToPath(path) : path;
-  const compiler = loadCompiler();
-  const source = parse(compiler, basename(file), compiled ?? sourceText(file));
-  const declared = declaredAt(compiler, source, line, column);
-  // The compiler turns `export default` into a variable that it names after the file.
-  const name =
-    compiled?.includes(`default:()=>${declared}`) && declared?.endsWith("_default") ? DEFAULT : declared;
-  const where = compiled === undefined ? `${basename(file)}:${line}` : basename(file);
-  if (name === undefined) return { reason: `${where} does not assign the protocol to a top-level constant` };
-  const code = await bundled(
-    `export { protocol } from ${JSON.stringify(file)};`,
-    dirname(file),
-    (build) => loadDeclarationsOnly(build, compiler, { file, name }),
-    file,
-  );
-  return verifyBundle(own, code, where);
-}
-
-async function bundleFromNotebook(own: OwnProtocol): Promise<ProtocolCode | NoCode> {
-  const compiler = loadCompiler();
-  const cells = cellModules(compiler, own);
-  if (cells === undefined)
-    return { reason: "the protocol is not assigned to a top-level constant in a file or a notebook cell" };
-  const { entry, variable, literal } = cells;
-  const from = `export { ${variable} as protocol } from ${JSON.stringify(entry)};`;
-  const code = await bundled(from, process.cwd(), (build) => {
-    build.onResolve({ filter: /^cell \d+$/ }, ({ path }) => ({ path, namespace: "notebook" }));
-    build.onLoad({ filter: /^cell/, namespace: "notebook" }, ({ path }) => ({
-      contents: cells.code(path),
-      loader: "ts",
-      resolveDir: process.cwd(),
-    }));
-    loadDeclarationsOnly(build, compiler);
-  });
-  return verifyBundle(own, { ...code, text: withValues(code.text, literal) }, entry);
-}
-
-/** Loads the bundle as a worker would, to verify that it defines the protocol. */
-function verifyBundle(own: OwnProtocol, code: ProtocolCode, where: string): ProtocolCode | NoCode {
-  enableSourceMaps();
+/** Copies a protocol with the values that its variables have now. */
+export function protocolCode({ definition }: OwnProtocol): ProtocolCode | NoCode {
+  if (definition === undefined) return { reason: "it does not come from defineProtocol" };
+  let inspector: Inspector | undefined;
   try {
-    if (loadProtocols(code.text).has(own.protocol.name)) return code;
+    inspector = new Inspector();
+    const code = codeOf(new Copier(inspector, definition), definition.always ?? {});
+    enableSourceMaps();
+    loadProtocol(code.text);
+    return code;
   } catch (error) {
-    if (error instanceof UsageError) return { reason: error.message };
-    throw error;
+    return { reason: (error as Error).message };
+  } finally {
+    inspector?.close();
   }
-  return { reason: `${where} gives the protocol a different name each time it runs` };
+}
+
+/** Whether a function is Protolab's own, such as a handler that `withParts` made. */
+const isOfLibrary = ({ script: { url } }: CopiedFunction): boolean =>
+  /[\\/]program[-\w]*\.cjs$/.test(url) ||
+  (/[\\/][\w-]+\.[jt]s$/.test(url) &&
+    [codePath("lib/"), pathToFileURL(codePath("lib/")).href].some((folder) => url.startsWith(folder)));
+
+function codeOf({ entries, functions }: Copier, invariants: Readonly<Record<string, unknown>>): ProtocolCode {
+  // Protolab's functions form a separate program, so that stack traces do not attribute them to the user.
+  const [own, library] = [false, true].map((wanted, program) =>
+    programOf(
+      functions.filter((copied) => isOfLibrary(copied) === wanted),
+      program,
+    ),
+  );
+  const isAssigned = functions.some(({ variables }) => variables.some((variable) => variable.isAssigned));
+  const copy: CopiedProtocol = { entries, library: library.text, isAssigned };
+  const values = JSON.stringify(copy).replace(
+    /[\u2028\u2029]/g,
+    (end) => `\\u${end.charCodeAt(0).toString(16)}`,
+  );
+  return {
+    text: own.text + VALUES + values + sourceMapComments(own.placed),
+    place(line, column) {
+      const placed = own.placed.filter((each) => each.line < line).at(-1);
+      return placed === undefined ? "its code" : placeIn(placed, line - 1 - placed.line, column - 1);
+    },
+    placeOfInvariant(name) {
+      const copied = functions.find(({ original }) => original === invariants[name]);
+      return copied === undefined || isOfLibrary(copied) ? undefined : placeIn(copied, 0, 0);
+    },
+  };
+}
+
+/** Writes the body of a function that returns a `Maker` for each distinct source, and sets the recipes. */
+function programOf(
+  functions: readonly CopiedFunction[],
+  program: number,
+): { readonly text: string; readonly placed: readonly Placed[] } {
+  const shared = sharedVariables(functions);
+  const declare = (variables: readonly Captured[]): string =>
+    variables.map(({ name }) => `let ${name};`).join("");
+  const [makers, placed] = [new Map<string, number>(), [] as Placed[]];
+  let line = 2;
+  for (const copied of functions) {
+    const { source, variables } = copied;
+    const own = variables.filter(({ name, key }) => shared.get(name)?.key !== key);
+    const [open, close] = source.kind === "method" ? ["{", "}"] : ["", ""];
+    const capture = `(${PARENT}) => { [${variables.map(({ name }) => name)}] = ${PARENT}; }`;
+    const maker = `(${PARENT}) => { ${declare(own)} return [${open}\n${source.text}\n${close}, ${capture}]; },`;
+    if (!makers.has(maker)) {
+      makers.set(maker, makers.size);
+      placed.push({ ...copied, line });
+      line += maker.split("\n").length;
+    }
+    copied.entry.recipe = ["function", program, makers.get(maker) as number, copied.parent];
+  }
+  const head = `"use strict"; ${declare([...shared.values()])} return [`;
+  return { text: [head, ...makers.keys(), "];"].join("\n"), placed };
 }
 
 /**
- * Bundles the user-defined protocols among `names`. For each protocol that cannot be bundled, prints a
- * warning and sets `portable` to false.
+ * Returns the variables that some function assigns, by name. All functions that use one must share it.
  *
- * @throws DataError if a protocol cannot be bundled and a journal is in use, because the journal could not
- *   detect changes to the protocol's code
+ * @throws if two of them may be different variables, because V8 does not reveal the identity of a scope
  */
-export async function protocolCodes(
+function sharedVariables(functions: readonly CopiedFunction[]): Map<string, Captured> {
+  const shared = new Map<string, Captured>();
+  const all = functions.flatMap(({ source, variables }) =>
+    variables.map((variable) => ({ source, ...variable })),
+  );
+  for (const variable of all.filter(({ isAssigned }) => isAssigned)) {
+    const { name, key, value, isTopLevel } = variable;
+    const users = all.filter((other) => other.key === key);
+    const isOne = isTopLevel || new Set(users.map(({ source }) => source)).size === users.length;
+    if (
+      !isOne ||
+      users.some((other) => !Object.is(other.value, value)) ||
+      (shared.get(name)?.key ?? key) !== key
+    )
+      throw new Error(`its functions assign several variables named ${name}`);
+    shared.set(name, variable);
+  }
+  // A cell has its own variables as locals, and those of other cells as members of `exports`.
+  for (const { source } of functions)
+    for (const {
+      path: [owner, name, inner],
+      isAssigned,
+    } of source.uses) {
+      const users =
+        isAssigned && owner === "exports" && inner === undefined
+          ? all.filter((other) => other.name === name)
+          : [];
+      if (users.length > 0 && !users.some((user) => user.source === source))
+        throw new Error(`its functions assign ${name}, which another cell declares`);
+    }
+  return shared;
+}
+
+/** The user-defined protocols of a job. */
+export interface ProtocolCodes {
+  readonly codes: ReadonlyMap<string, ProtocolCode>;
+  /** False if one of them must run on this thread. */
+  readonly portable: boolean;
+  /** The job's journal, or null if it could not tell whether a protocol has changed. */
+  readonly journal: string | null;
+}
+
+/** Copies the user-defined protocols among `names`, and prints a note for each one that cannot be copied. */
+export function protocolCodes(
   where: string,
   names: Iterable<string>,
   job: { readonly journal?: string | null; readonly warn?: ((line: string) => void) | undefined } = {},
-): Promise<{ readonly codes: ReadonlyMap<string, ProtocolCode>; readonly portable: boolean }> {
+): ProtocolCodes {
   const { journal = null, warn = (line: string) => console.error(line) } = job;
   const codes = new Map<string, ProtocolCode>();
   let portable = true;
   for (const name of new Set(names)) {
     const own = ownProtocol(name);
     if (protocolIndex.has(name) || own === undefined) continue;
-    const code = await protocolCode(own);
+    const code = protocolCode(own);
     if ("text" in code) codes.set(name, code);
-    else if (journal !== null)
-      throw new DataError(
-        `${where}: cannot use a journal, because ${name} cannot be bundled: ${code.reason}`,
-      );
     else {
       portable = false;
-      warn(`${where}: ${name} cannot be sent to workers and will run on this thread only: ${code.reason}`);
+      const how = `this thread only${journal === null ? "" : ", without the journal"}`;
+      warn(`${where}: ${name} cannot be sent to workers and will run on ${how}: ${code.reason}`);
     }
   }
-  return { codes, portable };
+  return { codes, portable, journal: portable ? journal : null };
+}
+
+const recent = new Map<OwnProtocol, ProtocolCode | NoCode>();
+
+/**
+ * Returns the current code of a protocol, or undefined if it is built in or cannot be copied. Planning calls
+ * this many times, so a copy is kept until the current synchronous work ends.
+ */
+export function currentCode(name: string): string | undefined {
+  const own = ownProtocol(name);
+  if (own === undefined) return undefined;
+  if (recent.size === 0) queueMicrotask(() => recent.clear());
+  const code = recent.get(own) ?? protocolCode(own);
+  recent.set(own, code);
+  return "text" in code ? code.text : undefined;
 }
 
 /**
- * Bundles a module and its dependencies.
- *
- * @param entry source text of the entry module, whose relative imports resolve from `folder`
- * @param prepare registers the esbuild hooks that load the imported modules
- * @param file the protocol's file, if it has one
+ * Returns the protocol for a probe or a replay on this thread. A user's protocol is copied, so that the run
+ * leaves the script's variables as they are.
  */
-async function bundled(
-  entry: string,
-  folder: string,
-  prepare: (build: PluginBuild) => void,
-  file?: string,
-): Promise<ProtocolCode> {
-  const setup = (build: PluginBuild): void => {
-    leaveLibraryOut(build);
-    prepare(build);
-  };
-  const { outputFiles } = await loadEsbuild().build({
-    stdin: { contents: entry, resolveDir: folder },
-    absWorkingDir: folder,
-    outfile: join(folder, "protocol.js"),
-    bundle: true,
-    write: false,
-    format: "cjs",
-    platform: "node",
-    target: "node20.19",
-    sourcemap: "external",
-    sourcesContent: false,
-    tsconfigRaw: {},
-    logLevel: "silent",
-    plugins: [{ name: "declarations", setup }],
-  });
-  const [map, text] = [true, false].map(
-    (isMap) => outputFiles.find(({ path }) => path.endsWith(".map") === isMap)?.text ?? "",
-  );
-  const places = new SourceMap(JSON.parse(map));
-  const mapped = file === undefined ? text : text + sourceMapComments(file, map);
-  return {
-    text: keepsState(loadCompiler(), text) ? mapped + ANEW : mapped,
-    place(line, column) {
-      const found = places.findEntry(line - 1, column - 1);
-      if (!("originalSource" in found)) return "its code";
-      return `${found.originalSource.replace("notebook:", "")}:${found.originalLine + 1}`;
-    },
-  };
-}
-
-/** Returns the comments with which stack traces and debuggers find the user's files. */
-function sourceMapComments(file: string, map: string): string {
-  const { sources, mappings, names } = JSON.parse(map) as SourceMap["payload"];
-  const url = pathToFileURL(file);
-  const inline = JSON.stringify({
-    version: 3,
-    sources: sources.map((source) => new URL(source, url).href),
-    names,
-    mappings: ";".repeat(FUNCTION_HEADER_LINES) + mappings,
-  });
-  const data = `data:application/json;base64,${Buffer.from(inline).toString("base64")}`;
-  return ["", `sourceURL=${url}.${CODE_NAME}`, `sourceMappingURL=${data}`].join("\n//# ");
-}
-
-/**
- * Makes esbuild load only the declarations of each file. The `wanted` file exports one constant, as
- * `protocol`.
- */
-function loadDeclarationsOnly(
-  build: PluginBuild,
-  compiler: typeof ts,
-  wanted?: { readonly file: string; readonly name: string },
-): void {
-  build.onLoad({ filter: /\.[cm]?[jt]s$/, namespace: "file" }, ({ path }) => {
-    if (/[\\/]node_modules[\\/]/.test(path)) return undefined;
-    const source = parse(compiler, basename(path), sourceText(path));
-    const isWanted = path === wanted?.file;
-    const { code } = pureModule(compiler, source, !isWanted, changesOf(compiler, source));
-    const contents = isWanted ? `${code}\nexport { ${wanted.name} as protocol };\n` : code;
-    return { contents, loader: /\.[cm]?ts$/.test(path) ? "ts" : "js" };
-  });
+export function probedProtocol({ protocol }: SystemSpec): AnyProtocol {
+  const code = currentCode(protocol);
+  return code === undefined ? protocolNamed(protocol) : loadProtocol(code).protocol;
 }

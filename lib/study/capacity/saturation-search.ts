@@ -10,12 +10,12 @@ import { mean, sampleStandardDeviation } from "simple-statistics";
 import { meanOf, toDistribution } from "../../core/distributions.ts";
 import { DomainError, LimitError } from "../../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
-import { protocolNamed } from "../../protocols/index.ts";
-import { type Outcomes, outcomeOf, type Task } from "../../runs/task.ts";
+import { type Outcomes, outcomeOf } from "../../runs/task.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import type { ResourceUse } from "../../simulation/timed/load-watch.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
+import { protocolOf, type SystemTask } from "../estimation/protocol-run.ts";
 import { startUpOf } from "../planning/run-lengths.ts";
 import { capacityByLaw } from "./demand-law.ts";
 import {
@@ -76,7 +76,7 @@ const FIRST_SECONDS = 1e5;
 const LATE_PHASE = 0.9;
 
 /** A search that a worker can run. */
-export interface CapacityTask extends Task, Pick<Subject, "system" | "workload"> {
+export interface CapacityTask extends SystemTask, Pick<Subject, "workload"> {
   /** Whether the utilization law may replace the search, which gives no confidence interval. */
   readonly mayUseLaw?: true;
 }
@@ -85,8 +85,8 @@ export interface CapacityTask extends Task, Pick<Subject, "system" | "workload">
  * Searches for the capacity of a system without temporary faults. If stalls are too rare for a run to span many of
  * them, it measures without them, and deducts their fraction of the time.
  */
-export function searchCapacity({ system, workload, mayUseLaw }: CapacityTask): Saturation {
-  const subject = { protocol: protocolNamed(system.protocol), system, workload };
+export function searchCapacity({ system, code, workload, mayUseLaw }: CapacityTask): Saturation {
+  const subject = { protocol: protocolOf({ system, code }), system, workload };
   const byLaw = mayUseLaw && capacityByLaw(system, (users) => closedLoop(subject, users, 0));
   if (byLaw) return byLaw;
   const { stalls } = system.cpu;

@@ -4,6 +4,7 @@ import { DomainError, UsageError } from "../../core/errors.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
+import { currentCode } from "../../runs/code/protocol-code.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { type MeasureReference, ownMetricsOf } from "../metrics/metrics.ts";
 import { faultCycles } from "../planning/fault-cycles.ts";
@@ -55,9 +56,11 @@ export function saturationOf(given: SystemSpec, stated: WorkloadSpec, isForLoad 
   // Clients need their timeouts only to get past a node that is down.
   const workload = system.faults ? { ...mix, ...(retry && { retry }) } : { ...mix, timeout: null };
   const mayUseLaw = isForLoad && hasFixedDemand(given, stated);
+  const code = currentCode(protocol.name);
   const task: CapacityTask = {
     ...{ kind: "capacity", point: protocol.name, first: 0, seeds: [0], system, workload },
     ...(mayUseLaw && { mayUseLaw }),
+    ...(code !== undefined && { code }),
   };
   return keptCapacity(task, () => search(task));
 }

@@ -1,10 +1,12 @@
 /** Measures what changes if requests enter at every node, and warns if the default clients hide that. */
+
 import { Memo } from "../../core/collections/memo.ts";
 import { isActive } from "../../core/spec/features.ts";
 import { originOf } from "../../core/spec/origin.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
 import { traitsOf } from "../../protocols/declarations.ts";
+import { currentCode } from "../../runs/code/protocol-code.ts";
 import { type Probe, type Probed, probe } from "./probe.ts";
 import { unsampledResources } from "./resources.ts";
 import type { Runs } from "./state.ts";
@@ -37,11 +39,19 @@ function spreadRatio({ system, workload }: Probed, name: keyof typeof QUANTITIES
   const { length } = system.network.placement;
   const isDefault = originOf(workload, "clients").isDefault && workload.clients.length === 1;
   if (!isDefault || length === 1 || length > MAX_PROBED) return Number.NaN;
-  return known.get(canonicalJson([name, system, { ...workload, arrivals: null, load: null }]), () => {
-    const clients = Array.from({ length }, (_, node) => ({ at: `node ${node}`, share: 1 / length }));
-    const [given, spread] = [{}, { clients }].map((changes) => probe({ system, workload }, changes));
-    return given && spread ? of(spread) / of(given) : Number.NaN;
-  });
+  return known.get(
+    canonicalJson([
+      name,
+      system,
+      currentCode(system.protocol) ?? null,
+      { ...workload, arrivals: null, load: null },
+    ]),
+    () => {
+      const clients = Array.from({ length }, (_, node) => ({ at: `node ${node}`, share: 1 / length }));
+      const [given, spread] = [{}, { clients }].map((changes) => probe({ system, workload }, changes));
+      return given && spread ? of(spread) / of(given) : Number.NaN;
+    },
+  );
 }
 
 /** Returns the fraction of the busiest CPU's or link's time per request that remains with clients at every node. */

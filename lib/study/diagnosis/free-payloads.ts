@@ -3,6 +3,7 @@ import { deterministic, meanOf } from "../../core/distributions.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Warning } from "../../core/warning.ts";
 import { protocolNamed } from "../../protocols/index.ts";
+import { probedProtocol } from "../../runs/code/protocol-code.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import type { Runs } from "./state.ts";
@@ -13,7 +14,7 @@ const PROBE = { seed: 1, operations: 5, maxEvents: 2e4, history: "off" } as cons
 
 /** Returns the size of the largest message of a few requests, or NaN if they send none or fail. */
 function largestMessage({ system, workload }: Runs, reads: number, payload: number): number {
-  const protocol = protocolNamed(system.protocol);
+  const protocol = probedProtocol(system);
   const sizes: number[] = [];
   const bytes: AnyProtocol["bytes"] = (message, settings) => {
     const size = protocol.bytes(message, settings);

@@ -1,6 +1,6 @@
 /** Simulates a few requests without faults, to see what a system does for them. */
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
-import { protocolNamed } from "../../protocols/index.ts";
+import { probedProtocol } from "../../runs/code/protocol-code.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
 
 const ARRIVALS = {
@@ -32,7 +32,7 @@ export function probe(
   const requests = { ...workload, arrivals: ARRIVALS, ...changes };
   try {
     const options = { ...OPTIONS, operations, completion };
-    const run = simulateRun(protocolNamed(system.protocol), { ...system, faults: [] }, requests, options);
+    const run = simulateRun(probedProtocol(system), { ...system, faults: [] }, requests, options);
     return { ...run, longest: Math.max(longest, ...(run.unserved ?? []).map(({ seconds }) => seconds)) };
   } catch {
     return undefined;

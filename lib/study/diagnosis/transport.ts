@@ -13,6 +13,7 @@ import type { NetworkSpec, SystemSpec, WorkloadSpec } from "../../core/spec/syst
 import { DEFAULT_WINDOW, ETHERNET, INITIAL_WINDOW, windowOf } from "../../core/spec/tcp.ts";
 import type { Warning } from "../../core/warning.ts";
 import { protocolNamed } from "../../protocols/index.ts";
+import { probedProtocol } from "../../runs/code/protocol-code.ts";
 import { placeOf } from "../../simulation/timed/clients/clients.ts";
 import { OK } from "../../simulation/timed/history.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
@@ -155,7 +156,7 @@ function trialLatency(
 ): Record<"latency" | "perRequest", number> | null {
   let [sum, count] = [0, 0];
   try {
-    const { throughput } = simulateRun(protocolNamed(system.protocol), system, workload, {
+    const { throughput } = simulateRun(probedProtocol(system), system, workload, {
       ...TRIAL,
       seed,
       operations,

@@ -2,9 +2,9 @@
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { filesOfCode, thrownByHandler } from "../../protocols/handler-error.ts";
 import { protocolIndex, protocolNamed } from "../../protocols/index.ts";
-import { loadProtocols } from "../../protocols/load-protocol.ts";
 import { ownProtocol } from "../../protocols/registry.ts";
 import { enableSourceMaps } from "../../runs/builtin.ts";
+import { loadProtocol } from "../../runs/code/load-protocol.ts";
 import { type Outcome, outcomeOf, type Task } from "../../runs/task.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 
@@ -16,10 +16,16 @@ export interface SystemTask extends Task {
 }
 
 /** Returns a task's protocol, which is either built in or defined by the task's code. */
-export function protocolOf({ code, system }: Pick<SystemTask, "code" | "system">): AnyProtocol {
+export function protocolOf({
+  code,
+  system,
+}: {
+  readonly system: SystemSpec;
+  readonly code?: string | undefined;
+}): AnyProtocol {
   if (code === undefined) return protocolNamed(system.protocol);
   enableSourceMaps();
-  return loadProtocols(code).get(system.protocol)?.protocol ?? protocolNamed(system.protocol);
+  return loadProtocol(code).protocol;
 }
 
 /**

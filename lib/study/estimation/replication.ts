@@ -183,7 +183,7 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
     },
   });
   const whole = summaryOf(task, run, recorder, counted?.(), count === 0 ? seed : null);
-  const hung = run.isCut && protocol.isUserDefined && hungRequest(protocol, task, seed, run);
+  const hung = run.isCut && protocol.isUserDefined && hungRequest(protocolOf(task), task, seed, run);
   const batches = run.batches?.map((batch, i): Replication => {
     const [from, to] = [atBorders[i], atBorders[i + 1]];
     const own = asRun(run, batch, parts[i]);

@@ -56,7 +56,7 @@ export async function runJob<G extends JobTask, Value>(
   const [workers, journal] = [readWorkers(where, options.workers), readJournal(where, options)];
   const on = readOn(where, options);
   const names = task.system === undefined || variant !== null ? [] : [task.system.protocol];
-  const { codes, portable } = await protocolCodes(where, names, { journal, warn });
+  const { codes, portable, ...usable } = protocolCodes(where, names, { journal, warn });
   if (variant !== null && journal !== null)
     throw new UsageError(
       `${where}: the journal option needs a protocol that is given by name, got a variant of ${variant}`,
@@ -64,7 +64,7 @@ export async function runJob<G extends JobTask, Value>(
   if (variant !== null)
     warn(`${where}: ${variant} runs on a single thread because it was passed as an object, not by name`);
   const mustRunLocally = variant !== null || !portable;
-  const need = { work, on, workers, isShort: false, journal, warn };
+  const need = { work, on, workers, isShort: false, ...usable, warn };
   const backend = await openBackend(need, mustRunLocally ? inThisThread : null);
   const code = codes.get(names[0]);
   const given = code === undefined ? task : { ...task, code: code.text };
@@ -82,7 +82,7 @@ export async function runJob<G extends JobTask, Value>(
       if (outcome.is !== "error" || code === undefined) return valueIn(outcome);
       const { name, message } = outcome;
       const suffix = ` (run ${run}, seed ${task.seeds[run]})`;
-      throw errorOf({ name, message: mapLocations(message, code.text, code.place) }, suffix);
+      throw errorOf({ name, message: mapLocations(message, code) }, suffix);
     });
     return { values, workers: backend.executor.workers, started, ended: new Date() };
   } finally {

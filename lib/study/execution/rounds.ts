@@ -115,7 +115,7 @@ function runError(
 ): Error {
   const seed = seedOf(plan, context, replication, purpose);
   const code = context.codes.get(plan.protocol);
-  const message = code === undefined ? outcome.message : mapLocations(outcome.message, code.text, code.place);
+  const message = code === undefined ? outcome.message : mapLocations(outcome.message, code);
   const { name } = outcome;
   return errorOf({ name, message }, ` (point ${plan.key}, ${purpose} ${replication}, seed ${seed})`);
 }

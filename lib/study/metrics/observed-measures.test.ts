@@ -110,7 +110,7 @@ test("marking an undeclared metric is an error even if the protocol declares no 
     const system = undeclared({ network: networks.lan({ nodes: 1, rtt: 0 }) });
     await assert.rejects(
       () => study({ system, workload: workload.poisson(10) }).run({ seed: 1, progress: false, workers: 1 }),
-      /undeclared: unknown observed metric "handOver" \(declare it under measures, with observed\(\)\)/,
+      /undeclared(-\d)?: unknown observed metric "handOver" \(declare it under measures, with observed\(\)\)/,
     );
   }
 });

@@ -154,8 +154,8 @@ export class Session {
     checkRecoveryMetrics(momentsAmong(references), plans);
     rejectRecoveryQuantiles(where, references);
     const { warn } = options;
-    const [journal, on] = [readJournal(where, options), readOn(where, options)];
-    const { codes, portable } = await protocolCodes("study", protocols, { journal, warn });
+    const [job, on] = [{ journal: readJournal(where, options), warn }, readOn(where, options)];
+    const { codes, portable, journal } = protocolCodes("study", protocols, job);
     const need = { work, on, workers: settings.workers, isShort: true, journal, warn };
     const place = await openBackend(need, portable ? null : inThisThread);
     return new Session(where, from, difference, options, { place, codes });

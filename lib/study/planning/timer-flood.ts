@@ -5,6 +5,7 @@ import { preferredName } from "../../core/settings/preferred-names.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
+import { probedProtocol } from "../../runs/code/protocol-code.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 
 /** Number of events over which a probe measures the event rate. It skips as many, to get past the start. */
@@ -16,7 +17,7 @@ const EVENTS_PER_PERIOD = 10;
 function idleEventRate(system: SystemSpec, seconds: number): number {
   const timeAfter = (maxEvents: number): number | null => {
     try {
-      simulateRun(protocolNamed(system.protocol), system, null, { seed: 1, maxEvents, maxSeconds: seconds });
+      simulateRun(probedProtocol(system), system, null, { seed: 1, maxEvents, maxSeconds: seconds });
       return null;
     } catch (error) {
       // The real run reports any other error, along with its seed.

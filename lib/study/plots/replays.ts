@@ -2,7 +2,7 @@
 import { UsageError } from "../../core/errors.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
-import { protocolNamed } from "../../protocols/index.ts";
+import { probedProtocol } from "../../runs/code/protocol-code.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import { type RunResult, type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
 import { runTimeLimit, timesOf } from "../planning/plan.ts";
@@ -31,7 +31,7 @@ export function replayRun(
   { result, row }: RowOrigin,
   index: number,
   options: Partial<SimulateOptions>,
-  protocol = protocolNamed(row.system.protocol),
+  protocol = probedProtocol(row.system),
 ): RunResult {
   const { seed, commonRandomNumbers, maxEvents } = result.facts.settings;
   const maxSeconds = runTimeLimit(row, row.warmUp);

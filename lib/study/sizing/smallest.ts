@@ -129,9 +129,9 @@ export async function findSmallest(
     );
   const { warn } = options;
   if (long?.isSampled === false) (warn ?? console.error)(`${where}: ${long.note}`);
-  const [journal, on] = [readJournal(where, options), readOn(where, options)];
+  const [job, on] = [{ journal: readJournal(where, options), warn }, readOn(where, options)];
   const { protocol } = from.systemAt(points[0]);
-  const { codes, portable } = await protocolCodes("study", [protocol], { journal, warn });
+  const { codes, portable, journal } = protocolCodes("study", [protocol], job);
   const workers = readWorkers(where, options.workers);
   const need = { work: replications, on, workers, isShort: isShortSearch(problems[0]), journal, warn };
   const place = await openBackend(need, portable ? null : inThisThread);

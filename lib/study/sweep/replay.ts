@@ -8,7 +8,7 @@ import { checkNumber } from "../../core/settings/parameters.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SpaceTime } from "../../core/trace.ts";
 import { parseQuantity, type TimeInput } from "../../core/units.ts";
-import { protocolNamed } from "../../protocols/index.ts";
+import { probedProtocol } from "../../runs/code/protocol-code.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
 import { MIN_RUNS } from "../planning/options.ts";
@@ -85,17 +85,12 @@ export class PointResult<P extends PointShape = PointShape> {
     const { settings } = result.facts;
     const seed = replicationSeed(settings.seed, settings.commonRandomNumbers ? "" : row.key, replication);
     const hasWorkload = hasClients(row.workload);
-    const run = simulateRun(
-      protocolNamed(row.system.protocol),
-      row.system,
-      hasWorkload ? row.workload : null,
-      {
-        seed,
-        ...(hasWorkload ? { warmUp: row.warmUp, operations: row.operations, ...timesOf(row) } : {}),
-        maxSeconds: to,
-        record: { from, to },
-      },
-    );
+    const run = simulateRun(probedProtocol(row.system), row.system, hasWorkload ? row.workload : null, {
+      seed,
+      ...(hasWorkload ? { warmUp: row.warmUp, operations: row.operations, ...timesOf(row) } : {}),
+      maxSeconds: to,
+      record: { from, to },
+    });
     const end = run.trace?.to ?? 0;
     if (!(end > from))
       throw new DomainError(`replay: "from" must be < ${end} s, when the run ends, got ${from} s`);
@@ -117,7 +112,7 @@ export class PointResult<P extends PointShape = PointShape> {
       readRequestChoice("explain", options.request),
     ];
     if (!hasClients(row.workload)) throw new UsageError("explain: the system must have clients, got none");
-    const protocol = protocolNamed(row.system.protocol);
+    const protocol = probedProtocol(row.system);
     const rerun: Rerun = (logged, more) => replayRun({ result, row }, index, more, logged);
     return explainRequest(
       protocol,

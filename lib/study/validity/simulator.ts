@@ -137,8 +137,8 @@ export async function withSimulator<T>(setup: Setup, search: (on: Simulator) => 
   const given = stopSignal(options.signal);
   given?.throwIfAborted();
   const { warn } = options;
-  const [journal, on] = [readJournal(where, options), readOn(where, options)];
-  const { codes, portable } = await protocolCodes("study", protocolsOf(plans), { journal, warn });
+  const [job, on] = [{ journal: readJournal(where, options), warn }, readOn(where, options)];
+  const { codes, portable, journal } = protocolCodes("study", protocolsOf(plans), job);
   const isShort = minTotalOperations(plans, settings) < ROUGH_SPEED / 2;
   const need = { work, on, workers: settings.workers, isShort, journal, warn };
   const place = await openBackend(need, portable ? null : inThisThread);

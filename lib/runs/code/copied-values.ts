@@ -1,0 +1,142 @@
+/** The format in which a protocol's values reach a worker, and the code that rebuilds them there. */
+
+/** A JSON primitive, or the index of an entry in a list. */
+export type Reference = string | number | boolean | null | readonly [index: number];
+
+/** A property. One that is not a plain field also has the rest of its descriptor. */
+export type Property = readonly [
+  key: Reference,
+  value: Reference,
+  descriptor?: Omit<PropertyDescriptor, "get" | "set"> & {
+    readonly get?: Reference;
+    readonly set?: Reference;
+  },
+];
+
+/** How to create a value, before its contents are filled in. */
+export type Recipe =
+  | readonly [kind: "undefined" | "object" | "Array" | "Map" | "Set" | "WeakMap" | "WeakSet"]
+  | readonly [kind: "number" | "bigint" | "symbol" | "sharedSymbol" | "bytes" | "Buffer", text: string]
+  /** A member of another value, or of the values that every worker has if `owner` is null. */
+  | readonly [kind: "member", owner: Reference, ...path: string[]]
+  | readonly [kind: "new", type: string, ...given: Reference[]]
+  | readonly [kind: "function", program: number, maker: number, parent: Reference];
+
+export interface Entry {
+  recipe: Recipe;
+  prototype?: Reference;
+  /** The elements of an array or set, a map's keys and values in turn, or a function's captured variables. */
+  items?: Reference[];
+  properties?: Property[];
+  lock?: "freeze" | "preventExtensions";
+}
+
+/**
+ * Evaluates a function's source. Returns the function, or an object that holds it if it is a method, and a
+ * setter for the variables that it captures.
+ */
+export type Maker = (parent: unknown) => readonly [made: unknown, capture: (values: unknown[]) => void];
+
+const bytesOf = (base64: string): Uint8Array => {
+  const text = atob(base64);
+  return new Uint8Array(text.length).map((_, i) => text.charCodeAt(i));
+};
+
+/**
+ * Rebuilds the value of each entry.
+ *
+ * @param common the values that every worker has
+ */
+export function rebuild(entries: readonly Entry[], programs: readonly Maker[][], common: object): unknown[] {
+  const values = new Array<unknown>(entries.length);
+  const setters = new Map<number, (values: unknown[]) => void>();
+  const read = (reference: Reference = null): unknown => {
+    if (reference === null || typeof reference !== "object") return reference;
+    const [i] = reference;
+    values[i] ??= create(entries[i].recipe, i);
+    return values[i];
+  };
+  function create(recipe: Recipe, i: number): unknown {
+    switch (recipe[0]) {
+      case "undefined":
+        return undefined;
+      case "object":
+        return {};
+      case "number":
+        return Number(recipe[1]);
+      case "bigint":
+        return BigInt(recipe[1]);
+      case "symbol":
+        return Symbol(recipe[1]);
+      case "sharedSymbol":
+        return Symbol.for(recipe[1]);
+      case "bytes":
+        return bytesOf(recipe[1]).buffer;
+      case "Buffer":
+        return bytesOf(recipe[1]);
+      case "member":
+        return (recipe.slice(2) as string[]).reduce(
+          (owner, key) => Reflect.get(owner, key),
+          read(recipe[1]) ?? common,
+        );
+      case "function": {
+        const [made, capture] = programs[recipe[1]][recipe[2]](read(recipe[3]));
+        setters.set(i, capture);
+        return typeof made === "function" ? made : onlyMethodOf(made as object);
+      }
+      case "new":
+        return Reflect.construct(
+          Reflect.get(globalThis, recipe[1]),
+          (recipe.slice(2) as Reference[]).map(read),
+        );
+      default:
+        return Reflect.construct(globalThis[recipe[0]], []);
+    }
+  }
+  for (const [i, entry] of entries.entries()) {
+    const value = read([i]) as object;
+    const items = entry.items?.map(read) ?? [];
+    if (setters.has(i)) setters.get(i)?.(items);
+    else addItems(value, items);
+    for (const [key, field, descriptor] of entry.properties ?? []) {
+      const { get, set, ...flags } = descriptor ?? { writable: true, enumerable: true, configurable: true };
+      const content = get === undefined ? { value: read(field) } : { get: read(get), set: read(set) };
+      Object.defineProperty(value, read(key) as PropertyKey, { ...flags, ...content } as PropertyDescriptor);
+    }
+    if (entry.prototype !== undefined) Object.setPrototypeOf(value, read(entry.prototype) as object | null);
+    if (entry.lock !== undefined) Reflect.apply(Object[entry.lock], Object, [value]);
+  }
+  return values;
+}
+
+function onlyMethodOf(holder: object): unknown {
+  const { value, get, set } = Object.getOwnPropertyDescriptor(holder, Reflect.ownKeys(holder)[0]) ?? {};
+  return value ?? get ?? set;
+}
+
+function addItems(value: object, items: readonly unknown[]): void {
+  if (Array.isArray(value)) for (const item of items) value.push(item);
+  else if (value instanceof Set || value instanceof WeakSet)
+    for (const item of items) value.add(item as object);
+  else for (let i = 0; i < items.length; i += 2) (value as Map<unknown, unknown>).set(items[i], items[i + 1]);
+}
+
+/** Lists everything that the given objects hold directly. If one of them is modified, the list changes. */
+export function contentsOf(objects: readonly unknown[]): unknown[] {
+  const contents: unknown[] = [];
+  for (const value of objects) {
+    if (ArrayBuffer.isView(value) && !(value instanceof DataView))
+      for (const item of value as Uint8Array) contents.push(item);
+    else if (value instanceof DataView) contents.push(new Uint8Array(value.buffer).join());
+    else if (value instanceof Date) contents.push(value.getTime());
+    else if (Array.isArray(value)) for (const item of value) contents.push(item);
+    else if (Object(value) === value) {
+      if (value instanceof Map || value instanceof Set)
+        value.forEach((item: unknown, key: unknown) => void contents.push(key, item));
+      for (const key of Reflect.ownKeys(value as object))
+        contents.push(key, Object.getOwnPropertyDescriptor(value, key)?.value);
+    }
+    contents.push(contents.length);
+  }
+  return contents;
+}
