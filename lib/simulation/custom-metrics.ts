@@ -6,6 +6,7 @@
  * the end of the run, so the warm-up does not bias it. A crash erases a node's counters along with the rest
  * of its state, so this module saves them first.
  */
+import { DomainError } from "../core/errors.ts";
 import { GENERAL_NAMES, RESPONSE_TIME } from "../core/general-metrics.ts";
 import type { ParameterTable, ValuesOf } from "../core/settings/parameters.ts";
 import type { Dimension } from "../core/units.ts";
@@ -322,10 +323,11 @@ export class CustomCounts {
     if (ofClocks !== undefined) counted[0] = { ...counted[0], ...ofClocks };
     const seconds = end - this.began;
     const { measures = {} } = this.protocol;
-    return {
-      own: Object.fromEntries(Object.entries(measures).map(([name, { of }]) => [name, of(counted, seconds)])),
-      tallies: talliesOf(measures, counted, seconds),
-    };
+    const own = Object.fromEntries(
+      Object.entries(measures).map(([name, { of }]) => [name, of(counted, seconds)]),
+    );
+    if (this.protocol.isUserDefined) rejectRatiosAsFractions(this.protocol, own);
+    return { own, tallies: talliesOf(measures, counted, seconds) };
   }
 
   /** Like `result`, for one of several equal batches. A count per run is extrapolated to the whole run. */
@@ -349,4 +351,19 @@ export function combined(counts: Counts, sign: number, others: Counts = {}): Cou
   return Object.fromEntries(
     Object.entries(counts).map(([name, count]) => [name, count + sign * (others[name] ?? 0)]),
   );
+}
+
+/** A fraction can exceed 1 a little, because the warm-up may end between two counts. From here on, it is a ratio. */
+const NO_FRACTION = 2;
+
+/** Rejects a ratio that was declared as a fraction, because studies would cut it off at 1. */
+function rejectRatiosAsFractions(
+  { name, measures = {} }: Pick<AnyProtocol, "name" | "measures">,
+  values: Counts,
+): void {
+  for (const [key, { of }] of Object.entries(measures))
+    if ((of as Partial<TalliedMeasure>).isShare && values[key] >= NO_FRACTION)
+      throw new DomainError(
+        `${name}: measures.${key} is a fraction and must be <= 1, got ${values[key]}; for a ratio, use counted.per instead of counted.part`,
+      );
 }

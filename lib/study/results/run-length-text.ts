@@ -2,6 +2,8 @@
 import { extent } from "simple-statistics";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { formatQuantity } from "../../core/units.ts";
+import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
+import { momentsOf } from "../metrics/metrics.ts";
 import type { RunSettings } from "../planning/options.ts";
 import type { StudyRow } from "./row.ts";
 
@@ -11,13 +13,22 @@ export function range(values: readonly number[]): string {
   return low === high ? String(low) : `${low} to ${high}`;
 }
 
+/** Whether a row's runs can end before their horizon. */
+const timesAnEvent = ({ system, measures }: StudyRow): boolean =>
+  momentsOf(system.protocol).length > 0 ||
+  Object.keys(measures).some((name) => readRecoveryMetric(name) !== undefined);
+
 /** Gives the length as a time if all runs measured for the same time, and otherwise in operations. */
 export function runLengthText(
   rows: readonly StudyRow[],
-  settings: readonly Pick<RunSettings, "warmUp">[],
+  settings: readonly Pick<RunSettings, "warmUp" | "horizon" | "duration">[],
 ): string {
-  if (rows.every((row) => !hasClients(row.workload)))
-    return "without clients, each lasting until the events being timed had occurred";
+  if (rows.every((row) => !hasClients(row.workload))) {
+    const [horizon, ...others] = new Set(settings.map((each) => each.horizon ?? each.duration));
+    return horizon === undefined || others.length > 0 || rows.some(timesAnEvent)
+      ? "without clients, each lasting until the events being timed had occurred"
+      : `without clients, each lasting ${formatQuantity(horizon, "time")}`;
+  }
   const [{ duration }] = rows;
   const length =
     duration !== undefined && rows.every((row) => row.duration === duration)
