@@ -1,4 +1,5 @@
 /** Finds a request that a user's protocol has dropped, so that the diagnosis does not ask for longer runs. */
+import { LimitError } from "../../core/errors.ts";
 import { EventLog, pendingText } from "../../simulation/inspection/event-log.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { type RunResult, type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
@@ -27,8 +28,29 @@ export function hungRequest(
   };
   simulateRun(log.attach(protocol), system, workload, options);
   if (log.pending.length > 0 || log.isTruncated || log.events.length === 0) return {};
+  if (eventsInLongerRun(protocol, task, options, run) > log.events.length) return {};
   const last = log.events.slice(-3).map(({ at, trigger }) => `${at} handled ${trigger}`);
   return {
     hung: `request ${firstOpen} was never answered, and ${pendingText(log)}; last, ${last.join(", then ")}; see protolab explain --request unanswered`,
   };
+}
+
+/** How many times longer the run may last that checks for a late reply. Its events are limited too. */
+const LONGER = 1000;
+
+/** Counts the events of the first open request in a longer run. It may only wait for another request's timer. */
+function eventsInLongerRun(
+  protocol: AnyProtocol,
+  { system, workload }: ReplicationTask,
+  options: SimulateOptions,
+  run: RunResult,
+): number {
+  const log = new EventLog({ request: run.firstOpen as number });
+  const limits = { maxSeconds: LONGER * run.seconds, maxEvents: 100_000 + 10 * run.events };
+  try {
+    simulateRun(log.attach(protocol), system, workload, { ...options, ...limits });
+  } catch (error) {
+    if (!(error instanceof LimitError)) throw error;
+  }
+  return log.events.length;
 }
