@@ -26,6 +26,7 @@ import type * as exporting from "./study/export/result-export.ts";
 import type * as rowExporting from "./study/export/row-export.ts";
 import type * as tableSaving from "./study/export/save-table.ts";
 import type * as forecasts from "./study/progress/forecast.ts";
+import type * as storedResults from "./study/stored-result.ts";
 
 const needsNode = (what: string) => (): never => {
   throw new UsageError(`${what}: not available in a browser; run it in Node`);
@@ -74,6 +75,7 @@ export const shippedModel: typeof protocolFormulas.shippedModel = needsNode("loo
 export const loadModel: typeof modelFiles.loadModel = needsDisk("loading a model's file");
 
 export const bibtex: typeof references.bibtex = needsNode("bibtex");
+export const loadResult: typeof storedResults.loadResult = needsNode("loadResult");
 export const readHeadedTable: typeof textTables.readHeadedTable = needsNode("reading a file");
 export const withPrices: typeof prices.withPrices = needsNode("prices");
 export const rentedMachine: typeof prices.rentedMachine = needsNode("prices");

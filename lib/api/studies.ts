@@ -142,6 +142,8 @@ export type { Measurement, MeasurementOptions } from "../study/results/measureme
 export type { RunFacts } from "../study/results/result-data.ts";
 export type { RowAttribution, StudyRow } from "../study/results/row.ts";
 export { TimeSample } from "../study/results/time-sample.ts";
+export { plot, type RowPlotOptions } from "../study/rows/plot.ts";
+export { readRows } from "../study/rows/read-rows.ts";
 export type { ScenarioDefinition, ScenarioStudy, SettingAxes, SweptPoint } from "../study/scenario-study.ts";
 export type { ParameterEffect, RangeEnd } from "../study/sensitivity/effects.ts";
 export type { UncertainRange } from "../study/sensitivity/ranges.ts";
@@ -152,6 +154,7 @@ export type { FormulaAnswer } from "../study/sizing/formula.ts";
 export type { Targets } from "../study/sizing/requirements.ts";
 export type { SizingAnswer, SizingCost, SizingScenario, TriedCandidate } from "../study/sizing/result.ts";
 export type { Price, SizingOptions } from "../study/sizing/smallest.ts";
+export { loadResult } from "../study/stored-result.ts";
 export { Study, type StudyDefinition, study } from "../study/study.ts";
 export { StudyResult } from "../study/study-result.ts";
 export type { KneeRequest, KneeRow, ModelledKnee } from "../study/sweep/capacity.ts";

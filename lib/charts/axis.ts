@@ -25,6 +25,8 @@ export interface AxisInput {
   readonly scale?: "linear" | "log";
   /** Axis limits, in SI units. By default, they are chosen from the values. */
   readonly range?: readonly [number, number];
+  /** Values that get the ticks, in SI units, if they are few and round in the display unit. */
+  readonly ticks?: readonly number[];
 }
 
 /** A tick's position, in display units, and its label. */
@@ -50,7 +52,7 @@ export interface Axis {
   readonly fixedTicks: boolean;
 }
 
-const KEYS = ["name", "dimension", "unit", "scale", "range"];
+const KEYS = ["name", "dimension", "unit", "scale", "range", "ticks"];
 
 /**
  * The display units of each dimension, largest first. Each unit is paired with a threshold in SI units, below
@@ -171,7 +173,8 @@ export function makeAxis(
     dimension === "rate"
       ? undefined
       : fewIntegers(shown, dimension === "one" && !options.fromZero && !input.range ? 1 : 2);
-  const positions = log ? logTicks(range) : (few ?? linearTicks(range));
+  const wanted = roundTicks(input.ticks, factor, range);
+  const positions = wanted ?? (log ? logTicks(range) : (few ?? linearTicks(range)));
   return {
     name: input.name,
     unit,
@@ -180,13 +183,35 @@ export function makeAxis(
     range,
     title: titleWithUnit(input.name, unit),
     ticks: positions.map((at, _, all) => ({ at, text: tickText(at, all) })),
-    fixedTicks: log || few !== undefined,
+    fixedTicks: log || (wanted ?? few) !== undefined,
   };
 }
 
-/** Appends a unit in brackets, unless the name spells it out, as in `requests per second`. */
+const MAX_OWN_TICKS = 7;
+
+function roundTicks(
+  values: readonly number[] = [],
+  factor: number,
+  [low, high]: Axis["range"],
+): number[] | undefined {
+  const ticks = [...new Set(values)]
+    .map((value) => Number((value / factor).toPrecision(12)))
+    .sort((a, b) => a - b);
+  const areRound = ticks.every((at) => at === shortened(at) && at >= low && at <= high);
+  return areRound && ticks.length > 2 && ticks.length <= MAX_OWN_TICKS ? ticks : undefined;
+}
+
+/** Splits a name such as `latency [ms]` or `latency (ms)` into its words and the text in its final brackets. */
+export function nameAndUnit(text: string): readonly [name: string, unit: string | undefined] {
+  const [, name = text, unit] = /^(.*\S)\s*[[(]([^[\]()]+)[\])]$/.exec(text) ?? [];
+  return [name, unit?.replace(/^[uμ]s$/, "µs")];
+}
+
+/** Appends a unit in brackets, unless the name has it, or spells it out as in `requests per second`. */
 export const titleWithUnit = (name: string, unit: string): string =>
-  unit === "" || (unit === "1/s" && /per second$|\/s$/.test(name)) ? name : `${name} [${unit}]`;
+  unit === "" || nameAndUnit(name)[1] === unit || (unit === "1/s" && /per second$|\/s\)?$/.test(name))
+    ? name
+    : `${name} [${unit}]`;
 
 /** Returns a copy of the axis with the given fixed ticks. */
 export function withTicks(axis: Axis, ticks: readonly Tick[]): Axis {

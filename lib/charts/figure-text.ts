@@ -56,11 +56,15 @@ export const WARNINGS: unique symbol = Symbol.for("protolab.warnings");
 /** The key under which `panels` tells a chart the colors of all series. The chart then leaves out its legend. */
 export const AS_PANEL: unique symbol = Symbol.for("protolab.asPanel");
 
+/** The key that says whether a figure without a title may explain its marks above the plot. */
+export const EXPLAINS_MARKS: unique symbol = Symbol.for("protolab.explainsMarks");
+
 /** Moves a generated title into the caption if the figure is narrow, where the plot needs the space. */
 export function withoutDefaultTitle<Text extends FigureText>(where: string, text: Text): Text {
   const isDefault =
     typeof text.title === "string" && DEFAULT_TITLE in text && text[DEFAULT_TITLE] === text.title;
-  return isDefault && isNarrow(frameText(where, text).width) ? withOverrides(text, { title: false }) : text;
+  if (!isDefault || !isNarrow(frameText(where, text).width)) return text;
+  return { ...withOverrides(text, { title: false }), [EXPLAINS_MARKS]: text.subtitle !== false };
 }
 
 /** The keys of `FigureText`, used to reject unknown options. */
@@ -85,6 +89,9 @@ export interface FrameText {
   readonly method?: string;
   /** Says what the marks are, such as `Lines: model`. */
   readonly marks?: readonly string[];
+  /** The few of them that a reader could mistake, for a figure whose caption has the others. */
+  readonly briefMarks?: readonly string[];
+  readonly [EXPLAINS_MARKS]?: boolean;
   readonly warning?: string | readonly string[];
   readonly width?: number;
   readonly height?: number;
@@ -105,6 +112,9 @@ export interface FrameText {
 /** A builder's input with its text options normalized. */
 export type Framed<Input extends FigureText> = Omit<Input, keyof FigureText> & FrameText;
 
+/** Width of the narrowest figure, in pixels. Two of them fit into a column. */
+export const MIN_WIDTH = 150;
+
 /** Validates and normalizes a figure's text and size options. */
 export function frameText(where: string, text: FigureText): FrameText {
   for (const key of ["title", "subtitle", "note", "method", "xLabel", "yLabel"] as const) {
@@ -115,7 +125,7 @@ export function frameText(where: string, text: FigureText): FrameText {
   }
   const width = text.width === undefined ? undefined : pixelsOf(where, text.width);
   for (const [key, value, least] of [
-    ["width", width, 240],
+    ["width", width, MIN_WIDTH],
     ["height", text.height, 160],
   ] as const) {
     if (value !== undefined && !(Number.isInteger(value) && value >= least && value <= 8000))
@@ -131,6 +141,8 @@ export function frameText(where: string, text: FigureText): FrameText {
     ...(note ? { note } : {}),
     ...(method && note !== false ? { method } : {}),
     ...(note === false && { [CAVEATS]: [] }),
+    ...(title === false &&
+      subtitle === false && { [EXPLAINS_MARKS]: (text as FrameText)[EXPLAINS_MARKS] === true }),
     ...(colors && { [AS_PANEL]: colors, colors, floatingLegend: true }),
     ...(warning === undefined ? {} : { warning }),
     ...(width === undefined ? {} : { width }),

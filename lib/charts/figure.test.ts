@@ -106,7 +106,7 @@ test("rejects invalid text and size options", () => {
     [{ title: 5 }, /^DomainError: seriesFigure: title must be a string, got 5$/],
     [
       { width: 100 },
-      /^DomainError: seriesFigure: width must be an integer from 240 to 8000 pixels, got 100$/,
+      /^DomainError: seriesFigure: width must be an integer from 150 to 8000 pixels, got 100$/,
     ],
     [{ height: 400.5 }, /height must be an integer from 160 to 8000 pixels/],
     [{ subtitle: 3 }, /subtitle must be a string, got 3/],

@@ -9,7 +9,7 @@
 
 import type { Annotations, Config, Data, Layout, Legend, Shape } from "plotly.js";
 import { captionMeta, sentences } from "./caption.ts";
-import { AS_PANEL, CAVEATS, type FrameText, WARNINGS } from "./figure-text.ts";
+import { AS_PANEL, CAVEATS, EXPLAINS_MARKS, type FrameText, WARNINGS } from "./figure-text.ts";
 import { EDGE, heightBelow, isNarrow, legendBelow } from "./narrow.ts";
 import { DEFAULT_WIDTH } from "./page-width.ts";
 import { INK } from "./palette.ts";
@@ -103,12 +103,18 @@ const warningSize = (width: number): number => (isNarrow(width) ? 11 : 14);
 
 const warningsOf = ({ warning = [] }: FrameText): string[] => [warning].flat().filter((line) => line !== "");
 
-/** Whether the subtitle explains the marks. The caption does so in a panel, and in a figure that has a note but no title. */
-const showsMarks = (text: FrameText): boolean => !text[AS_PANEL] && (text.title !== "" || !text.note);
+/**
+ * Whether the subtitle explains all marks. The caption does so in a panel, and in a figure that has a note but is narrow
+ * or has no title.
+ */
+const showsMarks = (text: FrameText): boolean =>
+  !text[AS_PANEL] &&
+  (text.note ? text.title !== "" && !isNarrow(text.width) : text[EXPLAINS_MARKS] !== false);
 
 function linesOf(text: FrameText, width: number, plotWidth: number): Lines {
   const full = width - 2 * EDGE;
-  const marks = showsMarks(text) ? (text.marks ?? []) : [];
+  const marks =
+    (showsMarks(text) ? text.marks : (text[EXPLAINS_MARKS] ?? text.title !== "") && text.briefMarks) || [];
   return {
     title: wrapEvenly(text.title, full, titleSize(width), true),
     subtitle: wrap(

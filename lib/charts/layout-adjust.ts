@@ -3,7 +3,7 @@
  * recomputes those that depend on a change.
  */
 
-import type { Layout, LayoutAxis } from "plotly.js";
+import type { Data, Layout, LayoutAxis } from "plotly.js";
 import { DomainError, show } from "../core/errors.ts";
 import { type Axis, makeAxis, plotlyAxis, tickWidth, withoutOverlaps } from "./axis.ts";
 import type { Figure } from "./figure.ts";
@@ -123,6 +123,9 @@ function steppedTicks(where: string, { dtick, tick0 = 0, range = [], type }: Par
   return type === "log" ? positions.map((power) => 10 ** power) : positions;
 }
 
+/** Factor by which a log axis may outgrow its values. A range beyond that was not meant as exponents. */
+const MAX_STRETCH = 1e6;
+
 /** The attributes of an axis that follow from its type and range. */
 const SCALE_KEYS = ["type", "range", "tickmode", "tickvals", "ticktext", "nticks", "exponentformat"];
 
@@ -135,11 +138,15 @@ function rescaled(where: string, figure: Figure, key: string, change: Partial<La
   const [low, high] = extent(
     (change.range ?? old.range ?? []).map((end) => toValue(change.range ? scale : old.type, end)),
   );
-  if (!Number.isFinite(high) || (scale === "log" && change.range !== undefined && high > 1e18))
-    throw new DomainError(
-      `${where}.range must be powers of ten on a log axis, such as [0, 2] for 1 to 100, got ${show(change.range)}`,
-    );
   const letter = key[0] as "x" | "y";
+  const oldTop = toValue(old.type, old.range?.[1]);
+  if (
+    !Number.isFinite(high) ||
+    (scale === "log" && change.range !== undefined && high > MAX_STRETCH * oldTop)
+  )
+    throw new DomainError(
+      `${where}.range must be powers of ten on a log axis, such as [0, 2] for 1 to 100, got ${show(change.range)}; the option ${letter}Range of plot takes values with units`,
+    );
   const values = view.traces
     .filter((trace) => [key, axisKey(old.matches ?? "")].includes(axisKey(trace[`${letter}axis`])))
     .flatMap((trace) => trace[letter])
@@ -167,8 +174,17 @@ function rescaled(where: string, figure: Figure, key: string, change: Partial<La
     return { ...note, [letter]: scale === "log" ? Math.log10(Math.max(at, 1e-300)) : at };
   });
   const l = key === "yaxis" ? Math.max(margin.l, Math.round(tickWidth(axis, size) + 46)) : margin.l;
+  const data = figure.data.map((trace, i) => {
+    const { y, yaxis } = view.traces[i];
+    const isAtEdge =
+      "cliponaxis" in trace &&
+      axisKey(yaxis) === key &&
+      y.every((at) => Math.abs(Number(at) / oldTop - 1) < 1e-9);
+    return isAtEdge ? ({ ...trace, y: y.map(() => range[1]) } as Data) : trace;
+  });
   return {
     ...figure,
+    data,
     layout: { ...layout, [key]: Object.fromEntries(parts), annotations, margin: { ...layout.margin, l } },
   };
 }

@@ -48,7 +48,9 @@ function columnWidth(texts: readonly string[], width: number, right: number): nu
   if (!isNarrow(width)) return Math.min(full, Math.ceil(widest) + SYMBOL_WIDTH + 2 * ENTRY_GAP);
   const fits = (columns: number): boolean => full / columns >= widest + SYMBOL_WIDTH + ENTRY_GAP;
   // Two columns of wrapped text are easier to read than one column of long lines.
-  const most = [4, 3].find((count) => count <= texts.length && fits(count)) ?? (texts.length > 1 ? 2 : 1);
+  const most =
+    [4, 3].find((count) => count <= texts.length && fits(count)) ??
+    (texts.length > 1 && full / 2 > 2 * SYMBOL_WIDTH + ENTRY_GAP ? 2 : 1);
   // Fill the rows evenly, so that no entry stands alone.
   const columns = Math.ceil(texts.length / Math.ceil(texts.length / most)) || 1;
   return Math.floor(full / columns);

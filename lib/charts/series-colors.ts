@@ -59,6 +59,30 @@ export function refuseRowColors(
     );
 }
 
+/** The color that each name had in its first figure. */
+const firstColors = new Map<string, string>();
+
+/**
+ * Gives names the colors that they had in earlier figures, unless two would share one, and remembers the new ones.
+ *
+ * @param preferred the colors for names that have none yet
+ */
+export function lastingColors(
+  where: string,
+  names: readonly string[],
+  preferred: ReadonlyMap<string, string>,
+): string[] {
+  const taken: Record<string, string> = {};
+  for (const colors of [firstColors, preferred])
+    for (const name of names) {
+      const color = colors.get(name);
+      if (color !== undefined && !Object.values(taken).includes(color)) taken[name] ??= color;
+    }
+  const colors = namedStyles(where, names, taken).map(({ color }) => color);
+  for (const [i, name] of names.entries()) if (!firstColors.has(name)) firstColors.set(name, colors[i]);
+  return colors;
+}
+
 /** Returns the color that the user chose for a series, by its name or its position. */
 export function chosenColor(
   where: string,

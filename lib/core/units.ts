@@ -387,3 +387,14 @@ export function formatQuantity(value: number, dimension: Dimension, significant 
   const text = Number((value / UNITS[dimension][unit]!).toPrecision(significant)).toString();
   return unit === "" ? text : `${text} ${unit}`;
 }
+
+/** Like `formatQuantity`, but writes a size in the unit in which it is round, which is the one that the user typed. */
+export function formatTyped(value: number, dimension: Dimension, significant = 3): string {
+  const isRound = (digits: number): boolean => Number(value.toPrecision(digits)) === value;
+  const isDecimal =
+    dimension === "size" && ((isRound(3) && value % 1024 !== 0) || (isRound(2) && value >= 1e6));
+  const unit = isDecimal ? ["GB", "MB", "kB"].find((one) => value >= UNITS.size[one]) : undefined;
+  return unit === undefined
+    ? formatQuantity(value, dimension, significant)
+    : `${value / UNITS.size[unit]} ${unit}`;
+}

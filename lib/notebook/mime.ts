@@ -2,10 +2,13 @@
 
 import { withFootnote } from "../charts/caption.ts";
 import { RICH_DISPLAY } from "../charts/display-symbols.ts";
+import { escapeHtml } from "../charts/export/html.ts";
 import { figureBundle as chartBundle } from "../charts/export/mime.ts";
 import type { Figure } from "../charts/figure.ts";
 import { laidOut } from "../charts/figures/plain-plotly.ts";
 import { DomainError, UsageError } from "../core/errors.ts";
+import { isRows, type Row } from "../study/rows/columns.ts";
+import { rowTable } from "../study/rows/row-table.ts";
 import { derivativeBundle, isModel, modelBundle } from "./main-equation.ts";
 
 /** One output in several formats, keyed by MIME type. A viewer shows the richest format that it supports. */
@@ -53,7 +56,7 @@ function mathjsBundle(value: { readonly type?: unknown; toTex?(): string }): Mim
 }
 
 /**
- * Returns the MIME bundle of a cell's value: a `RichValue`, a model, a Plotly figure, a mathjs value, or a
+ * Returns the MIME bundle of a cell's value: a `RichValue`, a model, a Plotly figure, a list of rows, a mathjs value, or a
  * promise. An empty bundle displays nothing. Returns `undefined` for any other value.
  */
 export function asMimeBundle(value: unknown): MimeBundle | Promise<MimeBundle> | undefined {
@@ -62,7 +65,26 @@ export function asMimeBundle(value: unknown): MimeBundle | Promise<MimeBundle> |
   const rich = value as Partial<RichValue>;
   if (typeof rich[RICH_DISPLAY] === "function") return rich[RICH_DISPLAY]();
   if (value instanceof Promise) return { "text/plain": "Promise: put await before it to get its value" };
-  return isPlotlyFigure(value) ? figureBundle(value) : (derivativeBundle(value) ?? mathjsBundle(value));
+  if (isPlotlyFigure(value)) return figureBundle(value);
+  return rowsBundle(value) ?? derivativeBundle(value) ?? mathjsBundle(value);
+}
+
+/** Displays a list of flat objects as a table, and groups of such lists as one table each. */
+function rowsBundle(value: object): MimeBundle | undefined {
+  const isGrouped = value instanceof Map || Object.prototype.toString.call(value) === "[object Object]";
+  const groups: [unknown, unknown][] = isGrouped
+    ? [...(value instanceof Map ? value : Object.entries(value))]
+    : [["", value]];
+  if (groups.length === 0 || !groups.every(([, rows]) => isRows(rows))) return undefined;
+  const tables = groups.map(
+    ([key, rows]) => [isGrouped ? String(key) : "", rowTable(rows as Row[])] as const,
+  );
+  return {
+    "text/html": tables
+      .map(([key, table]) => `${key && `<p><b>${escapeHtml(key)}</b></p>\n`}${table.html()}`)
+      .join("\n"),
+    "text/plain": tables.map(([key, table]) => `${key && `${key}:\n`}${table}`).join("\n\n"),
+  };
 }
 
 /** Returns a figure's plain-text fallback: its title and trace names. */

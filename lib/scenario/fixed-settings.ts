@@ -110,6 +110,7 @@ export function fixedSettings(
         name,
         text: isShort ? text : "…",
         ...(isImplied && { isImplied }),
+        ...(name in stated && { isStated: true as const }),
         ...numberIn(given, units[name] ?? "one"),
       };
     });

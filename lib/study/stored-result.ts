@@ -5,7 +5,7 @@
  * stub with each model's name and mapped outputs.
  */
 
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { DataError, show } from "../core/errors.ts";
 import { readFormat } from "../core/file-format.ts";
@@ -21,6 +21,7 @@ import { readMetric } from "./metrics/metrics.ts";
 import { withFields, withStoredNotes } from "./older-results.ts";
 import type { RunSettings } from "./planning/options.ts";
 import { readWarmUpText } from "./planning/run-lengths.ts";
+import type { AnyPoint } from "./plots/sweep-options.ts";
 import type { Calibration } from "./results/calibration.ts";
 import { checkedMeasurement, type Measurement } from "./results/measurements.ts";
 import type { StudyRow } from "./results/row.ts";
@@ -38,6 +39,8 @@ interface Stored {
     readonly measures: readonly string[];
     readonly warmUp: string;
   };
+  /** True if the user named no metric. */
+  readonly hasDefaultMeasures?: true;
   readonly setup?: readonly FixedSetting[];
   readonly calibrations?: readonly Calibration[];
   readonly modelNotes?: readonly string[];
@@ -90,6 +93,22 @@ export function readJsonFile(path: string): unknown {
 }
 
 /**
+ * Loads a result that `export` or `--out` wrote. It has its tables, records, and charts, and can be compared with
+ * further models. Its own models are drawn only through the swept points, because the file has no others.
+ *
+ * @param path the exported folder, or its `result.json`
+ * @throws DataError if there is no such file, or if it is not a study's result
+ * @example typeof loadResult; // => "function"
+ */
+export function loadResult(path: string): StudyResult<AnyPoint> {
+  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory();
+  const file = isFolder ? join(path, "result.json") : path;
+  if (!existsSync(file))
+    throw new DataError(`${file}: cannot be read (no such file); await result.export(folder) writes it`);
+  return readStoredResult(file);
+}
+
+/**
  * Reads a stored result.
  *
  * @throws DataError if the file is not a study result, lacks a field, or has a newer format
@@ -122,7 +141,12 @@ export function readStoredResult(path: string): StudyResult {
   const facts = {
     complete: stored.complete,
     points: stored.points,
-    settings: { ...stored.settings, measures, warmUp: readWarmUpText(stored.settings.warmUp), workers },
+    settings: {
+      ...stored.settings,
+      measures: stored.hasDefaultMeasures ? null : measures,
+      warmUp: readWarmUpText(stored.settings.warmUp),
+      workers,
+    },
     measures,
     ...(Array.isArray(stored.setup) && { setup: stored.setup }),
     ...(Array.isArray(stored.calibrations) && { calibrations: stored.calibrations }),

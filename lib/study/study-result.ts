@@ -4,9 +4,11 @@ import type { Chart } from "../charts/chart.ts";
 import { UsageError } from "../core/errors.ts";
 import { fileNotes } from "../core/spec/file-notes.ts";
 import type { Warning } from "../core/warning.ts";
+import type { PointFunctions } from "./comparison/compare-spec.ts";
+import type { ComparableModel, CompareOptions } from "./comparison/comparison.ts";
 import { type ExportedFiles, type ExportOptions, exportResult } from "./export/result-export.ts";
 import { resultJson } from "./export/result-json.ts";
-import type { MeasureReference, MetricName } from "./metrics/metrics.ts";
+import { type MeasureReference, type MetricName, referenceText } from "./metrics/metrics.ts";
 import { type PointSelector, readSelector } from "./planning/point-selector.ts";
 import { type PointShape, pointKey } from "./planning/points.ts";
 import { warmUpText } from "./planning/run-lengths.ts";
@@ -18,13 +20,13 @@ import {
   type ErrorMapOptions,
   errorMap,
 } from "./plots/comparison-figures.ts";
+import { studyPlot } from "./plots/main-figure.ts";
 import {
   type BreakdownPlotOptions,
   breakdownPlot,
   type CdfPlotOptions,
   cdfPlot,
 } from "./plots/replayed-plots.ts";
-import { studyPlot } from "./plots/result-figure-set.ts";
 import { type SplitOption, splitFor } from "./plots/split-rows.ts";
 import {
   type LatencyThroughputOptions,
@@ -53,6 +55,7 @@ import { setupNotes } from "./results/setup.ts";
 import type { Study } from "./study.ts";
 import { capacitiesOf, type KneeRequest, type KneeRow } from "./sweep/capacity.ts";
 import { capacityTable } from "./sweep/capacity-table.ts";
+import { withLastModel } from "./sweep/model-notes.ts";
 import { PointResult } from "./sweep/replay.ts";
 import { attributionTable, comparisonTable } from "./tables/detail-tables.ts";
 import { extremeOf } from "./tables/record-methods.ts";
@@ -209,6 +212,30 @@ export class StudyResult<P extends PointShape = PointShape>
     const scope = measuredScope(this.study, this.rows, this.facts);
     const measurements = addMeasurements(scope, this.measurements, source, options);
     return withSourceOf(new StudyResult(this.study, this.rows, this.facts, measurements), this);
+  }
+
+  /**
+   * Returns a copy of this result that is also compared with another model. Nothing is simulated again.
+   *
+   * @param given a formula, a model, equations as text, or a function of the point, as for `Study.compareWith`
+   */
+  compareWith(
+    given: ComparableModel | string | PointFunctions<P>,
+    options: CompareOptions<P> = {},
+  ): StudyResult<P> {
+    const isBare = typeof given === "function" && !("evaluate" in given);
+    const model = isBare ? { [referenceText(this.mainMeasure)]: given } : given;
+    const study = this.study.compareWith(model as string, options);
+    if (study.compared.length === this.study.compared.length)
+      throw new UsageError(
+        `study: only run loads a model's file; import the model from ${given}, and pass it to compareWith`,
+      );
+    const before = { rows: this.rows, compared: study.compared, notes: this.facts.notes ?? [] };
+    const { rows, compared, notes } = withLastModel(before, this.facts.measures);
+    // A fit gives the model its constants.
+    Object.assign(study.compared.at(-1) as object, compared.at(-1));
+    const facts = { ...this.facts, notes, modelNotes: notes.map(({ text }) => text) };
+    return new StudyResult(study, rows as StudyRow<P>[], facts, this.measurements);
   }
 
   /** Selects one point for inspection, as in `result.point({ rate: 100 }).replay().diagram()`. */

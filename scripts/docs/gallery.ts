@@ -11,6 +11,7 @@ import { notebookFiles } from "../test-runner/test-files.ts";
 
 const root = codePath();
 const FOLDER = "pictures/gallery";
+const CARD_WIDTH = 520;
 
 const pictureOf = (file: string): string => `${FOLDER}/${basename(file, ".ipynb")}.svg`;
 
@@ -45,12 +46,19 @@ export function gallery(): string {
   return sections.join("\n\n");
 }
 
+/** Shows a chart for a paper's column at the width of the gallery's cards. */
+const enlarged = (svg: string): string =>
+  svg.replace(
+    / width="([\d.]+)" height="([\d.]+)"/,
+    (_, width, height) => ` width="${CARD_WIDTH}" height="${Math.round((height * CARD_WIDTH) / width)}"`,
+  );
+
 /** Returns the key chart of each notebook as SVG, keyed by its path from the project root. */
 export function galleryPictures(): Map<string, string> {
   return new Map(
     notebookFiles().flatMap((file): [string, string][] => {
       const svg = keyChartOf(readNotebook(root + file));
-      return svg === undefined ? [] : [[`docs/${pictureOf(file)}`, svg]];
+      return svg === undefined ? [] : [[`docs/${pictureOf(file)}`, enlarged(svg)]];
     }),
   );
 }

@@ -5,7 +5,7 @@ import { FileSaver } from "../../files/output-folder.ts";
 import { captionFiles } from "../caption.ts";
 import { type Drawing, isAsBuilt, REDRAW } from "../drawing.ts";
 import type { Figure } from "../figure.ts";
-import { type FigureText, TEXT_KEYS, withLayoutOptions } from "../figure-text.ts";
+import { type FigureText, MIN_WIDTH, TEXT_KEYS, withLayoutOptions } from "../figure-text.ts";
 import { mergeLayout } from "../layout-changes.ts";
 import { DEFAULT_WIDTH, type FigureWidth, pixelsOf } from "../page-width.ts";
 import { staticSvg } from "../svg/svg.ts";
@@ -155,7 +155,7 @@ function parseFileName(
 }
 
 /** Returns the canvas length, in pixels, that becomes `length` after scaling. */
-function canvasLength(where: string, length: FigureWidth, scale: number, least = 240): number {
+function canvasLength(where: string, length: FigureWidth, scale: number, least = MIN_WIDTH): number {
   const pixels = Math.round(pixelsOf(where, length) / scale);
   if (pixels >= least) return pixels;
   throw new DomainError(

@@ -1,4 +1,4 @@
-/** Marks the points at which a simulation was overloaded, and so has no value to draw. */
+/** Marks the points at which a simulation has no value to draw, because it was overloaded or for another reason. */
 
 import type { Data } from "plotly.js";
 import type { Axis } from "../axis.ts";
@@ -15,33 +15,36 @@ export const overloadMarker = (color: string, rank = 0): object => ({
 });
 
 /**
- * Draws the marks of one line.
- *
- * @param position the coordinates and axes of the trace
- * @param later the lines whose marks may have the same position
+ * Returns a function that draws one kind of marks of a line. It takes the coordinates and axes of the trace, and the
+ * later lines, whose marks may have the same position.
  */
-export function overloadMarks(
-  line: SeriesLine,
-  styling: Styling,
-  position: object,
-  later: readonly SeriesLine[] = [],
-): Data[] {
-  if (line.overloaded.length === 0) return [];
-  const { name, style } = styleOf(styling, line);
-  const rank = later.filter(({ overloaded }) => overloaded.some((x) => line.overloaded.includes(x))).length;
-  const trace = {
-    type: "scatter",
-    mode: "markers",
-    name: escapeText(`${line.series} overloaded`.trim()),
-    ...position,
-    legendgroup: name,
-    showlegend: false,
-    cliponaxis: false,
-    marker: overloadMarker(style.color, rank),
-    hoverinfo: "name",
+const edgeMarks =
+  (kind: "overloaded" | "missing", word: string, markerOf: typeof overloadMarker) =>
+  (line: SeriesLine, styling: Styling, position: object, later: readonly SeriesLine[] = []): Data[] => {
+    if (line[kind].length === 0) return [];
+    const { name, style } = styleOf(styling, line);
+    const rank = later.filter((other) => other[kind].some((x) => line[kind].includes(x))).length;
+    const trace = {
+      type: "scatter",
+      mode: "markers",
+      name: escapeText(`${line.series} ${word}`.trim()),
+      ...position,
+      legendgroup: name,
+      showlegend: false,
+      cliponaxis: false,
+      marker: markerOf(style.color, rank),
+      hoverinfo: "name",
+    };
+    return [trace as Data];
   };
-  return [trace as Data];
-}
+
+export const overloadMarks = edgeMarks("overloaded", "overloaded", overloadMarker);
+
+export const missingMarks = edgeMarks("missing", "without a value", (color, rank = 0) => ({
+  ...overloadMarker(color),
+  symbol: "square-open",
+  size: 7 + 5 * rank,
+}));
 
 /** Positions a trace's points on the top edge of a panel. */
 export const atTop = (

@@ -16,6 +16,7 @@ import { chosenColor, type SeriesColors } from "../series-colors.ts";
 import type { Box } from "../svg/axes.ts";
 import { axisKey, pick, plotBox, viewOf } from "../svg/view.ts";
 import { joinLines, plainLines, wrap } from "../text.ts";
+import { laidOut, plainChart } from "./plain-plotly.ts";
 
 /** Options of `panels`. */
 export interface PanelsOptions extends FigureText {
@@ -41,14 +42,23 @@ const ASPECT_RATIO = 0.62;
  * Joins charts into the panels (a), (b), and so on of one figure. Each panel keeps its own axes and warnings.
  * A series has the same color in all panels.
  *
- * @param charts up to 12 results of `plot` or of figure builders
+ * @param charts up to 12 results of `plot` or of figure builders, or plain Plotly lines or bars
  * @throws UsageError for a chart whose JSON was edited, or that Protolab did not build
  * @throws DomainError if the panels would be narrower than 240 pixels
  * @example
  * panels([1, 2].map((s) => cdfFigure({ x: { name: "latency" }, series: [{ name: "a", samples: [s] }] }))).layout.xaxis2.anchor; // => "y2"
  */
-export function panels(charts: readonly Figure[], options: PanelsOptions = {}): Chart {
-  const redraws = nonEmpty("panels", "charts", charts, "chart").map((one, i) => {
+export function panels(
+  charts: readonly { readonly data: readonly object[]; readonly layout: object; readonly config?: object }[],
+  options: PanelsOptions = {},
+): Chart {
+  const redraws = nonEmpty("panels", "charts", charts, "chart").map((given, i) => {
+    const isPlain =
+      Array.isArray(given?.data) &&
+      given.data.length > 0 &&
+      !(REDRAW in given) &&
+      laidOut(given.data, given.layout);
+    const one = isPlain ? plainChart("panels", given as Figure) : (given as Figure);
     const redraw = (one as { [REDRAW]?: Redraw } | null)?.[REDRAW];
     if (redraw !== undefined && isAsBuilt(one)) return redraw;
     throw new UsageError(

@@ -1,7 +1,10 @@
 /** Lays out simple hand-written Plotly figures for the static renderer, so that viewers without Plotly show them. */
 import type { Data } from "plotly.js";
+import { UsageError } from "../../core/errors.ts";
 import { axesIn, makeAxis, tickWidth, withTicks } from "../axis.ts";
+import { type Chart, chart } from "../chart.ts";
 import { areaOf, baseLayout, CONFIG, type Figure } from "../figure.ts";
+import type { FigureText, FrameText } from "../figure-text.ts";
 import { isFields } from "../layout-changes.ts";
 import { seriesStyles } from "../palette.ts";
 import { rectangle } from "./dot-marks.ts";
@@ -36,7 +39,8 @@ function isSimple(trace: Trace, isBar: boolean): boolean {
     Array.isArray(y) &&
     x.length === y.length &&
     x.every(isBar ? isName : Number.isFinite) &&
-    y.every(Number.isFinite)
+    y.some(Number.isFinite) &&
+    y.every((one) => one === null || typeof one === "number")
   );
 }
 
@@ -49,7 +53,7 @@ export function laidOut(
     width?: number;
     height?: number;
   } = {},
-  size: { readonly width?: number } = {},
+  size: Partial<FrameText> = {},
 ): Figure | undefined {
   const traces = given as readonly Trace[];
   const isBar = traces[0]?.type === "bar";
@@ -71,7 +75,7 @@ export function laidOut(
   const y = makeAxis(
     "y",
     { name: yName },
-    traces.flatMap((one) => (isBar ? [0, ...one.y] : one.y)),
+    traces.flatMap((one) => (isBar ? [0, ...one.y] : one.y)).filter(Number.isFinite),
     { fromZero: isBar || layout.yaxis?.rangemode === "tozero" },
   );
   const data = traces.flatMap((trace, i): object[] => {
@@ -83,6 +87,7 @@ export function laidOut(
           type: "scatter",
           mode: "lines+markers",
           ...trace,
+          y: trace.y.map((one) => (Number.isFinite(one) ? one : null)),
           ...key,
           line: { color },
           marker: { color, size: 7 },
@@ -90,7 +95,10 @@ export function laidOut(
       ];
     return trace.x.map((name, j) => {
       const sides = [i, i + 1].map((edge) => xs.indexOf(name) + 0.8 * (edge / traces.length - 0.5));
-      return { ...rectangle(sides, [0, trace.y[j]], color), ...(j === 0 && key) };
+      return {
+        ...rectangle(sides, [0, Number.isFinite(trace.y[j]) ? trace.y[j] : 0], color),
+        ...(j === 0 && key),
+      };
     });
   }) as Data[];
   const [text, needs] = [
@@ -99,4 +107,20 @@ export function laidOut(
   ];
   const area = areaOf(text, data, needs);
   return { data, layout: { ...baseLayout(text, data, area, needs), ...axesIn(area, x, y) }, config: CONFIG };
+}
+
+/**
+ * Turns plain Plotly lines or bars into a chart, which can be saved and joined with others.
+ *
+ * @throws UsageError if only Plotly can draw the figure
+ */
+export function plainChart(where: string, { data, layout = {} }: Figure, options: FigureText = {}): Chart {
+  const own = layout as Parameters<typeof laidOut>[1] & object;
+  if (data.length === 0 || laidOut(data, own) === undefined)
+    throw new UsageError(
+      `${where}: a Plotly figure must have only plain lines or bars, with x, y, and name; save any other with exportFigures([{ figure, path, formats: ["pdf"] }])`,
+    );
+  const { width, height } = own;
+  const text = { title: titleOf(own), ...(width && { width }), ...(height && { height }), ...options };
+  return chart(where, [], text, (_, frame) => laidOut(data, own, frame) as Figure);
 }

@@ -42,7 +42,7 @@ export interface SeriesInput {
   readonly keepsOrder?: boolean;
   /** The x values at which the simulation was overloaded. They are marked at the end of the value axis. */
   readonly overloaded?: readonly number[];
-  /** The categories that have no simulated value for another reason. A chart of categories marks them. */
+  /** The x values that have no simulated value for another reason. They get another mark. */
   readonly missing?: readonly number[];
   /** Measurements of a real system. They are drawn as stars, with their own error bars. */
   readonly measured?: readonly EstimatePoint[];
@@ -53,6 +53,10 @@ export interface SeriesInput {
   readonly modelGaps?: readonly number[];
   /** Legend name for the model, to distinguish it from other models in the chart. Defaults to `model`. */
   readonly modelName?: string;
+  /** False if a verdict does not confirm the model at some point, however close its line is. */
+  readonly agrees?: boolean;
+  /** Whether this is a model that all series share. It is drawn in black. */
+  readonly isShared?: boolean;
 }
 
 /** A vertical line that marks the highest load that meets a target. */
@@ -90,6 +94,8 @@ export interface SeriesLine {
   readonly model: readonly ModelPoint[];
   readonly modelGaps: readonly number[];
   readonly modelName: string;
+  readonly agrees?: boolean;
+  readonly isShared?: boolean;
 }
 
 const POINT_KEYS = ["x", "y", "low", "high", "range", "note", "warned", "fitted"];
@@ -106,6 +112,8 @@ const SERIES_KEYS = [
   "overloaded",
   "missing",
   "keepsOrder",
+  "agrees",
+  "isShared",
 ];
 
 /** Validates a panel and returns its lines. */
@@ -172,6 +180,8 @@ function readLine(where: string, name: string, input: SeriesInput): SeriesLine {
     modelName,
     overloaded,
     missing,
+    ...(input.agrees === false && { agrees: false }),
+    ...(input.isShared && { isShared: true }),
   };
 }
 
@@ -207,18 +217,26 @@ export function limitsOf(model: readonly ModelPoint[]): number[] {
 /** The largest distances at which a curve covers a point, as fractions of the x range and of the point's value. */
 const REACH = { x: 0.03, y: 0.12 } as const;
 
-/** Whether a model's curve passes by most simulated points or their intervals, so that it shows which belong together. */
-export function isCovered({ simulated, model, modelGaps }: SeriesLine): boolean {
+/** Whether a model's curve passes by every simulated point or its interval, and is unstable at every overloaded one. */
+export function isCovered({
+  simulated,
+  model,
+  modelGaps,
+  overloaded,
+  missing,
+  agrees = true,
+}: SeriesLine): boolean {
   const curve = model.flatMap((point) => ("y" in point ? [point] : []));
-  const [from, to] = extent(simulated.map(({ x }) => x));
-  if (curve.length < 2 || simulated.some(({ x }) => modelGaps.includes(x))) return false;
-  const passed = simulated.filter(({ x, y, low = y, high = y }) => {
+  const [from, to] = extent([...simulated, ...curve].map(({ x }) => x));
+  const isPredicted = (x: number): boolean => model.some((point) => point.x === x && "unstable" in point);
+  if (!agrees || missing.length > 0 || !overloaded.every(isPredicted)) return false;
+  if (curve.length < 2 || simulated.some(({ x }) => modelGaps.includes(x))) return simulated.length === 0;
+  return simulated.every(({ x, y, low = y, high = y }) => {
     const [across, up] = [REACH.x * (to - from), REACH.y * Math.abs(y) + (high - low) / 2];
     const scaled = curve.map((at) => [(100 * (at.x - x)) / across, (100 * (at.y - y)) / (up || 1)] as const);
     const around = { left: -100, top: -100, width: 200, height: 200 };
     return clipLine(around, scaled).some(Boolean);
   });
-  return passed.length >= 0.75 * simulated.length;
 }
 
 /** Collects all x and y values that the panels' axes must cover, in SI units. */
@@ -232,7 +250,7 @@ export function valuesOf(
     const points = lines.flatMap(({ simulated, measured }) => [...simulated, ...measured]);
     const observed = points.flatMap((point) => [point.y, ...endsToShow(point, y), ...(point.range ?? [])]);
     for (const { x } of [...points, ...lines.flatMap((line) => line.model)]) xs.push(x);
-    for (const x of lines.flatMap((line) => line.overloaded)) xs.push(x);
+    for (const x of lines.flatMap((line) => [...line.overloaded, ...line.missing])) xs.push(x);
     for (const value of observed) ys.push(value);
     for (const { model } of lines)
       for (const value of predictionsToShow(evenlyWeighted(model, xScale), observed, y)) ys.push(value);
@@ -240,7 +258,10 @@ export function valuesOf(
     // Leave space for a target's label, and for the marks of overload, which must not look like values.
     const headroom = y.scale === "log" ? 1.2 : 1.08;
     if (input.target !== undefined) ys.push(input.target.y, headroom * input.target.y);
-    if (observed.length > 0 && lines.some(({ overloaded }) => overloaded.length > 0))
+    if (
+      observed.length > 0 &&
+      lines.some(({ overloaded, missing }) => overloaded.length + missing.length > 0)
+    )
       ys.push(headroom * extent(observed)[1]);
     for (const { y } of input.tolerance?.edge ?? []) ys.push(1.4 * y, -1.4 * y);
   }

@@ -10,6 +10,7 @@ import {
   connectorOf,
   crossesOf,
   isBanded,
+  MODEL_DASH,
   markerOf,
   measuredMarker,
   modelStroke,
@@ -42,7 +43,8 @@ function seriesKeys(lines: readonly SeriesLine[], styling: Styling): Data[] {
   return named.map(([name, style], i) => {
     const own = lines.filter((line) => styleOf(styling, line).name === name);
     const modeled = own.find(hasPrediction);
-    const line = modeled ? modelStroke(modeled, styling) : connectorOf(own[0], styling);
+    const joined = own.find((one) => connectorOf(one, styling).width > 0);
+    const line = modeled && !joined ? modelStroke(modeled, styling) : connectorOf(joined ?? own[0], styling);
     const parts = own.some((one) => one.simulated.length + one.overloaded.length + one.missing.length > 0)
       ? { mode: "lines+markers", line, marker: markerOf(style.symbol, style.color) }
       : modeled === undefined && own.some((one) => one.measured.length > 0)
@@ -86,11 +88,12 @@ function modelKeys(lines: readonly SeriesLine[], styling: Styling): Data[] {
   const color = styling.colours.size === 1 ? [...styling.colours.values()][0].color : INK.text;
   const entry = (name: string, group: string, dash: string): Data =>
     key(name, `key ${group}`, { mode: "lines", line: { color, width: 1.6, dash: dash as Dash } });
+  const first = styling.followsModels ? "solid" : MODEL_DASH;
   const names = new Set(
     drawn.flatMap((line) => (styling.extraDashes.has(line.measure) ? [] : line.modelName)),
   );
   return [
-    ...(names.size === 0 ? [] : [entry((names.size === 1 && [...names][0]) || "model", "model", "solid")]),
+    ...(names.size === 0 ? [] : [entry((names.size === 1 && [...names][0]) || "model", "model", first)]),
     ...further.map(([measure, dash]) => entry(measure, measure, dash)),
   ];
 }
@@ -132,8 +135,8 @@ export function withMarks<Text extends FrameText>(
   const some = (test: (line: SeriesLine) => boolean): boolean => lines.some(test);
   const simulated = lines.filter((line) => line.simulated.length > 0);
   const experiments = experimentsIn(lines).filter((name) => name !== "measured");
-  const isConnected = simulated.some((line) => connectorOf(line, styling).width > 0);
-  const lineWord = isConnected && styling.modelled ? "Solid lines" : "Lines";
+  const isDashed = form === "lines" && !styling.followsModels && some(hasPrediction);
+  const lineWord = isDashed ? "Dashed lines" : "Lines";
   const model = form === "lines" ? lineWord : hasDiamonds(form, lines, styling) ? "Diamonds" : "Ticks";
   const hasModel = some(
     (line) => hasPrediction(line) && (form !== "lines" || hasPoints(line) || !some(hasPoints)),
@@ -149,12 +152,12 @@ export function withMarks<Text extends FrameText>(
   const isStated = [text[LEVEL_NOTE], "confidence interval"].some(
     (part) => part && text.note?.includes(part),
   );
+  const origin = points === "simulated" ? "simulation" : "measured";
   const marks = [
     simulated.length > 0 &&
       (hasStars || some(hasPrediction)) &&
-      `${form === "bars" ? "Bars" : "Points"}: ${points === "simulated" ? "simulation" : "measured"}`,
+      `${form === "bars" ? "Bars" : isDashed ? "Solid lines" : "Points"}: ${origin}`,
     hasModel && `${model}: model`,
-    hasModel && model === "Solid lines" && "Dotted lines join points",
     hasStars && `Stars: measured${experiments.length === 1 ? ` (${experiments[0]})` : ""}`,
     some(({ measured }) => measured.some(({ fitted }) => fitted)) && "Hollow stars: fitted",
     ...(fills.length > 1 ? fills : []),
@@ -165,14 +168,21 @@ export function withMarks<Text extends FrameText>(
     some((line) => line.simulated.some(({ range }) => range !== undefined)) &&
       "Pale bars: range of simulated runs",
     some(({ overloaded }) => overloaded.length > 0) && "Triangles at the edge: overloaded",
-    missingSign === "×" && some(({ missing }) => missing.length > 0) && "×: no value",
+    missingSign !== "n/a" &&
+      some(({ missing }) => missing.length > 0) &&
+      `${missingSign ?? "Squares at the edge"}: no value`,
     hasSeveralSeries(styling) &&
       some((line) => limitsOf(line.model).length > 0) &&
       "Vertical lines: saturation",
     some((line) => crossesOf(line).length > 0) && "Crosses at the edge: model unstable",
   ];
+  const briefMarks = [
+    isDashed && hasModel && `Solid: ${origin}. Dashed: model`,
+    hasStars && `Stars: ${experiments.length === 1 ? experiments[0] : "measured"}`,
+  ];
   return {
     ...text,
+    briefMarks: briefMarks.filter((mark): mark is string => mark !== false),
     marks: [...marks.filter((mark): mark is string => mark !== false), ...(text.marks ?? [])],
   };
 }

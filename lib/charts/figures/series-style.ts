@@ -2,9 +2,9 @@
 import { DomainError, show } from "../../core/errors.ts";
 import type { FrameText } from "../figure-text.ts";
 import { isBareValue } from "../narrow.ts";
-import { DASHES, type SeriesStyle } from "../palette.ts";
+import { DASHES, INK, type SeriesStyle } from "../palette.ts";
 import { namedStyles } from "../series-colors.ts";
-import { hasPrediction, type SeriesLine } from "./series-input.ts";
+import { isCovered, type SeriesLine } from "./series-input.ts";
 
 /**
  * The styles of a chart's lines. Color encodes the series, and marker fill encodes the metric. With a single
@@ -23,15 +23,22 @@ export interface Styling {
   readonly bySeries: boolean;
   /** The parameter that varies between series. */
   readonly parameter: string;
-  /** True if a line has both points and a model. */
-  readonly modelled: boolean;
+  /**
+   * True if every series has a model that passes through all its points. The models are then the solid lines.
+   * Otherwise, solid lines join the simulated points, and the models are dashed.
+   */
+  readonly followsModels: boolean;
+  /** The names of the models that all series share. */
+  readonly shared: readonly string[];
 }
 
 /** Plotly symbol suffixes for the first, second, and third metric: filled, open, and open with a dot. */
 const MARKER_FILLS = ["", "-open", "-open-dot"];
 
-/** Dash patterns of the further models, in charts that compare several. None is dotted, like a line that joins points. */
+/** Dash patterns of the further models, in charts that compare several. */
 export const EXTRA_DASHES = [DASHES[0], DASHES[2], DASHES[3]];
+
+const NEUTRAL: SeriesStyle = { color: INK.text, symbol: "circle" };
 
 export const hasPoints = ({ simulated, measured, overloaded, missing }: SeriesLine): boolean =>
   simulated.length + measured.length + overloaded.length + missing.length > 0;
@@ -71,7 +78,9 @@ export function styleLines(
         `${where}: a chart with several series can show at most ${most} metrics, got ${show(list)}`,
       );
   const named = bySeries ? series : measures;
-  const styles = namedStyles(where, named, colors);
+  const shared = [...new Set(lines.flatMap((line) => (line.isShared ? line.series : [])))];
+  const colored = named.filter((name) => !shared.includes(name));
+  const styles = namedStyles(where, colored, colors);
   const fills = bySeries ? filled : [""];
   const bare = named.filter(
     (name) => !lines.some((line) => (bySeries ? line.series : line.measure) === name && hasPoints(line)),
@@ -82,8 +91,9 @@ export function styleLines(
     bySeries,
     parameter: seriesName,
     dashes: new Map(dashed.map((name, i) => [name, DASHES[i]])),
-    modelled: lines.some((line) => hasPrediction(line) && hasPoints(line)),
-    colours: new Map(named.map((name, i) => [name, styles[i]])),
+    followsModels: lines.every(isCovered),
+    shared,
+    colours: new Map(named.map((name) => [name, styles[colored.indexOf(name)] ?? NEUTRAL])),
     fills: new Map(fills.map((name, i) => [name, MARKER_FILLS[i]])),
     extraDashes: new Map(further.map((name, i) => [name, EXTRA_DASHES[i]])),
   };
@@ -92,9 +102,12 @@ export function styleLines(
 export const hasSeveralSeries = (styling: Styling): boolean => styling.bySeries && styling.colours.size > 1;
 
 /** Returns a series' label. Bare values read `n = 3`, and names such as `Raft` stand alone. */
-export function labelOf(name: string, { colours, bySeries, parameter }: Styling): string {
-  const areValues = [...colours.keys()].every((one) => isBareValue(one) && !one.endsWith(` ${parameter}`));
-  return bySeries && parameter !== "" && areValues ? `${parameter} = ${name}` : name;
+export function labelOf(name: string, { colours, bySeries, parameter, shared }: Styling): string {
+  const isValue = (one: string): boolean => isBareValue(one) && !one.endsWith(` ${parameter}`);
+  const areValues = [...colours.keys()].every((one) => isValue(one) || shared.includes(one));
+  return bySeries && parameter !== "" && areValues && !shared.includes(name)
+    ? `${parameter} = ${name}`
+    : name;
 }
 
 /** Returns a line's legend group, style, and marker fill. */

@@ -7,12 +7,11 @@ import type { TopLabel } from "../figure.ts";
 import type { LineLabel } from "../line-labels.ts";
 import { INK, type SeriesStyle } from "../palette.ts";
 import { escapeText } from "../text.ts";
-import { atTop, overloadMarks } from "./overload-marks.ts";
+import { atTop, missingMarks, overloadMarks } from "./overload-marks.ts";
 import { targetTrace, toleranceTraces } from "./reference-traces.ts";
 import {
   type EstimatePoint,
   hasPrediction,
-  isCovered,
   limitsOf,
   type PanelInput,
   runs,
@@ -77,12 +76,15 @@ export function drawPanel(
       ...lines.flatMap((line) => bandTraces(line, axes, styling)),
       ...lines.flatMap((line) => rangeTraces(line, axes, styling)),
       ...lines.flatMap((line) => modelTrace(line, axes, styling)),
+      ...lines.flatMap((line) => measuredTrace(line, axes, styling)),
       ...lines.flatMap((line, i) => simulatedTrace(line, axes, styling, spacingOf(i))),
       ...lines.flatMap((line) => warningMarks(line, axes)),
-      ...lines.flatMap((line) => measuredTrace(line, axes, styling)),
       ...lines.flatMap((line) => unstableMarks(line, axes, styling)),
       ...lines.flatMap((line, i) =>
         overloadMarks(line, styling, atTop(line.overloaded, axes), lines.slice(i + 1)),
+      ),
+      ...lines.flatMap((line, i) =>
+        missingMarks(line, styling, atTop(line.missing, axes), lines.slice(i + 1)),
       ),
       ...targetTrace(input, axes),
     ],
@@ -195,17 +197,10 @@ function rangeTraces(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[
   );
 }
 
-/**
- * Returns the style of the line that connects simulated points. Points that a model's curve covers are not
- * connected, so that the only curve through them is the prediction. Beside models, the connector is dotted.
- */
-export function connectorOf(
-  line: SeriesLine,
-  styling: Styling,
-): { color: string; width: number; dash?: Dash } {
+/** Returns the style of the line that connects simulated points. It has no width if the models pass through them. */
+export function connectorOf(line: SeriesLine, styling: Styling): { color: string; width: number } {
   const { color } = styleOf(styling, line).style;
-  if (line.simulated.length < 2 || (!isBanded(line) && isCovered(line))) return { color, width: 0 };
-  return { color, width: 1.5, ...(styling.modelled && { dash: "2px,2px" as Dash }) };
+  return { color, width: line.simulated.length < 2 || styling.followsModels ? 0 : 1.8 };
 }
 
 /** Requests a line's label. With several metrics, it names any but the mean. */
@@ -221,10 +216,14 @@ export function markerOf(symbol: string, color: string, size = 6): object {
   return { symbol, size, color, line: { width: 1.2, color } };
 }
 
-/** Returns the marker of measurements. Its shape differs from all simulated markers, and between series. */
+/**
+ * Returns the marker of measurements. Its shape differs from all simulated markers, and between series. It is
+ * pale and drawn behind them, so that both show where they coincide.
+ */
 export function measuredMarker(styling: Styling, style: SeriesStyle, fill = ""): object {
   const symbol = MEASURED_SYMBOLS[[...styling.colours.values()].indexOf(style) % MEASURED_SYMBOLS.length];
-  return { ...markerOf(`${symbol}${fill}`, style.color, 10), line: { width: 0.8, color: INK.text } };
+  const color = fill === "" ? withOpacity(style.color, 0.4) : style.color;
+  return { ...markerOf(`${symbol}${fill}`, color, 12), line: { width: 0.8, color: INK.text } };
 }
 
 const MEASURED_SYMBOLS = ["star", "hexagram", "star-diamond", "star-square"];
@@ -299,7 +298,7 @@ function simulatedTrace(
     {
       ...pointsTrace(heading(line, axes.points), line.simulated, axes, `${axes.level}% interval`),
       ...(isBanded(line) ? {} : errorBars(line.simulated, axes, style.color)),
-      mode: connector.width > 0 ? "lines+markers" : "markers",
+      mode: connector.width === 0 ? "markers" : isBanded(line) ? "lines" : "lines+markers",
       legendgroup: name,
       line: connector,
       ...labelFor(line, styling),
@@ -340,14 +339,18 @@ export const byFitting = (points: readonly EstimatePoint[]): EstimatePoint[][] =
     .map((is) => points.filter(({ fitted = false }) => fitted === is))
     .filter(({ length }) => length > 0);
 
-/** Returns the style of a model's line. It is solid, except for further models and reference lines. */
+/** The dash pattern of a model that does not pass through all points. */
+export const MODEL_DASH = "3px,2.5px";
+
+/** Returns the style of a model's line. It is solid only if it stands for the simulated points, or if there are none. */
 export function modelStroke(
   line: SeriesLine,
   styling: Styling,
 ): { color: string; width: number; dash: Dash } {
   const { name, style } = styleOf(styling, line);
-  const dash = (styling.extraDashes.get(line.measure) ?? styling.dashes.get(name) ?? "solid") as Dash;
-  return { color: style.color, width: dash === "solid" ? 2 : 1.5, dash };
+  const usual = styling.followsModels ? "solid" : MODEL_DASH;
+  const dash = (styling.extraDashes.get(line.measure) ?? styling.dashes.get(name) ?? usual) as Dash;
+  return { color: style.color, width: dash === "solid" ? 2 : styling.followsModels ? 1.5 : 1.2, dash };
 }
 
 /**
@@ -386,7 +389,8 @@ function modelTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[]
       mode: "lines",
       connectgaps: false,
       line: stroke,
-      ...labelFor(line, styling),
+      ...((styling.followsModels || !(line.simulated.length > 0 || styling.extraDashes.has(line.measure))) &&
+        labelFor(line, styling)),
     },
     ...(isolated.length === 0
       ? []
@@ -395,8 +399,9 @@ function modelTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[]
 }
 
 /** Returns the unstable points of a model whose saturation point is unknown. Each gets a cross. */
-export function crossesOf({ model }: SeriesLine): { x: number; unstable: string }[] {
-  return limitsOf(model).length > 0 ? [] : model.flatMap((point) => ("unstable" in point ? [point] : []));
+export function crossesOf({ model, overloaded }: SeriesLine): { x: number; unstable: string }[] {
+  const unmarked = model.filter(({ x }) => !overloaded.includes(x));
+  return limitsOf(model).length > 0 ? [] : unmarked.flatMap((point) => ("unstable" in point ? [point] : []));
 }
 
 /** Draws crosses on the top edge. Their tooltips give the reason why the model is unstable. */

@@ -39,7 +39,7 @@ const labelsOf = ({ layout }: Figure): unknown[] =>
 
 const point = (x: number, y: number, half: number) => ({ x, y, low: y - half, high: y + half });
 
-test("simulated points are markers in display units, and the model is a solid line of the same color", () => {
+test("simulated points are markers in display units, and a model that misses some is a dashed line of the same color", () => {
   const figure = figureOf([
     { series: "a", simulated: [point(1, 0.01, 0.001), point(2, 0.02, 0.002)], model: [{ x: 1, y: 0.011 }] },
     { series: "b", simulated: [point(1, 0.03, 0.001)] },
@@ -48,8 +48,8 @@ test("simulated points are markers in display units, and the model is a solid li
   const [model] = traces(figure, "a · model");
   assert.deepEqual(simulated.y, [10, 20]);
   assert.match(simulated.mode, /markers/);
-  assert.equal(simulated.line.dash, "2px,2px");
-  assert.equal(model.line.dash, "solid");
+  assert.equal(simulated.line.dash, undefined);
+  assert.equal(model.line.dash, "3px,2.5px");
   assert.equal(model.mode, "lines");
   assert.equal(model.line.color, simulated.marker.color);
   assert.notEqual(traces(figure, "b · simulated")[0].line.color, simulated.line.color);
@@ -173,7 +173,7 @@ test("the legend has only the series, and the subtitle explains the marks", () =
   assert.deepEqual(names, ["payload = 1 KiB", "payload = 100 KiB", "payload = 1 MiB"]);
   assert.match(
     subtitleOf(payloadFigure()),
-    /Points: simulation\. Solid lines: model\. Dotted lines join points\. Error bars: 95% CI\./,
+    /Solid lines: simulation\. Dashed lines: model\. Error bars: 95% CI\./,
   );
 });
 
@@ -227,22 +227,28 @@ test("all series have markers of one size", () => {
   assert.equal(new Set(traces(figure, "simulated").map((trace) => trace.marker.size)).size, 1);
 });
 
-test("points are connected at full strength, unless a model's curve covers them", () => {
+test("models are the solid lines only if each passes through all points of its series", () => {
   const simulated = [1, 2, 3].map((x) => point(x, x, 0.1));
-  const curve = simulated.map(({ x, y }) => ({ x, y }));
-  const figure = figureOf([
-    { series: "covered", simulated, model: curve },
-    { series: "stub", simulated, model: curve.slice(0, 1), modelGaps: [2, 3] },
-    { series: "partly", simulated, model: curve.slice(0, 2), modelGaps: [3] },
-    { series: "bare", simulated },
-  ]);
-  const drawn = traces(figure, "simulated");
-  assert.deepEqual(
-    drawn.map(({ mode }) => mode),
-    ["markers", "lines+markers", "lines+markers", "lines+markers"],
-  );
-  assert.equal(drawn[3].line.color, drawn[3].marker.color);
-  assert.match(subtitleOf(figure), /Solid lines: model/);
+  const model = simulated.map(({ x, y }) => ({ x, y }));
+  const saturated = { simulated, model: [...model, { x: 4, unstable: "full" }], overloaded: [4] };
+  const styleBeside = (other: SeriesInput): string[] => {
+    const figure = figureOf([
+      { series: "a", simulated, model },
+      { series: "b", ...other },
+    ]);
+    return [traces(figure, "a · simulated")[0].mode, traces(figure, "a · model")[0].line.dash].map(String);
+  };
+  for (const other of [{ simulated, model }, saturated])
+    assert.deepEqual(styleBeside(other), ["markers", "solid"]);
+  for (const other of [
+    { simulated },
+    { simulated, model, agrees: false },
+    { simulated, model, missing: [4] },
+    { simulated, model, overloaded: [4] },
+    { simulated, model: model.slice(0, 2), modelGaps: [3] },
+    { simulated, model: [...model.slice(0, 2), { x: 3, y: 2 }] },
+  ])
+    assert.deepEqual(styleBeside(other), ["lines+markers", "3px,2.5px"], JSON.stringify(other));
 });
 
 test("points are sorted by x", () => {

@@ -43,6 +43,8 @@ export interface SmallMultiplesInput extends FigureText {
   readonly panels: readonly PanelOfMany[];
   /** Number of panels per row, from 1 to 6. Defaults to at most 3. */
   readonly columns?: number;
+  /** Whether the panels share the y axis even if that squeezes some of them. */
+  readonly sharesY?: boolean;
   readonly seriesName?: string;
   /** Confidence level of the intervals, in percent. Defaults to 95. */
   readonly level?: number;
@@ -50,7 +52,7 @@ export interface SmallMultiplesInput extends FigureText {
   readonly points?: PointWord;
 }
 
-const KEYS = ["x", "y", "panels", "columns", "seriesName", "level", "points", "colors"];
+const KEYS = ["x", "y", "panels", "columns", "sharesY", "seriesName", "level", "points", "colors"];
 const PANEL_KEYS = ["title", "series", "knees", "target"];
 const HEADING = 20;
 const GAP = 22;
@@ -93,7 +95,7 @@ function draw(where: string, input: Framed<SmallMultiplesInput>): Figure {
   const y = axesOf(
     `${where}: y`,
     input.y,
-    values.map(({ ys }) => ys),
+    values.map(({ ys }) => (input.sharesY ? values.flatMap((one) => one.ys) : ys)),
     true,
   );
   const all = panels.flatMap((panel) => panel.lines);

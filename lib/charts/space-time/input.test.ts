@@ -60,7 +60,7 @@ test("rejects invalid processes and options", () => {
   refused({ processes: [] }, "DomainError: spaceTime: processes must contain at least one name, got []");
   refused({ processes: ["a", " "] }, 'DomainError: spaceTime: processes[1] must be a name, got " "');
   refused({ title: 5 as never }, "DomainError: spaceTime: title must be a string, got 5");
-  refused({}, "DomainError: spaceTime: width must be an integer from 240 to 8000 pixels, got 10", {
+  refused({}, "DomainError: spaceTime: width must be an integer from 150 to 8000 pixels, got 10", {
     width: 10,
   });
   const known = "known: title, subtitle, note, warning, width, height";

@@ -62,7 +62,7 @@ test("renders the title, axes, ticks, labels, and legend", () => {
     "10,000",
     "payload",
     "100 KiB",
-    "Points: simulation.",
+    "Solid lines: simulation.",
     "model unstable",
     "target: 200 ms",
     "knee at 100 KiB: 560/s",

@@ -14,9 +14,9 @@ const PLOTLY = "End the cell with ({ data, layout }) to display a Plotly figure.
 /** Advice for a library, by its name or its usual alias. */
 export const LIBRARIES: Habits = {
   "pd pandas polars df dataframe":
-    "There are no data frames: RESULT.records() is an array of plain objects, and dataTable(rows) displays one.",
+    'There are no data frames: RESULT.records() is an array of plain objects, which displays as a table. readRows("file.csv") reads one.',
   "plt matplotlib pyplot sns seaborn ax fig":
-    "End the cell with RESULT.plot({ title, xLabel, yLabel }), or with a Plotly figure, ({ data, layout }).",
+    "End the cell with RESULT.plot({ title, xLabel, yLabel }), or with plot(rows, { x, y }) for your own columns.",
   "np numpy scipy":
     'Use arrays and Math, or import * as math from "mathjs". Protolab exports linspace and logspace.',
   "math mathjs sympy": 'Add: import * as math from "mathjs"',
@@ -37,7 +37,10 @@ export const GLOBALS: Habits = {
   "zip enumerate": "Use array.map((value, i) => [value, other[i]]).",
   "zeros ones": "Use Array(5).fill(0).",
   "simulate sim": `Use ${RUN_A_STUDY}, and import both names from "protolab".`,
-  "readcsv open": 'Use RESULT.withMeasurements("file.csv"), or import { readFileSync } from "node:fs".',
+  "readcsv open":
+    'Use readRows("file.csv") from "protolab" for a list of rows, or RESULT.withMeasurements("file.csv").',
+  "load loadjson readjson readpickle readresult":
+    'Use loadResult("folder") from "protolab", after await RESULT.export("folder").',
 };
 
 /** Advice for an unknown method, property, or option. It also applies to a function of that name. */
@@ -62,7 +65,8 @@ export const MEMBERS: Habits = {
   "mean median std var sum quantile percentile corr":
     'Add import * as math from "mathjs", and pass an array of numbers to math.mean, std, sum, or quantileSeq.',
   "append extend concat merge":
-    "Use array.push(value), or [...first, ...second]. Protolab's overlay charts several results.",
+    'Use [...first, ...second] for rows. For results, use overlay({ first, second }).plot(), with overlay from "protolab".',
+  "topickle dump": 'Use await RESULT.export("folder"), and later loadResult("folder") from "protolab".',
   "tocsv writecsv toexcel":
     'Use await RESULT.table().save("table.csv") for rounded numbers, or await RESULT.export("folder") for all digits in rows.csv.',
   "savefig tosvg topng topdf writeimage writehtml":
@@ -72,8 +76,9 @@ export const MEMBERS: Habits = {
   "xscale logx semilogx": 'Use RESULT.plot({ xScale: "log" }).',
   "yscale log logy semilogy": 'Use RESULT.plot({ yScale: "log" }).',
   loglog: 'Use RESULT.plot({ xScale: "log", yScale: "log" }).',
-  "xlim ylim grid legend xticks yticks updatelayout":
-    "Use CHART.withLayout({ yaxis: { range: [0, 10] } }), which takes a Plotly layout.",
+  "xlim ylim": 'Use RESULT.plot({ yRange: ["0.5 ms", "5 ms"] }), or xRange.',
+  "grid legend xticks yticks updatelayout":
+    "Use CHART.withLayout({ yaxis: { dtick: 2 } }), which takes a Plotly layout.",
   "figsize sizeinches dpi": "Use RESULT.plot({ width: 600, height: 400 }).",
   "kind bar barh line scatter errorbar":
     'Use RESULT.plot({ x: "nodes" }) for points and lines. Add bars: true for bars.',

@@ -232,6 +232,11 @@ export class CellHints {
     const [habit, own] = [habitIn(MEMBERS, name), spelledIn(type)];
     const isFunction = type.getCallSignatures().length > 0;
     const isData = isTabular(type) || isFunction || has(type, "withLayout") || has(type, "flatMap");
+    if (name === "plot" && has(type, "flatMap"))
+      return `Use plot(${owner.getText().length > 30 ? "rows" : text}, { x: "…", y: "…" }), after import { plot } from "protolab"`;
+    if (name === "save" && has(type, "data", "layout"))
+      return `Use await plot(${text}).save("figure.pdf"), after import { plot } from "protolab"`;
+    if (name === "save" && isResult(type)) return this.#about(owner, habitIn(MEMBERS, "dump") as string);
     if (isData && habit !== undefined) return this.#about(owner, habit);
     if (own !== undefined) return `Use ${text}.${own}.`;
     const outcome = has(type, "sweep") ? checker.getAwaitedType(returned(type, "run") ?? type) : undefined;

@@ -1,4 +1,5 @@
 /** Compares the predictions at a point with its runs. */
+import type { Warning } from "../../core/warning.ts";
 import { relativeError, type Verdict, verdict } from "../../statistics/verdict.ts";
 import { hasMeans, type LoadState } from "../diagnosis/state.ts";
 import { type Estimates, pickEstimate } from "../estimation/estimates.ts";
@@ -78,4 +79,16 @@ function unstableVerdict(state: LoadState): Verdict {
 /** Returns the verdict when the model predicts a steady state but the simulation has no estimate. */
 function steadyVerdict(state: LoadState): Verdict {
   return state === "unstable" ? "differs" : "undecided";
+}
+
+/** Withdraws a verdict if the runs missed events. Runs that may be too short for a steady state refute no model. */
+export function withDoubts(
+  one: Comparison,
+  {
+    missesEvents,
+    warnings,
+  }: { readonly missesEvents?: boolean | undefined; readonly warnings: readonly Warning[] },
+): Comparison {
+  const isTooShort = one.verdict === "differs" && warnings.some(({ kind }) => kind === "short-run");
+  return isTooShort || (missesEvents && one.verdict !== null) ? { ...one, verdict: "undecided" } : one;
 }

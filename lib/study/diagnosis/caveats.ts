@@ -1,5 +1,6 @@
 /** Classifies warnings by their codes, for the tables, charts, and reports that treat some of them differently. */
 import type { Warning } from "../../core/warning.ts";
+import { percentSpan } from "./span-text.ts";
 import type { LoadState } from "./state.ts";
 
 /** The fields of the warning that gives the reason for each state without a mean. */
@@ -58,8 +59,48 @@ const FINDINGS: Readonly<Record<string, string>> = {
   "partial-cycle": "the runs do not cover whole cycles, so the values do not hold in the long run",
   "missed-fault": "the runs end before a fault begins",
   "late-fault": "a fault begins too late to show whether the system sustains its load afterward",
+  "scaled-parameter": "a parameter's values may be shown in the wrong unit",
+  unitless: "a setting without a unit was read in SI units",
+  "extended-timeouts": "timeouts were extended while messages queued",
   paced: "large messages are paced as by TCP's BBR",
 };
+
+/** The findings that state a fraction, or the range of several. */
+const SPANS: Readonly<Record<string, (span: string) => string>> = {
+  "inflated-delays": (span) =>
+    `round trips take ${span} longer than stated, because links keep messages in order`,
+  "near-saturation": (span) => `the bottleneck is ${span} busy, so the latency is sensitive to the inputs`,
+};
+
+/** The codes whose warnings may each state another fact. */
+const SEPARATE = [
+  "idle-setting",
+  "product-setting",
+  "config-file",
+  "unsafe",
+  "unequal-guarantees",
+  "handicap",
+  "lost-work",
+  "growing-metric",
+  "unfinished-measurements",
+];
+
+/** Returns one clause for the warnings of one code, or undefined if each needs its own. */
+export function clauseOf(warnings: readonly Warning[]): string | undefined {
+  const [{ code = "", kind, message }] = warnings;
+  const fractions = warnings.flatMap(({ fraction }) => fraction ?? []);
+  const span = (): string =>
+    percentSpan(
+      fractions.reduce((a, b) => Math.min(a, b)),
+      fractions.reduce((a, b) => Math.max(a, b)),
+    );
+  if (fractions.length > 0 && code in SPANS) return SPANS[code](span());
+  if (warnings.every((one) => one.message === message) || kind === "unfair" || SEPARATE.includes(code))
+    return undefined;
+  return fractions.length > 0 && isRequestLoss(warnings[0])
+    ? `${span()} of the requests were rejected or got no reply, and latencies leave them out`
+    : `for example, ${message}`;
+}
 
 /** Returns a warning as a caption states it, without advice if its cause has such a form. */
 export function briefly(warning: Warning): Warning {

@@ -25,7 +25,6 @@ import type { StudyResult } from "../study-result.ts";
 import type { ExportOptions } from "./result-export.ts";
 
 const root = mkdtempSync(join(tmpdir(), "protolab-replaced-"));
-after(() => rmSync(root, { recursive: true }));
 
 const RUN = { seed: 1, workers: 1, progress: false } as const;
 const SHORT = { runs: 5, operations: 100, warmUp: 10 };
@@ -49,6 +48,8 @@ async function exported(result: Pick<StudyResult, "export">, folder: string, opt
 const textOf = (...path: string[]): string => readFileSync(join(...path), "utf8");
 const whole = join(root, "whole");
 await exported(pair, whole);
+// A hook that is registered before a long `await` can run before the tests do.
+after(() => rmSync(root, { recursive: true }));
 /** Returns a copy of the folder that holds the full export of `pair`. */
 function copyOfWhole(name: string): string {
   cpSync(whole, join(root, name), { recursive: true });

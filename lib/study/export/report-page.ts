@@ -7,7 +7,12 @@ import { escapeHtml, figureHtml } from "../../charts/export/html.ts";
 import { plotlyLibrary } from "../../charts/export/plotly-file.ts";
 import type { Figure } from "../../charts/figure.ts";
 import { FONT_FAMILY } from "../../charts/text.ts";
+import { listed } from "../../core/words.ts";
 import { hasMeans } from "../diagnosis/state.ts";
+import { parameterTitle, studyTitle } from "../plots/figure-text.ts";
+import { leadingMetric } from "../plots/main-figure.ts";
+import { varyingIn } from "../plots/source.ts";
+import { studyMetric } from "../plots/study-source.ts";
 import type { ResultData } from "../results/result-data.ts";
 import { attributionTable } from "../tables/detail-tables.ts";
 import { studyTable } from "../tables/study-table.ts";
@@ -17,7 +22,7 @@ import { resultProvenance } from "./result-provenance.ts";
 const STYLE = `body{margin:24px auto;padding:0 20px;max-width:1200px;color:#1c1c1c;background:#fff;font:15px/1.5 ${FONT_FAMILY}}
 h1{font-size:26px;line-height:1.25}h2{font-size:19px;margin-top:36px}
 .scroll{overflow-x:auto}table{border-collapse:collapse;font-size:13px;font-variant-numeric:tabular-nums}
-th,td{padding:3px 10px;border-bottom:1px solid #ddd;white-space:nowrap}th{border-bottom:2px solid #888}
+th,td{padding:3px 10px;border-bottom:1px solid #ddd}td{white-space:nowrap}th{border-bottom:2px solid #888}
 p.note{color:#555;font-size:13px;margin:6px 0}details pre{background:#f6f6f6;padding:10px;overflow-x:auto;font-size:12px}`;
 
 /** Maximum number of table rows, to keep the page readable and fast to render. */
@@ -45,9 +50,17 @@ function modelList(result: ResultData): string {
   return items.length === 0 ? "" : section("Models compared", `<ul>\n${items.join("\n")}\n</ul>`);
 }
 
+/** Says what was measured and swept, as in `Raft: mean commit latency by nodes and rate`. */
+function titleOf(result: ResultData): string {
+  if (result.rows.length === 0) return result.study.title;
+  const { title } = studyMetric("export", leadingMetric(result), result.rows);
+  const swept = varyingIn(result.rows).map(parameterTitle);
+  return studyTitle(result, swept.length === 0 ? title : `${title} by ${listed(swept)}`);
+}
+
 /** Returns the HTML of the report. */
 export function reportPage(result: ResultData, figures: Readonly<Record<string, Figure>>): string {
-  const { rows, study, facts } = result;
+  const { rows, facts } = result;
   const drawn = Object.values(figures).map((figure, i) => figureHtml(figure, { id: `figure-${i + 1}` }));
   const table =
     rows.length === 0
@@ -63,15 +76,16 @@ export function reportPage(result: ResultData, figures: Readonly<Record<string, 
     "<head>",
     '<meta charset="utf-8">',
     '<meta name="viewport" content="width=device-width, initial-scale=1">',
-    `<title>${escapeHtml(study.title)}</title>`,
+    `<title>${escapeHtml(titleOf(result))}</title>`,
     `<style>${STYLE}</style>`,
     drawn.length === 0 ? "" : `<script>${escapeScript(plotlyLibrary())}</script>`,
     "</head>",
     "<body>",
-    `<h1>${escapeHtml(study.title)}</h1>`,
+    `<h1>${escapeHtml(titleOf(result))}</h1>`,
     stopped,
+    drawn[0] ?? "",
     section("Results", table),
-    drawn.length === 0 ? "" : section("Figures", drawn.join("\n")),
+    drawn.length < 2 ? "" : section("More figures", drawn.slice(1).join("\n")),
     traced
       ? section("Latency breakdown", `<div class="scroll">${attributionTable(result).html()}</div>`)
       : "",

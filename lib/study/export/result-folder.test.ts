@@ -37,7 +37,7 @@ const quiet = { warn: () => {}, onFile: () => {} };
 test("series are split over several charts if there are too few colors", () => {
   const nine = Array.from({ length: 9 }, (_, i) => i + 1);
   const figures = defaultFigures(at(nine.flatMap((rate) => nine.map((nodes) => ({ rate, nodes })))));
-  assert.deepEqual(Object.keys(figures).slice(0, 2), ["clientLatency-1", "clientLatency-2"]);
+  assert.deepEqual(Object.keys(figures).slice(0, 3), ["clientLatency", "clientLatency-1", "clientLatency-2"]);
 });
 
 test("a fine grid is downsampled, and the chart says so", () => {

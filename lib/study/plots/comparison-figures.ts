@@ -25,6 +25,7 @@ import {
 } from "../metrics/metrics.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { RowAttribution, StudyRow } from "../results/row.ts";
+import { withAllModels, withShownModels } from "../results/shown-models.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
 import { noneSeenNotes, unsteadyNotes } from "./figure-notes.ts";
 import {
@@ -194,13 +195,12 @@ export function comparisonPlot(result: ResultData, options: ComparisonPlotOption
   const { model, reference, tolerance } = chooseComparison(where, result, options);
   const wanted = referenceText(reference);
   const isJoint = options.model === undefined && takeTurns(result);
-  const all = comparisonsIn(result.rows, reference, isJoint ? undefined : model);
-  // A default model that ignores a swept setting would seem to be confirmed for it.
-  const isDefault = result.study.compared.every(({ protocols }) => protocols !== undefined);
-  const fair = all.filter(
-    ({ row, comparison }) => ignoredSettingNotes([[row, comparison.model]]).length === 0,
+  const [shown, all] = [withShownModels(result), result].map(({ rows }) =>
+    comparisonsIn(rows, reference, isJoint ? undefined : model),
   );
-  const found = isDefault && fair.length > 0 ? fair : all;
+  // A model that the table omits gets a chart only if no other remains.
+  const found = shown.length > 0 ? shown.map((one) => ({ ...one, row: withAllModels(one.row) })) : all;
+  const isDefault = result.study.compared.every(({ protocols }) => protocols !== undefined);
   if (found.length === 0)
     throw new UsageError(`${where} needs a steady point with a prediction of ${wanted}, got none`);
   const varying = varyingParameters(result.rows);
@@ -227,7 +227,10 @@ export function comparisonPlot(result: ResultData, options: ComparisonPlotOption
   const notes = [
     ...(hasErrors ? ["Errors are those of the simulation relative to the model"] : noneSeenNotes([values])),
     ...notesOn("unsteady", missingPointNotes(result, compared, reference)),
-    ...ignoredSettingNotes(all.map(({ row, comparison }) => [row, comparison.model])),
+    ...ignoredSettingNotes(
+      found.map(({ row, comparison }) => [row, comparison.model]),
+      shown.length === 0,
+    ),
   ];
   const title = studyTitle(result, `${subject} versus simulation`);
   const text = chartText(result, options, title, "", {

@@ -75,7 +75,7 @@ test("a sweep with a fault plots the outage, and a timeline counts a latency whe
   const { layout, caption } = defaultFigures(result)["outage"];
   assert.match(
     `${layout.yaxis?.title?.text} by ${layout.xaxis?.title?.text}`,
-    /^outage .* by shortest election timeout/,
+    /^mean outage .* by shortest election timeout/,
   );
   assert.match(caption, /depend on the run length/);
   const { latency } = binned([{ replies: [{ at: 2.5, latency: 2 }] }], [0, 1, 2], 1, undefined, 0.95);
@@ -138,8 +138,9 @@ test("systems, settings, and units are spelled for print", () => {
 });
 
 test("no chart or printed table confirms a default model for a setting that it ignores", () => {
-  assert.match(staticSvg(lossy.comparisonPlot()), /agrees \(1\)/);
-  assert.match(lossy.table().latex().replace(/^%.*/gm, ""), /The model ignores the packet loss/);
+  assert.doesNotMatch(`${lossy.table()} ${lossy.plot().caption}`, /agrees|Points: simulation/);
+  assert.match(lossy.comparisonPlot().caption, /The model ignores the packet loss/);
+  assert.match(lossy.table().latex().replace(/^%.*/gm, ""), /No model is shown .* ignores packetLoss/);
 });
 
 test("an export prints the user's charts at a paper's width, unless they have their own", async (t) => {
@@ -195,7 +196,7 @@ test("a model's line has every count between the swept ones, except for cluster 
 
 test("a caption names the series that overlap, and says how a default handicaps a system", async () => {
   const alike = await sweep(["raft", "multi-paxos"], { rate: 10 }, { rtt: [0.01, 0.02] });
-  assert.match(alike.plot().caption, /The points of Raft and Multi-Paxos overlap/);
+  assert.match(alike.plot({ x: "rtt" }).caption, /The points of Raft and Multi-Paxos overlap/);
   const unlike = await sweep(["raft", "epaxos"], { rate: 10 }, { rtt: [0.01, 0.02] });
   assert.match(
     unlike.plot().caption,

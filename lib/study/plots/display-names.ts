@@ -43,8 +43,10 @@ export const PROPER_NAMES: ReadonlyMap<string, string> = new Map(
       "Raymond",
       "NFD-S",
       "NFD-E",
+      "LAN",
+      "TCP",
     ],
     ...["round robin", "d choices", "least connections", "least requests", "fixed timeout", "phi accrual"],
     ...["presumed abort", "presumed commit", "in order", "out of order", "read committed", "repeatable read"],
   ].map((name) => [name.toLowerCase().replace(/[– ]/g, "-"), name]),
-);
+).set("readIndex", "ReadIndex");

@@ -2,6 +2,7 @@
 
 import { chooseUnit, shortened, unitFactor } from "../../charts/axis.ts";
 import { limitsOf, type ModelPoint, type SeriesInput } from "../../charts/figures/series-input.ts";
+import { isBareValue } from "../../charts/narrow.ts";
 import { extent, tickText } from "../../charts/ticks.ts";
 import type { Dimension } from "../../core/units.ts";
 import { type Note, notesOn } from "../../core/warning.ts";
@@ -162,7 +163,11 @@ export function noneSeenNotes(lines: readonly SeriesInput[]): Note[] {
 const HIDDEN = 0.02;
 
 /** Names the series whose simulated points all lie on those of another. */
-export function overlapNotes(lines: readonly SeriesInput[], scale: "linear" | "log"): Note[] {
+export function overlapNotes(
+  lines: readonly SeriesInput[],
+  scale: "linear" | "log",
+  parameter?: string,
+): Note[] {
   const height = (y: number): number => (scale === "log" ? Math.log(y) : y);
   const [low, high] = extent(lines.flatMap(({ simulated = [] }) => simulated.map(({ y }) => height(y))));
   const tolerance = HIDDEN * (scale === "log" ? high - low : Math.max(high, high - low));
@@ -177,6 +182,9 @@ export function overlapNotes(lines: readonly SeriesInput[], scale: "linear" | "l
   );
   const texts = groups
     .filter(({ length }) => length > 1)
-    .map((group) => `The points of ${listed(group)} overlap`);
+    .map(
+      (group) =>
+        `The points of ${parameter && group.every(isBareValue) ? `${parameter} = ` : ""}${listed(group)} overlap`,
+    );
   return notesOn("overlap", [...new Set(texts)].slice(0, 2));
 }

@@ -14,11 +14,10 @@ import { withPrintUnits } from "../../charts/text.ts";
 import { extent } from "../../charts/ticks.ts";
 import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
-import { type Dimension, formatQuantity } from "../../core/units.ts";
+import { type Dimension, formatTyped } from "../../core/units.ts";
 import { asNote, type Note, notesOn, type Warning } from "../../core/warning.ts";
 import { listed } from "../../core/words.ts";
-import { briefly, isAboutStalls, isMinor, isRequestLoss } from "../diagnosis/caveats.ts";
-import { percentSpan } from "../diagnosis/span-text.ts";
+import { briefly, clauseOf, isAboutStalls, isMinor } from "../diagnosis/caveats.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { firstWarnings, type Labeled, labeledWarning } from "../diagnosis/warning-text.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
@@ -30,7 +29,7 @@ import { originNotes } from "../results/origin-notes.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { pointText, rowsBeside, valueText } from "../results/row-warnings.ts";
-import { setupNotes } from "../results/setup.ts";
+import { type FixedSetting, setupNotes } from "../results/setup.ts";
 import { notesOf, parameterNames } from "../tables/estimate-tables.ts";
 import { PLAIN_TITLES, PROPER_NAMES } from "./display-names.ts";
 
@@ -115,6 +114,8 @@ export interface ExtraText {
 
 /** Maximum number of warnings of one kind in a caption. */
 const MAX_WARNINGS_PER_KIND = 2;
+/** That maximum for the warnings of points, where each has another cause. */
+const MAX_CLAUSES_PER_KIND = 4;
 
 /**
  * Returns the warnings for the points whose values the chart shows. The remaining points need no warning,
@@ -181,7 +182,8 @@ function withoutRepeats(points: readonly Labeled[], isCircled: boolean): Labeled
   for (const { label, warnings } of points)
     for (const warning of warnings) {
       if (!having.has(warning.message)) having.set(warning.message, { warning, labels: [] });
-      having.get(warning.message)?.labels.push(label);
+      if (having.get(warning.message)?.labels.at(-1) !== label)
+        having.get(warning.message)?.labels.push(label);
     }
   const isShared = (labels: readonly string[]): boolean => labels.length === points.length;
   return [...having.values()]
@@ -192,16 +194,18 @@ function withoutRepeats(points: readonly Labeled[], isCircled: boolean): Labeled
     }));
 }
 
-/** Gives all points that lost requests one warning with the range of their losses, if they are too many to list. */
-function withOneLoss(points: readonly Labeled[]): readonly Labeled[] {
-  const losses = points.flatMap(({ warnings }) =>
-    warnings.filter(isRequestLoss).flatMap((one) => one.fraction ?? []),
+/** Gives all points with one kind of warning the same words. Fractions become a range, and other numbers an example. */
+function withOneClause(points: readonly Labeled[]): readonly Labeled[] {
+  const all = points.flatMap(({ warnings }) => warnings);
+  const messages = new Map(
+    [...new Set(all.flatMap(({ code }) => code ?? []))].map((code) => [
+      code,
+      clauseOf(all.filter((one) => one.code === code)),
+    ]),
   );
-  if (new Set(losses).size <= MAX_WARNINGS_PER_KIND) return points;
-  const message = `${percentSpan(...extent(losses))} of the requests were rejected or got no reply, and latencies leave them out`;
   return points.map(({ label, warnings }) => ({
     label,
-    warnings: warnings.map((one) => (isRequestLoss(one) ? { ...one, message } : one)),
+    warnings: warnings.map((one) => ({ ...one, message: messages.get(one.code ?? "") ?? one.message })),
   }));
 }
 
@@ -215,11 +219,11 @@ export const captionWarnings = (
     [
       ...ofRank(general, minor),
       ...withoutRepeats(
-        withOneLoss(points.map(({ label, warnings }) => ({ label, warnings: ofRank(warnings, minor) }))),
+        withOneClause(points.map(({ label, warnings }) => ({ label, warnings: ofRank(warnings, minor) }))),
         isCircled,
       ).map(({ label, warnings: [warning] }) => labeledWarning(warning, label)),
     ],
-    MAX_WARNINGS_PER_KIND,
+    MAX_CLAUSES_PER_KIND,
   ).map((warning) => ({ ...warning, message: inWords(warning.message) }));
 
 const inWords = (message: string): string =>
@@ -230,6 +234,19 @@ export const stallNotes = (rows: readonly { readonly warnings?: readonly Warning
   rows.some(({ warnings = [] }) => warnings.some(isAboutStalls))
     ? ["No stalls are simulated, so tail latencies are lower bounds"]
     : [];
+
+/** Most settings that a caption lists. The method has all of them. */
+const MAX_STATED = 6;
+
+/** States the settings that the user gave, if they are few. */
+export function statedNotes(setup: readonly FixedSetting[] = []): Note[] {
+  const stated = setup.filter(
+    ({ isStated, isComputed, system, name, text }) =>
+      !isComputed && isStated && !system && !["system", "faults"].includes(name) && text !== "…",
+  );
+  const text = `With ${stated.map((one) => `${parameterTitle(one.name)} = ${withPrintUnits(one.text)}`).join(", ")}`;
+  return stated.length === 0 || stated.length > MAX_STATED ? [] : [{ code: "stated", text, brief: text }];
+}
 
 /** Returns a note if the result was downsampled for its default charts. */
 export const downsamplingNotes = ({ complete, rows, facts }: ResultData): string[] =>
@@ -345,9 +362,9 @@ export const introduced = (start: string, { code, text, brief = text }: Note): N
   brief: `${start} ${brief}`,
 });
 
-/** Capitalizes a sentence, unless it starts with a tag such as `unsafe:`. */
+/** Capitalizes a sentence, unless it starts with a tag such as `unsafe:`, or with `p99`. */
 export const capitalized = (text: string): string =>
-  text.replace(/^[a-z](?!\w*:)/, (first) => first.toUpperCase());
+  text.replace(/^[a-z](?!\w*:|\d)/, (first) => first.toUpperCase());
 
 /** Returns a study's title for its charts. It is empty if it is a default, or only lists the systems that they name. */
 export function subjectOf({ study: { title }, rows }: ResultData): string {
@@ -375,17 +392,25 @@ export function parameterTitle(name: string): string {
 /** Gives the dimensions of parameters. */
 interface Units {
   unitOf(parameter: string): Dimension;
+  readonly headings?: Readonly<Record<string, string>>;
 }
+
+/** Returns the caller's name for a parameter, a value, a metric, or a model, if there is one. */
+export const headingOf = ({ headings = {} }: Pick<Units, "headings">, key: PointValue): string | undefined =>
+  Object.hasOwn(headings, `${key}`) ? headings[`${key}`] : undefined;
 
 /** Formats a parameter's value for a legend or a caption. */
 export function valueLabel(units: Units, name: string, value: PointValue): string {
-  if (typeof value !== "number")
-    return /^(protocol|system)$/.test(name)
-      ? protocolTitle(String(value))
-      : (PROPER_NAMES.get(String(value)) ?? String(value));
+  const heading = typeof value === "number" ? undefined : headingOf(units, value);
+  if (heading !== undefined) return heading;
+  if (typeof value === "boolean") return value ? "on" : "off";
+  if (typeof value === "string")
+    return /^(protocol|system)$/.test(name) ? protocolTitle(value) : (PROPER_NAMES.get(value) ?? value);
   const dimension = units.unitOf(name);
-  if (dimension !== "one") return withPrintUnits(formatQuantity(value, dimension));
-  return isFraction(name) && value <= 1 ? `${Number((100 * value).toPrecision(12))}%` : `${value}`;
+  if (dimension !== "one" && value !== 0) return withPrintUnits(formatTyped(value, dimension));
+  return isFraction(name) && value <= 1
+    ? `${Number((100 * value).toPrecision(12))}%`
+    : `${Number(value.toPrecision(12))}`;
 }
 
 /** Labels a point by some of its parameters, such as `Raft, n = 3`. */
@@ -396,7 +421,7 @@ export const pointLabel = (units: Units, point: PointShape, names: readonly stri
       const text = valueLabel(units, name, point[name]);
       if (name === "leaderIn") return `leader in ${text}`;
       const isBare = typeof point[name] !== "string" || (isBareValue(text) && !text.endsWith(` ${name}`));
-      return isBare ? `${parameterSymbol(name)} = ${text}` : text;
+      return isBare ? `${headingOf(units, name) ?? parameterSymbol(name)} = ${text}` : text;
     })
     .join(", ");
 

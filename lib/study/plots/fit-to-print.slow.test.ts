@@ -87,7 +87,7 @@ test("variants of a protocol share its hue, the title lists no systems, and the 
   assert.ok(Math.abs(hues[0] - hues[1]) < 3 && Math.abs(hues[2] - hues[3]) < 3, `${hues}`);
   assert.ok(Math.abs(hues[0] - hues[2]) > 90);
   assert.equal(new Set(keysOf(chart).map(({ marker }) => marker.symbol)).size, 4);
-  assert.equal(chart.layout.title?.text, "Client latency by rate");
+  assert.equal(chart.layout.title?.text, "Mean client latency by rate");
   assert.deepEqual(
     [chart.layout.xaxis?.type, chart.layout.xaxis?.title?.text],
     ["linear", "requests per second"],

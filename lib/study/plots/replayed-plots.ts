@@ -14,7 +14,7 @@ import { OUTCOMES } from "../../simulation/timed/history.ts";
 import { PARTS } from "../../simulation/timed/tracer.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { hasMeans } from "../diagnosis/state.ts";
-import { hasQuantiles, LATENCY_NAMES, quantileLabel, quantileOfLabel } from "../metrics/metrics.ts";
+import { hasQuantiles, LATENCY_NAMES, metricIn, quantileLabel, quantileOfLabel } from "../metrics/metrics.ts";
 import { predictedParts } from "../results/row.ts";
 import { seedText } from "../tables/estimate-tables.ts";
 import { type BreakdownBar, breakdownFigure } from "./comparison-figures.ts";
@@ -121,7 +121,7 @@ export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart
   const where = "cdfPlot";
   checkOptions(where, options, ["at", "runs", "y", "tail", "xScale", "models"]);
   const latencies: readonly string[] = LATENCY_NAMES;
-  const main = latencies.includes(source.mainMetric) ? source.mainMetric : "clientLatency";
+  const main = latencies.find((name) => name === metricIn(source.mainMetric)) ?? "clientLatency";
   const { key, title, dimension } = source.metric(where, options.y ?? main);
   if (!hasQuantiles(key))
     throw new UsageError(`${where}: y must have a value for each request, like clientLatency, got ${key}`);

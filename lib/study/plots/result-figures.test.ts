@@ -159,7 +159,8 @@ test("a warning says why measurements are not drawn", async () => {
   const warning = ({ layout }: Figure): string =>
     JSON.stringify(layout).replaceAll("<br>", " ").replace(/\s+/g, " ");
   const client = result.withMeasurements([{ server: "Slow", rate: 100, clientLatency: "9 ms" }]);
-  const lacking = /the measurements are not shown, because they have no response time, only client latency/i;
+  const lacking =
+    /the measurements are not shown, because they have no mean response time, only mean client latency/i;
   assert.match(warning(client.plot(ALONG_RATE)), lacking);
   assert.match(warning(client.plot({ ...ALONG_RATE, panels: "server" })), lacking);
   for (const options of [{ y: "clientLatency" }, { at: { server: "Fast" } }])

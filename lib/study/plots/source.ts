@@ -52,6 +52,10 @@ export interface PlotRow {
   predict?(metric: string, changes: PointShape): ModelValue;
   /** Returns the title of the model that `predict` uses at this point. */
   modelTitle?(metric: string): string | undefined;
+  /** Returns the table's verdict on that model. */
+  verdict?(metric: string): string | null | undefined;
+  /** Whether the simulation was overloaded, for a row that does not come from a study. */
+  readonly isOverloaded?: boolean;
   /** This row once per compared model. Without it, a chart draws only the first model that applies. */
   readonly byModel?: readonly PlotRow[];
   /** The name of the experiment, if the row was measured on a real system. */
@@ -76,7 +80,7 @@ export interface RowOrigin {
 export interface PlotMetric {
   /** The name that `estimate` and `predict` accept, such as `commitLatency.p99`. */
   readonly key: string;
-  /** Axis title, such as `99th percentile of commit latency`. */
+  /** Axis title, such as `p99 commit latency`. */
   readonly title: string;
   /** Axis title without the statistic, such as `commit latency`. */
   readonly quantity: string;
@@ -89,6 +93,8 @@ export interface PlotMetric {
 export interface PlotSource {
   readonly title: string;
   readonly rows: readonly PlotRow[];
+  /** The rows before the user left some out. They decide the colors. */
+  readonly all?: readonly PlotRow[];
   /** Measurements of a real system, to draw beside the rows. */
   readonly measured?: readonly PlotRow[];
   /** Warnings that concern no single row. */
@@ -104,6 +110,10 @@ export interface PlotSource {
   readonly series?: string;
   /** Whether the legend names the parameter of the series above values such as `Raft`. */
   readonly hasLegendHeading?: boolean;
+  /** The caller's names for parameters, their values, metrics, and models. */
+  readonly headings?: Readonly<Record<string, string>>;
+  /** True if the rows are a user's own, which need not come from a simulation. */
+  readonly isOwn?: boolean;
   /** @throws UsageError for an unknown metric */
   metric(where: string, name: string): PlotMetric;
   unitOf(parameter: string): Dimension;
@@ -125,18 +135,21 @@ export const plainMetric = (key: string, title: string, dimension: Dimension): P
   dimension,
 });
 
-export const parametersOf = (rows: readonly PlotRow[]): string[] => [
+/** Anything that has a point, such as the row of a chart or of a study. */
+export type Located = Pick<PlotRow, "point">;
+
+export const parametersOf = (rows: readonly Located[]): string[] => [
   ...new Set(rows.flatMap(({ point }) => Object.keys(point))),
 ];
 
-export const countValues = (rows: readonly PlotRow[], name: string): number =>
+export const countValues = (rows: readonly Located[], name: string): number =>
   new Set(rows.map(({ point }) => point[name])).size;
 
 /** Lists the parameters that have more than one value. */
-export const varyingIn = (rows: readonly PlotRow[]): string[] =>
+export const varyingIn = (rows: readonly Located[]): string[] =>
   parametersOf(rows).filter((name) => countValues(rows, name) > 1);
 
-export const isNumeric = (rows: readonly PlotRow[], name: string): boolean =>
+export const isNumeric = (rows: readonly Located[], name: string): boolean =>
   rows.every(({ point }) => typeof point[name] === "number");
 
 export function checkParameter(where: string, rows: readonly PlotRow[], name: string): string {
@@ -145,7 +158,7 @@ export function checkParameter(where: string, rows: readonly PlotRow[], name: st
   return name;
 }
 
-/** Returns the rows that match `at`. Throws if there are none. */
+/** Returns the rows that match `at`, in the order of its lists. Throws if there are none. */
 export function selectRows(
   where: string,
   source: PlotSource,
@@ -160,8 +173,19 @@ export function selectRows(
     throw new UsageError(
       `${where}: the "${option}" option must match at least 1 finished point, got 0 for ${show(canonicalJson(at))}`,
     );
-  return kept;
+  const lists = Object.entries(at).filter(([, values]) => Array.isArray(values));
+  const ranks = lists.map(([name, values]) => {
+    const tests = [values]
+      .flat()
+      .map((value) => readSelector(where, { [name]: value }, (key) => source.unitOf(key)));
+    return ({ point }: PlotRow): number => tests.findIndex((test) => test(point));
+  });
+  return sortedBy(kept, ranks);
 }
+
+/** Sorts rows by several ranks, of which the first counts most. */
+export const sortedBy = (rows: readonly PlotRow[], ranks: readonly ((row: PlotRow) => number)[]): PlotRow[] =>
+  [...rows].sort((a, b) => ranks.map((rank) => rank(a) - rank(b)).find(Boolean) ?? 0);
 
 /** Returns the measurements that agree with `at`, and with the shown rows in all but the `free` parameters. */
 export function selectMeasured(

@@ -181,7 +181,7 @@ test("`where` limits a model's line, and a narrow plot moves its title into the 
     assertClose([drawn[0], drawn[drawn.length - 1]], [300, 500], 1e-4);
     assert.match(
       chart.withLayout({ width: 336 }).caption,
-      /^\w[\w ]+ by (rate|throughput)\. .*Points: simulation\./,
+      /^\w[\w ]+ by (rate|throughput)\. .*Solid lines: simulation\./,
     );
   }
 });

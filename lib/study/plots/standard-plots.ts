@@ -2,7 +2,7 @@
 import type { Chart } from "../../charts/chart.ts";
 import { UsageError } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
-import { hasQuantiles, quantileLabel, quantileOfLabel } from "../metrics/metrics.ts";
+import { hasQuantiles, metricIn, quantileLabel, quantileOfLabel } from "../metrics/metrics.ts";
 import type { StudyRow } from "../results/row.ts";
 import {
   groupRows,
@@ -39,9 +39,9 @@ export function studyRows(where: string, source: PlotSource, at: SweepPlotOption
   });
 }
 
-/** Returns the main metric if it has percentiles, and the client latency otherwise. */
+/** Returns the main metric, with its statistic, if it has percentiles. Otherwise, returns the client latency. */
 export const mainLatency = ({ mainMetric }: PlotSource): string =>
-  hasQuantiles(mainMetric) ? mainMetric : "clientLatency";
+  hasQuantiles(metricIn(mainMetric)) ? mainMetric : "clientLatency";
 
 /** Finds the numeric parameter that changes a property of the simulated setup. */
 function parameterBehind(rows: readonly PlotRow[], property: (row: StudyRow) => unknown): string | undefined {
@@ -151,7 +151,7 @@ export function tailPlot(source: PlotSource, options: TailPlotOptions = {}): Cha
       );
   if ("transient" in options)
     throw new UsageError(`${where}: transient does not apply, because the chart shows only steady points`);
-  const { key: y, title } = source.metric(where, options.y ?? mainLatency(source));
+  const { key: y, quantity } = source.metric(where, options.y ?? metricIn(mainLatency(source)));
   if (!hasQuantiles(y)) throw new UsageError(`${where}: y must be a metric that has percentiles, got ${y}`);
   const selected = studyRows(where, source, options.at);
   const perPercentile = (row: PlotRow): PlotRow[] =>
@@ -164,6 +164,7 @@ export function tailPlot(source: PlotSource, options: TailPlotOptions = {}): Cha
         predict: (_, changes) =>
           row.predict?.(`${y}.${quantileLabel(probabilityOf(changes[ONE_IN] ?? oneIn))}`, {}),
         modelTitle: () => row.modelTitle?.(`${y}.${label}`),
+        verdict: () => row.verdict?.(`${y}.${label}`),
       };
     });
   const rows = selected.flatMap(perPercentile);
@@ -180,9 +181,10 @@ export function tailPlot(source: PlotSource, options: TailPlotOptions = {}): Cha
       selected,
       metrics.map((key) => `${key}.p99`),
     );
+  const metric: PlotSource["metric"] = (at, name) => ({ ...source.metric(at, name), title: quantity });
   const chart = sweepPlot(
     where,
-    { ...source, rows, measured, notes, subject: `percentiles of ${title}` },
+    { ...source, rows, measured, notes, subject: `percentiles of ${quantity}`, metric },
     {
       xScale: "log",
       xLabel: "percentile",

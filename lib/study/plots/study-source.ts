@@ -1,6 +1,5 @@
 /** Presents the result of a study to the charts. */
 
-import type { Feature } from "../../core/spec/features.ts";
 import { type Note, notesOn, type Warning } from "../../core/warning.ts";
 import { listed } from "../../core/words.ts";
 import { causeOf } from "../../formula/model-point.ts";
@@ -12,6 +11,7 @@ import { noteConcerns, shownStatistics } from "../diagnosis/relevance.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { sharesText } from "../estimation/requests.ts";
 import {
+  hasQuantiles,
   LATENCY_NAMES,
   metricIn,
   metricInfo,
@@ -20,7 +20,6 @@ import {
   quantileOfLabel,
   readMetric,
   referenceText,
-  statisticTitle,
 } from "../metrics/metrics.ts";
 import { type PointShape, pointKey } from "../planning/points.ts";
 import { calibrationNotes } from "../results/calibration.ts";
@@ -30,9 +29,10 @@ import { originNotes } from "../results/origin-notes.ts";
 import type { ResultData, StudyDescription } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { mergeSetups, setupNotes } from "../results/setup.ts";
+import { ignoredAt, isHiddenAt, withShownModels } from "../results/shown-models.ts";
 import { failureNotes, runNotes, simulatedAt, simulatedOrTransient } from "../tables/estimate-tables.ts";
 import { unsteadyNotes } from "./figure-notes.ts";
-import { downsamplingNotes, parameterTitle, pointLabel, subjectOf } from "./figure-text.ts";
+import { downsamplingNotes, parameterTitle, pointLabel, statedNotes, subjectOf } from "./figure-text.ts";
 import { evaluatorOf } from "./model-curve.ts";
 import {
   type ModelValue,
@@ -48,9 +48,10 @@ import {
 export const OFFERED_RATE = "offered rate";
 
 /** @param options.everyModel whether to draw all models that predict a metric, instead of the first */
-export function studySource(result: ResultData, { everyModel = false } = {}): PlotSource {
+export function studySource(given: ResultData, { everyModel = false } = {}): PlotSource {
+  const result = withShownModels(given);
   // Default models take turns, so a point never has more than one of them.
-  const hasRivals = everyModel && result.study.compared.every(({ protocols }) => protocols === undefined);
+  const hasRivals = everyModel && result.study.compared.some(({ protocols }) => protocols === undefined);
   const evaluators = new Map<CompareSpec, ReturnType<typeof evaluatorOf>>();
   const evaluate: Evaluate = (spec, point) => {
     if (!evaluators.has(spec)) evaluators.set(spec, evaluatorOf(result, spec));
@@ -61,6 +62,10 @@ export function studySource(result: ResultData, { everyModel = false } = {}): Pl
     estimate: (metric, transient) => estimateAt(origin.row, metric, transient),
     predict: (metric, changes) => withKnownCapacities(() => predictAt(origin, metric, changes, evaluate)),
     modelTitle: (metric) => predictorOf(origin, metric)?.spec.model.title,
+    verdict: (metric) => {
+      const id = predictorOf(origin, metric)?.spec.model.id;
+      return origin.row.comparisons.find(({ model, measure }) => model === id && measure === metric)?.verdict;
+    },
     study: origin,
   });
   return {
@@ -71,7 +76,7 @@ export function studySource(result: ResultData, { everyModel = false } = {}): Pl
       ...(hasRivals && { byModel: result.study.compared.map((only) => plotRow({ result, row, only })) }),
     })),
     measured: measuredRows(result),
-    mainMetric: referenceText({ ...result.mainMeasure, statistic: "mean" }),
+    mainMetric: referenceText(result.mainMeasure),
     level: result.facts.settings.level,
     metric: (where, name) => studyMetric(where, name, result.rows),
     unitOf: (parameter) => result.study.unitOf(parameter),
@@ -81,6 +86,8 @@ export function studySource(result: ResultData, { everyModel = false } = {}): Pl
 
 function estimateAt(row: StudyRow, metric: string, transient = false): PlotEstimate | undefined {
   const reference = readMetric("plot", metric);
+  const isDrifting = ["unstable", "unsettled"].includes(row.state) && hasQuantiles(reference.measure);
+  if (isDrifting && !transient) return undefined;
   const estimate = transient ? simulatedOrTransient(row, reference) : simulatedAt(row, reference);
   const note = (LATENCY_NAMES as string[]).includes(reference.measure) ? sharesText(row) : "";
   return estimate && note !== "" ? { ...estimate, note } : estimate;
@@ -124,11 +131,13 @@ function offeredAt(study: StudyDescription, point: PointShape): PlotEstimate | u
 export function studyMetric(where: string, name: string, rows: readonly StudyRow[]): PlotMetric {
   const reference = readMetric(where, name);
   const protocols = protocolsOf(rows);
+  const [{ statistic }, quantity] = [reference, metricTitle(reference.measure, protocols)];
+  const isPlain = statistic === "mean" && !hasQuantiles(reference.measure);
   return {
     key: referenceText(reference),
-    title: statisticTitle(reference, protocols),
-    quantity: metricTitle(reference.measure, protocols),
-    statistic: reference.statistic,
+    title: isPlain ? quantity : `${statistic === "p50" ? "median" : statistic} ${quantity}`,
+    quantity,
+    statistic,
     dimension: metricInfo(reference.measure, protocols).dimension,
   };
 }
@@ -175,35 +184,29 @@ function predictorsOf({ result: { study }, only }: RowOrigin, metric: string): P
 const storedIn = (row: StudyRow, spec: CompareSpec): Prediction | undefined =>
   row.predictions.find(({ model }) => model === spec.model.id);
 
+/** Whether the table shows a model's prediction at a row. It does not if an earlier default model predicts the metric. */
+const applies = ({ row }: RowOrigin, spec: CompareSpec, metric: string): boolean =>
+  storedIn(row, spec)?.inapplicable === null &&
+  !(
+    spec.protocols &&
+    row.comparisons.some(
+      (one) => one.model === spec.model.id && one.measure === metric && one.verdict === null,
+    )
+  );
+
 /** Finds the first compared model that predicts a metric and applies to a row. */
 const predictorOf = (origin: RowOrigin, metric: string): Predictor | undefined =>
-  predictorsOf(origin, metric).find(({ spec }) =>
-    applies(spec, storedIn(origin.row, spec), origin.row.point),
-  );
+  predictorsOf(origin, metric).find(({ spec }) => applies(origin, spec, metric));
 
-/** The features that a model must represent to follow a sweep of a setting with another name. */
-const FEATURE_OF: Readonly<Record<string, Feature>> = {
-  machine: "unequal machines",
-  batchMax: "batching",
-  arrivals: "non-Poisson arrivals",
-  keys: "interfering commands",
-  conflictRate: "interfering commands",
-};
-
-/** Lists the swept settings that a prediction does not depend on, although the simulation does. */
-const ignoredSettings = (prediction: Prediction | undefined, point: PointShape): string[] =>
-  Object.keys(point).filter((name) =>
-    ignoredBy(prediction).includes(FEATURE_OF[name] ?? parameterTitle(name)),
+/** Returns a caveat if a model ignores a swept setting, and either differs or is flat along it. */
+export function ignoredSettingNotes(
+  used: readonly (readonly [row: StudyRow, model: string])[],
+  isFlat = false,
+): Note[] {
+  const misses = used.some(([row, id]) =>
+    row.comparisons.some(({ model, verdict }) => model === id && verdict === "differs"),
   );
-
-/** Returns a caveat if a model ignores a swept setting. */
-export function ignoredSettingNotes(used: readonly (readonly [row: StudyRow, model: string])[]): Note[] {
-  const names = used.flatMap(([{ predictions, point }, id]) =>
-    ignoredSettings(
-      predictions.find(({ model }) => model === id),
-      point,
-    ),
-  );
+  const names = misses || isFlat ? used.flatMap(([row, id]) => ignoredAt(row, id)) : [];
   const titles = unique(names).map(parameterTitle);
   return notesOn("ignored-setting", titles.length === 0 ? [] : [`The model ignores the ${listed(titles)}`]);
 }
@@ -257,19 +260,18 @@ function rankingNotes(results: readonly ResultData[], plotted: readonly string[]
   return notesOn("ranking", [`Commit latency omits ${omitted}`]);
 }
 
-/** Whether a chart shows a prediction. A default model that ignores a swept setting would only look wrong. */
-const applies = (spec: CompareSpec, prediction: Prediction | undefined, point: PointShape): boolean =>
-  prediction?.inapplicable === null && !(spec.protocols && ignoredSettings(prediction, point).length > 0);
-
 function predictAt(origin: RowOrigin, metric: string, changes: PointShape, evaluate: Evaluate): ModelValue {
   const { result, row } = origin;
   const { study } = result;
   const point = { ...row.point, ...changes };
   const isSwept = Object.keys(row.point).every((name) => row.point[name] === point[name]);
   if (metric === OFFERED_RATE) return isSwept ? rateOf(row.workload) : offeredAt(study, point)?.mean;
+  // Between the swept points, a model that the table omits everywhere must not return.
+  const isTaken = (spec: CompareSpec): boolean =>
+    isSwept ? applies(origin, spec, metric) : !isHiddenAt(row, spec.model.id);
   for (const { spec, output, probability } of predictorsOf(origin, metric)) {
     const prediction = isSwept ? storedIn(row, spec) : evaluate(spec, point);
-    if (prediction === undefined || !applies(spec, prediction, point)) {
+    if (prediction?.inapplicable !== null || !isTaken(spec)) {
       // A model that applies to no row cannot be evaluated, and the next one takes its place.
       if (prediction === undefined && !isSwept && storedIn(row, spec)?.inapplicable === null)
         return undefined;
@@ -367,6 +369,7 @@ export function studyNotes(
     ...failureNotes(rows).filter((note) => concerns(note, plotted, rows)),
     ...notesOn("free-resources", freeResourceClauses(rows)),
     ...originNotes(rows),
+    ...statedNotes(setup),
     ...notesOn("setup", setupNotes(setup)),
   ];
 }

@@ -1,16 +1,21 @@
 /** Chooses the scales and units of a sweep's axes. */
 import type { AxisInput } from "../../charts/axis.ts";
 import type { SeriesInput } from "../../charts/figures/series-input.ts";
-import { isFraction, protocolTitle, scaleOf } from "./figure-text.ts";
+import { extent } from "../../charts/ticks.ts";
+import { type AxisUnit, axisUnit } from "./figure-notes.ts";
+import { axisName, headingOf, isFraction, protocolTitle, scaleOf } from "./figure-text.ts";
+import { rangeOf, unitIn } from "./finishing.ts";
 import { axisTitle } from "./sweep-legend.ts";
 import type { SweepPlotOptions } from "./sweep-options.ts";
 import type { SweepContext } from "./sweep-plot.ts";
 
 /** Ratio between the ends of a line from which a log axis visibly bends it. */
 const STEEP = 5;
+/** Ratio between values from which the smaller ones cannot be read on a linear axis. */
+const WIDE = 15;
 
 /** Returns the unit of an axis of fractions, unless the caller has named or changed the axis. */
-export function inPercent(
+function inPercent(
   name: string,
   values: readonly number[],
   options: SweepPlotOptions,
@@ -23,24 +28,59 @@ export function inPercent(
 
 /** Describes the axis of the metrics, given the values that decide its scale and those of each line. */
 export function metricAxis(
-  { metrics, options, categories, xScale }: SweepContext,
+  where: string,
+  { metrics, options, categories, panels, xScale }: SweepContext,
   heights: number[],
   lines: readonly number[][],
 ): AxisInput & { scale: "linear" | "log" } {
   const dimension = options.yDimension ?? metrics[0].dimension;
   // A log axis keeps several lines apart, but over a linear x, it would make a steady rise look like a plateau.
-  const rises = lines.some((line) => Math.max(...line) > STEEP * Math.min(...line));
+  const rises = lines.some((line) => extent(line)[1] > STEEP * extent(line)[0]);
   const prefersLinear = dimension === "rate" || (rises && xScale === "linear");
   // One value near zero does not call for a log axis, which would flatten the others.
   const sorted = [...heights].sort((a, b) => a - b);
   const scaled = prefersLinear && lines.length === 1 && sorted.length > 3 ? sorted.slice(1) : heights;
+  // Bars, and panels on one axis, vanish beside much larger ones. A range in a layout is written for the usual scale.
+  const isFree = !options.bars && options.layout === undefined && dimension !== "rate" && sorted[0] > 0;
+  const isWide =
+    isFree &&
+    (categories !== null || panels.length > 0) &&
+    (sorted.at(-1) ?? 0) > WIDE * sorted[sorted.length > 3 ? 1 : 0];
+  const usual = isWide ? "log" : categories === null ? scaleOf(scaled, dimension, prefersLinear) : "linear";
   const isPlain = dimension === "one" && !options.transform && !options.baseline;
+  const name = axisTitle(metrics);
+  const limits = rangeOf(`${where}: yRange`, options.yRange, dimension, heights);
+  const label = categories === null || options.bars === "vertical" ? options.yLabel : options.xLabel;
   return {
-    name: axisTitle(metrics),
+    name,
     dimension,
-    scale: options.yScale ?? (categories === null ? scaleOf(scaled, dimension, prefersLinear) : "linear"),
+    scale: options.yScale ?? (limits.range && limits.range[0] <= 0 ? "linear" : usual),
     ...(isPlain && inPercent(metrics[0].key, heights, options, "y")),
+    ...unitIn(label ?? name, dimension),
     ...(options.yUnit && { unit: options.yUnit }),
+    ...limits,
+  };
+}
+
+/** Describes the axis of the swept parameter, or of the quantity that takes its place. */
+export function parameterAxis(
+  where: string,
+  { source, x, rows, options, categories, derived, xScale }: SweepContext,
+  { name, dimension = "one" }: AxisInput,
+  drawn: readonly SeriesInput[],
+): AxisInput & AxisUnit {
+  const swept = rows.map(({ point }) => point[x] as number);
+  const positions = drawn.flatMap(({ simulated = [], model = [] }) =>
+    [...simulated, ...model].map((one) => one.x),
+  );
+  return {
+    name: headingOf(source, x) === name ? name : axisName(name, dimension),
+    scale: xScale,
+    ...axisUnit(dimension, xScale, drawn, swept),
+    ...(!derived && inPercent(x, swept, options, "x")),
+    ...(categories === null && unitIn(options.xLabel ?? name, dimension)),
+    ...rangeOf(`${where}: xRange`, options.xRange, dimension, positions),
+    ...(xScale === "log" && !derived && { ticks: swept }),
   };
 }
 

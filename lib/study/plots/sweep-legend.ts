@@ -1,6 +1,6 @@
 /** The colors of a sweep's series, and the names of its metrics. */
 import { MAX_SHADES, SERIES_COLOURS, shadesOf } from "../../charts/palette.ts";
-import { chosenColor, namedStyles, refuseUnusedColors } from "../../charts/series-colors.ts";
+import { chosenColor, lastingColors, namedStyles, refuseUnusedColors } from "../../charts/series-colors.ts";
 import { parameterTitle, pointLabel } from "./figure-text.ts";
 import { groupRows, type PlotMetric, type PlotSource } from "./source.ts";
 import type { SweepPlotOptions } from "./sweep-options.ts";
@@ -12,16 +12,30 @@ export function stableColors(
   series: readonly string[],
   options: SweepPlotOptions,
 ): Pick<SweepPlotOptions, "colors"> {
-  const names = [...new Set(source.rows.map(({ point }) => pointLabel(source, point, series)))];
+  const points = groupRows(source.all ?? source.rows, series).map(([{ point }]) => point);
+  const [names, own] = [source, { unitOf: source.unitOf }].map((units) =>
+    points.map((point) => pointLabel(units, point, series)),
+  );
   const all = [...names, ...Object.keys(options.curves ?? {})];
   if (Array.isArray(options.colors) || names.length < 2 || all.length > SERIES_COLOURS.length) return {};
-  refuseUnusedColors(where, all, options.colors);
-  const variants = variantColors(where, source, series);
-  const chosen = all.map((name, i) => chosenColor(where, options.colors, name, i) ?? variants.get(name));
-  const given = Object.fromEntries(
-    chosen.flatMap((color, i) => (color === undefined ? [] : [[all[i], color] as const])),
+  refuseUnusedColors(where, [...all, ...own], options.colors);
+  const variants = variantColors(where, { ...source, headings: {} }, series);
+  const chosen = all.map(
+    (name, i) =>
+      chosenColor(where, options.colors, name, i) ??
+      (own[i] && chosenColor(where, options.colors, own[i], i)),
   );
-  const styles = namedStyles(where, all, given);
+  // The colors of systems and designs last. Those of a setting's values follow their order.
+  const isText = source.isOwn && typeof points[0][series[0]] === "string";
+  const areNames = series.length === 1 && (isText || [source.series, "system", "design"].includes(series[0]));
+  const usual = areNames
+    ? lastingColors(where, own, variants)
+    : namedStyles(where, own, Object.fromEntries(variants)).map(({ color }) => color);
+  const given = all.flatMap((name, i) => {
+    const color = chosen[i] ?? (chosen.includes(usual[i]) ? undefined : usual[i]);
+    return color ? [[name, color] as const] : [];
+  });
+  const styles = namedStyles(where, all, Object.fromEntries(given));
   return { colors: Object.fromEntries(all.map((name, i) => [name, styles[i].color])) };
 }
 
@@ -31,7 +45,7 @@ export function stableColors(
  */
 function variantColors(where: string, source: PlotSource, series: readonly string[]): Map<string, string> {
   const families = new Map<string, string[]>();
-  for (const group of groupRows(source.rows, series)) {
+  for (const group of groupRows(source.all ?? source.rows, series)) {
     const [protocol, ...more] = new Set(group.map(({ study }) => study?.row.system.protocol));
     if (protocol === undefined || more.length > 0) return new Map();
     families.set(protocol, [...(families.get(protocol) ?? []), pointLabel(source, group[0].point, series)]);
@@ -50,8 +64,11 @@ export function axisTitle(metrics: readonly PlotMetric[]): string {
   const quantities = [...new Set(metrics.map(({ quantity }) => quantity))];
   if (quantities.length === 1) return quantities[0];
   const nouns = new Set(quantities.map((quantity) => quantity.split(" ").at(-1)));
+  const areMeans = metrics.every(
+    ({ statistic, title, quantity }) => statistic === "mean" && title !== quantity,
+  );
   return nouns.size === 1
-    ? [...nouns].join("")
+    ? `${areMeans ? "mean " : ""}${[...nouns].join("")}`
     : parameterTitle(metrics[0].dimension.replace(/^one$/, "value"));
 }
 

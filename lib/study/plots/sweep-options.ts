@@ -7,23 +7,28 @@ import type { Dimension } from "../../core/units.ts";
 import { listed } from "../../core/words.ts";
 import type { MetricName } from "../metrics/metrics.ts";
 import { metricIn } from "../metrics/metrics.ts";
-import type { PointShape } from "../planning/points.ts";
-import { atExample, type FigureWords, type FixedValues, WORD_KEYS } from "./figure-text.ts";
+import type { PointShape, PointValue } from "../planning/points.ts";
+import { atExample, type FigureWords, type FixedValues, valueLabel, WORD_KEYS } from "./figure-text.ts";
 import {
   checkParameter,
   countValues,
   groupRows,
   isNumeric,
+  type Located,
   type PlotMetric,
   type PlotRow,
   type PlotSource,
+  parametersOf,
   selectRows,
+  sortedBy,
   varyingIn,
 } from "./source.ts";
 
 /** A point whose parameters have no declared types. */
 // biome-ignore lint/suspicious/noExplicitAny: no other type allows both `p.n * 2` and `p.name === "Zab"`
 export type AnyPoint = Readonly<Record<string, any>>;
+
+type WithUnit<Input, Key extends string> = Omit<Input, Key> & { readonly [K in Key]: number | string };
 
 /** Options of a chart of metrics over a parameter. */
 export interface SweepPlotOptions extends FigureWords {
@@ -46,6 +51,14 @@ export interface SweepPlotOptions extends FigureWords {
   readonly at?: FixedValues;
   readonly xScale?: "linear" | "log";
   readonly yScale?: "linear" | "log";
+  /** The limits of the x axis, in SI units or with units, such as `["100/s", "5000/s"]`. */
+  readonly xRange?: readonly [number | string, number | string];
+  /** The limits of the metric's axis, such as `["0.5 ms", "5 ms"]`. */
+  readonly yRange?: readonly [number | string, number | string];
+  /** Other names for parameters, their values, metrics, and models, such as `{ raft: "Baseline", rate: "load" }`. */
+  readonly headings?: Readonly<Record<string, string>>;
+  /** The values that come first among the series, categories, or panels, such as `["chain", "raft"]`. */
+  readonly order?: readonly PointValue[];
   /** The unit of the metric's axis, such as `ms`. By default, it is chosen from the values. */
   readonly yUnit?: string;
   /**
@@ -59,8 +72,10 @@ export interface SweepPlotOptions extends FigureWords {
   readonly baseline?: PointShape;
   /** Whether the systems differ in their guarantees on purpose. The caption then states that as a plain fact, or the method if `note` is given. */
   readonly unequal?: boolean;
-  readonly knees?: readonly KneeInput[];
-  readonly target?: TargetInput;
+  /** Vertical lines, such as `[{ x: "800/s", label: "capacity" }]`. */
+  readonly knees?: readonly WithUnit<KneeInput, "x">[];
+  /** A horizontal line, such as `{ y: "2 ms", label: "SLO" }`. */
+  readonly target?: WithUnit<TargetInput, "y">;
   /** Set to false to hide the compared models. */
   readonly models?: boolean;
   /**
@@ -113,6 +128,10 @@ const KEYS = [
     "whisker",
     "baseline",
     "unequal",
+    "xRange",
+    "yRange",
+    "headings",
+    "order",
   ],
 ];
 
@@ -142,7 +161,7 @@ export function chooseSweep(where: string, source: PlotSource, options: SweepPlo
   const isList = Array.isArray(along) && along.length > 0 && along.every(Number.isFinite);
   if (along !== undefined && along !== "swept" && !isList)
     throw new UsageError(`${where}: along must be a list of numbers or "swept", got ${show(along)}`);
-  const rows = selectRows(where, source, options.at);
+  const rows = inOrder(where, source, selectRows(where, source, options.at), options.order);
   const named = (name: string | undefined): string[] =>
     name === undefined ? [] : [checkParameter(where, rows, name)];
   const [panels, given] = [named(options.panels), named(options.series)];
@@ -156,7 +175,7 @@ export function chooseSweep(where: string, source: PlotSource, options: SweepPlo
   const isGrouping = (name: string): boolean =>
     used.length === 0 &&
     others.length === 1 &&
-    rows[0].study !== undefined &&
+    (rows[0].study !== undefined || source.isOwn === true) &&
     countValues(rows, name) <= Math.min(rows.length - 1, SERIES_COLOURS.length);
   const first = [
     ...new Set([...others.filter((name) => name === source.series || isGrouping(name)), ...given]),
@@ -177,12 +196,39 @@ export function chooseSweep(where: string, source: PlotSource, options: SweepPlo
   return { rows, x, series, panels, metrics: chooseMetrics(where, source, options) };
 }
 
-function defaultX(rows: readonly PlotRow[], used: readonly string[]): string | undefined {
+/** Sorts the rows so that the listed values come first. A value may be given by its label. */
+function inOrder(
+  where: string,
+  source: PlotSource,
+  rows: PlotRow[],
+  order: SweepPlotOptions["order"] = [],
+): PlotRow[] {
+  if (!Array.isArray(order))
+    throw new UsageError(`${where}: order must be a list of values, got ${show(order)}`);
+  if (order.length === 0) return rows;
+  const [names, wanted] = [parametersOf(rows), order.map(String)];
+  const spellings = ({ point }: PlotRow, name: string): string[] => [
+    `${point[name]}`,
+    valueLabel(source, name, point[name]),
+  ];
+  const known = source.rows.flatMap((row) => names.flatMap((name) => spellings(row, name)));
+  refuseUnknown(`${where}: order`, "value", wanted, [...new Set(known)]);
+  const rankIn =
+    (name: string) =>
+    (row: PlotRow): number => {
+      const rank = wanted.findIndex((value) => spellings(row, name).includes(value));
+      return rank < 0 ? wanted.length : rank;
+    };
+  return sortedBy(rows, names.map(rankIn));
+}
+
+/** Chooses the x axis: the load or the time, or else the parameter with the most values, preferably a numeric one. */
+export function defaultX(rows: readonly Located[], used: readonly string[] = []): string | undefined {
   const free = varyingIn(rows)
     .filter((name) => !used.includes(name))
     .sort((a, b) => countValues(rows, b) - countValues(rows, a));
   const numeric = free.filter((name) => isNumeric(rows, name));
-  return ["rate", "load"].find((name) => numeric.includes(name)) ?? numeric[0] ?? free[0];
+  return ["rate", "load", "time"].find((name) => numeric.includes(name)) ?? numeric[0] ?? free[0];
 }
 
 /** Returns the metrics that `y` and `quantiles` select. They must have the same dimension. */

@@ -5,22 +5,15 @@ import type { Chart } from "../../charts/chart.ts";
 import { BARS_NOTE, LEVEL_NOTE } from "../../charts/figure-text.ts";
 import { dotsFigure } from "../../charts/figures/dots.ts";
 import { seriesFigure } from "../../charts/figures/series.ts";
-import {
-  type EstimatePoint,
-  hasPrediction,
-  limitsOf,
-  type ModelPoint,
-  type SeriesInput,
-} from "../../charts/figures/series-input.ts";
+import { hasPrediction, type ModelPoint, type SeriesInput } from "../../charts/figures/series-input.ts";
 import { smallMultiples } from "../../charts/figures/small-multiples.ts";
 import { refuseRowColors } from "../../charts/series-colors.ts";
-import { UnstableError, UsageError } from "../../core/errors.ts";
+import { UsageError } from "../../core/errors.ts";
 import { asNote, type Note } from "../../core/warning.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { relativeTo } from "./baseline.ts";
 import {
-  axisUnit,
   barNotes,
   hiddenStarWarnings,
   type ModelLine,
@@ -29,8 +22,15 @@ import {
   overlapNotes,
   starNotes,
 } from "./figure-notes.ts";
-import { axisName, parameterSymbol, parameterTitle, pointLabel, scaleOf, valueLabel } from "./figure-text.ts";
-import { curveOf, denseSamples, type Sample } from "./model-curve.ts";
+import {
+  headingOf,
+  parameterSymbol,
+  parameterTitle,
+  pointLabel,
+  scaleOf,
+  valueLabel,
+} from "./figure-text.ts";
+import { referencesOf, withHeadings } from "./finishing.ts";
 import { type Rival, rivalsOf, rowsFor } from "./rival-models.ts";
 import {
   groupRows,
@@ -46,10 +46,11 @@ import {
   varyingIn,
   warnedRows,
 } from "./source.ts";
-import { inPercent, metricAxis, SELF_EXPLANATORY, subjectOfAxes, suitsBars } from "./sweep-axes.ts";
-import { metricLabel, stableColors } from "./sweep-legend.ts";
+import { metricAxis, parameterAxis, SELF_EXPLANATORY, subjectOfAxes, suitsBars } from "./sweep-axes.ts";
+import { stableColors } from "./sweep-legend.ts";
+import { type Line, legendParameter, linesOf } from "./sweep-lines.ts";
 import { chooseSweep, type SweepChoice, type SweepPlotOptions } from "./sweep-options.ts";
-import { estimatePoint, gapsOf, whiskerOf } from "./sweep-points.ts";
+import { whiskerOf } from "./sweep-points.ts";
 
 /** An x axis that shows a quantity other than the swept parameter, such as the achieved throughput. */
 export interface DerivedAxis {
@@ -75,23 +76,13 @@ export interface SweepContext extends SweepChoice {
   readonly xScale: "linear" | "log";
 }
 
-/** A line of the chart, and the facts that its caption and its axes need. */
-interface Line {
-  readonly input: SeriesInput;
-  /** The name of the series in the caption, such as `n = 3`. */
-  readonly label?: string;
-  /** The title of the line's model, or of each category's model if they differ in a dot plot. */
-  readonly titles?: readonly { readonly title: string; readonly category?: string }[];
-  /** The model's values at the swept points. The values between them may diverge. */
-  readonly swept: readonly number[];
-}
-
-const CLUSTER_SIZES = ["nodes", "n", "replicas", "members"];
-
 function levelNote(method: readonly Note[]): string | undefined {
   const intervals = method.find(({ code }) => code === "intervals");
   return intervals?.brief ?? intervals?.text;
 }
+
+/** The options that need a numeric x axis. */
+export const NUMERIC_X_KEYS = ["xScale", "xRange", "knees", "target", "panels", "along", "curves"] as const;
 
 const TRANSIENT = "the chart includes points without a steady state, whose values depend on the run length";
 
@@ -102,30 +93,34 @@ export function sweepPlot(
   options: SweepPlotOptions,
   derived?: DerivedAxis,
 ): Chart {
-  const source = options?.baseline === undefined ? given : relativeTo(where, given, options.baseline);
+  const named = options?.headings === undefined ? given : withHeadings(where, given, options);
+  const source = options?.baseline === undefined ? named : relativeTo(where, named, options.baseline);
   const context = contextOf(where, source, options, derived);
-  const { rows, x, metrics, categories, xScale, warned, warnings } = context;
+  const { rows, x, metrics, categories, warned, warnings } = context;
   const groups = groupRows([...rows, ...context.measured], context.panels);
   const titles = groups.map(([{ point }]) => pointLabel(source, point, context.panels));
   const lines = groups.map((group) => linesOf(context, group));
   const heights = heightsOf(lines.flat());
   if (heights.length === 0 && !lines.flat().some(({ input }) => input.model?.length))
     throw noValues(where, metrics[0]);
-  const y = metricAxis(context, heights, lines.flat().map(heightsOfLine));
-  const panels = lines.map((own) => panelOf(own, y.scale, options));
-  const xAxis = derived?.axis ?? { name: parameterTitle(x), dimension: source.unitOf(x) };
+  const y = metricAxis(where, context, heights, lines.flat().map(heightsOfLine));
+  const xAxis = derived?.axis ?? {
+    name: headingOf(source, x) ?? parameterTitle(x),
+    dimension: source.unitOf(x),
+  };
+  const references = referencesOf(where, options, xAxis.dimension ?? "one", y.dimension ?? "one");
+  const panels = lines.map((own) => ({ series: seriesOf(own, y.scale), ...references }));
   const drawn = panels.flatMap(({ series }) => series);
-  const swept = rows.map(({ point }) => point[x] as number);
-  const percent = derived ? {} : inPercent(x, swept, options, "x");
-  const along = { ...axisUnit(xAxis.dimension ?? "one", xScale, drawn, swept), ...percent };
-  const [method, heading] = [methodNotes(context), legendParameter(context)];
+  const along = parameterAxis(where, context, xAxis, drawn);
+  const [method, parameter] = [methodNotes(context), legendParameter(context)];
+  const heading = parameter && (headingOf(source, parameter) ?? parameterSymbol(parameter));
   const stars = context.measured.flatMap((row) => metrics.flatMap(({ key }) => row.estimate(key) ?? []));
   const models = lines.flatMap((own, i) => modelLines(own, titles[i]));
   const notes = [
     ...starNotes(source.isMeasured ? [] : context.measured.flatMap(({ experiment }) => experiment ?? [])),
     ...(derived?.notes?.(context.measured) ?? []),
     ...modelNotes(models, along),
-    ...(categories === null && panels.length === 1 ? overlapNotes(drawn, y.scale) : []),
+    ...(categories === null && panels.length === 1 ? overlapNotes(drawn, y.scale, heading) : []),
     ...noneSeenNotes(drawn),
     ...barNotes(method, drawn, stars),
   ];
@@ -142,7 +137,7 @@ export function sweepPlot(
     level: percentOf(source),
     [LEVEL_NOTE]: levelNote(method),
     [BARS_NOTE]: options.whisker && `Whiskers: ${options.whisker}`,
-    ...(heading && { seriesName: parameterSymbol(heading) }),
+    ...(heading && { seriesName: heading }),
   };
   if (categories !== null) {
     const [{ series }, names] = [panels[0], categories.map((value) => valueLabel(source, x, value))];
@@ -151,15 +146,12 @@ export function sweepPlot(
     const showsName = !SELF_EXPLANATORY.includes(x) && rows.every(({ study }) => study?.result.facts.setup);
     return dotsFigure({ ...common, name: xAxis.name, showsName, names, x: y, series, bars });
   }
-  const axes = {
-    x: { ...xAxis, ...along, name: axisName(xAxis.name, along.dimension), scale: xScale },
-    y,
-    ...(source.isMeasured ? { points: "measured" as const } : {}),
-  };
+  const axes = { x: along, y, ...(source.isMeasured ? { points: "measured" as const } : {}) };
   if (context.panels.length === 0) return seriesFigure({ ...common, ...axes, ...panels[0] });
   return smallMultiples({
     ...common,
     ...axes,
+    sharesY: true,
     ...(options.columns === undefined ? {} : { columns: options.columns }),
     panels: panels
       .map((panel, i) => ({ title: titles[i], ...panel }))
@@ -192,10 +184,6 @@ const modelLines = (lines: readonly Line[], panel: string): ModelLine[] =>
       model,
     })),
   );
-
-/** Returns the parameter that heads the legend, if every series is one of its values. */
-const legendParameter = ({ source, series, options }: SweepContext): string | undefined =>
-  source.hasLegendHeading && series.length === 1 && options.curves === undefined ? series[0] : undefined;
 
 /** Describes the runs behind the lines that are drawn. */
 function methodNotes({ source, options, rows, metrics, rivals, derived }: SweepContext): Note[] {
@@ -263,7 +251,7 @@ function contextOf(
       scaleOf(positions, derived?.axis.dimension ?? source.unitOf(x));
     return { ...choice, source, options, derived, categories: null, xScale };
   }
-  for (const name of ["xScale", "knees", "target", "panels", "along", "curves"] as const)
+  for (const name of NUMERIC_X_KEYS)
     if (options[name] !== undefined)
       throw new UsageError(
         `${where}: ${name} needs a numeric x axis, got ${options.bars ? "bars" : `${x} ${values[0]}`}`,
@@ -272,170 +260,11 @@ function contextOf(
   return { ...choice, source, options, derived, categories: [...new Set(values)], xScale: "linear" };
 }
 
-/** Calls a user's function. Calling a model that has no steady state throws, which counts as unstable. */
-function valueOrUnstable(evaluate: () => number | null | undefined): ModelValue {
-  try {
-    const value = evaluate();
-    return typeof value === "number" && Number.isFinite(value) ? value : undefined;
-  } catch (error) {
-    if (error instanceof UnstableError) return "unstable";
-    throw error;
-  }
-}
-
-function unstableReason(value: ModelValue): string | null {
-  if (typeof value !== "string" || value === "inapplicable") return null;
-  return value === "unstable" ? "no steady state" : value;
-}
-
-const isSimulated = ({ experiment }: PlotRow): boolean => experiment === undefined;
-
-/** Builds the lines of one panel from its simulated and measured rows. */
-function linesOf(context: SweepContext, rows: readonly PlotRow[]): Line[] {
-  const own = groupRows(rows, context.series).flatMap((group) =>
-    context.metrics.flatMap((metric) => metricLines(context, group, metric)),
-  );
-  const perValue = groupRows(rows.filter(isSimulated), [context.x]).map(([row]) => row);
-  const curves = Object.entries(context.options.curves ?? {}).map(([series, curve]): Line => {
-    const evaluate = (row: PlotRow, changes: PointShape): ModelValue =>
-      valueOrUnstable(() => curve({ ...row.point, ...changes }));
-    const { swept, ...model } = modelOf(context, perValue, evaluate, true);
-    return { input: { series, measure: own[0].input.measure ?? "", ...model }, swept };
-  });
-  return [...own, ...curves];
-}
-
-/** Builds the line of one series and metric. Each model and experiment after the first gets a separate line. */
-function metricLines(context: SweepContext, group: readonly PlotRow[], metric: PlotMetric): Line[] {
-  const { source, options, metrics } = context;
-  const { model, transform = (value: number): number => value } = options;
-  const evaluate = (row: PlotRow, changes: PointShape): ModelValue => {
-    const point = { ...row.point, ...changes };
-    if (model !== undefined) return valueOrUnstable(() => model(point, metric.key));
-    const value = options.models === false ? undefined : row.predict?.(metric.key, changes);
-    return typeof value === "number" ? valueOrUnstable(() => transform(value, point)) : value;
-  };
-  // On a derived axis, a curve may bend back, so its points are connected in the order of the swept values.
-  const swept = ({ point }: PlotRow): number => Number(point[context.x]);
-  const inOrder = context.derived ? [...group].sort((a, b) => swept(a) - swept(b)) : group;
-  const pointsOf = (name?: string): EstimatePoint[] =>
-    inOrder
-      .filter((row) => row.experiment === name)
-      .flatMap((row) =>
-        estimatePoint(context, row, metric).map((one) => (row.isFitted ? { ...one, fitted: true } : one)),
-      );
-  const [first, ...further] = [...new Set(group.flatMap(({ experiment }) => experiment ?? []))]
-    .map((measuredName) => ({ measuredName, measured: pointsOf(measuredName) }))
-    .filter(({ measured }) => measured.length > 0);
-  const [{ point }] = group;
-  const label = pointLabel(source, point, context.series);
-  const heading = legendParameter(context);
-  const series = heading === undefined ? label : valueLabel(source, heading, point[heading]);
-  const measure = metricLabel(metric, metrics);
-  const withModel = (input: SeriesInput, rival?: Rival): Line => {
-    const { swept, ...curve } = modelOf(context, rival ? rowsFor(rival, group) : group, evaluate);
-    const titles = rival ? [rival] : modelTitles(context, group, metric);
-    return { input: { series, ...input, ...curve }, label, titles: model ? [] : titles, swept };
-  };
-  const [primary, ...others] = context.rivals.get(metric.key) ?? [];
-  return [
-    withModel(
-      {
-        measure,
-        simulated: pointsOf(),
-        keepsOrder: context.derived !== undefined,
-        ...gapsOf(context, group, metric),
-        ...first,
-        ...(primary && { modelName: primary.title }),
-      },
-      primary,
-    ),
-    ...others.map((rival) => withModel({ measure: `${measure} ${rival.title}`.trim() }, rival)),
-    ...further.map((one) => ({
-      input: { series, measure: `${measure} ${one.measuredName}`.trim(), ...one },
-      swept: [],
-    })),
-  ];
-}
-
-function modelTitles(
-  { source, categories, x }: SweepContext,
-  group: readonly PlotRow[],
-  { key }: PlotMetric,
-): NonNullable<Line["titles"]> {
-  const each = group.flatMap((row) => {
-    const title = row.modelTitle?.(key);
-    return title === undefined ? [] : [{ title, category: pointLabel(source, row.point, [x]) }];
-  });
-  const distinct = [...new Set(each.map(({ title }) => title))];
-  if (categories !== null && distinct.length > 1) return each;
-  return distinct.length === 0 ? [] : [{ title: distinct.join("” or “") }];
-}
-
-/**
- * Samples the model of one line. It is evaluated between the swept values only if no other parameter changes
- * along the line, because the values of that parameter would be unknown there.
- */
-function modelOf(
-  context: SweepContext,
-  group: readonly PlotRow[],
-  evaluate: (row: PlotRow, changes: PointShape) => ModelValue,
-  dependsOnXOnly = false,
-): ReturnType<typeof curveOf> & Pick<Line, "swept"> {
-  const { x, categories, derived, options, source } = context;
-  const { along } = options;
-  const positionOf = ({ point }: PlotRow): number => categories?.indexOf(point[x]) ?? (point[x] as number);
-  const rows = group.filter(isSimulated);
-  if (rows.length === 0) return { model: [], modelGaps: [], swept: [] };
-  const byValue = new Map(rows.map((row) => [positionOf(row), row]));
-  const base = rows.find((row) => context.metrics.some(({ key }) => row.modelTitle?.(key))) ?? rows[0];
-  const pointAt = (at: number): [PlotRow, PointShape] => {
-    const row = byValue.get(at);
-    return row === undefined ? [base, { [x]: at }] : [row, {}];
-  };
-  const sampleAt = (at: number): Sample[] => {
-    const y = evaluate(...pointAt(at));
-    const prediction = {
-      outputs: typeof y === "number" ? { y } : null,
-      unstable: unstableReason(y),
-    };
-    return y === undefined ? [] : [{ x: at, prediction }];
-  };
-  const given = [...(typeof along === "object" ? along : byValue.keys())]
-    .sort((a, b) => a - b)
-    .flatMap(sampleAt);
-  const isFree = categories === null && (dependsOnXOnly || varyingIn(rows).every((name) => name === x));
-  const reach = group.filter((row) => !isSimulated(row)).map(positionOf);
-  const axis = {
-    dimension: source.unitOf(x),
-    log: context.xScale === "log",
-    reach,
-    isClusterSize: CLUSTER_SIZES.includes(x),
-  };
-  const curve = curveOf(isFree && along === undefined ? denseSamples(given, axis, sampleAt) : given, "y");
-  const swept = given.flatMap(({ prediction }) => prediction.outputs?.y ?? []);
-  // A model that applies to only one point of a line would be a stray dash.
-  if (categories === null && curve.model.length === 1 && curve.modelGaps.length > 1)
-    return { model: [], modelGaps: [], swept: [] };
-  if (derived === undefined) return { ...curve, swept };
-  const position = (at: number): number[] =>
-    [derived.predicted(...pointAt(at))].filter((to): to is number => typeof to === "number");
-  // A load beyond the saturation point is never achieved, so it must not stretch the axis.
-  const limits = limitsOf(curve.model);
-  const reached = curve.model.filter((point) => "y" in point || limits.includes(point.x));
-  return {
-    model: reached.flatMap((point) => position(point.x).map((x): ModelPoint => ({ ...point, x }))),
-    modelGaps: curve.modelGaps.flatMap(position),
-    swept,
-  };
-}
-
-function panelOf(lines: readonly Line[], scale: "linear" | "log", { knees, target }: SweepPlotOptions) {
+function seriesOf(lines: readonly Line[], scale: "linear" | "log"): SeriesInput[] {
   const fits = (point: ModelPoint): boolean => scale === "linear" || !("y" in point) || point.y > 0;
-  const series: SeriesInput[] = lines
+  return lines
     .map(({ input }) => ({ ...input, model: input.model?.filter(fits) ?? [] }))
     .filter(({ simulated = [], measured = [], overloaded = [], missing = [], model }) =>
       [simulated, measured, overloaded, missing, model].some(({ length }) => length > 0),
     );
-  return { series, ...(knees === undefined ? {} : { knees }), ...(target === undefined ? {} : { target }) };
 }

@@ -13,19 +13,25 @@ const positionIn = ({ derived, categories, x }: SweepContext, row: PlotRow): num
  * a series that lacks only a few also marks those that were not simulated.
  */
 export function gapsOf(context: SweepContext, group: readonly PlotRow[], metric: PlotMetric): SeriesInput {
+  const { categories, rows, metrics, xScale } = context;
   const own = group.filter(({ experiment }) => experiment === undefined);
   const positions = (test: (row: PlotRow) => unknown): number[] =>
-    own.filter(test).flatMap((row) => positionIn(context, row) ?? []);
+    own
+      .filter(test)
+      .flatMap((row) => positionIn(context, row) ?? [])
+      .filter((x) => x > 0 || xScale === "linear");
   const overloaded = positions(
-    (row) => row.study?.row.state === "unstable" && row.estimate(metric.key) === undefined,
-  ).filter((x) => x > 0 || context.xScale === "linear");
+    (row) =>
+      (row.isOverloaded || row.study?.row.state === "unstable") && row.estimate(metric.key) === undefined,
+  );
   const [present, valued] = [positions(() => true), positions((row) => row.estimate(metric.key))];
-  const categories = context.rows.some((row) => row.estimate(metric.key)) ? (context.categories ?? []) : [];
-  const missing = [...categories.keys()]
-    .filter((x) => present.includes(x) || 2 * present.length > categories.length)
-    .filter((x) => !valued.includes(x) && !overloaded.includes(x));
+  const expected = categories && 2 * present.length > categories.length ? [...categories.keys()] : present;
+  const isMarked =
+    rows.some((row) => row.estimate(metric.key)) && (categories !== null || metric === metrics[0]);
+  const drawn = new Set([...valued, ...overloaded]);
+  const missing = isMarked ? expected.filter((x) => !drawn.has(x)) : [];
   return {
-    ...(overloaded.length > 0 && metric === context.metrics[0] && { overloaded }),
+    ...(overloaded.length > 0 && metric === metrics[0] && { overloaded }),
     ...(missing.length > 0 && { missing }),
   };
 }

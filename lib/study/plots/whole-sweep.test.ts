@@ -88,7 +88,7 @@ test("options draw whenever the default chart does, and keep its layout", async 
   assert.match(staticSvg(single.plot({ y: "throughput" })), />throughput \[/);
   assert.equal(single.plot({ xScale: "log" }).layout.xaxis?.type, "log");
   for (const options of [{ y: "commitLatency.p50" }, { quantiles: ["p50"] }])
-    assert.match(staticSvg(single.plot(options)), />median of response time</);
+    assert.match(staticSvg(single.plot(options)), />median response time</);
   assert.match(staticSvg(single.plot({ y: ["commitLatency", "clientLatency"] })), /client latency</);
   assert.throws(() => single.plot({ y: "comitLatency" }), /did you mean "?commitLatency/);
   assert.equal(countPoints(crowded.plot({ x: "rate" })), countPoints(crowded.plot()));
@@ -156,10 +156,7 @@ test("an error about overlapping points suggests an option that works", () => {
 test("the standard plots give each combination of parameters a series", () => {
   const load = grid.latencyThroughputPlot({ y: "commitLatency" });
   assert.equal(tracesNamed(load, "tikv, n = 5 · simulated")[0].x.length, 2);
-  assert.match(
-    load.method ?? "",
-    /” for etcd \(n = 3\), etcd \(n = 5\), tikv \(n = 3\), and tikv \(n = 5\)\./,
-  );
+  assert.equal(tracesNamed(load, "M/M/1 queue · model").length, 1, "all series share the model");
   const tail = grid.tailPlot({ at: { rate: 200 } });
   assert.equal(tracesNamed(tail, "etcd, n = 5 · simulated").length, 1);
   const { tickvals = [], ticktext = [] } = tail.layout.xaxis ?? {};

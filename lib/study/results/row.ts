@@ -13,7 +13,7 @@ import { readGroupMetric } from "../../simulation/request-groups.ts";
 import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import type { CompareSpec, Comparison, Prediction } from "../comparison/comparison.ts";
-import { compareAll } from "../comparison/verdicts.ts";
+import { compareAll, withDoubts } from "../comparison/verdicts.ts";
 import type { Bottleneck } from "../diagnosis/diagnose.ts";
 import { hasMeans, type LoadState } from "../diagnosis/state.ts";
 import {
@@ -98,6 +98,8 @@ export interface StudyRow<P = PointShape> extends RequestCounts {
   /** Simulated time in seconds before which nothing was measured, if that could extend the warm-up. */
   readonly warmUpUntil?: number;
   readonly precisionReached: boolean;
+  /** True if the runs missed a fault or another event, so that they cannot judge a model. */
+  readonly missesEvents?: true;
   /** Number of measured operations that ended in each outcome, summed over all runs. */
   readonly ended: { readonly ok: number; readonly failed: number; readonly unknown: number };
   readonly predictions: readonly Prediction[];
@@ -141,6 +143,7 @@ function simulatedRow(
   const unserved = unservedShare(requests, plan.system);
   const sum = (name: "ok" | "failed" | "unknown"): number =>
     replications.reduce((total, r) => total + r[name], 0);
+  const judged = compareAll(compared, predictions, { state, estimates, unserved });
   return {
     point: plan.point,
     key: plan.key,
@@ -172,12 +175,11 @@ function simulatedRow(
         }),
     ...lengthsOf(outcome),
     precisionReached: outcome.precisionReached,
+    ...(diagnosis.missesEvents && { missesEvents: true }),
     ended: { ok: sum("ok"), failed: sum("failed"), unknown: sum("unknown") },
     ...requests,
     predictions,
-    comparisons: compareAll(compared, predictions, { state, estimates, unserved }).map((one) =>
-      withDoubts(one, diagnosis),
-    ),
+    comparisons: judged.map((one) => withDoubts(one, diagnosis)),
     attribution: attributionOf(outcome, predictions, settings.level),
     judged: settings.histories,
     seen: [...new Set(replications.flatMap((r) => r.seen))].sort((a, b) => (a < b ? -1 : 1)),
@@ -287,10 +289,4 @@ export function predictedParts(predictions: readonly Prediction[]): RowAttributi
         : [[id, Object.fromEntries(terms.map((part) => [part, outputs?.[part]]))]];
     }),
   ) as RowAttribution["model"];
-}
-
-/** Withdraws a verdict if the runs missed events. Runs that may be too short for a steady state refute no model. */
-function withDoubts(one: Comparison, { missesEvents, warnings }: PointOutcome["diagnosis"]): Comparison {
-  const isTooShort = one.verdict === "differs" && warnings.some(({ kind }) => kind === "short-run");
-  return isTooShort || (missesEvents && one.verdict !== null) ? { ...one, verdict: "undecided" } : one;
 }

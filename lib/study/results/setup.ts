@@ -14,6 +14,8 @@ export interface FixedSetting {
   readonly isImplied?: true;
   /** True if a function of the point gives the value, so that `text` only says so. */
   readonly isComputed?: true;
+  /** True if the user gave the value. */
+  readonly isStated?: true;
 }
 
 /** Returns the setup line, or nothing for a result that has no setup. */

@@ -31,7 +31,7 @@ export function requirePointsToFit({ model }: CompareSpec, predictions: readonly
     );
 }
 
-const estimatesOf = ({ measures }: StudyRow): Estimates =>
+export const estimatesOf = ({ measures }: StudyRow): Estimates =>
   Object.fromEntries(Object.entries(measures).filter(([, one]) => one !== null)) as Estimates;
 
 const named = ({ model }: CompareSpec, constants: readonly number[]): Record<string, number> =>

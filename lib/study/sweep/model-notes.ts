@@ -1,11 +1,19 @@
 /** Completes the comparison of a finished sweep: fits constants, prints equations, and explains missing models. */
 
 import { type Note, notesOn } from "../../core/warning.ts";
-import { type CompareSpec, type Comparison, inputsOf } from "../comparison/comparison.ts";
+import {
+  type CompareSpec,
+  type Comparison,
+  inputsOf,
+  predict,
+  refuseInapplicable,
+} from "../comparison/comparison.ts";
 import { modelLabel } from "../comparison/model-names.ts";
+import { compare, withDoubts } from "../comparison/verdicts.ts";
+import { unservedShare } from "../estimation/requests.ts";
 import { type MeasureReference, referenceText, shownReference } from "../metrics/metrics.ts";
 import type { StudyRow } from "../results/row.ts";
-import { type Compared, withFit } from "./fitted-constants.ts";
+import { type Compared, estimatesOf, requirePointsToFit, withFit } from "./fitted-constants.ts";
 
 /** Says why no default model predicts a metric at a row. */
 type Explanation = (row: StudyRow, metric: string) => string;
@@ -94,4 +102,32 @@ export function finishComparison(
     (soFar, { model }, index) => (model.unknowns?.length ? withFit(soFar, index) : soFar),
     { rows, compared, notes },
   );
+}
+
+/** Compares the rows of a finished sweep with the last of the models, which they do not have yet. */
+export function withLastModel(
+  { rows, compared, notes }: Compared,
+  measures: readonly MeasureReference[],
+): Compared {
+  const [spec, index] = [compared[compared.length - 1], compared.length - 1];
+  const predictions = rows.map((row) => predict(spec, row));
+  refuseInapplicable(predictions);
+  const judged = rows.map((row, i) => {
+    const simulated = {
+      state: row.state,
+      estimates: estimatesOf(row),
+      unserved: unservedShare(row, row.system),
+    };
+    const own = compare(spec, predictions[i], simulated).map((one) => withDoubts(one, row));
+    return {
+      ...row,
+      predictions: [...row.predictions, predictions[i]],
+      comparisons: [...row.comparisons, ...own],
+    };
+  });
+  const added = [...equationNotes(spec), ...bitNotes(spec, judged), ...unusedNotes([spec], measures)];
+  const all = { rows: judged, compared, notes: [...notes, ...added] };
+  if (!spec.model.unknowns?.length) return all;
+  requirePointsToFit(spec, predictions);
+  return withFit(all, index);
 }

@@ -17,7 +17,8 @@ test("each column is converted to the unit in its heading", () => {
   assert.match(table.html(), /<td style="text-align:left">a<\/td>.*Two runs\./s);
 });
 
-test("an empty table and a value that is not a number are rejected", () => {
+test("an empty table and an infinite value are rejected, and NaN is a dash", () => {
   assert.throws(() => dataTable([]), /dataTable: rows must be a list of at least one object/);
-  assert.throws(() => dataTable([{ wait: Number.NaN }]), /dataTable: column "wait" must hold .* got NaN/);
+  assert.throws(() => dataTable([{ wait: Infinity }]), /dataTable: column "wait" must hold .* got Infinity/);
+  assert.deepEqual(dataTable([{ wait: Number.NaN }]).cells, [["–"]]);
 });

@@ -26,7 +26,7 @@ function unitOf(heading: string): ColumnUnit {
 }
 
 function cellText(cell: DataCell, heading: string): string {
-  if (cell == null) return MISSING;
+  if (cell == null || Number.isNaN(cell)) return MISSING;
   if (typeof cell === "string") return cell;
   if (typeof cell === "boolean") return cell ? "yes" : "no";
   if (typeof cell === "object" && !("mean" in cell) && "estimate" in cell) {
@@ -56,7 +56,7 @@ function cellText(cell: DataCell, heading: string): string {
  * seconds. Numbers are rounded to three significant digits, or to whole numbers from 1000 up. An estimate is
  * rounded to the precision of its confidence interval.
  *
- * @throws DomainError if there are no rows, or if a number is not finite
+ * @throws DomainError if there are no rows, or if a number is infinite. NaN prints as a dash.
  * @example
  * dataTable([{ policy: "random", "latency [ms]": 0.012345 }]).cells; // => [["random", "12.3"]]
  */

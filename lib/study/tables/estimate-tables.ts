@@ -2,7 +2,7 @@
  * Builds the main table of a study's result, and the notes that all its tables share.
  */
 
-import { type Dimension, formatQuantity } from "../../core/units.ts";
+import { type Dimension, formatTyped } from "../../core/units.ts";
 import { type Note, notesOn } from "../../core/warning.ts";
 import { neverName, readRecoveryMetric, timeName } from "../../simulation/recovery-metric-names.ts";
 import { readGroupMetric } from "../../simulation/request-groups.ts";
@@ -35,6 +35,7 @@ import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { rowsBeside, warningsOf } from "../results/row-warnings.ts";
 import { runLengthText, samplesText } from "../results/run-length-text.ts";
+import { isHiddenAt } from "../results/shown-models.ts";
 import { defaultColumns, limitColumn, rateColumn } from "./default-columns.ts";
 import { measuredColumns, measurementNotes, percentileNotes } from "./measured-columns.ts";
 import { screenNotes } from "./screen-notes.ts";
@@ -103,7 +104,7 @@ export function parameterColumns(
  * Formats a parameter value. Sizes and bandwidths span orders of magnitude, so each value gets its own unit.
  */
 function parameterText(value: number, dimension: Dimension, unit: ColumnUnit): string {
-  if (dimension === "size" || dimension === "bandwidth") return formatQuantity(value, dimension);
+  if (dimension === "size" || dimension === "bandwidth") return formatTyped(value, dimension);
   return digits(value / unit.factor, Number.isInteger(value) ? 12 : 4);
 }
 
@@ -379,6 +380,7 @@ export function notesOf(result: ResultData, nameOf: (model: ComparableModel) => 
   const notes = runNotes(rows, [result]);
   for (const spec of result.study.compared) {
     const { model, tolerance, map } = spec;
+    if (rows.length > 0 && rows.every((row) => isHiddenAt(row, model.id))) continue;
     const missing = new Set(
       rows.flatMap((row) => ignoredBy(row.predictions.find((p) => p.model === model.id))),
     );

@@ -8,8 +8,6 @@ import { latexText } from "../../core/latex-text.ts";
 import { MISSING } from "./table-text.ts";
 import type { TableColumn } from "./text-table.ts";
 
-/** The text width of the article class, less a paragraph's indent and a margin for larger fonts, in points. */
-export const PAGE_WIDTH = 320;
 /** Number of lines that fit on a page of the article class together with the headings and a caption. */
 const PAGE_LINES = 32;
 /** Width at which a cell of text wraps, in points. */
@@ -194,26 +192,31 @@ function* tabulars(columns: readonly Column[], indexes: readonly number[]): Gene
   yield page();
 }
 
+interface Contents {
+  readonly columns: readonly TableColumn[];
+  readonly cells: readonly (readonly string[])[];
+  readonly notes: readonly string[];
+}
+
+const columnsOf = ({ columns, cells }: Contents): Column[] =>
+  columns.map((column, i) =>
+    measured(
+      column,
+      cells.map((row) => row[i]),
+    ),
+  );
+
+/** Whether a table fits into a width, in points, without being split. */
+export const fitsWhole = (table: Contents, width: number): boolean =>
+  widthAt(columnsOf(table), SIZES[SIZES.length - 1]) <= width;
+
 /**
  * Yields a table with booktabs rules, page by page. The notes become comments above it, and the footnote is printed below.
  *
  * @param width the available width in points
  */
-export function* latexTable(
-  table: {
-    readonly columns: readonly TableColumn[];
-    readonly cells: readonly (readonly string[])[];
-    readonly notes: readonly string[];
-  },
-  footnote: string,
-  width: number,
-): Generator<string> {
-  const columns = table.columns.map((column, i) =>
-    measured(
-      column,
-      table.cells.map((cells) => cells[i]),
-    ),
-  );
+export function* latexTable(table: Contents, footnote: string, width: number): Generator<string> {
+  const columns = columnsOf(table);
   const smallest = SIZES[SIZES.length - 1];
   const parts = sideBySide(columns, (some) => widthAt(some, smallest) <= width);
   const size = SIZES.find((one) => parts.every((part) => widthAt(part, one) <= width)) ?? smallest;

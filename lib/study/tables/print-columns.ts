@@ -12,6 +12,7 @@ import type { ResultData } from "../results/result-data.ts";
 import { missingEstimateText, simulatedAt } from "./estimate-tables.ts";
 import { isEstimated, missingPercentile } from "./measured-columns.ts";
 import {
+  decimalsOfValue,
   fixed,
   intervalFormat,
   type PrintValue,
@@ -199,18 +200,20 @@ export function metricBlock(context: PrintContext, reference: MeasureReference):
   const decimals = sharedDecimals(
     (all.length > 0 ? all : predicted.map((mean) => ({ mean, low: null, high: null }))).map(scaled),
   );
+  const decimalsAt = (line: Line): number =>
+    decimalsOfValue(context.names === "titles" ? [simulated(line) ?? []].flat().map(scaled) : [], decimals);
   const estimates = (source: typeof simulated, missing: (line: Line) => string): PrintColumn["cell"] => {
     const format = intervalFormat(valuesOf(source).map(scaled), decimals);
     return (line) => {
       const value = source(line);
       if (value === undefined) return missing(line);
       return intervals && !isUnseen(value)
-        ? format(scaled(value))
-        : fixed(value.mean / unit.factor, decimals);
+        ? format(scaled(value), decimalsAt(line))
+        : fixed(value.mean / unit.factor, decimalsAt(line));
     };
   };
-  const prediction = (value: number | null | undefined): string =>
-    value === undefined ? "" : value === null ? "unstable" : fixed(value / unit.factor, decimals);
+  const prediction = (value: number | null | undefined, line: Line): string =>
+    value === undefined ? "" : value === null ? "unstable" : fixed(value / unit.factor, decimalsAt(line));
   const columns: PrintColumn[] = [
     {
       path: ["Simulated"],
@@ -223,7 +226,7 @@ export function metricBlock(context: PrintContext, reference: MeasureReference):
       ({ name = "Model", at }): PrintColumn => ({
         path: [name],
         part: "model",
-        cell: (line) => prediction(at(line)?.prediction),
+        cell: (line) => prediction(at(line)?.prediction, line),
       }),
     ),
     ...labels.map(

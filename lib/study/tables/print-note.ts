@@ -6,7 +6,7 @@ import { STATE_CAUSES } from "../diagnosis/caveats.ts";
 import { noteConcerns, shownStatistics } from "../diagnosis/relevance.ts";
 import { referenceText } from "../metrics/metrics.ts";
 import type { PointValue } from "../planning/points.ts";
-import { captionWarnings, drawnWarnings, minorNotes, stallNotes } from "../plots/figure-text.ts";
+import { captionWarnings, drawnWarnings, minorNotes, stallNotes, statedNotes } from "../plots/figure-text.ts";
 import { ignoredSettingNotes } from "../plots/study-source.ts";
 import { calibrationNotes } from "../results/calibration.ts";
 import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
@@ -146,23 +146,34 @@ function caveats({ result, lines, references }: PrintContext, { cells }: Shown):
   ];
 }
 
+/** States the user's settings and those of single systems. The comments of a LaTeX table have the defaults too. */
+function setupOf({ facts: { setup = [] } }: PrintContext["result"]): string[] {
+  const stated = statedNotes(setup).map(({ text }) => text);
+  return [
+    ...stated,
+    ...briefSetupNotes(
+      stated.length > 0
+        ? setup.filter(({ system, isComputed }) => system !== undefined || isComputed)
+        : setup,
+    ),
+  ];
+}
+
 /** Returns the note: the constant parameters, the method, the models, and the caveats. */
 export function printNote(context: PrintContext, shown: Shown): string {
   const { blocks, constants } = shown;
   const values = constants.map(
     (one) => `${typeof one.values[0] === "string" ? `${one.title} = ` : ""}${valueTitle(one, one.values[0])}`,
   );
-  const hasModels = blocks.some(
-    (block) => has(block, "model") || has(block, "verdict") || has(block, "error"),
-  );
   const sentences = [
     ...(values.length > 0 ? [values.join(", ")] : []),
     ...runNotes(context, shown),
     ...errorNotes(context, shown),
-    ...(hasModels ? context.result.study.compared.flatMap((spec) => modelNote(context, shown, spec)) : []),
+    ...context.result.study.compared.flatMap((spec) => modelNote(context, shown, spec)),
     ...blocks.flatMap(({ notes }) => notes),
     ...caveats(context, shown),
-    ...briefSetupNotes(context.result.facts.setup),
+    ...(context.result.facts.notes ?? []).flatMap(({ code, text }) => (code === "hidden-model" ? text : [])),
+    ...setupOf(context.result),
   ];
   return sentences.map((sentence) => `${sentence}.`).join(" ");
 }

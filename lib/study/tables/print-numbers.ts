@@ -39,6 +39,12 @@ export function sharedDecimals(values: readonly PrintValue[]): number {
   return Math.min(MAX_DECIMALS, Math.max(0, narrowest, median));
 }
 
+/** Returns a column's decimals, or fewer for values so far above the others that their intervals do not support them. */
+export function decimalsOfValue(values: readonly PrintValue[], usual: number): number {
+  const own = values.some(({ mean }) => mean !== 0) ? sharedDecimals(values) : usual;
+  return own < usual - 1 ? own : usual;
+}
+
 /** Returns the largest distance from a nonzero estimate to one of its bounds, as a fraction of the estimate. */
 export const uncertaintyOf = (values: readonly PrintValue[]): number =>
   values.reduce(
@@ -59,16 +65,17 @@ export const fixed = (value: number, decimals: number): string =>
  */
 export function intervalFormat(
   values: readonly PrintValue[],
-  decimals: number,
-): (value: PrintValue) => string {
-  const step = 10 ** -decimals;
+  usual: number,
+): (value: PrintValue, decimals?: number) => string {
   const isSkewed = (value: PrintValue): boolean =>
     value.low !== null &&
     value.high !== null &&
     value.mean !== 0 &&
-    Math.abs((value.low + value.high) / 2 - value.mean) > Math.max(0.1 * halfWidthOf(value), step / 2);
+    Math.abs((value.low + value.high) / 2 - value.mean) >
+      Math.max(0.1 * halfWidthOf(value), 10 ** -usual / 2);
   const hasBrackets = values.some(isSkewed);
-  return (value) => {
+  return (value, decimals = usual) => {
+    const step = 10 ** -decimals;
     const [mean, half] = [fixed(value.mean, decimals), halfWidthOf(value)];
     if (half === 0) return mean;
     // `join` makes one string. A template would keep its parts, which triples the memory of a large table.

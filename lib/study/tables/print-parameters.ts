@@ -1,7 +1,7 @@
 /** Formats swept parameters and their values in a table for print. */
 
-import { protocolTitle } from "../metrics/protocol-title.ts";
 import type { PointValue } from "../planning/points.ts";
+import { valueLabel } from "../plots/figure-text.ts";
 import { capitalized, type PrintContext, unitText } from "./print-columns.ts";
 import { fixed, parameterDecimals } from "./print-numbers.ts";
 import { type ColumnUnit, columnUnit } from "./text-table.ts";
@@ -34,8 +34,7 @@ export function parameterOf({ result, lines, headings, names }: PrintContext, na
   const text = (value: PointValue): string => {
     if (typeof value === "number") return fixed(value / unit.factor, decimals);
     if (Object.hasOwn(headings, String(value))) return headings[String(value)];
-    if (typeof value === "string" && names === "titles" && /^(protocol|system)$/.test(name))
-      return protocolTitle(value);
+    if (typeof value === "string" && names === "titles") return valueLabel(result.study, name, value);
     return typeof value === "string" ? value : value ? "yes" : "no";
   };
   return { name, title: Object.hasOwn(headings, name) ? headings[name] : titleOf(name), unit, values, text };

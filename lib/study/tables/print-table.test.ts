@@ -91,7 +91,8 @@ test("constant parameters, bounds on unseen events, and omitted intervals go int
 test("a column has one form and as many digits as its intervals support", () => {
   const column = (...values: (readonly [number, number, number])[]): string[] => {
     const all = values.map(([mean, low, high]) => ({ mean, low, high }));
-    return all.map(intervalFormat(all, sharedDecimals(all)));
+    const format = intervalFormat(all, sharedDecimals(all));
+    return all.map((value) => format(value));
   };
   assert.deepEqual(column([2.4631, 2.45, 2.4762], [8.424, 6.49, 10.358]), ["2.46 ± 0.01", "8.42 ± 1.93"]);
   assert.deepEqual(column([2712.3, 2582.3, 2842.3]), ["2712 ± 130"]);
@@ -191,7 +192,7 @@ test("a table that is too wide or too tall is split, and every part has the key 
   );
   const parts = (width?: string): string[] =>
     new TextTable(columns, cells, []).latex(width ? { width } : {}).split("\\par\\medskip");
-  assert.deepEqual([parts("two columns").length, parts().length, parts("column").length], [2, 4, 6]);
+  assert.deepEqual([parts("two columns").length, parts().length, parts("column").length], [2, 6, 6]);
   assert.ok(parts().every((part) => /^key & /m.test(part)));
   assert.equal(parts().join().match(/\\pm/g)?.length, 8 * 40);
 });

@@ -25,9 +25,10 @@ import { type PointSelector, readSelector } from "../planning/point-selector.ts"
 import { type PointShape, pointKey } from "../planning/points.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import { dataTable } from "./data-table.ts";
-import { parameterColumns, simulatedAt } from "./estimate-tables.ts";
-import { estimateText, format, quantityText } from "./format.ts";
+import { withRecordOrigin } from "../rows/record-origin.ts";
+import { rowTable } from "../rows/row-table.ts";
+import { simulatedAt } from "./estimate-tables.ts";
+import { estimateText } from "./format.ts";
 import { type RecordMethods, withMethods } from "./record-methods.ts";
 import { shownAs } from "./text-table.ts";
 
@@ -125,9 +126,10 @@ export function recordOf(
     key in fields ? `setting.${key}` : key,
     value,
   ]);
-  return withMethods({ ...Object.fromEntries(settings), ...fields }, () =>
+  const record: ResultRecord = withMethods({ ...Object.fromEntries(settings), ...fields }, () =>
     estimateText(fields, dimension, isCountedShare(reference.measure, [row.system.protocol])),
   );
+  return withRecordOrigin(record, result, row);
 }
 
 /** Simulates the runs of a row again with their seeds, because a result does not keep them. */
@@ -184,45 +186,20 @@ export function longRecords<P>(result: ResultData, options: RecordOptions<P>): R
   }
   if (rows.length * references.length === 0)
     throw new UsageError(`${WHERE}: the options must select at least 1 point and metric, got none`);
-  const lines = rows.flatMap((row) =>
+  const records = rows.flatMap((row) =>
     (runs ? replayed(result, row) : [undefined]).flatMap((one, run) =>
-      references.map((reference) => ({
-        point: row.point,
-        dimension: metricInfo(reference.measure, [row.system.protocol]).dimension,
-        record: recordOf(
+      references.map((reference) =>
+        recordOf(
           result,
           row,
           referenceText(reference),
           model,
           one && { run, value: valueIn(one, reference) },
         ),
-      })),
+      ),
     ),
   );
-  return shownAs(
-    lines.map(({ record }) => record),
-    () => {
-      const columns = parameterColumns(result, lines);
-      return dataTable(
-        lines.map(({ record, dimension }, i) => {
-          const numbers = runs ? (["value"] as const) : (["estimate", "low", "high", "prediction"] as const);
-          return {
-            ...Object.fromEntries(columns.map(({ heading, cells }) => [heading, cells[i]])),
-            metric: record.metric,
-            ...Object.fromEntries(
-              numbers.map((key) => [
-                key,
-                Number.isNaN(record[key]) && key === "estimate" && record.state !== "steady"
-                  ? record.state
-                  : quantityText(record[key] as number, dimension, 4),
-              ]),
-            ),
-            ...(runs ? { run: record.run } : { error: format.percent(record.error) }),
-          };
-        }),
-      );
-    },
-  );
+  return shownAs(records, () => rowTable(records as never));
 }
 
 /** Returns the verdicts at the selected points, by default for all compared metrics. */

@@ -1,13 +1,16 @@
 /** Reads the options of `StudyResult.table` and chooses between the full table and the layout for print. */
 
 import { refuseUnknown, UsageError } from "../../core/errors.ts";
-import type { MetricName } from "../metrics/metrics.ts";
+import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
+import { type MeasureReference, type MetricName, referenceText } from "../metrics/metrics.ts";
 import { type PointSelector, readSelector } from "../planning/point-selector.ts";
 import type { PointShape } from "../planning/points.ts";
+import { countValues, isNumeric, varyingIn } from "../plots/source.ts";
 import type { ResultData } from "../results/result-data.ts";
+import { withShownModels } from "../results/shown-models.ts";
 import { resultTable, shownMeasures } from "./estimate-tables.ts";
 import { type PrintOptions, printTable } from "./print-table.ts";
-import { linesOf } from "./table-lines.ts";
+import { type Line, linesOf } from "./table-lines.ts";
 import { TextTable } from "./text-table.ts";
 
 /** Options of `StudyResult.table`. */
@@ -25,7 +28,8 @@ export interface TableOptions<P = PointShape> extends PrintOptions {
 const PRINT_OPTIONS = ["columns", "across", "headings", "intervals"] as const;
 
 /** Builds the main table of a study's result. */
-export function studyTable(result: ResultData, options: TableOptions): TextTable {
+export function studyTable(given: ResultData, options: TableOptions): TextTable {
+  const result = withShownModels(given);
   refuseUnknown("study: table", "option", Object.getOwnPropertyNames(options), [
     "measures",
     "first",
@@ -35,24 +39,72 @@ export function studyTable(result: ResultData, options: TableOptions): TextTable
   ]);
   const { measures, first, where = () => true } = options;
   const keeps = readSelector("study: table: where", where, (name) => result.study.unitOf(name));
-  const lines = linesOf(result)
-    .filter(({ point }) => keeps(point))
-    .slice(0, first);
+  const chosen = (from: ResultData): Line[] =>
+    linesOf(from)
+      .filter(({ point }) => keeps(point))
+      .slice(0, first);
+  const lines = chosen(result);
   if (result.rows.length === 0 || first === 0)
     throw new UsageError("study: table needs at least 1 finished point, got 0");
   if (lines.length === 0)
     throw new UsageError(`study: table: where must match at least 1 point, got 0 of ${result.rows.length}`);
   const references = shownMeasures(result, measures);
   const forPrint = (names: "titles" | "ids"): TextTable =>
-    printTable(result, lines, references, options, names);
-  if (PRINT_OPTIONS.some((name) => options[name] !== undefined)) return forPrint("titles");
+    // A CSV file keeps the columns of every model.
+    names === "ids" && result !== given
+      ? printTable(given, chosen(given), references, options, names)
+      : printTable(result, lines, references, options, names);
+  const fitted = (table: TextTable): TextTable =>
+    options.columns !== undefined || options.across !== undefined
+      ? table
+      : TextTable.withLatexLayouts(table, () => latexLayouts(result, lines, references, options));
+  if (PRINT_OPTIONS.some((name) => options[name] !== undefined)) return fitted(forPrint("titles"));
   const formulas = result.study.compared.flatMap(({ model: { text, latex } }) =>
     text && latex ? { text, latex: latex() } : [],
   );
   const sources = (result.facts.notes ?? []).flatMap(({ code, text }) => (code === "latex" ? text : []));
-  return TextTable.withFormulas(
-    resultTable(result, lines, references, forPrint, options.verbose),
-    formulas,
-    sources,
+  const table = resultTable(result, lines, references, forPrint, options.verbose);
+  return fitted(TextTable.withFormulas(table, formulas, sources));
+}
+
+/** Most values of a parameter that become columns. */
+const MAX_ACROSS = 5;
+
+/**
+ * Yields the layouts for LaTeX. Two swept settings are pivoted, and the note then sums up the model. Otherwise, a table
+ * that is too wide loses the metrics that nobody asked for, and then the predictions, which follow from the errors.
+ */
+function* latexLayouts(
+  result: ResultData,
+  lines: readonly Line[],
+  references: readonly MeasureReference[],
+  options: TableOptions,
+): Generator<TextTable> {
+  const laid = (shown: readonly MeasureReference[], more: PrintOptions = {}): TextTable =>
+    printTable(result, lines, shown, { ...options, ...more }, "titles");
+  const isAsked = (one: MeasureReference, i: number): boolean =>
+    i === 0 ||
+    options.measures !== undefined ||
+    readRecoveryMetric(one.measure) !== undefined ||
+    [
+      ...(result.facts.settings.measures ?? []).map(referenceText),
+      ...result.measurements.map(({ metric }) => metric),
+    ].includes(referenceText(one));
+  const asked = result.facts.settings.by === undefined ? references.filter(isAsked) : references;
+  const varying = varyingIn(lines).sort(
+    (a, b) =>
+      Number(isNumeric(lines, a)) - Number(isNumeric(lines, b)) ||
+      countValues(lines, a) - countValues(lines, b),
   );
+  const isGrid =
+    varying.length === 2 &&
+    2 * lines.length > countValues(lines, varying[0]) * countValues(lines, varying[1]);
+  const hasOwnModels =
+    result.measurements.length > 0 || result.study.compared.some(({ protocols }) => !protocols);
+  for (const across of isGrid ? varying.filter((name) => countValues(lines, name) <= MAX_ACROSS) : [])
+    yield laid(asked, hasOwnModels ? { across } : { across, columns: ["simulated"] });
+  yield laid(references);
+  if (asked.length < references.length) yield laid(asked);
+  if (!hasOwnModels) yield laid(asked, { columns: ["error"] });
+  yield laid(asked);
 }

@@ -7,6 +7,7 @@ import { type PointShape, pointKey } from "../planning/points.ts";
 import type { Measurement } from "../results/measurements.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
+import { withAllModels } from "../results/shown-models.ts";
 
 /** A measurement with the simulated and predicted values at its point. Errors are relative to the measurement. */
 export interface ComparedMeasurement extends Measurement {
@@ -119,6 +120,7 @@ export const labelsOf = (lines: readonly Line[], metric: string): string[] => [
 
 /** Returns the data of a table's lines: each row, or the point alone, with any measurements. */
 export const recordsOf = (lines: readonly Line[]): object[] =>
-  lines.map(({ point, row = { point }, measured }) =>
-    measured.length === 0 ? row : { ...row, measurements: measured },
-  );
+  lines.map(({ point, row, measured }) => {
+    const data = row === undefined ? { point } : withAllModels(row);
+    return measured.length === 0 ? data : { ...data, measurements: measured };
+  });

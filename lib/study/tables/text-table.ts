@@ -6,7 +6,7 @@ import { refuseUnknown, show, UsageError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { saveTable } from "../export/save-table.ts";
-import { latexTable, PAGE_WIDTH } from "./latex-layout.ts";
+import { fitsWhole, latexTable } from "./latex-layout.ts";
 import { csvTable, headingRows, markdownTable } from "./table-text.ts";
 
 /** A table column's heading and alignment. Columns are right-aligned by default. */
@@ -23,7 +23,7 @@ export interface TableColumn {
 
 /** Options of a table's `latex`, `markdown`, and `save` methods. */
 export interface TableFileOptions {
-  /** The width that LaTeX may use: `"column"`, `"two columns"`, or a length. Defaults to a one-column page. */
+  /** The width that LaTeX may use: `"column"`, `"two columns"`, or a length. Defaults to a column. */
   readonly width?: FigureWidth;
   /** Whether to print the note below the table. Defaults to true. */
   readonly note?: boolean;
@@ -52,6 +52,8 @@ interface PrintLayout {
   readonly footnote?: string;
   /** Builds the table that LaTeX, Markdown, and CSV show instead of this one. CSV keeps the IDs of systems. */
   readonly forPrint?: (names: "titles" | "ids") => TextTable;
+  /** Builds the layouts that LaTeX tries in turn. It takes the first that fits, or else splits the last. */
+  readonly forLatex?: () => Iterable<TextTable>;
 }
 
 const WARNING_STYLE = "border-left:3px solid #b3001b;padding-left:8px;max-width:46rem";
@@ -64,8 +66,8 @@ function readFileOptions(
   options: TableFileOptions,
 ): { readonly points: number; readonly note: boolean } {
   refuseUnknown(where, "option", Object.keys(options), ["width", "note"]);
-  const { width, note = true } = options;
-  return { points: width === undefined ? PAGE_WIDTH : POINTS_PER_PIXEL * pixelsOf(where, width), note };
+  const { width = "column", note = true } = options;
+  return { points: POINTS_PER_PIXEL * pixelsOf(where, width), note };
 }
 
 /** Makes an array display as a table in consoles and notebooks. It otherwise remains a plain array. */
@@ -101,6 +103,14 @@ export class TextTable {
     this.cells = cells;
     this.records = records;
     this.notes = notes;
+  }
+
+  /** Returns a copy that tries these layouts in LaTeX. */
+  static withLatexLayouts(table: TextTable, forLatex: () => Iterable<TextTable>): TextTable {
+    return new TextTable(table.columns, table.cells, table.records, table.notes, {
+      ...table.#layout,
+      forLatex,
+    });
   }
 
   /** Returns a copy whose HTML marks the formulas for a report to typeset, and omits the notes in `sources`. */
@@ -185,8 +195,10 @@ export class TextTable {
   }
 
   /** Yields the text of `latex` in parts, so that a large table can be written without holding all of it. */
-  static latexParts({ printed }: TextTable, options: TableFileOptions = {}): Generator<string> {
+  static latexParts(table: TextTable, options: TableFileOptions = {}): Generator<string> {
     const { points, note } = readFileOptions("table.latex", options);
+    let printed = table;
+    for (printed of table.#layout.forLatex?.() ?? [table.printed]) if (fitsWhole(printed, points)) break;
     return latexTable(printed, (note && printed.#layout.footnote) || "", points);
   }
 

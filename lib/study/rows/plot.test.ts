@@ -1,0 +1,170 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import type { Chart } from "../../charts/chart.ts";
+import { panels } from "../../charts/figures/panels.ts";
+import { staticSvg } from "../../charts/svg/svg.ts";
+import { tracesNamed } from "../plots/plots.fixture.ts";
+import { isRows } from "./columns.ts";
+import { plot } from "./plot.ts";
+import { readRows } from "./read-rows.ts";
+import { rowTable } from "./row-table.ts";
+
+const rows = ["near", "far"].flatMap((site, i) =>
+  [3, 5, 7].map((nodes) => ({
+    site,
+    nodes,
+    cost: 10 * nodes + i,
+    speedUp: nodes === 7 && i ? Number.NaN : nodes / (i + 1),
+  })),
+);
+const pairs = (chart: Chart, name: string): unknown[] => tracesNamed(chart, name).map(({ x, y }) => [x, y]);
+const textsOf = (chart: Chart): string[] =>
+  [...staticSvg(chart).matchAll(/<text[^>]*>(.*?)<\/text>/g)].map(([, text]) => text);
+
+test("the first columns give the axis and the series, and a gap gets a mark", () => {
+  const chart = plot(rows);
+  assert.deepEqual(pairs(chart, "near · simulated"), [
+    [
+      [3, 5, 7],
+      [3, 5, 7],
+    ],
+  ]);
+  assert.deepEqual(pairs(chart, "far · simulated"), [
+    [
+      [3, 5],
+      [1.5, 2.5],
+    ],
+  ]);
+  assert.deepEqual(tracesNamed(chart, "far without a value")[0].x, [7]);
+  assert.deepEqual([chart.layout.xaxis?.title?.text, chart.layout.yaxis?.title?.text], ["nodes", "speed up"]);
+});
+
+test("an x axis of results keeps the series, in the order of the setting behind it", () => {
+  const bent = ["a", "b"].flatMap((site) =>
+    [9, 12, 11].map((served, users) => ({
+      site,
+      users,
+      served: served + Number(site === "b") / 2,
+      wait: users + 1,
+    })),
+  );
+  assert.deepEqual(pairs(plot(bent, { x: "served", y: "wait" }), "a · simulated"), [
+    [
+      [9, 12, 11],
+      [1, 2, 3],
+    ],
+  ]);
+});
+
+test("repeated rows are averaged, with Student's interval", () => {
+  const runs = [1, 2].flatMap((size) => [1, 2, 3].map((run) => ({ size, run, wait: size * 10 + run })));
+  const chart = plot(runs);
+  assert.deepEqual(pairs(chart, "simulated"), [
+    [
+      [1, 2],
+      [12, 22],
+    ],
+  ]);
+  const { error_y } = chart.data.find((trace) => "error_y" in trace) as { error_y: { array: number[] } };
+  // t(2) is 4.303, and the standard error is 1/√3.
+  assert.equal(error_y.array[0].toFixed(3), "2.484");
+  assert.match(chart.caption, /means of 3 rows/);
+});
+
+test("a unit in a column's name labels its values as they are", () => {
+  const chart = plot([1, 2].map((step) => ({ step, "latency (ms)": 5 * step })));
+  assert.deepEqual(
+    [pairs(chart, "simulated"), chart.layout.yaxis?.title?.text],
+    [
+      [
+        [
+          [1, 2],
+          [5, 10],
+        ],
+      ],
+      "latency [ms]",
+    ],
+  );
+});
+
+test("an author renames, orders, limits, annotates, and strips a figure", () => {
+  const timed = { y: "cost", yDimension: "time" } as const;
+  const chart = plot(rows, {
+    ...timed,
+    headings: { near: "Local" },
+    order: ["far"],
+    yRange: ["0 s", "2 min"],
+    target: { y: "1 min" },
+    yLabel: "Wait (s)",
+  });
+  assert.deepEqual(
+    chart.data.flatMap((trace) => ("showlegend" in trace && trace.showlegend ? trace.name : [])),
+    ["far", "Local"],
+  );
+  assert.deepEqual([chart.layout.yaxis?.range, chart.layout.yaxis?.title?.text], [[0, 120], "Wait (s)"]);
+  assert.ok(textsOf(chart).some((text) => text.includes("target: 60 s")));
+  const noted = textsOf(plot(rows, { layout: { annotations: [{ x: 4, y: 6, text: "knee" }] } }));
+  for (const text of ["knee", "near", "far"]) assert.ok(noted.includes(text), text);
+  assert.equal(plot(rows, { title: false, subtitle: false, note: false }).layout.margin?.t, 12);
+  assert.throws(
+    () => plot(rows, { ...timed, yRange: [0.001, 0.002] }),
+    /yRange must fit the values, 30 s to 71 s/,
+  );
+});
+
+test("a name keeps its color from figure to figure", () => {
+  const named = (...names: string[]): Chart =>
+    plot(names.flatMap((queue, i) => [1, 2, 3].map((load) => ({ queue, load, wait: load + i }))));
+  const colorOf = (chart: Chart): unknown =>
+    (tracesNamed(chart, "third · simulated")[0] as { line?: { color: string } }).line?.color;
+  assert.equal(colorOf(named("first", "second", "third")), colorOf(named("third", "first")));
+});
+
+test("edge marks follow a new range, and exponents that were meant as values are refused", () => {
+  const chart = plot(rows, { yScale: "log" });
+  assert.deepEqual(
+    tracesNamed(chart.withLayout({ yaxis: { range: [0, 2] } }), "far without a value")[0].y,
+    [100],
+  );
+  assert.throws(() => chart.withLayout({ yaxis: { range: [0.5, 10] } }), /powers of ten .* yRange/);
+});
+
+test("plain Plotly lines with a gap become a chart that joins panels", () => {
+  const own = { data: [{ x: [1, 2, 3], y: [1, Number.NaN, 3] }], layout: {} };
+  assert.match(staticSvg(panels([plot(rows), own, plot(own)])), /\(c\)/);
+});
+
+test("a mistake gets one line", () => {
+  assert.throws(() => plot(rows, { y: "speedup" }), /unknown column "speedup".*speedUp/);
+  assert.throws(() => plot(rows, { y: "site" }), /column "site" must hold numbers, got "near"/);
+  assert.throws(() => plot([1, 2] as never), /needs a list of flat objects/);
+});
+
+test("flat objects are a table, with a dash for NaN and an elided middle", () => {
+  assert.deepEqual([rows, [], [1], [{ a: [1] }], [new Date()]].map(isRows), [
+    true,
+    false,
+    false,
+    false,
+    false,
+  ]);
+  assert.deepEqual(rowTable(rows).cells.slice(4), [
+    ["far", "5", "51", "2.5"],
+    ["far", "7", "71", "–"],
+  ]);
+  const long = rowTable(Array.from({ length: 100 }, (_, step) => ({ step })));
+  assert.deepEqual([long.cells.length, long.cells[20], long.cells[21]], [41, ["…"], ["80"]]);
+});
+
+test("a file with decimal commas and gaps is read as rows", (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "protolab-rows-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, "a.csv"), "\ufeffsite;wait (ms);warm\r\nnear;1,5;TRUE\r\nfar;;FALSE\r\n");
+  assert.deepEqual(readRows(join(folder, "a.csv")), [
+    { site: "near", "wait (ms)": 1.5, warm: true },
+    { site: "far", "wait (ms)": Number.NaN, warm: false },
+  ]);
+});

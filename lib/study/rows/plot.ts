@@ -1,0 +1,159 @@
+/** Charts any list of flat objects, with the same rules as the chart of a result. */
+import type { Chart } from "../../charts/chart.ts";
+import type { Figure } from "../../charts/figure.ts";
+import { plainChart } from "../../charts/figures/plain-plotly.ts";
+import { SERIES_COLOURS } from "../../charts/palette.ts";
+import { refuseUnknown, show, UsageError } from "../../core/errors.ts";
+import { listed } from "../../core/words.ts";
+import { loadOrRatePlot } from "../plots/rate-axis.ts";
+import { countValues, groupRows, isNumeric, type PlotSource, varyingIn } from "../plots/source.ts";
+import { defaultX, type SweepPlotOptions } from "../plots/sweep-options.ts";
+import { type DerivedAxis, sweepPlot } from "../plots/sweep-plot.ts";
+import { areRecords, isQuantity, isRows, keysOf, namesOf, type Row, valuesIn } from "./columns.ts";
+import { recordSource, rowSource } from "./row-source.ts";
+
+/** Options of `plot`. `x`, `y`, `series`, and `panels` name columns. */
+export interface RowPlotOptions extends Omit<SweepPlotOptions, "y" | "quantiles" | "whisker" | "transient"> {
+  /** The column of the values, or several. Defaults to `estimate`, or else to the last numeric column. */
+  readonly y?: string | readonly string[];
+}
+
+const WHERE = "plot";
+const MAX_PANELS = 12;
+
+function valueColumns(rows: readonly Row[], { x, y }: RowPlotOptions): string[] {
+  const names = namesOf(rows);
+  const numeric = names.filter((name) => isQuantity(rows, name));
+  const last = numeric
+    .filter((name) => name !== x && !/^(?:low|high)$|(?:[._]low|Low|[._]high|High)$/.test(name))
+    .at(-1);
+  const usual = areRecords(rows)
+    ? "run" in rows[0]
+      ? "value"
+      : "estimate"
+    : numeric.includes("estimate")
+      ? "estimate"
+      : last;
+  const chosen = [y ?? usual ?? []].flat();
+  if (chosen.length === 0)
+    throw new UsageError(`${WHERE} needs a column of numbers for y, got ${listed(names)}`);
+  const metric = chosen.find((name) => !names.includes(name) && valuesIn(rows, "metric").includes(name));
+  if (metric !== undefined && valuesIn(rows, "metric").length === 1) return ["estimate"];
+  refuseUnknown(WHERE, "column", chosen, names);
+  const odd = chosen.find((name) => !numeric.includes(name));
+  const values = valuesIn(rows, odd ?? "");
+  if (odd === undefined) return chosen;
+  throw new UsageError(
+    `${WHERE}: column ${show(odd)} must hold numbers, got ${show(values.find((one) => typeof one === "string") ?? values[0])}`,
+  );
+}
+
+/** Gives a third parameter panels, if one chart would have too many lines or the caller has chosen the series. */
+function panelsFor({ rows }: PlotSource, options: RowPlotOptions): { panels?: string } {
+  const used = [options.series ?? [], Object.keys(options.at ?? {})].flat();
+  const x = options.x ?? defaultX(rows, used);
+  const others = varyingIn(rows).filter((name) => name !== x && !used.includes(name));
+  const [fewest] = others.sort((a, b) => countValues(rows, a) - countValues(rows, b));
+  const isFull = options.series !== undefined || (others.length > 1 && groupRows(rows, others).length > 4);
+  const fits =
+    x !== undefined && isNumeric(rows, x) && !options.bars && countValues(rows, fewest) <= MAX_PANELS;
+  return options.panels === undefined && fewest !== undefined && isFull && fits ? { panels: fewest } : {};
+}
+
+/**
+ * Charts a list of flat objects, such as records with a derived column, or the rows of a CSV file.
+ *
+ * The first columns that tell the rows apart become the x axis, the series, and the panels, unless the options name
+ * them. Rows at the same point are averaged. A cell may be `{ mean, low, high }` or a record, and then gets an error bar.
+ *
+ * @param rows the rows, or a plain Plotly figure of lines or bars, which becomes a chart that can be saved
+ * @throws UsageError for an unknown column, or for rows that one chart cannot tell apart
+ * @example
+ * plot([{ nodes: 3, speedUp: 1 }, { nodes: 5, speedUp: 1.6 }], { y: "speedUp" }).layout.yaxis.title.text; // => "speed up"
+ */
+export function plot(
+  rows: Iterable<object> | { readonly data: readonly object[]; readonly layout?: object },
+  options: RowPlotOptions = {},
+): Chart {
+  if (Array.isArray((rows as Figure | null)?.data)) return plainChart(WHERE, rows as Figure, options);
+  const given: unknown =
+    typeof rows === "object" && rows !== null && Symbol.iterator in rows ? [...rows] : rows;
+  if (!isRows(given) || typeof options !== "object" || Array.isArray(options))
+    throw new UsageError(
+      `${WHERE} needs a list of flat objects, as in plot([{ nodes: 3, latency: 1.5 }], { x: "nodes", y: "latency" }), got ${show(given)}`,
+    );
+  const y = valueColumns(given, options);
+  const named = [
+    options.series ?? [],
+    options.panels ?? [],
+    Object.keys({ ...options.at, ...options.baseline }),
+  ].flat();
+  refuseUnknown(WHERE, "column", [options.x ?? [], named].flat(), namesOf(given));
+  const whole = y.join() === "estimate" ? recordSource(given, [options.x ?? [], named].flat()) : undefined;
+  if (whole !== undefined)
+    return loadOrRatePlot(WHERE, whole, {
+      ...panelsFor(whole, options),
+      ...options,
+      y: valuesIn(given, "metric") as string[],
+    });
+  const units = areRecords(given) && y.includes("estimate") ? valuesIn(given, "unit") : [];
+  if (units.length > 1)
+    throw new UsageError(
+      `${WHERE}: the metrics must have one unit, got ${listed(valuesIn(given, "metric").map(String))}; filter the rows first`,
+    );
+  return plotOwn(given, y, named, options);
+}
+
+/** Charts rows that have no result behind them. */
+function plotOwn(
+  given: readonly Row[],
+  y: readonly string[],
+  named: readonly string[],
+  options: RowPlotOptions,
+): Chart {
+  const { x } = options;
+  const natural = keysOf(given, named, y);
+  const numeric = natural.filter((name) => !named.includes(name) && isQuantity(given, name));
+  // If x is itself a result, such as a throughput, each line follows the setting that drives it.
+  if (x !== undefined && !natural.includes(x) && isQuantity(given, x) && numeric.length > 0) {
+    const source = rowSource(given, natural, y);
+    const others = natural.filter((name) => !numeric.includes(name));
+    const [driver, { title, dimension }] = [
+      defaultX(source.rows, [...named, ...others]) as string,
+      source.metric(WHERE, x),
+    ];
+    const axis: DerivedAxis = {
+      axis: { name: title, dimension },
+      simulated: (row) => row.estimate(x)?.mean,
+      predicted: (row) => row.estimate(x)?.mean,
+    };
+    const along = { ...options, x: driver, y, along: "swept" } as const;
+    return sweepPlot(WHERE, source, { ...panelsFor(source, along), ...along }, axis);
+  }
+  const groups = natural.filter((name) => valuesIn(given, name).length <= SERIES_COLOURS.length);
+  const keys = x === undefined || natural.includes(x) ? natural : keysOf(given, [...groups, x], y);
+  const first =
+    keys.length > 0
+      ? keys
+      : namesOf(given)
+          .filter((name) => !y.includes(name))
+          .slice(0, 1);
+  const rows = given.filter((row) =>
+    first.every((name) => !Number.isNaN(row[name]) && (row[name] != null || !isQuantity(given, name))),
+  );
+  const source =
+    first.length > 0
+      ? rowSource(rows, first, y)
+      : rowSource(
+          given.map((row, i) => ({ row: i + 1, ...row })),
+          ["row"],
+          y,
+        );
+  const only = source.rows.length === 1 && x === undefined && { x: first[0] ?? "row" };
+  const isCategory =
+    (x ?? defaultX(source.rows, named)) === "node" &&
+    source.rows.length <= MAX_PANELS &&
+    options.panels === undefined;
+  const chosen = { ...(isCategory && { bars: true }), ...only, ...options, y };
+  return sweepPlot(WHERE, source, { ...panelsFor(source, chosen), ...chosen });
+}

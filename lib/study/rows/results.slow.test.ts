@@ -1,0 +1,158 @@
+/** Tests that the figures of results show their tables, also as records, after loading, and with a later model. */
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { cases } from "../../cases.fixture.ts";
+import { unitFactor } from "../../charts/axis.ts";
+import type { Chart } from "../../charts/chart.ts";
+import { viewOf } from "../../charts/svg/view.ts";
+import { asMimeBundle } from "../../notebook/mime.ts";
+import { formula } from "../../scenario/formula.ts";
+import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
+import { tracesNamed } from "../plots/plots.fixture.ts";
+import { defaultFigures } from "../plots/result-figure-set.ts";
+import { withShownModels } from "../results/shown-models.ts";
+import { loadResult } from "../stored-result.ts";
+import { study } from "../study.ts";
+import type { StudyResult } from "../study-result.ts";
+import { plot } from "./plot.ts";
+
+const RUN = { seed: 1, workers: 1, progress: false } as const;
+const SHORT = { runs: 5, operations: 600, warmUp: 50 };
+const subject = (names: string | string[], settings: ScenarioSettings, axes: object, faults: string[] = []) =>
+  study(scenario(names, { ...SHORT, ...settings }, faults)).sweep(axes);
+const grid = subject("raft", {}, { nodes: [3, 5], rate: [100, 1000, 100_000] });
+const result = await grid.run(RUN);
+
+/** Returns every coordinate in a chart of times, in seconds. */
+function timesIn(chart: Chart): number[] {
+  const [, unit = ""] = /latency \[(.*?)\]/.exec(JSON.stringify(chart.layout)) ?? [];
+  return viewOf(chart).traces.flatMap(({ x, y }) =>
+    [...x, ...y].map((at) => Number(at) * unitFactor("test", unit, "time")),
+  );
+}
+
+test("over random sweeps, the figure has every value and prediction of the table, and the export has that figure", async () => {
+  let state = 7;
+  const pick = <T>(list: readonly T[]): T => {
+    state = (state * 48_271) % 2_147_483_647;
+    return list[state % list.length];
+  };
+  const axes = [
+    { nodes: [3, 5, 7] },
+    { rtt: [0.001, 0.02] },
+    { payload: [100, 1e4, 2e4] },
+    { rate: [100, 500, 90_000] },
+    { fsync: [1e-4, 1e-3] },
+  ];
+  for (let i = 0; i < cases(100); i++) {
+    const systems = pick([["raft"], ["chain"], ["raft", "multi-paxos"], ["zab"]]);
+    const swept = Object.assign(
+      {},
+      ...Array.from({ length: pick([1, 2, 3]) - systems.length + 1 || 1 }, () => pick(axes)),
+    );
+    const measure = pick(["commitLatency", "clientLatency"]) + pick(["", ".p99", ".p50"]);
+    const own = subject(systems, { measure }, swept);
+    const one = (await (pick([0, 1, 2]) ? own : own.compareWith(`${measure} = 2 * rtt`)).run(
+      RUN,
+    )) as StudyResult;
+    const [chart, label] = [one.plot(), JSON.stringify([systems, swept, measure])];
+    const drawn = timesIn(chart);
+    for (const { estimate, prediction, state: outcome } of withShownModels(one).records())
+      for (const value of outcome === "steady" ? [estimate, prediction].filter(Number.isFinite) : [])
+        assert.ok(
+          drawn.some((at) => Math.abs(at / value - 1) < 1e-9),
+          `${label}: ${value}`,
+        );
+    assert.deepEqual(JSON.stringify(Object.values(defaultFigures(one))[0]), JSON.stringify(chart), label);
+    assert.match(
+      JSON.stringify(chart.layout),
+      measure.includes(".") ? /(?:p99|median) c\w+ latency/ : /latency/,
+    );
+  }
+});
+
+test("records stay a table and a chart after filtering, grouping, and a derived column", () => {
+  const five = result.records().filter((record) => record.nodes === 5);
+  const own = five.map((record) => ({ ...record, inRtts: record.estimate / 0.0005 }));
+  const textOf = (value: unknown): string =>
+    String((asMimeBundle(value) as Record<string, unknown>)["text/plain"]);
+  assert.match(
+    textOf(own),
+    /^nodes +rate \[1\/s\] +metric +estimate \[µs\] .* inRtts\n.*\n.* 1\.096\n.*\n.*unstable .* –$/,
+  );
+  assert.match(textOf({ 5: five }), /^5:\nnodes/);
+  assert.deepEqual(Object.getOwnPropertySymbols({ ...five[0] }), []);
+  assert.deepEqual(
+    tracesNamed(plot(own, { y: "inRtts" }), "simulated")[0].y,
+    own.slice(0, 2).map(({ inRtts }) => inRtts),
+  );
+  assert.deepEqual(plot(five).data, result.plot({ at: { nodes: 5 } }).data);
+  const scaled = plot(five.map((record) => ({ ...record, estimate: 1000 * record.estimate })));
+  assert.equal(scaled.layout.yaxis?.title?.text, "estimate", "an overwritten estimate has no unit");
+});
+
+test("a later model gets the verdicts that it would have had in the study, and one neutral line", async () => {
+  for (const text of ["commitLatency = rtt", "commitLatency = rtt + k * nodes; k = ? us"]) {
+    const model = formula("Naive", text);
+    const [later, before] = [result.compareWith(model), await grid.compareWith(model).run(RUN)];
+    const judged = (one: typeof result): unknown[] =>
+      one.records({ model: "naive" }).map(({ prediction, verdict }) => [prediction, verdict]);
+    assert.deepEqual(judged(later), judged(before));
+  }
+  const lines = tracesNamed(
+    result.compareWith(formula("Naive", "commitLatency = rtt")).plot(),
+    "Naive · model",
+  );
+  assert.deepEqual(
+    lines.map((one) => (one as { line?: { color: string } }).line?.color),
+    ["#222222"],
+  );
+  assert.equal(result.study.compared.length, 1);
+});
+
+test("a crash sweep leads with the outage, also after it was loaded again", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "protolab-loaded-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const clients = { rate: 200, clients: "node 1", retry: "100 ms", warmUp: 0 };
+  const crashed = await subject(["raft", "zab"], clients, { nodes: [3, 5] }, [
+    "crash node=leader at=1s lasts=1s",
+  ]).run(RUN);
+  await crashed.export(folder, { formats: ["json"], onFile: () => {} });
+  for (const one of [crashed, loadResult(folder)])
+    assert.equal(one.plot().layout.yaxis?.title?.text, "mean outage [ms]");
+  assert.deepEqual(loadResult(folder).table().cells, crashed.table().cells);
+  assert.throws(() => loadResult(join(folder, "none")), /none: cannot be read/);
+});
+
+test("a default model that is flat along a setting leaves table and figure, but not the records", async () => {
+  const fanned = await subject("balancer", { servers: 20, rate: 200 }, { fanOut: [1, 4, 16] }).run(RUN);
+  assert.doesNotMatch(String(fanned.table()), /verdict/);
+  assert.deepEqual(
+    fanned.plot().data.filter(({ name }) => name?.includes("model")),
+    [],
+  );
+  assert.ok(fanned.records().every(({ prediction }) => prediction > 0));
+  const modes = await subject(
+    "primary-backup",
+    { fsync: "1 ms", rate: 100 },
+    { mode: ["asynchronous", "synchronous"] },
+  ).run(RUN);
+  assert.match(String(modes.table()), /verdict/);
+  assert.doesNotMatch(modes.plot().caption, /No model|ignores/);
+});
+
+test("two settings are pivoted into one LaTeX table, sizes keep their unit, and panels share their axis", async () => {
+  const sizes = await subject(
+    "raft",
+    { rate: 10 },
+    { nodes: [3, 5, 7], payload: ["100 kB", "200 kB"], rtt: [0.001, 0.1] },
+  ).run(RUN);
+  assert.match(JSON.stringify(sizes.plot()), /payload = 100 kB/);
+  assert.equal(sizes.plot().layout.yaxis2?.matches, "y");
+  const latex = result.table().latex();
+  assert.equal(latex.match(/begin\{tabular/g)?.length, 1);
+  assert.match(latex, /^100 & \S+ \$\\pm\$ \S+ & \S+ \$\\pm\$ \S+ \\\\$/m);
+});
