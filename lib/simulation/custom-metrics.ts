@@ -310,23 +310,19 @@ export class CustomCounts {
 
   /** Like `measures`, but also returns the event counts behind the metrics. */
   result(end: number, ofClocks?: Counts): { own: Record<string, number>; tallies: Record<string, Tally> } {
-    // Skip the copy if there is nothing to add or subtract. This matters with a million nodes.
-    const counted = this.states.map((state, node) =>
-      this.before[node] === undefined && this.kept[node] === undefined
-        ? (this.protocol.counts?.(state, this.at(node)) ?? {})
-        : combined(this.soFar(node, this.at(node)), -1, this.before[node]),
-    );
-    const { finalCounts } = this.protocol;
-    if (finalCounts !== undefined)
-      for (const [node, state] of this.states.entries())
-        counted[node] = finalCounts(counted[node], state, this.states);
-    if (ofClocks !== undefined) counted[0] = { ...counted[0], ...ofClocks };
+    const counted = this.since(this.before, ofClocks);
     const seconds = end - this.began;
     const { measures = {} } = this.protocol;
     const own = Object.fromEntries(
       Object.entries(measures).map(([name, { of }]) => [name, of(counted, seconds)]),
     );
-    if (this.protocol.isUserDefined) rejectRatiosAsFractions(this.protocol, own);
+    // Studies would cut a ratio off at 1. The warm-up may have counted the whole of a measured part, so the
+    // counts of the entire run must show the excess too.
+    for (const [name, { of }] of this.protocol.isUserDefined ? Object.entries(measures) : [])
+      if (exceedsWhole(of, counted, seconds) && exceedsWhole(of, this.since([], ofClocks), end))
+        throw new DomainError(
+          `${this.protocol.name}: measures.${name} is a fraction and must be <= 1, got ${own[name]}; for a ratio, use counted.per instead of counted.part`,
+        );
     return { own, tallies: talliesOf(measures, counted, seconds) };
   }
 
@@ -341,6 +337,22 @@ export class CustomCounts {
     return { own, tallies };
   }
 
+  /** Returns the increase in each node's counters over a baseline. */
+  private since(before: readonly Counts[], ofClocks?: Counts): Counts[] {
+    // Skip the copy if there is nothing to add or subtract. This matters with a million nodes.
+    const counted = this.states.map((state, node) =>
+      before[node] === undefined && this.kept[node] === undefined
+        ? (this.protocol.counts?.(state, this.at(node)) ?? {})
+        : combined(this.soFar(node, this.at(node)), -1, before[node]),
+    );
+    const { finalCounts } = this.protocol;
+    if (finalCounts !== undefined)
+      for (const [node, state] of this.states.entries())
+        counted[node] = finalCounts(counted[node], state, this.states);
+    if (ofClocks !== undefined) counted[0] = { ...counted[0], ...ofClocks };
+    return counted;
+  }
+
   private soFar(node: number, at: ReturnType<CustomCounts["at"]>): Counts {
     return combined(this.protocol.counts?.(this.states[node], at) ?? {}, 1, this.kept[node]);
   }
@@ -353,17 +365,14 @@ export function combined(counts: Counts, sign: number, others: Counts = {}): Cou
   );
 }
 
-/** A fraction can exceed 1 a little, because the warm-up may end between two counts. From here on, it is a ratio. */
-const NO_FRACTION = 2;
-
-/** Rejects a ratio that was declared as a fraction, because studies would cut it off at 1. */
-function rejectRatiosAsFractions(
-  { name, measures = {} }: Pick<AnyProtocol, "name" | "measures">,
-  values: Counts,
-): void {
-  for (const [key, { of }] of Object.entries(measures))
-    if ((of as Partial<TalliedMeasure>).isShare && values[key] >= NO_FRACTION)
-      throw new DomainError(
-        `${name}: measures.${key} is a fraction and must be <= 1, got ${values[key]}; for a ratio, use counted.per instead of counted.part`,
-      );
+/**
+ * Whether a fraction's part exceeds its whole by more than the edges of a window explain. An edge may fall between
+ * the two counts of an event. The two edges cancel out, except for noise that grows at most like a square root.
+ */
+function exceedsWhole(of: OwnMeasure["of"], counts: readonly Counts[], seconds: number): boolean {
+  const { isShare, tally } = of as TalliedMeasure;
+  const value = isShare ? of(counts, seconds) : 0;
+  if (!(value > 1)) return false;
+  const whole = tally(counts, seconds).events / value;
+  return value >= 2 || (value - 1) * whole > 2 * Math.sqrt(whole);
 }
