@@ -60,7 +60,7 @@ export class EventLog {
   readonly pending: { readonly at: number; readonly cause: unknown; readonly text: string }[] = [];
   /** The messages that logged events sent or received. */
   readonly messages = new Set<unknown>();
-  private readonly options: LogOptions;
+  readonly options: LogOptions;
   private readonly contexts = new WeakMap<Driver, Driver>();
   private calls: Call[] = [];
 

@@ -34,3 +34,24 @@ test("a request that waits behind another one's timer is not reported as lost", 
   assert.doesNotMatch(JSON.stringify(warnings), /never answered/);
   assert.match(JSON.stringify(warnings), /still in flight/);
 });
+
+test("explain says what a queued request was waiting for", async () => {
+  const queue = defineProtocol({
+    name: "slow-queue",
+    answers: "none",
+    messages: {},
+    boot: (): unknown[] => [],
+    request(line, operation, context) {
+      if (line.push(operation) === 1) context.setTimer("done", operation.id === 20 ? 1000 : 1e-6);
+    },
+    timers: {
+      done(line, context) {
+        for (const operation of line.splice(0)) context.reply(operation as never, 0);
+      },
+    },
+  });
+  const options = { seed: 1, runs: 5, operations: 100, warmUp: 0, workers: 1, progress: false };
+  const result = await study(scenario(queue, { nodes: 1, rate: 100 })).run(options);
+  const text = String(await result.point({}).explain({ request: 30 }));
+  assert.match(text, /got no reply within the run; it was still waiting for timer done at node 0/);
+});

@@ -1,6 +1,5 @@
 /** Finds a request that a user's protocol has dropped, so that the diagnosis does not ask for longer runs. */
-import { LimitError } from "../../core/errors.ts";
-import { EventLog, pendingText } from "../../simulation/inspection/event-log.ts";
+import { EventLog, type LoggedEvent, pendingText } from "../../simulation/inspection/event-log.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { type RunResult, type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
 import type { ReplicationTask } from "./task.ts";
@@ -26,9 +25,11 @@ export function hungRequest(
     duration,
     maxSeconds: task.maxSeconds ?? run.seconds,
   };
-  simulateRun(log.attach(protocol), system, workload, options);
+  const rerun = (logged: AnyProtocol, limits: Partial<SimulateOptions> = {}): RunResult =>
+    simulateRun(logged, system, workload, { ...options, ...limits });
+  rerun(log.attach(protocol));
   if (log.pending.length > 0 || log.isTruncated || log.events.length === 0) return {};
-  if (eventsInLongerRun(protocol, task, options, run) > log.events.length) return {};
+  if (laterEvent(protocol, rerun, log, run) !== undefined) return {};
   const last = log.events.slice(-3).map(({ at, trigger }) => `${at} handled ${trigger}`);
   return {
     hung: `request ${firstOpen} was never answered, and ${pendingText(log)}; last, ${last.join(", then ")}; see protolab explain --request unanswered`,
@@ -38,19 +39,21 @@ export function hungRequest(
 /** How many times longer the run may last that checks for a late reply. Its events are limited too. */
 const LONGER = 1000;
 
-/** Counts the events of the first open request in a longer run. It may only wait for another request's timer. */
-function eventsInLongerRun(
+/**
+ * Returns the next event of a logged request in a longer run, if there is one. A request in a queue waits for
+ * another request's timer, so its own log has nothing pending.
+ */
+export function laterEvent(
   protocol: AnyProtocol,
-  { system, workload }: ReplicationTask,
-  options: SimulateOptions,
+  rerun: (protocol: AnyProtocol, limits: Partial<SimulateOptions>) => RunResult,
+  { options, events }: EventLog,
   run: RunResult,
-): number {
-  const log = new EventLog({ request: run.firstOpen as number });
-  const limits = { maxSeconds: LONGER * run.seconds, maxEvents: 100_000 + 10 * run.events };
+): LoggedEvent | undefined {
+  const log = new EventLog({ ...options, to: Number.POSITIVE_INFINITY });
   try {
-    simulateRun(log.attach(protocol), system, workload, { ...options, ...limits });
-  } catch (error) {
-    if (!(error instanceof LimitError)) throw error;
+    rerun(log.attach(protocol), { maxSeconds: LONGER * run.seconds, maxEvents: 100_000 + 10 * run.events });
+  } catch {
+    // A limit or a failure after the end of the original run leaves the earlier events valid.
   }
-  return log.events.length;
+  return log.events[events.length];
 }

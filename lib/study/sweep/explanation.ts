@@ -9,6 +9,7 @@ import { EventLog, type LoggedEvent, pendingText } from "../../simulation/inspec
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import type { HistoryRow } from "../../simulation/timed/history.ts";
 import type { RunResult, SimulateOptions } from "../../simulation/timed/run.ts";
+import { laterEvent } from "../estimation/hung-request.ts";
 
 /** The slowest measured request, the first request that got no reply, or a request's ID. */
 export type RequestChoice = "slowest" | "unanswered" | number;
@@ -118,15 +119,17 @@ export function explainRequest(protocol: AnyProtocol, rerun: Rerun, row: History
   const log = new EventLog({ request: id, key, from, to: completed });
   const shows = (one: object): boolean =>
     "handle" in one && "id" in one ? one.id === id : log.messages.has(one);
-  const whole = rerun(log.attach(protocol), { record: { from, to: completed + MIN_WINDOW }, shows })
-    .trace as SpaceTime;
-  const end =
-    outcome === "unknown" && log.pending.length === 0 ? (log.events.at(-1)?.time ?? from) : whole.to;
+  const run = rerun(log.attach(protocol), { record: { from, to: completed + MIN_WINDOW }, shows });
+  const whole = run.trace as SpaceTime;
+  const isIdle = outcome === "unknown" && log.pending.length === 0;
+  const next = isIdle && log.events.length > 0 ? laterEvent(protocol, rerun, log, run) : undefined;
+  const pending = next ? `it was still waiting for ${next.trigger} at ${next.at}` : pendingText(log);
+  const end = isIdle && !next ? (log.events.at(-1)?.time ?? from) : whole.to;
   const took = formatQuantity(completed - from, "time", 4);
   const ending = {
     ok: `took ${took}${log.isTruncated ? `; ${pendingText(log)}` : ""}`,
     failed: `was rejected after ${took}`,
-    unknown: `got no reply within ${Number.isFinite(completed) ? took : "the run"}; ${log.events.length === 0 ? "it reached no running node" : pendingText(log)}`,
+    unknown: `got no reply within ${Number.isFinite(completed) ? took : "the run"}; ${log.events.length === 0 ? "it reached no running node" : pending}`,
   }[outcome];
   const name = `${call ?? kind} ${id}`;
   const isLogged = (time: number): boolean => log.events.some((event) => event.time === time);
