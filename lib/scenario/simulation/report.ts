@@ -21,7 +21,7 @@ import type { ShownMetric, SimulateOutcome } from "../../study/experiments/singl
 import { GENERAL_NAMES, isCountedShare, LATENCY_NAMES } from "../../study/metrics/metrics.ts";
 import { timesOf } from "../../study/planning/plan.ts";
 import { offeredRateNotes } from "../../study/results/load-notes.ts";
-import { samplesText } from "../../study/results/run-length-text.ts";
+import { samplesText, timesAnEvent } from "../../study/results/run-length-text.ts";
 import { placementText } from "../../study/sizing/zones.ts";
 import { columnUnit, headed, intervalText, plusMinus } from "../../study/tables/text-table.ts";
 import type { SimulateInput } from "../input.ts";
@@ -150,16 +150,22 @@ export function simulateText(input: SimulateInput, outcome: SimulateOutcome): st
 }
 
 function runText(
-  { decidesOnce }: SimulateInput,
-  { replications, batches, operations, duration, warmUp, warmUpUntil }: SimulateOutcome,
+  { decidesOnce, protocol, ...input }: SimulateInput,
+  { replications, batches, operations, duration, warmUp, warmUpUntil, measures }: SimulateOutcome,
 ): string {
+  const horizon = input.horizon ?? input.duration;
+  const names = measures.map(({ name }) => name);
+  const end =
+    horizon === null || timesAnEvent(protocol.name, names)
+      ? "ending once the events being timed had occurred"
+      : `lasting ${formatQuantity(horizon, "time")}`;
   const counted = warmUp === 0 ? "" : `, after ${warmUp} warm-up requests`;
   const dropped = warmUpUntil
     ? `, after a warm-up of at least ${formatQuantity(warmUpUntil, "time", 3)}`
     : counted;
   const length =
     operations === 0
-      ? "without clients, each ending once the events being timed had occurred"
+      ? `without clients, each ${end}`
       : `of ${duration === undefined ? "" : `${formatQuantity(duration, "time", 3)} and about `}${operations} requests${replications > 1 ? " each" : ""}${dropped}`;
   const runs = decidesOnce ? `${replications} independent decisions` : samplesText([{ replications }]);
   return `${runs} ${length}; 95% confidence intervals${batches ? ` from ${batches} batches` : ""}`;

@@ -1,7 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
+import { readSimulateInput } from "../../scenario/input.ts";
 import { scenario } from "../../scenario/scenario.ts";
+import { simulateText } from "../../scenario/simulation/report.ts";
+import { simulateOnce } from "../../scenario/simulation/simulate.ts";
+import type { SimulateOutcome } from "../experiments/single-system.ts";
 import { study } from "../study.ts";
 
 test("runs that time no event last as long as their horizon", async () => {
@@ -16,4 +20,11 @@ test("runs that time no event last as long as their horizon", async () => {
     progress: false,
   });
   assert.match(String(result.table()).replace(/\s+/g, " "), /each lasting 2 s/);
+  const settings = ["clients=none", "horizon=2s", "seed=1", "runs=5", "measure=one"];
+  const { input, outcome } = await simulateOnce(readSimulateInput(idle.protocol, settings), {
+    workers: 1,
+    signal: new AbortController().signal,
+    progress: () => {},
+  });
+  assert.match(simulateText(input, outcome as SimulateOutcome).join("\n"), /each lasting 2 s/);
 });

@@ -13,10 +13,9 @@ export function range(values: readonly number[]): string {
   return low === high ? String(low) : `${low} to ${high}`;
 }
 
-/** Whether a row's runs can end before their horizon. */
-const timesAnEvent = ({ system, measures }: StudyRow): boolean =>
-  momentsOf(system.protocol).length > 0 ||
-  Object.keys(measures).some((name) => readRecoveryMetric(name) !== undefined);
+/** Whether runs without clients that report these metrics can end before their horizon. */
+export const timesAnEvent = (protocol: string, metrics: readonly string[]): boolean =>
+  momentsOf(protocol).length > 0 || metrics.some((name) => readRecoveryMetric(name) !== undefined);
 
 /** Gives the length as a time if all runs measured for the same time, and otherwise in operations. */
 export function runLengthText(
@@ -25,7 +24,8 @@ export function runLengthText(
 ): string {
   if (rows.every((row) => !hasClients(row.workload))) {
     const [horizon, ...others] = new Set(settings.map((each) => each.horizon ?? each.duration));
-    return horizon === undefined || others.length > 0 || rows.some(timesAnEvent)
+    const endsEarly = rows.some((row) => timesAnEvent(row.system.protocol, Object.keys(row.measures)));
+    return horizon === undefined || others.length > 0 || endsEarly
       ? "without clients, each lasting until the events being timed had occurred"
       : `without clients, each lasting ${formatQuantity(horizon, "time")}`;
   }
