@@ -78,7 +78,7 @@ function omissionWarnings(
 ): Warning[] {
   const setting = lookupIn(product, given);
   return (product.notSimulated ?? []).flatMap(
-    ({ what, effect, settings = [], when, code = "not-simulated" }): Warning[] => {
+    ({ what, effect, settings = [], when, finding, code = "not-simulated" }): Warning[] => {
       const reason = `the simulation leaves out ${what}; ${effect}`;
       const stated = settings.find((name) => Object.hasOwn(given, name));
       if (stated !== undefined)
@@ -90,7 +90,8 @@ function omissionWarnings(
           },
         ];
       const applies = when?.({ ...question, setting }) ?? false;
-      return applies ? [{ kind: "assumption", code, message: `${product.name}: ${reason}` }] : [];
+      const message = `${product.name}: ${reason}`;
+      return applies ? [{ kind: "assumption", code, message, ...(finding && { finding }) }] : [];
     },
   );
 }

@@ -68,6 +68,8 @@ export interface Omission {
   readonly effect: string;
   /** The code of the warning. Defaults to `not-simulated`. */
   readonly code?: string;
+  /** The warning as a caption states it, if the usual text for its code does not apply. */
+  readonly finding?: string;
   /** The product's settings for this feature. They are accepted, with a warning. */
   readonly settings?: readonly string[];
   /** Whether a question depends on this feature. Its result then carries a warning. */

@@ -47,6 +47,7 @@ export const ASSUMED_FSYNC = "1 ms";
 export const assumedDisk = (cause: string): Omission => ({
   what: "the speed of your disk",
   code: "instant-disk",
+  finding: `disk writes take an assumed ${ASSUMED_FSYNC}`,
   effect: `with ${cause}, each write takes an assumed ${ASSUMED_FSYNC} unless you set fsync`,
   when: ({ system, setting }) => system.disk !== null && setting("fsync") === "",
 });

@@ -7,6 +7,7 @@ import { sampleFiles } from "../input/sample-files.fixture.ts";
 import { givenOf } from "../protocols/given-settings.ts";
 import { readSystem } from "../scenario/systems.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
+import { briefly } from "../study/diagnosis/caveats.ts";
 import { settingWarnings } from "../study/diagnosis/setup.ts";
 import { rejectUnusedParameters } from "../study/planning/plan.ts";
 import { stage } from "../study/sizing/staging.ts";
@@ -192,4 +193,13 @@ test("a capped CPU time says by how much the capacity is overstated", () => {
 test("the note on a schedule names the unit of its cells", () => {
   const file = write("Time,api\n2026-03-01 00:00:00,600 req/m\n2026-03-01 00:01:00,1.2K req/m\n");
   assert.match(read("nginx", `schedule=${file}`).notes.join(), /read as requests per minute/);
+});
+
+test("a caption states the assumed time of a disk write", () => {
+  const { system, workload } = read("redis-sentinel", "appendonly=yes", "appendfsync=always");
+  const disks = settingWarnings(system, workload).filter(({ code }) => code === "instant-disk");
+  assert.deepEqual(
+    disks.map((warning) => briefly(warning).message),
+    ["disk writes take an assumed 1 ms"],
+  );
 });
