@@ -5,6 +5,7 @@ import { defineProtocol, models, type ScenarioSettings, scenario, study } from "
 import { unrepresented } from "../protocols/declarations.ts";
 import { predict } from "../study/comparison/comparison.ts";
 import { fairnessWarnings } from "../study/diagnosis/fairness.ts";
+import { unequalCosts } from "../study/diagnosis/unequal-costs.ts";
 import { defaultModels } from "./default-models.ts";
 import { splitDesign } from "./designs.ts";
 import { readSystem } from "./systems.ts";
@@ -173,6 +174,12 @@ test("unequal costs give one warning, and only if they decide a ranking under th
   assert.deepEqual(warned(`${lan} rate=100/s`, ...rivals), []);
   // Raft is slower than EPaxos even with free commits.
   assert.deepEqual(warned("testbed=lan users=120", "raft", "epaxos"), []);
+  // A slow follower limits both systems, whatever their leaders pay.
+  const lagging = ["raft", "zab"].map((name) => ({
+    ...readSystem("x", name, ["machine=node 2: cpuReceive=200us", "users=64"]),
+    name,
+  }));
+  assert.deepEqual(unequalCosts(lagging, true), []);
   const disks = "testbed=lan users=120 commitMessages=separate syncCommit=true";
   assert.match(warned(disks, "raft", "epaxos groupCommit=false")[0], /groupCommit, which favors raft/);
   assert.match(warned(disks, "raft", "epaxos cpuExecute=40us")[0], /cpuExecute, which favors raft/);

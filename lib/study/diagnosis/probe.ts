@@ -3,9 +3,10 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { probedProtocol } from "../../runs/code/protocol-code.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
 
+export const PROBE_USERS = 50;
 const ARRIVALS = {
   process: "closed",
-  clients: 50,
+  clients: PROBE_USERS,
   think: { distribution: "deterministic", value: 0 },
 } as const;
 const OPTIONS = { seed: 1, maxEvents: 1e5, history: "off" } as const;
@@ -24,6 +25,7 @@ export function probe(
   { system, workload }: Probed,
   changes: Partial<WorkloadSpec> = {},
   operations = 200,
+  warmUp = 0,
 ): Probe | undefined {
   let longest = 0;
   const completion = (_commit: number, latency: number): void => {
@@ -31,7 +33,7 @@ export function probe(
   };
   const requests = { ...workload, arrivals: ARRIVALS, ...changes };
   try {
-    const options = { ...OPTIONS, operations, completion };
+    const options = { ...OPTIONS, operations, warmUp, completion };
     const run = simulateRun(probedProtocol(system), { ...system, faults: [] }, requests, options);
     return { ...run, longest: Math.max(longest, ...(run.unserved ?? []).map(({ seconds }) => seconds)) };
   } catch {

@@ -2,7 +2,8 @@
 import { executionTime } from "../../core/spec/setting-values.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { commitMessagesSetting } from "../../protocols/consensus/commit-messages.ts";
-import { type Probed, probe } from "./probe.ts";
+import { fallsBehind } from "../capacity/saturated-run.ts";
+import { PROBE_USERS, type Probed, probe } from "./probe.ts";
 
 interface Cost {
   readonly name: string;
@@ -45,8 +46,13 @@ const LEAD = 1.03;
 const SHIFT = 1.1;
 const MAX_USERS = 64;
 const OPERATIONS = 600;
+/** A follower that falls behind stands out only if it is busy from the start of the measurement. */
+const WARM_UP = 2 * MAX_USERS;
 
-/** Estimates a capacity by the utilization law, and the utilization under the system's own workload. */
+/**
+ * Estimates a capacity by the utilization law, and the utilization under the system's own workload. Both are NaN if
+ * a resource falls behind, because the law counts only the work that was done.
+ */
 function capacityOf(one: Probed): { readonly capacity: number; readonly utilization: number } {
   const { arrivals } = one.workload;
   const users = arrivals.process === "closed" ? arrivals.clients : 0;
@@ -55,8 +61,11 @@ function capacityOf(one: Probed): { readonly capacity: number; readonly utilizat
     one,
     arrivals.process === "closed" ? { arrivals: { ...arrivals, clients: probed } } : {},
     OPERATIONS,
+    WARM_UP,
   );
-  const busiest = run?.load?.resources.find(({ batches }) => !batches)?.utilization ?? Number.NaN;
+  const resources = run?.load?.resources ?? [];
+  const lags = run && resources.some((use) => fallsBehind(use, run, probed || PROBE_USERS, one.system));
+  const busiest = lags ? Number.NaN : (resources.find(({ batches }) => !batches)?.utilization ?? Number.NaN);
   const capacity = (run?.throughput ?? Number.NaN) / busiest;
   return {
     capacity,
