@@ -5,8 +5,6 @@ export interface SourceLocation {
   readonly file: string;
   readonly line: number;
   readonly column: number;
-  /** If set, `line` and `column` refer to this JavaScript, which was compiled from the file. */
-  readonly compiled?: string;
 }
 
 /** Matches a stack frame, capturing the function name, file, line, and column. A path may contain " (". */
@@ -34,9 +32,7 @@ function locationOf(frame: string): SourceLocation | undefined {
   if (code === undefined) return place;
   // The first and last lines wrap the module in a function and call it.
   const body = decodeURIComponent(code).trimEnd().split("\n").slice(1, -1);
-  return place.line - 1 > body.length
-    ? undefined
-    : { ...place, line: place.line - 1, compiled: body.join("\n") };
+  return place.line - 1 > body.length ? undefined : { ...place, line: place.line - 1 };
 }
 
 /**
