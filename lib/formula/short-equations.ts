@@ -225,6 +225,10 @@ class Statements {
       return name;
     };
     return replaceLiterals(text, ({ text: meaning, times, ...amount }) => {
+      if (this.targets.has("s") && /^[\d.e+-]+\s*\/s/.test(meaning))
+        throw new DomainError(
+          `${where} has ${meaning}, which could be a rate or a division by s; put a space after the slash to divide, or write Hz for a rate`,
+        );
       const name = constant({ ...amount, meaning });
       if (times !== undefined)
         this.powers[name] = `(${name} * ${constant({ ...times.unit, tex: "1", meaning })}^(${times.power}))`;

@@ -327,3 +327,11 @@ test("an oversized formula or chart is refused at once", () => {
   const lines = Array.from({ length: 3000 }, (_, i) => `a${i + 1} = a${i} + rtt`);
   assert.throws(() => formula(`a0 = rtt; ${lines.join("; ")}`), /must have <= 1000 statements, got 3001/);
 });
+
+test("a rate that could be a division by the user's own s is refused", () => {
+  assert.throws(
+    () => formula("s = 2 ms; throughput = 1/s"),
+    /1\/s, which could be a rate or a division by s/,
+  );
+  near(evaluated("s = 2 ms; throughput = 1 / s + 5 Hz"), 505);
+});
