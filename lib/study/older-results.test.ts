@@ -26,7 +26,7 @@ test("the warnings of an older result get fields, and keep their place in tables
   );
   const warns = (y: string): boolean[] => {
     const { caption } = result.plot({ y });
-    return [caption.includes("88.6%"), caption.includes("90.5%")];
+    return [/89% of the requests|89% to/.test(caption), caption.includes("90.5%")];
   };
   assert.deepEqual(warns("throughput"), [false, false]);
   assert.deepEqual(warns("clientLatency"), [true, false]);

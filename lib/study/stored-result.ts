@@ -7,7 +7,7 @@
 
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { DataError, show } from "../core/errors.ts";
+import { DataError, show, UsageError } from "../core/errors.ts";
 import { readFormat } from "../core/file-format.ts";
 import { jsonLines } from "../core/json-lines.ts";
 import { missingField, readShape } from "../core/json-shape.ts";
@@ -94,7 +94,7 @@ export function readJsonFile(path: string): unknown {
 
 /**
  * Loads a result that `export` or `--out` wrote. It has its tables, records, and charts, and can be compared with
- * further models. Its own models are drawn only through the swept points, because the file has no others.
+ * further models. Models are drawn only through the swept points, because the file has no others.
  *
  * @param path the exported folder, or its `result.json`
  * @throws DataError if there is no such file, or if it is not a study's result
@@ -168,13 +168,20 @@ export function readStoredResult(path: string): StudyResult {
 }
 
 function studyOf(stored: Stored): Study<StudyRow["point"]> {
-  const [first] = stored.rows;
+  // The file knows the system only at the swept points.
+  const rowAt = (point: StudyRow["point"]): StudyRow => {
+    const found = stored.rows.find((row) =>
+      Object.entries(row.point).every(([name, value]) => point[name] === value),
+    );
+    if (found !== undefined) return found;
+    throw new UsageError(`study: a loaded result has only its swept points, got ${show(point)}`);
+  };
   let made = study<StudyRow["point"]>({
     name: stored.study,
     title: stored.title,
     units: unitsOf(stored),
-    system: first?.system ?? ({} as StudyRow["system"]),
-    workload: first?.workload ?? ({} as StudyRow["workload"]),
+    system: (point) => rowAt(point).system,
+    workload: (point) => rowAt(point).workload,
   });
   for (const { model, title, tolerance, map, tolerances } of stored.compared) {
     const outputs = Object.values(map).map((output) => [

@@ -313,3 +313,19 @@ function endsToShow({ y: value, low, high }: EstimatePoint, y: AxisInput): numbe
   const ends = [low, high].filter((end): end is number => end !== undefined && Number.isFinite(end));
   return y.scale === "log" ? ends.filter((end) => end >= value / 10 && end <= value * 10) : ends;
 }
+
+/** Maximum number of points in a line with error bars. More bars would merge, so they become a band. */
+const MAX_ERROR_BARS = 40;
+
+/** Returns true if a line's confidence intervals are drawn as a band. */
+export const isBanded = (line: SeriesLine): boolean => line.simulated.length > MAX_ERROR_BARS;
+
+/** Splits a line at the points without a value, which it must not bridge. */
+export function stretchesOf(line: SeriesLine): SeriesLine[] {
+  const gaps = isBanded(line) ? [] : [...line.missing, ...line.overloaded];
+  const before = ({ x }: EstimatePoint): number => gaps.filter((gap) => gap < x).length;
+  return [...new Set(line.simulated.map(before))].map((count) => ({
+    ...line,
+    simulated: line.simulated.filter((point) => before(point) === count),
+  }));
+}

@@ -4,12 +4,11 @@ import type { Dash, Data } from "plotly.js";
 import { legendName } from "../figure.ts";
 import { BARS_NOTE, type FrameText, LEVEL_NOTE } from "../figure-text.ts";
 import { INK } from "../palette.ts";
-import { hasPrediction, limitsOf, type SeriesLine } from "./series-input.ts";
+import { hasPrediction, isBanded, limitsOf, type SeriesLine } from "./series-input.ts";
 import { hasPoints, hasSeveralSeries, labelOf, type Styling, styleOf } from "./series-style.ts";
 import {
   connectorOf,
   crossesOf,
-  isBanded,
   MODEL_DASH,
   markerOf,
   measuredMarker,

@@ -12,10 +12,12 @@ import { targetTrace, toleranceTraces } from "./reference-traces.ts";
 import {
   type EstimatePoint,
   hasPrediction,
+  isBanded,
   limitsOf,
   type PanelInput,
   runs,
   type SeriesLine,
+  stretchesOf,
 } from "./series-input.ts";
 import { hasSeveralSeries, labelOf, type Styling, styleOf } from "./series-style.ts";
 import { LIMIT_LINE, shade, unstableRegions, verticalLine } from "./unstable-regions.ts";
@@ -77,7 +79,9 @@ export function drawPanel(
       ...lines.flatMap((line) => rangeTraces(line, axes, styling)),
       ...lines.flatMap((line) => modelTrace(line, axes, styling)),
       ...lines.flatMap((line) => measuredTrace(line, axes, styling)),
-      ...lines.flatMap((line, i) => simulatedTrace(line, axes, styling, spacingOf(i))),
+      ...lines.flatMap((line, i) =>
+        stretchesOf(line).flatMap((part) => simulatedTrace(part, axes, styling, spacingOf(i))),
+      ),
       ...lines.flatMap((line) => warningMarks(line, axes)),
       ...lines.flatMap((line) => unstableMarks(line, axes, styling)),
       ...lines.flatMap((line, i) =>
@@ -129,12 +133,6 @@ function hoverText(head: string, axes: PanelAxes, x: number, values: readonly st
 function heading(line: SeriesLine, source: string): string {
   return [line.series, line.measure, source].filter((word) => word !== "").join(" · ");
 }
-
-/** Maximum number of points in a line with error bars. More bars would merge, so they become a band. */
-const MAX_ERROR_BARS = 40;
-
-/** Returns true if a line's confidence intervals are drawn as a band. */
-export const isBanded = (line: SeriesLine): boolean => line.simulated.length > MAX_ERROR_BARS;
 
 /** Draws the confidence intervals of a long line as filled bands. An isolated interval is a bar. */
 function bandTraces(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {

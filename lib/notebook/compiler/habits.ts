@@ -47,7 +47,7 @@ export const GLOBALS: Habits = {
 export const MEMBERS: Habits = {
   "head tail iloc sample": "Use ROWS.slice(0, 5), ROWS[0], or ROWS.at(-1).",
   "describe info summary":
-    "Use RESULT.table() for estimates with confidence intervals, or RESULT.comparison().",
+    "Use RESULT.table() for estimates with confidence intervals, or RESULT.comparison(). For a column, pass its numbers to mean or std from mathjs.",
   "columns keys dtypes": "Use Object.keys(ROWS[0]).",
   "shape size len count empty": "Use ROWS.length.",
   "loc query where dropna":
@@ -81,9 +81,11 @@ export const MEMBERS: Habits = {
     "Use CHART.withLayout({ yaxis: { dtick: 2 } }), which takes a Plotly layout.",
   "figsize sizeinches dpi": "Use RESULT.plot({ width: 600, height: 400 }).",
   "kind bar barh line scatter errorbar":
-    'Use RESULT.plot({ x: "nodes" }) for points and lines. Add bars: true for bars.',
+    'Use RESULT.plot({ x: "nodes" }) for points and lines. Add bars: true for bars. plot(rows, { x, y }) does the same for your own columns.',
+  "yerr errory": "Give each row the columns NAME_low and NAME_high, or a cell { mean, low, high }.",
   "hue color col": 'Use RESULT.plot({ series: "nodes" }) for one line per value, or panels: "nodes".',
-  "hist histogram boxplot kde ecdf": "Use RESULT.cdfPlot() or RESULT.tailPlot().",
+  "hist histogram boxplot kde ecdf":
+    'Use RESULT.cdfPlot() or RESULT.tailPlot(). For your own numbers, use cdfFigure({ x: { name: "…" }, series: [{ name: "…", samples }] }).',
   "axhline hlines": "Use RESULT.plot({ curves: { limit: () => 0.01 } }).",
   "subplot subplots": 'Use panels([first, second]) from "protolab" to join charts.',
 };

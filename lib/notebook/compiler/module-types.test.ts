@@ -1,6 +1,6 @@
 /** Checks that stripping a module preserves its exported types. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -80,7 +80,7 @@ test("strips each version of a library source once, and passes other files throu
     }, file);
   const types = reader()(inside, () => source);
   assert.match(types ?? "", /^export function f\(\): number \{\}\n/);
-  await new Promise((saved) => setTimeout(saved, 20));
+  while (!existsSync(file)) await new Promise((saved) => setTimeout(saved, 5));
   assert.equal(
     reader()(inside, () => source),
     types,

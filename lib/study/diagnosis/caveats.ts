@@ -1,6 +1,5 @@
 /** Classifies warnings by their codes, for the tables, charts, and reports that treat some of them differently. */
 import type { Warning } from "../../core/warning.ts";
-import { percentSpan } from "./span-text.ts";
 import type { LoadState } from "./state.ts";
 
 /** The fields of the warning that gives the reason for each state without a mean. */
@@ -59,7 +58,6 @@ const FINDINGS: Readonly<Record<string, string>> = {
   "partial-cycle": "the runs do not cover whole cycles, so the values do not hold in the long run",
   "missed-fault": "the runs end before a fault begins",
   "late-fault": "a fault begins too late to show whether the system sustains its load afterward",
-  "scaled-parameter": "a parameter's values may be shown in the wrong unit",
   unitless: "a setting without a unit was read in SI units",
   "extended-timeouts": "timeouts were extended while messages queued",
   paced: "large messages are paced as by TCP's BBR",
@@ -89,11 +87,9 @@ const SEPARATE = [
 export function clauseOf(warnings: readonly Warning[]): string | undefined {
   const [{ code = "", kind, message }] = warnings;
   const fractions = warnings.flatMap(({ fraction }) => fraction ?? []);
+  const ends = [...fractions].sort((a, b) => a - b).filter((_, i) => i === 0 || i === fractions.length - 1);
   const span = (): string =>
-    percentSpan(
-      fractions.reduce((a, b) => Math.min(a, b)),
-      fractions.reduce((a, b) => Math.max(a, b)),
-    );
+    [...new Set(ends.map((end) => `${Number((100 * end).toPrecision(end > 0.99 ? 3 : 2))}%`))].join(" to ");
   if (fractions.length > 0 && code in SPANS) return SPANS[code](span());
   if (warnings.every((one) => one.message === message) || kind === "unfair" || SEPARATE.includes(code))
     return undefined;

@@ -103,7 +103,10 @@ test("a chart states the fraction of requests that its latencies exclude", async
       warmUp: { rule: "fixed", operations: 0 },
     });
   const text = JSON.stringify(result.plot({ x: "rate", title: false, note: false }));
-  assert.match(text.replaceAll("<br>", " "), /latencies describe only the successful requests/);
+  assert.match(
+    text.replaceAll("<br>", " "),
+    /% of the requests were rejected or got no reply, and latencies leave them out/,
+  );
   assert.match(text, /(79|8\d)(\.\d+)?% got no reply/);
   // A lost request cannot meet a latency target.
   const [knee] = result.knee({ mean: "1 s" });

@@ -32,13 +32,13 @@ test("a queue's latency is called response time in tables, charts, and targets, 
   assert.match(String(result.comparison()), / {2}responseTime {2}/);
   for (const y of ["responseTime", "commitLatency"]) {
     const { layout } = result.plot({ x: "rate", y });
-    assert.equal(layout.yaxis?.title?.text, "response time [ms]");
-    assert.match((layout.title as { text: string }).text, /^Response time by rate$/);
+    assert.equal(layout.yaxis?.title?.text, "mean response time [ms]");
+    assert.match((layout.title as { text: string }).text, /^Mean response time by rate$/);
   }
   // The axis title names the statistic unless the legend does.
   for (const [quantiles, title] of [
-    [["p99"], "99th percentile of response time [ms]"],
-    [["p50"], "median of response time [ms]"],
+    [["p99"], "p99 response time [ms]"],
+    [["p50"], "median response time [ms]"],
     [["p50", "p99"], "response time [ms]"],
   ] as const)
     assert.equal(result.plot({ x: "rate", quantiles }).layout.yaxis?.title?.text, title);

@@ -23,6 +23,8 @@ import { chooseMetrics, defaultX, type PlotOptions, type SweepPlotOptions } from
 import { NUMERIC_X_KEYS } from "./sweep-plot.ts";
 
 const MAX_PANELS = 4;
+/** Most statistics that the markers of several series can tell apart. */
+const MAX_STATISTICS = 3;
 /** Most values of a numeric setting that get a group of bars each. */
 const MAX_GROUPS = 6;
 
@@ -154,13 +156,16 @@ function unsweptFigure(result: ResultData, options: SweepPlotOptions): Chart {
 
 /** Draws all parts of a sweep as panels or as series. If they do not fit, it draws the first and says so. */
 function wholeSweep(result: ResultData, parts: readonly PlotOptions[], given: SweepPlotOptions): Chart {
-  const first = { ...parts[0], ...given, x: parts[0].x };
+  const { quantiles: _, ...plain } = parts[0];
+  const first = { ...(given.y === undefined ? parts[0] : plain), ...given, x: parts[0].x };
   if (parts.length === 1) return plot(result, first);
   const { rows } = result;
-  const { at = {}, x, y = "" } = first;
-  const panels = given.bars ? undefined : panelLayout(rows, parts);
+  const { at = {}, x, y = "", quantiles } = first;
+  const panels = given.bars
+    ? undefined
+    : panelLayout(rows, given.y === undefined ? parts : [plain, ...parts.slice(1)]);
   if (panels !== undefined) return plot(result, { ...panels, ...given });
-  if (fitsPalette(rows, x)) return plot(result, { x, y, ...given });
+  if (fitsPalette(rows, x)) return plot(result, { x, y, ...(quantiles && { quantiles }), ...given });
   const count = rowsAt("study: plot", result, at).length;
   const message = `only ${count} of ${rows.length} points are shown; other values of ${listed(splitBy(rows, at).map(parameterTitle))} are left out`;
   return plot(result, first, [{ kind: "assumption", code: "hidden-points", message }]);
@@ -237,6 +242,10 @@ export function sweepParts(result: ResultData): PlotOptions[] {
     result.measurements.every(({ metric }) => metric !== measure) &&
     hasQuantiles(measure) &&
     hasOwnTail(rows, measure);
+  const asked = (result.facts.settings.measures ?? [])
+    .filter((one) => one.measure === measure && rows.some((row) => simulatedAt(row, one)))
+    .map(({ statistic }) => statistic)
+    .slice(0, series === undefined ? undefined : MAX_STATISTICS);
   const combinations = new Map<string, Record<string, PointValue>>();
   for (const row of rows) {
     const at = Object.fromEntries(fixed.map((name) => [name, row.point[name]]));
@@ -252,7 +261,7 @@ export function sweepParts(result: ResultData): PlotOptions[] {
     y: referenceText(reference),
     ...(series === undefined ? {} : { series }),
     at,
-    ...(p99 ? { quantiles: ["mean", "p99"] } : {}),
+    ...(asked.length > 1 ? { quantiles: asked } : p99 ? { quantiles: ["mean", "p99"] } : {}),
   }));
 }
 

@@ -6,15 +6,9 @@ import { built } from "../planning/plan.ts";
 import type { PlannedSweep } from "../results/preview.ts";
 import type { ResultData } from "../results/result-data.ts";
 import { makeRow, type StudyRow } from "../results/row.ts";
-import { countValues, isNumeric, type PlotRow, varyingIn } from "./source.ts";
 import { studySource } from "./study-source.ts";
+import { defaultX } from "./sweep-options.ts";
 import { sweepPlot } from "./sweep-plot.ts";
-
-/** Chooses the rate or load as the x axis, or else the parameter with the most values, preferably numeric. */
-function axisOf(rows: readonly PlotRow[]): string {
-  const names = varyingIn(rows).sort((a, b) => countValues(rows, b) - countValues(rows, a));
-  return ["rate", "load", ...names].find((name) => names.includes(name) && isNumeric(rows, name)) ?? names[0];
-}
 
 /** Returns a function that draws the finished rows, given by key. It throws if there is nothing to draw yet. */
 export function partialPlotter(sweep: PlannedSweep): (finished: ReadonlyMap<string, StudyRow>) => Chart {
@@ -52,11 +46,12 @@ export function partialPlotter(sweep: PlannedSweep): (finished: ReadonlyMap<stri
   return (finished) => {
     const data: ResultData = { ...known, rows: pending.map((row) => finished.get(row.key) ?? row) };
     const source = studySource(data);
+    const rows = source.rows.map((row, i) => ({ ...row, isPending: !finished.has(pending[i].key) }));
     return sweepPlot(
       "study: plot",
-      { ...source, notes: () => [] },
+      { ...source, rows, notes: () => [] },
       {
-        x: axisOf(source.rows),
+        x: defaultX(rows) as string,
         y: referenceText(measures[0]),
         title: `${study.title}: ${finished.size} of ${plans.length} points`,
         note: "",

@@ -56,6 +56,8 @@ export interface PlotRow {
   verdict?(metric: string): string | null | undefined;
   /** Whether the simulation was overloaded, for a row that does not come from a study. */
   readonly isOverloaded?: boolean;
+  /** Whether the point is still being simulated. */
+  readonly isPending?: boolean;
   /** This row once per compared model. Without it, a chart draws only the first model that applies. */
   readonly byModel?: readonly PlotRow[];
   /** The name of the experiment, if the row was measured on a real system. */
@@ -114,6 +116,10 @@ export interface PlotSource {
   readonly headings?: Readonly<Record<string, string>>;
   /** True if the rows are a user's own, which need not come from a simulation. */
   readonly isOwn?: boolean;
+  /** The metrics from which the plotted columns were derived. They select the warnings. */
+  readonly about?: readonly PlotMetric[];
+  /** What the error bars show, if they need not be confidence intervals. */
+  readonly barsNote?: string;
   /** @throws UsageError for an unknown metric */
   metric(where: string, name: string): PlotMetric;
   unitOf(parameter: string): Dimension;

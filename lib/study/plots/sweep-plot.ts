@@ -128,7 +128,7 @@ export function sweepPlot(
   const parameters = (rows[0].study ? parametersOf(rows) : varyingIn(source.rows)).filter(
     (name) => name !== x && !context.series.includes(name),
   );
-  const plotted = metrics.map(({ key }) => given.metric(where, key));
+  const plotted = source.about ?? metrics.map(({ key }) => given.metric(where, key));
   const isCircled = categories === null && warned.size > 0;
   const shown = { quantity, rows, notes, parameters, plotted, warnings, isCircled };
   const common = {
@@ -136,7 +136,7 @@ export function sweepPlot(
     ...stableColors(where, source, context.series, options),
     level: percentOf(source),
     [LEVEL_NOTE]: levelNote(method),
-    [BARS_NOTE]: options.whisker && `Whiskers: ${options.whisker}`,
+    [BARS_NOTE]: options.whisker ? `Whiskers: ${options.whisker}` : source.barsNote,
     ...(heading && { seriesName: heading }),
   };
   if (categories !== null) {

@@ -14,7 +14,7 @@ const positionIn = ({ derived, categories, x }: SweepContext, row: PlotRow): num
  */
 export function gapsOf(context: SweepContext, group: readonly PlotRow[], metric: PlotMetric): SeriesInput {
   const { categories, rows, metrics, xScale } = context;
-  const own = group.filter(({ experiment }) => experiment === undefined);
+  const own = group.filter(({ experiment, isPending }) => experiment === undefined && !isPending);
   const positions = (test: (row: PlotRow) => unknown): number[] =>
     own
       .filter(test)
@@ -26,9 +26,11 @@ export function gapsOf(context: SweepContext, group: readonly PlotRow[], metric:
   );
   const [present, valued] = [positions(() => true), positions((row) => row.estimate(metric.key))];
   const expected = categories && 2 * present.length > categories.length ? [...categories.keys()] : present;
-  const isMarked =
-    rows.some((row) => row.estimate(metric.key)) && (categories !== null || metric === metrics[0]);
-  const drawn = new Set([...valued, ...overloaded]);
+  const isMarked = rows.some((row) => row.estimate(metric.key));
+  // A point that lacks the first metric too has that one's mark.
+  const marked =
+    categories === null && metric !== metrics[0] ? positions((row) => !row.estimate(metrics[0].key)) : [];
+  const drawn = new Set([...valued, ...overloaded, ...marked]);
   const missing = isMarked ? expected.filter((x) => !drawn.has(x)) : [];
   return {
     ...(overloaded.length > 0 && metric === metrics[0] && { overloaded }),

@@ -1,5 +1,6 @@
 /** Describes the columns of a list of flat objects: their names, their units, and which of them identify a row. */
 import { nameAndUnit } from "../../charts/axis.ts";
+import { extent } from "../../charts/ticks.ts";
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { sharedRow } from "../../core/settings/shared-settings.ts";
 import { type Dimension, SI_UNIT } from "../../core/units.ts";
@@ -34,8 +35,12 @@ const isPlain = (value: unknown): value is Row =>
   !Array.isArray(value) &&
   Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) === null;
 
+export const isDate = (cell: unknown): cell is Date =>
+  Object.prototype.toString.call(cell) === "[object Date]";
+
 const isCell = (cell: unknown): boolean =>
   cell == null ||
+  isDate(cell) ||
   ["string", "number", "boolean"].includes(typeof cell) ||
   (isPlain(cell) && typeof (cell["estimate"] ?? cell["mean"]) === "number");
 
@@ -86,8 +91,9 @@ export function estimateIn(row: Row, name: string): PlotEstimate | undefined {
 
 /** Whether a column holds only numbers, estimates, and gaps, and at least one value. */
 export const isQuantity = (rows: readonly Row[], name: string): boolean =>
-  rows.every((row) => row[name] == null || !["string", "boolean"].includes(typeof row[name])) &&
-  rows.some((row) => estimateIn(row, name));
+  rows.every(
+    (row) => row[name] == null || !(["string", "boolean"].includes(typeof row[name]) || isDate(row[name])),
+  ) && rows.some((row) => estimateIn(row, name));
 
 const dimensionOfUnit = (unit: unknown): Dimension =>
   (Object.keys(SI_UNIT) as Dimension[]).find((one) => SI_UNIT[one] === unit) ?? "one";
@@ -189,4 +195,33 @@ export function keysOf(rows: readonly Row[], given: readonly string[], values: r
     keys.push(name);
   }
   return keys;
+}
+
+/** Returns a cell's time in seconds since 1970 if it is a date, an ISO timestamp, or an epoch time in a column of times. */
+function timestampIn(cell: unknown, name: string): number {
+  if (isDate(cell)) return cell.getTime() / 1000;
+  // A time without a zone is read as UTC, so that a figure is the same everywhere.
+  if (typeof cell === "string" && /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d|$)/.test(cell))
+    return Date.parse(/^.{10}$|(?:Z|[+-]\d\d:?\d\d)$/.test(cell) ? cell : `${cell}Z`) / 1000;
+  const seconds =
+    isNumber(cell) && /^(?:ts?|time(?:stamp)?|date|epoch)$/i.test(name) ? [cell, cell / 1000] : [];
+  return seconds.find((one) => one > 1e9 && one < 1e10) ?? Number.NaN;
+}
+
+/** Replaces timestamps with the seconds since the first one. Returns the rows, and a title for each such column. */
+export function withElapsedTimes(rows: readonly Row[]): [readonly Row[], Record<string, string>] {
+  const names = namesOf(rows).filter((name) => rows.every((row) => isNumber(timestampIn(row[name], name))));
+  const starts = names.map((name) => extent(rows.map((row) => timestampIn(row[name], name)))[0]);
+  const since = (start: number): string =>
+    `time since ${new Date(1000 * start).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+  const elapsed = (row: Row): Row => ({
+    ...row,
+    ...Object.fromEntries(
+      names.map((name, i) => [name, timestampIn(row[name], name) - 60 * Math.floor(starts[i] / 60)]),
+    ),
+  });
+  return [
+    names.length === 0 ? rows : rows.map(elapsed),
+    Object.fromEntries(names.map((name, i) => [name, since(starts[i])])),
+  ];
 }

@@ -168,3 +168,40 @@ test("a file with decimal commas and gaps is read as rows", (t) => {
     { site: "far", "wait (ms)": Number.NaN, warm: false },
   ]);
 });
+
+test("dates, ISO timestamps, and epoch times become the elapsed time", () => {
+  const start = Date.UTC(2026, 0, 2, 3, 4);
+  for (const form of [
+    (at: number) => new Date(at),
+    (at: number) => new Date(at).toISOString().slice(0, 19),
+    Number,
+  ]) {
+    const chart = plot(
+      [0, 30, 90].map((second) => ({ time: form(start + 1000 * second), served: second + 1 })),
+    );
+    assert.deepEqual(pairs(chart, "simulated"), [
+      [
+        [0, 30, 90],
+        [1, 31, 91],
+      ],
+    ]);
+    assert.equal(chart.layout.xaxis?.title?.text, "time since 2026-01-02 03:04 UTC [s]");
+  }
+});
+
+test("a line does not bridge a gap, in any of several columns", () => {
+  const holed = [1, 2, 3, 4].map((step) => ({
+    step,
+    first: step,
+    second: step === 3 ? Number.NaN : 2 * step,
+  }));
+  const chart = plot(holed, { y: ["first", "second"] });
+  assert.deepEqual(pairs(chart, "second · simulated"), [
+    [
+      [1, 2],
+      [2, 4],
+    ],
+    [[4], [8]],
+  ]);
+  assert.deepEqual(tracesNamed(chart, "without a value")[0].x, [3]);
+});

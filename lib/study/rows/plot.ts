@@ -9,7 +9,16 @@ import { loadOrRatePlot } from "../plots/rate-axis.ts";
 import { countValues, groupRows, isNumeric, type PlotSource, varyingIn } from "../plots/source.ts";
 import { defaultX, type SweepPlotOptions } from "../plots/sweep-options.ts";
 import { type DerivedAxis, sweepPlot } from "../plots/sweep-plot.ts";
-import { areRecords, isQuantity, isRows, keysOf, namesOf, type Row, valuesIn } from "./columns.ts";
+import {
+  areRecords,
+  isQuantity,
+  isRows,
+  keysOf,
+  namesOf,
+  type Row,
+  valuesIn,
+  withElapsedTimes,
+} from "./columns.ts";
 import { recordSource, rowSource } from "./row-source.ts";
 
 /** Options of `plot`. `x`, `y`, `series`, and `panels` name columns. */
@@ -106,17 +115,18 @@ export function plot(
 
 /** Charts rows that have no result behind them. */
 function plotOwn(
-  given: readonly Row[],
+  dated: readonly Row[],
   y: readonly string[],
   named: readonly string[],
   options: RowPlotOptions,
 ): Chart {
   const { x } = options;
+  const [given, elapsed] = withElapsedTimes(dated);
   const natural = keysOf(given, named, y);
   const numeric = natural.filter((name) => !named.includes(name) && isQuantity(given, name));
   // If x is itself a result, such as a throughput, each line follows the setting that drives it.
   if (x !== undefined && !natural.includes(x) && isQuantity(given, x) && numeric.length > 0) {
-    const source = rowSource(given, natural, y);
+    const source = rowSource(given, natural, y, elapsed);
     const others = natural.filter((name) => !numeric.includes(name));
     const [driver, { title, dimension }] = [
       defaultX(source.rows, [...named, ...others]) as string,
@@ -143,7 +153,7 @@ function plotOwn(
   );
   const source =
     first.length > 0
-      ? rowSource(rows, first, y)
+      ? rowSource(rows, first, y, elapsed)
       : rowSource(
           given.map((row, i) => ({ row: i + 1, ...row })),
           ["row"],

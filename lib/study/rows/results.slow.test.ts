@@ -17,6 +17,7 @@ import { withShownModels } from "../results/shown-models.ts";
 import { loadResult } from "../stored-result.ts";
 import { study } from "../study.ts";
 import type { StudyResult } from "../study-result.ts";
+import { dataTable } from "../tables/data-table.ts";
 import { plot } from "./plot.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false } as const;
@@ -155,4 +156,39 @@ test("two settings are pivoted into one LaTeX table, sizes keep their unit, and 
   const latex = result.table().latex();
   assert.equal(latex.match(/begin\{tabular/g)?.length, 1);
   assert.match(latex, /^100 & \S+ \$\\pm\$ \S+ & \S+ \$\\pm\$ \S+ \\\\$/m);
+});
+
+test("a loaded result draws a later formula only where it knows the system", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "protolab-loaded-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  await (await subject("raft", { rate: 100 }, { rtt: [0.001, 0.01, 0.05] }).run(RUN)).export(folder, {
+    formats: ["json"],
+    onFile: () => {},
+  });
+  const chart = loadResult(folder)
+    .compareWith(formula("Later", "commitLatency = rtt"))
+    .plot({ x: "rtt", yUnit: "ms" });
+  const [{ x, y }] = tracesNamed(chart, "Later · model");
+  assert.deepEqual(
+    [x, y],
+    [
+      [1, 10, 50],
+      [1, 10, 50],
+    ],
+  );
+});
+
+test("a derived column keeps its records' warnings, and every requested percentile is drawn", async () => {
+  const settings = { transport: "tcp", rate: 100, measure: "commitLatency.p50,commitLatency.p99" };
+  const lossy = await subject("raft", settings, { packetLoss: [0.01, 0.02, 0.04] }).run(RUN);
+  const own = lossy.records().map((record) => ({ ...record, doubled: 2 * record.estimate }));
+  assert.match(plot(own, { y: "doubled" }).caption, /Warning: latencies are lower bounds/);
+  assert.deepEqual(
+    dataTable(own)
+      .columns.map(({ heading }) => heading)
+      .slice(0, 2),
+    ["packetLoss", "metric"],
+  );
+  for (const name of ["p50", "p99"])
+    assert.equal(tracesNamed(lossy.plot(), `${name} · simulated`)[0].x.length, 3);
 });

@@ -2,10 +2,19 @@
 import { replicationInterval } from "../../statistics/interval.ts";
 import { type PointShape, type PointValue, pointKey } from "../planning/points.ts";
 import { countRange } from "../plots/figure-notes.ts";
-import type { PlotEstimate, PlotRow, PlotSource } from "../plots/source.ts";
-import { studySource } from "../plots/study-source.ts";
+import { type PlotEstimate, type PlotRow, type PlotSource, plainMetric } from "../plots/source.ts";
+import { studyNotes, studySource } from "../plots/study-source.ts";
 import { withAllModels } from "../results/shown-models.ts";
-import { areIntact, columnOf, estimateIn, isNumber, type Row, valuesIn } from "./columns.ts";
+import {
+  areIntact,
+  areRecords,
+  columnOf,
+  estimateIn,
+  isNumber,
+  metricOfRecords,
+  type Row,
+  valuesIn,
+} from "./columns.ts";
 import { originOfRecord } from "./record-origin.ts";
 
 /**
@@ -15,7 +24,13 @@ import { originOfRecord } from "./record-origin.ts";
 export function recordSource(rows: readonly Row[], used: readonly string[]): PlotSource | undefined {
   const origins = rows.map(originOfRecord);
   const [first] = origins;
-  const isPure = origins.every((one, i) => one && one.result === first?.result && !("run" in rows[i]));
+  const isPure = origins.every(
+    (one, i) =>
+      one &&
+      one.result === first?.result &&
+      Object.is(one.estimate, rows[i]["estimate"]) &&
+      !("run" in rows[i]),
+  );
   if (first === undefined || !isPure || !used.every((name) => name in first.row.point)) return undefined;
   const source = studySource(first.result, { everyModel: true });
   const byRow = new Map(source.rows.map((row) => [row.study && withAllModels(row.study.row), row]));
@@ -36,8 +51,36 @@ function estimateOf(group: readonly Row[], name: string): PlotEstimate | undefin
   return { mean, low, high };
 }
 
-/** Builds a source whose points are the given columns. Rows at the same point are averaged. */
-export function rowSource(rows: readonly Row[], keys: readonly string[], y: readonly string[]): PlotSource {
+/** Returns a function that finds the point of a result behind a record or its copy. */
+function pointsBehind(): (row: Row) => PlotRow | undefined {
+  const known = new Map<unknown, PlotRow>();
+  return (record) => {
+    const origin = originOfRecord(record);
+    if (origin !== undefined && !known.has(origin.row))
+      for (const row of studySource(origin.result).rows)
+        known.set(row.study && withAllModels(row.study.row), row);
+    return known.get(origin?.row);
+  };
+}
+
+/**
+ * Builds a source whose points are the given columns. Rows at the same point are averaged. Copies of records keep
+ * their warnings.
+ *
+ * @param elapsed the title of each column that holds the seconds since its first timestamp
+ */
+export function rowSource(
+  rows: readonly Row[],
+  keys: readonly string[],
+  y: readonly string[],
+  elapsed: Readonly<Record<string, string>> = {},
+): PlotSource {
+  const behind = pointsBehind();
+  const sources = rows.flatMap((row) => behind(row) ?? []);
+  const metrics =
+    sources.length === 0
+      ? []
+      : valuesIn(rows, "metric").map((name) => metricOfRecords(rows.filter((row) => row["metric"] === name)));
   const groups = new Map<string, { point: PointShape; own: Row[] }>();
   for (const row of rows) {
     const point = Object.fromEntries(keys.map((name) => [name, (row[name] ?? "none") as PointValue]));
@@ -62,13 +105,23 @@ export function rowSource(rows: readonly Row[], keys: readonly string[], y: read
       modelTitle: (metric) => (isModeled(metric) ? "model" : undefined),
       verdict: (metric) => (isModeled(metric) ? String(verdict) : undefined),
       isOverloaded: state === "unstable",
+      warnings: [...new Set(own.flatMap((row) => behind(row)?.warnings ?? []))],
     };
   };
   const all = [...groups.values()];
   const stars = all.filter(({ own }) => hasModels && isNumber(own[0]["measured"]));
   const sizes = all.map(({ own }) => own.length);
+  const isAveraged = sizes.some((size) => size > 1);
+  const hasBounds = rows.some((row) =>
+    y.some((name) => typeof row[name] === "number" && estimateIn(row, name)?.low !== undefined),
+  );
   const averaged = `Points are means of ${countRange(sizes)} rows, with 95% confidence intervals`;
-  const columns = new Map([...keys, ...y].map((name) => [name, columnOf(rows, name)]));
+  const columns = new Map(
+    [...keys, ...y].map((name) => [
+      name,
+      name in elapsed ? plainMetric(name, elapsed[name], "time") : columnOf(rows, name),
+    ]),
+  );
   const describe = (name: string): ReturnType<typeof columnOf> => columns.get(name) ?? columnOf(rows, name);
   return {
     title: "",
@@ -85,7 +138,19 @@ export function rowSource(rows: readonly Row[], keys: readonly string[], y: read
     hasLegendHeading: true,
     metric: (_, name) => describe(name),
     unitOf: (name) => describe(name).dimension,
-    notes: () =>
-      sizes.some((size) => size > 1) ? [{ code: "averaged", text: averaged, brief: averaged }] : [],
+    headings: elapsed,
+    ...(sources.length > 0 && { about: metrics }),
+    ...(!isAveraged && !areRecords(rows) && hasBounds && { barsNote: "Error bars: low to high" }),
+    notes: () => [
+      ...(isAveraged ? [{ code: "averaged", text: averaged, brief: averaged }] : []),
+      ...(sources.length === 0
+        ? []
+        : studyNotes(
+            sources,
+            [],
+            metrics.map(({ key }) => key),
+          )
+      ).filter(({ code }) => code !== "intervals"),
+    ],
   };
 }

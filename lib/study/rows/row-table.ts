@@ -8,6 +8,7 @@ import {
   areRecords,
   columnOf,
   estimateIn,
+  isDate,
   isQuantity,
   namesOf,
   RESULT_FIELDS,
@@ -38,11 +39,13 @@ function shownNames(rows: readonly Row[]): string[] {
 function columnIn(rows: readonly Row[], name: string): TableColumn & { text(row: Row): string } {
   const isRecord = areRecords(rows);
   const plain = (cell: unknown): string =>
-    typeof cell === "string"
-      ? cell
-      : typeof cell === "boolean" || Math.abs(Number(cell)) === Infinity
-        ? `${cell}`
-        : MISSING;
+    isDate(cell)
+      ? (cell.toJSON() ?? MISSING)
+      : typeof cell === "string"
+        ? cell
+        : typeof cell === "boolean" || Math.abs(Number(cell)) === Infinity
+          ? `${cell}`
+          : MISSING;
   const isMixed = isRecord && RESULT_FIELDS.includes(name) && valuesIn(rows, "unit").length > 1;
   const { dimension } = columnOf(rows, name);
   const hasOwnUnits = isMixed || dimension === "size" || dimension === "bandwidth";
@@ -72,15 +75,17 @@ function columnIn(rows: readonly Row[], name: string): TableColumn & { text(row:
   };
 }
 
-/** Builds the table of some rows. A long list shows only its start and its end. */
-export function rowTable(rows: readonly Row[]): TextTable {
-  const isLong = rows.length > 3 * ENDS;
+/** Builds the table of some rows. A long list shows only its start and its end, unless `whole` is given. */
+export function rowTable(rows: readonly Row[], whole?: { readonly notes?: readonly string[] }): TextTable {
+  const isLong = whole === undefined && rows.length > 3 * ENDS;
   const columns = shownNames(rows).map((name) => columnIn(rows, name));
   const line = (row: Row): string[] => columns.map(({ text }) => text(row));
   const cells = isLong
     ? [...rows.slice(0, ENDS).map(line), columns.map(() => "…"), ...rows.slice(-ENDS).map(line)]
     : rows.map(line);
-  const notes = isLong ? [`${2 * ENDS} of ${rows.length} rows are shown; dataTable(rows) shows all`] : [];
+  const notes = isLong
+    ? [`${2 * ENDS} of ${rows.length} rows are shown; dataTable(rows) shows all`]
+    : (whole?.notes ?? []);
   return new TextTable(
     columns.map(({ text: _, ...column }) => column),
     cells,

@@ -2,6 +2,8 @@
 import { DomainError, refuseUnknown, show } from "../../core/errors.ts";
 import { parseQuantity } from "../../core/units.ts";
 import type { Interval } from "../../statistics/interval.ts";
+import { areRecords } from "../rows/columns.ts";
+import { rowTable } from "../rows/row-table.ts";
 import { MISSING } from "./table-text.ts";
 import { type ColumnUnit, digits, intervalText, PERCENT, TextTable } from "./text-table.ts";
 
@@ -50,7 +52,7 @@ function cellText(cell: DataCell, heading: string): string {
 }
 
 /**
- * Builds a table with one row per object and one column per key. It displays like the table of a study.
+ * Builds a table with one row per object and one column per key. It displays like the table of a study. Records omit their fixed settings.
  *
  * A heading that ends in `[%]` or in a time unit, such as `[ms]`, converts its column from fractions or
  * seconds. Numbers are rounded to three significant digits, or to whole numbers from 1000 up. An estimate is
@@ -61,17 +63,21 @@ function cellText(cell: DataCell, heading: string): string {
  * dataTable([{ policy: "random", "latency [ms]": 0.012345 }]).cells; // => [["random", "12.3"]]
  */
 export function dataTable(
-  rows: readonly Readonly<Record<string, DataCell>>[],
+  rows:
+    | readonly Readonly<Record<string, DataCell>>[]
+    | readonly { readonly metric: string; readonly estimate: number }[],
   options: { readonly notes?: readonly string[] } = {},
 ): TextTable {
   refuseUnknown(WHERE, "option", Object.keys(options), ["notes"]);
   if (!Array.isArray(rows) || rows.length === 0)
     throw new DomainError(`${WHERE}: rows must be a list of at least one object, got ${show(rows)}`);
-  const headings = [...new Set(rows.flatMap((row) => Object.keys(row)))];
+  const own = rows as readonly Readonly<Record<string, DataCell>>[];
+  if (areRecords(own) && "state" in own[0]) return rowTable(own, options);
+  const headings = [...new Set(own.flatMap((row) => Object.keys(row)))];
   const columns = headings.map((heading) => {
-    const isText = rows.every((row) => ["string", "boolean"].includes(typeof (row[heading] ?? "")));
+    const isText = own.every((row) => ["string", "boolean"].includes(typeof (row[heading] ?? "")));
     return { heading, align: isText ? "left" : "right" } as const;
   });
-  const cells = rows.map((row) => headings.map((heading) => cellText(row[heading], heading)));
-  return new TextTable(columns, cells, rows, options.notes);
+  const cells = own.map((row) => headings.map((heading) => cellText(row[heading], heading)));
+  return new TextTable(columns, cells, own, options.notes);
 }

@@ -1,5 +1,6 @@
 /** Formats swept parameters and their values in a table for print. */
 
+import { chooseUnit, unitFactor } from "../../charts/axis.ts";
 import type { PointValue } from "../planning/points.ts";
 import { valueLabel } from "../plots/figure-text.ts";
 import { capitalized, type PrintContext, unitText } from "./print-columns.ts";
@@ -29,7 +30,12 @@ function titleOf(name: string): string {
 export function parameterOf({ result, lines, headings, names }: PrintContext, name: string): Parameter {
   const values = [...new Set(lines.map(({ point }) => point[name]))];
   const numbers = values.filter((value): value is number => typeof value === "number");
-  const unit = columnUnit(numbers.length === 0 ? "one" : result.study.unitOf(name), numbers);
+  const dimension = numbers.length === 0 ? "one" : result.study.unitOf(name);
+  // Sizes get the unit of a chart's axis, which is decimal unless they are whole KiB.
+  const ofSizes = dimension === "size" && names === "titles" && chooseUnit(numbers, dimension, "log");
+  const unit = ofSizes
+    ? { unit: ofSizes, factor: unitFactor("table", ofSizes, dimension) }
+    : columnUnit(dimension, numbers);
   const decimals = parameterDecimals(numbers.map((value) => value / unit.factor));
   const text = (value: PointValue): string => {
     if (typeof value === "number") return fixed(value / unit.factor, decimals);

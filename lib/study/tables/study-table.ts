@@ -105,6 +105,6 @@ function* latexLayouts(
     yield laid(asked, hasOwnModels ? { across } : { across, columns: ["simulated"] });
   yield laid(references);
   if (asked.length < references.length) yield laid(asked);
-  if (!hasOwnModels) yield laid(asked, { columns: ["error"] });
+  if (result.measurements.length === 0) yield laid(asked, { columns: ["error"] });
   yield laid(asked);
 }
