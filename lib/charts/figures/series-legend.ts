@@ -176,7 +176,7 @@ export function withMarks<Text extends FrameText>(
     some((line) => crossesOf(line).length > 0) && "Crosses at the edge: model unstable",
   ];
   const briefMarks = [
-    isDashed && hasModel && `Solid: ${origin}. Dashed: model`,
+    hasModel && some(hasPoints) && (isDashed ? `Solid: ${origin}. Dashed: model` : `${model}: model`),
     hasStars && `Stars: ${experiments.length === 1 ? experiments[0] : "measured"}`,
   ];
   return {

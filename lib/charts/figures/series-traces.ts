@@ -2,7 +2,7 @@
 
 import type { Dash, Data, Shape } from "plotly.js";
 import { type Axis, coordinate, fractionAt, valueText } from "../axis.ts";
-import { withOpacity } from "../color.ts";
+import { hexOf, linearRgb, withOpacity } from "../color.ts";
 import type { TopLabel } from "../figure.ts";
 import type { LineLabel } from "../line-labels.ts";
 import { INK, type SeriesStyle } from "../palette.ts";
@@ -220,7 +220,8 @@ export function markerOf(symbol: string, color: string, size = 6): object {
  */
 export function measuredMarker(styling: Styling, style: SeriesStyle, fill = ""): object {
   const symbol = MEASURED_SYMBOLS[[...styling.colours.values()].indexOf(style) % MEASURED_SYMBOLS.length];
-  const color = fill === "" ? withOpacity(style.color, 0.4) : style.color;
+  const color =
+    fill === "" ? hexOf(linearRgb(style.color).map((part) => 0.45 + 0.55 * part) as never) : style.color;
   return { ...markerOf(`${symbol}${fill}`, color, 12), line: { width: 0.8, color: INK.text } };
 }
 
