@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { readDimension, unitText } from "../../formula/dimension.ts";
 import { modelIndex, models } from "../../models/index.ts";
 import { unrepresented } from "../../protocols/declarations.ts";
-import { deterministic, exponential, lognormal, mixture } from "../distributions.ts";
+import { type Distribution, deterministic, exponential, lognormal, mixture } from "../distributions.ts";
 import { popularity } from "../random/key-popularity.ts";
 import { FEATURES } from "./features.ts";
 import { cpu, disk, FREE_CPU } from "./machines.ts";
@@ -47,7 +47,7 @@ const EVERYTHING: SystemSpec = {
     requestDelay: 1e-3,
     stalls: "1 ms every 1 s",
     cores: 2,
-    execute: 1e-6,
+    execute: exponential(1e-6),
     serialExecution: true,
     blockingExecution: true,
   }),
@@ -166,6 +166,7 @@ test("unrepresented reports ignored and never-represented features, and rejects 
     "packet loss",
     "slowly varying delays",
     "cost of execution",
+    "variable execution times",
     "serial execution",
     "blocking execution",
     "stalls",
@@ -188,4 +189,14 @@ test("readDimension accepts names and products of units, and rejects anything el
     message:
       't: dimension must be one of time, size, bandwidth, rate, timePerByte, one or a product such as "s^2/bit", got "seconds"',
   });
+});
+
+test("a model that covers the cost of execution still ignores variable execution times", () => {
+  const ignored = (execute: number | Distribution): string[] =>
+    unrepresented(models.routedCommitLatency, { ...PLAIN, cpu: cpu({ execute }) }, workload.poisson(1));
+  assert.deepEqual(ignored(exponential(0.001)), ["variable execution times"]);
+  assert.deepEqual(ignored(0.001), []);
+  // The default model is the one that ignores the fewest features, so a model without any execution must count both.
+  const system = { ...PLAIN, cpu: cpu({ execute: exponential(0.001) }) };
+  assert.equal(unrepresented(models.leaderCommitLatency, system, workload.poisson(1)).length, 2);
 });

@@ -155,6 +155,8 @@ const FEATURE_TESTS = {
   cores: (s) => s.cpu.cores > 1,
   "cost of requests": (s) => s.cpu.request !== undefined || s.cpu.reply !== undefined,
   "cost of execution": hasExecutionCost,
+  "variable execution times": ({ cpu }) =>
+    cpu.execute !== undefined && distributionFrom(cpu.execute).variance > 0,
   // A Mencius server hears of the others' skips mostly in the votes for its own request, and must then catch up.
   "commands that wait for skipped slots": (s, w) =>
     s.protocol === "mencius" && hasExecutionCost(s) && hasSpreadClients(w),

@@ -134,6 +134,9 @@ const SWITCHES: Readonly<Partial<Record<Feature | "faults", Switch>>> = {
   cores: ofCpu("cores=1", { cores: 1 }),
   "cost of requests": ofCpu("no cpuRequest or cpuReply", { request: undefined, reply: undefined }),
   "cost of execution": ofCpu("cpuExecute=0", { execute: undefined }),
+  "variable execution times": ofSystem("constant cpuExecute", ({ cpu }) => ({
+    cpu: patched(cpu, { execute: cpu.execute && deterministic(meanOf(cpu.execute)).spec }),
+  })),
   "commands that wait for skipped slots": AT_LEADER,
   "serial execution": ofCpu("serialExecution=false", { serialExecution: undefined }),
   "blocking execution": ofCpu("blockingExecution=false", { blockingExecution: undefined }),
