@@ -35,6 +35,8 @@ const NODE_GLOBALS =
 const HOST_NAMES =
   /^(?:Object|Function|\w*Array|ArrayBuffer|Buffer|DataView|Math|JSON|Reflect|Number|BigInt|String|Boolean|Symbol|Date|RegExp|(?:Weak)?(?:Map|Set)|\w*Error|console|parse\w+|is\w+|structuredClone)$/;
 const THREAD_STATE: readonly unknown[] = [globalThis, process, process.env];
+/** The host's functions whose results do not follow from the seed. */
+const UNSEEDED = ["Math.random", "Date.now", "performance.now"];
 const MAX_FUNCTIONS = 5000;
 
 const isObject = (value: unknown): value is object => Object(value) === value;
@@ -73,6 +75,8 @@ function findCommonPaths(): Map<unknown, string[]> {
 export class Copier {
   readonly entries: Entry[] = [];
   readonly functions: CopiedFunction[] = [];
+  /** The names of the unseeded functions that the copy uses. */
+  readonly unseeded = new Set<string>();
   private readonly inspector: Inspector;
   private readonly indexes = new Map<unknown, number>();
   private readonly queue: { readonly value: unknown; readonly variable: string }[] = [];
@@ -112,6 +116,7 @@ export class Copier {
   private describe(value: unknown, entry: Entry): void {
     commonPaths ??= findCommonPaths();
     const path = commonPaths.get(value);
+    if (path?.[0] === "host") this.noteHostUse(path.slice(1));
     if (path !== undefined) entry.recipe = ["member", null, ...path];
     else if (!isObject(value)) entry.recipe = primitiveRecipe(value);
     else if (THREAD_STATE.includes(value)) this.refuse("the whole process or its environment");
@@ -119,6 +124,10 @@ export class Copier {
     else if (types.isProxy(value)) this.refuse("a Proxy");
     else if (typeof value === "function") this.describeFunction(value, entry);
     else this.describeObject(value, entry);
+  }
+
+  private noteHostUse(path: readonly string[]): void {
+    if (UNSEEDED.includes(path.join("."))) this.unseeded.add(path.join("."));
   }
 
   private describeObject(value: object, entry: Entry): void {
@@ -214,6 +223,7 @@ export class Copier {
       const uses = source.uses.filter(({ path }) => path[0] === name);
       const captured = this.capturedBy(closure, name, uses);
       if (captured !== undefined) entry.items?.push(this.referToUsed(captured.value, uses, 1));
+      else for (const { path } of uses) this.noteHostUse(path);
       return captured ?? [];
     });
     const { script, location } = closure;

@@ -6,6 +6,7 @@
  */
 import { pathToFileURL } from "node:url";
 import type { SystemSpec } from "../../core/spec/system.ts";
+import { listed } from "../../core/words.ts";
 import { codePath } from "../../files/package-paths.ts";
 import type { CodePlaces } from "../../protocols/handler-error.ts";
 import { protocolIndex, protocolNamed } from "../../protocols/index.ts";
@@ -21,6 +22,8 @@ import { type Placed, placeIn, sourceMapComments } from "./source-places.ts";
 /** The code of a user-defined protocol. */
 export interface ProtocolCode extends CodePlaces {
   readonly text: string;
+  /** The functions that it uses whose results do not follow from the seed, such as `Math.random`. */
+  readonly unseeded: readonly string[];
 }
 
 /** The reason why a protocol cannot be copied. Such a protocol can run only in the thread that defined it. */
@@ -51,7 +54,10 @@ const isOfLibrary = ({ script: { url } }: CopiedFunction): boolean =>
   (/[\\/][\w-]+\.[jt]s$/.test(url) &&
     [codePath("lib/"), pathToFileURL(codePath("lib/")).href].some((folder) => url.startsWith(folder)));
 
-function codeOf({ entries, functions }: Copier, invariants: Readonly<Record<string, unknown>>): ProtocolCode {
+function codeOf(
+  { entries, functions, unseeded }: Copier,
+  invariants: Readonly<Record<string, unknown>>,
+): ProtocolCode {
   // Protolab's functions form a separate program, so that stack traces do not attribute them to the user.
   const [own, library] = [false, true].map((wanted, program) =>
     programOf(
@@ -67,6 +73,7 @@ function codeOf({ entries, functions }: Copier, invariants: Readonly<Record<stri
   );
   return {
     text: own.text + VALUES + values + sourceMapComments(own.placed),
+    unseeded: [...unseeded],
     place(line, column) {
       const placed = own.placed.filter((each) => each.line < line).at(-1);
       return placed === undefined ? "its code" : placeIn(placed, line - 1 - placed.line, column - 1);
@@ -148,11 +155,11 @@ export interface ProtocolCodes {
   readonly codes: ReadonlyMap<string, ProtocolCode>;
   /** False if one of them must run on this thread. */
   readonly portable: boolean;
-  /** The job's journal, or null if it could not tell whether a protocol has changed. */
+  /** The job's journal, or null if it could not tell whether a protocol has changed or its runs cannot be repeated. */
   readonly journal: string | null;
 }
 
-/** Copies the user-defined protocols among `names`, and prints a note for each one that cannot be copied. */
+/** Copies the user-defined protocols among `names`, and prints a note for each one that cannot be copied or seeded. */
 export function protocolCodes(
   where: string,
   names: Iterable<string>,
@@ -172,7 +179,13 @@ export function protocolCodes(
       warn(`${where}: ${name} cannot be sent to workers and will run on ${how}: ${code.reason}`);
     }
   }
-  return { codes, portable, journal: portable ? journal : null };
+  const unseeded = [...codes].filter(([, code]) => code.unseeded.length > 0);
+  for (const [name, code] of unseeded) {
+    const effect = `the same seed may give different results${journal === null ? "" : ", and the journal is not used"}`;
+    const advice = "use context.random for random numbers and context.localTime() for the time";
+    warn(`${where}: ${name} uses ${listed(code.unseeded)}, so ${effect}; ${advice}`);
+  }
+  return { codes, portable, journal: portable && unseeded.length === 0 ? journal : null };
 }
 
 const recent = new Map<OwnProtocol, ProtocolCode | NoCode>();
