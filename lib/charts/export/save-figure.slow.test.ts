@@ -185,3 +185,20 @@ test("saves PNG at print resolution, PDF, and HTML", async () => {
     /^<!DOCTYPE html>/,
   );
 });
+
+test("save names the other images whose caption it replaces", async (t) => {
+  const notes = t.mock.method(console, "error", () => {});
+  const chart = (note: string): Chart => seriesFigure({ ...small, title: "Latency grows", note });
+  await chart("Raft.").save(at("shared.svg"));
+  writeFileSync(at("shared.pdf"), "");
+  await chart("Raft.").save(at("shared.svg"), { width: "column" });
+  await chart("Raft.").save(at("shared.svg"));
+  assert.equal(notes.mock.callCount(), 0);
+  await chart("Chain replication.").save(at("shared.svg"));
+  assert.deepEqual(
+    notes.mock.calls.map((call) => call.arguments[0]),
+    [
+      `Note: ${at("shared.pdf")} may be out of date, because shared.svg has replaced the caption that they share`,
+    ],
+  );
+});

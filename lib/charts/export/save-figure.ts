@@ -1,7 +1,10 @@
 /** Saves one chart to a file, at the size and font size of its target page. */
-import { extname } from "node:path";
+import { readFileSync } from "node:fs";
+import { basename, extname } from "node:path";
 import { DataError, DomainError, refuseUnknown, show, UsageError, unknownName } from "../../core/errors.ts";
-import { FileSaver } from "../../files/output-folder.ts";
+import { listed } from "../../core/words.ts";
+import { FileSaver, isTaken } from "../../files/output-folder.ts";
+import { attempt } from "../../files/written-files.ts";
 import { captionFiles } from "../caption.ts";
 import { type Drawing, isAsBuilt, REDRAW } from "../drawing.ts";
 import type { Figure } from "../figure.ts";
@@ -30,6 +33,19 @@ const BASE_POINTS = 9;
 const PRINTED_POINTS = 8;
 /** CSS pixels per inch. */
 const INCH = 96;
+/** The formats that get caption files. Images of one name share them. */
+const IMAGE_FORMATS: readonly FigureFormat[] = FIGURE_FORMATS.filter(
+  (one) => one !== "html" && one !== "json",
+);
+
+const USUAL_SIZES: readonly SaveOptions[] = [{}, { width: "column" }, { width: "two columns" }];
+
+/** A figure whose caption is saved. */
+interface Captioned {
+  readonly figure: Figure;
+  /** Draws the same chart at the usual sizes. A narrow figure moves some of its text into the caption. */
+  readonly resized?: () => readonly Figure[];
+}
 
 /** Redraws a figure at the requested size and writes it to a file, with its caption beside it. */
 export async function saveFigure(
@@ -44,7 +60,9 @@ export async function saveFigure(
   const { width: _, height: __, ...unsized } = sized;
   const { figure, image } = layOut(where, draw, format === "html" ? unsized : sized);
   checkDpi(where, dpi);
-  return exportOne({ figure: image, path, formats: [format], scale: dpi / INCH }, file, figure);
+  const resized = (): Figure[] =>
+    USUAL_SIZES.flatMap((size) => attempt(() => layOut(where, draw, { ...unsized, ...size }).figure) ?? []);
+  return exportOne({ figure: image, path, formats: [format], scale: dpi / INCH }, file, { figure, resized });
 }
 
 /** A figure that is laid out for a page, and the image to export. */
@@ -104,7 +122,7 @@ export async function saveEdited(figure: Figure, file: string, options: SaveOpti
     ...(width === undefined ? {} : { width: pixelsOf(where, width) }),
     ...(height === undefined ? {} : { height: pixelsOf(where, height) }),
   };
-  return exportOne({ figure, path, formats: [format], scale: dpi / INCH, ...size }, file, figure);
+  return exportOne({ figure, path, formats: [format], scale: dpi / INCH, ...size }, file, { figure });
 }
 
 /** Saves a drawing at its own size and returns the file's path. */
@@ -123,14 +141,13 @@ function checkDpi(where: string, dpi: number): void {
  * Exports one file and returns its path. An image gets the caption of `captioned` beside it. Reports a skipped
  * file or an I/O error as a DataError.
  */
-async function exportOne(job: ExportJob, file: string, captioned?: Figure): Promise<string> {
+async function exportOne(job: ExportJob, file: string, captioned?: Captioned): Promise<string> {
   const saver = new FileSaver();
   try {
     const { skipped, hint } = await renderFigures([job], saver.write.bind(saver), { warn: () => {} });
     if (skipped.length > 0) throw new DataError(String(hint));
     if (hint !== undefined) console.warn(hint);
-    if (captioned !== undefined && !["html", "json"].includes(job.formats[0]))
-      for (const [path, text] of captionFiles(job.path, captioned)) saver.write(path, text);
+    if (captioned !== undefined && IMAGE_FORMATS.includes(job.formats[0])) saveCaption(saver, job, captioned);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (typeof code !== "string") throw error;
@@ -139,6 +156,26 @@ async function exportOne(job: ExportJob, file: string, captioned?: Figure): Prom
     saver.report();
   }
   return `${job.path}.${job.formats[0]}`;
+}
+
+/** Writes an image's caption, and names the images in other formats that had a different one. */
+function saveCaption(
+  saver: FileSaver,
+  { path, formats: [format] }: ExportJob,
+  { figure, resized }: Captioned,
+): void {
+  const isSaved = (one: Figure): boolean =>
+    captionFiles(path, one).every(
+      ([file, text]) => (attempt(() => readFileSync(file, "utf8")) ?? text) === text,
+    );
+  const others = IMAGE_FORMATS.filter((other) => other !== format).map((other) => `${path}.${other}`);
+  const stale = others.filter(isTaken);
+  const isReplaced = stale.length > 0 && !isSaved(figure) && !resized?.().some(isSaved);
+  for (const [file, text] of captionFiles(path, figure)) saver.write(file, text);
+  if (isReplaced)
+    console.error(
+      `Note: ${listed(stale)} may be out of date, because ${basename(path)}.${format} has replaced the caption that they share`,
+    );
 }
 
 /** Splits a file name into its path without the extension and its format. */
