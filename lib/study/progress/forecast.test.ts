@@ -1,6 +1,7 @@
 /** Tests the notice of a long job. A mocked clock stands in for a slow machine. */
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { fault } from "../../core/spec/faults.ts";
 import { networks } from "../../core/spec/networks.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
@@ -16,7 +17,7 @@ import type { PointPlan } from "../planning/plan.ts";
 import { raftSystem } from "../study.fixture.ts";
 import { study } from "../study.ts";
 import { forecast, type Outlook } from "./forecast.ts";
-import type { RunShape } from "./run-shape.ts";
+import { type RunShape, slowCause } from "./run-shape.ts";
 
 /** The mocked time in milliseconds. It lies ahead of the real clock, which other tests may have read. */
 let now = 1e9;
@@ -269,4 +270,18 @@ test("a sweep of many points is announced once, while its points are still being
   assert.equal(after, 3);
   assert.deepEqual(await sweep(500, true), []);
   assert.equal((await sweep(40, false)).length, 1);
+});
+
+test("the notice names waiting users and timeout if a run with a fault goes far beyond its requests", () => {
+  const system = { ...raftSystem(), faults: [fault.crash({ node: 1, at: 0.02 })] };
+  const load = { ...workload.closed(10), retry: 1, timeout: null };
+  const causeAt = (issued: number, timeout: number | null = null): string =>
+    slowCause({
+      shape: { system, workload: { ...load, timeout }, operations: 300, warmUp: 50 },
+      pulse: { id: 1, run: 0, seconds: 4, now: 40, events: 16 * issued, issued, idle: 0 },
+      ...{ seconds: 350, points: 1, runs: 5, runsDecidedBy: "runs", purpose: null },
+    });
+  assert.match(causeAt(80_000), /users who still wait for a reply.* 80,000 requests .* 350.*set timeout/);
+  assert.match(causeAt(300), /lower operations/);
+  assert.match(causeAt(80_000, 1), /lower operations/);
 });

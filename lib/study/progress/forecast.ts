@@ -19,6 +19,7 @@ import { ROUGH_SPEED } from "../planning/study-size.ts";
 import { isWorthNotice, longJobNotice, SETTLING_SECONDS } from "./progress.ts";
 import {
   dayCorrection,
+  isHeldUp,
   lengthOf,
   manyPoints,
   type RunShape,
@@ -259,7 +260,8 @@ class Forecaster implements Forecast {
       purpose: later !== undefined ? "search" : isDerivation ? "derivation" : null,
     });
     const isGuess = later !== undefined || isDerivation || task.day !== undefined;
-    const certainty = isGuess ? "guess" : isFixed && (length > 1 || pulse === null) ? "known" : "bound";
+    const isKnown = isFixed && (length > 1 || pulse === null) && !isHeldUp(task, pulse);
+    const certainty = isGuess ? "guess" : isKnown ? "known" : "bound";
     this.outlook.announce(longJobNotice(name, seconds, certainty, cause));
   }
 }

@@ -123,11 +123,31 @@ const roughly = (value: number): string => count(Number(value.toPrecision(2)));
 const cause = (what: string, advice: string): string =>
   `The main cost is ${what}. To finish sooner, ${advice}.`;
 
+/** A run that sends this many times its requests is waiting for some of them. */
+const OVERRUN = 10;
+
+/** Whether a fault keeps some users of a closed loop waiting. The others send more requests until that ends. */
+export function isHeldUp(shape: RunShape, pulse: ProgressReport | null): boolean {
+  const { system, workload, duration } = shape;
+  const mayWait =
+    workload?.arrivals.process === "closed" && workload.timeout === null && !!system?.faults?.length;
+  return (
+    mayWait &&
+    duration === undefined &&
+    (pulse?.issued ?? 0) > OVERRUN * (requestsOf(shape) ?? Number.POSITIVE_INFINITY)
+  );
+}
+
 /** Names the factor of a job's cost that most exceeds its usual size, and the settings that reduce it. */
 export function slowCause(job: SlowJob): string {
   const { shape, seconds, points, runs, runsDecidedBy } = job;
   if (shape.day !== undefined) return slowDay(job, shape.day);
   const requests = requestsOf(shape);
+  if (requests !== null && isHeldUp(shape, job.pulse))
+    return cause(
+      `users who still wait for a reply, which may never come: a run has sent ${roughly(job.pulse?.issued ?? 0)} requests instead of ${count(requests)}`,
+      "set timeout",
+    );
   const factors: (readonly [excess: number, explain: () => string])[] = [
     [points / USUAL.points, () => manyPoints(points)],
     [runsDecidedBy === null ? 0 : runs / USUAL.runs, () => manyRuns(job)],
