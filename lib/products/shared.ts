@@ -55,6 +55,7 @@ export const assumedDisk = (cause: string): Omission => ({
 /** Declares that a product waits for a disk, which takes no time unless the user describes it. */
 export const instantDisk = (waits: (setting: SettingLookup) => boolean = () => true): Omission => ({
   what: "the speed of your disk",
+  code: "instant-disk",
   effect:
     "disk writes take no time until you set fsync, as in fsync=1ms, so write latencies are lower bounds",
   when: ({ system, workload, setting }) =>

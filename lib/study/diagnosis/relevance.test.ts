@@ -2,9 +2,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { workload } from "../../core/spec/workloads.ts";
 import type { Warning } from "../../core/warning.ts";
+import { readSystem } from "../../scenario/systems.ts";
 import { LATENCY_NAMES, readMetric } from "../metrics/metrics.ts";
 import { concerns, noteConcerns, type ShownStatistic, shownStatistics, warningsAbout } from "./relevance.ts";
 import { CLOSED, PLAIN } from "./runs.fixture.ts";
+import { settingWarnings } from "./setup.ts";
 
 const METRICS = ["clientLatency", "clientLatency.p99", "throughput", "capacity", "messagesPerOperation"];
 const OPEN = { workload: workload.poisson(100) };
@@ -29,6 +31,14 @@ test("a warning concerns the metrics of its code or its own list, and otherwise 
   assert.deepEqual(of(warning("inflated-delays"), CLOSED), METRICS.slice(0, 3));
   assert.deepEqual(of(warning("other", { metrics: ["capacity"] })), ["capacity"]);
   assert.deepEqual(of(warning("idle-setting")), METRICS);
+});
+
+test("a disk without a given speed concerns the throughput only in a closed loop", () => {
+  const { system, workload: load } = readSystem("test", "etcd", []);
+  const disks = settingWarnings(system, load).filter(({ message }) => message.includes("your disk"));
+  const isShown = (shown: ShownStatistic[]): boolean => warningsAbout(disks, shown).length > 0;
+  assert.deepEqual(beside(isShown), ["clientLatency", "clientLatency.p99", "capacity"]);
+  assert.deepEqual(beside(isShown, CLOSED), METRICS.slice(0, 4));
 });
 
 test("a table keeps a loss beside every metric of the same runs", () => {

@@ -42,7 +42,8 @@ const WARNINGS = byCode([
   [latency, ["few-busy-periods", "near-saturation"]],
   [throughput, ["straggler"]],
   [delay, ["packet-loss", "inflated-delays", "lockstep", "uneven-users"]],
-  [speed, ["free-payloads", "free-bytes", "instant-disk", "paced", "slow-reads", "unequal-costs"]],
+  [speed, ["free-payloads", "free-bytes", "paced", "slow-reads", "unequal-costs"]],
+  [(shown) => speed(shown) && (shown.isClosed || !throughput(shown)), ["instant-disk"]],
   [atLoad, ["inexact-load", "too-short", "short-warm-up", "correlated-batches", "few-runs", "more-runs"]],
   [atLoad, ["backlog", "growing-metric", "starved", "early-fault", "late-fault"]],
 ]);
