@@ -12,7 +12,7 @@ import { isAbsolute, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const IGNORED_PATHS =
-  /[\\/](?:node_modules|\.protolab|\.git|tsx-[^\\/]*)[\\/]|\.(?:[cm]?[jt]sx?|node|wasm|map|ipynb)$|[\\/](?:package(?:-lock)?|tsconfig)\.json$|^\/(?:proc|sys|dev|etc)\//;
+  /[\\/](?:node_modules|\.protolab|\.git|tsx-[^\\/]*)[\\/]|\.(?:[cm]?[jt]sx?|node|wasm|map|ipynb)$|[\\/](?:package(?:-lock)?|tsconfig|\.protolab-files)\.json$|^\/(?:proc|sys|dev|etc)\//;
 /** Files larger than this are fingerprinted by size and modification time instead of by hash. */
 const MAX_HASHED_BYTES = 64e6;
 
@@ -34,11 +34,13 @@ export function watchReads(onRead: OnFile, onSeek: OnFile): void {
     const functions = owner as Record<string, Open>;
     for (const name of names) {
       const original = functions[name]!;
-      functions[name] = function (this: unknown, path, ...rest) {
+      const watched: Open = (path, ...rest) => {
         if (!name.startsWith("open") || !onlyWrites(rest[0]))
           note(path, name === "existsSync" ? onSeek : onRead);
-        return Reflect.apply(original, this, [path, ...rest]);
+        return Reflect.apply(original, owner, [path, ...rest]);
       };
+      // A bound function hides its source, so a protocol's copy treats it as the native function of this name.
+      functions[name] = Object.defineProperty(watched.bind(owner), "name", { value: name });
     }
   };
   watch(fs, "readFileSync", "readFile", "openSync", "open", "createReadStream", "existsSync");
