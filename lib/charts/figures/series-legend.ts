@@ -177,6 +177,7 @@ export function withMarks<Text extends FrameText>(
   ];
   const briefMarks = [
     hasModel && some(hasPoints) && (isDashed ? `Solid: ${origin}. Dashed: model` : `${model}: model`),
+    form === "lines" && some(({ missing }) => missing.length > 0) && "Top edge: no value",
     hasStars && `Stars: ${experiments.length === 1 ? experiments[0] : "measured"}`,
   ];
   return {

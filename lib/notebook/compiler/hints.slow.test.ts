@@ -57,7 +57,7 @@ const df = r.records(), chart = r.plot(), table = r.table(), pending = Promise.r
     'table.to_csv("a.csv")': 'await table.save("table.csv")',
     "r.map((row) => row)": "r.records().map()",
     "r.rows()": "omit the parentheses",
-    "df.plot()": "r.plot()",
+    "df.plot()": "plot(df, { x:",
     'chart.savefig("a.pdf")': 'await chart.save("figure.pdf")',
     'chart.set_title("a")': "r.plot({ title:",
     'r.plot({ kind: "bar" })': "bars: true",

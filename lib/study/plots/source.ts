@@ -74,8 +74,8 @@ export interface PlotRow {
 export interface RowOrigin {
   readonly result: ResultData;
   readonly row: StudyRow;
-  /** The only compared model to use. By default, any of them may predict a metric. */
-  readonly only?: CompareSpec;
+  /** The only compared models to use. By default, any of them may predict a metric. */
+  readonly only?: readonly CompareSpec[];
 }
 
 /** A metric as charts name it. */

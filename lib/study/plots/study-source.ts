@@ -50,8 +50,8 @@ export const OFFERED_RATE = "offered rate";
 /** @param options.everyModel whether to draw all models that predict a metric, instead of the first */
 export function studySource(given: ResultData, { everyModel = false } = {}): PlotSource {
   const result = withShownModels(given);
-  // Default models take turns, so a point never has more than one of them.
-  const hasRivals = everyModel && result.study.compared.some(({ protocols }) => protocols === undefined);
+  const chosen = result.study.compared.filter(({ protocols }) => protocols === undefined);
+  const defaults = result.study.compared.filter((spec) => !chosen.includes(spec));
   const evaluators = new Map<CompareSpec, ReturnType<typeof evaluatorOf>>();
   const evaluate: Evaluate = (spec, point) => {
     if (!evaluators.has(spec)) evaluators.set(spec, evaluatorOf(result, spec));
@@ -68,12 +68,24 @@ export function studySource(given: ResultData, { everyModel = false } = {}): Plo
     },
     study: origin,
   });
+  const byModel = (row: StudyRow): PlotRow[] => {
+    // Default models take turns, so together they are one rival of the user's models.
+    const usual = plotRow({ result, row, only: defaults });
+    const named: PlotRow = {
+      ...usual,
+      modelTitle: (metric) => usual.modelTitle?.(metric) && "default model",
+    };
+    return [
+      ...(defaults.length > 0 ? [named] : []),
+      ...chosen.map((spec) => plotRow({ result, row, only: [spec] })),
+    ];
+  };
   return {
     title: subjectOf(result),
     rows: result.rows.map((row) => ({
       ...plotRow({ result, row }),
       warnings: rowWarnings(result, row),
-      ...(hasRivals && { byModel: result.study.compared.map((only) => plotRow({ result, row, only })) }),
+      ...(everyModel && chosen.length > 0 && { byModel: byModel(row) }),
     })),
     measured: measuredRows(result),
     mainMetric: referenceText(result.mainMeasure),
@@ -169,7 +181,7 @@ function predictorsOf({ result: { study }, only }: RowOrigin, metric: string): P
   const [measure, statistic = ""] = metric.split(/\.(.*)/);
   const entries = study.compared.flatMap((spec) => spec.map.map((entry) => ({ spec, ...entry })));
   const exact = entries.filter(({ reference }) => referenceText(reference) === metric);
-  if (only !== undefined) return exact.filter(({ spec }) => spec === only);
+  if (only !== undefined) return exact.filter(({ spec }) => only.includes(spec));
   const probability = quantileOfLabel(statistic);
   if (probability === undefined) return exact;
   const general = entries.filter(

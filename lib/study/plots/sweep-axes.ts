@@ -2,6 +2,7 @@
 import type { AxisInput } from "../../charts/axis.ts";
 import type { SeriesInput } from "../../charts/figures/series-input.ts";
 import { extent } from "../../charts/ticks.ts";
+import type { Dimension } from "../../core/units.ts";
 import { type AxisUnit, axisUnit } from "./figure-notes.ts";
 import { axisName, headingOf, isFraction, protocolTitle, scaleOf } from "./figure-text.ts";
 import { rangeOf, unitIn } from "./finishing.ts";
@@ -26,6 +27,27 @@ function inPercent(
   return isFraction(name) && fits && !isChanged ? { unit: "%" } : {};
 }
 
+/** Whether a line spans most of all values, and is closer to straight on a linear axis than on a logarithmic one. */
+function risesSteadily(line: readonly number[], all: readonly number[]): boolean {
+  const sorted = [...line].sort((a, b) => a - b);
+  const [low, middle, high] = [0, sorted.length >> 1, sorted.length - 1].map((i) => sorted[i]);
+  const isTall = line.length > 2 && high > STEEP * low && STEEP * high > all[all.length - 1];
+  return isTall && middle ** 2 > (Math.sqrt(low * high) * (low + high)) / 2;
+}
+
+/** Chooses the scale of a swept axis. Evenly spaced values stay linear, however far they reach. */
+export function parameterScale(
+  values: readonly number[],
+  dimension: Dimension,
+  { layout }: SweepPlotOptions,
+): "linear" | "log" {
+  const sorted = [...new Set(values)].sort((a, b) => a - b);
+  const [low, high] = extent(sorted);
+  const isEven =
+    sorted.length > 3 && Math.abs(sorted[sorted.length >> 1] - (low + high) / 2) < (high - low) / 5;
+  return isEven && layout === undefined ? "linear" : scaleOf(values, dimension);
+}
+
 /** Describes the axis of the metrics, given the values that decide its scale and those of each line. */
 export function metricAxis(
   where: string,
@@ -44,9 +66,14 @@ export function metricAxis(
   const isFree = !options.bars && options.layout === undefined && dimension !== "rate" && sorted[0] > 0;
   const isWide =
     isFree &&
-    (categories !== null || panels.length > 0) &&
+    (categories !== null || (panels.length > 0 && !prefersLinear)) &&
     (sorted.at(-1) ?? 0) > WIDE * sorted[sorted.length > 3 ? 1 : 0];
-  const usual = isWide ? "log" : categories === null ? scaleOf(scaled, dimension, prefersLinear) : "linear";
+  const isBent = isFree && xScale === "linear" && lines.some((line) => risesSteadily(line, sorted));
+  const usual = isWide
+    ? "log"
+    : categories === null && !isBent
+      ? scaleOf(scaled, dimension, prefersLinear)
+      : "linear";
   const isPlain = dimension === "one" && !options.transform && !options.baseline;
   const name = axisTitle(metrics);
   const limits = rangeOf(`${where}: yRange`, options.yRange, dimension, heights);

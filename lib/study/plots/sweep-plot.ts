@@ -22,14 +22,7 @@ import {
   overlapNotes,
   starNotes,
 } from "./figure-notes.ts";
-import {
-  headingOf,
-  parameterSymbol,
-  parameterTitle,
-  pointLabel,
-  scaleOf,
-  valueLabel,
-} from "./figure-text.ts";
+import { headingOf, parameterSymbol, parameterTitle, pointLabel, valueLabel } from "./figure-text.ts";
 import { referencesOf, withHeadings } from "./finishing.ts";
 import { type Rival, rivalsOf, rowsFor } from "./rival-models.ts";
 import {
@@ -46,7 +39,14 @@ import {
   varyingIn,
   warnedRows,
 } from "./source.ts";
-import { metricAxis, parameterAxis, SELF_EXPLANATORY, subjectOfAxes, suitsBars } from "./sweep-axes.ts";
+import {
+  metricAxis,
+  parameterAxis,
+  parameterScale,
+  SELF_EXPLANATORY,
+  subjectOfAxes,
+  suitsBars,
+} from "./sweep-axes.ts";
 import { stableColors } from "./sweep-legend.ts";
 import { type Line, legendParameter, linesOf } from "./sweep-lines.ts";
 import { chooseSweep, type SweepChoice, type SweepPlotOptions } from "./sweep-options.ts";
@@ -104,10 +104,8 @@ export function sweepPlot(
   if (heights.length === 0 && !lines.flat().some(({ input }) => input.model?.length))
     throw noValues(where, metrics[0]);
   const y = metricAxis(where, context, heights, lines.flat().map(heightsOfLine));
-  const xAxis = derived?.axis ?? {
-    name: headingOf(source, x) ?? parameterTitle(x),
-    dimension: source.unitOf(x),
-  };
+  const name = headingOf(source, x) ?? parameterTitle(x);
+  const xAxis = derived?.axis ?? { name, dimension: source.unitOf(x) };
   const references = referencesOf(where, options, xAxis.dimension ?? "one", y.dimension ?? "one");
   const panels = lines.map((own) => ({ series: seriesOf(own, y.scale), ...references }));
   const drawn = panels.flatMap(({ series }) => series);
@@ -248,7 +246,7 @@ function contextOf(
     const xScale =
       options.xScale ??
       derived?.axis.scale ??
-      scaleOf(positions, derived?.axis.dimension ?? source.unitOf(x));
+      parameterScale(positions, derived?.axis.dimension ?? source.unitOf(x), options);
     return { ...choice, source, options, derived, categories: null, xScale };
   }
   for (const name of NUMERIC_X_KEYS)

@@ -150,6 +150,7 @@ export function columnOf(rows: readonly Row[], name: string): PlotMetric {
     const prefix = { prediction: "predicted ", measured: "measured " }[name] ?? "";
     return plainMetric(name, prefix + title, metric.dimension);
   }
+  if (isRecord && name === "error") return plainMetric(name, "relative error", "one");
   const origin = originOfRecord(rows[0]);
   const metric = knownMetric([], name.replace(/_mean$/, "").replace("_", "."));
   // These are the columns of an exported `rows.csv`.

@@ -205,3 +205,15 @@ test("a line does not bridge a gap, in any of several columns", () => {
   ]);
   assert.deepEqual(tracesNamed(chart, "without a value")[0].x, [3]);
 });
+
+test("steady growth stays straight, and growth by factors gets a log axis", () => {
+  const scalesOf = (xs: number[], ys: number[]): unknown[] => {
+    const { xaxis, yaxis } = plot(xs.map((step, i) => ({ step, value: ys[i] }))).layout;
+    return [xaxis?.type, yaxis?.type];
+  };
+  const steps = Array.from({ length: 120 }, (_, i) => i + 1);
+  assert.deepEqual(scalesOf(steps, steps), ["linear", "linear"]);
+  assert.deepEqual(scalesOf([2, 4, 6], [10, 798, 1336]), ["linear", "linear"]);
+  assert.deepEqual(scalesOf([2, 4, 6], [10, 120, 1336]), ["linear", "log"]);
+  assert.deepEqual(scalesOf([1, 10, 100, 1000], [1, 10, 100, 1000]), ["log", "log"]);
+});

@@ -88,7 +88,7 @@ export function rowSource(
     if (!groups.has(key)) groups.set(key, { point, own: [] });
     groups.get(key)?.own.push(row);
   }
-  const hasModels = y.includes("estimate") && areIntact(rows);
+  const hasModels = y.includes("estimate") && !y.includes("prediction") && areIntact(rows);
   const plotRow = ({ point, own }: { point: PointShape; own: Row[] }): PlotRow => {
     const [{ prediction, model, verdict, state }] = own;
     const isModeled = (metric: string): boolean =>

@@ -71,6 +71,7 @@ function columnIn(rows: readonly Row[], name: string): TableColumn & { text(row:
   return {
     heading: unit === "" ? name : `${name} [${unit}]`,
     align: isQuantity(rows, name) ? "right" : "left",
+    isKey: isRecord && Object.keys(rows[0]).indexOf(name) < Object.keys(rows[0]).indexOf("metric"),
     text,
   };
 }
