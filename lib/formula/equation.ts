@@ -97,15 +97,30 @@ const operands = (node: MathNode, op: string): MathNode[] | undefined =>
 const withoutParentheses = (node: MathNode): MathNode =>
   node instanceof loadMathjs().ParenthesisNode ? withoutParentheses(node.content) : node;
 
+/** Whether a node is a number that is typeset with a power of ten. */
+const isScientific = (node: MathNode): boolean =>
+  node.type === "ConstantNode" && node.toTex().includes("10^");
+
 /** Returns the LaTeX for one side of an equation. */
 export function latexOf(tree: MathNode, notation: Notation): string {
   const options: { parenthesis: "auto"; handler?: unknown } = { parenthesis: "auto" };
+  const negativeFactors = new Set<MathNode>();
+  tree.traverse((node) => {
+    const second = operands(node, "*")?.[1];
+    if (second && operands(withoutParentheses(second), "-")?.length === 1)
+      negativeFactors.add(withoutParentheses(second));
+  });
   options.handler = (node: MathNode): string | undefined => {
     if (node.type === "SymbolNode") return ` ${notation.symbol((node as SymbolNode).name)}`;
     const [base, exponent] = operands(node, "^") ?? [];
     const name = (base && (withoutParentheses(base) as SymbolNode).name) ?? "";
     if (notation.isCompound?.(name))
       return `{\\left(${notation.symbol(name)}\\right)}^{${exponent.toTex(options)}}`;
+    if (base !== undefined && isScientific(withoutParentheses(base)))
+      return `{\\left(${withoutParentheses(base).toTex(options)}\\right)}^{${exponent.toTex(options)}}`;
+    // Without its parentheses, a negative factor would read as a subtraction.
+    if (negativeFactors.has(node))
+      return `\\left(-${operands(node, "-")?.[0].toTex({ ...options, parenthesis: "keep" })}\\right)`;
     if (node.type !== "FunctionNode") return undefined;
     const call = expressionOf("latex", node);
     if (call.kind !== "call") return undefined;

@@ -213,7 +213,7 @@ class Statements {
     // Papers write products of letters without a dot. Words and numbers need it.
     return /\\mathit|\\text/.test(latex) || this.literals.some((name) => text.includes(name))
       ? latex
-      : latex.replace(/\\cdot\s*(?![\s\d])/g, "\\, ");
+      : latex.replace(/\\cdot\s*(?!\s|\{*\d|\\frac\{\d+\}\{\d+\})/g, "\\, ");
   }
 
   /** Replaces each number that has a unit with a constant input, and each statistic with its symbol's name. */

@@ -335,3 +335,15 @@ test("a rate that could be a division by the user's own s is refused", () => {
   );
   near(evaluated("s = 2 ms; throughput = 1 / s + 5 Hz"), 505);
 });
+
+test("a product is not typeset as a difference, a longer number, or a mixed number", () => {
+  const bare = (right: string): string =>
+    formula(`commitLatency = ${right}`)
+      .latex()
+      .replace(/\\left|\\right|\\,|\s|^T =/g, "");
+  assert.equal(bare("rtt * exp(rate * -rtt)"), "R\\exp(\\lambda(-R))");
+  assert.equal(bare("rtt * (-(1 - nodes))"), "R(-(1-n))");
+  assert.equal(bare("rtt * 3 * 2^nodes"), "R\\cdot3\\cdot{2}^{n}");
+  assert.equal(bare("3 * (1/4) * rtt"), "3\\cdot\\frac{1}{4}R");
+  assert.equal(bare("rtt * 200000^0.5"), "R{(2\\cdot10^{+5})}^{0.5}");
+});
