@@ -172,10 +172,17 @@ function listedAs(path: string): readonly [folder: string, name: string] {
 export class FileSaver {
   readonly #folders = new Map<string, OutputFolder>();
 
+  readonly #author: Author;
+
+  /** @param author the source of the files. An unedited file from another source is copied too. */
+  constructor(author: Author = {}) {
+    this.#author = author;
+  }
+
   /** Writes a file atomically. */
   write(path: string, content: string | Uint8Array): void {
     const [folder, name] = listedAs(path);
-    const into = this.#folders.get(folder) ?? new OutputFolder(folder);
+    const into = this.#folders.get(folder) ?? new OutputFolder(folder, this.#author);
     this.#folders.set(folder, into);
     const file = { name, path: tempPathFor(path) };
     try {
@@ -198,8 +205,13 @@ export class FileSaver {
 }
 
 /** Writes one file that a user asked for by name, as `FileSaver` does. */
-export function saveFile(path: string, content: string | Uint8Array, warn?: (line: string) => void): void {
-  const saver = new FileSaver();
+export function saveFile(
+  path: string,
+  content: string | Uint8Array,
+  warn?: (line: string) => void,
+  author?: Author,
+): void {
+  const saver = new FileSaver(author);
   try {
     saver.write(path, content);
   } finally {

@@ -307,7 +307,8 @@ function writeReport(
     }),
   });
   const whole = join(folder, `${nameOf(file)}.html`);
-  saveFile(run.ok ? whole : failedFile(whole), page);
+  // Two notebooks of one name must not replace each other's report without a copy.
+  saveFile(run.ok ? whole : failedFile(whole), page, undefined, { result: relative(folder, file) });
   if (run.ok) removeIfUnedited(failedFile(whole));
   // Allow 2 s of slack, because file system timestamps can be coarse.
   return filesSince(folder, startTime - 2000);

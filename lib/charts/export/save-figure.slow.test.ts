@@ -198,7 +198,11 @@ test("save names the other images whose caption it replaces", async (t) => {
   assert.deepEqual(
     notes.mock.calls.map((call) => call.arguments[0]),
     [
-      `Note: ${at("shared.pdf")} may be out of date, because shared.svg has replaced the caption that they share`,
+      `Note: ${at("shared.pdf")} may be out of date, because shared.svg now shows other values or has replaced their caption`,
     ],
   );
+  const series = [{ simulated: [{ x: 1, y: 99 }] }];
+  for (const one of [small, { ...small, series }])
+    await seriesFigure({ ...one, note: false }).save(at("shared.svg"));
+  assert.equal(notes.mock.callCount(), 2, "other values with the same caption");
 });

@@ -1,6 +1,8 @@
 /** Saves one chart to a file, at the size and font size of its target page. */
+
+import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { basename, extname } from "node:path";
+import { basename, extname, resolve } from "node:path";
 import { DataError, DomainError, refuseUnknown, show, UsageError, unknownName } from "../../core/errors.ts";
 import { listed } from "../../core/words.ts";
 import { FileSaver, isTaken } from "../../files/output-folder.ts";
@@ -158,13 +160,24 @@ async function exportOne(job: ExportJob, file: string, captioned?: Captioned): P
   return `${job.path}.${job.formats[0]}`;
 }
 
-/** Writes an image's caption, and names the images in other formats that had a different one. */
+/** A hash of the values that this process last saved under each name, without its extension. */
+const savedValues = new Map<string, string>();
+
+const valuesIn = ({ data }: Figure): string =>
+  createHash("sha256")
+    .update(JSON.stringify(data.map((trace) => ("x" in trace && "y" in trace ? [trace.x, trace.y] : []))))
+    .digest("hex");
+
+/** Writes an image's caption, and names the images in other formats that had a different caption or different values. */
 function saveCaption(
   saver: FileSaver,
   { path, formats: [format] }: ExportJob,
   { figure, resized }: Captioned,
 ): void {
+  const earlier = savedValues.get(resolve(path));
+  savedValues.set(resolve(path), valuesIn(figure));
   const isSaved = (one: Figure): boolean =>
+    (earlier ?? valuesIn(one)) === valuesIn(one) &&
     captionFiles(path, one).every(
       ([file, text]) => (attempt(() => readFileSync(file, "utf8")) ?? text) === text,
     );
@@ -174,7 +187,7 @@ function saveCaption(
   for (const [file, text] of captionFiles(path, figure)) saver.write(file, text);
   if (isReplaced)
     console.error(
-      `Note: ${listed(stale)} may be out of date, because ${basename(path)}.${format} has replaced the caption that they share`,
+      `Note: ${listed(stale)} may be out of date, because ${basename(path)}.${format} now shows other values or has replaced their caption`,
     );
 }
 

@@ -1,0 +1,18 @@
+import assert from "node:assert/strict";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { BACKUPS, saveFile } from "./output-folder.ts";
+
+test("an unedited file is copied only if another source replaces it", (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "protolab-sources-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const save = (text: string, result: string): void =>
+    saveFile(join(folder, "n.html"), text, () => {}, { result });
+  save("first", "a/n.ipynb");
+  save("second", "a/n.ipynb");
+  assert.equal(existsSync(join(folder, BACKUPS)), false);
+  save("other", "b/n.ipynb");
+  assert.equal(readFileSync(join(folder, BACKUPS, "1", "n.html"), "utf8"), "second");
+});
