@@ -36,7 +36,7 @@ const HOST_NAMES =
   /^(?:Object|Function|\w*Array|ArrayBuffer|Buffer|DataView|Math|JSON|Reflect|Number|BigInt|String|Boolean|Symbol|Date|RegExp|(?:Weak)?(?:Map|Set)|\w*Error|console|parse\w+|is\w+|structuredClone)$/;
 const THREAD_STATE: readonly unknown[] = [globalThis, process, process.env];
 /** The host's functions whose results do not follow from the seed. */
-const UNSEEDED = ["Math.random", "Date.now", "performance.now"];
+const UNSEEDED = ["Math.random", "crypto.getRandomValues", "Date", "Date.now", "performance.now"];
 const MAX_FUNCTIONS = 5000;
 
 const isObject = (value: unknown): value is object => Object(value) === value;

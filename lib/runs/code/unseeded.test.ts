@@ -17,6 +17,7 @@ test("a handler that uses Math.random or the real clock gets one warning and no 
   const { random } = Math;
   for (const [read, expected] of [
     [() => Math.random() + Math.random(), /uses Math\.random, .*seed.*journal.*context\.random/],
+    [() => new Date().getMilliseconds(), /uses Date, /],
     [() => random(), /uses Math\.random, /],
     [() => Date.now() + performance.now(), /uses Date\.now and performance\.now, .*context\.localTime/],
   ] as const) {
@@ -27,9 +28,9 @@ test("a handler that uses Math.random or the real clock gets one warning and no 
 });
 
 test("a value that the script drew before the runs gets no warning", () => {
-  const drawn = Math.random();
+  const [drawn, day] = [Math.random(), new Date()];
   assert.deepEqual(
-    jobOf(() => Math.round(drawn)),
+    jobOf(() => Math.round(drawn) + day.getDay()),
     { lines: [], journal: "runs" },
   );
 });
