@@ -225,7 +225,9 @@ test("exported CSV and JSON contain the same numbers as the rows", async () => {
   const provenance = JSON.parse(readFileSync(join(into, "provenance.json"), "utf8"));
   assert.deepEqual([provenance.seed, provenance.node, provenance.complete], [1, process.version, true]);
   const report = readFileSync(join(into, "report.html"), "utf8");
-  assert.ok(report.includes("<h1>Raft on a LAN</h1>") && report.includes("Plotly.newPlot"));
+  assert.ok(
+    report.includes("<h1>Raft on a LAN: mean commit latency by ") && report.includes("Plotly.newPlot"),
+  );
   const page = report.replace(/<script>[\s\S]*?<\/script>/g, "");
   assert.ok(!/(?:src|href)="https?:/.test(page), "the report loads nothing from a network");
 });

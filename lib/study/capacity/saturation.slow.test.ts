@@ -66,7 +66,7 @@ test("load is a fraction of the capacity of a protocol without a model", async (
     /rate \[1\/s\].*No model of commitLatency for echo: none is built in/s,
   );
   assert.match(JSON.stringify(result.plot({ x: "rate" }).data), /"x":\[50,150\]/);
-  assert.match(JSON.stringify(result.plot().data), /"x":\[0.2,0.6\]/);
+  assert.match(JSON.stringify(result.plot({ x: "load" }).data), /"x":\[0.2,0.6\]/);
 });
 
 test("users that travel in one batch do not understate the capacity", () => {

@@ -78,7 +78,10 @@ export function studyPlot(result: ResultData, options: SweepPlotOptions = {}): C
     });
   const parts = sweepParts(shown);
   if (parts.length === 0) return sets(LAYOUT_KEYS) ? plot(result, given) : unsweptFigure(result, given);
-  const mayBeBars = parts.length === 1 && !sets([...LAYOUT_KEYS, ...NUMERIC_X_KEYS, "bars", "layout"]);
+  const mayBeBars =
+    parts.length === 1 &&
+    shown.measurements.length === 0 &&
+    !sets([...LAYOUT_KEYS, ...NUMERIC_X_KEYS, "bars", "layout"]);
   if (mayBeBars && isCoarse(shown.rows, parts[0])) given["bars"] = "vertical";
   if (!sets(LAYOUT_KEYS) && !sets(VALUE_KEYS)) return wholeSweep(shown, parts, given);
   // Explicit choices need the default layout only if their lines would be too many for one chart.
