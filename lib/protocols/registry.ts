@@ -20,8 +20,11 @@ export interface OwnProtocol {
  * loads one for `.ts` files and another for `.mts` files.
  */
 const REGISTRY = Symbol.for("protolab.protocols");
+const REPLACEABLE = Symbol.for("protolab.replaceable");
 const shared = globalThis as {
   [REGISTRY]?: Map<string, OwnProtocol>;
+  /** The protocols that `redefining` may replace. */
+  [REPLACEABLE]?: ReadonlySet<OwnProtocol> | undefined;
   /** In a notebook, `running` is a new object for each execution of a cell. */
   readonly __tslab__?: { readonly running?: CellExecution };
 };
@@ -39,6 +42,7 @@ const executions = new WeakMap<AnyProtocol, CellExecution>();
 
 /** Whether the running cell repeats a definition, because that cell is rerun or its file is imported again. */
 function isRepeated(earlier: OwnProtocol, place: SourceLocation | undefined): boolean {
+  if (shared[REPLACEABLE]?.has(earlier)) return true;
   const [then, now] = [executions.get(earlier.protocol), shared.__tslab__?.running];
   if (then === undefined || now === undefined || then === now) return false;
   if (earlier.place !== undefined) return earlier.place.file === place?.file;
@@ -54,6 +58,16 @@ export function freeName(wanted: string, place: SourceLocation | undefined): str
     const name = count === 1 ? wanted : `${wanted}-${count}`;
     const earlier = defined.get(name);
     if (earlier === undefined || isRepeated(earlier, place)) return name;
+  }
+}
+
+/** Loads a copy of code that may have run already. Its protocols replace the earlier ones, and so keep their names. */
+export async function redefining<T>(load: () => Promise<T>): Promise<T> {
+  shared[REPLACEABLE] = new Set(defined.values());
+  try {
+    return await load();
+  } finally {
+    shared[REPLACEABLE] = undefined;
   }
 }
 
