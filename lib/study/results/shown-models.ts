@@ -1,8 +1,11 @@
 /** Decides which default models the tables and charts of a sweep show. Exports and records keep all of them. */
 import type { Feature } from "../../core/spec/features.ts";
+import { notesOn } from "../../core/warning.ts";
 import { listed } from "../../core/words.ts";
 import { ignoredBy, type Prediction } from "../comparison/comparison.ts";
+import { referenceText } from "../metrics/metrics.ts";
 import { pointKey } from "../planning/points.ts";
+import { originOf, withOrigin } from "./origin.ts";
 import type { ResultData } from "./result-data.ts";
 import type { StudyRow } from "./row.ts";
 
@@ -63,7 +66,7 @@ export function withShownModels<R extends ResultData>(result: R): R {
 }
 
 function viewOf(result: ResultData): ResultData {
-  const hidden = result.study.compared.flatMap(({ model: { id }, protocols = [] }) =>
+  const hidden = result.study.compared.flatMap(({ model: { id }, map, protocols = [] }) =>
     protocols.flatMap((protocol) => {
       const rows = result.rows.filter(
         (row) =>
@@ -74,7 +77,12 @@ function viewOf(result: ResultData): ResultData {
         isFlat(rows, id, name),
       );
       const text = `No model is shown for ${protocol}, because ${id} ignores ${listed(names)}`;
-      return names.length === 0 ? [] : { id, protocol, note: { code: "hidden-model", text } };
+      const isOfMain = map.some(({ reference }) =>
+        result.facts.measures.map(referenceText).includes(referenceText(reference)),
+      );
+      return names.length === 0
+        ? []
+        : { id, protocol, notes: notesOn("hidden-model", isOfMain ? [text] : []) };
     }),
   );
   if (hidden.length === 0) return result;
@@ -95,9 +103,9 @@ function viewOf(result: ResultData): ResultData {
     };
   });
   for (const [i, row] of rows.entries()) originals.set(row, result.rows[i]);
-  const notes = [...(result.facts.notes ?? []), ...hidden.map(({ note }) => note)];
+  const notes = [...(result.facts.notes ?? []), ...hidden.flatMap((one) => one.notes)];
   const facts = { ...result.facts, notes, modelNotes: notes.map(({ text }) => text) };
   const view = Object.create(result, { rows: { value: rows }, facts: { value: facts } }) as ResultData;
   views.set(view, view);
-  return view;
+  return withOrigin(view, originOf(result));
 }

@@ -135,6 +135,7 @@ test("a default model that is flat along a setting leaves table and figure, but 
     fanned.plot().data.filter(({ name }) => name?.includes("model")),
     [],
   );
+  assert.deepEqual(withShownModels(fanned).assumptions, fanned.assumptions);
   assert.ok(fanned.records().every(({ prediction }) => prediction > 0));
   const modes = await subject(
     "primary-backup",
