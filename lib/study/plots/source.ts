@@ -75,7 +75,7 @@ export interface RowOrigin {
   readonly result: ResultData;
   readonly row: StudyRow;
   /** The only compared models to use. By default, any of them may predict a metric. */
-  readonly only?: readonly CompareSpec[];
+  readonly only?: CompareSpec | readonly CompareSpec[];
 }
 
 /** A metric as charts name it. */

@@ -77,7 +77,7 @@ export function studySource(given: ResultData, { everyModel = false } = {}): Plo
     };
     return [
       ...(defaults.length > 0 ? [named] : []),
-      ...chosen.map((spec) => plotRow({ result, row, only: [spec] })),
+      ...chosen.map((spec) => plotRow({ result, row, only: spec })),
     ];
   };
   return {
@@ -181,7 +181,7 @@ function predictorsOf({ result: { study }, only }: RowOrigin, metric: string): P
   const [measure, statistic = ""] = metric.split(/\.(.*)/);
   const entries = study.compared.flatMap((spec) => spec.map.map((entry) => ({ spec, ...entry })));
   const exact = entries.filter(({ reference }) => referenceText(reference) === metric);
-  if (only !== undefined) return exact.filter(({ spec }) => only.includes(spec));
+  if (only !== undefined) return exact.filter(({ spec }) => [only].flat().includes(spec));
   const probability = quantileOfLabel(statistic);
   if (probability === undefined) return exact;
   const general = entries.filter(

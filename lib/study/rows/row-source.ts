@@ -63,6 +63,47 @@ function pointsBehind(): (row: Row) => PlotRow | undefined {
   };
 }
 
+/** The rows at one point. */
+interface Group {
+  readonly point: PointShape;
+  readonly own: Row[];
+}
+
+function groupsOf(rows: readonly Row[], keys: readonly string[]): Group[] {
+  const groups = new Map<string, Group>();
+  for (const row of rows) {
+    const point = Object.fromEntries(keys.map((name) => [name, (row[name] ?? "none") as PointValue]));
+    const key = JSON.stringify(point);
+    if (!groups.has(key)) groups.set(key, { point, own: [] });
+    groups.get(key)?.own.push(row);
+  }
+  return [...groups.values()];
+}
+
+function plotRowOf(
+  { point, own }: Group,
+  hasModels: boolean,
+  behind: (row: Row) => PlotRow | undefined,
+): PlotRow {
+  const [{ prediction, model, verdict, state }] = own;
+  const isModeled = (metric: string): boolean =>
+    hasModels && metric === "estimate" && own.length === 1 && model != null;
+  return {
+    point,
+    estimate: (name) => estimateOf(own, name),
+    predict: (metric, changes) =>
+      !isModeled(metric) || Object.keys(changes).length > 0
+        ? undefined
+        : isNumber(prediction)
+          ? prediction
+          : "unstable",
+    modelTitle: (metric) => (isModeled(metric) ? "model" : undefined),
+    verdict: (metric) => (isModeled(metric) ? String(verdict) : undefined),
+    isOverloaded: state === "unstable",
+    warnings: [...new Set(own.flatMap((row) => behind(row)?.warnings ?? []))],
+  };
+}
+
 /**
  * Builds a source whose points are the given columns. Rows at the same point are averaged. Copies of records keep
  * their warnings.
@@ -81,34 +122,8 @@ export function rowSource(
     sources.length === 0
       ? []
       : valuesIn(rows, "metric").map((name) => metricOfRecords(rows.filter((row) => row["metric"] === name)));
-  const groups = new Map<string, { point: PointShape; own: Row[] }>();
-  for (const row of rows) {
-    const point = Object.fromEntries(keys.map((name) => [name, (row[name] ?? "none") as PointValue]));
-    const key = JSON.stringify(point);
-    if (!groups.has(key)) groups.set(key, { point, own: [] });
-    groups.get(key)?.own.push(row);
-  }
   const hasModels = y.includes("estimate") && !y.includes("prediction") && areIntact(rows);
-  const plotRow = ({ point, own }: { point: PointShape; own: Row[] }): PlotRow => {
-    const [{ prediction, model, verdict, state }] = own;
-    const isModeled = (metric: string): boolean =>
-      hasModels && metric === "estimate" && own.length === 1 && model != null;
-    return {
-      point,
-      estimate: (name) => estimateOf(own, name),
-      predict: (metric, changes) =>
-        !isModeled(metric) || Object.keys(changes).length > 0
-          ? undefined
-          : isNumber(prediction)
-            ? prediction
-            : "unstable",
-      modelTitle: (metric) => (isModeled(metric) ? "model" : undefined),
-      verdict: (metric) => (isModeled(metric) ? String(verdict) : undefined),
-      isOverloaded: state === "unstable",
-      warnings: [...new Set(own.flatMap((row) => behind(row)?.warnings ?? []))],
-    };
-  };
-  const all = [...groups.values()];
+  const all = groupsOf(rows, keys);
   const stars = all.filter(({ own }) => hasModels && isNumber(own[0]["measured"]));
   const sizes = all.map(({ own }) => own.length);
   const isAveraged = sizes.some((size) => size > 1);
@@ -125,7 +140,7 @@ export function rowSource(
   const describe = (name: string): ReturnType<typeof columnOf> => columns.get(name) ?? columnOf(rows, name);
   return {
     title: "",
-    rows: all.map(plotRow),
+    rows: all.map((group) => plotRowOf(group, hasModels, behind)),
     measured: stars.map(({ point, own }) => ({
       point,
       experiment: "measured",
