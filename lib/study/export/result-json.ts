@@ -36,7 +36,7 @@ export function resultJson(result: ResultData) {
       measures: measures.map(referenceText),
       warmUp: warmUpText(settings.warmUp),
     },
-    ...(settings.measures === null && { hasDefaultMeasures: true }),
+    ...(setup && settings.measures === null && { hasDefaultMeasures: true }),
     ...(setup && { setup }),
     ...(calibrations && { calibrations }),
     ...(modelNotes && { modelNotes }),

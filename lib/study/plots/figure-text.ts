@@ -330,7 +330,7 @@ export function generatedText(
     typeof note === "string" ? note : (note.brief ?? BRIEFS[note.code] ?? ""),
   );
   const method = others.flatMap((note) =>
-    typeof note === "string" || note.brief === note.text ? [] : note.text,
+    typeof note === "string" || note.brief === note.text || note.code === "stated" ? [] : note.text,
   );
   const own = {
     title,
