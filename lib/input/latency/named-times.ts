@@ -73,7 +73,8 @@ function sectionsOf(text: string): Section[] {
       .split(/[,;[\]()]+/)
       .map(parseStatistic);
     const inOrder = parseSlashSeparated(line);
-    const stated = inOrder.length > 0 ? inOrder : parts.filter((one) => one !== undefined);
+    const stated =
+      inOrder.length > 0 ? inOrder : parts.filter((one): one is LabeledValue => one !== undefined);
     const last = sections[sections.length - 1];
     const differs = ([name, value]: LabeledValue): boolean =>
       last.stated.some(([known, was]) => known === name && was !== value);

@@ -91,7 +91,7 @@ export function placeIn(copied: CopiedFunction, line: number, column: number): s
  */
 function similarLine(original: string, compiled: string, offset: number): number {
   const [from, to] = [original, compiled].map((text) => [...text.matchAll(/[\w$]+/g)]);
-  const at = to.findIndex((word) => word.index + word[0].length > offset);
+  const at = to.findIndex((word) => (word.index ?? 0) + word[0].length > offset);
   const score = (i: number): number => {
     let sum = 0;
     for (let step = -20; step <= 20; step++)

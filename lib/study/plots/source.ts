@@ -74,8 +74,10 @@ export interface PlotRow {
 export interface RowOrigin {
   readonly result: ResultData;
   readonly row: StudyRow;
-  /** The only compared models to use. By default, any of them may predict a metric. */
-  readonly only?: CompareSpec | readonly CompareSpec[];
+  /** The only compared model to use. By default, any of them may predict a metric. */
+  readonly only?: CompareSpec;
+  /** Whether only the default models may. */
+  readonly usesDefaults?: boolean;
 }
 
 /** A metric as charts name it. */

@@ -51,7 +51,6 @@ export const OFFERED_RATE = "offered rate";
 export function studySource(given: ResultData, { everyModel = false } = {}): PlotSource {
   const result = withShownModels(given);
   const chosen = result.study.compared.filter(({ protocols }) => protocols === undefined);
-  const defaults = result.study.compared.filter((spec) => !chosen.includes(spec));
   const evaluators = new Map<CompareSpec, ReturnType<typeof evaluatorOf>>();
   const evaluate: Evaluate = (spec, point) => {
     if (!evaluators.has(spec)) evaluators.set(spec, evaluatorOf(result, spec));
@@ -70,13 +69,13 @@ export function studySource(given: ResultData, { everyModel = false } = {}): Plo
   });
   const byModel = (row: StudyRow): PlotRow[] => {
     // Default models take turns, so together they are one rival of the user's models.
-    const usual = plotRow({ result, row, only: defaults });
+    const usual = plotRow({ result, row, usesDefaults: true });
     const named: PlotRow = {
       ...usual,
       modelTitle: (metric) => usual.modelTitle?.(metric) && "default model",
     };
     return [
-      ...(defaults.length > 0 ? [named] : []),
+      ...(chosen.length < result.study.compared.length ? [named] : []),
       ...chosen.map((spec) => plotRow({ result, row, only: spec })),
     ];
   };
@@ -177,11 +176,12 @@ type Evaluate = (spec: CompareSpec, point: PointShape) => Prediction | undefined
  * Lists the compared models that predict a metric. A model that was compared on one percentile also predicts the
  * others if it takes the probability as an input.
  */
-function predictorsOf({ result: { study }, only }: RowOrigin, metric: string): Predictor[] {
+function predictorsOf({ result: { study }, only, usesDefaults }: RowOrigin, metric: string): Predictor[] {
   const [measure, statistic = ""] = metric.split(/\.(.*)/);
   const entries = study.compared.flatMap((spec) => spec.map.map((entry) => ({ spec, ...entry })));
   const exact = entries.filter(({ reference }) => referenceText(reference) === metric);
-  if (only !== undefined) return exact.filter(({ spec }) => [only].flat().includes(spec));
+  if (only !== undefined) return exact.filter(({ spec }) => spec === only);
+  if (usesDefaults) return exact.filter(({ spec }) => spec.protocols !== undefined);
   const probability = quantileOfLabel(statistic);
   if (probability === undefined) return exact;
   const general = entries.filter(
