@@ -146,7 +146,7 @@ test("an interrupted export reports the files written and leaves no browser runn
   const started = descendantsOf(child.pid as number);
   child.kill("SIGINT");
   assert.equal(await endOf(child), 130);
-  const files = readdirSync(drawn);
+  const files = readdirSync(drawn).filter((name) => name !== ".protolab-files.json");
   assert.ok(files.length < 600 && !files.some((name) => name.endsWith(".tmp")), `${files.length} files`);
   assert.match(out, new RegExp(`stopped: ${files.length} files were written`));
   if (process.platform !== "win32") assert.ok(started.length > 0);

@@ -29,5 +29,9 @@ test("the note on a handler that reads a file names the function that it calls",
   const code = protocolCode(
     makeProtocol({ name: "reads", boot: () => ({}), request, messages: {} } as never),
   );
-  assert.deepEqual(code, { reason: "readFileSync uses the native function readFileSync" });
+  // The bundle of the tests may number the name.
+  assert.match(
+    "reason" in code ? code.reason : "",
+    /^readFileSync\d* uses the native function readFileSync$/,
+  );
 });
