@@ -313,6 +313,9 @@ const CAVEAT_CODES = [
   "none-seen",
 ];
 
+/** Length from which a caption leaves the settings to the method. */
+const MAX_NOTE_WORDS = 36;
+
 /** The short forms of notes whose full text can be long. */
 const BRIEFS: Readonly<Record<string, string>> = {
   fit: "The model is fitted to these points",
@@ -326,9 +329,14 @@ export function generatedText(
 ): FigureText {
   const isCaveat = (note: Note | string): boolean => CAVEAT_CODES.includes(asNote(note).code);
   const others = notes.filter((note) => !isCaveat(note));
-  const briefs = others.map((note) =>
-    typeof note === "string" ? note : (note.brief ?? BRIEFS[note.code] ?? ""),
-  );
+  const briefOf = (note: Note | string): string =>
+    typeof note === "string" ? note : (note.brief ?? BRIEFS[note.code] ?? "");
+  const isLong =
+    others
+      .flatMap((note) => briefOf(note) || [])
+      .join(" ")
+      .split(" ").length > MAX_NOTE_WORDS;
+  const briefs = others.filter((note) => !isLong || asNote(note).code !== "stated").map(briefOf);
   const method = others.flatMap((note) =>
     typeof note === "string" || note.brief === note.text || note.code === "stated" ? [] : note.text,
   );
