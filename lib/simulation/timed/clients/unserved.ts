@@ -100,7 +100,7 @@ export class ClientWaits {
   /**
    * Lists the clients whose wait is overdue, or began in the warm-up. An outage of all clients singles out none.
    *
-   * By Little's law, a closed-loop user is missing from the latencies for as long as it waits in vain, however few
+   * By Little's law, latencies omit a closed-loop user for as long as it waits without a reply, however few
    * requests it loses. So a user counts even if it was served earlier in the measured window.
    */
   unserved(pending: readonly PendingRequest[], from: number, to: number): Unserved[] {
