@@ -173,7 +173,8 @@ export function makeAxis(
     dimension === "rate"
       ? undefined
       : fewIntegers(shown, dimension === "one" && !options.fromZero && !input.range ? 1 : 2);
-  const wanted = roundTicks(input.ticks, factor, range);
+  // Without any value the range is arbitrary, and ticks would give a value to the marks on its edge.
+  const wanted = values.length === 0 && !input.range ? [] : roundTicks(input.ticks, factor, range);
   const positions = wanted ?? (log ? logTicks(range) : (few ?? linearTicks(range)));
   return {
     name: input.name,

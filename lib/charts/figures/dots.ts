@@ -97,9 +97,8 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
   const { names } = input;
   const lines = checkedLines(where, input);
   const { ys } = valuesOf([{ lines, input: { series: input.series } }], input.x);
-  const x = makeAxis(`${where}: x`, input.x, input.bars && input.x.scale !== "log" ? [0, ...ys] : ys, {
-    fromZero: true,
-  });
+  const hasBase = input.bars && input.x.scale !== "log" && ys.length > 0;
+  const x = makeAxis(`${where}: x`, input.x, hasBase ? [0, ...ys] : ys, { fromZero: true });
   const form = input.bars ? "bars" : "dots";
   const styling = styleLines(where, lines, input);
   const slots = slotsOf(lines, form);

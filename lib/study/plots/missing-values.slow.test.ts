@@ -28,7 +28,7 @@ test("a category that was not measured gets a sign instead of its prediction", a
   assert.match(captionOf(Object.values(others)[0]), /No simulated value at phi accrual/);
 });
 
-test("a sweep that is overloaded everywhere marks each point", async () => {
+test("a sweep that is overloaded everywhere marks each point, on an axis without values", async () => {
   const result = await study(scenario("station", { serviceTime: "10 ms" }))
     .sweep({ rate: [200, 300, 400] })
     .run(RUN);
@@ -37,6 +37,7 @@ test("a sweep that is overloaded everywhere marks each point", async () => {
     marks.flatMap(({ x }) => x),
     [200, 300, 400],
   );
+  assert.deepEqual(result.plot().layout.yaxis?.tickvals, []);
 });
 
 test("a series keeps its slot where it was not simulated", async () => {
