@@ -33,6 +33,11 @@ test("overloaded runs that each answer only their first requests have no neighbo
   assert.equal(areCorrelated(runs({}, { wholes })), false);
 });
 
+test("two neighbors in each run are enough to find a correlation", () => {
+  const wholes = [1, 2].flatMap((latency) => batched((part) => (part < 2 ? latency : 0)).wholes ?? []);
+  assert.equal(areCorrelated(runs({}, { wholes })), true);
+});
+
 test("latency that grows over the batches is an overload, except in a closed loop", () => {
   // The parts are 1.25 s apart.
   startsAt(0.07, (slope) => growthOverBatches(batched((part) => 1 + slope * 1.25 * part)));
