@@ -90,8 +90,8 @@ export function pointList(labels: readonly string[], total: number): string {
   return listed(labels.map((label, i) => (i > 0 && isOfOneParameter ? label.slice(name.length) : label)));
 }
 
-/** Reports a repeated warning once, with all its points. Leaves one that all points have. */
-function withoutRepeats(points: readonly Labeled[], isCircled: boolean): Labeled[] {
+/** Reports a repeated warning once, with all its points. Leaves one that all `total` points have. */
+function withoutRepeats(points: readonly Labeled[], total: number, isCircled: boolean): Labeled[] {
   const having = new Map<string, { readonly warning: Warning; readonly labels: string[] }>();
   for (const { label, warnings } of points)
     for (const warning of warnings) {
@@ -99,11 +99,11 @@ function withoutRepeats(points: readonly Labeled[], isCircled: boolean): Labeled
       if (having.get(warning.message)?.labels.at(-1) !== label)
         having.get(warning.message)?.labels.push(label);
     }
-  const isShared = (labels: readonly string[]): boolean => labels.length === points.length;
+  const isShared = (labels: readonly string[]): boolean => labels.length === total;
   return [...having.values()]
     .sort((a, b) => Number(isShared(b.labels)) - Number(isShared(a.labels)))
     .map(({ warning, labels }) => ({
-      label: isShared(labels) ? "" : pointList(labels, points.length) + (isCircled ? " (circled)" : ""),
+      label: isShared(labels) ? "" : pointList(labels, total) + (isCircled ? " (circled)" : ""),
       warnings: [warning],
     }));
 }
@@ -133,7 +133,12 @@ export const captionWarnings = (
     [
       ...ofRank(general, minor),
       ...withoutRepeats(
-        withOneClause(points.map(({ label, warnings }) => ({ label, warnings: ofRank(warnings, minor) }))),
+        withOneClause(
+          points
+            .filter(({ warnings }) => warnings.length > 0)
+            .map(({ label, warnings }) => ({ label, warnings: ofRank(warnings, minor) })),
+        ),
+        points.length,
         isCircled,
       ).map(({ label, warnings: [warning] }) => labeledWarning(warning, label)),
     ],

@@ -84,7 +84,9 @@ interface Column extends TableColumn {
 const halfOf = (cell: string): string => / ± ([\d.]+)$/.exec(cell)?.[1] ?? "";
 
 function measured(column: TableColumn, cells: readonly string[], all: readonly TableColumn[]): Column {
-  const halves = cells.map(halfOf).filter((half) => half !== "");
+  const distinct = new Set<string>();
+  for (const cell of cells) distinct.add(halfOf(cell).replace(/\d/g, "0"));
+  const halves = [...distinct].filter((half) => half !== "");
   const isUniform = new Set(halves.map((half) => half.split(".")[1]?.length)).size === 1;
   const halfWidth = isUniform ? largest(halves.map(({ length }) => length)) : 0;
   const padded = (cell: string): number =>

@@ -158,6 +158,11 @@ const verdictColumn = ({ name, at }: ModelColumn): PrintColumn => ({
   cell: (line) => at(line)?.verdict ?? "",
 });
 
+/** Maps values one at a time, so that a long table never holds a copy of all of them. */
+function* mapped<From, To>(values: readonly From[], map: (value: From) => To): Generator<To> {
+  for (const value of values) yield map(value);
+}
+
 /** Returns every column that a metric can have. The caller chooses among them. */
 export function metricBlock(context: PrintContext, reference: MeasureReference): MetricBlock {
   const { result, lines, headings, intervals } = context;
@@ -181,12 +186,12 @@ export function metricBlock(context: PrintContext, reference: MeasureReference):
     applying(line, metric).flatMap(({ prediction }) => prediction ?? []),
   );
   const decimals = sharedDecimals(
-    (all.length > 0 ? all : predicted.map((mean) => ({ mean, low: null, high: null }))).map(scaled),
+    mapped(all.length > 0 ? all : predicted.map((mean) => ({ mean, low: null, high: null })), scaled),
   );
   const decimalsAt = (line: Line): number =>
     decimalsOfValue(context.names === "titles" ? [simulated(line) ?? []].flat().map(scaled) : [], decimals);
   const estimates = (source: typeof simulated, missing: (line: Line) => string): PrintColumn["cell"] => {
-    const format = intervalFormat(valuesOf(source).map(scaled), decimals);
+    const format = intervalFormat(mapped(valuesOf(source), scaled), decimals);
     return (line) => {
       const value = source(line);
       if (value === undefined) return missing(line);

@@ -30,7 +30,7 @@ export interface Shown {
   readonly parameters: readonly Parameter[];
   /** The parameters that have one value and no column. */
   readonly constants: readonly Parameter[];
-  readonly cells: readonly string[];
+  readonly cells: readonly (readonly string[])[];
 }
 
 const has = ({ columns }: MetricBlock, part: Part): boolean => columns.some((column) => column.part === part);
@@ -133,12 +133,12 @@ function caveats({ result, lines, references }: PrintContext, { cells }: Shown):
   const valued = rows.filter(({ state }) => hasMeans(state));
   const varying = varyingIn(valued);
   const points = valued.map(({ point, warnings = [] }) => ({
-    label: pointLabel(result.study, point, varying),
+    label: warnings.length === 0 ? "" : pointLabel(result.study, point, varying),
     warnings,
   }));
   return [
     ...Object.entries(STATE_CAUSES).flatMap(([state, meaning]) =>
-      cells.includes(state) ? [`${capitalized(state)}: ${meaning}`] : [],
+      cells.some((row) => row.includes(state)) ? [`${capitalized(state)}: ${meaning}`] : [],
     ),
     ...calibrationNotes(result).map(({ text }) => text),
     ...loadNotes(rows).flatMap(({ code, text }) => (noteConcerns(code, shown) ? text : [])),

@@ -26,19 +26,22 @@ function halfWidthOf({ mean, low, high }: PrintValue): number {
  * significant digit, and the median one is 2 to 19 units of the last digit. A value needs at most four
  * significant digits, or three if it has no interval.
  */
-export function sharedDecimals(values: readonly PrintValue[]): number {
-  const shown = values.filter(({ mean }) => mean !== 0);
-  const wanted = (units: number): number[] =>
-    shown
-      .map((value) => {
-        const half = halfWidthOf(value);
-        return half === 0
-          ? decimalsFor(value.mean, 3)
-          : Math.min(decimalsFor(value.mean, 4), decimalsFor(half / units, 1));
-      })
-      .sort((a, b) => a - b);
-  const [narrowest = 0, median = 0] = [wanted(1).at(-1), wanted(2).at((shown.length - 1) >> 1)];
-  return Math.min(MAX_DECIMALS, Math.max(0, narrowest, median));
+export function sharedDecimals(values: Iterable<PrintValue>): number {
+  const wanted = (value: PrintValue, units: number): number => {
+    const half = halfWidthOf(value);
+    return half === 0
+      ? decimalsFor(value.mean, 3)
+      : Math.min(decimalsFor(value.mean, 4), decimalsFor(half / units, 1));
+  };
+  let narrowest = 0;
+  const each: number[] = [];
+  for (const value of values) {
+    if (value.mean === 0) continue;
+    narrowest = Math.max(narrowest, wanted(value, 1));
+    each.push(wanted(value, 2));
+  }
+  const median = each.sort((a, b) => a - b).at((each.length - 1) >> 1) ?? 0;
+  return Math.min(MAX_DECIMALS, Math.max(narrowest, median));
 }
 
 /** Returns a column's decimals, or fewer for values so far above the others that their intervals do not support them. */
@@ -76,7 +79,7 @@ export const visible = (value: number, decimals: number): string =>
  * of the column is visibly asymmetric. The text covers the interval.
  */
 export function intervalFormat(
-  values: readonly PrintValue[],
+  values: Iterable<PrintValue>,
   usual: number,
 ): (value: PrintValue, decimals?: number) => string {
   const isSkewed = (value: PrintValue): boolean =>
@@ -85,7 +88,8 @@ export function intervalFormat(
     value.mean !== 0 &&
     Math.abs((value.low + value.high) / 2 - value.mean) >
       Math.max(0.1 * halfWidthOf(value), 10 ** -usual / 2);
-  const hasBrackets = values.some(isSkewed);
+  let hasBrackets = false;
+  for (const value of values) hasBrackets ||= isSkewed(value);
   return (value, least = usual) => {
     const decimals = visibleDecimals(value.mean, least);
     const [mean, step] = [fixed(value.mean, decimals), 10 ** -decimals];

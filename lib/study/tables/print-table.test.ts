@@ -132,6 +132,7 @@ test("tables show a measurement, the errors against it, and a point that was onl
     String(measured.table()),
     /^Fast +150 +not simulated +1\.176 +1\.50 ± 0\.10 +-21\.6%\nFast +200 .* 2\.00 ± 0\.10 +-[\d.]+% +-37\.5%/m,
   );
+  assert.ok(measured.table().notes.includes("measured: errors are (value - measured)/measured"));
 });
 
 test("measurements reach the exported files and survive reopening", async () => {
@@ -202,6 +203,19 @@ const short = await twoServers
   .resweep({ server: ["Slow"], rate: [100, 2000] })
   .compareWith(mm1, { ...AS_FAST, inputs: (p) => ({ arrivalRate: p.rate, serviceTime: ms(2) }) })
   .run({ ...QUICK, operations: 300 });
+
+test("LaTeX pivots a grid of two settings, unless it is too long for a paper", () => {
+  const pages = (rates: number): string => {
+    const rows = ["Fast", "Slow"].flatMap((server) =>
+      Array.from({ length: rates }, (_, i) => ({ ...result.rows[0], point: { server, rate: i + 1 } })),
+    );
+    return new StudyResult(result.study, rows, result.facts)
+      .table({ intervals: false })
+      .latex({ width: "two columns" });
+  };
+  assert.doesNotMatch(pages(3), /^Slow & /m);
+  assert.match(pages(2501), /^Slow & 2501 & /m);
+});
 
 test("a percentile that the runs are too short for is explained, and a label keeps its case", () => {
   const cause = "because it needs runs of at least 500 operations, and these had 300";

@@ -144,11 +144,11 @@ function laidOut(
   const isAlone = columns.length === 1 && columns[0].part === "simulated";
   return (across?.values ?? [undefined]).flatMap((value) =>
     columns.flatMap(({ path, title, quantity, part, cell }): Laid[] => {
-      const found = groups.map((group) =>
-        group.find(({ point }) => across === undefined || point[across.name] === value),
-      );
-      const cells = found.map((line) => (line === undefined ? "" : cell(line)));
-      if (cells.every((text) => text === "")) return [];
+      const cells = groups.map((group) => {
+        const line = group.find(({ point }) => across === undefined || point[across.name] === value);
+        return (line && cell(line)) || MISSING;
+      });
+      if (cells.every((text) => text === MISSING)) return [];
       const middle = across === undefined || value === undefined ? [] : valueHeadings(across, value);
       const all = [
         quantity === undefined ? heading : `${name} ${quantity}`,
@@ -161,7 +161,7 @@ function laidOut(
           groups: all.slice(0, -1),
           ...(title === undefined ? {} : { fullHeading: [name, ...middle, title].join(", ") }),
           align: part === "verdict" ? "left" : "right",
-          cells: cells.map((text) => text || MISSING),
+          cells,
         },
       ];
     }),
@@ -250,7 +250,8 @@ function contentsOf(
     );
   const others = parameters.filter((parameter) => parameter !== across);
   const keys = others.filter(({ name, values }) => values.length > 1 || choice.parameters.includes(name));
-  const groups = inOrder(groupedBy(keys, lines), keys, across !== undefined || choice.parameters.length > 0);
+  const grouped = across === undefined ? lines.map((line) => [line]) : groupedBy(keys, lines);
+  const groups = inOrder(grouped, keys, across !== undefined || choice.parameters.length > 0);
   const blocks = references.map((reference) => {
     const block = metricBlock(context, reference);
     const columns = chosenColumns(block, lines, choice);
@@ -275,7 +276,7 @@ function contentsOf(
       (row) => columns.length === keys.length || row.slice(keys.length).some((cell) => cell !== MISSING),
     );
   const constants = others.filter((parameter) => !keys.includes(parameter));
-  const footnote = printNote(context, { blocks, metrics, parameters, constants, cells: cells.flat() });
+  const footnote = printNote(context, { blocks, metrics, parameters, constants, cells });
   return { columns: columns.map(({ cells: _, ...column }) => column), cells, footnote };
 }
 

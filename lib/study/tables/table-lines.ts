@@ -53,15 +53,18 @@ function compared(measurement: Measurement, { row, predicted = [] }: Line): Comp
   return { ...measurement, simulated, error: errorOf(simulated), runRange, predictions };
 }
 
+/** Shared by the lines of a sweep without measurements, which may be very many. */
+const NONE: Line["measured"] = [];
+
 /** Returns a line for each row, in sweep order. A point that was only measured goes between its neighbors. */
 export function linesOf(result: ResultData): Line[] {
   const { rows, measurements } = result;
+  if (measurements.length === 0) return rows.map((row) => ({ point: row.point, row, measured: NONE }));
   const lines = rows.map((row): Line & { measured: ComparedMeasurement[] } => ({
     point: row.point,
     row,
     measured: [],
   }));
-  if (measurements.length === 0) return lines;
   const byKey = new Map(lines.map((line) => [pointKey(line.point), line]));
   const names = Object.keys(measurements[0].point);
   const orders = names.map((name) => [
