@@ -1,7 +1,7 @@
 /**
  * Confines the workbench's file access to one folder. Symbolic links are resolved before paths are checked.
  */
-import { existsSync, readdirSync, realpathSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, extname, join, relative, resolve, sep } from "node:path";
 import { DataError } from "../../core/errors.ts";
 import { HttpError } from "./http-error.ts";
@@ -57,11 +57,16 @@ export class Folder {
     return relative(this.root, path).replaceAll(sep, "/");
   }
 
-  /** Returns an unused path, such as `raft.ipynb` or, if that exists, `raft-2.ipynb`. */
-  unusedPath(name: string, ending: string): string {
+  /**
+   * Returns an unused path, such as `raft.ipynb` or, if that exists, `raft-2.ipynb`.
+   *
+   * @param text what will be written there. A file that has exactly this text counts as unused.
+   */
+  unusedPath(name: string, ending: string, text?: string): string {
     for (let i = 1; ; i++) {
       const path = join(this.root, `${name}${i === 1 ? "" : `-${i}`}${ending}`);
       if (!existsSync(path)) return path;
+      if (text !== undefined && lstatSync(path).isFile() && readFileSync(path, "utf8") === text) return path;
     }
   }
 }

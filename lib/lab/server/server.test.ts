@@ -183,6 +183,15 @@ test("the copy of a shipped notebook does not depend on files that the user's fo
   assert.deepEqual((await open("commit-latency.ipynb")).files, {});
 });
 
+test("opening a shipped notebook again makes a new copy only if the earlier one has changed", async () => {
+  const copy = async (): Promise<string> =>
+    JSON.parse((await ask("/api/copy", { method: "POST", body: { path: "queueing/usl.ipynb" } })).text).path;
+  assert.deepEqual([await copy(), await copy()], ["usl.ipynb", "usl.ipynb"]);
+  writeFileSync(join(folder, "usl.ipynb"), "edited");
+  assert.deepEqual([await copy(), await copy()], ["usl-2.ipynb", "usl-2.ipynb"]);
+  assert.equal(readFileSync(join(folder, "usl.ipynb"), "utf8"), "edited");
+});
+
 test("a notebook is described by whole sentences from the paragraph below its title", () => {
   const sentences = "No. With five nodes on one rack, a write takes 1.7 ms, vs. two before.";
   assert.equal(firstSentences(`${sentences} Then more.`), sentences);

@@ -15,7 +15,7 @@ import { plotlyFile } from "../../charts/export/plotly-file.ts";
 import { DataError, DomainError, messageOf, UsageError } from "../../core/errors.ts";
 import { escapeHtml } from "../../core/html-text.ts";
 import { saveFile } from "../../files/output-folder.ts";
-import { readNotebook, writeNotebook } from "../../notebook/notebook-file.ts";
+import { notebookText, publishFile, readNotebook, writeNotebook } from "../../notebook/notebook-file.ts";
 import { withFiles } from "../../notebook/out-of-date.ts";
 import { provenance } from "../../notebook/report/provenance.ts";
 import { notebookReport } from "../../notebook/report/report.ts";
@@ -331,16 +331,17 @@ class Routes {
     return { path: this.#folder.nameOf(file) };
   }
 
-  /** Copies a shipped notebook into the folder. */
+  /** Copies a shipped notebook into the folder, unless an unchanged copy is there. */
   #copy(body: unknown): object {
     const { path } = body as { readonly path: string };
     const shipped = shippedNotebook(path);
     if (shipped === undefined) throw new HttpError(404, `Protolab does not include a notebook named ${path}`);
-    const file = this.#folder.unusedPath(basename(path, ".ipynb"), ".ipynb");
     const notebook = readNotebook(shipped);
     // The recorded input files belong to Protolab's own folder. Here, they would count as deleted.
     const cells = notebook.cells.map((cell) => (cell.cell_type === "code" ? withFiles(cell, {}) : cell));
-    writeNotebook(file, { ...notebook, cells });
+    const text = notebookText({ ...notebook, cells });
+    const file = this.#folder.unusedPath(basename(path, ".ipynb"), ".ipynb", text);
+    if (!existsSync(file)) publishFile(file, text);
     return { path: this.#folder.nameOf(file) };
   }
 
