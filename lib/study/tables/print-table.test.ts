@@ -70,6 +70,13 @@ test("across gives a system per column or per row", () => {
   assert.ok(Math.abs(Number.parseFloat(perRow[1][2]) - 1e3 * simulated) <= 0.005);
 });
 
+test("rows keep the order of the sweep, unless the columns name a parameter", () => {
+  const reversed = new StudyResult(result.study, [...result.rows].reverse(), result.facts);
+  const first = (...columns: string[]): string[] => grid(reversed.table({ columns }))[1].slice(0, 2);
+  assert.deepEqual(first("commitLatency"), ["Slow", "700"]);
+  assert.deepEqual(first("rate", "commitLatency"), ["100", "Slow"]);
+});
+
 test("constant parameters, bounds on unseen events, and omitted intervals go into the note", () => {
   const table = result.table({
     where: { server: "Fast" },
@@ -98,6 +105,7 @@ test("a column has one form and as many digits as its intervals support", () => 
   assert.deepEqual(column([2712.3, 2582.3, 2842.3]), ["2712 ± 131"]);
   assert.deepEqual(column([2.4, 0.4, 8.4], [5, 4.5, 5.5]), ["2.4 [0.4, 8.4]", "5.0 [4.5, 5.5]"]);
   assert.deepEqual(column([1.23456, 1.23455, 1.23457]), ["1.235 ± 0.001"]);
+  assert.deepEqual(column([1.23456, 1.23456, 1.23456]), ["1.23"]);
   assert.deepEqual(
     [
       [100, 316.228, 1000],
