@@ -3,6 +3,7 @@ import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import { type FigureWidth, pixelsOf } from "../../charts/page-width.ts";
 import { checkNames, show, UsageError } from "../../core/errors.ts";
 import { escapeHtml } from "../../core/html-text.ts";
+import { ceiling } from "../../core/math/ceiling.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { saveTable } from "../export/save-table.ts";
@@ -399,13 +400,6 @@ export function quantityInterval(interval: Bounded, dimension: Dimension): strin
   return interval.mean === 0 && interval.low === 0 && interval.high > 0
     ? text
     : `${text} ${unit.unit}`.trim();
-}
-
-/** Rounds a number up to the given significant digits. */
-function ceiling(value: number, significant: number): number {
-  if (value === 0 || !Number.isFinite(value)) return value;
-  const step = 10 ** (Math.floor(Math.log10(Math.abs(value))) + 1 - significant);
-  return Math.ceil(value / step - 1e-9) * step;
 }
 
 /** Rounds an upper bound up to two significant digits. */
