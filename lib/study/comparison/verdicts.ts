@@ -4,7 +4,7 @@ import { relativeError, type Verdict, verdict } from "../../statistics/verdict.t
 import { hasMeans, type LoadState } from "../diagnosis/state.ts";
 import { type Estimates, pickEstimate } from "../estimation/estimates.ts";
 import { isIncomplete } from "../estimation/requests.ts";
-import { LATENCY_NAMES, referenceText } from "../metrics/metrics.ts";
+import { LATENCY_NAMES, referenceText, SCALAR_NAMES } from "../metrics/metrics.ts";
 import type { CompareSpec, Comparison, Prediction } from "./comparison.ts";
 
 /** The simulation results at a point that a model is checked against. */
@@ -81,6 +81,20 @@ function steadyVerdict(state: LoadState): Verdict {
   return state === "unstable" ? "differs" : "undecided";
 }
 
+/**
+ * Returns a warning about the length of the runs that can explain why a model differs. Missed busy periods only lower the
+ * waits, so they explain neither a prediction below the runs nor a difference in a rate or a count of messages.
+ */
+export function doubtAbout(
+  { measure, error }: Pick<Comparison, "measure" | "error">,
+  warnings: readonly Warning[],
+): Warning | undefined {
+  const mayBeTooLow = (error === null || error < 0) && !(SCALAR_NAMES as string[]).includes(measure);
+  return warnings.find(
+    ({ kind, code }) => kind === "short-run" && (mayBeTooLow || code !== "few-busy-periods"),
+  );
+}
+
 /** Withdraws a verdict if the runs missed events. Runs that may be too short for a steady state refute no model. */
 export function withDoubts(
   one: Comparison,
@@ -89,6 +103,6 @@ export function withDoubts(
     warnings,
   }: { readonly missesEvents?: boolean | undefined; readonly warnings: readonly Warning[] },
 ): Comparison {
-  const isTooShort = one.verdict === "differs" && warnings.some(({ kind }) => kind === "short-run");
+  const isTooShort = one.verdict === "differs" && doubtAbout(one, warnings) !== undefined;
   return isTooShort || (missesEvents && one.verdict !== null) ? { ...one, verdict: "undecided" } : one;
 }

@@ -29,6 +29,16 @@ test("a steady point is inside if it is within the tolerance on either side", ()
   assert.deepEqual([error, reason, simulated?.mean], [-0.2, null, 8]);
 });
 
+test("runs that may have missed busy periods put a point outside only if the model is too low", () => {
+  const warnings = [{ kind: "short-run", code: "few-busy-periods", message: "too short" } as const];
+  const found = [8, 10, 12].map((latency) => find(outcome(latency, { warnings })));
+  assert.deepEqual(
+    found.map(({ verdict }) => verdict),
+    ["undecided", "inside", "outside"],
+  );
+  assert.equal(found[0].reason, "too short");
+});
+
 test("the interval of the control variates replaces the plain one", () => {
   const control = {
     stoppingInterval: () => ({ ...interval(10.5), halfWidth: 1 }),

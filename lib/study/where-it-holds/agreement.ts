@@ -5,6 +5,7 @@ import { percent } from "../../core/words.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { relativeError, type Tolerance, verdict } from "../../statistics/verdict.ts";
 import { type Prediction, predict } from "../comparison/comparison.ts";
+import { doubtAbout } from "../comparison/verdicts.ts";
 import { overloadText, provenOverload } from "../diagnosis/demand.ts";
 import type { Bottleneck } from "../diagnosis/diagnose.ts";
 import { warningsFor } from "../diagnosis/relevance.ts";
@@ -164,6 +165,8 @@ export function findingOf(
   // A latency that is still rising is a lower bound, so it can show only that the model is too low.
   if (state === "unsettled" && !(isLatency && found === "differs" && error > 0 && !isImproving))
     return without("undecided", reason);
+  const doubt = doubtAbout({ measure: reference.measure, error }, diagnosis.warnings);
+  if (found === "differs" && hasMeans(state) && doubt) return without("undecided", doubt.message);
   return {
     verdict: found === "agrees" ? "inside" : found === "differs" ? "outside" : found,
     reason: Number.isFinite(error) ? null : "the model predicts 0",
