@@ -294,7 +294,7 @@ test("an unstable point gets no allowance for measurements in progress", () => {
 test("the warnings include those on the setup, the product, and the deployment", () => {
   const system = asProduct(stub({ deployment: deployment() }));
   assert.deepEqual(
-    kindsOf({ postponedTimeouts: 1, ...busy("CPU", 0.95) }, { system }),
+    kindsOf({ ok: 100_000, postponedTimeouts: 1, ...busy("CPU", 0.95) }, { system }),
     copies(3, "assumption"),
   );
 });

@@ -4,7 +4,6 @@
  * The diagnosis uses only the runs and the description of the system, never an analytical model.
  */
 
-import { changes } from "../../core/spec/features.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Warning } from "../../core/warning.ts";
 import { percent } from "../../core/words.ts";
@@ -21,7 +20,6 @@ import {
 } from "../estimation/requests.ts";
 import type { RunSummary } from "../estimation/task.ts";
 import type { Trials } from "../estimation/transport-trials.ts";
-import { isPermanent } from "../planning/fault-cycles.ts";
 import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import { areCorrelated, CORRELATED_BATCHES, growthOverBatches, unsettledBatches } from "./batches.ts";
 import { STATE_WARNINGS } from "./caveats.ts";
@@ -55,7 +53,7 @@ import { setupWarnings, singleKey } from "./setup.ts";
 import { endsOf, silenceOf } from "./silence.ts";
 import { missesEvents, shortWarmUp } from "./start-up.ts";
 import { starvationWarning, unmeasuredUsers } from "./starvation.ts";
-import { hasMeans, type Runs, type Steadiness, unsettled, unstable } from "./state.ts";
+import { hasMeans, isStationary, type Runs, type Steadiness, unsettled, unstable } from "./state.ts";
 import { transportTrials, transportWarnings } from "./transport.ts";
 
 /** The resource that is closest to its capacity. */
@@ -221,10 +219,6 @@ function hidesStarvation({ summaries, system }: Runs): boolean {
   const { starved, ...counts } = countRequests(summaries);
   return starved !== undefined && !isIncomplete(unservedShare(counts, system), { statistic: "mean" });
 }
-
-/** Whether the load and the faults stay the same for the whole run, so that a steady state can exist. */
-const isStationary = ({ system: { faults = [] }, workload }: Runs): boolean =>
-  hasClients(workload) && faults.every(isPermanent) && !changes(workload);
 
 /**
  * Tests whether the system sustains its load, and returns null if it does. If faults or the load change

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { readSystem } from "../../scenario/systems.ts";
 import { unsettledBatches } from "./batches.ts";
 import { fewRelaxations } from "./relaxation.ts";
-import { run, runs, use } from "./runs.fixture.ts";
+import { copies, run, runs, SCHEDULED, use } from "./runs.fixture.ts";
 import type { Runs } from "./state.ts";
 
 /** Builds one run with batches, whose latencies show no trouble at all. */
@@ -32,4 +32,59 @@ test("a light load, or a queue that adds little to long paths, needs no longer r
   assert.equal(warns("station serviceTime=1ms serviceScv=1 rate=700/s", 0.7, 25_000), false);
   assert.equal(warns("raft rate=32000/s", 0.96, 25_000), true);
   assert.equal(warns("raft rtt=100ms rate=32000/s", 0.96, 25_000), false);
+});
+
+/** Builds independent runs of a fixed length. */
+function independent(words: string, busy: number, ok: number, count = 5): Runs {
+  const { wholes: _, ...one } = oneRun(words, busy, ok);
+  return { ...one, summaries: copies(count, run({ ok, resources: [use("CPU", busy)] })), operations: ok };
+}
+
+const MM1 = "station serviceTime=1ms serviceScv=1 rate=800/s";
+const adviceOf = (given: Runs): string | undefined => fewRelaxations(given)[0]?.message.split("; ")[1];
+
+test("each independent run must span 80 relaxation times, however many there are", () => {
+  // 80 × (1 + 1)/(1 − 0.8)² is 4,000.
+  for (const count of [5, 50]) {
+    assert.equal(adviceOf(independent(MM1, 0.8, 3990, count)), "measure about 4000 operations");
+    assert.equal(adviceOf(independent(MM1, 0.8, 4010, count)), undefined);
+  }
+});
+
+test("the advice exceeds the length that was too short, unless no length would do", () => {
+  // 80 × (1 + 1)/(1 − 0.72)² is 2,040.8.
+  const lighter = MM1.replace("800", "720");
+  assert.equal(adviceOf(independent(lighter, 0.72, 2000)), "measure about 2100 operations");
+  const full = MM1.replace("800", "1000");
+  assert.equal(adviceOf(independent(full, 1, 1000)), "lower the rate");
+  assert.equal(adviceOf(oneRun(full, 1, 1000)), "leave out runs");
+});
+
+test("independent runs must together meet the rare requests of a heavy tail", () => {
+  assert.match(fewRelaxations(independent(BURSTY, 0.7, 300_000))[0].message, /the rare slow requests/);
+  assert.match(fewRelaxations(independent(BURSTY, 0.7, 1000))[0].message, /the longest busy periods/);
+  assert.equal(adviceOf(independent(BURSTY, 0.7, 300_000, 1000)), undefined);
+});
+
+test("rare requests do not matter to a median, or if a wide interval hides their effect", () => {
+  const heavy = independent(BURSTY, 0.7, 300_000);
+  const asking = (...statistics: string[]): string | undefined =>
+    adviceOf({
+      ...heavy,
+      measures: statistics.map((statistic) => ({ measure: "clientLatency", statistic })),
+    });
+  assert.deepEqual([asking("p50"), asking("p50", "p99")], [undefined, adviceOf(heavy)]);
+  const around = (by: number): string | undefined => {
+    const summaries = [-1, -1, 0, 1, 1].map((sign) => run({ ok: 300_000, values: [1 + sign * by] }));
+    return adviceOf({ ...heavy, summaries });
+  };
+  // The intervals have a half-width of 12% and 87%.
+  assert.deepEqual([around(0.1), around(0.7)], [adviceOf(heavy), undefined]);
+});
+
+test("independent runs get no warning if they may still grow, or estimate no steady state", () => {
+  const short = independent(MM1, 0.8, 1000);
+  const warned = (more: Partial<Runs>): boolean => fewRelaxations({ ...short, ...more }).length > 0;
+  assert.deepEqual([{ operations: 10 }, { operations: 9 }].map(warned), [true, false]);
+  assert.deepEqual([{ canLengthen: true }, SCHEDULED].map(warned), [false, false]);
 });

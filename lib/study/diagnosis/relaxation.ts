@@ -1,7 +1,7 @@
 /**
- * Decides whether one long run outlasts the slow swings of its busiest queue, without looking at its latencies.
+ * Decides whether runs outlast the slow swings of their busiest queue, without looking at their latencies.
  *
- * A run that misses the long busy periods has a low mean and batches that agree, so a test on the latencies accepts the
+ * A run that misses the long busy periods has a low mean and little spread, so a test on the latencies accepts the
  * very runs that are wrong. In heavy traffic, a queue forgets its state after about (ca² + cs²)/(1 − ρ)² requests, and the
  * relative variance of the mean wait is twice that number divided by the number of requests.
  *
@@ -9,18 +9,24 @@
  */
 
 import { distributionFrom } from "../../core/distributions.ts";
+import { ceiling } from "../../core/math/ceiling.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import type { Warning } from "../../core/warning.ts";
 import { percent } from "../../core/words.ts";
+import { intervalOf } from "../estimation/estimates.ts";
 import { delaysOf, operationsToSee } from "../estimation/rare-tails.ts";
 import { countRequests } from "../estimation/requests.ts";
+import { relativeWidth, UNSEEN_SHIFT } from "../estimation/short-runs.ts";
+import { MIN_RUNS, MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import { queuesOf } from "../planning/run-lengths.ts";
 import { demandsOf } from "./demand.ts";
-import { measuredResources } from "./resources.ts";
-import type { Runs } from "./state.ts";
+import { isOverloaded, measuredResources } from "./resources.ts";
+import { isStationary, type Runs } from "./state.ts";
 
-/** Number of relaxation times that the runs must span. The mean wait then has a standard error of 7%. */
+/** Number of relaxation times that runs with batches must span together. The mean wait then has a standard error of 7%. */
 const RELAXATIONS = 400;
+/** Number that each independent run must span. With half as many, only 91% of the intervals of an M/M/1 queue's p99 cover. */
+const RELAXATIONS_PER_RUN = RELAXATIONS / MIN_RUNS;
 /** Standard error of the latency, as a fraction of the requested precision, below which the queue does not matter. */
 const NEGLIGIBLE_ERROR = 0.2;
 
@@ -45,18 +51,34 @@ function variabilityOf(
   return [scv, delay];
 }
 
-/** Warns if the runs behind the batches are too short for an open loop's busiest queue. */
+/** Whether independent runs estimate a steady state, and will not be replaced by longer ones. */
+const isFinalSample = (runs: Runs): boolean =>
+  !runs.canLengthen && runs.operations >= MIN_STEADY_OPERATIONS && isStationary(runs);
+
+/** Returns the relative shift of the mean latency that goes unnoticed: within its interval, or in a study of medians. */
+function hiddenShift({ summaries, measures, level }: Runs): number {
+  if (measures.length > 0 && measures.every(({ statistic }) => statistic === "p50")) return 1;
+  const interval = intervalOf(summaries, { measure: "clientLatency", statistic: "mean" }, level);
+  return UNSEEN_SHIFT * relativeWidth(interval);
+}
+
+/**
+ * Warns if the runs are too short for an open loop's busiest queue. More independent runs are no remedy, because one that
+ * meets a long busy period makes the point unsettled, so that only the points without such a run get an estimate.
+ */
 export function fewRelaxations(runs: Runs): Warning[] {
-  const { wholes, system, workload, precision } = runs;
+  const { wholes, summaries, system, workload, precision } = runs;
   const { arrivals } = workload;
-  if (wholes === undefined || arrivals.process === "closed") return [];
-  const busiest = measuredResources(runs).find(({ batches }) => !batches);
+  if (arrivals.process === "closed" || !(wholes || isFinalSample(runs))) return [];
+  const measured = wholes ?? summaries;
+  // If latencies are steady beside an overloaded resource, such as a slow follower, clients do not wait for it.
+  const busiest = measuredResources(runs).find((one) => !one.batches && !isOverloaded(one, runs.level));
   const declared = demandsOf(system, workload).find(({ isBounded, isEstimate }) => !isBounded && !isEstimate);
   // A lucky run also measures a low utilization, so the declared demand decides unless the run clearly exceeds it.
   const { low = 0, mean = 0 } = busiest?.utilization ?? {};
   const least = declared?.utilization ?? 0;
   const busy = low > least ? mean : least;
-  const { requests, answers } = countRequests(wholes);
+  const { requests, answers } = countRequests(measured);
   // A queue that sheds load is bounded, so it forgets its state sooner.
   if (busy === 0 || answers < (1 - precision / 10) * requests) return [];
   const rate = arrivals.rate / queuesOf(system);
@@ -67,17 +89,23 @@ export function fewRelaxations(runs: Runs): Warning[] {
   const relaxation = variability / (1 - busy) ** 2;
   const wait = (variability * busy ** 2) / (2 * rate * (1 - busy));
   const error = Math.sqrt((2 * relaxation) / requests) / (1 + delay / wait);
-  const statistic = { value: delay + wait, precision, level: runs.level };
   // The mean wait grows with the second moment of the work, which very rare requests dominate if its tail is heavy.
-  const forTails = [...delaysOf(system, workload, rate)]
-    .filter(({ arriving }) => arriving > 0 && Number.isFinite(wait))
-    .map((one) => operationsToSee({ ...one, isExact: false }, statistic));
+  const queued = [...delaysOf(system, workload, rate)].filter(
+    ({ arriving }) => arriving > 0 && Number.isFinite(wait),
+  );
   const matters = variability > 0 && !(error < NEGLIGIBLE_ERROR * precision);
-  const enough = Math.max(matters ? RELAXATIONS * relaxation : 0, ...forTails);
-  if (requests >= enough) return [];
-  const needed = Number((enough / wholes.length).toPrecision(2));
-  const advice = Number.isFinite(needed) ? `measure about ${needed} operations` : "leave out runs";
-  const finding = "the run may be too short for its longest busy periods, so latencies may be too low";
+  const forSwings = matters ? relaxation * (wholes ? RELAXATIONS : RELAXATIONS_PER_RUN * measured.length) : 0;
+  const enoughFor = (shift: number): number => {
+    const statistic = { value: delay + wait, precision: shift, level: runs.level };
+    const forTails = queued.map((one) => operationsToSee({ ...one, isExact: false }, statistic));
+    return Math.round(Math.max(forSwings, ...forTails));
+  };
+  if (requests >= enoughFor(wholes ? precision : Math.max(precision, hiddenShift(runs)))) return [];
+  const needed = ceiling(enoughFor(precision) / measured.length, 2);
+  const otherwise = wholes ? "leave out runs" : "lower the rate";
+  const advice = Number.isFinite(needed) ? `measure about ${needed} operations` : otherwise;
+  const missed = requests < forSwings ? "the longest busy periods" : "the rare slow requests";
+  const finding = `runs of this length may miss ${missed}, so latencies may be too low`;
   const message = `at a utilization of ${percent(busy)}, ${finding}; ${advice}`;
   return [{ kind: "short-run", code: "few-busy-periods", message, finding }];
 }

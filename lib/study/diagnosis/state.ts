@@ -1,7 +1,10 @@
 /** The states that a diagnosis can assign to a point, and the inputs of the diagnosis. */
+import { changes } from "../../core/spec/features.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { RunSummary } from "../estimation/task.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
+import { isPermanent } from "../planning/fault-cycles.ts";
 
 /**
  * The diagnosed state of a simulated point.
@@ -68,3 +71,7 @@ export interface Runs {
   /** Whether these are lengthened runs of which many follow, so that their number can make up for their length. */
   readonly areMany?: boolean;
 }
+
+/** Whether the load and the faults stay the same for the whole run, so that a steady state can exist. */
+export const isStationary = ({ system: { faults = [] }, workload }: Runs): boolean =>
+  hasClients(workload) && faults.every(isPermanent) && !changes(workload);

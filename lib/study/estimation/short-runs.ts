@@ -28,7 +28,7 @@ const LIGHT_LOAD = 0.45;
 /** A short warm-up must last this many mean latencies. */
 const WARM_UP_LATENCIES = 3;
 /** Events that short runs rarely see may shift a mean by at most this fraction of its interval's half-width. */
-const UNSEEN_SHIFT = 0.5;
+export const UNSEEN_SHIFT = 0.5;
 
 export type ShortPlan = PointPlan & { readonly warmUp: number };
 

@@ -74,7 +74,8 @@ async function runDivided(
   const limit = await runRound(plan, context, { first: 0, count: MIN_RUNS, warmUp }, summaries);
   const diagnosis = diagnose(runsOf(plan, context, summaries, warmUp, false), limit);
   const busy = diagnosis.bottleneck?.utilization?.high ?? 1;
-  if (diagnosis.state !== "steady" || busy > CLEARLY_STABLE) return null;
+  const isShort = diagnosis.warnings.some(({ code }) => code === "few-busy-periods");
+  if (diagnosis.state !== "steady" || busy > CLEARLY_STABLE || isShort) return null;
   // The last replies of so short a run come from the farthest sites, so its parts differ although the runs agree.
   const relative = Math.max(
     ...context.measures.map((one) => relativeWidth(intervalOf(summaries, one, level))),

@@ -46,7 +46,7 @@ test("the default layout has unique headings in words, and a model only where it
   assert.deepEqual(rows[5], ["Slow", "700", "unstable", "–", "–"]);
   assert.match(
     noteOf(result.table()),
-    /^Estimates with 95% confidence intervals from 5 simulated runs\. .*Model for Fast: [^\n]* within 20% in \d of 3 cases.*Unstable: the backlog grows without bound\.$/,
+    /^Estimates with 95% confidence intervals from 5 simulated runs\. .*Model for Fast: [^\n]* within 20% in \d of 3 cases.*Unstable: the backlog grows without bound\. Warning: .* busy periods, [^.]*\.$/,
   );
   assert.doesNotMatch(result.table().latex().replace(/^%.*/gm, ""), /mm1|commitLatency|none seen/);
 });
@@ -91,7 +91,7 @@ test("constant parameters, bounds on unseen events, and omitted intervals go int
   assert.doesNotMatch(grid(table).join(), /±|none seen/);
   assert.match(
     noteOf(table),
-    /^Server = Fast\. .*intervals are within \d+% of their estimates\. .*0 means none seen, at most 0\.13%\.$/,
+    /^Server = Fast\. .*intervals are within \d+% of their estimates\. .*0 means none seen, at most 0\.13%\. Warning: at rate = 700\/s, [^.]*\.$/,
   );
 });
 
