@@ -47,12 +47,13 @@ test("a table shows the estimate, confidence interval, prediction, error, verdic
   assert.match(lines[0], /^rate \[1\/s\] +client latency \[ms\] +model \[ms\] +error +verdict +state +runs$/);
   assert.match(lines[2], /^ +400 +\d\.\d+ ± \d\.\d+ +1\.667 +[+-]\d.*% +(agrees|undecided) +\d+$/);
   assert.match(lines[4], /^ +1500 +unstable +unstable +agrees +unstable +5$/);
-  assert.match(lines[6], /^Warning: at rate 1500\/s, /);
+  assert.match(lines[6], /^Warning: at rate 600\/s, .*; measure about 1000 operations\.$/);
+  assert.match(lines[7], /^Warning: at rate 1500\/s, /);
   assert.match(
-    lines[8],
+    lines[9],
     /^± 95% confidence intervals over 5 runs of 500 operations after a warm-up of 100 \(fixed\); seed 1$/,
   );
-  assert.equal(lines[9], "mm1: tolerance 5%");
+  assert.equal(lines[10], "mm1: tolerance 5%");
   assert.match(queue.table().html(), /^<table class="protolab-table">/);
   const [first] = JSON.parse(JSON.stringify(queue.table())) as {
     measures: { clientLatency: { n: number } };

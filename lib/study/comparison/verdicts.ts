@@ -82,15 +82,15 @@ function steadyVerdict(state: LoadState): Verdict {
 }
 
 /**
- * Returns a warning about the length of the runs that can explain why a model differs. Missed busy periods only lower the
+ * Whether a warning about the length of the runs can explain why a model differs. Missed busy periods only lower the
  * waits, so they explain neither a prediction below the runs nor a difference in a rate or a count of messages.
  */
-export function doubtAbout(
+export function mayBeTooShort(
   { measure, error }: Pick<Comparison, "measure" | "error">,
   warnings: readonly Warning[],
-): Warning | undefined {
+): boolean {
   const mayBeTooLow = (error === null || error < 0) && !(SCALAR_NAMES as string[]).includes(measure);
-  return warnings.find(
+  return warnings.some(
     ({ kind, code }) => kind === "short-run" && (mayBeTooLow || code !== "few-busy-periods"),
   );
 }
@@ -103,6 +103,6 @@ export function withDoubts(
     warnings,
   }: { readonly missesEvents?: boolean | undefined; readonly warnings: readonly Warning[] },
 ): Comparison {
-  const isTooShort = one.verdict === "differs" && doubtAbout(one, warnings) !== undefined;
+  const isTooShort = one.verdict === "differs" && mayBeTooShort(one, warnings);
   return isTooShort || (missesEvents && one.verdict !== null) ? { ...one, verdict: "undecided" } : one;
 }

@@ -29,16 +29,6 @@ test("a steady point is inside if it is within the tolerance on either side", ()
   assert.deepEqual([error, reason, simulated?.mean], [-0.2, null, 8]);
 });
 
-test("runs that may have missed busy periods put a point outside only if the model is too low", () => {
-  const warnings = [{ kind: "short-run", code: "few-busy-periods", message: "too short" } as const];
-  const found = [8, 10, 12].map((latency) => find(outcome(latency, { warnings })));
-  assert.deepEqual(
-    found.map(({ verdict }) => verdict),
-    ["undecided", "inside", "outside"],
-  );
-  assert.equal(found[0].reason, "too short");
-});
-
 test("the interval of the control variates replaces the plain one", () => {
   const control = {
     stoppingInterval: () => ({ ...interval(10.5), halfWidth: 1 }),
@@ -128,4 +118,18 @@ test("until rare slow requests have occurred, only a model that is too low is de
   assert.equal(await check(0.002), "outside after 5");
   assert.equal(await check(0.00105), "undecided after 100");
   assert.equal(await check(0.0005), "undecided after 100");
+});
+
+test("runs that may miss busy periods refute only a model that is too low, and get no more runs", async () => {
+  const check = async (latency: number, rate: number): Promise<string> => {
+    const workload = { ...STATION.workloadAt({}), arrivals: { process: "poisson", rate } as const };
+    const plan = () => UNUSED.plan({}, { ...STATION, workloadAt: () => workload });
+    const { row } = await checkPoint({ ...running(() => runWith(latency)), plan }, BARE, {}, null);
+    return `${row.verdict} after ${row.runs} at ${row.error?.toFixed(1)}`;
+  };
+  // At 70% utilization, a run of an M/D/1 queue needs 80/(1 − 0.7)² = 889 requests.
+  assert.equal(await check(0.0005, 700), "undecided after 5 at -0.5");
+  assert.equal(await check(0.0005, 100), "outside after 5 at -0.5");
+  assert.equal(await check(0.002, 700), "outside after 5 at 1.0");
+  assert.match(await check(0.00098, 700), /^inside after 5/);
 });

@@ -5,7 +5,7 @@ import { percent } from "../../core/words.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { relativeError, type Tolerance, verdict } from "../../statistics/verdict.ts";
 import { type Prediction, predict } from "../comparison/comparison.ts";
-import { doubtAbout } from "../comparison/verdicts.ts";
+import { mayBeTooShort } from "../comparison/verdicts.ts";
 import { overloadText, provenOverload } from "../diagnosis/demand.ts";
 import type { Bottleneck } from "../diagnosis/diagnose.ts";
 import { warningsFor } from "../diagnosis/relevance.ts";
@@ -24,7 +24,7 @@ import type { Predictor } from "./subject.ts";
  *
  * - `inside`: the whole confidence interval is within the tolerance.
  * - `outside`: the whole interval is beyond it, or only one of model and simulation has a steady state.
- * - `undecided`: the interval straddles the tolerance, or the runs did not settle.
+ * - `undecided`: the interval straddles the tolerance, or the runs did not settle or may be too short.
  * - `overloaded`: neither the model nor the simulation has a steady state.
  * - `inapplicable`: the model rejects the system.
  */
@@ -118,9 +118,14 @@ export async function checkPoint(
       );
     },
   });
-  const { state, bottleneck } = outcome.diagnosis;
+  const { state, bottleneck, warnings } = outcome.diagnosis;
   const found = find(outcome);
-  const finding: Finding = isWhole || found.simulated === null ? found : { ...found, verdict: "undecided" };
+  const isTooShort =
+    found.verdict === "outside" &&
+    hasMeans(state) &&
+    mayBeTooShort({ measure: claim.reference.measure, error: found.error }, warnings);
+  const isSure = (isWhole && !isTooShort) || found.simulated === null;
+  const finding: Finding = isSure ? found : { ...found, verdict: "undecided" };
   const runs = outcome.summaries.length;
   return {
     row: { point, load, ...finding, state, predicted, bottleneck, runs, operations },
@@ -165,8 +170,6 @@ export function findingOf(
   // A latency that is still rising is a lower bound, so it can show only that the model is too low.
   if (state === "unsettled" && !(isLatency && found === "differs" && error > 0 && !isImproving))
     return without("undecided", reason);
-  const doubt = doubtAbout({ measure: reference.measure, error }, diagnosis.warnings);
-  if (found === "differs" && hasMeans(state) && doubt) return without("undecided", doubt.message);
   return {
     verdict: found === "agrees" ? "inside" : found === "differs" ? "outside" : found,
     reason: Number.isFinite(error) ? null : "the model predicts 0",
