@@ -5,6 +5,7 @@
  * request are sent.
  */
 
+import { sum } from "../../core/math/sum.ts";
 import type { NodeId } from "../../core/spec/system.ts";
 import type { ResourceState, SerialScope } from "../capacity.ts";
 
@@ -44,6 +45,14 @@ export interface ResourceUse {
   readonly batches: boolean;
   /** See `ResourceState.layers`. */
   readonly layers?: number;
+  /** Present if many resources of this kind share the work. */
+  readonly pool?: Pool;
+}
+
+/** All resources of one kind over a whole run. Each is weighted by its work, so idle ones do not count. */
+export interface Pool {
+  readonly size: number;
+  readonly utilization: number;
 }
 
 /** Statistics for each eighth of the measured requests, in send order. */
@@ -89,6 +98,15 @@ export const MACHINE_RESOURCES: readonly string[] = [
 const MAX_RESOURCES = 8;
 /** Utilization from which a resource counts as saturated. */
 const ALWAYS_BUSY = 0.99;
+/** Size from which a pool is reported. With fewer resources, each still sees enough of a run's requests. */
+const MIN_POOL = 8;
+
+/** Returns the pool of resources that have the given utilizations, or nothing if it is small. */
+function poolOf(utilizations: readonly number[]): Pick<ResourceUse, "pool"> {
+  const [total, squares] = [sum(utilizations), sum(utilizations.map((one) => one ** 2))];
+  const size = Math.round(total ** 2 / squares);
+  return size >= MIN_POOL ? { pool: { size, utilization: Math.min(1, squares / total) } } : {};
+}
 
 /**
  * Summarizes the samples of a run.
@@ -104,12 +122,16 @@ export function profileOf(
   const [first, middle, late, last] = samples;
   const [atFirst, atLate, atLast] = [first, late, last].map(finderIn);
   const busiest = new Map<string, { readonly use: ResourceUse; readonly early: number }>();
+  const utilizations = new Map<string, number[]>();
   for (const [index, reading] of middle.readings.entries()) {
     const [start, later, end] = [atFirst(reading, index), atLate(reading, index), atLast(reading, index)];
     if (later === undefined || end === undefined || (end.busy === 0 && end.waiting === 0)) continue;
     const { name, node, label, batches = false, layers = 0 } = reading;
     const role = label === undefined ? roleOf(node) : null;
     const key = `${name}/${role}`;
+    const peers = utilizations.get(key) ?? [];
+    peers.push((end.busy - (start?.busy ?? 0)) / (last.time - first.time));
+    utilizations.set(key, peers);
     const worked = reading.busy - (start?.busy ?? 0);
     // Busy time cannot tell saturated machines apart, so the one with the largest backlog is the busiest.
     const elapsed = middle.time - first.time;
@@ -124,7 +146,9 @@ export function profileOf(
       use: { name, role, node, utilization, backlog, batches, layers, ...(label && { label }) },
     });
   }
-  const resources = [...busiest.values()].map(({ use }) => use).sort((a, b) => b.utilization - a.utilization);
+  const resources = [...busiest]
+    .map(([key, { use }]) => ({ ...use, ...poolOf(utilizations.get(key) ?? []) }))
+    .sort((a, b) => b.utilization - a.utilization);
   const open = Object.keys(last.open).map((name) => [
     name,
     [middle.open[name], late.open[name], last.open[name]],

@@ -30,6 +30,7 @@ import { staysFaulty } from "./lasting-faults.ts";
 import * as latency from "./latency.ts";
 import { stateByDemand } from "./measured-demand.ts";
 import * as metrics from "./metrics.ts";
+import { unfilledPool } from "./pools.ts";
 import { driftingQuantity, unboundedQuantities } from "./processes.ts";
 import { productCostWarnings } from "./product-costs.ts";
 import { fewRelaxations } from "./relaxation.ts";
@@ -350,6 +351,7 @@ function tooShort(runs: Runs, resources: readonly MeasuredResource[]): Steadines
   );
   const cause =
     latency.stillFilling(runs) ??
+    unfilledPool(runs) ??
     unmeasuredUsers(runs) ??
     metrics.outlastingMetric(runs) ??
     driftingQuantity(runs) ??

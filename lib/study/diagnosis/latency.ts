@@ -14,6 +14,7 @@ import { Moments } from "../../statistics/moments.ts";
 import { requestsIn } from "../estimation/requests.ts";
 import type { RunSummary } from "../estimation/task.ts";
 import { queuesOf } from "../planning/run-lengths.ts";
+import { fillingQueues } from "./pools.ts";
 import { spanText } from "./span-text.ts";
 import { type Runs, type Steadiness, unsettled } from "./state.ts";
 
@@ -98,7 +99,7 @@ export function growingLatency(runs: Runs): string | null {
   if (arrivals.process === "closed") return null;
   // The midpoints of the two halves are `run.ok / 2` requests apart.
   const slope = intervalOverRuns(runs, (run) => (growthOf(run) * rateOf(arrivals, run)) / (run.ok / 2));
-  const queues = queuesOf(runs.system);
+  const queues = Math.max(queuesOf(runs.system), fillingQueues(runs, meanOf(runs.summaries.map(growthOf))));
   const perQueue = Math.max(...runs.summaries.map(({ ok }) => ok)) / queues;
   if ((queues > 1 && perQueue < MIN_REQUESTS_PER_QUEUE) || slope.low <= OVERLOAD_SLOPE / Math.sqrt(perQueue))
     return null;

@@ -20,7 +20,7 @@ import { relativeWidth, UNSEEN_SHIFT } from "../estimation/short-runs.ts";
 import { MIN_RUNS, MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import { queuesOf } from "../planning/run-lengths.ts";
 import { demandsOf } from "./demand.ts";
-import { isOverloaded, measuredResources } from "./resources.ts";
+import { isOverloaded, type MeasuredResource, measuredResources } from "./resources.ts";
 import { isStationary, type Runs } from "./state.ts";
 
 /** Number of relaxation times that runs with batches must span together. The mean wait then has a standard error of 7%. */
@@ -28,7 +28,7 @@ const RELAXATIONS = 400;
 /** Number that each independent run must span. With half as many, only 91% of the intervals of an M/M/1 queue's p99 cover. */
 const RELAXATIONS_PER_RUN = RELAXATIONS / MIN_RUNS;
 /** Standard error of the latency, as a fraction of the requested precision, below which the queue does not matter. */
-const NEGLIGIBLE_ERROR = 0.2;
+export const NEGLIGIBLE_ERROR = 0.2;
 
 /**
  * Returns the squared coefficient of variation of the work per request, and the longest mean delay in seconds.
@@ -36,8 +36,9 @@ const NEGLIGIBLE_ERROR = 0.2;
  * @param rate requests per second at one queue
  * @param demand seconds for which a request occupies the busiest resource
  */
-function variabilityOf(
+export function variabilityOf(
   { system, workload }: Runs,
+  resource: MeasuredResource | undefined,
   rate: number,
   demand: number,
 ): [scv: number, delay: number] {
@@ -48,7 +49,9 @@ function variabilityOf(
     if (arriving > 0 && spread > 0) scv = Math.max(scv, spread / Math.max(demand, chance * mean) ** 2);
     delay = Math.max(delay, chance * mean);
   }
-  return [scv, delay];
+  // Work that a protocol draws by itself is assumed to vary like an exponential time.
+  const isDrawn = resource?.isSoftware && system.settings.serviceTime === undefined;
+  return [isDrawn ? Math.max(scv, 1) : scv, delay];
 }
 
 /** Whether independent runs estimate a steady state, and will not be replaced by longer ones. */
@@ -82,9 +85,7 @@ export function fewRelaxations(runs: Runs): Warning[] {
   // A queue that sheds load is bounded, so it forgets its state sooner.
   if (busy === 0 || answers < (1 - precision / 10) * requests) return [];
   const rate = arrivals.rate / queuesOf(system);
-  const [known, delay] = variabilityOf(runs, rate, busy / rate);
-  // Work that a protocol draws by itself is assumed to vary like an exponential time.
-  const scv = Math.max(known, Number(busiest?.isSoftware && system.settings.serviceTime === undefined) || 0);
+  const [scv, delay] = variabilityOf(runs, busiest, rate, busy / rate);
   const variability = scv + Number(arrivals.process !== "deterministic");
   const relaxation = variability / (1 - busy) ** 2;
   const wait = (variability * busy ** 2) / (2 * rate * (1 - busy));
@@ -106,6 +107,6 @@ export function fewRelaxations(runs: Runs): Warning[] {
   const advice = Number.isFinite(needed) ? `measure about ${needed} operations` : otherwise;
   const missed = requests < forSwings ? "the longest busy periods" : "the rare slow requests";
   const finding = `runs of this length may miss ${missed}, so latencies may be too low`;
-  const message = `at a utilization of ${percent(busy)}, ${finding}; ${advice}`;
+  const message = `with a utilization of ${percent(busy)}, ${finding}; ${advice}`;
   return [{ kind: "short-run", code: "few-busy-periods", message, finding }];
 }

@@ -3,7 +3,7 @@
 import { groupBy } from "../../core/collections/records.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { percent } from "../../core/words.ts";
-import { type Backlog, MACHINE_RESOURCES } from "../../simulation/timed/load-watch.ts";
+import { type Backlog, MACHINE_RESOURCES, type Pool } from "../../simulation/timed/load-watch.ts";
 import { nodeCores } from "../../simulation/timed/node-machines.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
@@ -28,6 +28,8 @@ export interface MeasuredResource {
   readonly backlogs: readonly Backlog[];
   /** Number of batches in a run, if `backlogs` are those of batches. Each has only its part of the run's growth. */
   readonly batchesPerRun?: number;
+  /** Present if most runs found many resources of this kind. */
+  readonly pool?: Pool;
 }
 
 type BusyResource = Pick<MeasuredResource, "resource" | "utilization">;
@@ -86,6 +88,8 @@ export function measuredResources({ summaries, level, wholes }: Runs): MeasuredR
       const link = uses.every((use) => use.label === label) ? label : `busiest ${name}`;
       const fractions = uses.map(({ utilization }) => utilization);
       const backlogs = uses.map(({ backlog }) => backlog);
+      const pools = uses.flatMap(({ pool }) => pool ?? []);
+      const mean = (of: keyof Pool): number => Moments.of(pools.map((pool) => pool[of])).mean;
       return {
         // The queues of processes belong to no node.
         resource:
@@ -99,6 +103,9 @@ export function measuredResources({ summaries, level, wholes }: Runs): MeasuredR
         isSoftware: !MACHINE_RESOURCES.includes(name),
         backlogs,
         ...(wholes && { batchesPerRun: summaries.length / wholes.length }),
+        ...(pools.length > uses.length / 2 && {
+          pool: { size: mean("size"), utilization: mean("utilization") },
+        }),
       };
     })
     .sort((a, b) => b.utilization.mean - a.utilization.mean);

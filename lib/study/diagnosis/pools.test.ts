@@ -1,0 +1,94 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { workload } from "../../core/spec/workloads.ts";
+import type { ResourceUse } from "../../simulation/timed/load-watch.ts";
+import { growingLatency } from "./latency.ts";
+import { fillingQueues, unfilledPool } from "./pools.ts";
+import {
+  CLOSED,
+  copies,
+  endsAt,
+  GROWING,
+  type RunParts,
+  rising,
+  run,
+  runs,
+  spread,
+  startsAt,
+  use,
+} from "./runs.fixture.ts";
+import type { Runs } from "./state.ts";
+
+/** At 80 requests per second, 100 workers at 80% take 1 s for each. As M/M/1 queues, they wait for 4 s. */
+const workers = (more: Partial<ResourceUse> = {}): ResourceUse =>
+  use("workers", 0.8, { pool: { size: 100, utilization: 0.8 }, ...more });
+const OPEN = { workload: workload.poisson(80) };
+const pooled = (parts: RunParts = {}, more: Partial<Runs> = {}): Runs =>
+  runs({ resources: [workers()], ...parts }, { ...OPEN, ...more });
+
+test("pools explain a growth of latency up to the sum of their waits", () => {
+  endsAt(4, (growth) => fillingQueues(pooled(), growth) === 100);
+  // With constant work of 0.1 s at 50%, the CPUs add the M/D/1 wait of 0.05 s.
+  const cpus = use("CPU", 0.5, { pool: { size: 16, utilization: 0.5 } });
+  const both = pooled({ resources: [cpus, workers()] });
+  endsAt(4.05, (growth) => fillingQueues(both, growth) === 100);
+  assert.equal(fillingQueues(both, 5), 1);
+});
+
+test("resources are no parallel queues if they batch, are full, or may all see each request", () => {
+  const sizeOf = (parts: RunParts, more?: Partial<Runs>): number => fillingQueues(pooled(parts, more), -1);
+  const sending = (messagesPerOperation: number): number => sizeOf({ scalars: { messagesPerOperation } });
+  assert.deepEqual([99, 100].map(sending), [100, 1]);
+  assert.equal(sizeOf({ resources: [workers({ batches: true })] }), 1);
+  assert.equal(sizeOf({ resources: [workers({ pool: { size: 100, utilization: 1 } })] }), 1);
+  assert.equal(sizeOf({ resources: [workers(), use("gateway", 1, { backlog: GROWING })] }), 1);
+  assert.equal(sizeOf({}, CLOSED), 1);
+});
+
+test("a pool counts only if most runs found it", () => {
+  const foundBy = (count: number): number => {
+    const parts = [0, 1, 2, 3].map((at) => ({ resources: [at < count ? workers() : use("workers", 0.8)] }));
+    return fillingQueues(runs(parts, OPEN), 1);
+  };
+  assert.deepEqual([2, 3].map(foundBy), [1, 100]);
+});
+
+test("growth that filling queues explain is no overload", () => {
+  assert.equal(growingLatency(pooled(rising(0.05))), null);
+  assert.match(String(growingLatency(pooled({ ...rising(0.05), resources: [] }))), /^latency grows/);
+  // The halves of these runs differ by 5 s, which exceeds the wait of 4 s.
+  assert.match(String(growingLatency(pooled(rising(0.1)))), /^latency grows/);
+});
+
+/** Latencies of the M/M/1 queues above. They forget their start over 2 × 4 s / (1 − 0.8), which is 3,200 requests. */
+const FILLED = { values: [0, 10] };
+
+test("a warm-up is too short if the missing waits exceed a fifth of the precision", () => {
+  // A run of 3,200 requests lacks 4 s × (1 − 1/e) / 2 without a warm-up, and 1% of the latency is 0.05 s.
+  const enough = 3200 * Math.log((2 * (1 - 1 / Math.E)) / 0.05);
+  endsAt(enough, (warmUp) => unfilledPool(pooled(FILLED, { warmUp, operations: 3200 })));
+  const inBatches = { operations: 320, summaries: copies(10, run({ ...FILLED, resources: [workers()] })) };
+  endsAt(enough, (warmUp) => unfilledPool(pooled(FILLED, { warmUp, ...inBatches, wholes: [run()] })));
+});
+
+test("the advised warm-up suffices even for a very short run", () => {
+  // 3,200 × ln(50) is 12,518.
+  assert.match(String(unfilledPool(pooled(FILLED))), /a warm-up of 13000 requests/);
+  assert.equal(unfilledPool(pooled(FILLED, { warmUp: 13_000, operations: 3200 })), null);
+});
+
+test("a bias within half of the interval's half-width does not matter", () => {
+  const around = (halfWidth: number): string | null => {
+    const parts = spread(20, halfWidth).map((mean) => ({ values: [0, 2 * mean], resources: [workers()] }));
+    return unfilledPool(runs(parts, { ...OPEN, warmUp: 0, operations: 3200 }));
+  };
+  endsAt(4 * (1 - 1 / Math.E), around);
+});
+
+test("a pool in which requests hardly wait needs no warm-up", () => {
+  // The fastest request takes 1 s, the work adds 1 s, and a wait of W lacks 400 W² / 10,000 on average.
+  const waiting = (wait: number): string | null =>
+    unfilledPool(pooled({ values: [1, 3 + 2 * wait] }, { warmUp: 0, precision: 0.2 / 3 }));
+  assert.equal(waiting(-0.5), null);
+  startsAt(1, waiting);
+});

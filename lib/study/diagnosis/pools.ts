@@ -1,0 +1,81 @@
+/**
+ * Allows for many parallel queues, such as the replicas of a service. Each starts empty and sees only a few of a run's
+ * requests. While they fill, latency grows as it does in an overload, and its mean is too low but has little spread.
+ */
+
+import { ceiling } from "../../core/math/ceiling.ts";
+import { average, sum } from "../../core/math/sum.ts";
+import { intervalOf } from "../estimation/estimates.ts";
+import { UNSEEN_SHIFT } from "../estimation/short-runs.ts";
+import { NEGLIGIBLE_ERROR, variabilityOf } from "./relaxation.ts";
+import { isOverloaded, measuredResources } from "./resources.ts";
+import type { Runs } from "./state.ts";
+
+/** One queue of a pool in its steady state. Times are in seconds. */
+interface Queue {
+  /** The size of its pool. */
+  readonly peers: number;
+  /** The mean wait with random routing, by the Pollaczek-Khinchine formula. */
+  readonly wait: number;
+  /** The standard deviation of a request's work. */
+  readonly deviation: number;
+  /** Number of requests to the whole system over which the queue forgets its state, per second of its mean wait. */
+  readonly memory: number;
+}
+
+/** Returns a queue for each pool of an open loop, unless some resource is clearly overloaded. */
+function queuesIn(runs: Runs): Queue[] {
+  const { arrivals } = runs.workload;
+  const resources = measuredResources(runs);
+  if (arrivals.process === "closed" || resources.some((one) => isOverloaded(one, runs.level))) return [];
+  const messages = average(runs.summaries.map(({ scalars }) => scalars.messagesPerOperation));
+  return resources.flatMap((resource) => {
+    const { size = 0, utilization = 1 } = resource.pool ?? {};
+    // With as many messages as resources, as in a broadcast, each resource may see every request.
+    if (resource.batches || size <= messages || utilization >= 1) return [];
+    const rate = arrivals.rate / size;
+    const demand = utilization / rate;
+    const [scv] = variabilityOf(runs, resource, rate, demand);
+    return {
+      peers: size,
+      wait: ((1 + scv) * utilization * demand) / (2 * (1 - utilization)),
+      deviation: Math.sqrt(scv) * demand,
+      memory: (2 * arrivals.rate) / (1 - utilization),
+    };
+  });
+}
+
+/** Returns the size of the largest pool, or 1 if the waits in all pools cannot explain this growth of latency, in seconds. */
+export function fillingQueues(runs: Runs, growth: number): number {
+  const queues = queuesIn(runs);
+  return growth < sum(queues.map(({ wait }) => wait)) ? Math.max(1, ...queues.map(({ peers }) => peers)) : 1;
+}
+
+/**
+ * Describes a warm-up after which a pool is still so empty that the mean latency is too low, or returns null.
+ *
+ * A busy queue with the mean wait W forgets its empty start over the time T = 2W/(1 − ρ). The waits that it lacks add up to
+ * W·T/2, the bias of reflected Brownian motion, and about the fraction e^(−t/T) of them comes after the time t.
+ */
+export function unfilledPool(runs: Runs): string | null {
+  const { summaries, wholes = summaries, warmUp, operations, precision, level } = runs;
+  const queues = queuesIn(runs);
+  const latency =
+    queues.length > 0 && intervalOf(summaries, { measure: "clientLatency", statistic: "mean" }, level);
+  if (!latency) return null;
+  const fastest = average(summaries.map(({ latencies }) => latencies.clientLatency.moments.min ?? 0));
+  const requests = (operations * summaries.length) / wholes.length;
+  const negligible = NEGLIGIBLE_ERROR * precision;
+  const unfilled = queues.filter(({ wait: random, deviation, memory }) => {
+    // Routing that looks at the queues keeps them shorter than random routing does.
+    const wait = Math.min(random, latency.mean - fastest - deviation);
+    const relaxation = wait * memory;
+    const measured = Math.exp(-warmUp / relaxation) - Math.exp(-(warmUp + requests) / relaxation);
+    const bias = (wait * relaxation * measured) / (2 * requests);
+    return wait > 0 && bias > Math.max(negligible * latency.mean, UNSEEN_SHIFT * latency.halfWidth);
+  });
+  if (unfilled.length === 0) return null;
+  const slowest = Math.max(...unfilled.map(({ wait, memory }) => wait * memory));
+  const needed = ceiling(slowest * Math.log(1 / (2 * negligible)), 2);
+  return `many parallel queues start empty, and may need a warm-up of ${needed} requests to fill`;
+}
