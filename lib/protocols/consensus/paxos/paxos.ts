@@ -356,6 +356,8 @@ export const paxos: Protocol<typeof parameters, PaxosNode, PaxosMessage, PaxosDu
      */
     refused(node, m, _from, ctx) {
       if (m.ballot !== node.ballot || (node.phase !== "prepare" && node.phase !== "accept")) return;
+      // An acceptor also rejects a prepare that is a duplicate, or that this ballot's own accept has overtaken.
+      if (m.promised === m.ballot) return;
       node.phase = "backing off";
       node.promised = Math.max(node.promised, m.promised); // Ensures that the next ballot is higher.
       ctx.setTimer("retry", ctx.settings.backOff * ctx.random.uniform());
