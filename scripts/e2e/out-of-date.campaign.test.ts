@@ -52,10 +52,10 @@ test(
       await page.waitForSelector('.notice:has-text("it needs a cell that failed")', { timeout: LONG });
       assert.deepEqual(await old(), ["reads"]);
       assert.deepEqual(await page.locator(".count").allTextContents(), ["[1]", "[2]", "[ ]", "[ ]", "[ ]"]);
-      await page.click(".notice >> text=Close");
       writeFileSync(join(lab.folder, "rows.csv"), "1\n2\n");
       await page.press('[data-cell="appends"]', "Shift+Enter");
       await page.waitForSelector('.state:text-is("Also ran the cells for rows and sums")');
+      assert.equal(await page.isVisible(".notice"), false);
       await shows("appends", "3,6");
       await page.click("text=Run all");
       await ran(page);

@@ -21,6 +21,9 @@ import { mayRun, trust } from "./trust.ts";
 const path = new URLSearchParams(location.search).get("path") ?? "";
 const apiUrl = (endpoint: string): string => `/api/${endpoint}?path=${encodeURIComponent(path)}`;
 
+/** The notice that holds only until the next run. */
+const NEEDS_FAILED = "Your cell did not run, because it needs a cell that failed.";
+
 const status = element("p", { role: "status", class: "state" });
 const saveStatus = element("span", { role: "status", class: "state" });
 const kernel = element("span", { class: "kernel" }, "Starting kernel…");
@@ -158,6 +161,7 @@ async function runCells(
     let done = "";
     const outcome = await queue.add(() => {
       const planned = plan(codeOf(list.cells));
+      if (notice.firstChild?.textContent === NEEDS_FAILED) notice.hidden = true;
       status.textContent = planned.during ?? "";
       done = planned.done ?? "";
       return planned.ids;
@@ -192,7 +196,7 @@ async function run(cell: Cell): Promise<void> {
   if (failed === undefined || failed === cell) return;
   reveal(failed);
   // A cell that throws keeps the variables that it has assigned, and the user may want to inspect them.
-  showNotice("Your cell did not run, because it needs a cell that failed.", [
+  showNotice(NEEDS_FAILED, [
     "Run it anyway",
     () => void runCells(() => ({ ids: [cell.id] })).then(() => reveal(cell)),
   ]);

@@ -99,6 +99,7 @@ test("a forgotten step or a misspelled name leads to the fix", () =>
     'study("raft")': 'study(scenario(["raft"',
     'study(scenario("raft"), scenario("zab"))': 'scenario(["raft", "zab"]',
     'scenario("raft", { bandwith: 1 })': "Did you mean bandwidth?",
+    'scenario("raft", { node: 3 })': "Did you mean nodes?",
     'scenario("raft", { replicas: 3 })': "Did you mean nodes?",
   }));
 

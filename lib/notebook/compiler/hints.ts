@@ -328,7 +328,9 @@ export class CellHints {
       .map((name) => {
         // A short list is more helpful than a doubtful guess.
         const near =
-          synonym(name, known) ?? (name.length > 4 && known.length > 12 ? nearest(name, known) : undefined);
+          synonym(name, known) ??
+          known.find((one) => one === `${name}s`) ??
+          (name.length > 4 && known.length > 12 ? nearest(name, known) : undefined);
         const habit = known.includes("xLabel") ? habitIn(MEMBERS, name) : undefined;
         return (
           habit ?? (near === undefined ? `The options are: ${known.join(", ")}` : `Did you mean ${near}?`)

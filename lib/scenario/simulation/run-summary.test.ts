@@ -14,3 +14,14 @@ test("a run displays one row per node, and keeps its fields", () => {
   assert.match(text, /50 of 50 requests succeeded/);
   assert.equal(structuredClone(run).history.length, 50);
 });
+
+test("a run displays its mean latency, and tells requests in flight from failures", () => {
+  const far = scenario("raft", { rtt: "10 ms", hardware: "ideal" });
+  const run = runOnce(far, { seed: 1, operations: 200, warmUp: 20 });
+  const { issued, ok } = run.operations;
+  assert.match(
+    inspect(run),
+    new RegExp(`${ok} of ${issued} requests succeeded, and ${issued - ok} had not ended`),
+  );
+  assert.match(inspect(run), /mean client latency of 200 measured requests: 10 ms/);
+});

@@ -1,5 +1,6 @@
 /** Displays a single run as a few lines and a table of its nodes, instead of its whole history. */
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
+import { average } from "../../core/math/sum.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
 import { rowTable } from "../../study/rows/row-table.ts";
@@ -14,8 +15,15 @@ function summaryOf({ seconds, operations, messages, history, own, utilisation }:
     "disk [%]": 100 * utilisation.disk[node],
   }));
   const metrics = Object.entries(own).filter(([, value]) => Number.isFinite(value));
+  const { ok, issued, inProgress } = operations;
+  const open = inProgress > 0 ? `, and ${inProgress} had not ended yet` : "";
+  const served = history.filter(({ measured, outcome }) => measured && outcome === "ok");
+  const latency = average(served.map(({ invoked, completed }) => completed - invoked));
   const notes = [
-    `One run of ${formatQuantity(seconds, "time")}: ${operations.ok} of ${operations.issued} requests succeeded, with ${messages.sent} messages`,
+    `One run of ${formatQuantity(seconds, "time")} with ${messages.sent} messages: ${ok} of ${issued} requests succeeded${open}`,
+    ...(served.length > 0
+      ? [`mean client latency of ${served.length} measured requests: ${formatQuantity(latency, "time")}`]
+      : []),
     ...(metrics.length > 0
       ? [`own: ${metrics.map(([name, value]) => `${name} = ${Number(value.toPrecision(4))}`).join(", ")}`]
       : []),
