@@ -90,8 +90,7 @@ export function processProtocol({ name, settings, setup, ...facts }: ProcessDefi
     messages: { message: deliver, call: deliver, reply: deliver, durable: deliver },
     bytes: ({ bytes, body }: Envelope) => bytes ?? estimateBytes({ body }),
     recordBytes: ({ bytes }: Envelope) => bytes,
-    resources: ({ world, id }: Node, now: number) =>
-      id === 0 ? world.queues.map((one) => one.stateAt(now)) : [],
+    resources: ({ world, id }: Node, now: number) => (id === 0 ? world.queuesAt(now) : []),
     stay: (values: Readonly<Record<string, number>>) => values[STAY_KEY] ?? 0,
   };
   return completeProtocol(definition);

@@ -31,6 +31,8 @@ export interface Demand {
   readonly role?: string;
   /** True if the resource drops excess work, so its backlog cannot grow without bound. */
   readonly isBounded?: boolean;
+  /** The time for which a job holds up all others. Present only for one server that finishes each job that it begins. */
+  readonly blocksFor?: Distribution;
   /** True if every job takes the same time. Evenly spaced arrivals can then use 100% of the capacity. */
   readonly isConstant?: boolean;
   /**
@@ -51,6 +53,8 @@ export type SerialScope = "system" | "key" | "node";
 export interface ResourceState {
   /** Name of the resource, as a singular noun without an article: "worker pool". */
   readonly name: string;
+  /** The full name of a resource that belongs to no node, such as "link from Oslo to Lima". */
+  readonly label?: string;
   /** Number of jobs waiting for the resource. */
   readonly waiting: number;
   /**

@@ -134,7 +134,10 @@ function busiestStation(settings: Settings, { rates, reads }: ServedLoad): Deman
   );
   const utilization = (Math.max(...visits) * mean) / (1 - onward ** rates.length) / servers;
   const resource = rates.length === 1 ? "station" : "busiest station";
-  return [{ resource, utilization, isBounded: places > 0, isConstant: settings.serviceScv === 0 }];
+  const traits = { isBounded: places > 0, isConstant: settings.serviceScv === 0 };
+  // Whatever the order of the two classes, a write waits for the write in service.
+  const blocks = servers === 1 && settings.discipline !== "sharing" && (readTime === 0 || reads < 1);
+  return [{ resource, utilization, ...traits, ...(blocks && { blocksFor: serviceOf(settings) }) }];
 }
 
 /** Rejects invalid settings, and settings that would have no effect on the result. */

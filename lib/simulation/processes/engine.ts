@@ -158,7 +158,7 @@ const withWindow = (Base: ReturnType<typeof withEvents>) =>
       const report = window.report();
       const isOver = this.queue.size === 0 && this.nextArrival === Number.POSITIVE_INFINITY;
       const stuck = world.stuck(isOver, clients?.isCut === true);
-      return { ...report, ...(stuck && { stuck }) };
+      return { ...report, holds: { ...world.holds }, ...(stuck && { stuck }) };
     }
   };
 

@@ -4,6 +4,7 @@ import { checkNames, show } from "../../core/errors.ts";
 import type { ResourceState } from "../capacity.ts";
 import type { Due } from "../timed/timers.ts";
 import type { Amount, Draws } from "./draws.ts";
+import { addHold, type Holds, kindOf } from "./holds.ts";
 import { ProcessMistake, type QuantityInfo } from "./model.ts";
 import { type Label, type Quantities, type Quantity, readQuantityName } from "./quantities.ts";
 import type { Scheduler, Task } from "./scheduler.ts";
@@ -14,6 +15,8 @@ export interface QueueHost {
   readonly scheduler: Scheduler;
   readonly quantities: Quantities;
   readonly random: Draws;
+  /** The holds of the resources whose queues have no limit, by their kind. */
+  readonly holds: Record<string, Holds>;
   /** Draws a duration in seconds, and validates it. */
   seconds(method: string, amount: Amount): number;
 }
@@ -78,7 +81,7 @@ class Request<Job> extends Action<boolean> implements Queued<Job>, Due {
   readonly job: Job;
   since = 0;
   private readonly resource: Resource<Job>;
-  private readonly seconds: number | null;
+  readonly seconds: number | null;
   private task: Task | null = null;
   private isServed = false;
 
@@ -143,6 +146,8 @@ export class Resource<Job = unknown> extends Monitored {
   private readonly options: ResourceOptions<Job>;
   private readonly wait: Quantity;
   private readonly rejected: Quantity | null;
+  private readonly holds: Holds | null = null;
+  private lastWait = 0;
 
   constructor(host: QueueHost, name: string, slots: number, options: ResourceOptions<Job>) {
     super(host, name, options.label);
@@ -158,6 +163,11 @@ export class Resource<Job = unknown> extends Monitored {
       options.limit === undefined
         ? null
         : quantities.declare(`${name}.rejected`, { ...LEVEL, kind: "ratio", isShare: true });
+    if (Number.isFinite(options.limit) || slots === Number.POSITIVE_INFINITY) return;
+    const kind = kindOf(this.name);
+    host.holds[kind] ??= { peers: 0, slots, count: 0, held: 0, waited: 0, longest: [] };
+    this.holds = host.holds[kind];
+    this.holds.peers++;
   }
 
   /** Number of requests in the queue, without those in service. */
@@ -207,7 +217,15 @@ export class Resource<Job = unknown> extends Monitored {
   release(): void {
     if (this.busy === 0) throw new ProcessMistake(`${this.name} was released, but no slot is in use`);
     remove<unknown>(this.host.scheduler.current?.held ?? [], this);
+    // With several slots, the latest grant may be another request's.
+    if (this.size === 1) this.noteHold(this.host.scheduler.now - this.lastGrant);
     this.free();
+  }
+
+  private noteHold(seconds: number): void {
+    if (this.holds === null || !this.host.quantities.isMeasuring) return;
+    this.holds.slots = this.size;
+    addHold(this.holds, seconds, this.lastWait);
   }
 
   free(): void {
@@ -269,7 +287,9 @@ export class Resource<Job = unknown> extends Monitored {
   private grant(request: Request<Job>): void {
     this.busy++;
     this.lastGrant = this.host.scheduler.now;
-    this.host.quantities.add(this.wait, this.lastGrant - request.since);
+    this.lastWait = this.lastGrant - request.since;
+    this.host.quantities.add(this.wait, this.lastWait);
+    if (request.seconds !== null) this.noteHold(request.seconds);
     request.grant();
   }
 

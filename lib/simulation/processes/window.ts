@@ -5,6 +5,7 @@ import type { Clients } from "../timed/clients/clients.ts";
 import type { TimedEngine } from "../timed/engine.ts";
 import { type LoadProfile, type LoadSample, profileOf, SAMPLED_AT } from "../timed/load-watch.ts";
 import { readingsOf } from "../timed/readings.ts";
+import type { Holds } from "./holds.ts";
 import type { QuantityValues, Totals } from "./quantities.ts";
 import type { World } from "./world.ts";
 
@@ -12,6 +13,8 @@ import type { World } from "./world.ts";
 export interface ProcessReport extends QuantityValues {
   /** Each quantity in the first and in the second half of the measured window. */
   readonly drifts?: Readonly<Record<string, readonly [number, number]>>;
+  /** How long requests held each kind of resource. */
+  readonly holds?: Readonly<Record<string, Holds>>;
   /** Describes a process that waits forever, or for most of the run. */
   readonly stuck?: string;
   /** The queues of a run that has no arrivals, and has processes left at the end of its duration. */

@@ -1,11 +1,15 @@
 /** The state of one run of processes, apart from the engine's. */
 
+import { groupBy } from "../../core/collections/records.ts";
 import { show } from "../../core/errors.ts";
 import type { RandomStream } from "../../core/random/random.ts";
+import type { ResourceState } from "../capacity.ts";
 import type { Operation } from "../context.ts";
 import type { Observation } from "../observations.ts";
+import { MIN_POOL } from "../timed/load-watch.ts";
 import type { Due } from "../timed/timers.ts";
 import { type Amount, Draws } from "./draws.ts";
+import { type Holds, kindOf } from "./holds.ts";
 import { ProcessMistake, type ProcessModel } from "./model.ts";
 import { Quantities, type Quantity } from "./quantities.ts";
 import { Channel, type Monitored, type QueueHost } from "./resources.ts";
@@ -49,6 +53,7 @@ export class World implements QueueHost {
   readonly quantities: Quantities;
   readonly random: Draws;
   readonly queues: Monitored[] = [];
+  readonly holds: Record<string, Holds> = Object.create(null);
   onArrival: ((request: Operation) => Work<unknown>) | null = null;
   /** The processes that start whenever a node boots. A node of NO_NODE stands for every node. */
   readonly starters: (readonly [node: number, start: (node: number) => Process<unknown>])[] = [];
@@ -72,6 +77,16 @@ export class World implements QueueHost {
     const seconds = typeof amount === "number" ? amount : this.random.draw(amount);
     if (seconds >= 0) return seconds;
     throw new ProcessMistake(`${method} needs a time >= 0 s, got ${show(seconds)}`);
+  }
+
+  /** Reads all queues. Many whose names differ only in a number are one kind of resource, as if they shared a name. */
+  queuesAt(now: number): ResourceState[] {
+    const states = this.queues.map((one) => one.stateAt(now));
+    const kinds = groupBy([...new Set(states.map(({ name }) => name))], kindOf);
+    return states.map((state) => {
+      const kind = kindOf(state.name);
+      return (kinds.get(kind)?.length ?? 0) < MIN_POOL ? state : { ...state, name: kind, label: state.name };
+    });
   }
 
   /** Runs an event, and then the processes that it wakes. */

@@ -11,9 +11,8 @@ import type { ResourceState, SerialScope } from "../capacity.ts";
 
 /** A resource of one node at one instant. `waiting` is in jobs, or in seconds of work for a CPU core or a link. */
 export interface Reading extends ResourceState {
+  /** 0 for a resource with a `label`. */
   readonly node: NodeId;
-  /** The full name of a resource that belongs to no node, such as "link from Oslo to Lima". `node` is then 0. */
-  readonly label?: string;
   readonly busy: number;
 }
 
@@ -37,7 +36,7 @@ export interface ResourceUse {
   /** The node's role, or null if the protocol has no roles. */
   readonly role: string | null;
   readonly node: NodeId;
-  /** See `Reading.label`. */
+  /** See `ResourceState.label`. */
   readonly label?: string;
   /** Fraction of the second half of the run during which the resource was busy. */
   readonly utilization: number;
@@ -99,7 +98,7 @@ const MAX_RESOURCES = 8;
 /** Utilization from which a resource counts as saturated. */
 const ALWAYS_BUSY = 0.99;
 /** Size from which a pool is reported. With fewer resources, each still sees enough of a run's requests. */
-const MIN_POOL = 8;
+export const MIN_POOL = 8;
 
 /** Returns the pool of resources that have the given utilizations, or nothing if it is small. */
 function poolOf(utilizations: readonly number[]): Pick<ResourceUse, "pool"> {

@@ -17,6 +17,7 @@ import type { EngineOptions, LongRun, RunWatch } from "../engine-options.ts";
 import { guardFor } from "../inspection/message-guard.ts";
 import type { Observation } from "../observations.ts";
 import { type WithProcesses, withProcesses } from "../processes/engine.ts";
+import type { Holds } from "../processes/holds.ts";
 import type { QuantityInfos } from "../processes/model.ts";
 import { type AnyProtocol, forbidsWriteRetry } from "../protocol.ts";
 import { Recorder, type Window } from "../recorder.ts";
@@ -208,6 +209,8 @@ export interface RunResult {
   readonly measuredSeconds?: number;
   /** Each of those metrics in the first and in the second half of that period. */
   readonly drifts?: Readonly<Record<string, readonly [number, number]>>;
+  /** How long processes held each kind of resource during that period. */
+  readonly holds?: Readonly<Record<string, Holds>>;
   /** Describes a process that waits forever. */
   readonly stuck?: string;
   /** Number of durations still open at the end of the run, for each `observed` metric. */

@@ -25,6 +25,14 @@ test("missed busy periods excuse only a model that predicts more waiting than th
   assert.equal(verdictWith(missed, { measure: "throughput" }), "differs");
 });
 
+test("a quantity that still grows excuses only a higher prediction of that quantity", () => {
+  const growing = { kind: "overload", code: "growing-quantity", metrics: ["clientLatency"] } as const;
+  assert.equal(verdictWith(growing), "undecided");
+  assert.equal(verdictWith(growing, { measure: "clientLatency", error: null }), "undecided");
+  assert.equal(verdictWith(growing, { error: 0.3 }), "differs");
+  assert.equal(verdictWith(growing, { measure: "clientLatencyOfReads" }), "differs");
+});
+
 test("any other warning about the length excuses an error in either direction, and no other kind does", () => {
   assert.equal(verdictWith({ kind: "short-run", code: "short-warm-up" }, { error: 0.3 }), "undecided");
   assert.equal(verdictWith({ kind: "assumption", code: "few-runs" }), "differs");

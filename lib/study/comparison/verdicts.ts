@@ -83,15 +83,18 @@ function steadyVerdict(state: LoadState): Verdict {
 
 /**
  * Whether a warning about the length of the runs can explain why a model differs. Missed busy periods only lower the
- * waits, so they explain neither a prediction below the runs nor a difference in a rate or a count of messages.
+ * waits, so they explain neither a prediction below the runs nor a difference in a rate or a count of messages. A
+ * quantity that still grows may yet reach a higher prediction.
  */
 export function mayBeTooShort(
   { measure, error }: Pick<Comparison, "measure" | "error">,
   warnings: readonly Warning[],
 ): boolean {
   const mayBeTooLow = (error === null || error < 0) && !(SCALAR_NAMES as string[]).includes(measure);
-  return warnings.some(
-    ({ kind, code }) => kind === "short-run" && (mayBeTooLow || code !== "few-busy-periods"),
+  return warnings.some(({ kind, code, metrics }) =>
+    code === "growing-quantity"
+      ? mayBeTooLow && metrics?.some((name) => measure === name || measure.startsWith(`${name}.`))
+      : kind === "short-run" && (mayBeTooLow || code !== "few-busy-periods"),
   );
 }
 

@@ -26,6 +26,7 @@ import { STATE_WARNINGS } from "./caveats.ts";
 import { coversCycles, differsByPhases, hasDrained, periodsOf } from "./cycles.ts";
 import { demandsOf, overloadText, provenOverload } from "./demand.ts";
 import { deploymentWarnings, isolatedMetrics } from "./deployment.ts";
+import { unseenHolds } from "./holds.ts";
 import { staysFaulty } from "./lasting-faults.ts";
 import * as latency from "./latency.ts";
 import { stateByDemand } from "./measured-demand.ts";
@@ -134,7 +135,7 @@ export function diagnose(runs: Runs, limit: string | null = null): Diagnosis {
     warnings: [
       ...runWarnings(runs, steadiness, overloaded),
       ...(hasMeans(steadiness.state) && areCorrelated(runs) ? [CORRELATED_BATCHES] : []),
-      ...(hasMeans(steadiness.state) ? fewRelaxations(runs) : []),
+      ...(hasMeans(steadiness.state) ? missedEpisodes(runs) : []),
       ...utilizationWarnings(runs.workload, resources.find(({ batches }) => !batches)?.utilization),
       ...(steadiness.state === "limit" || steadiness.state === "unstable" ? singleKey(runs) : []),
       ...setupWarnings(runs),
@@ -145,6 +146,9 @@ export function diagnose(runs: Runs, limit: string | null = null): Diagnosis {
     ],
   };
 }
+
+/** Warns if the runs may miss long busy periods. A heavy tail is the more specific cause, so it comes first. */
+const missedEpisodes = (runs: Runs): Warning[] => [...unseenHolds(runs), ...fewRelaxations(runs)].slice(0, 1);
 
 /** @param cause the sampled resource that is busiest, or that causes an overload */
 function bottleneckOf(
@@ -267,6 +271,8 @@ function loadState(
   const growth = (isSwamped ? latency.manyTimeouts(runs) : null) ?? latency.growingLatency(runs);
   if (growth !== null && runs.canLengthen && (isCapped(runs) || (!isFull && latency.oscillates(runs))))
     return unsettled(growth);
+  if (growth !== null && !isSwamped && !isFull && latency.mayLevelOff(runs))
+    return unsettled(`${growth}, which may be only the filling of parallel queues`);
   const backlog = isBacklogged && busiest.isSoftware ? backlogText(busiest, cause) : null;
   return (
     overload(growth ?? latency.starvation(runs)) ??
@@ -352,6 +358,7 @@ function tooShort(runs: Runs, resources: readonly MeasuredResource[]): Steadines
   const cause =
     latency.stillFilling(runs) ??
     unfilledPool(runs) ??
+    latency.hiddenFilling(runs) ??
     unmeasuredUsers(runs) ??
     metrics.outlastingMetric(runs) ??
     driftingQuantity(runs) ??

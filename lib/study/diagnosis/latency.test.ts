@@ -6,15 +6,18 @@ import { cpu } from "../../core/spec/machines.ts";
 import type { CpuSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
+import { readSystem } from "../../scenario/systems.ts";
 import {
   cutShort,
   fewIndependent,
   growingLatency,
   growingThroughFaults,
+  hiddenFilling,
   infiniteWait,
   latencyDrift,
   lossDrift,
   manyTimeouts,
+  mayLevelOff,
   oscillates,
   risingLatency,
   starvation,
@@ -154,6 +157,38 @@ test("infinite variance makes the wait infinite only on one core, with clients t
     workload.poisson(1, { retry: 1 }),
   ])
     assert.deepEqual(waitWith(cpu({ send: heavy }), load), null);
+});
+
+test("a service time with an infinite variance makes only the mean wait infinite, and only if jobs block", () => {
+  const isInfinite = (words: string, statistic = "mean", shape = 1.5): boolean => {
+    const settings = [`serviceTime=pareto(shape=${shape}, minimum=1ms)`, "rate=10/s", ...words.split(" ")];
+    const { system, workload: load } = readSystem("x", "station", settings);
+    const measures = [{ measure: "clientLatency", statistic }] as Runs["measures"];
+    return infiniteWait(runs({}, { system, workload: load, measures })) !== null;
+  };
+  const blocking = ["servers=1", "discipline=priority", "readTime=1ms readShare=0.5", "readShare=1"];
+  const others = ["servers=2", "discipline=sharing", "places=9", "readTime=1ms readShare=1"];
+  assert.deepEqual(
+    [...blocking, ...others].filter((words) => isInfinite(words)),
+    blocking,
+  );
+  assert.deepEqual([isInfinite("servers=1", "p99"), isInfinite("servers=1", "mean", 2.1)], [false, false]);
+});
+
+test("latency may level off if it grows by less than 70% of what a steady rise from the start gives", () => {
+  // Requests take 1.2 s longer than the fastest. Rising steadily, the halves would differ by 10/12 of that.
+  const grown = (growth: number, more: Partial<Runs> = {}): boolean =>
+    mayLevelOff(runs({ values: [1, 3.4], trend: halves(2, 2 + growth) }, more));
+  endsAt(0.7, grown);
+  assert.equal(grown(0.1, { system: readSystem("x", "raft", []).system }), false);
+});
+
+test("a slight rise matters only while a twentieth of the warm-up's requests wait", () => {
+  const rises = (wait: number, rise: number, more: Partial<Runs> = {}): boolean =>
+    hiddenFilling(runs({ values: [2 - wait, 2 + wait], trend: halves(2, 2 + rise) }, more)) !== null;
+  startsAt(0.5, (wait) => rises(wait, 1));
+  startsAt(0.02, (rise) => rises(1, rise));
+  assert.equal(rises(1, 1, CLOSED), false);
 });
 
 test("a run that is cut short is unsettled, unless a fault took its earliest requests", () => {

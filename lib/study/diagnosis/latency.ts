@@ -9,11 +9,14 @@ import { distributionFrom } from "../../core/distributions.ts";
 import type { ArrivalSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { percent } from "../../core/words.ts";
+import { protocolIndex } from "../../protocols/index.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
 import { requestsIn } from "../estimation/requests.ts";
 import type { RunSummary } from "../estimation/task.ts";
+import { LATENCY_NAMES } from "../metrics/metrics.ts";
 import { queuesOf } from "../planning/run-lengths.ts";
+import { demandsOf } from "./demand.ts";
 import { fillingQueues } from "./pools.ts";
 import { spanText } from "./span-text.ts";
 import { type Runs, type Steadiness, unsettled } from "./state.ts";
@@ -64,6 +67,11 @@ const MIN_STEP_FRACTION = 1 / 3;
 /** Smallest change in the fraction of lost requests that counts as drift. */
 const LOSS_DRIFT = 0.005;
 
+/** Fraction of an overload's growth below which latency may level off. That of filling queues is about a half. */
+const SLOWER_GROWTH = 0.7;
+/** Fraction of the warm-up's requests from which those that wait at one time may not have filled their queues. */
+const MANY_WAITING = 0.05;
+
 const intervalOverRuns = ({ summaries, level }: Runs, of: (run: RunSummary) => number): Interval =>
   replicationInterval(summaries.map(of), level);
 
@@ -104,6 +112,34 @@ export function growingLatency(runs: Runs): string | null {
   if ((queues > 1 && perQueue < MIN_REQUESTS_PER_QUEUE) || slope.low <= OVERLOAD_SLOPE / Math.sqrt(perQueue))
     return null;
   return `latency grows by ${formatQuantity(slope.mean, "time")} per second (${spanText(slope.low, slope.high, "time")})`;
+}
+
+/** Returns the mean time by which requests exceed the fastest one, or 0 if the runs measure all of a system's queues. */
+function hiddenWait({ system, summaries }: Runs): number {
+  if (protocolIndex.has(system.protocol)) return 0;
+  const samples = summaries.map(({ latencies }) => latencies.clientLatency.moments);
+  return meanOf(samples.map(({ mean, min }) => mean - (min ?? mean)));
+}
+
+/**
+ * Whether latency grows as it does while parallel queues fill, which a user's code may keep in variables of its own.
+ * In an overload, the wait is proportional to the time since the start of the run.
+ */
+export function mayLevelOff(runs: Runs): boolean {
+  const { summaries, operations, warmUp } = runs;
+  const inOverload = (hiddenWait(runs) * operations) / (operations + 2 * warmUp);
+  return meanOf(summaries.map(growthOf)) < SLOWER_GROWTH * inOverload;
+}
+
+/** Describes a slight rise of latency while many requests wait in such queues, or returns null. */
+export function hiddenFilling(runs: Runs): string | null {
+  const { arrivals } = runs.workload;
+  if (arrivals.process === "closed" || arrivals.rate * hiddenWait(runs) < MANY_WAITING * runs.warmUp)
+    return null;
+  const rise = intervalOverRuns(runs, (run) => growthOf(run) / 2 / run.latencies.clientLatency.moments.mean);
+  return rise.low > NEGLIGIBLE_DRIFT * runs.precision
+    ? "latency still rises during a run, as it does while many parallel queues fill"
+    : null;
 }
 
 /**
@@ -212,15 +248,20 @@ export function lossDrift(runs: Runs): number {
 }
 
 /**
- * Describes a single-core CPU whose time per message has infinite variance, or returns null. The mean wait is
+ * Describes a single server or core whose time per job has infinite variance, or returns null. The mean wait is
  * then infinite at any load (Kiefer and Wolfowitz 1956), unless clients time out or retry.
  */
-export function infiniteWait({
-  system: { cpu },
-  workload: { arrivals, timeout, retry },
-}: Runs): string | null {
-  if (arrivals.process === "closed" || cpu.cores > 1 || timeout !== null || retry !== undefined) return null;
-  for (const step of ["receive", "send"] as const) {
+export function infiniteWait({ system, workload, measures }: Runs): string | null {
+  const [{ cpu }, { arrivals, timeout, retry }] = [system, workload];
+  if (arrivals.process === "closed" || timeout !== null || retry !== undefined) return null;
+  // Percentiles stay finite, so a study that asks only for those keeps its estimates.
+  const asksMean = measures.some(
+    ({ measure, statistic }) => statistic === "mean" && LATENCY_NAMES.some((name) => name === measure),
+  );
+  for (const { resource, isBounded, blocksFor } of asksMean ? demandsOf(system, workload) : [])
+    if (!isBounded && blocksFor?.variance === Number.POSITIVE_INFINITY)
+      return `the mean wait is infinite: the service time of the ${resource}, ${blocksFor.describe("time")}, has an infinite variance; measure a percentile instead`;
+  for (const step of cpu.cores > 1 ? [] : (["receive", "send"] as const)) {
     const time = distributionFrom(cpu[step]);
     if (time.variance === Number.POSITIVE_INFINITY)
       return `the mean wait is infinite: the CPU time to ${step} a message, ${time.describe("time")}, has an infinite variance`;

@@ -52,11 +52,17 @@ export function fillingQueues(runs: Runs, growth: number): number {
 }
 
 /**
- * Describes a warm-up after which a pool is still so empty that the mean latency is too low, or returns null.
+ * Returns the amount by which an empty start lowers a mean wait. The other arguments share a unit: seconds or requests.
  *
  * A busy queue with the mean wait W forgets its empty start over the time T = 2W/(1 − ρ). The waits that it lacks add up to
  * W·T/2, the bias of reflected Brownian motion, and about the fraction e^(−t/T) of them comes after the time t.
  */
+export function emptyStartBias(wait: number, relaxation: number, warmUp: number, length: number): number {
+  const measured = Math.exp(-warmUp / relaxation) - Math.exp(-(warmUp + length) / relaxation);
+  return (wait * relaxation * measured) / (2 * length);
+}
+
+/** Describes a warm-up after which a pool is still so empty that the mean latency is too low, or returns null. */
 export function unfilledPool(runs: Runs): string | null {
   const { summaries, wholes = summaries, warmUp, operations, precision, level } = runs;
   const queues = queuesIn(runs);
@@ -69,9 +75,7 @@ export function unfilledPool(runs: Runs): string | null {
   const unfilled = queues.filter(({ wait: random, deviation, memory }) => {
     // Routing that looks at the queues keeps them shorter than random routing does.
     const wait = Math.min(random, latency.mean - fastest - deviation);
-    const relaxation = wait * memory;
-    const measured = Math.exp(-warmUp / relaxation) - Math.exp(-(warmUp + requests) / relaxation);
-    const bias = (wait * relaxation * measured) / (2 * requests);
+    const bias = emptyStartBias(wait, wait * memory, warmUp, requests);
     return wait > 0 && bias > Math.max(negligible * latency.mean, UNSEEN_SHIFT * latency.halfWidth);
   });
   if (unfilled.length === 0) return null;

@@ -1,14 +1,18 @@
 /** Warns of processes that wait forever, of results that runs did not reach, and of quantities that drift or grow. */
 
+import { groupBy } from "../../core/collections/records.ts";
 import { changes } from "../../core/spec/features.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
+import { kindOf } from "../../simulation/processes/holds.ts";
 import type { QuantityInfo } from "../../simulation/processes/model.ts";
+import { MIN_POOL } from "../../simulation/timed/load-watch.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
 import { quantitiesOf } from "../estimation/quantity-runs.ts";
 import { metricInfo } from "../metrics/metrics.ts";
+import { unfilledResource } from "./holds.ts";
 import { isOverloaded, measuredResources } from "./resources.ts";
 import { hasMeans, type LoadState, type Runs } from "./state.ts";
 
@@ -88,10 +92,15 @@ function halvesOf({ summaries }: Pick<Runs, "summaries">, name: string): Halves 
 const canGrow = ({ kind, part }: QuantityInfo, name: string): boolean =>
   kind === "sample" || (kind === "level" && !(part?.of ?? name).endsWith(".utilization"));
 
-/** Lists the samples and levels that grow through the runs. */
+/** Lists the samples and levels that grow through the runs. It omits the members of a pool, of which some grow by chance. */
 function growingIn(runs: Runs): string[] {
   const infos = quantitiesOf(runs.summaries);
+  const kinds = groupBy(
+    Object.keys(infos).filter((name) => infos[name].isAutomatic && !infos[name].part),
+    kindOf,
+  );
   return Object.keys(infos).filter((name) => {
+    if ((kinds.get(kindOf(name))?.length ?? 0) >= MIN_POOL) return false;
     const halves = canGrow(infos[name], name) ? halvesOf(runs, name) : undefined;
     return halves !== undefined && halves.first >= 0 && halves.change(runs.level).low > GROWTH * halves.first;
   });
@@ -150,11 +159,12 @@ function trendWarnings(runs: Runs): Warning[] {
     )
     .map((name): Warning => {
       const finding = trendText(runs, name, "grows");
-      const message = `${finding}, so it has no steady mean; overTime shows its course`;
+      const message = `${finding}, so it has no steady mean in runs of this length; overTime shows its course`;
       return { kind: "overload", code: "growing-quantity", metrics: [name], message, finding };
     });
   // A study with arrivals lengthens its runs instead.
-  const finding = hasClients(workload) || !isOpenEnded ? null : driftingQuantity(runs);
+  if (hasClients(workload) || !isOpenEnded) return warnings;
+  const finding = driftingQuantity(runs) ?? unfilledResource(runs);
   const message = `${finding}; for a steady state, set warmUp and a longer duration`;
   return finding === null ? warnings : [...warnings, { kind: "short-run", code: "drift", message, finding }];
 }

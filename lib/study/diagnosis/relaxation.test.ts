@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readSystem } from "../../scenario/systems.ts";
 import { unsettledBatches } from "./batches.ts";
-import { fewRelaxations } from "./relaxation.ts";
+import { fewRelaxations, withMissedTails } from "./relaxation.ts";
 import { copies, run, runs, SCHEDULED, use } from "./runs.fixture.ts";
 import type { Runs } from "./state.ts";
 
@@ -87,4 +87,34 @@ test("independent runs get no warning if they may still grow, or estimate no ste
   const warned = (more: Partial<Runs>): boolean => fewRelaxations({ ...short, ...more }).length > 0;
   assert.deepEqual([{ operations: 10 }, { operations: 9 }].map(warned), [true, false]);
   assert.deepEqual([{ canLengthen: true }, SCHEDULED].map(warned), [false, false]);
+});
+
+const pareto = (shape: number): Runs => ({
+  ...independent(`station serviceTime=pareto(shape=${shape},minimum=0.5ms) rate=500/s`, 0.4, 200_000),
+  measures: [{ measure: "clientLatency", statistic: "mean" }],
+});
+
+test("a power law needs more requests than a study can have, unless it asks only for percentiles", () => {
+  assert.equal(adviceOf(pareto(2.2)), "a percentile is more reliable than the mean");
+  assert.match(String(adviceOf(pareto(1.5))), /^the work has an infinite variance/);
+  assert.match(String(adviceOf(pareto(2.6))), /^measure about/);
+  assert.deepEqual(
+    fewRelaxations({ ...pareto(2.6), measures: [{ measure: "clientLatency", statistic: "p99" }] }),
+    [],
+  );
+  assert.deepEqual(fewRelaxations(pareto(3.2)), []);
+});
+
+test("runs of an automatic length get that warning once, and only if they have a mean", () => {
+  const automatic = { ...pareto(2.2), canLengthen: true };
+  const warned = withMissedTails(
+    { state: "steady", reason: null, warnings: fewRelaxations(automatic) },
+    automatic,
+  );
+  assert.deepEqual(
+    warned.warnings.map(({ code }) => code),
+    ["few-busy-periods"],
+  );
+  assert.equal(withMissedTails(warned, automatic), warned);
+  assert.deepEqual(withMissedTails({ state: "unsettled", reason: "", warnings: [] }, automatic).warnings, []);
 });

@@ -14,14 +14,14 @@ import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import type { Warning } from "../../core/warning.ts";
 import { percent } from "../../core/words.ts";
 import { intervalOf } from "../estimation/estimates.ts";
-import { delaysOf, operationsToSee } from "../estimation/rare-tails.ts";
+import { type Delay, delaysOf, operationsToSee, powerOf } from "../estimation/rare-tails.ts";
 import { countRequests } from "../estimation/requests.ts";
 import { relativeWidth, UNSEEN_SHIFT } from "../estimation/short-runs.ts";
 import { MIN_RUNS, MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import { queuesOf } from "../planning/run-lengths.ts";
 import { demandsOf } from "./demand.ts";
 import { isOverloaded, type MeasuredResource, measuredResources } from "./resources.ts";
-import { isStationary, type Runs } from "./state.ts";
+import { hasMeans, isStationary, type Runs, type Steadiness } from "./state.ts";
 
 /** Number of relaxation times that runs with batches must span together. The mean wait then has a standard error of 7%. */
 const RELAXATIONS = 400;
@@ -29,6 +29,8 @@ const RELAXATIONS = 400;
 const RELAXATIONS_PER_RUN = RELAXATIONS / MIN_RUNS;
 /** Standard error of the latency, as a fraction of the requested precision, below which the queue does not matter. */
 export const NEGLIGIBLE_ERROR = 0.2;
+/** Longest run that a warning about rare requests advises, in operations. */
+const MOST_ADVISED = 1e7;
 
 /**
  * Returns the squared coefficient of variation of the work per request, and the longest mean delay in seconds.
@@ -53,6 +55,8 @@ export function variabilityOf(
   const isDrawn = resource?.isSoftware && system.settings.serviceTime === undefined;
   return [isDrawn ? Math.max(scv, 1) : scv, delay];
 }
+
+const isPowerLaw = ({ law }: Delay): boolean => powerOf(distributionFrom(law)) !== null;
 
 /** Whether independent runs estimate a steady state, and will not be replaced by longer ones. */
 const isFinalSample = (runs: Runs): boolean =>
@@ -97,16 +101,38 @@ export function fewRelaxations(runs: Runs): Warning[] {
   const matters = variability > 0 && !(error < NEGLIGIBLE_ERROR * precision);
   const forSwings = matters ? relaxation * (wholes ? RELAXATIONS : RELAXATIONS_PER_RUN * measured.length) : 0;
   const enoughFor = (shift: number): number => {
-    const statistic = { value: delay + wait, precision: shift, level: runs.level };
-    const forTails = queued.map((one) => operationsToSee({ ...one, isExact: false }, statistic));
+    const forTails = queued.map((one) => {
+      // A backlog drains only with the spare capacity. For lighter tails, asking for ten events makes up for that.
+      const value = (delay + wait) * (isPowerLaw(one) ? 1 - busy : 1);
+      return operationsToSee({ ...one, isExact: false }, { value, precision: shift, level: runs.level });
+    });
     return Math.round(Math.max(forSwings, ...forTails));
   };
-  if (requests >= enoughFor(wholes ? precision : Math.max(precision, hiddenShift(runs)))) return [];
-  const needed = ceiling(enoughFor(precision) / measured.length, 2);
+  // With a power law, more requests shrink the interval as fast as the bias, so even a small bias stays outside it.
+  const isLasting = runs.measures.some(({ statistic }) => statistic === "mean") && queued.some(isPowerLaw);
+  const tolerated = isLasting ? NEGLIGIBLE_ERROR * precision : precision;
+  if (requests >= enoughFor(wholes ? precision : Math.max(tolerated, hiddenShift(runs)))) return [];
+  const needed = ceiling(enoughFor(tolerated) / measured.length, 2);
+  const isForTails = requests >= forSwings;
   const otherwise = wholes ? "leave out runs" : "lower the rate";
-  const advice = Number.isFinite(needed) ? `measure about ${needed} operations` : otherwise;
-  const missed = requests < forSwings ? "the longest busy periods" : "the rare slow requests";
+  const advice = !Number.isFinite(scv)
+    ? "the work has an infinite variance, so the mean wait may be infinite"
+    : isForTails && needed > MOST_ADVISED
+      ? "a percentile is more reliable than the mean"
+      : Number.isFinite(needed)
+        ? `measure about ${needed} operations`
+        : otherwise;
+  const missed = isForTails ? "the rare slow requests" : "the longest busy periods";
   const finding = `runs of this length may miss ${missed}, so latencies may be too low`;
   const message = `with a utilization of ${percent(busy)}, ${finding}; ${advice}`;
   return [{ kind: "short-run", code: "few-busy-periods", message, finding }];
+}
+
+/** Applies that check to runs of an automatic length that end before they have seen enough of the rare requests. */
+export function withMissedTails<Found extends Steadiness & { readonly warnings: readonly Warning[] }>(
+  found: Found,
+  runs: Runs,
+): Found {
+  if (!hasMeans(found.state) || found.warnings.some(({ code }) => code === "few-busy-periods")) return found;
+  return { ...found, warnings: [...found.warnings, ...fewRelaxations({ ...runs, canLengthen: false })] };
 }

@@ -33,7 +33,7 @@ import type { RunSummary } from "./task.ts";
  * Runs must be long enough that each rare event that affects the latency is expected to occur this many
  * times.
  */
-const MIN_TAIL_EVENTS = 10;
+export const MIN_TAIL_EVENTS = 10;
 /** Resolution of the grid of tail probabilities. The grid ends at `RAREST`, which no run would reach. */
 const STEPS_PER_DECADE = 10;
 const RAREST = 1e-9;
@@ -91,6 +91,15 @@ interface Tail {
 const tailsOf = (spec: DistributionSpec): readonly Tail[] =>
   tailCache.get(canonicalJson(spec), () => sliceTails(spec));
 
+/** Pareto shape below which the delays beyond the grid can affect a mean. */
+const POWER_LAW = 2.9;
+
+/** Returns the shape of a distribution's far tail if that is a heavy power law, and otherwise null. */
+export function powerOf(law: Distribution): number | null {
+  const shape = 1 / Math.log10(law.quantile(1 - RAREST) / law.quantile(1 - 10 * RAREST));
+  return shape > 0 && shape < POWER_LAW ? shape : null;
+}
+
 function sliceTails(spec: DistributionSpec): readonly Tail[] {
   const law: Distribution = distributionFrom(spec);
   const ratio = 10 ** (-1 / STEPS_PER_DECADE);
@@ -103,6 +112,9 @@ function sliceTails(spec: DistributionSpec): readonly Tail[] {
     tails.push({ value, share: outer - inner, probability });
     inner = outer;
   }
+  // The rarest slice stands for the whole second moment beyond the grid.
+  const shape = powerOf(law) ?? 0;
+  if (shape > 2) tails[0] = { ...tails[0], value: tails[0].value * Math.sqrt(shape / (shape - 2)) };
   return tails;
 }
 

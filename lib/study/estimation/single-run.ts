@@ -207,6 +207,7 @@ type SharedFacts = Pick<
   | "quantities"
   | "measuredSeconds"
   | "drifts"
+  | "holds"
   | "stuck"
   | "changedMessage"
   | "seen"
@@ -231,6 +232,7 @@ function stretchOf(run: RunResult, batch: Batch, { counts, observations }: Recor
   return {
     ...wholeOf(run),
     ...batch,
+    holds: {},
     own: { ...batch.own, ...Object.fromEntries(means) },
     isCut: run.isCut && counts[0] + counts[1] + counts[2] < batch.measured,
     unfinished: isLast ? run.unfinished : {},
@@ -272,6 +274,7 @@ function summaryOf(
     cut: run.isCut,
     ...(run.quantities && { quantities: run.quantities, measuredSeconds: run.measuredSeconds ?? 0 }),
     ...(run.drifts && { drifts: run.drifts }),
+    ...(run.holds && { holds: run.holds }),
     ...(run.stuck && { stuck: run.stuck }),
     ...(run.changedMessage && { changedMessage: run.changedMessage }),
     ok,

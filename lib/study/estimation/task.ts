@@ -46,7 +46,8 @@ export interface LatencySample {
 }
 
 /** The summary of one independent simulation run. */
-export interface RunSummary extends Pick<RunResult, "quantities" | "measuredSeconds" | "drifts" | "stuck"> {
+export interface RunSummary
+  extends Pick<RunResult, "quantities" | "measuredSeconds" | "drifts" | "holds" | "stuck"> {
   readonly latencies: Readonly<Record<LatencyName, LatencySample>>;
   readonly scalars: Readonly<Record<ScalarName, number>>;
   /** Protocol-specific metrics. A value is NaN if there was nothing to measure. */

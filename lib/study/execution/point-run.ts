@@ -15,6 +15,8 @@ import { type PrecisionPlan, precisionPlan } from "../../statistics/sequential.t
 import { wantsCapacity } from "../capacity/saturation.ts";
 import { exceedsCapacity, floodOf, provenOverload } from "../diagnosis/demand.ts";
 import { type Diagnosis, diagnose } from "../diagnosis/diagnose.ts";
+import { heavyQueues, unseenHolds } from "../diagnosis/holds.ts";
+import { withMissedTails } from "../diagnosis/relaxation.ts";
 import { hasMeans, type Runs } from "../diagnosis/state.ts";
 import {
   BRIEF_PRECISION_FACTOR,
@@ -365,7 +367,7 @@ async function runAtLength(
   const most = Math.max(minReplications, Math.ceil(maxReplications / cost));
   const warmUp = plan.warmUp ?? (await findWarmUp(plan, context));
   const outlook = outlookOf(plan, context, factor, most);
-  let forTails = 0;
+  let [forTails, isHeavy] = [0, false];
   const control =
     settings.controlVariate && supportsControlVariates(plan)
       ? new ControlVariates(plan, warmUp, (runIndex) => seedOf(plan, context, runIndex, "replication"))
@@ -389,13 +391,16 @@ async function runAtLength(
     if (summaries.length === minReplications) await refuseIdle(plan, context, summaries);
     control?.update(summaries);
     if (summaries.length === minReplications) forTails = runsForTails(plan, context, summaries);
-    const isWhole = summaries.length >= forTails;
+    isHeavy ||= heavyQueues(runs).length > 0;
+    const isWhole = summaries.length >= forTails && (!isHeavy || unseenHolds(runs).length === 0);
     if (isSettled?.({ ...done(diagnosis, true), canLengthen }, isWhole)) return done(diagnosis, true);
     if (diagnosis.state === "unsettled" && canLengthen)
       return diagnosis.isFinal ? done(diagnosis, false) : null;
     const affordable = isSettled === undefined ? affordableRuns(settings, summaries, warmUp) : most;
     const allowed = Math.min(most, Math.max(fewest, affordable));
-    const least = Math.min(Math.max(forTails, fewest), allowed);
+    // With a heavy tail of unknown law, any earlier stop would favor the samples that lack its rare events.
+    const least =
+      isHeavy && isSettled === undefined ? allowed : Math.min(Math.max(forTails, fewest), allowed);
     if (summaries.length < least) {
       next = least - summaries.length;
       continue;
@@ -410,7 +415,10 @@ async function runAtLength(
     context.looked(plan, check.relative, summaries.length + check.next, allowed);
     const isReached = check.reached && isWhole;
     const isRough = !isReached && allowed < most && summaries.length >= allowed;
-    if (check.done) return done(isRough ? asRough(diagnosis, summaries.length) : diagnosis, isReached);
+    if (check.done) {
+      const last = isWhole ? diagnosis : withMissedTails(diagnosis, runs);
+      return done(isRough ? asRough(last, summaries.length) : last, isReached);
+    }
     // With control variates, check the precision again at `PILOT_RUNS` runs. From then on, the narrower
     // confidence interval that control variates give is trusted, and that interval may already meet the
     // target.

@@ -1,0 +1,76 @@
+/** Tests that studies of a user's own queues do not refute their exact formulas. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { scenario, simulation, study } from "../../index.ts";
+
+const QUIET = { workers: 1, progress: false } as const;
+
+const pool = simulation("pool", { rate: "80000/s", keptIn: ["resources", "array"] }, (sim) => {
+  const freeAt: number[] = Array(100).fill(0);
+  const servers = sim.settings.keptIn === "array" ? [] : freeAt.map((_, i) => sim.resource(`server${i}`));
+  sim.arrivals(function* () {
+    const [start, at, work] = [sim.now, sim.random.integer(100), sim.random.exponential(0.001)];
+    freeAt[at] = Math.max(freeAt[at], start) + work;
+    yield* servers[at]?.use(work) ?? sim.sleep(freeAt[at] - start);
+    sim.record("response", sim.now - start);
+  });
+});
+
+test("100 queues at 80% load that are still filling are not overloaded, however the code keeps them", async () => {
+  const { rows } = await study(scenario(pool, { rate: 80_000 }))
+    .sweep({ keptIn: ["resources", "array"] })
+    .compareWith("response = 5 ms")
+    .run({ ...QUIET, seed: 3, runs: 8, operations: 2500, warmUp: 200 });
+  for (const { state, comparisons, warnings } of rows) {
+    assert.deepEqual([state, comparisons[0].verdict], ["unsettled", "undecided"]);
+    assert.ok(warnings.length <= 2);
+  }
+  const [full] = (await study(scenario(pool, { keptIn: "array", rate: 200_000 })).run({ ...QUIET, seed: 3 }))
+    .rows;
+  assert.equal(full.state, "unstable");
+});
+
+const PARETO = "pareto(shape=2.2, minimum=0.54545 ms)";
+const drawn = simulation("drawn", { rate: "500/s" }, (sim) => {
+  const server = sim.resource("server");
+  sim.arrivals(function* () {
+    const start = sim.now;
+    yield* server.use(0.00054545 * sim.random.uniform() ** (-1 / 2.2));
+    sim.record("response", sim.now - start);
+  });
+});
+
+test("runs that miss the rarest Pareto service times warn, and do not refute Pollaczek-Khinchine", async () => {
+  const own = study(drawn).compareWith("response = 2.636 ms");
+  const station = study(scenario("station", { rate: 500, serviceTime: PARETO }));
+  for (const one of [own, station]) {
+    const [{ warnings, comparisons }] = (await one.run({ ...QUIET, seed: 4, maxRuns: 40 })).rows;
+    assert.match(warnings.find(({ code }) => code === "few-busy-periods")?.message ?? "", /percentile/);
+    assert.equal(comparisons[0].verdict, "undecided");
+  }
+});
+
+const looped = simulation("looped", { duration: "1 s" }, (sim) => {
+  const server = sim.resource("server");
+  function* request() {
+    const start = sim.now;
+    yield* server.use(sim.random.exponential(0.001));
+    sim.record("response", sim.now - start);
+  }
+  sim.spawn(function* () {
+    for (;;) {
+      yield* sim.sleep(sim.random.exponential(1 / 950));
+      sim.spawn(request);
+    }
+  });
+});
+
+test("short runs of an own arrival loop advise a warm-up, and do not refute M/M/1", async () => {
+  const [row] = (
+    await study(looped)
+      .compareWith("response = 20 ms")
+      .run({ ...QUIET, seed: 2, maxRuns: 60 })
+  ).rows;
+  assert.equal(row.comparisons[0].verdict, "undecided");
+  assert.match(row.warnings.find(({ code }) => code === "drift")?.message ?? "", /set warmUp/);
+});
