@@ -13,6 +13,6 @@ test("Paxos with 2 proposers and 3 acceptors has no violation in any reachable s
   const system = { nodes: 3, settings: campaignSystem(paxos, 3).settings };
   for (const order of ["breadth", "depth"] as const) {
     const { states, transitions, violation } = explore(paxos, system, { start: [write(0), write(1)], order });
-    assert.deepEqual([states, transitions, violation], [26_990, 114_573, null]); // Both orders agree.
+    assert.deepEqual([states, transitions, violation], [25_832, 110_950, null]); // Both orders agree.
   }
 });

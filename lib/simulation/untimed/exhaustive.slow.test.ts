@@ -86,7 +86,7 @@ test("Paxos with 2 proposers and 3 acceptors has the known number of states with
     (order) => search(protocolNamed("paxos"), { ...bounds, order }),
     few(ORDERS),
   );
-  assert.deepEqual([states, transitions], [7706, 23_456]); // Both orders agree.
+  assert.deepEqual([states, transitions], [7326, 22_678]); // Both orders agree.
 });
 
 test("the search finds Paxos mutants with 2 proposers and 3 acceptors", () => {

@@ -21,7 +21,7 @@ import { majority } from "../../../core/spec/system.ts";
 import type { Context, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { flagged } from "../../setting-shapes.ts";
 import { headerBytesSetting, quorumSetting } from "../settings.ts";
-import { countVotes, including, type NodeSet } from "../vote-sets.ts";
+import { countVotes, includes, including, type NodeSet } from "../vote-sets.ts";
 
 const parameters = {
   quorum: quorumSetting,
@@ -354,10 +354,10 @@ export const paxos: Protocol<typeof parameters, PaxosNode, PaxosMessage, PaxosDu
     /**
      * Backs off for a random time after being preempted. Otherwise, dueling proposers could livelock (§2.4).
      */
-    refused(node, m, _from, ctx) {
+    refused(node, m, from, ctx) {
       if (m.ballot !== node.ballot || (node.phase !== "prepare" && node.phase !== "accept")) return;
       // An acceptor also rejects a prepare that is a duplicate, or that this ballot's own accept has overtaken.
-      if (m.promised === m.ballot) return;
+      if (m.promised === m.ballot && (node.phase === "accept" || includes(node.promises, from))) return;
       node.phase = "backing off";
       node.promised = Math.max(node.promised, m.promised); // Ensures that the next ballot is higher.
       ctx.setTimer("retry", ctx.settings.backOff * ctx.random.uniform());
