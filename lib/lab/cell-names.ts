@@ -8,10 +8,11 @@
  * - the receiver or an argument of a call whose result is discarded, since such a call exists for its side
  *   effects.
  *
- * It misses a function that mutates its argument and whose result is used.
+ * Using a function also mutates the outer variables that it assigns, and mutating a constant such as `b` in
+ * `const b = a.part` mutates `a`. It misses a function that mutates its argument and whose result is used.
  */
 import { parser } from "@lezer/javascript";
-import { type CellNames, type CellPart, joinedNames } from "./dependencies.ts";
+import { type CellNames, type CellPart, type Effect, joinedNames } from "./dependencies.ts";
 
 const typescript = parser.configure({ dialect: "ts" });
 type Node = ReturnType<typeof typescript.parse>["topNode"];
@@ -72,8 +73,12 @@ function isResultDiscarded(call: Node): boolean {
   return at?.name === "ExpressionStatement" && !(at.parent?.name === "Script" && at.nextSibling === null);
 }
 
-/** Returns the variables that a syntax node mutates. */
-function changedBy(node: Node, source: string): (Node | null)[] {
+/**
+ * Returns the variables that a syntax node mutates.
+ *
+ * @param isCertain whether to leave out those that a call with a discarded result may mutate
+ */
+function changedBy(node: Node, source: string, isCertain = false): (Node | null)[] {
   if (/^(?:Assignment|Postfix|Update)Expression$/.test(node.name)) {
     const target = node.firstChild;
     return target?.name === "ArrayPattern" || target?.name === "ObjectPattern"
@@ -87,7 +92,8 @@ function changedBy(node: Node, source: string): (Node | null)[] {
   const receiver = called?.name === "MemberExpression" ? rootOf(called) : null;
   if (receiver !== null && NON_MUTATING_GLOBALS.has(source.slice(receiver.from, receiver.to))) return [];
   const property = called?.getChild("PropertyName") ?? null;
-  if (isResultDiscarded(node)) return [receiver, ...children(node.getChild("ArgList") ?? node).map(rootOf)];
+  if (!isCertain && isResultDiscarded(node))
+    return [receiver, ...children(node.getChild("ArgList") ?? node).map(rootOf)];
   return property !== null && MUTATING_METHODS.test(source.slice(property.from, property.to))
     ? [receiver]
     : [];
@@ -102,10 +108,25 @@ function definedBy(statement: Node, source: string): ReadonlySet<string> {
   return SCOPES.test(statement.name) ? new Set() : definitions(statement, source);
 }
 
+/** Lists the functions and aliases that a top-level statement declares. `calling` describes its functions. */
+function effectsOf(statement: Node, source: string, calling: Effect): (readonly [string, Effect])[] {
+  const text = ({ from, to }: Node): string => source.slice(from, to);
+  if (!/^(?:Function|Variable)Declaration$/.test(statement.name)) return [];
+  return statement.getChildren("VariableDefinition").flatMap((name) => {
+    let value = name.nextSibling;
+    while (value?.name === "TypeAnnotation" || value?.name === "Equals") value = value.nextSibling;
+    if (FUNCTIONS.test(statement.name) || FUNCTIONS.test(value?.name ?? "")) return [[text(name), calling]];
+    while (value?.name === "MemberExpression") value = value.firstChild;
+    const isAlias = statement.firstChild?.name === "const" && value?.name === "VariableName";
+    return isAlias ? [[text(name), { aliasOf: text(value as Node) }] as const] : [];
+  });
+}
+
 function namesOf(statement: Node, source: string): CellNames {
   const reads = new Set<string>();
   const changes = new Set<string>();
   const captures = new Set<string>();
+  const mutates = new Set<string>();
   const visit = (node: Node, inner: readonly ReadonlySet<string>[], isDeferred: boolean): void => {
     const free = ({ from, to }: Node, into: Set<string>): void => {
       const name = source.slice(from, to);
@@ -119,11 +140,14 @@ function namesOf(statement: Node, source: string): CellNames {
       if (isDeferred || ALIASING_CONTEXTS.test(node.parent?.name ?? "")) free(node, captures);
     }
     for (const variable of changedBy(node, source)) if (variable !== null) free(variable, changes);
+    for (const variable of isDeferred ? changedBy(node, source, true) : [])
+      if (variable) free(variable, mutates);
     const scopes = SCOPES.test(node.name) ? [definitions(node, source), ...inner] : inner;
     for (const child of children(node)) visit(child, scopes, isDeferred || FUNCTIONS.test(node.name));
   };
   visit(statement, [], false);
-  return { defines: definedBy(statement, source), reads, changes, captures };
+  const effects = new Map(effectsOf(statement, source, { uses: reads, mutates }));
+  return { defines: definedBy(statement, source), reads, changes, captures, effects };
 }
 
 /**

@@ -9,7 +9,37 @@ export interface CellNames {
    * names affect the values that this code defines.
    */
   readonly captures: ReadonlySet<string>;
+  /** Of the names in `defines`, those through which other code can mutate further variables. */
+  readonly effects: ReadonlyMap<string, Effect>;
 }
+
+/** A second name for a variable or for a part of it, or else a function with the names that it uses and mutates. */
+export type Effect =
+  | { readonly aliasOf: string }
+  | { readonly uses: ReadonlySet<string>; readonly mutates: ReadonlySet<string> };
+
+/** Adds the variables that code mutates through the functions and the aliases that the code above defines. */
+export function withEffects(above: readonly CellNames[], names: CellNames): CellNames {
+  const effectOf = (name: string): Effect | undefined =>
+    above.findLast(({ defines }) => defines.has(name))?.effects.get(name);
+  // These loops also visit the names that they add.
+  const [used, changes] = [new Set(names.reads), new Set(names.changes)];
+  for (const name of used) {
+    const effect = effectOf(name);
+    if (effect === undefined || "aliasOf" in effect) continue;
+    for (const other of effect.uses) used.add(other);
+    for (const other of effect.mutates) changes.add(other);
+  }
+  for (const name of changes) {
+    const effect = effectOf(name);
+    if (effect !== undefined && "aliasOf" in effect) changes.add(effect.aliasOf);
+  }
+  return { ...names, changes };
+}
+
+/** Applies `withEffects` to consecutive statements or cells. */
+export const inOrder = (all: readonly CellNames[]): CellNames[] =>
+  all.map((names, i) => withEffects(all.slice(0, i), names));
 
 /** One statement of a cell, or the whole cell if it cannot be split. */
 export interface CellPart {
@@ -21,13 +51,21 @@ export interface CellPart {
  * Merges the names that several statements define, read, and mutate. Names that these statements define
  * themselves are excluded from `reads` and `changes`.
  */
-export function joinedNames(parts: readonly CellPart[]): CellNames {
-  const all = (which: keyof CellNames): Set<string> =>
-    new Set(parts.flatMap(({ names }) => [...names[which]]));
+export function joinedNames(parts: readonly Pick<CellPart, "names">[]): CellNames {
+  type Which = Exclude<keyof CellNames, "effects">;
+  const statements = inOrder(parts.map(({ names }) => names));
+  const all = (which: Which): Set<string> => new Set(statements.flatMap((names) => [...names[which]]));
   const defines = all("defines");
-  const fromAbove = (which: keyof CellNames): Set<string> =>
+  const fromAbove = (which: Which): Set<string> =>
     new Set([...all(which)].filter((name) => !defines.has(name)));
-  return { defines, reads: fromAbove("reads"), changes: fromAbove("changes"), captures: all("captures") };
+  const effects = new Map(statements.flatMap((names) => [...names.effects]));
+  return {
+    defines,
+    reads: fromAbove("reads"),
+    changes: fromAbove("changes"),
+    captures: all("captures"),
+    effects,
+  };
 }
 
 /**

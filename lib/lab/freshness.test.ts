@@ -255,3 +255,33 @@ test("a failed cell is out of date and still needed, until it succeeds", () => {
   known.ran(cells, { ...cells[1], ok: false });
   assert.deepEqual(neededByLast(known, cells), [], "the kernel still has the variable of the earlier run");
 });
+
+test("a cell needs the cells that mutate its variables through a function or an alias", () => {
+  const neededBy = (...sources: readonly string[]): string[] => {
+    const cells = notebook(...sources);
+    return [
+      ...opened(cells)
+        .needed(cells, new Set([`c${cells.length - 1}`]))
+        .keys(),
+    ];
+  };
+  const list = "const xs = [1]; function add(v: number) { xs.push(v); }";
+  assert.deepEqual(neededBy(list, "add(7)", "xs.length", "xs"), ["c0", "c1"]);
+  assert.deepEqual(neededBy(`${list}; const twice: F = () => [1, 2].map(add)`, "twice()", "xs"), [
+    "c0",
+    "c1",
+  ]);
+  assert.deepEqual(neededBy("const a = { b: {} }", "const c = a.b", "c.n = 9", "c", "a"), ["c0", "c1", "c2"]);
+  assert.deepEqual(neededBy("const a = {}", "const b = a; b.n = 9", "a"), ["c0", "c1"]);
+  assert.deepEqual(neededBy("let n = 1", "let m = n; m++", "n"), ["c0"]);
+  assert.deepEqual(neededBy("const a = {}; function f() { print(a); }", "f()", "a"), ["c0"]);
+});
+
+test("calling a function that mutates a list outdates its readers, and a rerun recreates the list first", () => {
+  const cells = notebook("const xs = [1]; const add = (v) => xs.push(v)", "add(7)", "xs.length");
+  const known = new Freshness([]);
+  for (const at of [0, 2, 1]) known.ran(cells, cells[at]);
+  assert.deepEqual([...known.outOfDate(cells)], ["c2"]);
+  assert.deepEqual(known.toRun(cells), ["c2"]);
+  assert.deepEqual(known.toRun(cells, new Set(["c1"])), ["c0", "c1"]);
+});

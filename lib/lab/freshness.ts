@@ -7,7 +7,15 @@
  * date until it is rerun or the edit is undone.
  */
 import { cellParts } from "./cell-names.ts";
-import { type CellNames, type CellPart, dependencies, joinedNames, writersByName } from "./dependencies.ts";
+import {
+  type CellNames,
+  type CellPart,
+  dependencies,
+  inOrder,
+  joinedNames,
+  withEffects,
+  writersByName,
+} from "./dependencies.ts";
 import type { FileStates, RanCode, WrittenCode } from "./messages.ts";
 
 interface Version {
@@ -78,12 +86,10 @@ export class Freshness {
   #version(source: string, above: readonly Version[], files: FileStates): CellVersion {
     const all = [...above];
     const read = Object.entries(files);
-    for (const { text, names } of this.#analyze(source).parts) {
-      const needed = dependencies(
-        all.map((part) => part.names),
-        names,
-      );
-      const versions = needed.map((i) => all[i].version);
+    for (const { text, names: own } of this.#analyze(source).parts) {
+      const before = all.map((part) => part.names);
+      const names = withEffects(before, own);
+      const versions = dependencies(before, names).map((i) => all[i].version);
       all.push({ names, version: this.#intern(text, versions, read) });
     }
     const parts = all.slice(above.length);
@@ -109,7 +115,7 @@ export class Freshness {
     this.#inKernel.set(id, ok || this.#inKernel.get(id) === true);
     this.#inputs.set(id, Object.keys(files));
     for (const [path, state] of Object.entries(files)) this.#files.set(path, state);
-    recordWrites(this.#kernelVariables, this.#analyze(source).names, ok ? ran.version : -1);
+    recordWrites(this.#kernelVariables, joinedNames(ran.parts), ok ? ran.version : -1);
   }
 
   /** Records that a cell was interrupted, which invalidates its outputs and variables. */
@@ -142,7 +148,7 @@ export class Freshness {
    * @returns the ids in notebook order, each with one of the names for which the cell is needed
    */
   needed(cells: readonly WrittenCode[], wanted: ReadonlySet<string>): Map<string, string> {
-    const names = cells.map(({ source }) => this.#analyze(source).names);
+    const names = inOrder(cells.map(({ source }) => this.#analyze(source).names));
     const reasons = new Map<number, string>();
     const isMissing = (at: number, name: string): boolean =>
       this.#inKernel.get(cells[at].id) !== true ||
@@ -207,7 +213,7 @@ export class Freshness {
     const counts = ({ id }: WrittenCode): boolean => run.has(id) || this.#ran.has(id);
     const now = this.#currentVersions(cells, counts);
     const counted = cells.filter(counts);
-    const names = counted.map(({ source }) => this.#analyze(source).names);
+    const names = inOrder(counted.map(({ source }) => this.#analyze(source).names));
     const held = new Map(this.#kernelVariables);
     const missing: string[] = [];
     for (const [i, { id }] of counted.entries()) {
