@@ -98,6 +98,8 @@ test("a forgotten step or a misspelled name leads to the fix", () =>
     'scenario("raft").run()': 'study(scenario("raft"))',
     'study("raft")': 'study(scenario(["raft"',
     'study(scenario("raft"), scenario("zab"))': 'scenario(["raft", "zab"]',
+    'String(await study(scenario("raft")).sweep([{ nodes: 3 }, { nodes: 5 }]).run())':
+      "Adds axes to the grid",
     'scenario("raft", { bandwith: 1 })': "Did you mean bandwidth?",
     'scenario("raft", { node: 3 })': "Did you mean nodes?",
     'scenario("raft", { replicas: 3 })': "Did you mean nodes?",

@@ -47,6 +47,7 @@ const CODES = {
   member: [2339, 2551],
   notCallable: [2349, 6234],
   argument: [2322, 2345, 2353, 2554, 2555, 2559, 2560, 2769],
+  argumentCount: 2554,
 };
 /** The cell is rarely wrong in more ways than this. Later errors tend to follow from the first ones. */
 const MAX_HINTS = 3;
@@ -77,7 +78,10 @@ export class CellHints {
     const isForeign = foreign.length > 0 && this.#cell.hasSyntaxErrors;
     const found = isForeign
       ? foreign
-      : own.flatMap(({ code, start }) => this.#advice(code, this.#nodeAt(start.offset + offset)) ?? []);
+      : own.flatMap(
+          ({ code, start, end }) =>
+            this.#advice(code, this.#nodeAt(start.offset + offset), end.offset + offset) ?? [],
+        );
     const imports = [...this.#imports].sort((a, b) => a.localeCompare(b)).join(", ");
     const added = imports === "" ? [] : [`Add: import { ${imports} } from "protolab"`];
     return [...new Set([...added, ...found.map((advice) => filledIn(advice, this.#resultName()))])].slice(
@@ -130,11 +134,17 @@ export class CellHints {
     return this.#ts.isBinaryExpression(node) && node.operatorToken.kind === this.#ts.SyntaxKind.EqualsToken;
   }
 
-  #advice(code: number, node: ts.Node): string | undefined {
+  #advice(code: number, node: ts.Node, end: number): string | undefined {
     const { parent } = node;
     if (parent === undefined) return undefined;
     const name = (node as Partial<ts.Identifier>).text ?? "";
-    const call = this.#callAt(node);
+    // An error about overloads spans the whole call, which may be the last of a chain.
+    const spans = (one: ts.Node): one is ts.CallExpression =>
+      code !== CODES.argumentCount &&
+      this.#ts.isCallExpression(one) &&
+      one.end === end &&
+      one.getStart() === node.getStart();
+    const call = this.#ts.findAncestor(node, spans) ?? this.#callAt(node);
     const keywords =
       call?.arguments.filter((one): one is ts.BinaryExpression => this.#isAssignment(one)) ?? [];
     if (keywords.some(({ left }) => left === node)) {
@@ -156,7 +166,7 @@ export class CellHints {
     // An error starts at its expression's first token, so try every expression that starts there.
     for (let at = node; at.getStart() === node.getStart() && !this.#ts.isSourceFile(at); at = at.parent) {
       const type = this.#cell.checker.getTypeAtLocation(at);
-      if (has(type, "then")) return awaitAdvice(at);
+      if (has(type, "then") && !this.#ts.isAwaitExpression(at.parent)) return awaitAdvice(at);
       if (this.#ts.isArrayLiteralExpression(at) && this.#ts.isElementAccessExpression(at.parent))
         return this.#about(at.parent.expression, SELECTION);
     }
