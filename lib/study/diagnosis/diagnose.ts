@@ -272,7 +272,7 @@ function loadState(
   if (growth !== null && runs.canLengthen && (isCapped(runs) || (!isFull && latency.oscillates(runs))))
     return unsettled(growth);
   if (growth !== null && !isSwamped && !isFull && latency.mayLevelOff(runs))
-    return unsettled(`${growth}, which may be only the filling of parallel queues`);
+    return unsettled(`${growth}, which may level off in longer runs`);
   const backlog = isBacklogged && busiest.isSoftware ? backlogText(busiest, cause) : null;
   return (
     overload(growth ?? latency.starvation(runs)) ??

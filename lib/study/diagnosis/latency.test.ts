@@ -183,6 +183,16 @@ test("latency may level off if it grows by less than 70% of what a steady rise f
   assert.equal(grown(0.1, { system: readSystem("x", "raft", []).system }), false);
 });
 
+test("latency may also level off if only a few slow requests outlast a run", () => {
+  const outlasted = (open: number, cut = true, more: Partial<Runs> = {}): boolean =>
+    mayLevelOff(
+      runs({ values: [1, 3], trend: halves(1, 9), halves: [1, 9], cut, ok: 10_000 - open, open }, more),
+    );
+  endsAt(200, outlasted);
+  assert.equal(outlasted(1, false), false);
+  assert.equal(outlasted(1, true, { system: readSystem("x", "raft", []).system }), false);
+});
+
 test("a slight rise matters only while a twentieth of the warm-up's requests wait", () => {
   const rises = (wait: number, rise: number, more: Partial<Runs> = {}): boolean =>
     hiddenFilling(runs({ values: [2 - wait, 2 + wait], trend: halves(2, 2 + rise) }, more)) !== null;

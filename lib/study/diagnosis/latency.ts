@@ -127,6 +127,11 @@ function hiddenWait({ system, summaries }: Runs): number {
  */
 export function mayLevelOff(runs: Runs): boolean {
   const { summaries, operations, warmUp } = runs;
+  // A run that a few very slow requests outlast is ordered by completion, in which the slow ones come last.
+  const isOutlasted =
+    summaries.some(({ cut }) => cut) &&
+    summaries.every((run) => run.ok > (1 - FEW_TIMEOUTS) * requestsIn(run));
+  if (isOutlasted && hiddenWait(runs) > 0) return true;
   const inOverload = (hiddenWait(runs) * operations) / (operations + 2 * warmUp);
   return meanOf(summaries.map(growthOf)) < SLOWER_GROWTH * inOverload;
 }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { workload } from "../../core/spec/workloads.ts";
+import { STAY_KEY } from "../../protocols/process-protocol.ts";
 import type { ResourceUse } from "../../simulation/timed/load-watch.ts";
 import { growingLatency } from "./latency.ts";
 import { fillingQueues, unfilledPool } from "./pools.ts";
@@ -9,6 +10,7 @@ import {
   copies,
   endsAt,
   GROWING,
+  PLAIN,
   type RunParts,
   rising,
   run,
@@ -91,4 +93,21 @@ test("a pool in which requests hardly wait needs no warm-up", () => {
     unfilledPool(pooled({ values: [1, 3 + 2 * wait] }, { warmUp: 0, precision: 0.2 / 3 }));
   assert.equal(waiting(-0.5), null);
   startsAt(1, waiting);
+});
+
+test("a wait that no resource explains, and that exceeds a lone arrival's time, counts as that of a pool", () => {
+  const isUnfilled = (latency: number, alone: number, parts: RunParts = {}, warmUp = 100): boolean => {
+    const system = { ...PLAIN, settings: { [STAY_KEY]: alone } };
+    return (
+      unfilledPool(
+        runs({ values: [0, 2 * latency], ...parts }, { ...OPEN, system, warmUp, operations: 100 }),
+      ) !== null
+    );
+  };
+  startsAt(2, (latency) => isUnfilled(latency, 1));
+  startsAt(0.1, (alone) => isUnfilled(1, alone));
+  assert.equal(isUnfilled(5, 1, { resources: [use("workers", 0.5)] }), false);
+  assert.equal(isUnfilled(5, 0), false);
+  // A wait of 4 s at 80% load has a memory of 3,200 requests. The bias is then 1% after ln(39.38) times as many.
+  endsAt(3200 * Math.log(1280 * (1 - Math.exp(-1 / 32))), (warmUp) => isUnfilled(5, 1, {}, warmUp));
 });

@@ -5,10 +5,12 @@
 
 import { ceiling } from "../../core/math/ceiling.ts";
 import { average, sum } from "../../core/math/sum.ts";
+import { STAY_KEY } from "../../protocols/process-protocol.ts";
+import { MIN_POOL } from "../../simulation/timed/load-watch.ts";
 import { intervalOf } from "../estimation/estimates.ts";
 import { UNSEEN_SHIFT } from "../estimation/short-runs.ts";
 import { NEGLIGIBLE_ERROR, variabilityOf } from "./relaxation.ts";
-import { isOverloaded, measuredResources } from "./resources.ts";
+import { isOverloaded, mayLimit, measuredResources } from "./resources.ts";
 import type { Runs } from "./state.ts";
 
 /** One queue of a pool in its steady state. Times are in seconds. */
@@ -45,6 +47,23 @@ function queuesIn(runs: Runs): Queue[] {
   });
 }
 
+/**
+ * Returns the queues that a simulation's code keeps in its own variables. They explain a wait for which no resource is
+ * busy enough, and are assumed to behave like M/M/1 queues whose service time is that of a lone arrival.
+ */
+function hiddenQueues(runs: Runs, latency: number): Queue[] {
+  const {
+    system,
+    workload: { arrivals },
+  } = runs;
+  const alone = Number(system.settings[STAY_KEY] ?? 0);
+  if (arrivals.process === "closed" || alone === 0 || measuredResources(runs).some(mayLimit)) return [];
+  const memory = (2 * arrivals.rate * latency) / alone;
+  return [{ peers: arrivals.rate * alone, wait: latency - alone, deviation: 0, memory }].filter(
+    ({ peers, wait }) => peers >= MIN_POOL && wait > alone,
+  );
+}
+
 /** Returns the size of the largest pool, or 1 if the waits in all pools cannot explain this growth of latency, in seconds. */
 export function fillingQueues(runs: Runs, growth: number): number {
   const queues = queuesIn(runs);
@@ -65,10 +84,9 @@ export function emptyStartBias(wait: number, relaxation: number, warmUp: number,
 /** Describes a warm-up after which a pool is still so empty that the mean latency is too low, or returns null. */
 export function unfilledPool(runs: Runs): string | null {
   const { summaries, wholes = summaries, warmUp, operations, precision, level } = runs;
-  const queues = queuesIn(runs);
-  const latency =
-    queues.length > 0 && intervalOf(summaries, { measure: "clientLatency", statistic: "mean" }, level);
+  const latency = intervalOf(summaries, { measure: "clientLatency", statistic: "mean" }, level);
   if (!latency) return null;
+  const queues = [...queuesIn(runs), ...hiddenQueues(runs, latency.mean)];
   const fastest = average(summaries.map(({ latencies }) => latencies.clientLatency.moments.min ?? 0));
   const requests = (operations * summaries.length) / wholes.length;
   const negligible = NEGLIGIBLE_ERROR * precision;

@@ -118,3 +118,14 @@ test("runs of an automatic length get that warning once, and only if they have a
   assert.equal(withMissedTails(warned, automatic), warned);
   assert.deepEqual(withMissedTails({ state: "unsettled", reason: "", warnings: [] }, automatic).warnings, []);
 });
+
+test("a queue that is never idle has the utilization of its pool", () => {
+  const one = independent("station serviceTime=1ms serviceScv=1 rate=500/s", 1, 1000);
+  const shownFor = (busy: number): string | undefined => {
+    const resources = [use("CPU", busy, { pool: { size: 100, utilization: 0.9 } })];
+    return fewRelaxations({ ...one, summaries: copies(5, run({ ok: 1000, resources })) })[0]?.message.split(
+      ",",
+    )[0];
+  };
+  assert.deepEqual([1, 0.95].map(shownFor), ["with a utilization of 90%", "with a utilization of 95%"]);
+});

@@ -20,7 +20,7 @@ import { relativeWidth, UNSEEN_SHIFT } from "../estimation/short-runs.ts";
 import { MIN_RUNS, MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import { queuesOf } from "../planning/run-lengths.ts";
 import { demandsOf } from "./demand.ts";
-import { isOverloaded, type MeasuredResource, measuredResources } from "./resources.ts";
+import { isOverloaded, isSaturated, type MeasuredResource, measuredResources } from "./resources.ts";
 import { hasMeans, isStationary, type Runs, type Steadiness } from "./state.ts";
 
 /** Number of relaxation times that runs with batches must span together. The mean wait then has a standard error of 7%. */
@@ -82,7 +82,9 @@ export function fewRelaxations(runs: Runs): Warning[] {
   const busiest = measuredResources(runs).find((one) => !one.batches && !isOverloaded(one, runs.level));
   const declared = demandsOf(system, workload).find(({ isBounded, isEstimate }) => !isBounded && !isEstimate);
   // A lucky run also measures a low utilization, so the declared demand decides unless the run clearly exceeds it.
-  const { low = 0, mean = 0 } = busiest?.utilization ?? {};
+  // In a short run, the busiest of many queues is often never idle, so the whole pool stands in for it.
+  const pooled = busiest && isSaturated(busiest) ? busiest.pool?.utilization : undefined;
+  const { low = 0, mean = 0 } = pooled ? { low: pooled, mean: pooled } : (busiest?.utilization ?? {});
   const least = declared?.utilization ?? 0;
   const busy = low > least ? mean : least;
   const { requests, answers } = countRequests(measured);
