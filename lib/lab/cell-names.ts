@@ -112,13 +112,13 @@ function definedBy(statement: Node, source: string): ReadonlySet<string> {
 function effectsOf(statement: Node, source: string, calling: Effect): (readonly [string, Effect])[] {
   const text = ({ from, to }: Node): string => source.slice(from, to);
   if (!/^(?:Function|Variable)Declaration$/.test(statement.name)) return [];
-  return statement.getChildren("VariableDefinition").flatMap((name) => {
+  return statement.getChildren("VariableDefinition").flatMap((name): [string, Effect][] => {
     let value = name.nextSibling;
     while (value?.name === "TypeAnnotation" || value?.name === "Equals") value = value.nextSibling;
     if (FUNCTIONS.test(statement.name) || FUNCTIONS.test(value?.name ?? "")) return [[text(name), calling]];
     while (value?.name === "MemberExpression") value = value.firstChild;
     const isAlias = statement.firstChild?.name === "const" && value?.name === "VariableName";
-    return isAlias ? [[text(name), { aliasOf: text(value as Node) }] as const] : [];
+    return isAlias ? [[text(name), { aliasOf: text(value as Node) }]] : [];
   });
 }
 

@@ -20,8 +20,9 @@ export type Effect =
 
 /** Adds the variables that code mutates through the functions and the aliases that the code above defines. */
 export function withEffects(above: readonly CellNames[], names: CellNames): CellNames {
+  const latestFirst = [...above].reverse();
   const effectOf = (name: string): Effect | undefined =>
-    above.findLast(({ defines }) => defines.has(name))?.effects.get(name);
+    latestFirst.find(({ defines }) => defines.has(name))?.effects.get(name);
   // These loops also visit the names that they add.
   const [used, changes] = [new Set(names.reads), new Set(names.changes)];
   for (const name of used) {
