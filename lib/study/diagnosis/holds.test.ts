@@ -38,6 +38,14 @@ test("the tail of 1,000 holds is too short to fit, and one of equal or exponenti
   near(shapeOf(halving, 2000), 1 / (10 * Math.LN2));
 });
 
+test("the unseen part is extrapolated from the tenth longest hold", () => {
+  // The mean logarithm of these holds, relative to the last, is 25/70.
+  const longest = Array.from({ length: 50 }, (_, i) => Math.exp(-i / 70));
+  const shape = 70 / 25;
+  const rarest = Math.exp(-9 / 70) * 10 ** (1 / shape);
+  near(heavyTailOf([{ count: 10_000, longest }])?.unseen, (rarest ** 2 * shape) / (shape - 2) / 10_000);
+});
+
 test("each run adds ten holds to the tail, up to 200", () => {
   const sizeWith = (count: number): number => {
     const all = Array.from({ length: count }, (_, run) => ({

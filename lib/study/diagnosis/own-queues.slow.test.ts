@@ -50,6 +50,18 @@ test("runs that miss the rarest Pareto service times warn, and do not refute Pol
   }
 });
 
+test("a heavy tail gets all runs, and a narrow interval does not count as precise while it warns", async () => {
+  const [{ warnings, precisionReached, measures }] = (
+    await study(drawn).run({ ...QUIET, seed: 3, maxRuns: 12, operations: 5000, precision: 0.15 })
+  ).rows;
+  assert.deepEqual(
+    warnings.map(({ code }) => code),
+    ["few-busy-periods"],
+  );
+  assert.ok(Number(measures.response?.halfWidth) < 0.15 * Number(measures.response?.mean));
+  assert.deepEqual([measures.response?.n, precisionReached], [12, false]);
+});
+
 const looped = simulation("looped", { duration: "1 s" }, (sim) => {
   const server = sim.resource("server");
   function* request() {

@@ -8,6 +8,7 @@ import {
   exponential,
   lognormal,
   mixture,
+  pareto,
 } from "../../core/distributions.ts";
 import { fault } from "../../core/spec/faults.ts";
 import { cpu, disk } from "../../core/spec/machines.ts";
@@ -135,4 +136,19 @@ test("short runs suffice when WAN latency dwarfs rare slow writes", async () => 
 
 test("a recovery time asks for 100 runs, or for as many as fit into ten million events", () => {
   assert.deepEqual([0, 2000, 1e5, 1e6, 3e7].map(runsForRecovery), [100, 100, 100, 10, 0]);
+});
+
+test("the wait that a power law causes beyond the grid of probabilities counts too", () => {
+  // The part of the second moment beyond the probability 1e-9 is 11 × (1e-9)^(1/11), or 1.67. At 1/s, half of it is waiting.
+  // The grid takes its value at 0.89e-9, which makes that 0.93.
+  const delay = {
+    law: pareto({ minimum: 1, shape: 2.2 }).spec,
+    chance: 1,
+    arriving: 1,
+    most: Number.POSITIVE_INFINITY,
+    isExact: false,
+  };
+  const needsRarest = (slack: number): boolean =>
+    operationsToSee(delay, { value: 100, precision: slack / 100, level: 0.95 }) > 9e9;
+  assert.deepEqual([0.9, 0.95].map(needsRarest), [true, false]);
 });
