@@ -199,6 +199,8 @@ test("a slight rise matters only while a twentieth of the warm-up's requests wai
   startsAt(0.5, (wait) => rises(wait, 1));
   startsAt(0.02, (rise) => rises(1, rise));
   assert.equal(rises(1, 1, CLOSED), false);
+  assert.equal(hiddenFilling(runs([{ values: [0] }, { values: [0, 9] }])), null);
+  assert.equal(rises(1, 1, { system: readSystem("x", "raft", []).system, warmUp: 0 }), false);
 });
 
 test("a run that is cut short is unsettled, unless a fault took its earliest requests", () => {

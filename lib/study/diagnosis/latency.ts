@@ -139,10 +139,10 @@ export function mayLevelOff(runs: Runs): boolean {
 /** Describes a slight rise of latency while many requests wait in such queues, or returns null. */
 export function hiddenFilling(runs: Runs): string | null {
   const { arrivals } = runs.workload;
-  if (arrivals.process === "closed" || arrivals.rate * hiddenWait(runs) < MANY_WAITING * runs.warmUp)
+  if (arrivals.process === "closed" || !(arrivals.rate * hiddenWait(runs) > MANY_WAITING * runs.warmUp))
     return null;
-  const rise = intervalOverRuns(runs, (run) => growthOf(run) / 2 / run.latencies.clientLatency.moments.mean);
-  return rise.low > NEGLIGIBLE_DRIFT * runs.precision
+  const mean = meanOf(runs.summaries.map(({ latencies }) => latencies.clientLatency.moments.mean));
+  return intervalOverRuns(runs, growthOf).low / 2 > NEGLIGIBLE_DRIFT * runs.precision * mean
     ? "latency still rises during a run, as it does while many parallel queues fill"
     : null;
 }
