@@ -1,7 +1,7 @@
 /** Tests that studies of a user's own queues do not refute their exact formulas. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { scenario, simulation, study } from "../../index.ts";
+import { defineProtocol, type Operation, scenario, simulation, study } from "../../index.ts";
 
 const QUIET = { workers: 1, progress: false } as const;
 
@@ -85,4 +85,40 @@ test("short runs of an own arrival loop advise a warm-up, and do not refute M/M/
   ).rows;
   assert.equal(row.comparisons[0].verdict, "undecided");
   assert.match(row.warnings.find(({ code }) => code === "drift")?.message ?? "", /set warmUp/);
+});
+
+const workers = defineProtocol({
+  name: "workers",
+  entry: "leader",
+  answers: "none",
+  parameters: { count: { dimension: "one", integer: true, min: 1, default: 300, meaning: "workers" } },
+  boot: () => ({ freeAt: new Map<number, number>(), waiting: new Map<number, Operation>() }),
+  bytes: () => 64,
+  request({ freeAt, waiting }, operation, context) {
+    const { now, random, settings } = context;
+    const at = random.integer(settings.count);
+    const end = Math.max(freeAt.get(at) ?? 0, now) + 0.001 * random.exponential();
+    freeAt.set(at, end);
+    waiting.set(operation.id, operation);
+    context.setTimer(`done/${operation.id}`, end - now);
+  },
+  messages: {},
+  timers: {
+    done({ waiting }, context, id) {
+      context.reply(waiting.get(id) as Operation, id);
+      waiting.delete(id);
+    },
+  },
+});
+
+test("short runs of a protocol's own queues warn, unless its requests do not wait", async () => {
+  const [filling, idle] = (
+    await study(scenario(workers, { nodes: 1, rate: 240_000, cpuReceive: 0, cpuSend: 0 }))
+      .sweep({ count: [300, 1_000_000] })
+      .compareWith("clientLatency = 1 ms / (1 - 240 / count)")
+      .run({ ...QUIET, seed: 1, runs: 5, operations: 1000, warmUp: 5000 })
+  ).rows;
+  assert.equal(filling.comparisons[0].verdict, "undecided");
+  assert.match(filling.warnings.find(({ code }) => code === "too-short")?.message ?? "", /parallel queues/);
+  assert.deepEqual([idle.state, idle.warnings], ["steady", []]);
 });

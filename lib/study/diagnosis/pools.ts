@@ -5,10 +5,12 @@
 
 import { ceiling } from "../../core/math/ceiling.ts";
 import { average, sum } from "../../core/math/sum.ts";
+import { protocolNamed } from "../../protocols/index.ts";
 import { STAY_KEY } from "../../protocols/process-protocol.ts";
 import { MIN_POOL } from "../../simulation/timed/load-watch.ts";
 import { intervalOf } from "../estimation/estimates.ts";
 import { UNSEEN_SHIFT } from "../estimation/short-runs.ts";
+import { loneLatency } from "./probe.ts";
 import { NEGLIGIBLE_ERROR, variabilityOf } from "./relaxation.ts";
 import { isOverloaded, mayLimit, measuredResources } from "./resources.ts";
 import type { Runs } from "./state.ts";
@@ -48,7 +50,7 @@ function queuesIn(runs: Runs): Queue[] {
 }
 
 /**
- * Returns the queues that a simulation's code keeps in its own variables. They explain a wait for which no resource is
+ * Returns the queues that a user's code keeps in its own variables. They explain a wait for which no resource is
  * busy enough, and are assumed to behave like M/M/1 queues whose service time is that of a lone arrival.
  */
 function hiddenQueues(runs: Runs, latency: number): Queue[] {
@@ -56,8 +58,11 @@ function hiddenQueues(runs: Runs, latency: number): Queue[] {
     system,
     workload: { arrivals },
   } = runs;
-  const alone = Number(system.settings[STAY_KEY] ?? 0);
-  if (arrivals.process === "closed" || alone === 0 || measuredResources(runs).some(mayLimit)) return [];
+  // With fewer requests in flight, no pool qualifies below, so a protocol needs no probe.
+  if (arrivals.process === "closed" || arrivals.rate * latency < 2 * MIN_POOL) return [];
+  if (measuredResources(runs).some(mayLimit)) return [];
+  const { isUserDefined, processes } = protocolNamed(system.protocol);
+  const alone = isUserDefined && !processes ? loneLatency(runs) : Number(system.settings[STAY_KEY] ?? 0);
   const memory = (2 * arrivals.rate * latency) / alone;
   return [{ peers: arrivals.rate * alone, wait: latency - alone, deviation: 0, memory }].filter(
     ({ peers, wait }) => peers >= MIN_POOL && wait > alone,

@@ -17,8 +17,8 @@ export interface Probed {
   readonly workload: WorkloadSpec;
 }
 
-/** A short run, with the longest time in seconds for which a request waited. */
-export type Probe = RunResult & { readonly longest: number };
+/** A short run, with the longest time for which a request waited and the mean latency, both in seconds. */
+export type Probe = RunResult & { readonly longest: number; readonly latency: number };
 
 /** Returns undefined if the run fails. The study's own runs report any error. */
 export function probe(
@@ -27,16 +27,23 @@ export function probe(
   operations = 200,
   warmUp = 0,
 ): Probe | undefined {
-  let longest = 0;
+  let [longest, total, count] = [0, 0, 0];
   const completion = (_commit: number, latency: number): void => {
     longest = Math.max(longest, latency);
+    total += latency;
+    count++;
   };
   const requests = { ...workload, arrivals: ARRIVALS, ...changes };
   try {
     const options = { ...OPTIONS, operations, warmUp, completion };
     const run = simulateRun(probedProtocol(system), { ...system, faults: [] }, requests, options);
-    return { ...run, longest: Math.max(longest, ...(run.unserved ?? []).map(({ seconds }) => seconds)) };
+    const unserved = (run.unserved ?? []).map(({ seconds }) => seconds);
+    return { ...run, longest: Math.max(longest, ...unserved), latency: total / Math.max(1, count) };
   } catch {
     return undefined;
   }
 }
+
+/** Returns the mean latency of a request that meets no other, in seconds, or 0 if none is answered. */
+export const loneLatency = (probed: Probed): number =>
+  probe(probed, { arrivals: { ...ARRIVALS, clients: 1 } })?.latency ?? 0;
