@@ -206,6 +206,16 @@ test("a backlog that clients do not notice gets one warning", () => {
   assert.deepEqual(kindsOf(GROWING_WAIT, { ...WAITS, ...LONGER }), ["short-run"]);
 });
 
+test("an infinite variance has an infinite mean wait if a fault recurs, but not in the run around a single fault", () => {
+  const stateWith = (timing: { every?: number }, more: Partial<Runs> = {}): string => {
+    const faults = [fault.pause({ node: 0, at: 1, lasts: 1, ...timing })];
+    const system = { ...PLAIN, faults, cpu: cpu({ send: pareto({ minimum: 0.001, shape: 1.5 }) }) };
+    return stateOf({}, { system, ...more });
+  };
+  assert.match(stateWith({ every: 4 }), /^unstable: the mean wait is infinite/);
+  assert.deepEqual([stateWith({}), stateWith({ every: 4 }, SCHEDULED)], ["steady", "steady"]);
+});
+
 test("each symptom alone rules out a steady state", () => {
   const heavy = { ...PLAIN, cpu: cpu({ send: pareto({ minimum: 0.001, shape: 1.5 }) }) };
   assert.match(stateOf({}, { system: heavy }), /^unstable: the mean wait is infinite/);

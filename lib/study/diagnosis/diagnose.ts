@@ -4,6 +4,7 @@
  * The diagnosis uses only the runs and the description of the system, never an analytical model.
  */
 
+import { changes } from "../../core/spec/features.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Warning } from "../../core/warning.ts";
 import { percent } from "../../core/words.ts";
@@ -20,6 +21,7 @@ import {
 } from "../estimation/requests.ts";
 import type { RunSummary } from "../estimation/task.ts";
 import type { Trials } from "../estimation/transport-trials.ts";
+import { faultCycles } from "../planning/fault-cycles.ts";
 import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import { areCorrelated, CORRELATED_BATCHES, growthOverBatches, unsettledBatches } from "./batches.ts";
 import { STATE_WARNINGS } from "./caveats.ts";
@@ -244,6 +246,10 @@ function loadState(
     return overload(latency.starvation(runs)) ?? collapse(runs) ?? noAnswers(runs, silent, cause);
   const isFull = resources.some(isSaturated);
   const isBacklogged = busiest !== undefined && isOverloaded(busiest, runs.level);
+  // Runs with a recurring fault estimate a long-run mean too.
+  const isLongRun = isStationary(runs) || (faultCycles(runs.system).length > 0 && !changes(runs.workload));
+  const infinite = isLongRun ? latency.infiniteWait(runs) : null;
+  if (infinite !== null) return unstable(infinite);
   if (!isStationary(runs)) {
     const periods = periodsOf(runs);
     const growth =
@@ -262,8 +268,6 @@ function loadState(
     // These faults are permanent, so the degraded system must sustain the load.
     return isBacklogged ? overload(latency.risingLatency(runs)) : nearCapacity(runs, resources);
   }
-  const infinite = latency.infiniteWait(runs);
-  if (infinite !== null) return unstable(infinite);
   const losses = latency.lossDrift(runs);
   // Timeouts cap latency, so overload appears as timeouts at a saturated resource or as a rising timeout
   // rate.

@@ -58,9 +58,8 @@ export function variabilityOf(
 
 const isPowerLaw = ({ law }: Delay): boolean => powerOf(distributionFrom(law)) !== null;
 
-/** Whether independent runs estimate a steady state, and will not be replaced by longer ones. */
-const isFinalSample = (runs: Runs): boolean =>
-  !runs.canLengthen && runs.operations >= MIN_STEADY_OPERATIONS && isStationary(runs);
+/** Whether independent runs are long enough to be judged, and will not be replaced by longer ones. */
+const isFinalSample = (runs: Runs): boolean => !runs.canLengthen && runs.operations >= MIN_STEADY_OPERATIONS;
 
 /** Returns the relative shift of the mean latency that goes unnoticed: within its interval, or in a study of medians. */
 function hiddenShift({ summaries, measures, level }: Runs): number {
@@ -77,6 +76,10 @@ export function fewRelaxations(runs: Runs): Warning[] {
   const { wholes, summaries, system, workload, precision } = runs;
   const { arrivals } = workload;
   if (arrivals.process === "closed" || !(wholes || isFinalSample(runs))) return [];
+  const rate = arrivals.rate / queuesOf(system);
+  const queueing = [...delaysOf(system, workload, rate)].filter(({ arriving }) => arriving > 0);
+  // Faults and schedules have their own checks, which do not notice the missing tail of a power law.
+  if (!(wholes || isStationary(runs) || queueing.some(isPowerLaw))) return [];
   const measured = wholes ?? summaries;
   // If latencies are steady beside an overloaded resource, such as a slow follower, clients do not wait for it.
   const busiest = measuredResources(runs).find((one) => !one.batches && !isOverloaded(one, runs.level));
@@ -90,16 +93,13 @@ export function fewRelaxations(runs: Runs): Warning[] {
   const { requests, answers } = countRequests(measured);
   // A queue that sheds load is bounded, so it forgets its state sooner.
   if (busy === 0 || answers < (1 - precision / 10) * requests) return [];
-  const rate = arrivals.rate / queuesOf(system);
   const [scv, delay] = variabilityOf(runs, busiest, rate, busy / rate);
   const variability = scv + Number(arrivals.process !== "deterministic");
   const relaxation = variability / (1 - busy) ** 2;
   const wait = (variability * busy ** 2) / (2 * rate * (1 - busy));
   const error = Math.sqrt((2 * relaxation) / requests) / (1 + delay / wait);
   // The mean wait grows with the second moment of the work, which very rare requests dominate if its tail is heavy.
-  const queued = [...delaysOf(system, workload, rate)].filter(
-    ({ arriving }) => arriving > 0 && Number.isFinite(wait),
-  );
+  const queued = Number.isFinite(wait) ? queueing : [];
   const matters = variability > 0 && !(error < NEGLIGIBLE_ERROR * precision);
   const forSwings = matters ? relaxation * (wholes ? RELAXATIONS : RELAXATIONS_PER_RUN * measured.length) : 0;
   const enoughFor = (shift: number): number => {
