@@ -4,7 +4,6 @@
  * The diagnosis uses only the runs and the description of the system, never an analytical model.
  */
 
-import { changes } from "../../core/spec/features.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Warning } from "../../core/warning.ts";
 import { percent } from "../../core/words.ts";
@@ -21,7 +20,6 @@ import {
 } from "../estimation/requests.ts";
 import type { RunSummary } from "../estimation/task.ts";
 import type { Trials } from "../estimation/transport-trials.ts";
-import { faultCycles } from "../planning/fault-cycles.ts";
 import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import { areCorrelated, CORRELATED_BATCHES, growthOverBatches, unsettledBatches } from "./batches.ts";
 import { STATE_WARNINGS } from "./caveats.ts";
@@ -57,7 +55,15 @@ import { setupWarnings, singleKey } from "./setup.ts";
 import { endsOf, silenceOf } from "./silence.ts";
 import { missesEvents, shortWarmUp } from "./start-up.ts";
 import { starvationWarning, unmeasuredUsers } from "./starvation.ts";
-import { hasMeans, isStationary, type Runs, type Steadiness, unsettled, unstable } from "./state.ts";
+import {
+  hasLongRun,
+  hasMeans,
+  isStationary,
+  type Runs,
+  type Steadiness,
+  unsettled,
+  unstable,
+} from "./state.ts";
 import { transportTrials, transportWarnings } from "./transport.ts";
 
 /** The resource that is closest to its capacity. */
@@ -99,6 +105,7 @@ export const UNDIAGNOSED: Diagnosis = {
   unfinished: {},
   warnings: [],
 };
+const TOO_SHORT = { kind: "short-run", code: "too-short" } as const;
 /** Fraction of lost requests above which a warning is given. */
 const NOTABLE_LOSS = 0.001;
 /**
@@ -246,9 +253,7 @@ function loadState(
     return overload(latency.starvation(runs)) ?? collapse(runs) ?? noAnswers(runs, silent, cause);
   const isFull = resources.some(isSaturated);
   const isBacklogged = busiest !== undefined && isOverloaded(busiest, runs.level);
-  // Runs with a recurring fault estimate a long-run mean too.
-  const isLongRun = isStationary(runs) || (faultCycles(runs.system).length > 0 && !changes(runs.workload));
-  const infinite = isLongRun ? latency.infiniteWait(runs) : null;
+  const infinite = hasLongRun(runs) ? latency.infiniteWait(runs) : null;
   if (infinite !== null) return unstable(infinite);
   if (!isStationary(runs)) {
     const periods = periodsOf(runs);
@@ -264,6 +269,9 @@ function loadState(
       return unsettled(
         "a backlog remains after the schedule's first period, which cannot show whether it keeps growing",
       );
+    // A longer warm-up would swallow a fault that does not recur, so that case gets a warning instead.
+    const unfilled = growth === null && runs.canLengthen && hasLongRun(runs) ? unfilledPool(runs) : null;
+    if (unfilled !== null) return unsettled(unfilled);
     if (growth !== null || !staysFaulty(runs)) return overload(growth);
     // These faults are permanent, so the degraded system must sustain the load.
     return isBacklogged ? overload(latency.risingLatency(runs)) : nearCapacity(runs, resources);
@@ -434,10 +442,11 @@ function runWarnings(
   }
   const starved = starvationWarning(runs);
   if (starved !== null) warnings.push(starved);
-  else if (hasMeans(state) && isStationary(runs) && runs.operations >= MIN_STEADY_OPERATIONS) {
-    const early = shortWarmUp(runs);
+  else if (hasMeans(state) && runs.operations >= MIN_STEADY_OPERATIONS) {
+    const early = isStationary(runs) ? shortWarmUp(runs) : null;
     if (early !== null) warnings.push(early);
-    else warn({ kind: "short-run", code: "too-short" }, tooShort(runs, measuredResources(runs))?.reason);
+    else if (isStationary(runs)) warn(TOO_SHORT, tooShort(runs, measuredResources(runs))?.reason);
+    else warn(TOO_SHORT, unfilledPool(runs));
   }
   const counts = countRequests(runs.summaries);
   // Requests from the warm-up are left to the warning about starvation.

@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { fault } from "../../core/spec/faults.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { STAY_KEY } from "../../protocols/process-protocol.ts";
 import type { ResourceUse } from "../../simulation/timed/load-watch.ts";
+import { diagnose } from "./diagnose.ts";
 import { growingLatency } from "./latency.ts";
 import { fillingQueues, unfilledPool } from "./pools.ts";
 import {
@@ -15,9 +17,11 @@ import {
   rising,
   run,
   runs,
+  SCHEDULED,
   spread,
   startsAt,
   use,
+  withFaults,
 } from "./runs.fixture.ts";
 import type { Runs } from "./state.ts";
 
@@ -93,6 +97,31 @@ test("a pool in which requests hardly wait needs no warm-up", () => {
     unfilledPool(pooled({ values: [1, 3 + 2 * wait] }, { warmUp: 0, precision: 0.2 / 3 }));
   assert.equal(waiting(-0.5), null);
   startsAt(1, waiting);
+});
+
+const paused = (every?: number): Partial<Runs> =>
+  withFaults(fault.pause({ node: 0, at: 1, lasts: 1, ...(every && { every }) }));
+const WAITING = { values: [0, ...copies(8, 5), 10], trend: copies(8, 5) };
+
+test("a pool that has not filled gets longer runs if its faults recur, and otherwise a warning", () => {
+  const found = (more: Partial<Runs>): string[] => {
+    const { state, warnings } = diagnose(pooled(WAITING, { canLengthen: true, ...more }));
+    return [state, ...warnings.flatMap(({ code, message }) => (code === "too-short" ? message : []))];
+  };
+  const advice = "many parallel queues start empty, and may need a warm-up of 13000 requests to fill";
+  assert.deepEqual(found(paused(10)), ["unsettled"]);
+  assert.deepEqual(found({ ...paused(10), canLengthen: false }), ["steady", advice]);
+  assert.deepEqual(found(paused()), ["steady", `${advice} before the first fault`]);
+  assert.deepEqual(found({ ...paused(10), warmUp: 13_000 }), ["steady"]);
+  assert.equal(unfilledPool(pooled(WAITING, SCHEDULED)), null);
+});
+
+test("latency that a fault adds to a part of the run, or to a few requests, is no wait in a pool", () => {
+  for (const parts of [{ trend: [1, ...copies(7, 5)] }, { values: [0, ...copies(8, 0.5), 46] }]) {
+    const isUnfilled = (more: Partial<Runs>): boolean =>
+      unfilledPool(pooled({ ...WAITING, ...parts }, more)) !== null;
+    assert.deepEqual([{}, paused()].map(isUnfilled), [true, false]);
+  }
 });
 
 test("a wait that no resource explains, and that exceeds a lone arrival's time, counts as that of a pool", () => {

@@ -5,6 +5,7 @@
 
 import { ceiling } from "../../core/math/ceiling.ts";
 import { average, sum } from "../../core/math/sum.ts";
+import { changes } from "../../core/spec/features.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { STAY_KEY } from "../../protocols/process-protocol.ts";
 import { MIN_POOL } from "../../simulation/timed/load-watch.ts";
@@ -13,7 +14,7 @@ import { UNSEEN_SHIFT } from "../estimation/short-runs.ts";
 import { loneLatency } from "./probe.ts";
 import { NEGLIGIBLE_ERROR, variabilityOf } from "./relaxation.ts";
 import { isOverloaded, mayLimit, measuredResources } from "./resources.ts";
-import type { Runs } from "./state.ts";
+import { hasLongRun, isStationary, type Runs } from "./state.ts";
 
 /** One queue of a pool in its steady state. Times are in seconds. */
 interface Queue {
@@ -86,23 +87,40 @@ export function emptyStartBias(wait: number, relaxation: number, warmUp: number,
   return (wait * relaxation * measured) / (2 * length);
 }
 
+/**
+ * Returns the mean latency without what faults add to it, in seconds. That is at most the mean of the fastest eighth of
+ * the runs, and the mean of M/M/1 queues with the same median.
+ */
+function undisturbed(runs: Runs, mean: number): number {
+  if (isStationary(runs)) return mean;
+  const { summaries, level } = runs;
+  const median = intervalOf(summaries, { measure: "clientLatency", statistic: "p50" }, level)?.mean ?? mean;
+  const eighths = [0, 1, 2, 3, 4, 5, 6, 7].map((at) =>
+    average(summaries.map(({ load }) => load?.byArrival.latency[at] || mean)),
+  );
+  return Math.min(mean, median / Math.LN2, ...eighths);
+}
+
 /** Describes a warm-up after which a pool is still so empty that the mean latency is too low, or returns null. */
 export function unfilledPool(runs: Runs): string | null {
   const { summaries, wholes = summaries, warmUp, operations, precision, level } = runs;
   const latency = intervalOf(summaries, { measure: "clientLatency", statistic: "mean" }, level);
-  if (!latency) return null;
-  const queues = [...queuesIn(runs), ...hiddenQueues(runs, latency.mean)];
+  // A schedule or a trace begins with an empty system on purpose.
+  if (!latency || changes(runs.workload)) return null;
+  const mean = undisturbed(runs, latency.mean);
+  const queues = [...queuesIn(runs), ...hiddenQueues(runs, mean)];
   const fastest = average(summaries.map(({ latencies }) => latencies.clientLatency.moments.min ?? 0));
   const requests = (operations * summaries.length) / wholes.length;
   const negligible = NEGLIGIBLE_ERROR * precision;
   const unfilled = queues.filter(({ wait: random, deviation, memory }) => {
     // Routing that looks at the queues keeps them shorter than random routing does.
-    const wait = Math.min(random, latency.mean - fastest - deviation);
+    const wait = Math.min(random, mean - fastest - deviation);
     const bias = emptyStartBias(wait, wait * memory, warmUp, requests);
     return wait > 0 && bias > Math.max(negligible * latency.mean, UNSEEN_SHIFT * latency.halfWidth);
   });
   if (unfilled.length === 0) return null;
   const slowest = Math.max(...unfilled.map(({ wait, memory }) => wait * memory));
   const needed = ceiling(slowest * Math.log(1 / (2 * negligible)), 2);
-  return `many parallel queues start empty, and may need a warm-up of ${needed} requests to fill`;
+  const before = hasLongRun(runs) ? "" : " before the first fault";
+  return `many parallel queues start empty, and may need a warm-up of ${needed} requests to fill${before}`;
 }

@@ -4,7 +4,7 @@ import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { RunSummary } from "../estimation/task.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
-import { isPermanent } from "../planning/fault-cycles.ts";
+import { faultCycles, isPermanent } from "../planning/fault-cycles.ts";
 
 /**
  * The diagnosed state of a simulated point.
@@ -75,3 +75,9 @@ export interface Runs {
 /** Whether the load and the faults stay the same for the whole run, so that a steady state can exist. */
 export const isStationary = ({ system: { faults = [] }, workload }: Runs): boolean =>
   hasClients(workload) && faults.every(isPermanent) && !changes(workload);
+
+/** Whether the load stays the same and each fault is permanent or recurs, so that the runs estimate a long-run mean. */
+export const hasLongRun = ({ system, workload }: Runs): boolean =>
+  hasClients(workload) &&
+  !changes(workload) &&
+  faultCycles(system).length === (system.faults ?? []).filter((fault) => !isPermanent(fault)).length;
