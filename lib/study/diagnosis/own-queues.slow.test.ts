@@ -95,7 +95,8 @@ const workers = defineProtocol({
   boot: () => ({ freeAt: new Map<number, number>(), waiting: new Map<number, Operation>() }),
   bytes: () => 64,
   request({ freeAt, waiting }, operation, context) {
-    const { now, random, settings } = context;
+    const { random, settings } = context;
+    const now = context.localTime();
     const at = random.integer(settings.count);
     const end = Math.max(freeAt.get(at) ?? 0, now) + 0.001 * random.exponential();
     freeAt.set(at, end);
