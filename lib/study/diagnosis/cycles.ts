@@ -45,7 +45,7 @@ function cycleText({ kind, name, period, lasts, first }: Cycle): string {
 }
 
 /** Returns the mean time for which the runs measured, or NaN if none of them sent all its requests. */
-function measuredSeconds({ duration, summaries }: Runs): number {
+export function measuredSeconds({ duration, summaries }: Runs): number {
   const loads = summaries.flatMap(({ load }) => load ?? []);
   return duration ?? sum(loads.map(({ from, to }) => to - from)) / loads.length;
 }

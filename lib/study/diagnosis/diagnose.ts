@@ -56,15 +56,18 @@ import { endsOf, silenceOf } from "./silence.ts";
 import { missesEvents, shortWarmUp } from "./start-up.ts";
 import { starvationWarning, unmeasuredUsers } from "./starvation.ts";
 import {
+  hasConstantLoad,
   hasLongRun,
   hasMeans,
   isStationary,
+  mayWarmUpLonger,
   type Runs,
   type Steadiness,
   unsettled,
   unstable,
 } from "./state.ts";
 import { transportTrials, transportWarnings } from "./transport.ts";
+import { tooShortUnderFaults } from "./under-faults.ts";
 
 /** The resource that is closest to its capacity. */
 export interface Bottleneck {
@@ -269,9 +272,9 @@ function loadState(
       return unsettled(
         "a backlog remains after the schedule's first period, which cannot show whether it keeps growing",
       );
-    // A longer warm-up would swallow a fault that does not recur, so that case gets a warning instead.
-    const unfilled = growth === null && runs.canLengthen && hasLongRun(runs) ? unfilledPool(runs) : null;
-    if (unfilled !== null) return unsettled(unfilled);
+    const short =
+      growth === null && runs.canLengthen && mayWarmUpLonger(runs) ? tooShortUnderFaults(runs) : null;
+    if (short !== null) return short;
     if (growth !== null || !staysFaulty(runs)) return overload(growth);
     // These faults are permanent, so the degraded system must sustain the load.
     return isBacklogged ? overload(latency.risingLatency(runs)) : nearCapacity(runs, resources);
@@ -423,6 +426,16 @@ function partlyAnswered(runs: Runs): Steadiness | null {
     : null;
 }
 
+/** Warns if the runs still reflect the state in which the system started. */
+function startUpWarnings(runs: Runs): Warning[] {
+  if (!hasConstantLoad(runs)) return [];
+  const early = shortWarmUp(runs);
+  const short = isStationary(runs) ? tooShort(runs, measuredResources(runs)) : tooShortUnderFaults(runs);
+  const cause = early?.message ?? short?.reason;
+  const advice = mayWarmUpLonger(runs) ? "" : ", and schedule the faults after that";
+  return cause ? [{ ...(early ?? TOO_SHORT), message: cause + advice }] : [];
+}
+
 function runWarnings(
   runs: Runs,
   { state, reason }: Steadiness,
@@ -442,12 +455,8 @@ function runWarnings(
   }
   const starved = starvationWarning(runs);
   if (starved !== null) warnings.push(starved);
-  else if (hasMeans(state) && runs.operations >= MIN_STEADY_OPERATIONS) {
-    const early = isStationary(runs) ? shortWarmUp(runs) : null;
-    if (early !== null) warnings.push(early);
-    else if (isStationary(runs)) warn(TOO_SHORT, tooShort(runs, measuredResources(runs))?.reason);
-    else warn(TOO_SHORT, unfilledPool(runs));
-  }
+  else if (hasMeans(state) && runs.operations >= MIN_STEADY_OPERATIONS)
+    warnings.push(...startUpWarnings(runs));
   const counts = countRequests(runs.summaries);
   // Requests from the warm-up are left to the warning about starvation.
   const lost = runs.summaries.reduce((sum, run) => sum + requestsIn(run) - run.ok, 0);

@@ -75,13 +75,17 @@ const MANY_WAITING = 0.05;
 const intervalOverRuns = ({ summaries, level }: Runs, of: (run: RunSummary) => number): Interval =>
   replicationInterval(summaries.map(of), level);
 
+/** Returns the mean of the runs' mean latencies, in seconds. */
+export const meanLatency = ({ summaries }: Runs): number =>
+  meanOf(summaries.map(({ latencies }) => latencies.clientLatency.moments.mean));
+
 const meanOf = (values: readonly number[]): number => Moments.of(values).mean;
 
 /**
  * Returns the mean latency of each eighth of a run, in arrival order. Uses completion order if the run was cut short or
  * an eighth has no successful request. Returns null if neither order was recorded.
  */
-function eighthsOf({ load, cut, eighths }: RunSummary): readonly number[] | null {
+export function eighthsOf({ load, cut, eighths }: RunSummary): readonly number[] | null {
   return load && !cut && load.byArrival.lost.every((lost) => lost < 1)
     ? load.byArrival.latency
     : (eighths ?? null);
@@ -141,8 +145,7 @@ export function hiddenFilling(runs: Runs): string | null {
   const { arrivals } = runs.workload;
   if (arrivals.process === "closed" || !(arrivals.rate * hiddenWait(runs) > MANY_WAITING * runs.warmUp))
     return null;
-  const mean = meanOf(runs.summaries.map(({ latencies }) => latencies.clientLatency.moments.mean));
-  return intervalOverRuns(runs, growthOf).low / 2 > NEGLIGIBLE_DRIFT * runs.precision * mean
+  return intervalOverRuns(runs, growthOf).low / 2 > NEGLIGIBLE_DRIFT * runs.precision * meanLatency(runs)
     ? "latency still rises during a run, as it does while many parallel queues fill"
     : null;
 }
@@ -299,7 +302,7 @@ export function cutShort({ summaries, system: { faults = [], cpu }, workload }: 
  * still filling, the mean has a narrow confidence interval but is too low.
  */
 export function latencyDrift(runs: Runs): Steadiness | null {
-  const { mean } = intervalOverRuns(runs, ({ latencies }) => latencies.clientLatency.moments.mean);
+  const mean = meanLatency(runs);
   const half = intervalOverRuns(runs, (run) => growthOf(run) / 2);
   const isStrict = runs.canLengthen && queuesOf(runs.system) > 1;
   const band = runs.precision * mean * (isStrict ? NEGLIGIBLE_DRIFT : 1);
@@ -328,10 +331,9 @@ export function fewIndependent({ summaries, precision, canLengthen, areMany }: R
  * Describes a warm-up that ends before the first requests complete, or returns null. In that case,
  * measurement starts while the system is still filling.
  */
-export function stillFilling(runs: Runs): string | null {
+export function stillFilling(runs: Runs, latency: number = meanLatency(runs)): string | null {
   const { arrivals } = runs.workload;
   if (arrivals.process === "closed") return null;
-  const latency = intervalOverRuns(runs, ({ latencies }) => latencies.clientLatency.moments.mean).mean;
   const inFlight = arrivals.rate * latency;
   if (!(inFlight > runs.warmUp && inFlight > runs.operations / 10)) return null;
   return `about ${Math.round(inFlight)} requests are in flight at a time, more than the warm-up of ${runs.warmUp}`;

@@ -100,11 +100,19 @@ export function staysLevel(runs: Runs, name: string): boolean {
   return last <= (1 + OVERLOAD_RISE) * second && drift.low <= runs.precision * second;
 }
 
+/** Lists the requested metrics that every run observed in each of its quarters. */
+export function requestedQuarters(
+  runs: Runs,
+): { name: string; title: string; quarters: readonly (readonly number[])[] }[] {
+  return observedOf(runs).flatMap(([name, { title }]) => {
+    const quarters = isRequested(runs, name) ? quartersOf(runs, name) : null;
+    return quarters === null ? [] : { name, title, quarters };
+  });
+}
+
 /** Checks the requested metrics for drift, which shows that the runs are too short. */
 export function unsettledMetric(runs: Runs): Steadiness | null {
-  for (const [name, { title }] of observedOf(runs)) {
-    const quarters = isRequested(runs, name) ? quartersOf(runs, name) : null;
-    if (quarters === null) continue;
+  for (const { name, title, quarters } of requestedQuarters(runs)) {
     const mean = average(runs, (run) => run.own[name]);
     const drift = replicationInterval(
       quarters.map(([a, b, c, d]) => (c + d - a - b) / 4),

@@ -123,3 +123,24 @@ test("short runs of a protocol's own queues warn, unless its requests do not wai
   assert.match(filling.warnings.find(({ code }) => code === "too-short")?.message ?? "", /parallel queues/);
   assert.deepEqual([idle.state, idle.warnings], ["steady", []]);
 });
+
+test("a negligible fault hides neither a cold cache nor a queue that is still filling", async () => {
+  const steps = [{ cache: { entries: 1800 } }, { work: "10 ms" }];
+  const cached = {
+    hardware: "ideal",
+    rtt: 0,
+    rate: 500,
+    keys: 2000,
+    services: { web: { workers: 99, steps } },
+  };
+  const pause = "pause node=0 at=1s lasts=10us";
+  const rowOf = async (one: ReturnType<typeof scenario>) =>
+    (await study(one).run({ ...QUIET, seed: 1, runs: 5, duration: "4 s" })).rows[0];
+  const recurring = await rowOf(scenario("services", () => cached, [`${pause} every=2s`]));
+  // A tenth of the requests miss the full cache, and work for 10 ms.
+  assert.ok(Math.abs(Number(recurring.measures.clientLatency?.mean) - 0.001) < 0.0001);
+  assert.deepEqual(recurring.warnings, []);
+  const single = await rowOf(scenario("services", () => cached, [pause]));
+  const busy = await rowOf(scenario("station", { rate: 980 }, [`${pause} every=2s`]));
+  assert.deepEqual([single.warnings[0].code, busy.warnings[0].code], ["short-warm-up", "too-short"]);
+});

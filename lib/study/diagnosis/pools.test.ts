@@ -108,10 +108,11 @@ test("a pool that has not filled gets longer runs if its faults recur, and other
     const { state, warnings } = diagnose(pooled(WAITING, { canLengthen: true, ...more }));
     return [state, ...warnings.flatMap(({ code, message }) => (code === "too-short" ? message : []))];
   };
-  const advice = "many parallel queues start empty, and may need a warm-up of 13000 requests to fill";
+  const advice =
+    "many parallel queues start empty, and may need a warm-up of 13000 requests to fill; measure more operations after a longer warm-up";
   assert.deepEqual(found(paused(10)), ["unsettled"]);
   assert.deepEqual(found({ ...paused(10), canLengthen: false }), ["steady", advice]);
-  assert.deepEqual(found(paused()), ["steady", `${advice} before the first fault`]);
+  assert.deepEqual(found(paused()), ["steady", `${advice}, and schedule the faults after that`]);
   assert.deepEqual(found({ ...paused(10), warmUp: 13_000 }), ["steady"]);
   assert.equal(unfilledPool(pooled(WAITING, SCHEDULED)), null);
 });

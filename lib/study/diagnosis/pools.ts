@@ -6,15 +6,17 @@
 import { ceiling } from "../../core/math/ceiling.ts";
 import { average, sum } from "../../core/math/sum.ts";
 import { changes } from "../../core/spec/features.ts";
+import { percent } from "../../core/words.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { STAY_KEY } from "../../protocols/process-protocol.ts";
 import { MIN_POOL } from "../../simulation/timed/load-watch.ts";
 import { intervalOf } from "../estimation/estimates.ts";
 import { UNSEEN_SHIFT } from "../estimation/short-runs.ts";
+import { queuesOf } from "../planning/run-lengths.ts";
 import { loneLatency } from "./probe.ts";
-import { NEGLIGIBLE_ERROR, variabilityOf } from "./relaxation.ts";
+import { busiestQueue, NEGLIGIBLE_ERROR, variabilityOf } from "./relaxation.ts";
 import { isOverloaded, mayLimit, measuredResources } from "./resources.ts";
-import { hasLongRun, isStationary, type Runs } from "./state.ts";
+import { isStationary, type Runs } from "./state.ts";
 
 /** One queue of a pool in its steady state. Times are in seconds. */
 interface Queue {
@@ -91,7 +93,7 @@ export function emptyStartBias(wait: number, relaxation: number, warmUp: number,
  * Returns the mean latency without what faults add to it, in seconds. That is at most the mean of the fastest eighth of
  * the runs, and the mean of M/M/1 queues with the same median.
  */
-function undisturbed(runs: Runs, mean: number): number {
+export function undisturbed(runs: Runs, mean: number): number {
   if (isStationary(runs)) return mean;
   const { summaries, level } = runs;
   const median = intervalOf(summaries, { measure: "clientLatency", statistic: "p50" }, level)?.mean ?? mean;
@@ -120,7 +122,19 @@ export function unfilledPool(runs: Runs): string | null {
   });
   if (unfilled.length === 0) return null;
   const slowest = Math.max(...unfilled.map(({ wait, memory }) => wait * memory));
-  const needed = ceiling(slowest * Math.log(1 / (2 * negligible)), 2);
-  const before = hasLongRun(runs) ? "" : " before the first fault";
-  return `many parallel queues start empty, and may need a warm-up of ${needed} requests to fill${before}`;
+  return `many parallel queues start empty, and ${warmUpText(slowest, negligible)}`;
 }
+
+/** Describes a warm-up after which the busiest queue is still so empty that the mean latency is too low, or returns null. */
+export function coldQueue(runs: Runs): string | null {
+  const queue = busiestQueue(runs);
+  if (queue === null) return null;
+  const relaxation = queue.relaxation * queuesOf(runs.system);
+  const negligible = NEGLIGIBLE_ERROR * runs.precision;
+  const bias = emptyStartBias(queue.wait, relaxation, runs.warmUp, runs.operations);
+  if (!(bias > negligible * queue.latency)) return null;
+  return `a queue with a utilization of ${percent(queue.busy)} starts empty, and ${warmUpText(relaxation, negligible)}`;
+}
+
+const warmUpText = (relaxation: number, negligible: number): string =>
+  `may need a warm-up of ${ceiling(relaxation * Math.log(1 / (2 * negligible)), 2)} requests to fill`;

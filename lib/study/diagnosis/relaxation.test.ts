@@ -106,11 +106,12 @@ test("a power law needs more requests than a study can have, unless it asks only
   assert.deepEqual(fewRelaxations(pareto(3.2)), []);
 });
 
-test("faults and schedules do not hide a power law, and add no warning to a lighter tail", () => {
+test("faults and schedules do not hide a power law, and a schedule adds no warning to a lighter tail", () => {
   const warned = (shape: number, more: Partial<Runs>): boolean =>
     fewRelaxations({ ...pareto(shape), summaries: copies(5, run({ ok: 100 })), ...more }).length > 0;
   const faults = [fault.pause({ node: 0, at: 1, lasts: 1 })];
-  const paused = (shape: number): boolean => warned(shape, { system: { ...pareto(shape).system, faults } });
+  const paused = (shape: number): boolean =>
+    warned(shape, { ...pareto(shape), system: { ...pareto(shape).system, faults } });
   assert.deepEqual([1.8, 2.2, 3.2].map(paused), [true, true, false]);
   assert.deepEqual([warned(3.2, {}), warned(3.2, SCHEDULED)], [true, false]);
   assert.ok(warned(2.2, { ...SCHEDULED, summaries: pareto(2.2).summaries }));

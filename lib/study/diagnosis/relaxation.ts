@@ -10,6 +10,7 @@
 
 import { distributionFrom } from "../../core/distributions.ts";
 import { ceiling } from "../../core/math/ceiling.ts";
+import { changes } from "../../core/spec/features.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import type { Warning } from "../../core/warning.ts";
 import { percent } from "../../core/words.ts";
@@ -17,11 +18,12 @@ import { intervalOf } from "../estimation/estimates.ts";
 import { type Delay, delaysOf, operationsToSee, powerOf } from "../estimation/rare-tails.ts";
 import { countRequests } from "../estimation/requests.ts";
 import { relativeWidth, UNSEEN_SHIFT } from "../estimation/short-runs.ts";
+import { LATENCY_NAMES } from "../metrics/metrics.ts";
 import { MIN_RUNS, MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import { queuesOf } from "../planning/run-lengths.ts";
 import { demandsOf } from "./demand.ts";
 import { isOverloaded, isSaturated, type MeasuredResource, measuredResources } from "./resources.ts";
-import { hasMeans, isStationary, type Runs, type Steadiness } from "./state.ts";
+import { hasMeans, isDisturbed, type Runs, type Steadiness } from "./state.ts";
 
 /** Number of relaxation times that runs with batches must span together. The mean wait then has a standard error of 7%. */
 const RELAXATIONS = 400;
@@ -68,19 +70,35 @@ function hiddenShift({ summaries, measures, level }: Runs): number {
   return UNSEEN_SHIFT * relativeWidth(interval);
 }
 
-/**
- * Warns if the runs are too short for an open loop's busiest queue. More independent runs are no remedy, because one that
- * meets a long busy period makes the point unsettled, so that only the points without such a run get an estimate.
- */
-export function fewRelaxations(runs: Runs): Warning[] {
+/** Returns the lowest of the mean latency and the requested statistics of latency, such as a median that faults leave alone. */
+function lowestLatency({ summaries, measures, level }: Runs): number {
+  const asked = measures.filter(({ measure }) => LATENCY_NAMES.some((name) => name === measure));
+  const all = [{ measure: "clientLatency", statistic: "mean" }, ...asked];
+  return Math.min(...all.map((one) => intervalOf(summaries, one, level)?.mean ?? 0));
+}
+
+/** The busiest queue of an open loop, in its steady state. Times are in seconds. */
+interface BusiestQueue {
+  readonly busy: number;
+  /** The squared coefficient of variation of the work. */
+  readonly scv: number;
+  /** Number of its requests after which it forgets its state. Zero if nothing varies. */
+  readonly relaxation: number;
+  readonly wait: number;
+  /** The longest other delay. */
+  readonly delay: number;
+  /** The latency in which an error of the wait would show. Faults raise it. */
+  readonly latency: number;
+  /** The random delays behind which its requests wait. */
+  readonly queueing: readonly Delay[];
+}
+
+/** Returns the busiest queue, or null in a closed loop, or if the queue is idle or bounded. */
+export function busiestQueue(runs: Runs): BusiestQueue | null {
   const { wholes, summaries, system, workload, precision } = runs;
   const { arrivals } = workload;
-  if (arrivals.process === "closed" || !(wholes || isFinalSample(runs))) return [];
+  if (arrivals.process === "closed") return null;
   const rate = arrivals.rate / queuesOf(system);
-  const queueing = [...delaysOf(system, workload, rate)].filter(({ arriving }) => arriving > 0);
-  // Faults and schedules have their own checks, which do not notice the missing tail of a power law.
-  if (!(wholes || isStationary(runs) || queueing.some(isPowerLaw))) return [];
-  const measured = wholes ?? summaries;
   // If latencies are steady beside an overloaded resource, such as a slow follower, clients do not wait for it.
   const busiest = measuredResources(runs).find((one) => !one.batches && !isOverloaded(one, runs.level));
   const declared = demandsOf(system, workload).find(({ isBounded, isEstimate }) => !isBounded && !isEstimate);
@@ -90,18 +108,43 @@ export function fewRelaxations(runs: Runs): Warning[] {
   const { low = 0, mean = 0 } = pooled ? { low: pooled, mean: pooled } : (busiest?.utilization ?? {});
   const least = declared?.utilization ?? 0;
   const busy = low > least ? mean : least;
-  const { requests, answers } = countRequests(measured);
+  const { requests, answers } = countRequests(wholes ?? summaries);
   // A queue that sheds load is bounded, so it forgets its state sooner.
-  if (busy === 0 || answers < (1 - precision / 10) * requests) return [];
+  if (busy === 0 || answers < (1 - precision / 10) * requests) return null;
   const [scv, delay] = variabilityOf(runs, busiest, rate, busy / rate);
   const variability = scv + Number(arrivals.process !== "deterministic");
-  const relaxation = variability / (1 - busy) ** 2;
   const wait = (variability * busy ** 2) / (2 * rate * (1 - busy));
-  const error = Math.sqrt((2 * relaxation) / requests) / (1 + delay / wait);
+  return {
+    busy,
+    scv,
+    relaxation: variability && variability / (1 - busy) ** 2,
+    wait,
+    delay,
+    latency: Math.max(delay + wait, isDisturbed(runs) ? lowestLatency(runs) : 0),
+    queueing: [...delaysOf(system, workload, rate)].filter(({ arriving }) => arriving > 0),
+  };
+}
+
+/**
+ * Warns if the runs are too short for an open loop's busiest queue. More independent runs are no remedy, because one that
+ * meets a long busy period makes the point unsettled, so that only the points without such a run get an estimate. No such
+ * test rejects runs with faults, so these count together.
+ */
+export function fewRelaxations(runs: Runs): Warning[] {
+  const { wholes, summaries, workload, precision } = runs;
+  const queue = wholes || isFinalSample(runs) ? busiestQueue(runs) : null;
+  if (queue === null) return [];
+  const { busy, scv, relaxation, wait, delay, latency, queueing } = queue;
+  // A schedule has no steady state, but its runs can still miss the tail of a power law.
+  if (!wholes && changes(workload) && !queueing.some(isPowerLaw)) return [];
+  const measured = wholes ?? summaries;
+  const { requests } = countRequests(measured);
+  const error = (Math.sqrt((2 * relaxation) / requests) * wait) / latency;
   // The mean wait grows with the second moment of the work, which very rare requests dominate if its tail is heavy.
   const queued = Number.isFinite(wait) ? queueing : [];
-  const matters = variability > 0 && !(error < NEGLIGIBLE_ERROR * precision);
-  const forSwings = matters ? relaxation * (wholes ? RELAXATIONS : RELAXATIONS_PER_RUN * measured.length) : 0;
+  const matters = relaxation > 0 && !(error < NEGLIGIBLE_ERROR * precision);
+  const spans = wholes || isDisturbed(runs) ? RELAXATIONS : RELAXATIONS_PER_RUN * measured.length;
+  const forSwings = matters ? relaxation * spans : 0;
   const enoughFor = (shift: number): number => {
     const forTails = queued.map((one) => {
       // A backlog drains only with the spare capacity. For lighter tails, asking for ten events makes up for that.

@@ -30,5 +30,7 @@ test("at most a fifth of a run may lie in the protocol's first cycle", () => {
   // The runs measure from 10 s to 110 s.
   const warningAt = (period: number) => shortWarmUp(runs({}, { system: stub({ cycle: () => period }) }));
   assert.equal(warningAt(25), null);
-  assert.match(String(warningAt(100 / 3)?.message), /within the first cycle of 33/);
+  assert.match(String(warningAt(100 / 3)?.message), /within the first cycle of 33.*; set duration/);
+  const once = stub({ cycle: () => 100 / 3 }, { faults: [fault.crash({ node: 1, at: 50 })] });
+  assert.match(String(shortWarmUp(runs({}, { system: once }))?.message), /; set warmUp to 3400$/);
 });

@@ -1,5 +1,6 @@
 /** Detects runs that are too short for a system's caches, autoscaler, or faults. */
 
+import { ceiling } from "../../core/math/ceiling.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { RunSummary } from "../estimation/task.ts";
@@ -7,7 +8,7 @@ import { cyclesOf } from "../planning/cycles.ts";
 import { startUpOf } from "../planning/run-lengths.ts";
 import { unrepresentedCycles } from "./cycles.ts";
 import { startOf } from "./lasting-faults.ts";
-import type { Runs } from "./state.ts";
+import { hasLongRun, type Runs } from "./state.ts";
 
 /** Fraction of a run that may lie in the first cycle. */
 const FIRST_CYCLE_FRACTION = 0.2;
@@ -29,7 +30,9 @@ function firstCycle(runs: Runs): Warning | null {
   const isEarly = ({ load }: RunSummary): boolean =>
     load != null && period - load.from > FIRST_CYCLE_FRACTION * Math.max(period, load.to - load.from);
   if (period === 0 || !runs.summaries.every(isEarly) || unrepresentedCycles(runs).length > 0) return null;
-  const message = `the warm-up ends within the first cycle of ${formatQuantity(period, "time")}, which is faster than later ones; set duration, and leave out warmUp`;
+  const requests = ceiling(period * runs.summaries[0].scalars.throughput, 2);
+  const advice = hasLongRun(runs) ? "set duration, and leave out warmUp" : `set warmUp to ${requests}`;
+  const message = `the warm-up ends within the first cycle of ${formatQuantity(period, "time")}, which is faster than later ones; ${advice}`;
   return { kind: "short-run", code: "short-warm-up", message };
 }
 

@@ -3,8 +3,8 @@ import { changes } from "../../core/spec/features.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { RunSummary } from "../estimation/task.ts";
-import type { MeasureReference } from "../metrics/metrics.ts";
-import { faultCycles, isPermanent } from "../planning/fault-cycles.ts";
+import { type MeasureReference, momentsAmong } from "../metrics/metrics.ts";
+import { allRecur, isPermanent } from "../planning/fault-cycles.ts";
 
 /**
  * The diagnosed state of a simulated point.
@@ -72,12 +72,19 @@ export interface Runs {
   readonly areMany?: boolean;
 }
 
+/** Whether there are clients, and they follow no schedule or trace. Those begin with an empty system on purpose. */
+export const hasConstantLoad = ({ workload }: Runs): boolean => hasClients(workload) && !changes(workload);
+
 /** Whether the load and the faults stay the same for the whole run, so that a steady state can exist. */
-export const isStationary = ({ system: { faults = [] }, workload }: Runs): boolean =>
-  hasClients(workload) && faults.every(isPermanent) && !changes(workload);
+export const isStationary = (runs: Runs): boolean =>
+  hasConstantLoad(runs) && (runs.system.faults ?? []).every(isPermanent);
 
 /** Whether the load stays the same and each fault is permanent or recurs, so that the runs estimate a long-run mean. */
-export const hasLongRun = ({ system, workload }: Runs): boolean =>
-  hasClients(workload) &&
-  !changes(workload) &&
-  faultCycles(system).length === (system.faults ?? []).filter((fault) => !isPermanent(fault)).length;
+export const hasLongRun = (runs: Runs): boolean => hasConstantLoad(runs) && allRecur(runs.system);
+
+/** Whether a longer warm-up would swallow no fault that matters. A recovery time is that of the first fault. */
+export const mayWarmUpLonger = (runs: Runs): boolean =>
+  isStationary(runs) || (hasLongRun(runs) && momentsAmong(runs.measures).length === 0);
+
+/** Whether the load stays the same, but faults begin or end during the run. */
+export const isDisturbed = (runs: Runs): boolean => hasConstantLoad(runs) && !isStationary(runs);

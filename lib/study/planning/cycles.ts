@@ -5,7 +5,7 @@
 import { meanOf } from "../../core/distributions.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
-import { type Cycle, faultCycles, isPermanent } from "./fault-cycles.ts";
+import { allRecur, type Cycle, faultCycles } from "./fault-cycles.ts";
 
 /** The length of a run. `warmUp` and `operations` are numbers of requests. */
 export interface RunLengths {
@@ -83,11 +83,7 @@ export function coveringCycles(
   cycles: readonly Cycle[] = cyclesOf(system).filter((cycle) => isAffordable(cycle, system, rate)),
 ): RunLengths {
   if (cycles.length === 0) return lengths;
-  // Extend the warm-up only if all faults recur. Otherwise, a one-time fault could fall inside the extended
-  // warm-up and go unmeasured.
-  const allRecur =
-    faultCycles(system).length === (system.faults ?? []).filter((one) => !isPermanent(one)).length;
-  const warmUpUntil = allRecur ? Math.max(...cycles.map(startOf)) : 0;
+  const warmUpUntil = allRecur(system) ? Math.max(...cycles.map(startOf)) : 0;
   const start = { warmUp: lengths.warmUp, ...(warmUpUntil > 0 && { warmUpUntil }) };
   const seconds = Math.max(lengths.operations / rate, ...cycles.map(secondsFor));
   const period = Math.max(0, ...cycles.map((one) => (one.first === null ? 0 : one.period)));

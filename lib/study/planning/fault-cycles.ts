@@ -31,6 +31,10 @@ export function faultCycles({ faults = [], network }: SystemSpec): Cycle[] {
   return faults.flatMap((fault) => cycleOf(fault, network.placement.length) ?? []);
 }
 
+/** Whether each fault recurs or is permanent, so that no warm-up can swallow one. */
+export const allRecur = (system: SystemSpec): boolean =>
+  faultCycles(system).length === (system.faults ?? []).filter((fault) => !isPermanent(fault)).length;
+
 function cycleOf(fault: FaultSpec, nodes: number): Cycle | null {
   const { fault: name, when } = fault;
   if (when.until !== null) return null;

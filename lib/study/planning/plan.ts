@@ -123,7 +123,7 @@ export function* planPoints(
     const { arrivals } = workload;
     const rate = arrivals.process === "closed" ? null : arrivals.rate;
     const own = settingsAt({ system, workload }, settings);
-    const lengths = plannedLengths({ system, workload, point }, own, quantiles, rate);
+    const lengths = plannedLengths({ system, workload, point, moments }, own, quantiles, rate);
     const { operations, warmUp } = lengths;
     const batches = batchesOf(own);
     if (batches > 1) checkBatches({ system, workload, point, operations }, settings.minReplications, batches);

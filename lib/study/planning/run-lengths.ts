@@ -7,8 +7,9 @@ import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
+import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { coveringCycles, cyclesOf, isAffordable, type RunLengths } from "./cycles.ts";
-import { isPermanent } from "./fault-cycles.ts";
+import { allRecur, isPermanent } from "./fault-cycles.ts";
 import { BATCHES, batchesOf, MIN_STEADY_OPERATIONS, type RunSettings, type WarmUp } from "./options.ts";
 import type { PointPlan } from "./plan.ts";
 import { pointText } from "./point-function.ts";
@@ -24,13 +25,15 @@ const WARM_UP_PER_QUEUE = 50;
 /** Upper limit on the default warm-up for an autoscaler, in requests. */
 const MAX_AUTOSCALER_WARM_UP = 200_000;
 
+type Planned = Pick<PointPlan, "system" | "workload" | "point" | "moments">;
+
 /**
  * Returns the length of a point's runs, from the user's options or else from the defaults.
  *
  * @param rate requests per second, or null for a closed loop before its pilot run
  */
 export function plannedLengths(
-  plan: Pick<PointPlan, "system" | "workload" | "point">,
+  plan: Planned,
   settings: RunSettings,
   quantiles: readonly number[],
   rate: number | null,
@@ -41,7 +44,7 @@ export function plannedLengths(
 }
 
 function lengthsAt(
-  plan: Pick<PointPlan, "system" | "workload" | "point">,
+  plan: Planned,
   settings: RunSettings,
   quantiles: readonly number[],
   rate: number | null,
@@ -49,14 +52,18 @@ function lengthsAt(
   const { duration, operations } = settings;
   const { system, workload } = plan;
   const isTimed = duration !== undefined && rate !== null && hasClients(workload);
+  // Faults that recur come again after any warm-up. Only a recovery to the level before the first fault depends on it.
+  const hasBaseline = plan.moments.some((name) => readRecoveryMetric(name)?.until === "recovered");
+  const startUp = !hasBaseline && allRecur(system) ? startUpLengths(system, workload, true) : NO_LENGTHS;
+  const least = longer(DEFAULT_LEAST, startUp);
   if (!isTimed && operations === null)
     return batchesOf(settings) > 1
       ? batchedLengths(system, workload, quantiles, batchesOf(settings), rate)
-      : defaultLengths(system, workload, quantiles, DEFAULT_LEAST, rate);
+      : defaultLengths(system, workload, quantiles, least, rate);
   const stated = isTimed
-    ? timedLengths(plan, duration, rate)
+    ? longer(timedLengths(plan, duration, rate), { ...startUp, operations: 0 })
     : {
-        warmUp: defaultLengths(system, workload, quantiles, DEFAULT_LEAST, null).warmUp,
+        warmUp: defaultLengths(system, workload, quantiles, least, null).warmUp,
         operations: operations ?? 0,
       };
   if (!rate || changes(workload) || !hasClients(workload)) return stated;
@@ -78,11 +85,7 @@ function countedWarmUp(lengths: RunLengths, { arrivals }: WorkloadSpec): RunLeng
 }
 
 /** Returns the lengths of a run of a given duration. Its warm-up is short, and ends before the first fault. */
-function timedLengths(
-  { system, workload, point }: Pick<PointPlan, "system" | "workload" | "point">,
-  duration: number,
-  rate: number,
-): RunLengths {
+function timedLengths({ system, workload, point }: Planned, duration: number, rate: number): RunLengths {
   const { arrivals } = workload;
   const expected =
     arrivals.process === "schedule" ? new LoadSchedule(arrivals).at(duration).expected : rate * duration;
@@ -119,6 +122,13 @@ export function readWarmUpText(text: string): WarmUp | null {
 }
 
 const DEFAULT_LEAST: RunLengths = { warmUp: MIN_WARM_UP, operations: MIN_OPERATIONS };
+const NO_LENGTHS: RunLengths = { warmUp: 0, operations: 0 };
+
+const longer = (one: RunLengths, other: RunLengths): RunLengths => ({
+  ...one,
+  warmUp: Math.max(one.warmUp, Math.ceil(other.warmUp)),
+  operations: Math.max(one.operations, Math.ceil(other.operations)),
+});
 
 /**
  * Returns the default lengths of a run with batches. All batches of a point have as many requests as five default
@@ -180,17 +190,22 @@ export function defaultLengths(
     warmUp = Math.max(warmUp, 3 * inFlight, 5 * burst, 4 * users);
     operations = Math.max(operations, 5 * share * inFlight, 20 * burst, 20 * share * users);
   }
-  const { caches, autoscaler } = startUpOf(system, workload);
-  // Extend the warm-up to let an autoscaler adapt, but only if no fault could then occur during the warm-up.
-  // If the warm-up is too short for the autoscaler, the diagnosis gives a warning.
-  const scaling =
-    (system.faults ?? []).every(isPermanent) && autoscaler <= MAX_AUTOSCALER_WARM_UP ? autoscaler : 0;
-  warmUp = Math.max(warmUp, caches.warmUp, scaling);
-  operations = Math.max(operations, caches.cycle, scaling);
+  // An autoscaler's warm-up could swallow a fault.
+  const startUp = startUpLengths(system, workload, (system.faults ?? []).every(isPermanent));
+  warmUp = Math.max(warmUp, startUp.warmUp);
+  operations = Math.max(operations, startUp.operations);
   for (const p of quantiles) operations = Math.max(operations, 5 / Math.min(p, 1 - p) - 1e-9);
   warmUp = Math.max(warmUp, Math.min(operations, WARM_UP_PER_QUEUE * queuesOf(system)));
   const lengths = { warmUp: Math.ceil(warmUp), operations: Math.ceil(operations) };
   return rate ? countedWarmUp(coveringCycles(lengths, system, rate), workload) : lengths;
+}
+
+/** Returns the lengths that caches and an autoscaler call for. If they leave out the autoscaler, the diagnosis warns. */
+function startUpLengths(system: SystemSpec, workload: WorkloadSpec, mayScale: boolean): RunLengths {
+  if (changes(workload)) return NO_LENGTHS;
+  const { caches, autoscaler } = startUpOf(system, workload);
+  const scaling = mayScale && autoscaler <= MAX_AUTOSCALER_WARM_UP ? autoscaler : 0;
+  return { warmUp: Math.max(caches.warmUp, scaling), operations: Math.max(caches.cycle, scaling) };
 }
 
 /** Number of requests that a system needs to leave its initial state. */

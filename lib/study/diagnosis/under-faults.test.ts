@@ -1,0 +1,182 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { fault } from "../../core/spec/faults.ts";
+import { NO_CLIENTS } from "../../core/spec/no-clients.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
+import { readSystem } from "../../scenario/systems.ts";
+import { readRunOptions } from "../planning/options.ts";
+import { plannedLengths } from "../planning/run-lengths.ts";
+import { diagnose } from "./diagnose.ts";
+import { fewRelaxations } from "./relaxation.ts";
+import {
+  copies,
+  endsAt,
+  observing,
+  PLAIN,
+  RECOVERY,
+  type RunParts,
+  runs,
+  SCHEDULED,
+  spread,
+  startsAt,
+  stub,
+  use,
+} from "./runs.fixture.ts";
+import type { Runs } from "./state.ts";
+import { tooShortUnderFaults, trendOf } from "./under-faults.ts";
+
+const ONCE = [fault.pause({ node: 0, at: 1, lasts: 1 })];
+const RECURRING = [fault.pause({ node: 0, at: 1, lasts: 1, every: 10 })];
+const paused = (system: SystemSpec = PLAIN, faults = RECURRING): { system: SystemSpec } => ({
+  system: { ...system, faults },
+});
+const reasonOf = (given: Runs): string | undefined => tooShortUnderFaults(given)?.reason?.split(";")[0];
+
+const trend = (...parts: number[][]) => trendOf("x", parts, { level: 0.95, precision: 0.05 });
+const twice = (means: number[]) => trend(means, means);
+const line = (step: number): number[] => Array.from({ length: 8 }, (_, at) => 10 + step * (at - 3.5));
+
+test("a trend counts once it moves the second half by the precision", () => {
+  // The second half lies two steps from the mean of 10.
+  startsAt(0.25, (step) => twice(line(step)));
+  startsAt(0.25, (step) => twice(line(-step)));
+  assert.match(String(twice(line(1))?.reason), /^x rises .* at least 20%/);
+  assert.deepEqual([twice(line(1))?.isImproving, twice(line(-1))?.isImproving], [false, true]);
+});
+
+test("a trend must exceed the noise between runs", () => {
+  for (const sign of [1, -1]) startsAt(1.25, (step) => trend(...spread(sign * step, 1).map(line)));
+});
+
+test("a spike, a step, a sawtooth, or a recovery is no trend", () => {
+  for (const means of [
+    [1, 1, 1, 1, 1, 1, 1, 9],
+    [9, 1, 1, 1, 1, 1, 1, 1],
+    [1, 1, 1, 5, 9, 9, 9, 9],
+    [2, 9, 8, 7, 6, 5, 4, 3],
+    [1, 9, 7, 5, 3, 2, 1, 1],
+  ])
+    assert.equal(twice(means), null, String(means));
+  assert.ok(twice([1, 2, 30, 4, 5, 6, 7, 8]));
+});
+
+test("a trend gets longer runs if the faults recur, and otherwise a warning", () => {
+  const found = (more: Partial<Runs>): string[] => {
+    const { state, warnings } = diagnose(runs({ trend: line(-0.5) }, { canLengthen: true, ...more }));
+    const advice = warnings.filter(({ code }) => code === "too-short");
+    return [state, ...advice.map(({ message }) => message.split("; ")[1])];
+  };
+  const longer = "measure more operations after a longer warm-up";
+  assert.deepEqual(found(paused()), ["unsettled"]);
+  assert.deepEqual(found({ ...paused(), canLengthen: false }), ["steady", longer]);
+  for (const more of [paused(PLAIN, ONCE), { ...paused(), ...RECOVERY }])
+    assert.deepEqual(found(more), ["steady", `${longer}, and schedule the faults after that`]);
+  for (const more of [SCHEDULED, { workload: NO_CLIENTS }])
+    assert.deepEqual(found({ ...paused(), canLengthen: false, ...more }), ["steady"]);
+});
+
+test("a backlog that drains, or the protocol's own cycle, is no trend", () => {
+  const falling = (first: number, last: number, system = PLAIN) => {
+    const trend = Array.from({ length: 8 }, (_, at) => first + ((last - first) * at) / 7);
+    return reasonOf(runs({ trend }, paused(system)));
+  };
+  // The runs last 100 s.
+  endsAt(1, (first) => falling(first, 0.1));
+  endsAt(8, (first) => falling(first, 4));
+  assert.equal(falling(0.5, 0.1, stub({ cycle: () => 50 })), undefined);
+});
+
+test("the trend of a requested metric counts only if the faults recur", () => {
+  const found = (faults: typeof ONCE, measure: string): string | undefined =>
+    reasonOf(
+      runs(
+        { quarters: { wait: [13, 11, 9, 7] } },
+        { ...paused(observing(), faults), measures: [{ measure, statistic: "mean" }] },
+      ),
+    );
+  assert.match(String(found(RECURRING, "wait")), /^the wait falls .* at least 20%/);
+  assert.deepEqual([found(ONCE, "wait"), found(RECURRING, "throughput")], [undefined, undefined]);
+});
+
+const station = (load: number, parts: RunParts = {}, more: Partial<Runs> = {}): Runs => {
+  const settings = ["serviceTime=1ms", "serviceScv=1", `rate=${1000 * load}/s`];
+  const { system, workload } = readSystem("x", "station", settings);
+  const each = { values: [0.001], resources: [use("CPU", load)], ...parts };
+  return runs(copies(5, each), { ...paused(system), workload, ...more });
+};
+
+test("a queue's empty start may lower the latency by a fifth of the precision", () => {
+  // At 90%, the relaxation time is 200 requests. Without a warm-up, n requests lack 100/n of the wait,
+  // which is 9 ms of the latency of 10 ms.
+  endsAt(9000, (operations) => reasonOf(station(0.9, {}, { warmUp: 0, operations })));
+  endsAt(200 * Math.log(4.5), (warmUp) => reasonOf(station(0.9, {}, { warmUp, operations: 2000 })));
+  assert.match(String(reasonOf(station(0.98))), /utilization of 98% starts empty, .* of 20000 requests/);
+});
+
+test("a queue's empty start does not matter beside a slow fault, except to a median", () => {
+  const asking = (statistic: string): boolean => {
+    const measures = [{ measure: "clientLatency", statistic }];
+    return reasonOf(station(0.98, { values: [...copies(99, 0.01), 500] }, { measures })) !== undefined;
+  };
+  assert.deepEqual(["mean", "p50"].map(asking), [false, true]);
+});
+
+test("runs with faults must span 400 relaxation times together", () => {
+  const warns = (count: number): boolean => {
+    const short = station(0.9, { ok: 1000 });
+    return fewRelaxations({ ...short, summaries: copies(count, short.summaries[0]) }).length > 0;
+  };
+  assert.deepEqual([79, 81].map(warns), [true, false]);
+});
+
+test("an own protocol's runs are too short if their medians differ by a third, and not only their means", () => {
+  const found = (...values: number[][]): string | undefined =>
+    reasonOf(
+      runs(
+        values.map((one) => ({ values: one })),
+        paused(),
+      ),
+    );
+  const differing = (variance: number) =>
+    found(...[-1, 1].map((sign) => [0.2 + 0.2 * sign * Math.sqrt(variance / 2)]));
+  assert.deepEqual([0.098, 0.102].map(differing).map(Boolean), [false, true]);
+  assert.equal(found([0.2, 0.2, 0.2], [0.2, 0.2, 5]), undefined);
+  assert.equal(
+    reasonOf(
+      station(0.1, {}, { summaries: runs([{ values: [1] }, { values: [5] }]).summaries, warmUp: 1e4 }),
+    ),
+    undefined,
+  );
+});
+
+test("requests that only a fault holds up do not count as in flight", () => {
+  const found = (trend: number[]) => reasonOf(runs({ values: [50], trend }, paused()));
+  assert.match(String(found(copies(8, 50))), /^about 5000 requests are in flight/);
+  assert.equal(found([1, 393, ...copies(6, 1)]), undefined);
+});
+
+const CACHED = stub({ fills: () => [{ warmUp: 30_000, cycle: 0 }] });
+const SCALED = stub({ adapts: { seconds: () => 400, to: () => ({}) } });
+
+test("a fault does not hide a cold cache or an autoscaler that has not settled", () => {
+  const warned = (more: Partial<Runs>): boolean =>
+    diagnose(runs({}, more)).warnings.some(({ code }) => code === "short-warm-up");
+  for (const system of [CACHED, SCALED]) {
+    const cases = [paused(system), paused(system, ONCE), { ...paused(system), warmUp: 40_000 }];
+    assert.deepEqual([...cases, { system, ...SCHEDULED }].map(warned), [true, true, false, false]);
+  }
+});
+
+test("the default warm-up passes faults that recur, but not a single one or that of a recovery time", () => {
+  const warmUpOf = (system: SystemSpec, faults: typeof ONCE, options: object, moments: string[] = []) => {
+    const plan = { ...paused(system, faults), workload: runs().workload, point: {}, moments };
+    return plannedLengths(plan, readRunOptions({ seed: 1, ...options }), [], 100).warmUp;
+  };
+  const timed = (faults: typeof ONCE) =>
+    [CACHED, SCALED, PLAIN].map((one) => warmUpOf(one, faults, { duration: 100 }));
+  assert.deepEqual(timed(RECURRING), [30_000, 40_000, 50]);
+  assert.deepEqual(timed(ONCE), [50, 50, 50]);
+  assert.deepEqual([warmUpOf(SCALED, RECURRING, {}), warmUpOf(SCALED, ONCE, {})], [40_000, 1000]);
+  assert.equal(warmUpOf(SCALED, RECURRING, {}, ["recoveredAfterPause"]), 1000);
+  assert.equal(warmUpOf(SCALED, RECURRING, {}, ["everyoneServedAfterPause"]), 40_000);
+});
