@@ -4,6 +4,7 @@ import { fault } from "../../core/spec/faults.ts";
 import { NO_CLIENTS } from "../../core/spec/no-clients.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { readSystem } from "../../scenario/systems.ts";
+import { coveringCycles } from "../planning/cycles.ts";
 import { readRunOptions } from "../planning/options.ts";
 import { plannedLengths } from "../planning/run-lengths.ts";
 import { diagnose } from "./diagnose.ts";
@@ -113,9 +114,17 @@ test("a queue's empty start may lower the latency by a fifth of the precision", 
   assert.match(String(reasonOf(station(0.98))), /utilization of 98% starts empty, .* of 20000 requests/);
 });
 
+test("each of four queues gets a quarter of the warm-up", () => {
+  const { system, workload } = readSystem("x", "balancer", ["servers=4", "serviceTime=1ms", "rate=3920/s"]);
+  assert.match(String(reasonOf(station(0.98, {}, { ...paused(system), workload }))), / of 79000 requests/);
+});
+
 test("a queue's empty start does not matter beside a slow fault, except to a median", () => {
   const asking = (statistic: string): boolean => {
-    const measures = [{ measure: "clientLatency", statistic }];
+    const measures = [
+      { measure: "clientLatency", statistic },
+      { measure: "messagesPerOperation", statistic: "mean" },
+    ];
     return reasonOf(station(0.98, { values: [...copies(99, 0.01), 500] }, { measures })) !== undefined;
   };
   assert.deepEqual(["mean", "p50"].map(asking), [false, true]);
@@ -152,7 +161,10 @@ test("an own protocol's runs are too short if their medians differ by a third, a
 test("requests that only a fault holds up do not count as in flight", () => {
   const found = (trend: number[]) => reasonOf(runs({ values: [50], trend }, paused()));
   assert.match(String(found(copies(8, 50))), /^about 5000 requests are in flight/);
-  assert.equal(found([1, 393, ...copies(6, 1)]), undefined);
+  for (let calm = 0; calm < 8; calm++) {
+    const trend = copies(8, 50).map((latency, at) => (at === calm ? 1 : latency));
+    assert.equal(found(trend), undefined);
+  }
 });
 
 const CACHED = stub({ fills: () => [{ warmUp: 30_000, cycle: 0 }] });
@@ -179,4 +191,12 @@ test("the default warm-up passes faults that recur, but not a single one or that
   assert.deepEqual([warmUpOf(SCALED, RECURRING, {}), warmUpOf(SCALED, ONCE, {})], [40_000, 1000]);
   assert.equal(warmUpOf(SCALED, RECURRING, {}, ["recoveredAfterPause"]), 1000);
   assert.equal(warmUpOf(SCALED, RECURRING, {}, ["everyoneServedAfterPause"]), 40_000);
+});
+
+test("the warm-up lasts until the last recurring fault is about to begin, unless another does not recur", () => {
+  const late = fault.pause({ node: 1, at: 50, lasts: 2, every: 10 });
+  const untilOf = (...faults: typeof ONCE) =>
+    coveringCycles({ warmUp: 0, operations: 10 }, { ...PLAIN, faults }, 100).warmUpUntil;
+  // That is a quarter of the gap of 8 s before its start.
+  assert.deepEqual([untilOf(...RECURRING, late), untilOf(...ONCE, late)], [48, undefined]);
 });
