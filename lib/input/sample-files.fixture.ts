@@ -2,12 +2,14 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after } from "node:test";
+
+const root = mkdtempSync(join(tmpdir(), "protolab-input-"));
+// If test files share a process, a top-level `after` hook can run before the tests of its file.
+process.once("exit", () => rmSync(root, { recursive: true }));
 
 /** Returns a function that writes a file into a temporary folder and returns its path. */
 export function sampleFiles(): (content: string | Uint8Array, name?: string) => string {
-  const folder = mkdtempSync(join(tmpdir(), "protolab-input-"));
-  after(() => rmSync(folder, { recursive: true }));
+  const folder = mkdtempSync(join(root, "files-"));
   return (content, name = "table.csv") => {
     writeFileSync(join(folder, name), content);
     return join(folder, name);
