@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, test } from "node:test";
+import { test } from "node:test";
 import type { PointShape } from "../planning/points.ts";
 import { defaultFigures } from "../plots/result-figure-set.ts";
 import { mm1Study } from "../study.fixture.ts";
@@ -14,7 +14,7 @@ import { StudyResult } from "../study-result.ts";
 
 process.env["PROTOLAB_BROWSER"] = "none";
 const folder = mkdtempSync(join(tmpdir(), "protolab-folder-"));
-after(() => rmSync(folder, { recursive: true }));
+process.once("exit", () => rmSync(folder, { recursive: true }));
 
 const small = {
   seed: 1,

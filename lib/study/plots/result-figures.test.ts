@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, test } from "node:test";
+import { test } from "node:test";
 import type { Figure } from "../../charts/figure.ts";
 import { staticSvg } from "../../charts/svg/svg.ts";
 import { workload } from "../../core/spec/workloads.ts";
@@ -17,7 +17,7 @@ import { captionWarnings, pointLabel } from "./figure-text.ts";
 import { assertSmooth } from "./plots.fixture.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-figures-"));
-after(() => rmSync(folder, { recursive: true }));
+process.once("exit", () => rmSync(folder, { recursive: true }));
 
 const other = { id: "otherMetric", title: "Other metric", outputs: mm1.outputs, evaluate: mm1.evaluate };
 /** The slow server saturates at 500/s, between the swept rates 200/s and 700/s. */

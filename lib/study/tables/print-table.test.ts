@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, test } from "node:test";
+import { test } from "node:test";
 import { ms, us } from "../../core/units.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
 import { latexNumbers } from "../export/latex-numbers.ts";
@@ -20,7 +20,7 @@ const measured = result.withMeasurements([
 ]);
 const simulated = result.at({ server: "Fast", rate: 200 }).measures.commitLatency?.mean ?? 0;
 const folder = mkdtempSync(join(tmpdir(), "print-table-"));
-after(() => rmSync(folder, { recursive: true }));
+process.once("exit", () => rmSync(folder, { recursive: true }));
 
 /** Returns the heading and the rows of a table's Markdown. */
 const grid = (table: TextTable): string[][] =>
