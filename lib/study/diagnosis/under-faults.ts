@@ -48,7 +48,7 @@ export function trendOf(
 /** Checks for a trend of the latency, unless it belongs to the protocol's cycle or to the backlog of an early fault. */
 function latencyTrend(runs: Runs): Steadiness | null {
   const parts = runs.summaries.map(eighthsOf);
-  if (!parts.every((one) => one !== null) || coversCycles(runs)) return null;
+  if (!parts.every((one): one is readonly number[] => one !== null) || coversCycles(runs)) return null;
   const [first, last] = [0, 7].map((at) => average(parts.map((one) => one[at])));
   const isDraining = first > 2 * last && first > BACKLOG * measuredSeconds(runs);
   return isDraining ? null : trendOf("latency", parts, runs);
