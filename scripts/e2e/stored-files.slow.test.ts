@@ -3,13 +3,16 @@
  *
  * `data/golden/stored` was written by the first release (commit 67cb453). It holds a study's folder without its
  * charts and report, a complete and a truncated journal, and an executed notebook. Its subfolder `8065473` has
- * that release's result and journal of the same study, an imported deployment, and a testbed file.
+ * that release's result and journal of the same study, an imported deployment, and a testbed file. `b19407f` has a
+ * calibration, and the list of written files from its folder.
  */
 import assert from "node:assert/strict";
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { removeIfUnedited } from "../../lib/files/output-folder.ts";
+import { WRITTEN_FILES } from "../../lib/files/written-files.ts";
 import { readDataFile } from "../../lib/input/data-file.ts";
 import { notebookText, parseNotebook, readNotebook } from "../../lib/notebook/notebook-file.ts";
 import { notebookReport } from "../../lib/notebook/report/report.ts";
@@ -186,4 +189,24 @@ test("a stored deployment and a stored testbed give the latencies that the relea
     const mean = rows[0].measures["clientLatency"]?.mean ?? Number.NaN;
     assert.ok(Math.abs(mean / released - 1) < 1e-9, `${definition.title}: ${mean} s`);
   }
+});
+
+test("a calibration of version 0.3.0 gives the throughput that it was fitted to", async () => {
+  const calibration = join(STORED, "b19407f", "calibration.json");
+  const cluster = scenario("raft", { users: 8, rtt: "1 ms", calibration });
+  const result = await study(cluster).run({ seed: 1, workers: 1, runs: 5, operations: 200, warmUp: 20 });
+  assert.equal(result.record({}, "throughput").estimate?.toFixed(2), "2000.08");
+});
+
+test("a list of written files of version 0.3.0 still tells Protolab's files from edited ones", () => {
+  const own = mkdtempSync(join(folder, "listed-"));
+  const file = join(own, "calibration.json");
+  const text = readFileSync(join(STORED, "b19407f", "calibration.json"), "utf8");
+  const kept = [`${text} `, text].map((content) => {
+    copyFileSync(join(STORED, "b19407f", "protolab-files.json"), join(own, WRITTEN_FILES));
+    writeFileSync(file, content);
+    removeIfUnedited(file);
+    return existsSync(file);
+  });
+  assert.deepEqual(kept, [true, false]);
 });
