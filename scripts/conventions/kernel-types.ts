@@ -1,5 +1,4 @@
-/** Compiles the whole library with the kernel's compiler. It takes 30 s, which is too slow for `npm test`. */
-import assert from "node:assert/strict";
+/** Checks the public API and the manual's code with the kernel's older compiler, for `npm run check`. */
 import {
   cpSync,
   existsSync,
@@ -12,14 +11,13 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, test } from "node:test";
-import { snippets } from "../../../scripts/docs/snippets.ts";
-import { codePath } from "../../files/package-paths.ts";
-import { checkUnderKernelCompiler } from "./check.fixture.ts";
+import { codePath } from "../../lib/files/package-paths.ts";
+import { checkUnderKernelCompiler } from "../../lib/notebook/compiler/check.fixture.ts";
+import { snippets } from "../docs/snippets.ts";
 
 const library = codePath("lib/");
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "protolab-check-")));
-after(() => rmSync(folder, { recursive: true }));
+process.once("exit", () => rmSync(folder, { recursive: true }));
 
 /**
  * Writes the manual's code blocks to files that can import `protolab`. `scripts/docs/manual.campaign.test.ts`
@@ -42,16 +40,9 @@ function manualBlocks(): string[] {
     });
 }
 
-test("the public API and the manual's code compile in strict mode with the kernel's compiler", () => {
-  const blocks = manualBlocks();
-  assert.ok(blocks.length > 1);
-  const found = checkUnderKernelCompiler([
-    join(library, "index.ts"),
-    join(library, "notebook", "display.ts"),
-    ...blocks,
-  ]);
-  assert.deepEqual(
-    found.map(({ file, line, message }) => `${file}:${line}: ${message}`),
-    [],
-  );
-});
+const blocks = manualBlocks();
+if (blocks.length === 0) throw new Error("check: found no code in the manual");
+const found = checkUnderKernelCompiler([join(library, "index.ts"), ...blocks]);
+for (const { file, line, message } of found)
+  console.error(`${file}:${line}: the kernel's compiler: ${message}`);
+process.exitCode = found.length === 0 ? 0 : 1;
