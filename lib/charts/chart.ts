@@ -25,6 +25,7 @@ import { checkLayout, isStaticLayout, type LayoutChanges, mergeLayout } from "./
 import { titleSize } from "./narrow.ts";
 import { plotBox, viewOf } from "./svg/view.ts";
 import { escapeText, plainLines } from "./text.ts";
+import { watchInput } from "./watch-input.ts";
 
 /** A Plotly figure that can save itself. `JSON.stringify` outputs only `data`, `layout`, and `config`. */
 export interface Chart extends Figure {
@@ -92,7 +93,10 @@ export function chart<Input extends FigureText>(
     withAxisLabels(draw(where, { ...own, ...colorway, ...frame } as Framed<Input>), xLabel, yLabel),
   );
   const redraw = (changes: FigureText): Chart => chart(where, keys, withOverrides(input, changes), draw);
-  const isEdited = (): boolean => JSON.stringify(redraw({})) !== JSON.stringify(figure);
+  const [built, mayInputDiffer] = [JSON.stringify(figure), watchInput(input)];
+  // A changed input counts as an edit, because a redrawn chart would show other data.
+  const isEdited = (): boolean =>
+    JSON.stringify(figure) !== built || (mayInputDiffer() && JSON.stringify(redraw({})) !== built);
   const withLayout = (changes: LayoutChanges): Chart => {
     checkLayout("figure.withLayout", changes);
     if (!isEdited()) return redraw({ layout: changes });
