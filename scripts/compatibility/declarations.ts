@@ -40,15 +40,11 @@ export function importsOf(path: string, text: string): string[] {
   );
 }
 
-const programs = new Map<string, ts.Program>();
-
 /**
- * Returns the compiler program for `lib/index.ts` under `root`. It is cached, because the API record and the
- * manual share it.
+ * Creates a compiler program for `lib/index.ts` under `root`. Callers must not share one, because it prints the members
+ * of a union in the order in which it first saw them.
  */
 export function libraryProgram(root: string): ts.Program {
-  const known = programs.get(root);
-  if (known !== undefined) return known;
   const options = {
     ...compilerOptions(root),
     noEmit: false,
@@ -56,9 +52,7 @@ export function libraryProgram(root: string): ts.Program {
     emitDeclarationOnly: true,
     removeComments: true,
   };
-  const program = ts.createProgram([`${root}/lib/index.ts`], options, packageHost(options));
-  programs.set(root, program);
-  return program;
+  return ts.createProgram([`${root}/lib/index.ts`], options, packageHost(options));
 }
 
 /** Emits the declarations of `lib/index.ts` under `root`, and of the files that they import. */

@@ -13,6 +13,7 @@ import { AUDIENCES, CORE } from "./visible-names.ts";
 const root = process.cwd().replaceAll("\\", "/");
 
 interface Library {
+  readonly program: ts.Program;
   readonly checker: ts.TypeChecker;
   /** The public names that are not deprecated. */
   readonly names: ReadonlyMap<string, ts.Symbol>;
@@ -35,7 +36,7 @@ function library(): Library {
       name.name,
       name.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(name) : name,
     ]);
-  cached = { checker, names: new Map(names) };
+  cached = { program, checker, names: new Map(names) };
   return cached;
 }
 
@@ -175,8 +176,8 @@ function propertyComments(value: ts.Symbol): Map<string, string> {
 
 /** Returns the docstring of each property of the object that `file` exports as `name`. */
 export function commentsOf(file: string, name: string): Map<string, string> {
-  const { checker } = library();
-  const module = checker.getSymbolAtLocation(libraryProgram(root).getSourceFile(`${root}/${file}`)!)!;
+  const { program, checker } = library();
+  const module = checker.getSymbolAtLocation(program.getSourceFile(`${root}/${file}`)!)!;
   return propertyComments(checker.tryGetMemberInModuleExports(name, module)!);
 }
 
