@@ -5,7 +5,26 @@ import { isGap, Numerals } from "../../input/tables/numerals.ts";
 import type { AnyPoint } from "../plots/sweep-options.ts";
 import { unconverted } from "../tables/data-table.ts";
 
-const isNumeral = (cell: string): boolean => /^[+−-]?[.,]?\d[\d.,' \u00a0\u202f]*(?:e[+-]?\d+)?$/i.test(cell);
+/** Matches a number with at most one decimal mark. Any other mark must separate thousands. */
+const NUMERAL =
+  /^[+−-]?(?:\d{1,3}([.,' \u00a0\u202f])\d{3}(?:\1\d{3})*(?!\1)|\d+|(?=[.,]\d))(?:[.,]\d*)?(?:e[+-]?\d+)?$/i;
+/** Matches an IPv4 address, which may also look like a number with periods between its thousands. */
+const ADDRESS = /^(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)(?:\.|$)){4}$/;
+
+/**
+ * Whether a column holds numbers.
+ *
+ * @param isJson whether each number has only one spelling, so that `1.1` and `1.10` must be two strings
+ */
+function holdsNumbers(cells: readonly string[], isJson: boolean): boolean {
+  const texts = [...new Set(cells)].filter((cell) => !isGap(cell));
+  const values = isJson ? texts.map(Number).filter(Number.isFinite) : [];
+  return (
+    texts.every((text) => NUMERAL.test(text)) &&
+    texts.some((text) => !ADDRESS.test(text)) &&
+    new Set(values).size === values.length
+  );
+}
 
 /**
  * Reads a CSV, TSV, Markdown, or JSON table into one object per row, for `plot` and for tables. A column of numbers
@@ -23,9 +42,7 @@ export function readRows(path: string): AnyPoint[] {
     name === "" || all.indexOf(name) < i ? `${name || "column"} ${i + 1}` : unconverted(name),
   );
   const cellsOf = (i: number): string[] => rows.map(({ cells }) => cells[i] ?? "");
-  const isNumeric = names.map(
-    (_, i) => cellsOf(i).some(isNumeral) && cellsOf(i).every((cell) => isNumeral(cell) || isGap(cell)),
-  );
+  const isNumeric = names.map((_, i) => holdsNumbers(cellsOf(i), table.separator === "json"));
   const numerals = new Numerals(table);
   for (const { cells, line } of rows)
     for (const [i, cell] of cells.entries()) if (isNumeric[i]) numerals.see(cell, line, names[i]);
