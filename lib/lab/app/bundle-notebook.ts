@@ -141,6 +141,9 @@ export async function bundleNotebook(
   };
 }
 
+/** The source of all shipped models. Compiling them takes longer than the rest of a bundle. */
+let precompiled: string | undefined;
+
 async function workerScript(
   entry: string,
   folder: string,
@@ -149,10 +152,10 @@ async function workerScript(
 ): Promise<string> {
   // The page's security policy forbids `eval`, so the shipped models are precompiled, and others are interpreted.
   const mathjs = `import mathjs from ${JSON.stringify(packageFile("mathjs/lib/browser/math.js"))};\nexport const loadMathjs = () => mathjs;`;
-  const table = preparedSource([...modelIndex.values()] as unknown as AnyDefinition[]);
+  precompiled ??= preparedSource([...modelIndex.values()] as unknown as AnyDefinition[]);
   const { outputs } = await bundleForPage(workerOptions(entry, folder, { PAGE_FILES: files }), {
     replaced: Object.fromEntries(KEPT.map((name) => [name, name])),
-    generated: { "formula/prepared-formulas": table, ...(hasMathjs && { "formula/mathjs": mathjs }) },
+    generated: { "formula/prepared-formulas": precompiled, ...(hasMathjs && { "formula/mathjs": mathjs }) },
   }).catch(({ errors, message }: BuildFailure) => Promise.reject(new Error(errors?.[0].text ?? message)));
   return outputs[0].code;
 }
