@@ -5,7 +5,9 @@ import { examplesOf, withNeeds } from "./examples.ts";
 import { testExamples } from "./page-tests.fixture.ts";
 import { manualPages, readPage } from "./pages.ts";
 
-const ofChecks = readPage(".ci/run").split("\n");
+const ofChecks = readPage(".ci/run")
+  .replace(/^step /gm, "")
+  .split("\n");
 const isChecked = (command: string): boolean => ofChecks.some((text) => `${text} `.startsWith(`${command} `));
 
 /** Removes the commands that CI runs, so that `npm ci && npm start` becomes `npm start`. */
