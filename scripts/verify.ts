@@ -6,7 +6,7 @@
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { writeSources } from "./docs/write-sources.ts";
+import { refreshSources } from "./test-runner/cached-steps.ts";
 
 const folders = process.argv.slice(2).map((folder) => folder.replace(/^\.\/|\/$/g, ""));
 const missing = folders.length === 0 ? "none" : folders.find((folder) => !existsSync(folder));
@@ -57,7 +57,7 @@ const shared = folders.some((folder) => /^lib\/(protocols|simulation)/.test(fold
   ? ["same-rows", "every-setting"]
   : [];
 
-writeSources();
+await refreshSources();
 const passed = [
   await step(
     "format and lint",
@@ -73,7 +73,7 @@ const generating = async (): Promise<boolean[]> => [
   await script("public names", "scripts/compatibility/update.ts"),
 ];
 const checking = async (): Promise<boolean[]> => [
-  await step("types", "node_modules/typescript/bin/tsc", "-p", narrowConfig()),
+  await step("types", "node_modules/typescript-7/bin/tsc", "-p", narrowConfig()),
   await script("tests", "scripts/test.ts", ...folders.map((folder) => `${folder}/`), ...shared),
 ];
 passed.push(...(await Promise.all([generating(), checking()])).flat());

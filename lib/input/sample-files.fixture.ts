@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 const root = mkdtempSync(join(tmpdir(), "protolab-input-"));
-// If test files share a process, a top-level `after` hook can run before the tests of its file.
 process.once("exit", () => rmSync(root, { recursive: true }));
 
 /** Returns a function that writes a file into a temporary folder and returns its path. */

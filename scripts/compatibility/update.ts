@@ -2,8 +2,11 @@
  * `npm run record`: adds new public names, commands, and fields to the record in `data/golden`.
  *
  * It fails if there are breaking changes. `-- --give-up` accepts them, and `-- --release` makes the current
- * API the baseline for future checks.
+ * API the baseline for future checks, if every long-running test has passed.
  */
+import { currentRevision, openParts, readRecord } from "../test-runner/campaign-record.ts";
+import { titleOf } from "../test-runner/results.ts";
+import { campaignParts } from "../test-runner/suites.ts";
 import { compareWithRecord, writeRecord, writeRelease } from "./record.ts";
 
 const flags = process.argv.slice(2);
@@ -13,7 +16,18 @@ if (unknown !== undefined) {
   process.exit(2);
 }
 const root = process.cwd().replaceAll("\\", "/");
-if (flags.includes("--release")) writeRelease(root);
+if (flags.includes("--release")) {
+  const { unpassed, older } = openParts(campaignParts().map(titleOf), readRecord(), currentRevision().source);
+  for (const { part, commit } of older) console.log(`older   ${part} passed on ${commit}`);
+  for (const { part, result } of unpassed) console.log(`${result.padEnd(7)} ${part}`);
+  if (unpassed.length > 0) {
+    console.error(
+      `record: ${unpassed.length} of the long-running tests must still pass, so nothing was written. Run: npm run campaign -- --resume`,
+    );
+    process.exit(1);
+  }
+  writeRelease(root);
+}
 const state = await compareWithRecord(root);
 const { broken, grown } = state;
 for (const line of broken) console.log(`broken  ${line}`);

@@ -29,7 +29,7 @@ for (const topic of formulaTopics()) {
   const page = `${root}docs/reference/models/${topic}.md`;
   if (!existsSync(page)) writeFileSync(page, newFormulaPage(topic));
 }
-const changed = writeSources();
+const changed = writeSources().written;
 writeGalleryPictures();
 try {
   for (const path of names.length === 0 ? manualPages() : names.flatMap(pagesNamed)) {

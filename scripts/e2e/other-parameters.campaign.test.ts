@@ -6,15 +6,11 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { test } from "node:test";
-import { type Notebook, readNotebook } from "../../lib/notebook/notebook-file.ts";
+import { readNotebook } from "../../lib/notebook/notebook-file.ts";
 import { type RunOptions, runNotebook } from "../../lib/notebook/notebook-run.ts";
 import { findingsOf, keyChartOf, liftedSummary } from "../../lib/notebook/summary-outputs.ts";
 import { notebookFiles } from "../test-runner/test-files.ts";
-
-const chartCount = ({ cells }: Notebook): number =>
-  cells
-    .flatMap((cell) => (cell.cell_type === "code" ? cell.outputs : []))
-    .filter((output) => "data" in output && "application/vnd.plotly.v1+json" in output.data).length;
+import { chartsOf } from "./notebook-outputs.fixture.ts";
 
 for (const file of notebookFiles())
   test(file, async (t) => {
@@ -34,7 +30,7 @@ for (const file of notebookFiles())
         assert.match(findings, /^No longer holds: /, outcome);
       else if (failedCell)
         assert.match(JSON.stringify(notebook.cells[1]), /Unconfirmed: .*their wording assumes/, outcome);
-      assert.equal(chartCount(notebook), chartCount(shipped), outcome);
+      assert.equal(chartsOf(notebook).length, chartsOf(shipped).length, outcome);
       assert.doesNotMatch(findings, /\b(?:NaN|undefined|Infinity)\b|\[object |\d\.\d{9}/, outcome);
       assert.notEqual(findings, findingsOf(shipped).join("\n"), `no finding changes with ${outcome}`);
     }

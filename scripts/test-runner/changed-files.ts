@@ -23,7 +23,7 @@ export function changedFiles(base = "HEAD"): string[] {
 }
 
 /** Runs git and returns the non-empty lines of its output. */
-function git(...words: string[]): string[] {
+export function git(...words: string[]): string[] {
   const output = execFileSync("git", ["-c", "core.quotePath=false", ...words], {
     encoding: "utf8",
     stdio: ["ignore", "pipe", "pipe"],

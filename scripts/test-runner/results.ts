@@ -1,5 +1,5 @@
 /** Turns the events of Node's test runner into results, and decides whether a run succeeded. */
-import { relative } from "node:path";
+import type { Cost } from "./costs.ts";
 
 /** The tests that one process runs. */
 export interface Batch {
@@ -17,11 +17,12 @@ export interface RunnerEvent {
   readonly type: string;
   readonly data: {
     readonly name?: string;
-    readonly file?: string;
+    /** 0 for the suite of a whole file, which is named after that file. */
+    readonly nesting?: number;
     readonly message?: string;
     readonly skip?: string | boolean;
     readonly todo?: string | boolean;
-    readonly details?: { readonly type?: string };
+    readonly details?: { readonly type?: string; readonly error?: { readonly failureType?: string } };
   };
 }
 
@@ -32,25 +33,48 @@ export interface BatchResult {
   readonly passed: number;
   readonly failed: readonly string[];
   readonly skipped: readonly string[];
-  /** The files with tests that never started, because the process ended early. */
+  /** The files that never started, because the process ended early. */
   readonly notRun: readonly string[];
+  readonly costs?: readonly Cost[];
 }
+
+/**
+ * The name of an empty test at the start of each file, which no name pattern excludes. Newer versions of Node drop a
+ * suite unless it declares a matching test before its first `await`.
+ */
+export const PLACEHOLDER = "start of the file";
 
 /** The skip reason that Node reports for a test that the name patterns exclude. */
 const FILTERED_OUT = "test name does not match pattern";
 
-const fileOf = ({ data }: RunnerEvent): string => relative(".", data.file ?? "");
-const labelOf = (event: RunnerEvent): string => `${fileOf(event)}: ${event.data.name}`;
+/** An event with the file and name of its test. */
+interface Labeled extends RunnerEvent {
+  readonly label: string;
+}
 
-/** Returns the events of type `from` whose tests never had an event of type `to`. */
-function stuckBetween(events: readonly RunnerEvent[], from: string, to: string): RunnerEvent[] {
-  const open: RunnerEvent[] = [];
-  for (const event of events) {
-    if (event.type === from) open.push(event);
-    const index = event.type === to ? open.findIndex((one) => labelOf(one) === labelOf(event)) : -1;
-    if (index >= 0) open.splice(index, 1);
+const startsFile = ({ type, data }: RunnerEvent): boolean => type === "test:enqueue" && data.nesting === 0;
+
+function labeled(events: readonly RunnerEvent[]): Labeled[] {
+  let file: string | undefined;
+  return events.map((event) => {
+    const { name, nesting } = event.data;
+    if (startsFile(event)) file = name;
+    return { ...event, label: nesting === 0 ? `${name}: outside its tests` : `${file}: ${name}` };
+  });
+}
+
+/** Whether an event reports a failure that is not merely that of a nested test. */
+export const isFailure = ({ type, data }: RunnerEvent): boolean =>
+  type === "test:fail" && data.details?.error?.failureType !== "subtestsFailed";
+
+/** Returns the label of the innermost test that started and never ended. */
+function unfinished(events: readonly Labeled[]): string | undefined {
+  const open = new Set<string>();
+  for (const { type, label } of events) {
+    if (type === "test:dequeue") open.add(label);
+    if (type === "test:complete") open.delete(label);
   }
-  return open;
+  return [...open].at(-1);
 }
 
 /**
@@ -60,20 +84,20 @@ function stuckBetween(events: readonly RunnerEvent[], from: string, to: string):
  * @param abnormalEnd how the process ended, if it timed out or crashed
  */
 export function resultOf(batch: Batch, events: readonly RunnerEvent[], abnormalEnd?: string): BatchResult {
-  const passes = events.filter(({ type, data }) => type === "test:pass" && data.skip !== FILTERED_OUT);
+  const all = labeled(events);
+  const passes = all.filter(({ type, data }) => type === "test:pass" && data.skip !== FILTERED_OUT);
   const skipped = passes.filter(({ data }) => (data.skip ?? data.todo) !== undefined);
-  const failed = events.filter(({ type }) => type === "test:fail").map(labelOf);
-  const running = stuckBetween(events, "test:dequeue", "test:complete").map(labelOf);
-  const hasStarted = events.some(({ type }) => type === "test:dequeue");
-  if (running.length === 0 && abnormalEnd !== undefined)
-    running.push(`${titleOf(batch)}: ${hasStarted ? "outside any test" : "before the first test"}`);
-  const waiting = running.length === 0 ? [] : stuckBetween(events, "test:enqueue", "test:dequeue");
+  const failed = all.filter(isFailure).map(({ label }) => label);
+  const last = all.filter(startsFile).at(-1)?.data.name;
+  const outside = `${titleOf(batch)}: ${last === undefined ? "before the first test" : "outside any test"}`;
+  const running = unfinished(all) ?? (abnormalEnd && outside);
   return {
     batch,
     passed: passes.filter((event) => event.data.details?.type !== "suite" && !skipped.includes(event)).length,
-    failed: [...failed, ...running.map((label) => `${label} (${abnormalEnd ?? "the process exited"})`)],
-    skipped: skipped.map((event) => `${labelOf(event)}: ${event.data.skip ?? "to do"}`),
-    notRun: [...new Set(waiting.map(fileOf))],
+    failed:
+      running === undefined ? failed : [...failed, `${running} (${abnormalEnd ?? "the process exited"})`],
+    skipped: skipped.map(({ label, data }) => `${label}: ${data.skip ?? "to do"}`),
+    notRun: batch.files.slice(batch.files.indexOf(last ?? "") + 1),
   };
 }
 
@@ -90,8 +114,8 @@ export function summarize(
   results: readonly BatchResult[],
   { maySkip, mayBePartial }: Leniency,
 ): { readonly lines: readonly string[]; readonly isSuccess: boolean } {
-  const unfinished = batches.filter((batch) => !results.some((result) => result.batch === batch));
-  const notRun = [...results.flatMap((one) => one.notRun), ...unfinished.map(titleOf)];
+  const stopped = batches.filter((batch) => !results.some((result) => result.batch === batch));
+  const notRun = [...results.flatMap((one) => one.notRun), ...stopped.map(titleOf)];
   const skipped = results.flatMap((one) => one.skipped);
   const failed = results.flatMap((one) => one.failed);
   if (!maySkip) failed.push(...skipped.splice(0).map((label) => `${label} (skipping is not allowed)`));

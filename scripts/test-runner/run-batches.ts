@@ -8,15 +8,23 @@ import { Readable } from "node:stream";
 import { run } from "node:test";
 import { spec } from "node:test/reporters";
 import { runConcurrently } from "../../lib/runs/concurrency.ts";
-import { compileTests } from "./compiled-tests.ts";
-import { type Batch, type BatchResult, type RunnerEvent, resultOf, titleOf } from "./results.ts";
+import { readCosts } from "./costs.ts";
+import {
+  type Batch,
+  type BatchResult,
+  isFailure,
+  PLACEHOLDER,
+  type RunnerEvent,
+  resultOf,
+} from "./results.ts";
 
 /**
- * Tests run a lot of code briefly and keep every core busy. Optimizing later and collecting garbage less often,
- * on one thread, saves a fifth of their processor time. V8 12 no longer has `--interrupt-budget`.
+ * Tests run a lot of code briefly and keep every core busy. Optimizing later and less, and collecting garbage less often
+ * and on one thread, saves CPU time. V8 12 no longer has `--interrupt-budget`.
  */
 const V8_FLAGS = [
   ...["--min-semi-space-size=32", "--max-semi-space-size=32", "--single-threaded-gc"],
+  ...["--max-inlined-bytecode-size=60", "--no-turbo-loop-peeling"],
   ...(process.versions.v8.startsWith("11.") ? ["--interrupt-budget=600000"] : []),
 ];
 
@@ -27,15 +35,21 @@ export interface RunOptions {
   readonly timeout: number;
   /** Stops the running batches when aborted. Their results are discarded. */
   readonly signal: AbortSignal;
+  readonly onResult?: (result: BatchResult) => void;
 }
 
 /**
  * Starts the batches in order and prints each result as it arrives. Resolves to the results of the completed
  * batches.
+ *
+ * @param entries the compiled entry point of each batch
  */
-export async function runBatches(batches: readonly Batch[], options: RunOptions): Promise<BatchResult[]> {
+export async function runBatches(
+  batches: readonly Batch[],
+  entries: readonly string[],
+  options: RunOptions,
+): Promise<BatchResult[]> {
   const results: BatchResult[] = [];
-  const entries = await compileTests(batches.map(({ files }) => files));
   // Test processes inherit these flags. The compiled tests need source maps, but no TypeScript loader.
   process.execArgv = ["--enable-source-maps", ...V8_FLAGS];
   // Notebooks under test must simulate their runs. A test of reuse turns it on for itself.
@@ -44,9 +58,10 @@ export async function runBatches(batches: readonly Batch[], options: RunOptions)
     const begun = performance.now();
     const { events, abnormalEnd } = await runProcess(entry, batch, options);
     if (options.signal.aborted) return;
-    const result = resultOf(batch, events, abnormalEnd);
+    const result = { ...resultOf(batch, events, abnormalEnd), costs: readCosts(`${entry}.costs`) };
     process.stdout.write(`${await formatResult(result, events, (performance.now() - begun) / 1000)}\n`);
     results.push(result);
+    options.onResult?.(result);
   };
   let next = 0;
   await runConcurrently(options.atOnce, () =>
@@ -69,7 +84,7 @@ async function runProcess(
     kill(entry);
     stop.abort();
   }, timeout * 1000);
-  const only = names.length === 0 ? {} : { testNamePatterns: names };
+  const only = names.length === 0 ? {} : { testNamePatterns: [...names, `^${PLACEHOLDER}$`] };
   for await (const event of run({
     files: [entry],
     signal: AbortSignal.any([signal, stop.signal]),
@@ -77,6 +92,7 @@ async function runProcess(
   })) {
     const { type, data } = event as RunnerEvent;
     if (/^test:(dequeue|complete)$/.test(type)) watchdog.refresh();
+    if (data.name === PLACEHOLDER) continue;
     // Node reports the process as one more test, which is named after the temporary file.
     if (resolve(data.name ?? "") !== entry) events.push({ type, data });
     else if (type === "test:fail") abnormalEnd ??= "the process failed";
@@ -94,6 +110,9 @@ function kill(entry: string): void {
   }
 }
 
+const shortTitleOf = ({ title, files }: Batch): string =>
+  title ?? (files.length > 2 ? `${files[0]} and ${files.length - 1} more files` : files.join(" "));
+
 /** Formats a result as one summary line, followed by Node's full report of any failures. */
 async function formatResult(
   { batch, passed, failed, skipped }: BatchResult,
@@ -101,14 +120,14 @@ async function formatResult(
   seconds: number,
 ): Promise<string> {
   const count = `${passed} passed${failed.length > 0 ? `, ${failed.length} failed` : ""}${skipped.length > 0 ? `, ${skipped.length} skipped` : ""}`;
-  const line = `${failed.length > 0 ? "✖" : "✔"} ${count} in ${seconds.toFixed(1)} s  ${titleOf(batch)}`;
+  const line = `${failed.length > 0 ? "✖" : "✔"} ${count} in ${seconds.toFixed(1)} s  ${shortTitleOf(batch)}`;
   if (failed.length === 0) return line;
   // Node reports an error outside any test as a diagnostic.
   const printed = events
     .filter(({ type, data }) => /^test:std(out|err)$/.test(type) || data.message?.startsWith("Error: "))
     .map(({ data }) => data.message);
   const report: string[] = [];
-  const failures = events.filter(({ type }) => type === "test:fail");
+  const failures = events.filter(isFailure);
   for await (const part of Readable.from(failures).compose(new spec())) report.push(String(part));
   // Node reports each failure twice. Keep only the final list, which includes source locations.
   const fullReport = report.join("");

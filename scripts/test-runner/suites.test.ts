@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import { test } from "node:test";
 import { titleOf } from "./results.ts";
 import { campaignParts, ciParts } from "./suites.ts";
-import { batchesOf, CAMPAIGN, isSlow, notebookFiles, testFiles } from "./test-files.ts";
+import { batchesOf, CAMPAIGN, isSlow, notebookFiles, shuffled, testFiles } from "./test-files.ts";
 
 const parts = campaignParts();
 const tests = testFiles().filter((file) => !file.endsWith(CAMPAIGN));
@@ -23,7 +23,12 @@ test("CI runs every notebook, the installed package, and the fuzzing of every pr
     .map((file) => file.replace(CAMPAIGN, ""));
   assert.ok(fuzzing.length >= 40);
   const inCi = ciParts(parts).map(titleOf);
-  const wanted = [...notebookFiles(), "scripts/pack/installed", ...fuzzing];
+  const patterns = ciParts(parts).flatMap(({ names = [] }) => names);
+  assert.deepEqual(
+    notebookFiles().filter((file) => !patterns.some((pattern) => new RegExp(pattern).test(file))),
+    [],
+  );
+  const wanted = ["scripts/pack/installed", ...fuzzing];
   assert.deepEqual(
     wanted.filter((name) => !inCi.includes(name)),
     [],
@@ -38,7 +43,7 @@ test("an entry of the list for CI that matches no test is an error", () => {
 });
 
 test("every module of the library, and every folder with slow tests, has a quick test", () => {
-  const quick = tests.filter((file) => !isSlow(file));
+  const quick = tests.filter((file) => !isSlow(file) && /\btest\(["`\w\n]/.test(readFileSync(file, "utf8")));
   // `api` only lists the public names.
   const modules = readdirSync("lib", { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && !/^(api|node_modules|\..*)$/.test(entry.name))
@@ -58,4 +63,16 @@ test("batches hold each file once, and a test that starts a kernel has a process
   );
   assert.equal(Math.max(...batches.map((files) => files.length)), 5);
   assert.equal(batches.find((files) => files.includes("lib/notebook/kernel/kernel.slow.test.ts"))?.length, 1);
+});
+
+test("a seed gives one order of all files, and another seed another", () => {
+  const [first, again, second] = ["1", "1", "2"].map((seed) => shuffled(tests, seed));
+  assert.deepEqual(first, again);
+  assert.notDeepEqual(first, second);
+  assert.deepEqual(new Set(first), new Set(tests));
+});
+
+test("a fixture that defines protocols is not loaded beside files that do not import it", () => {
+  const files = ["lib/protocols/batch-server.test.ts", "lib/protocols/client-handlers.test.ts"];
+  assert.equal(batchesOf(files, 5).length, 2);
 });

@@ -1,5 +1,7 @@
 /** Divides the long-running tests into parts, and lists the parts that CI runs. */
 import { readFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { AT_FULL_SIZE } from "../e2e/small-notebooks.fixture.ts";
 import { type Batch, titleOf } from "./results.ts";
 import { CAMPAIGN, notebookFiles, testFiles } from "./test-files.ts";
 
@@ -8,6 +10,7 @@ const BY_NOTEBOOK: Readonly<Record<string, string>> = {
   "scripts/e2e/notebooks.campaign.test.ts": "",
   "scripts/e2e/other-parameters.campaign.test.ts": "other-parameters-",
 };
+const SMALL_NOTEBOOKS = "scripts/e2e/small-notebooks.campaign.test.ts";
 
 /**
  * Returns all long-running parts:
@@ -15,16 +18,26 @@ const BY_NOTEBOOK: Readonly<Record<string, string>> = {
  * - each `x.campaign.test.ts`, named `x`
  * - each `x.test.ts` that has more cases than `npm test` runs (see `lib/cases.fixture.ts`), named `x.test`
  * - each notebook
+ * - each folder of notebooks at a small size, named `small-notebooks/TOPIC`
  */
 export function campaignParts(): Batch[] {
   const hasMoreCases = (file: string): boolean => readFileSync(file, "utf8").includes('/cases.fixture.ts";');
   const whole = testFiles()
-    .filter((file) => !(file in BY_NOTEBOOK) && (file.endsWith(CAMPAIGN) || hasMoreCases(file)))
+    .filter((file) => !(file in BY_NOTEBOOK) && file !== SMALL_NOTEBOOKS)
+    .filter((file) => file.endsWith(CAMPAIGN) || hasMoreCases(file))
     .map((file) => ({ title: file.replace(CAMPAIGN, "").replace(/\.ts$/, ""), files: [file] }));
   const notebooks = Object.entries(BY_NOTEBOOK).flatMap(([file, prefix]) =>
     notebookFiles().map((name) => ({ title: prefix + name, files: [file], names: [`^${name}$`] })),
   );
-  return [...whole, ...notebooks];
+  const topics = new Set(
+    notebookFiles().flatMap((name) => (AT_FULL_SIZE.includes(name) ? [] : dirname(name))),
+  );
+  const small = [...topics].map((topic) => ({
+    title: `small-${topic}`,
+    files: [SMALL_NOTEBOOKS],
+    names: [`^${topic}/[^/]+$`],
+  }));
+  return [...whole, ...notebooks, ...small];
 }
 
 /** The beginnings of the names of the parts that CI runs. The longest parts come first. */
@@ -33,7 +46,9 @@ const IN_CI: readonly (string | RegExp)[] = [
   "scripts/pack/installed",
   "scripts/docs/manual",
   "scripts/pack/formulas",
-  "notebooks/",
+  // `scripts/pack/installed` runs `commit-latency` at full size.
+  "notebooks/start-here",
+  "small-notebooks",
   "scripts/pack/first-paper",
   "scripts/docs/editor-help",
   // The names in the exports of every release
@@ -67,7 +82,7 @@ const IN_CI: readonly (string | RegExp)[] = [
  */
 export function ciParts(all = campaignParts(), list = IN_CI): Batch[] {
   const parts = list.flatMap((entry) => {
-    const found = all.filter((part) => titleOf(part).search(entry) === 0);
+    const found = all.filter((part) => part.files[0].endsWith(CAMPAIGN) && titleOf(part).search(entry) === 0);
     if (found.length === 0) throw new Error(`test: ${entry} in the list for CI matches no test`);
     return found;
   });

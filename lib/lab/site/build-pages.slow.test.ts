@@ -20,11 +20,11 @@ import { buildWorker, type OwnSystem } from "./build-worker.ts";
 
 /** Compiles only if the second module has every export of the first. */
 type Replaces<Original, Replacement extends Original> = [Original, Replacement];
-export type Replacements = [
+void (undefined as unknown as [
   Replaces<typeof files, typeof pageFiles>,
   Replaces<typeof mathjs, typeof pageMathjs>,
   Replaces<typeof readers, typeof pageReaders>,
-];
+]);
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-worker-"));
 after(() => rmSync(folder, { recursive: true }));

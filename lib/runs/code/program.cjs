@@ -186,9 +186,14 @@ async function makeProgram() {
 /** Returns the path of the cached bundle, which it builds if necessary. */
 const keepProgram = async () => keptProgram() ?? (await makeProgram());
 
-/** Bundles a TypeScript module of a checkout, runs it, and returns its exports. Nothing is cached. */
-const loadBundled = async (path) =>
-  runBundle((await bundle(ROOT, `export * from "./${path}";`)).text, join(ROOT, path));
+/** Bundles a TypeScript module of a checkout and runs it. Returns its exports and the paths of its sources. */
+async function loadWithInputs(path) {
+  const { text, inputs } = await bundle(ROOT, `export * from "./${path}";`);
+  return { exports: runBundle(text, join(ROOT, path)), inputs };
+}
+
+/** Returns the exports of a TypeScript module of a checkout. Nothing is cached. */
+const loadBundled = async (path) => (await loadWithInputs(path)).exports;
 
 /**
  * Runs the bundle with its V8 code cache, and creates the cache if it is missing or stale.
@@ -299,6 +304,7 @@ module.exports = {
   loadBundled,
   loadLibrary,
   loadProgram,
+  loadWithInputs,
   preparedFormulas,
   runBundle,
 };
