@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import * as protolab from "./index.ts";
+import { slow } from "./slow.fixture.ts";
 import { GENERAL_NAMES } from "./study/metrics/metrics.ts";
 
 const { defineProtocol, fault, models, ms, network, popularity, raft, study, workload } = protolab;
@@ -174,7 +175,7 @@ function* withStray(value: unknown, path: string): Generator<readonly [string, u
       ];
 }
 
-test("an unknown field is rejected at any depth", () => {
+slow("an unknown field is rejected at any depth", () => {
   for (const [name, [call, ...given]] of Object.entries(CALLS)) {
     assert.doesNotThrow(() => call(...(given as never[])), name);
     for (const [at, changed] of withStray(given, ""))

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../slow.fixture.ts";
 import { legendHeight, placeLabels, type TopLabel } from "./figure.ts";
 import { seriesFigure } from "./figures/series.ts";
 import { allFigures, generator, payloadFigure } from "./figures.fixture.ts";
@@ -12,12 +13,12 @@ const small = {
   series: [{ model: [{ x: 3, y: 0.1 }] }],
 } as const;
 
-test("every figure is plain JSON", () => {
+slow("every figure is plain JSON", () => {
   for (const [name, figure] of Object.entries(allFigures()))
     assert.deepEqual(JSON.parse(JSON.stringify(figure)), figure, name);
 });
 
-test("every figure has a title, valid axes, and a legend outside the plot", () => {
+slow("every figure has a title, valid axes, and a legend outside the plot", () => {
   for (const [name, { layout }] of Object.entries(allFigures())) {
     assert.ok((layout.title as { text: string }).text.length > 10, name);
     assert.ok(layout.legend?.x !== undefined && layout.legend.x > 1, name);

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { slow } from "../slow.fixture.ts";
 import { isAsBuilt } from "./drawing.ts";
 import type { Figure } from "./figure.ts";
 import { seriesFigure } from "./figures/series.ts";
@@ -28,7 +29,7 @@ const textsOf = (svg: string): string[] => [...svg.matchAll(/>([^<>\n]+)<\/text>
 const heightsOf = (svg: string): number[] =>
   [...svg.matchAll(/<circle cx="[\d.]+" cy="([\d.]+)"/g)].slice(0, -1).map((match) => Number(match[1]));
 
-test("a new range gets new ticks and hides the points outside it, without changing the original", () => {
+slow("a new range gets new ticks and hides the points outside it, without changing the original", () => {
   const svg = staticSvg(chart.withLayout({ yaxis: { range: [0, 14] } }));
   assert.equal(heightsOf(svg).length, 2);
   assert.ok(textsOf(svg).includes("12") && !textsOf(svg).includes("100"));

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { cases } from "../cases.fixture.ts";
 import type { CheckedOperation } from "../core/history-types.ts";
 import { type RandomStream, randomStreams } from "../core/random/random.ts";
+import { slow } from "../slow.fixture.ts";
 import { columnsOf } from "./random-history.fixture.ts";
 import { SessionMonitor } from "./session-monitor.ts";
 import { sessionGuarantees } from "./sessions.ts";
@@ -149,7 +150,7 @@ const isBroken = (
   versions: ReadonlyMap<number, readonly number[]>,
 ): boolean => sessionGuarantees(history, { versions }).some(({ holds }) => !holds);
 
-test("the monitor is exact if writes do not overlap, and has no false positives if they do", () => {
+slow("the monitor is exact if writes do not overlap, and has no false positives if they do", () => {
   const random = randomStreams(1).stream("histories");
   const counts = { apart: [0, 0], together: [0, 0] };
   for (let i = 0; i < cases(10_000); i++)
@@ -166,7 +167,7 @@ test("the monitor is exact if writes do not overlap, and has no false positives 
   assert.ok(counts.together[1] > cases(500) && counts.together[0] > cases(100), `${counts.together}`);
 });
 
-test("feeding operations in chunks gives the same result", () => {
+slow("feeding operations in chunks gives the same result", () => {
   const random = randomStreams(2).stream("histories");
   for (let i = 0; i < 2000; i++) {
     const { history } = lagging(random, i % 2 === 0, i % 4 < 2);

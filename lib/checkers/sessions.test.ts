@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { cases } from "../cases.fixture.ts";
 import type { CheckedOperation } from "../core/history-types.ts";
 import { type RandomStream, randomStreams } from "../core/random/random.ts";
+import { slow } from "../slow.fixture.ts";
 import { historyOf } from "./linearizability/anomalies.fixture.ts";
 import { linearizable } from "./linearizability/linearizable.ts";
 import { longHistory, serialHistory } from "./random-history.fixture.ts";
@@ -225,7 +226,7 @@ test("with a known version order, each guarantee matches its definition on rando
   for (const [name, times] of seen) assert.ok(times >= cases(300), `${name} broken ${times} times only`);
 });
 
-test("without a version order, a guarantee is violated if no order satisfies it and the earlier ones", () => {
+slow("without a version order, a guarantee is violated if no order satisfies it and the earlier ones", () => {
   const stream = randomStreams(22).stream("sessions");
   const seen = new Map(NAMES.map((name) => [name, 0]));
   for (let i = 0; i < cases(5000); i++) {
@@ -247,7 +248,7 @@ test("without a version order, a guarantee is violated if no order satisfies it 
   for (const [name, times] of seen) assert.ok(times >= cases(50), `${name} broken ${times} times only`);
 });
 
-test("serial and linearizable histories satisfy all four guarantees", () => {
+slow("serial and linearizable histories satisfy all four guarantees", () => {
   const stream = randomStreams(23).stream("sessions");
   for (let i = 0; i < 2000; i++) assert.deepEqual(broken(serialHistory(stream, 12, 2)), []);
   const history = longHistory(stream, { operations: 20_000, keys: 20, clients: 10, unknown: 0.01 });

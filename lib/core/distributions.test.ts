@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few } from "../cases.fixture.ts";
+import { slow } from "../slow.fixture.ts";
 import {
   DISTRIBUTIONS,
   type Distribution,
@@ -125,7 +126,7 @@ function checkDraws({ of, atoms }: Row, seed: number): void {
   );
 }
 
-test("samples follow the CDF, match the stated moments, and stay in the support", () => {
+slow("samples follow the CDF, match the stated moments, and stay in the support", () => {
   for (const row of ROWS) for (const seed of few([1, 2, 3])) checkDraws(row, seed);
 });
 
@@ -198,7 +199,7 @@ test("a truncated normal's CDF is precise near the truncation point", () => {
   }
 });
 
-test("the CDF is monotonic, sums to 1 with the survival function, and is 0 or 1 outside the support", () => {
+slow("the CDF is monotonic, sums to 1 with the survival function, and is 0 or 1 outside the support", () => {
   for (const { of } of ROWS) {
     let before = 0;
     for (let i = 1; i < 60; i++) {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { near } from "../models/queueing/checks.fixture.ts";
+import { slow } from "../slow.fixture.ts";
 import { ZERO } from "./counts.ts";
 import { count, FINDER, finderFor, roughly } from "./structures.fixture.ts";
 
@@ -8,7 +9,7 @@ const MANY = finderFor(5, 3, 4, 6, 7, 8, 9, 10, 12, 13);
 const find = (at: (n: number) => number, error = 0, finder = MANY) =>
   finder.find(finder.shapes.map(({ nodes }) => ({ value: at(nodes), error })));
 
-test("a count is zero within rounding plus three standard errors", () => {
+slow("a count is zero within rounding plus three standard errors", () => {
   assert.deepEqual([find(() => 0.003), find(() => -0.3, 0.1)], [ZERO, ZERO]);
   assert.deepEqual(
     [find(() => 0.005), find(() => -0.32, 0.1, FINDER)].map(({ parts }) => parts.length),
@@ -59,30 +60,33 @@ test("a count that holds at the user's size and at five sizes from 8 on is kept 
     assert.notDeepEqual(other, expected);
 });
 
-test("an approximation is short, favors the user's size, and does not turn negative in larger clusters", () => {
-  assert.deepEqual(find((n) => 1.234 * n).parts, [{ factor: 1.23, term: "nodes" }]);
-  assert.deepEqual(find((n) => 1.23 * (n - 1) + 7.7).parts, [
-    { factor: 1.23, term: "nodes - 1" },
-    { factor: 7.7, term: "1" },
-  ]);
-  // The weights are 4/(4 + 2) for the first size and 1/(8 + 2) for the two others.
-  const own = find((n) => (n === 9 ? 4 : 8), 0, finderFor(9, 3, 30));
-  near(own.parts[0].factor, ((4 * 4) / 9 + 8 * 0.02) / (4 / 9 + 0.02), 0.002);
-  assert.ok(
-    MANY.at(
-      find((n) => 50.3 - 1.1 * n),
-      { nodes: 52 },
-    ) >= 0,
-  );
-  near(
-    MANY.at(
-      find((n) => 7.7 - 1.1 * n),
-      { nodes: 52 },
-    ),
-    -49.5,
-    0.01,
-  );
-});
+slow(
+  "an approximation is short, favors the user's size, and does not turn negative in larger clusters",
+  () => {
+    assert.deepEqual(find((n) => 1.234 * n).parts, [{ factor: 1.23, term: "nodes" }]);
+    assert.deepEqual(find((n) => 1.23 * (n - 1) + 7.7).parts, [
+      { factor: 1.23, term: "nodes - 1" },
+      { factor: 7.7, term: "1" },
+    ]);
+    // The weights are 4/(4 + 2) for the first size and 1/(8 + 2) for the two others.
+    const own = find((n) => (n === 9 ? 4 : 8), 0, finderFor(9, 3, 30));
+    near(own.parts[0].factor, ((4 * 4) / 9 + 8 * 0.02) / (4 / 9 + 0.02), 0.002);
+    assert.ok(
+      MANY.at(
+        find((n) => 50.3 - 1.1 * n),
+        { nodes: 52 },
+      ) >= 0,
+    );
+    near(
+      MANY.at(
+        find((n) => 7.7 - 1.1 * n),
+        { nodes: 52 },
+      ),
+      -49.5,
+      0.01,
+    );
+  },
+);
 
 test("a difference is exact only if both counts are, and an order must hold at every shape", () => {
   const nodes = count({ nodes: 1 });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../core/random/random.ts";
+import { slow } from "../slow.fixture.ts";
 import { type Count, CountFinder } from "./counts.ts";
 import { countText } from "./expressions.ts";
 import { typeset } from "./notation.ts";
@@ -49,7 +50,7 @@ test("a count with one step is not mistaken for a closed form", () => {
   assert.deepEqual([count.isExact, count.sample], [false, 4]);
 });
 
-test("random counts are never called exact", () => {
+slow("random counts are never called exact", () => {
   const random = randomStreams(3).stream("counts");
   for (let i = 0; i < 10; i++) assert.equal(countOf((n) => n + random.integer(5)).isExact, false);
 });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { near } from "../models/queueing/checks.fixture.ts";
+import { slow } from "../slow.fixture.ts";
 import { LOCAL, rounds } from "./behaviors.fixture.ts";
 import { valuesAt } from "./evaluation.ts";
 import { affordableRate, allEquations, inFlightLimit } from "./fitting.ts";
@@ -23,7 +24,7 @@ test("the rate is lowered if too many messages would be in flight", () => {
   near(affordableRate(expected, 0.8), 2e5 / 10 / 14 / 2);
 });
 
-test("a shortfall is a limit on requests in flight only if it is the same at every delay", async () => {
+slow("a shortfall is a limit on requests in flight only if it is the same at every delay", async () => {
   const write = kind(load(role("leader", { cpu: { cpuSend: 10 } })));
   near(
     Number(await inFlightLimit(structureFor({ write }, subjectFor(rounds({ ...MACHINES, batch: 3 }))))),
@@ -45,13 +46,16 @@ test("a capacity within 15% of the resources' shows no limit in the protocol", a
   assert.deepEqual([await limit(0.84), await limit(0.86)], [1, null]);
 });
 
-test("the fitted wait of a single CPU is that of M/D/1, and clients see their own delays on top", async () => {
-  const subject = subjectFor({ ...LOCAL, cpu: { ...LOCAL.cpu, requestDelay: constant(1) } });
-  const structure = structureFor(
-    { write: { ...kind(load(role("leader", { cpu: CPU })), CPU), toClient: form({ delay: 2 }) } },
-    subject,
-  );
-  const equations = await allEquations(structure, 40_000);
-  near(valuesAt(structure, equations, subject.at, 20_000).commitLatency, 30e-6 * 1.75);
-  assert.equal(equations.clientLatency, "commitLatency + 2 * delay + requestDelay");
-});
+slow(
+  "the fitted wait of a single CPU is that of M/D/1, and clients see their own delays on top",
+  async () => {
+    const subject = subjectFor({ ...LOCAL, cpu: { ...LOCAL.cpu, requestDelay: constant(1) } });
+    const structure = structureFor(
+      { write: { ...kind(load(role("leader", { cpu: CPU })), CPU), toClient: form({ delay: 2 }) } },
+      subject,
+    );
+    const equations = await allEquations(structure, 40_000);
+    near(valuesAt(structure, equations, subject.at, 20_000).commitLatency, 30e-6 * 1.75);
+    assert.equal(equations.clientLatency, "commitLatency + 2 * delay + requestDelay");
+  },
+);

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../slow.fixture.ts";
 import { scripted } from "./behaviors.fixture.ts";
 import { handlerCostOf, rareEffect } from "./hidden-work.ts";
 import { subjectFor } from "./structures.fixture.ts";
@@ -42,7 +43,7 @@ test("handler time is per byte only if it doubles with the payload", () => {
   );
 });
 
-test("rare work counts once it shifts the mean latency by 2% or a node's load by 3%", () => {
+slow("rare work counts once it shifts the mean latency by 2% or a node's load by 3%", () => {
   const effect = (period: number, rare: ReturnType<Script>) => {
     const subject = subjectFor(scripted((i) => (i % period === 0 ? rare : { trips: 1, notices: 1 })));
     return rareEffect(subject, subject.at);

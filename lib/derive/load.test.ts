@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../slow.fixture.ts";
 import { rivals, rounds, scripted } from "./behaviors.fixture.ts";
 import { batches, busiestAmong, fastMachines, loadOf, rolesAt } from "./load.ts";
 import {
@@ -74,7 +75,7 @@ test("varying and rare work is averaged", async () => {
   }
 });
 
-test("a protocol batches if a burst saves 10% of the bottleneck's work", async () => {
+slow("a protocol batches if a burst saves 10% of the bottleneck's work", async () => {
   const screened = (batch: number, request: number) =>
     screenedFor(
       subjectFor(
@@ -112,7 +113,7 @@ test("one disturbance does not change the load of requests that are all alike", 
   assert.deepEqual((await loadOf(screenedFor(subject), finderFor(3), 0, false)).messages, count({ 1: 1 }));
 });
 
-test("bursts are three times as large if clients or keys spread the requests", async () => {
+slow("bursts are three times as large if clients or keys spread the requests", async () => {
   const largest = async (workload: Parameters<typeof subjectFor>[1], dependsOnKeys: boolean) => {
     let most = 0;
     const subject = subjectFor(

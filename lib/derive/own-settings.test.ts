@@ -1,6 +1,7 @@
 /** A setting of the user's protocol becomes a symbol, whatever its name. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../slow.fixture.ts";
 import { symbolsFor } from "./definition.ts";
 import { derivedInputs } from "./derived-inputs.ts";
 import { FormulaWriter } from "./formulas.ts";
@@ -10,7 +11,7 @@ import { shapesFor } from "./shapes.ts";
 import { MACHINES, structureFor, subjectFor, WORKLOAD } from "./structures.fixture.ts";
 import { askingNearest } from "./topologies.fixture.ts";
 
-test("a one-letter setting is a symbol, also at 1, and sizes at which check throws are skipped", async () => {
+slow("a one-letter setting is a symbol, also at 1, and sizes at which check throws are skipped", async () => {
   for (const [name, value] of [
     ["f", 1],
     ["e", 2],

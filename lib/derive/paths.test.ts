@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { near } from "../models/queueing/checks.fixture.ts";
+import { slow } from "../slow.fixture.ts";
 import { LOCAL, rivals, scripted } from "./behaviors.fixture.ts";
 import { formAt } from "./forms.ts";
 import {
@@ -69,25 +70,28 @@ test("a path is kept only if it lowers the weighted error by more than its price
   );
 });
 
-test("the paths of a quorum match the latency whichever cost dominates, with the critical one first", async () => {
-  const screened = screen(subjectFor(voting({ ...MACHINES, votes: 3 })));
-  const { subject } = screened;
-  const finder = finderFor(5, 7, 9, 11, 13, 15);
-  const shapes = { screened, finder, sampled: finder.shapes, unseen: [] };
-  const paths = await criticalPaths(shapes, 0, 1e6);
-  for (const changes of [{}, { cpuSend: 0.01 }, { cpuReceive: 0.01 }, { bandwidth: 1e-5 }]) {
-    const point = { ...subject.at, shape: { nodes: 9 }, costs: { ...subject.at.costs, ...changes } };
-    near(
-      Math.max(...paths.map((one) => formAt(subject, finder, one, point))),
-      probe(subject, point, { gaps: [1], latency: 1 }).latencies[0],
-      0.004,
-    );
-  }
-  near(formAt(subject, finder, paths[0], subject.at), screened.latency);
-  assert.equal((await criticalPaths(shapes, 0, 0)).length, 1);
-});
+slow(
+  "the paths of a quorum match the latency whichever cost dominates, with the critical one first",
+  async () => {
+    const screened = screen(subjectFor(voting({ ...MACHINES, votes: 3 })));
+    const { subject } = screened;
+    const finder = finderFor(5, 7, 9, 11, 13, 15);
+    const shapes = { screened, finder, sampled: finder.shapes, unseen: [] };
+    const paths = await criticalPaths(shapes, 0, 1e6);
+    for (const changes of [{}, { cpuSend: 0.01 }, { cpuReceive: 0.01 }, { bandwidth: 1e-5 }]) {
+      const point = { ...subject.at, shape: { nodes: 9 }, costs: { ...subject.at.costs, ...changes } };
+      near(
+        Math.max(...paths.map((one) => formAt(subject, finder, one, point))),
+        probe(subject, point, { gaps: [1], latency: 1 }).latencies[0],
+        0.004,
+      );
+    }
+    near(formAt(subject, finder, paths[0], subject.at), screened.latency);
+    assert.equal((await criticalPaths(shapes, 0, 0)).length, 1);
+  },
+);
 
-test("varying paths are averaged", async () => {
+slow("varying paths are averaged", async () => {
   const screened = screenedFor(subjectFor(scripted((i) => ({ trips: i % 4 === 0 ? 3 : 1 }))), {
     behavior: "mixed",
   });

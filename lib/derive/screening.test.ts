@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DomainError, LimitError } from "../core/errors.ts";
 import { near } from "../models/queueing/checks.fixture.ts";
+import { slow } from "../slow.fixture.ts";
 import { LOCAL, scripted } from "./behaviors.fixture.ts";
 import { headerOf, ifAllowed, pace, screen } from "./screening.ts";
 import { clientsAt, constant, MACHINES, RING, subjectFor } from "./structures.fixture.ts";
@@ -49,7 +50,7 @@ test("costs of zero get typical values below the delay", () => {
     assert.ok(time > delay / 100 && time < delay);
 });
 
-test("timers, varying paths, and rare work are told apart", () => {
+slow("timers, varying paths, and rare work are told apart", () => {
   assert.equal(screen(subjectFor(epochs(MACHINES))).behavior, "timed");
   const every = (period: number, rare: object) => {
     const { behavior, hasRareWork } = screened((i) => ({ trips: 1, ...(i % period === 0 && rare) }));
@@ -72,7 +73,7 @@ test("requests of equal latency are mixed if clients or keys spread their load",
   }
 });
 
-test("a time setting becomes a cost if it changes the latency or the load", () => {
+slow("a time setting becomes a cost if it changes the latency or the load", () => {
   const costs = (compute: (i: number, effort: number) => number) =>
     screened((i, _, { effort }) => ({ compute: compute(i, effort) }), { effort: 1e-4 })
       .subject.costs.slice(4)
@@ -109,7 +110,7 @@ test("fixed handler time is kept apart from the time of a setting", () => {
   );
 });
 
-test("an integer from 2 to 64 becomes a variable if it changes the latency or the messages", () => {
+slow("an integer from 2 to 64 becomes a variable if it changes the latency or the messages", () => {
   const variables = (stated: number, field: string) =>
     screened((_i, _operation, { width }) => ({ trips: 1, [field]: width < stated ? 0 : 1 }), {
       width: stated,

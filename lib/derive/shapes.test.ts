@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../slow.fixture.ts";
 import { LOCAL } from "./behaviors.fixture.ts";
 import { shapesFor } from "./shapes.ts";
 import { clientsAt, MACHINES, RING, screenedFor, subjectFor } from "./structures.fixture.ts";
@@ -22,13 +23,13 @@ test("the user's size is probed first, and validation uses other sizes, includin
   ]);
 });
 
-test("a size is skipped if the protocol rejects it, never replies, or lacks a client's node", () => {
+slow("a size is skipped if the protocol rejects it, never replies, or lacks a client's node", () => {
   const probed = (subject: Subject) => sizes(shapesFor(screenedFor(subject), []).finder.shapes);
   assert.equal(probed(subjectFor(voting({ ...MACHINES, votes: 3 }))), "5 7 9 13 17");
   assert.equal(probed(subjectFor(LOCAL, clientsAt(3))), "5 4 6 7 8 9 10 12 13 16 17");
 });
 
-test("a variable takes values from 2 on that the cluster allows", () => {
+slow("a variable takes values from 2 on that the cluster allows", () => {
   const { sampled, unseen, screened } = shapesFor(
     screenedFor(subjectFor(voting({ ...MACHINES, votes: 3 }))),
     ["votes"],
@@ -47,7 +48,7 @@ test("a variable takes values from 2 on that the cluster allows", () => {
   );
 });
 
-test("a setting that follows the cluster size stays a symbol unless one term describes it", () => {
+slow("a setting that follows the cluster size stays a symbol unless one term describes it", () => {
   const isSymbol = (width: (nodes: number) => number) => {
     const given = subjectFor({ ...LOCAL, settings: { ...LOCAL.settings, width: width(5) } });
     const subject: Subject = {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { near } from "../models/queueing/checks.fixture.ts";
+import { slow } from "../slow.fixture.ts";
 import { rounds, scripted } from "./behaviors.fixture.ts";
 import { isExactKind, structureOf } from "./structure.ts";
 import {
@@ -18,16 +19,19 @@ import {
 } from "./structures.fixture.ts";
 import { epochs } from "./topologies.fixture.ts";
 
-test("a batching protocol has a separate load at saturation, except for reads that the workload lacks", async () => {
-  const { write, read } = await structureOf(screenedFor(subjectFor(rounds({ ...MACHINES, batch: 2 }))));
-  assert.deepEqual(
-    [write.alone?.messages, write.saturated.messages, write.toClient],
-    [count({ 1: 2 }), count({ 1: 1 }), {}],
-  );
-  assert.deepEqual([read?.saturated.messages, read?.toClient], [count({ 1: 2 }), null]);
-});
+slow(
+  "a batching protocol has a separate load at saturation, except for reads that the workload lacks",
+  async () => {
+    const { write, read } = await structureOf(screenedFor(subjectFor(rounds({ ...MACHINES, batch: 2 }))));
+    assert.deepEqual(
+      [write.alone?.messages, write.saturated.messages, write.toClient],
+      [count({ 1: 2 }), count({ 1: 1 }), {}],
+    );
+    assert.deepEqual([read?.saturated.messages, read?.toClient], [count({ 1: 2 }), null]);
+  },
+);
 
-test("a setting stays a variable only if its counts are exact, and unserved reads are omitted", async () => {
+slow("a setting stays a variable only if its counts are exact, and unserved reads are omitted", async () => {
   for (const [trips, expected] of [
     [(width: number) => width, ["width"]],
     [(width: number) => 1 + (width ** 3 % 5), []],
@@ -45,7 +49,7 @@ test("a setting stays a variable only if its counts are exact, and unserved read
   }
 });
 
-test("a timed protocol has one kind of request, with an approximate fixed delay", async () => {
+slow("a timed protocol has one kind of request, with an approximate fixed delay", async () => {
   const { write, read, screened } = await structureOf(
     screenedFor(subjectFor(epochs(MACHINES)), { behavior: "timed", latency: 0.00203 }),
   );

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { near } from "../models/queueing/checks.fixture.ts";
+import { slow } from "../slow.fixture.ts";
 import { LOCAL, rounds, scripted } from "./behaviors.fixture.ts";
 import { BATCHED, MACHINES, screenedFor, structureFor, subjectFor } from "./structures.fixture.ts";
 import {
@@ -105,7 +106,7 @@ test("a timed protocol has eight batches in time, and needs more users for each 
   assert.deepEqual([capacity(messages) === null, capacity(messages - 1)], [false, null]);
 });
 
-test("no run is added once the events exceed the budget", () => {
+slow("no run is added once the events exceed the budget", () => {
   assert.equal(
     latencyOf(
       scripted((i) => ({ trips: i < 150 ? 1 : 2000 })),

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { near } from "../models/queueing/checks.fixture.ts";
+import { slow } from "../slow.fixture.ts";
 import { LOCAL, scripted } from "./behaviors.fixture.ts";
 import { finderFor, MIXED, screenedFor, structureFor, subjectFor } from "./structures.fixture.ts";
 import { idleErrorAt, validate } from "./validation.ts";
@@ -14,28 +15,31 @@ const EQUATIONS = {
 };
 const SKEWS = [-0.051, -0.049, -0.031, -0.029, 0.029, 0.031, 0.049, 0.051];
 
-test("latency passes within 5% and capacity within 3%, whether the model is too high or too low", async () => {
-  // The second shape and the last but one are skipped.
-  const unseen = [SKEWS[0], 9, ...SKEWS.slice(1, -1), 9, SKEWS[7]].map((skew) => ({ nodes: 3, skew }));
-  const { latency, capacity } = await validate(structureFor({ unseen }, subjectFor(LOCAL)), EQUATIONS);
-  assert.equal(latency.length, 40);
-  for (const [i, { error, idleError, within, utilization, inputs }] of latency.entries()) {
-    const skew = SKEWS[Math.floor(i / 5)];
-    near(Number(error), skew, 0.01);
-    near(Number(idleError), skew / 2, 0.01);
-    near(utilization, [0.01, 0.2, 0.4, 0.6, 0.8][i % 5]);
-    near(inputs.rate, utilization / 10);
-    assert.equal(within, i >= 5 && i < 35);
-  }
-  assert.deepEqual(
-    capacity.map(({ error }) => Number(error.toFixed(3))),
-    SKEWS,
-  );
-  assert.deepEqual(
-    capacity.filter(({ within }) => within).map(({ inputs }) => inputs.skew),
-    [-0.029, 0.029],
-  );
-});
+slow(
+  "latency passes within 5% and capacity within 3%, whether the model is too high or too low",
+  async () => {
+    // The second shape and the last but one are skipped.
+    const unseen = [SKEWS[0], 9, ...SKEWS.slice(1, -1), 9, SKEWS[7]].map((skew) => ({ nodes: 3, skew }));
+    const { latency, capacity } = await validate(structureFor({ unseen }, subjectFor(LOCAL)), EQUATIONS);
+    assert.equal(latency.length, 40);
+    for (const [i, { error, idleError, within, utilization, inputs }] of latency.entries()) {
+      const skew = SKEWS[Math.floor(i / 5)];
+      near(Number(error), skew, 0.01);
+      near(Number(idleError), skew / 2, 0.01);
+      near(utilization, [0.01, 0.2, 0.4, 0.6, 0.8][i % 5]);
+      near(inputs.rate, utilization / 10);
+      assert.equal(within, i >= 5 && i < 35);
+    }
+    assert.deepEqual(
+      capacity.map(({ error }) => Number(error.toFixed(3))),
+      SKEWS,
+    );
+    assert.deepEqual(
+      capacity.filter(({ within }) => within).map(({ inputs }) => inputs.skew),
+      [-0.029, 0.029],
+    );
+  },
+);
 
 test("a point that cannot be simulated fails, and probed sizes fill in for missing unseen ones", async () => {
   const broken = subjectFor(

@@ -7,9 +7,10 @@ import { cases } from "../cases.fixture.ts";
 import { packagePath } from "../files/package-paths.ts";
 import { readDataFile } from "../input/data-file.ts";
 import { inThisThread } from "../runs/executor.ts";
+import { slow } from "../slow.fixture.ts";
 import { LOADS, measureCoverage } from "./interval-coverage.ts";
 
-test("at load 0.9, the intervals of a few studies contain the true mean and quantiles", async () => {
+slow("at load 0.9, the intervals of a few studies contain the true mean and quantiles", async () => {
   const seeds = cases(10);
   const rows = await measureCoverage({
     loads: [0.9],

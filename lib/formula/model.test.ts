@@ -7,6 +7,7 @@ import { cases } from "../cases.fixture.ts";
 import { ms } from "../core/units.ts";
 import { modelIndex } from "../models/index.ts";
 import { mm1 } from "../models/queueing/mm1.ts";
+import { slow } from "../slow.fixture.ts";
 import {
   type AnyModel,
   defineModel,
@@ -471,7 +472,7 @@ test("every algebraic model agrees with mathjs evaluating the same text", () => 
   }
 });
 
-test("every algebraic model agrees with mathjs calculating in units", () => {
+slow("every algebraic model agrees with mathjs calculating in units", () => {
   const units: Record<string, string> = {
     time: "s",
     rate: "s^-1",

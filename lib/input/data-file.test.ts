@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { distributionFrom } from "../core/distributions.ts";
 import { ms } from "../core/units.ts";
+import { slow } from "../slow.fixture.ts";
 import { publishedNames, publishedTable } from "./published-table.ts";
 import { network } from "./rtt/matrix.ts";
 
@@ -90,7 +91,7 @@ test("unknown sites and options are rejected", () => {
   });
 });
 
-test("every published table loads with its source, status and tolerance", () => {
+slow("every published table loads with its source, status and tolerance", () => {
   const names = publishedNames();
   assert.ok(names.length >= 50, `${names.length}`);
   for (const name of names) {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../cases.fixture.ts";
 import { randomStreams } from "../core/random/random.ts";
+import { slow } from "../slow.fixture.ts";
 import { Freshness } from "./freshness.ts";
 import type { WrittenCode } from "./messages.ts";
 
@@ -122,7 +123,7 @@ const written = (cells: readonly RandomCell[], each: number): WrittenCode[] =>
     ),
   );
 
-test("changing a constant invalidates exactly the cells whose outputs would change", () => {
+slow("changing a constant invalidates exactly the cells whose outputs would change", () => {
   let marked = 0;
   for (let seed = 0; seed < cases(200); seed++) {
     const each = 1 + (seed % 3);
@@ -144,7 +145,7 @@ function runIn(scope: object, { code, shown }: RandomCell): unknown {
   return new Function("scope", body)(scope);
 }
 
-test("running out-of-date cells gives the same outputs as running all cells, even with mutation", () => {
+slow("running out-of-date cells gives the same outputs as running all cells, even with mutation", () => {
   let ran = 0;
   for (let seed = 0; seed < cases(200); seed++) {
     let cells = randomNotebook(seed);

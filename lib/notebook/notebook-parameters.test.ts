@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { slow } from "../slow.fixture.ts";
 import { joined, type Notebook, readNotebook } from "./notebook-file.ts";
 import { declaredParameters, injectParameters, type ParameterValue } from "./notebook-parameters.ts";
 
@@ -204,24 +205,27 @@ test("the injected cell follows the declarations, is replaced on reinjection, an
   assert.deepEqual(injectParameters(twice, {}, "n.ipynb").notebook, notebook());
 });
 
-test("every shipped notebook declares each parameter on its own line, so that forms and commands can set it", () => {
-  const names = readdirSync("notebooks", { recursive: true, encoding: "utf8" });
-  const shipped = names.filter((name) => name.endsWith(".ipynb"));
-  assert.ok(shipped.length > 20);
-  for (const name of shipped) {
-    const notebook = readNotebook(join("notebooks", name));
-    const cell = notebook.cells.find(({ metadata }) => metadata.tags?.includes("parameters"));
-    assert.ok(cell !== undefined, `${name} must have a cell tagged "parameters"`);
-    const lines = joined(cell.source)
-      .split("\n")
-      .filter((line) => !/^\s*(?:\/\/.*)?$/.test(line));
-    assert.deepEqual(
-      lines.map((line) => /^let ([\w$]+)(?:: [^=]+)? = .*;(?: *\/\/.*)?$/.exec(line)?.[1] ?? line),
-      declaredParameters(notebook, name).map((parameter) => parameter.name),
-      name,
-    );
-  }
-});
+slow(
+  "every shipped notebook declares each parameter on its own line, so that forms and commands can set it",
+  () => {
+    const names = readdirSync("notebooks", { recursive: true, encoding: "utf8" });
+    const shipped = names.filter((name) => name.endsWith(".ipynb"));
+    assert.ok(shipped.length > 20);
+    for (const name of shipped) {
+      const notebook = readNotebook(join("notebooks", name));
+      const cell = notebook.cells.find(({ metadata }) => metadata.tags?.includes("parameters"));
+      assert.ok(cell !== undefined, `${name} must have a cell tagged "parameters"`);
+      const lines = joined(cell.source)
+        .split("\n")
+        .filter((line) => !/^\s*(?:\/\/.*)?$/.test(line));
+      assert.deepEqual(
+        lines.map((line) => /^let ([\w$]+)(?:: [^=]+)? = .*;(?: *\/\/.*)?$/.exec(line)?.[1] ?? line),
+        declaredParameters(notebook, name).map((parameter) => parameter.name),
+        name,
+      );
+    }
+  },
+);
 
 test("a plain number takes a unit only if its comment names the base unit", () => {
   const read = (comment: string, x: string, value = "1"): unknown =>

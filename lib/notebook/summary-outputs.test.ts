@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { formula } from "../scenario/formula.ts";
+import { slow } from "../slow.fixture.ts";
 import { asMimeBundle, type MimeBundle } from "./mime.ts";
 import type { Cell, Notebook, Output } from "./notebook-file.ts";
 import { notebookReport } from "./report/report.ts";
@@ -33,12 +34,15 @@ const notebookWith = (tags: string[]): Notebook =>
     ],
   }) as Notebook;
 
-test("R27: a tagged cell supplies the key chart, and the claims are the findings, with false ones first", () => {
-  const notebook = notebookWith(["key-chart"]);
-  assert.equal(keyChartOf(notebook), '<svg id="key"/>');
-  assert.deepEqual(findingsOf(notebook), ["No longer holds: it is free.", "It is fast."]);
-  assert.deepEqual([keyChartOf(notebookWith([])), findingsOf(notebookWith([]))], [undefined, []]);
-});
+slow(
+  "R27: a tagged cell supplies the key chart, and the claims are the findings, with false ones first",
+  () => {
+    const notebook = notebookWith(["key-chart"]);
+    assert.equal(keyChartOf(notebook), '<svg id="key"/>');
+    assert.deepEqual(findingsOf(notebook), ["No longer holds: it is free.", "It is fast."]);
+    assert.deepEqual([keyChartOf(notebookWith([])), findingsOf(notebookWith([]))], [undefined, []]);
+  },
+);
 
 test("R27: a report opens on that chart and the formula before it, and keeps both under their cells", () => {
   const [opening, rest] = notebookReport(notebookWith(["key-chart"]))

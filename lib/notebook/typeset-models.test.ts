@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import katex from "katex";
 import { modelIndex } from "../models/index.ts";
+import { slow } from "../slow.fixture.ts";
 
-test("KaTeX can typeset every model's equations and symbols", () => {
+slow("KaTeX can typeset every model's equations and symbols", () => {
   for (const model of modelIndex.values())
     for (const tex of [model.latex(), ...model.symbols().map((symbol) => symbol.tex)])
       assert.doesNotThrow(

@@ -5,10 +5,11 @@ import { networks } from "../core/spec/networks.ts";
 import { workload } from "../core/spec/workloads.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
+import { slow } from "../slow.fixture.ts";
 import { balancerCalibration, serverCalibration } from "./calibration.ts";
 import { products } from "./system.ts";
 
-test("a calibrated product reproduces the measured latency and throughput", () => {
+slow("a calibrated product reproduces the measured latency and throughput", () => {
   const settings = serverCalibration("", "").settings(50e-6, 80_000);
   const system = products.redisSentinel({
     network: networks.lan({ nodes: 4, rtt: 0.01 }),

@@ -8,6 +8,7 @@ import { givenOf } from "../protocols/given-settings.ts";
 import { scenario } from "../scenario/scenario.ts";
 import { readSystem } from "../scenario/systems.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
+import { slow } from "../slow.fixture.ts";
 import { study } from "../study/study.ts";
 import { products } from "./system.ts";
 
@@ -80,7 +81,7 @@ test("after a zone is lost, writes pause for the session timeout and no record i
   assert.throws(() => readSystem("simulate", "kafka", texts, ["crash site=d at=2s"]), /unknown site "d"/);
 });
 
-test("one request carries a batch of every partition on a broker", () => {
+slow("one request carries a batch of every partition on a broker", () => {
   const meanMs = (...texts: string[]): number => {
     const load = ["brokers=3", "acks=1", "rate=5000/s", "payload=100B", ...texts];
     const all = latencies(run(load, 2000)).filter(Number.isFinite);
@@ -94,7 +95,7 @@ test("one request carries a batch of every partition on a broker", () => {
     }
 });
 
-test("the requests in flight and their size limit the throughput", () => {
+slow("the requests in flight and their size limit the throughput", () => {
   const load = ["brokers=1", "num.partitions=8", "rtt=100ms", "payload=16384B", "arrivals=closed:1000"];
   const perTrip = (...texts: string[]): number => {
     const { protocol, system, workload } = kafka(...load, ...texts);

@@ -5,6 +5,7 @@ import { sampleFiles } from "../input/sample-files.fixture.ts";
 import { givenOf } from "../protocols/given-settings.ts";
 import { readSystem } from "../scenario/systems.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
+import { slow } from "../slow.fixture.ts";
 import { settingWarnings } from "../study/diagnosis/setup.ts";
 import { valueText } from "../study/sizing/value-text.ts";
 
@@ -61,7 +62,7 @@ test("a fault at a fixed time gets a warning if timers have the same phase in ev
   assert.doesNotMatch(warnings("haproxy", ["check=off"], crash) + warnings("nginx", [], crash), /same phase/);
 });
 
-test("an isolated Redis primary accepts writes for half a second longer than min-replicas-max-lag", () => {
+slow("an isolated Redis primary accepts writes for half a second longer than min-replicas-max-lag", () => {
   const texts = ["min-replicas-to-write=1", "min-replicas-max-lag=2", "rate=20/s", "arrivals=deterministic"];
   const { protocol, system, workload } = readSystem(
     "test",

@@ -8,6 +8,7 @@ import { sampleFiles } from "../input/sample-files.fixture.ts";
 import { fitFiles } from "../scenario/fit.ts";
 import { readSystem } from "../scenario/systems.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
+import { slow } from "../slow.fixture.ts";
 import { products } from "./system.ts";
 
 const write = sampleFiles();
@@ -129,7 +130,7 @@ test("printed and saved benchmark results agree, and a file may hold several run
   assert.deepEqual(read(SAVED + SAVED.replace("Infinity", '"inf"')), [run, run]);
 });
 
-test("fit rejects runs that it cannot use, and reports what it cannot reproduce", () => {
+slow("fit rejects runs that it cannot use, and reports what it cannot reproduce", () => {
   const fit = (text: string): string => fitFiles("vllm", [write(text, "run")])[1].join("\n");
   assert.throws(() => fit(SAVED.replace('"num_prompts": 40', '"num_prompts": 50')), /may fail, got 10 of 50/);
   assert.throws(() => fit(PRINTED.replace(/Mean TPOT.*/, "")), /"Mean TPOT \(ms\)" .* got nothing/);
@@ -140,7 +141,7 @@ test("fit rejects runs that it cannot use, and reports what it cannot reproduce"
   assert.match(fit(PRINTED.replace("12.50", "40.00")), /Warning: \d of 3 numbers miss/);
 });
 
-test("fit recovers the step times with which the whole simulator ran", () => {
+slow("fit recovers the step times with which the whole simulator ran", () => {
   const truth = { stepBase: 30_000, stepRequest: 150, stepContext: 0.05, promptToken: 120, cpuDelay: 15_000 };
   const texts = Object.entries(truth).map(([name, us]) => `${name}=${us} us`);
   const runs = [1, 32].flatMap((clients) =>

@@ -7,6 +7,7 @@ import { sampleFiles } from "../input/sample-files.fixture.ts";
 import { givenOf } from "../protocols/given-settings.ts";
 import { readSystem } from "../scenario/systems.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
+import { slow } from "../slow.fixture.ts";
 import { briefly } from "../study/diagnosis/caveats.ts";
 import { settingWarnings } from "../study/diagnosis/setup.ts";
 import { rejectUnusedParameters } from "../study/planning/plan.ts";
@@ -23,7 +24,7 @@ function warnings(name: string, ...texts: string[]): string {
     .join("\n");
 }
 
-test("writes are lost even if the deposed primary never rejoins, and the warm-up does not count", () => {
+slow("writes are lost even if the deposed primary never rejoins, and the warm-up does not count", () => {
   const lost = (name: string, texts: string[], fault: string, warmUp = 0): number => {
     const load = ["rate=20/s", "arrivals=deterministic", "timeout=1s", "clients=node 0"];
     const { protocol, system, workload } = readSystem("test", name, [...load, ...texts], [fault]);
@@ -90,7 +91,7 @@ test("a large payload without a cost per byte gives a lower bound", () => {
   assert.ok(first.completed - first.invoked > 1e-3, "a colocated client pays for its bytes");
 });
 
-test("a payload above the product's default or configured limit gets a warning", () => {
+slow("a payload above the product's default or configured limit gets a warning", () => {
   for (const [name, setting, usual, text] of [
     ["nats", "max_payload", 2 ** 20, "max_payload: 512KB"],
     ["etcd", "max-request-bytes", 1.5 * 2 ** 20, "max-request-bytes: 524288"],
@@ -116,7 +117,7 @@ test("a payload above the product's default or configured limit gets a warning",
   assert.throws(() => read("nats", "max_payload=big"), /max_payload must be a number/);
 });
 
-test("a product that waits for the disk says that the disk takes no time", () => {
+slow("a product that waits for the disk says that the disk takes no time", () => {
   for (const [name, ...texts] of [
     ["postgres"],
     ["etcd"],

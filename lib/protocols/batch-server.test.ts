@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { networks } from "../core/spec/networks.ts";
 import { workload } from "../core/spec/workloads.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
+import { slow } from "../slow.fixture.ts";
 import { batchServer } from "./batch-server.fixture.ts";
 
 const network = networks.lan({ nodes: 1, rtt: 0 });
@@ -22,7 +23,7 @@ test("n users get n/(W + H·n) tokens per second", () => {
   }
 });
 
-test("time to first token is the rest of the current step plus a full step, so p99 is 1.99 steps", () => {
+slow("time to first token is the rest of the current step plus a full step, so p99 is 1.99 steps", () => {
   // With H = 0, all steps are equally long. With 20 requests in progress on average, the server is never
   // idle.
   const system = batchServer({ network, base: "10 ms", each: 0, answer: 100 });

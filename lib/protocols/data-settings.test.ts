@@ -5,6 +5,7 @@ import { networks } from "../core/spec/networks.ts";
 import { workload } from "../core/spec/workloads.ts";
 import { readSimulateInput } from "../scenario/input.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
+import { slow } from "../slow.fixture.ts";
 import { study } from "../study/study.ts";
 import { defineProtocol } from "./define-protocol.ts";
 
@@ -48,21 +49,24 @@ const shop = defineProtocol({
   timers: { done: (node, context) => context.reply(node.waiting.shift() as never, 0) },
 });
 
-test("table and list settings reach the handlers with defaults, quantities, and distributions resolved", async () => {
-  assert.deepEqual(shop({ network }).settings["steps"], [
-    { work: { distribution: "deterministic", value: 0.001 }, times: 1 },
-    { call: "catalogue", times: 1 },
-  ]);
-  const plans = { short: [{ work: "2 ms" }], long: [{ work: "2 ms", times: 3 }, { call: "stock" }] };
-  const load = study({
-    system: (p: { plan: string }) =>
-      shop({ network, steps: plans[p.plan as "short"], pauses: ["1 ms", 0.5] }),
-    workload: workload.closed(1),
-  }).sweep({ plan: ["short", "long"] });
-  const { rows } = await load.run({ seed: 1, operations: 5, progress: false });
-  const means = rows.map(({ measures }) => Number(measures.commitLatency?.mean.toFixed(9)));
-  assert.deepEqual(means, [0.503, 0.507]);
-});
+slow(
+  "table and list settings reach the handlers with defaults, quantities, and distributions resolved",
+  async () => {
+    assert.deepEqual(shop({ network }).settings["steps"], [
+      { work: { distribution: "deterministic", value: 0.001 }, times: 1 },
+      { call: "catalogue", times: 1 },
+    ]);
+    const plans = { short: [{ work: "2 ms" }], long: [{ work: "2 ms", times: 3 }, { call: "stock" }] };
+    const load = study({
+      system: (p: { plan: string }) =>
+        shop({ network, steps: plans[p.plan as "short"], pauses: ["1 ms", 0.5] }),
+      workload: workload.closed(1),
+    }).sweep({ plan: ["short", "long"] });
+    const { rows } = await load.run({ seed: 1, operations: 5, progress: false });
+    const means = rows.map(({ measures }) => Number(measures.commitLatency?.mean.toFixed(9)));
+    assert.deepEqual(means, [0.503, 0.507]);
+  },
+);
 
 test("errors name the path within a setting", () => {
   const build = (given: object) => () => shop({ network, ...given });

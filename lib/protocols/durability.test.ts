@@ -8,6 +8,7 @@ import type { SystemSpec } from "../core/spec/system.ts";
 import { workload } from "../core/spec/workloads.ts";
 import { OK } from "../simulation/timed/history.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
+import { slow } from "../slow.fixture.ts";
 import { protocolIndex, protocolNamed } from "./index.ts";
 import { buildSystem } from "./system.ts";
 
@@ -56,7 +57,7 @@ function latencies(system: SystemSpec, operations = 8): number[] {
   return found;
 }
 
-test("no write is acknowledged before the promised copies are durable", () => {
+slow("no write is acknowledged before the promised copies are durable", () => {
   for (const [name, [all, remote]] of Object.entries(SYNCS)) {
     const slow = withSlowDisks(name);
     const fastLeader = { ...slow, machines: [{ nodes: [0], disk: disk.fsync(1e-4) }] };
@@ -81,7 +82,7 @@ test("every protocol that writes requests to disk is checked, except for asynchr
   );
 });
 
-test("a backup's replies to heartbeats and to repeated writes wait for its disk", () => {
+slow("a backup's replies to heartbeats and to repeated writes wait for its disk", () => {
   for (const settings of [{}, { mode: "semi-synchronous", acks: 1 }]) {
     const system = withSlowDisks("primary-backup", settings);
     assert.ok(Math.abs(Math.min(...latencies(system, 40)) - (2 * FSYNC + 0.001)) < 1e-9);
@@ -90,7 +91,7 @@ test("a backup's replies to heartbeats and to repeated writes wait for its disk"
   }
 });
 
-test("an idle cluster stops writing to its disks", () => {
+slow("an idle cluster stops writing to its disks", () => {
   for (const name of Object.keys(SYNCS)) {
     const writes = (maxSeconds: number): number =>
       simulateRun(protocolNamed(name), withSlowDisks(name), null, { seed: 1, maxSeconds }).diskWrites;

@@ -10,6 +10,7 @@ import { workload } from "../core/spec/workloads.ts";
 import { campaign } from "../fuzzing/campaign.ts";
 import type { Operation } from "../simulation/protocol.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
+import { slow } from "../slow.fixture.ts";
 import { defineProtocol } from "./define-protocol.ts";
 import { Certificates, type Vote } from "./parts/certificates.ts";
 
@@ -90,12 +91,15 @@ test("a node that runs a known bug counts as Byzantine: harmless alone, but unsa
   assert.equal(run({ node: 1, at: 0, bug: "votes-twice" }).operations.ok, 50);
 });
 
-test("walks and fault schedules make as many nodes Byzantine as the protocol declares that it tolerates", () => {
-  const runs = { walks: cases(3000), schedules: 2, nodes: 4 };
-  assert.equal(campaign(certified.protocol, runs).walks.violations, 0);
-  const tooMany = { ...certified.protocol, liars: () => 2 };
-  assert.ok(campaign(tooMany, { ...runs, schedules: 0 }).walks.violations > 0);
-});
+slow(
+  "walks and fault schedules make as many nodes Byzantine as the protocol declares that it tolerates",
+  () => {
+    const runs = { walks: cases(3000), schedules: 2, nodes: 4 };
+    assert.equal(campaign(certified.protocol, runs).walks.violations, 0);
+    const tooMany = { ...certified.protocol, liars: () => 2 };
+    assert.ok(campaign(tooMany, { ...runs, schedules: 0 }).walks.violations > 0);
+  },
+);
 
 test("a fault can crash a fraction of the nodes, each once", () => {
   const watch = defineProtocol({

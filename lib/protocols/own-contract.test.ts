@@ -6,6 +6,7 @@ import { workload } from "../core/spec/workloads.ts";
 import { campaign } from "../fuzzing/campaign.ts";
 import type { Operation } from "../simulation/protocol.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
+import { slow } from "../slow.fixture.ts";
 import { metricTitle } from "../study/metrics/metrics.ts";
 import { study } from "../study/study.ts";
 import { ServiceStation } from "./balancing/service-station.ts";
@@ -15,7 +16,7 @@ import { inGroups, withParts } from "./parts/own-parts.ts";
 import type { PartAnswer } from "./parts/part.ts";
 import { type Holder, partIn } from "./parts/with-parts.ts";
 
-test("a mutant can replace one rule, and random walks catch it", () => {
+slow("a mutant can replace one rule, and random walks catch it", () => {
   const { protocol, mutants } = defineProtocol({
     name: "ruled",
     entry: "leader",
@@ -94,7 +95,7 @@ test("a user-defined protocol can embed Raft groups and use Calls", () => {
   assert.ok(run.messages.byKind["append"] > 400, `${run.messages.byKind["append"]}`);
 });
 
-test("a user-defined protocol can embed a service station and set its own latency title", async () => {
+slow("a user-defined protocol can embed a service station and set its own latency title", async () => {
   const jobs = defineProtocol({
     name: "jobs",
     answers: "none",

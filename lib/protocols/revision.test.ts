@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import { cases, thorough } from "../cases.fixture.ts";
 import type { SlidingLog } from "../core/collections/sliding-log.ts";
 import { networks } from "../core/spec/networks.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { Walker } from "../simulation/untimed/walk.ts";
 import type { Violation } from "../simulation/untimed/walk-world.ts";
+import { slow } from "../slow.fixture.ts";
 import type { EPaxosNode } from "./consensus/epaxos/state.ts";
 import type { Entry, RaftNode } from "./consensus/raft/state.ts";
 import type { Txn, ZabNode } from "./consensus/zab/state.ts";
@@ -154,7 +154,7 @@ const READ: Readonly<Record<string, (node: object) => Read>> = {
 const differ = (a: Read, b: Read): boolean =>
   a.state !== b.state || [...a.log].some(([index, text]) => b.log.has(index) && b.log.get(index) !== text);
 
-test("the revision changes whenever any state that the invariants read changes", () => {
+slow("the revision changes whenever any state that the invariants read changes", () => {
   for (const { name, protocol, walker } of subjects) {
     const { revision } = protocol;
     const read = READ[name];

@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, test } from "node:test";
+import { after } from "node:test";
+import { slow } from "../slow.fixture.ts";
 import { mm1Study } from "../study/study.fixture.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-lock-"));
@@ -13,7 +14,7 @@ const lock = `${journal}.lock`;
 const run = (): Promise<unknown> =>
   mm1Study([100]).run({ seed: 1, operations: 500, maxReplications: 5, workers: 1, progress: false, journal });
 
-test("only one process can use a journal at a time", async () => {
+slow("only one process can use a journal at a time", async () => {
   writeFileSync(lock, `${process.ppid} ${hostname()}\n`);
   await assert.rejects(run(), {
     name: "DataError",

@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defineProtocol, type Operation, runOnce, type Sim, scenario, simulation } from "../index.ts";
+import { slow } from "../slow.fixture.ts";
 
-test("settings get their type and unit from their default, also under the names of shared settings", () => {
+slow("settings get their type and unit from their default, also under the names of shared settings", () => {
   const seen: object[] = [];
   const defaults = {
     nodes: 250,
@@ -124,7 +125,7 @@ const MISTAKES: readonly (readonly [RegExp, (sim: Sim) => unknown])[] = [
   ],
 ];
 
-test("each common mistake gets one line when the simulation is defined", () => {
+slow("each common mistake gets one line when the simulation is defined", () => {
   for (const [expected, setup] of MISTAKES)
     assert.throws(
       () => simulation("mistaken", {}, setup),

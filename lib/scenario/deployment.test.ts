@@ -7,6 +7,7 @@ import { readGraph } from "../core/services/read-graph.ts";
 import { networks } from "../core/spec/networks.ts";
 import { workload } from "../core/spec/workloads.ts";
 import { services } from "../protocols/services/describe-services.ts";
+import { slow } from "../slow.fixture.ts";
 import { machineCost } from "../study/costs/run-cost.ts";
 import { placementText } from "../study/sizing/zones.ts";
 import { study } from "../study/study.ts";
@@ -69,7 +70,7 @@ test("a service's timeout applies to its calls that have none, and a wrong path 
   );
 });
 
-test("a sweep over a path reports each endpoint in tables and charts", async () => {
+slow("a sweep over a path reports each endpoint in tables and charts", async () => {
   const short = { services: SHOP, rate: 30, seed: 1, runs: 5, operations: 100, warmUp: 10 };
   const result = await study(scenario("services", short))
     .sweep({ "bank.slowdown": [1, 3] })

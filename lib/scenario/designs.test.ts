@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../slow.fixture.ts";
 import { study } from "../study/study.ts";
 import { joinDesign, splitDesign } from "./designs.ts";
 import { scenario } from "./scenario.ts";
@@ -26,7 +27,7 @@ test("a design has an optional label, an optional system, and settings whose val
   }
 });
 
-test("each design runs with its own settings, which override the shared ones", async () => {
+slow("each design runs with its own settings, which override the shared ones", async () => {
   const designs = { Log: "raft", Leases: "raft reads=lease", Far: { system: "raft", rtt: 0.03 } };
   const result = await study(scenario(designs, { rtt: "10 ms", readShare: 1, rate: 5, ...SHORT })).run(RUN);
   assert.deepEqual(
@@ -50,7 +51,7 @@ test("each design runs with its own settings, which override the shared ones", a
   );
 });
 
-test("a shared setting applies to the systems that have it, and the result says which", async () => {
+slow("a shared setting applies to the systems that have it, and the result says which", async () => {
   const settings = { reads: "lease", readShare: 0.5, rtts: "10ms,20ms", leaderIn: "site 1", ...SHORT };
   const result = await study(scenario(["epaxos", "raft"], settings))
     .sweep({ pipeline: [2] })

@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { cpu } from "../core/spec/machines.ts";
 import { defineProtocol, epaxos, network, raft, workload } from "../index.ts";
 import { protocolIndex } from "../protocols/index.ts";
+import { slow } from "../slow.fixture.ts";
 import { type Contender, fairnessWarnings } from "../study/diagnosis/fairness.ts";
 import { overlay } from "../study/overlay.ts";
 import { study } from "../study/study.ts";
@@ -23,7 +24,7 @@ const warned = (...texts: string[]): string =>
     .map(({ message }) => message)
     .join("\n");
 
-test("a default that handicaps a contender is named, but the same value is accepted if it is stated", () => {
+slow("a default that handicaps a contender is named, but the same value is accepted if it is stated", () => {
   assert.match(
     warned("raft", "epaxos keys=9", "mencius"),
     /^.*one node, so epaxos and mencius cannot spread.*$/,
@@ -39,7 +40,7 @@ test("one system is checked only if its size varies", () => {
   assert.match(warned("multi-raft nodes=3", "multi-raft nodes=6"), /^.*only one shard of multi-raft.*$/);
 });
 
-test("different copies, durability, and read guarantees are stated where they matter", () => {
+slow("different copies, durability, and read guarantees are stated where they matter", () => {
   assert.match(
     warned("raft", "zab", "chain"),
     /copies of each value \(3 in raft and zab, against 2 in chain\)/,
@@ -64,7 +65,7 @@ test("every protocol that declares its copies has at least one, and at most one 
   }
 });
 
-test("a sweep compares protocols at the client, and compares copies only within a point", async () => {
+slow("a sweep compares protocols at the client, and compares copies only within a point", async () => {
   const sweep = (names: string[]) =>
     study(scenario(names, { ...SHORT, rtt: 0.01 }))
       .sweep({ nodes: [3, 4] })
@@ -75,7 +76,7 @@ test("a sweep compares protocols at the client, and compares copies only within 
   assert.deepEqual((await sweep(["raft", "zab"])).warnings, []);
 });
 
-test("a measured latency without a kind is the main one, unless another column names the kind", async () => {
+slow("a measured latency without a kind is the main one, unless another column names the kind", async () => {
   const result = await study(scenario(["raft", "zab"], SHORT)).run(RUN);
   const metricsOf = (cells: Record<string, string>): string[] =>
     result.withMeasurements([{ system: "raft", ...cells }]).measurements.map(({ metric }) => metric);
@@ -83,7 +84,7 @@ test("a measured latency without a kind is the main one, unless another column n
   assert.deepEqual(metricsOf({ commitLatency: "1 ms", p50: "1 ms" }), ["commitLatency", "commitLatency.p50"]);
 });
 
-test("a fault shows in the main metric, and in an overlay in either order", async () => {
+slow("a fault shows in the main metric, and in an overlay in either order", async () => {
   const run = (...faults: string[]) =>
     study(scenario("raft", { ...SHORT, timeout: 0.2 }, faults))
       .sweep({ nodes: [3, 5] })
@@ -97,7 +98,7 @@ test("a fault shows in the main metric, and in an overlay in either order", asyn
     assert.match(JSON.stringify(overlay(results).plot().layout.yaxis), /client latency/);
 });
 
-test("a protocol that never writes to its disk is named", async () => {
+slow("a protocol that never writes to its disk is named", async () => {
   const forgetful = defineProtocol({
     name: "forgetful",
     entry: "leader",
@@ -114,7 +115,7 @@ test("a protocol that never writes to its disk is named", async () => {
   assert.equal(warned("raft fsync=1ms", "zab fsync=1ms"), "");
 });
 
-test("typed builders and overlays are checked like scenarios", async () => {
+slow("typed builders and overlays are checked like scenarios", async () => {
   const lan = { network: network.lan({ nodes: 3, rtt: 0.001 }), cpu: cpu({ receive: 5e-6, send: 5e-6 }) };
   const run = { ...RUN, operations: 40, warmUp: { rule: "fixed", operations: 5 } } as const;
   const tableOf = async (options: object): Promise<string> => {
@@ -134,7 +135,7 @@ test("typed builders and overlays are checked like scenarios", async () => {
   assert.match(layout, /differ in copies/);
 });
 
-test("replicated reads are a handicap only against a protocol that reads from one node", () => {
+slow("replicated reads are a handicap only against a protocol that reads from one node", () => {
   const reading = (...texts: string[]): string =>
     warned(...texts.map((text) => `${text} testbed=zones ycsb=b keys=100`));
   assert.match(
@@ -149,20 +150,23 @@ test("replicated reads are a handicap only against a protocol that reads from on
     assert.equal(reading(...pair), "", String(pair));
 });
 
-test("a comparison across regions states the leader's site, the chain's order, and unevenly placed users", async () => {
-  const { rate: _, ...short } = SHORT;
-  const described = scenario(["raft", "chain"], { ...short, testbed: "regions" });
-  const result = await study(described)
-    .sweep({ users: [1, 3] })
-    .run(RUN);
-  assert.match(result.assumptions.join("\n"), /raft: leaderIn=Washington DC.*chain visits the sites/s);
-  const isUneven = result.rows.map(({ warnings }) =>
-    warnings.some(({ message }) => /divided evenly/.test(message)),
-  );
-  assert.deepEqual(isUneven, [true, false, true, false]);
-});
+slow(
+  "a comparison across regions states the leader's site, the chain's order, and unevenly placed users",
+  async () => {
+    const { rate: _, ...short } = SHORT;
+    const described = scenario(["raft", "chain"], { ...short, testbed: "regions" });
+    const result = await study(described)
+      .sweep({ users: [1, 3] })
+      .run(RUN);
+    assert.match(result.assumptions.join("\n"), /raft: leaderIn=Washington DC.*chain visits the sites/s);
+    const isUneven = result.rows.map(({ warnings }) =>
+      warnings.some(({ message }) => /divided evenly/.test(message)),
+    );
+    assert.deepEqual(isUneven, [true, false, true, false]);
+  },
+);
 
-test("free conflicts, a slow replica, and Byzantine tolerance are named", async () => {
+slow("free conflicts, a slow replica, and Byzantine tolerance are named", async () => {
   const tableOf = async (name: string, settings: object): Promise<string> =>
     String((await study(scenario(name, { runs: 5, operations: 500, ...settings })).run(RUN)).table());
   assert.match(await tableOf("epaxos", { conflictRate: 1 }), /conflicts cost epaxos almost nothing/);

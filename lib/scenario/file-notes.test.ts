@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { measuredLatency } from "../input/latency/file.ts";
+import { slow } from "../slow.fixture.ts";
 import { simulateQueues } from "../study/experiments/queues.ts";
 import { simulateStorage } from "../study/experiments/storage.ts";
 import { readStoredResult } from "../study/stored-result.ts";
@@ -14,7 +15,7 @@ import { scenario } from "./scenario.ts";
 const folder = mkdtempSync(join(tmpdir(), "protolab-notes-"));
 after(() => rmSync(folder, { recursive: true }));
 
-test("the notes on a file of stalls are among a result's assumptions, also after it was stored", async () => {
+slow("the notes on a file of stalls are among a result's assumptions, also after it was stored", async () => {
   const stalls = join(folder, "stalls.csv");
   const latencies = Array.from({ length: 1000 }, (_, i) => (i % 200 === 0 ? 40 : 1 + (i % 7) / 50));
   writeFileSync(stalls, `latency_ms\n${latencies.join("\n")}\n`);
@@ -43,7 +44,7 @@ test("results without a simulated system keep the notes on their distributions",
     );
 });
 
-test("a day keeps the notes on its schedule when it is scaled", async () => {
+slow("a day keeps the notes on its schedule when it is scaled", async () => {
   const schedule = join(folder, "load.csv");
   writeFileSync(schedule, "time,requests\n0,600\n600,900\n1200,300\n");
   const { assumptions } = await study(scenario("station", { serviceTime: "1 ms", schedule })).day({
@@ -55,7 +56,7 @@ test("a day keeps the notes on its schedule when it is scaled", async () => {
   assert.match(assumptions.join("\n"), /load\.csv: /);
 });
 
-test("a protocol's own duration is read from a file of latencies, with its notes", async () => {
+slow("a protocol's own duration is read from a file of latencies, with its notes", async () => {
   const serviceTime = join(folder, "service.csv");
   writeFileSync(serviceTime, "id,latency_ms\n1,2\n2,2\n3,2\n4,10\n");
   const settings = { hardware: "ideal", serviceTime, rate: 0.01, runs: 5, operations: 1000, warmUp: 0 };

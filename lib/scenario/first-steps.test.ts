@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { inspect } from "node:util";
+import { slow } from "../slow.fixture.ts";
 import { useProgressLines } from "../study/progress/progress-line.ts";
 import { study } from "../study/study.ts";
 import { scenario } from "./scenario.ts";
@@ -33,7 +34,7 @@ test("a scenario and a study display their setup and how to run them", () => {
   );
 });
 
-test("without a seed, a run picks one, prints it, and can be repeated with it", async () => {
+slow("without a seed, a run picks one, prints it, and can be repeated with it", async () => {
   const sizes = study(scenario("raft", SHORT)).sweep({ nodes: [3, 5] });
   const result = await sizes.run();
   const { seed } = result.facts.settings;
@@ -44,14 +45,14 @@ test("without a seed, a run picks one, prints it, and can be repeated with it", 
   assert.deepEqual(notes, []);
 });
 
-test("the other questions pick a seed too", async () => {
+slow("the other questions pick a seed too", async () => {
   const raft = study(scenario("raft", { operations: 100 }));
   const result = await raft.difference({ near: { rtt: "1 ms" }, far: { rtt: "2 ms" } });
   const [, seed] = /^seed (\d+) \(chosen\)$/.exec(notes.splice(0).join()) ?? [];
   assert.ok(result.toCommand().includes(seed));
 });
 
-test("progress is titled with the names of the designs", async () => {
+slow("progress is titled with the names of the designs", async () => {
   const designs = scenario({ a: "balancer policy=random", b: "balancer policy=round-robin" }, SHORT);
   progress.length = 0;
   await study(designs).run({ seed: 1, workers: 1 });

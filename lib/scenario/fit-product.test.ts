@@ -7,6 +7,7 @@ import { test } from "node:test";
 import { meanOf } from "../core/distributions.ts";
 import { measuredStalls } from "../input/latency/trace.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
+import { slow } from "../slow.fixture.ts";
 import { productCostWarnings } from "../study/diagnosis/product-costs.ts";
 import { fitFiles } from "./fit.ts";
 import { readSystem } from "./systems.ts";
@@ -45,7 +46,7 @@ const many = pgbench(
   "latency average = 0.800 ms\ntps = 19990.0 (including connections establishing)\ntps = 20000.0 (excluding connections establishing)",
 );
 
-test("the fitted settings reproduce the small and the large request", () => {
+slow("the fitted settings reproduce the small and the large request", () => {
   const large = pgbench(1, "latency average = 2.998 ms\ntps = 100.0 (without initial connection time)");
   const { settings, measured } = fit("postgres", one, many, `large=${large}`);
   assert.deepEqual(measured, [0.001, 20_000]);
@@ -89,7 +90,7 @@ test("the fitted settings reproduce the small and the large request", () => {
   assert.equal(stated.settings["cpuPerByte"], "1e-7 s/B");
 });
 
-test("runs with errors, the wrong number of clients, or pipelining are rejected", () => {
+slow("runs with errors, the wrong number of clients, or pipelining are rejected", () => {
   const refused = hey(20_000, "0.0200", "\nError distribution:\n  [99000]\tdial tcp: connection refused\n");
   assert.throws(
     () => fit("haproxy", hey(48, "0.0205"), hey(50, "0.0200"), refused),
@@ -108,13 +109,13 @@ test("runs with errors, the wrong number of clients, or pipelining are rejected"
   );
 });
 
-test("CPU time that exceeds one client's latency is capped, with a warning", () => {
+slow("CPU time that exceeds one client's latency is capped, with a warning", () => {
   const { settings, warnings } = fit("redis-sentinel", redis(1, 9000, 0.1), redis(50, 5000, 10));
   assert.deepEqual([settings["cpuRequest"], settings["requestDelay"]], ["100 us", "0 us"]);
   assert.match(warnings.join(), /the throughput implies 200 us of CPU time/);
 });
 
-test("a latency near the tool's resolution gets a warning", () => {
+slow("a latency near the tool's resolution gets a warning", () => {
   const coarse = hey(8000, "0.0001");
   assert.match(
     fit("haproxy", coarse, coarse, coarse).warnings.join(),
@@ -123,7 +124,7 @@ test("a latency near the tool's resolution gets a warning", () => {
   assert.deepEqual(fit("haproxy", hey(48, "0.0205"), hey(50, "0.0200"), hey(200, "0.5000")).warnings, []);
 });
 
-test("throughput is read from redis-benchmark's CSV and from the JSON of oha and k6", () => {
+slow("throughput is read from redis-benchmark's CSV and from the JSON of oha and k6", () => {
   const outputs = [
     '"test","rps","avg_latency_ms","p50_latency_ms","p99_latency_ms"\n"SET","22000.00","2.2","2.0","5.0"\n',
     '{ "summary": { "requestsPerSec": 22000.0 }, "latencyPercentiles": { "p50": 0.002, "p99": 0.005 } }',
@@ -150,7 +151,7 @@ function trace(pause: number): (readonly [number, number])[] {
   });
 }
 
-test("each format of a trace gives the same stalls, and requests that wait together count once", () => {
+slow("each format of a trace gives the same stalls, and requests that wait together count once", () => {
   const rows = (format: (start: number, latency: number) => string): string =>
     trace(0)
       .map(([start, latency]) => `${format(start, latency)}\n`)

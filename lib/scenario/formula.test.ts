@@ -3,6 +3,7 @@ import { test } from "node:test";
 import katex from "katex";
 import { loadMathjs } from "../formula/mathjs.ts";
 import { modelIndex } from "../models/index.ts";
+import { slow } from "../slow.fixture.ts";
 import type { Comparable } from "../study/comparison/compare-spec.ts";
 import { type Prediction, predict } from "../study/comparison/comparison.ts";
 import type { AnyPoint } from "../study/plots/sweep-options.ts";
@@ -31,7 +32,7 @@ function predicted(model: Comparable<AnyPoint>, settings: ScenarioSettings = {})
   });
 }
 
-test("R39: one text is evaluated, compared, converted to mathjs, and plotted with the same numbers", () => {
+slow("R39: one text is evaluated, compared, converted to mathjs, and plotted with the same numbers", () => {
   const queue = formula("With the queue", QUEUE);
   near(queue(AT).commitLatency, 0.006);
   near(predicted(queue, AT).outputs?.commitLatency, 0.006);
@@ -48,7 +49,7 @@ test("R39: one text is evaluated, compared, converted to mathjs, and plotted wit
   assert.equal(queue.evaluate({ ...AT, rate: 250 }).stable, false);
 });
 
-test("a formula is typeset with the field's symbols, flat fractions, and its conditions", () => {
+slow("a formula is typeset with the field's symbols, flat fractions, and its conditions", () => {
   const queue = formula("With the queue", QUEUE);
   const bare = (latex: string): string => latex.replace(/\\left|\\right|\\,|\s/g, "");
   assert.equal(bare(queue.latex("S")), "S=\\frac{(n-1)s}{b}");
@@ -69,13 +70,13 @@ test("a formula is typeset with the field's symbols, flat fractions, and its con
     katex.renderToString(one.latex(), { displayMode: true, throwOnError: true });
 });
 
-test("F19: a constant may follow its use, and a name may have an underscore", () => {
+slow("F19: a constant may follow its use, and a name may have an underscore", () => {
   near(predicted("commitLatency = rtt + k; k = 33.6 us").outputs?.commitLatency, 533.6e-6);
   assert.deepEqual(formula("commitLatency = rtt + t_cpu; t_cpu = ? us").unknowns, ["t_cpu"]);
   assert.throws(() => formula("a = b; b = a; commitLatency = a"), /a and b depend on each other/);
 });
 
-test("N11: equations call the functions of shipped models, with or without the name of their model", () => {
+slow("N11: equations call the functions of shipped models, with or without the name of their model", () => {
   near(
     predicted("commitLatency = rtt * harmonicBetween(1, nodes)").outputs?.commitLatency,
     5e-4 * (1 / 2 + 1 / 3),
@@ -116,7 +117,7 @@ test("a formula reads a swept parameter that is not a setting", () => {
   near(predict(subject.compared[0], at).outputs?.clientLatency, 0.002);
 });
 
-test("packet headers of small messages do not fill the TCP window of a model", () => {
+slow("packet headers of small messages do not fill the TCP window of a model", () => {
   // Frankfurt sends Tokyo 1,100 + 76 + 76 bytes for every third request, and 3 MiB fit in a round trip of 228.5 ms.
   const capacity = (3 * 3 * 2 ** 20) / 1252 / 0.2285;
   const isUnstable = (load: number): boolean => {
@@ -127,7 +128,7 @@ test("packet headers of small messages do not fill the TCP window of a model", (
   assert.deepEqual([isUnstable(0.98), isUnstable(1.02)], [false, true]);
 });
 
-test("N11: a textbook model reads its inputs from the settings, or from its call", () => {
+slow("N11: a textbook model reads its inputs from the settings, or from its call", () => {
   const random = { nodes: 5, rtt: "exponential(mean=12ms)" };
   for (const name of ["quorumLatencyExponential", "quorumLatency"])
     near(predicted(name, random).outputs?.latency, 0.012 * (1 / 4 + 1 / 3));
@@ -147,7 +148,7 @@ test("N11: a textbook model reads its inputs from the settings, or from its call
   );
 });
 
-test("N11: every shipped model that cannot run by its name alone says what to type", () => {
+slow("N11: every shipped model that cannot run by its name alone says what to type", () => {
   for (const id of modelIndex.keys()) {
     let advice: string | null;
     try {
@@ -161,7 +162,7 @@ test("N11: every shipped model that cannot run by its name alone says what to ty
   }
 });
 
-test("N12: a bare function predicts the main metric, and reads default settings", async () => {
+slow("N12: a bare function predicts the main metric, and reads default settings", async () => {
   const subject = study(scenario("raft")).compareWith((p) => p.rtt, { name: "One round trip" });
   const result = await subject.run(RUN);
   near(result.record().prediction, 5e-4);
@@ -174,7 +175,7 @@ test("N12: a bare function predicts the main metric, and reads default settings"
   );
 });
 
-test("N13: a formula omits the active features whose settings it does not read", () => {
+slow("N13: a formula omits the active features whose settings it does not read", () => {
   const omitted = (model: Comparable<AnyPoint>, settings: ScenarioSettings = {}): readonly string[] =>
     predicted(model, { hardware: "ideal", fsync: "1 ms", payload: 0, ...settings }).notRepresented;
   assert.deepEqual(omitted("commitLatency = rtt"), ["queueing", "disk", "heartbeats"]);
@@ -192,33 +193,36 @@ test("N13: a formula omits the active features whose settings it does not read",
   assert.deepEqual(omitted("quorumLatencyExponential", random), ["queueing", "in-order links", "heartbeats"]);
 });
 
-test("R39: tables and legends show the names of formulas, and name omissions only where one differs", async () => {
-  const [low, right] = [
-    formula("Half a trip", "commitLatency = rtt / 2"),
-    formula("One trip", "commitLatency = 1.08 * rtt"),
-  ];
-  const result = await study(scenario("raft"))
-    .sweep({ nodes: [3, 5] })
-    .compareWith(low)
-    .compareWith(right)
-    .run(RUN);
-  const text = String(result.table());
-  assert.match(text, /Half a trip \[.*One trip \[/);
-  assert.match(text, /Half a trip: tolerance 10%; the model ignores queueing.*One trip: tolerance 10%\.$/m);
-  assert.doesNotMatch(text, /commitLatency =/);
-  assert.match(JSON.stringify(result.plot()), /Half a trip/);
-  assert.deepEqual([result.agrees({ model: low }), result.agrees({ model: "One trip" })], [false, true]);
-  assert.throws(() => result.study.compareWith(formula("One trip", "commitLatency = rtt")), /its own name/);
-});
+slow(
+  "R39: tables and legends show the names of formulas, and name omissions only where one differs",
+  async () => {
+    const [low, right] = [
+      formula("Half a trip", "commitLatency = rtt / 2"),
+      formula("One trip", "commitLatency = 1.08 * rtt"),
+    ];
+    const result = await study(scenario("raft"))
+      .sweep({ nodes: [3, 5] })
+      .compareWith(low)
+      .compareWith(right)
+      .run(RUN);
+    const text = String(result.table());
+    assert.match(text, /Half a trip \[.*One trip \[/);
+    assert.match(text, /Half a trip: tolerance 10%; the model ignores queueing.*One trip: tolerance 10%\.$/m);
+    assert.doesNotMatch(text, /commitLatency =/);
+    assert.match(JSON.stringify(result.plot()), /Half a trip/);
+    assert.deepEqual([result.agrees({ model: low }), result.agrees({ model: "One trip" })], [false, true]);
+    assert.throws(() => result.study.compareWith(formula("One trip", "commitLatency = rtt")), /its own name/);
+  },
+);
 
-test("R24: a chart over the rates of a load sweep marks the capacity", async () => {
+slow("R24: a chart over the rates of a load sweep marks the capacity", async () => {
   const result = await study(scenario("station", { serviceTime: "1 ms" }))
     .sweep({ load: [0.1, 0.7] })
     .run(RUN);
   assert.match(JSON.stringify(result.plot({ x: "rate" }).layout), /capacity[^"]{0,3}(?:9\d\d|1,?0\d\d)/);
 });
 
-test("a function that divides bytes by bits gets a warning, and its chart has no p99", async () => {
+slow("a function that divides bytes by bits gets a warning, and its chart has no p99", async () => {
   const links = { hardware: "ideal", transport: "ideal", bandwidth: "100 Mbit/s", payload: 12_500, rate: 1 };
   const subject = study(scenario("raft", links)).sweep({ nodes: [3, 5] });
   const resultOf = (bits: number) =>
@@ -249,7 +253,7 @@ test("a typo in a function, an unknown input, and units in an expression each ge
 const evaluated = (text: string, at: object = {}): unknown =>
   Object.values(formula(text)(at as never)).at(-1);
 
-test("an exponent after a unit belongs to the unit, as it is typeset", () => {
+slow("an exponent after a unit belongs to the unit, as it is typeset", () => {
   const queue = `variance = 4 ms^2
     commitLatency = serviceTime + rate * (serviceTime^2 + variance) / (2 * (1 - rate * serviceTime))`;
   near(evaluated(queue, { serviceTime: "1 ms", rate: 500 }), 0.0035);
@@ -318,7 +322,7 @@ test("circular definitions are named", () => {
   assert.throws(() => formula("commitLatency = a; a = a + rtt"), /: a depends on itself$/);
 });
 
-test("an oversized formula or chart is refused at once", () => {
+slow("an oversized formula or chart is refused at once", () => {
   const values = Array.from({ length: 1000 }, (_, i) => i + 1);
   assert.throws(
     () => formula("commitLatency = rtt * nodes + fsync").plot({ rtt: values, nodes: values, fsync: values }),

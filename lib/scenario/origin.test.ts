@@ -19,6 +19,7 @@ import { givenOf } from "../protocols/given-settings.ts";
 import { changedSettings, idleSettings } from "../protocols/idle-settings.ts";
 import { protocolIndex } from "../protocols/index.ts";
 import { keyOf } from "../runs/task-key.ts";
+import { slow } from "../slow.fixture.ts";
 import { study } from "../study/study.ts";
 import { scenario } from "./scenario.ts";
 
@@ -28,7 +29,7 @@ after(() => rmSync(folder, { recursive: true }));
 const copyOf = <Value>(value: Value): Value => JSON.parse(JSON.stringify(value));
 const lan = networks.lan({ nodes: 3, rtt: "1 ms" });
 
-test("a study of a system's JSON copy has the same rows and warnings", async () => {
+slow("a study of a system's JSON copy has the same rows and warnings", async () => {
   const system = products.etcd({ network: lan });
   const run = (one: SystemSpec) =>
     study({ system: one, workload: workload.poisson(100) }).run({
@@ -46,7 +47,7 @@ test("a study of a system's JSON copy has the same rows and warnings", async () 
   );
 });
 
-test("every system keeps its stated settings, notes, and product through JSON", () => {
+slow("every system keeps its stated settings, notes, and product through JSON", () => {
   for (const name of [...protocolIndex.keys(), ...productIndex.keys()]) {
     const described = scenario(name);
     const original = { system: described.system(), workload: described.workload() };

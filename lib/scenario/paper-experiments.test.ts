@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import type { Chart } from "../charts/chart.ts";
 import { network, raft, scenario, study, workload } from "../index.ts";
+import { slow } from "../slow.fixture.ts";
 import { columnsOf } from "../study/export/columns.ts";
 import { defaultFigures } from "../study/plots/result-figure-set.ts";
 import { readStoredResult } from "../study/stored-result.ts";
@@ -29,7 +30,7 @@ function xsOf({ data }: Chart, name: RegExp): number[] {
   return [...new Set(xs.map(Math.round))];
 }
 
-test("latencies are split by site and kind, and the pooled numbers stay the same", async () => {
+slow("latencies are split by site and kind, and the pooled numbers stay the same", async () => {
   const result = await study(scenario("raft", { ...STAR, by: "site,kind" })).run(RUN);
   const [{ measures }] = result.rows;
   const ms = (name: string): number => Math.round(1000 * Number(measures[name]?.mean));
@@ -56,7 +57,7 @@ test("latencies are split by site and kind, and the pooled numbers stay the same
   ]);
 });
 
-test("a role has a distribution, and a split that cannot apply is rejected", async () => {
+slow("a role has a distribution, and a split that cannot apply is rejected", async () => {
   const roles = workload.roles({
     readers: workload.poisson(90, { reads: 1 }),
     writers: workload.poisson(30),
@@ -71,7 +72,7 @@ test("a role has a distribution, and a split that cannot apply is rejected", asy
   await assert.rejects(plain.run({ ...RUN, by: "kind", measure: "clientLatency(reads)" }), /unknown metric/);
 });
 
-test("tables, charts' methods, columns, and stored results state the fixed settings", async (t) => {
+slow("tables, charts' methods, columns, and stored results state the fixed settings", async (t) => {
   const designs = { Leases: "raft reads=lease", Zab: "zab" };
   const result = await study(scenario(designs, { rtt: 0.017, payload: "3KiB", readShare: 0.5, rate: 123 }))
     .sweep({ nodes: [3, 5] })
@@ -97,7 +98,7 @@ test("tables, charts' methods, columns, and stored results state the fixed setti
   assert.deepEqual(cells("nodes"), [3, 5, 3, 5]);
 });
 
-test("a crash adds the recovery time and a timeline, and a reconfiguration has a timeline too", async () => {
+slow("a crash adds the recovery time and a timeline, and a reconfiguration has a timeline too", async () => {
   const crash = await study(scenario("raft", { rate: 100, retry: 0.5 }, ["crash node=leader at=1s"])).run(
     RUN,
   );

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runOnce, type Sim, scenario, simulation, study } from "../index.ts";
+import { slow } from "../slow.fixture.ts";
 import { runProcesses } from "./processes.fixture.ts";
 
 const RUN = { seed: 1, runs: 5, workers: 1 } as const;
 
-test("a duration is measured in full when the work ends early, unless the run is stopped", () => {
+slow("a duration is measured in full when the work ends early, unless the run is stopped", () => {
   const rate = (stops: boolean) =>
     runProcesses(function* (sim) {
       yield* sim.sleep(2);
@@ -15,7 +16,7 @@ test("a duration is measured in full when the work ends early, unless the run is
   assert.deepEqual([rate(false), rate(true)], [2, 10]);
 });
 
-test("a process that starves in a queue is reported, and one that waits for a signal is not", () => {
+slow("a process that starves in a queue is reported, and one that waits for a signal is not", () => {
   const stuckWith = (clients: number) =>
     runProcesses((sim) => {
       const server = sim.resource("server");
@@ -47,7 +48,7 @@ test("a level that outlives its node gets a warning, unless a finally block clea
   assert.deepEqual([await warns(false), await warns(true)], [true, false]);
 });
 
-test("the response time says that it includes rejected requests", async () => {
+slow("the response time says that it includes rejected requests", async () => {
   const limited = simulation("limited", { rate: "50/s", limit: 0, operations: 300 }, (sim) => {
     const server = sim.resource("server", 1, { limit: sim.settings.limit });
     sim.arrivals(() => server.use(0.005));

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { inspect } from "node:util";
 import type { Chart } from "../charts/chart.ts";
+import { slow } from "../slow.fixture.ts";
 import { lossWarning } from "../study/estimation/requests.ts";
 import { captionWarnings } from "../study/plots/figure-text.ts";
 import { defaultFigures } from "../study/plots/result-figure-set.ts";
@@ -53,7 +54,7 @@ test("a record has the settings, the estimate, and the prediction, and prints wi
   assert.throws(() => result.records({ model: "mm1" }), /unknown model/);
 });
 
-test("the values of the runs average to the estimate, with and without clients", async () => {
+slow("the values of the runs average to the estimate, with and without clients", async () => {
   const crash = scenario("raft", { clients: "none", measure: "leaderElectedAfterCrash", runs: 5 }, [
     "crash node=leader at=1s",
   ]);
@@ -73,7 +74,7 @@ test("a filter that compares a quantity with its text gets a warning", (t) => {
   assert.match(mock.calls[0].arguments[0], /never equal "20 ms"/);
 });
 
-test("a series keeps its color, and the user can choose it", async () => {
+slow("a series keeps its color, and the user can choose it", async () => {
   const plot = (nodes: number[], more = {}): Chart =>
     result.plot({ x: "rate", at: { nodes, rtt: "20 ms" }, ...more });
   assert.equal(colorOf(plot([3, 5]), "n = 5"), colorOf(plot([3, 5, 7]), "n = 5"));
@@ -108,7 +109,7 @@ test("bars relative to a baseline end at the ratios", () => {
   assert.throws(() => result.plot({ baseline: { rate: 1 } }), /"baseline" option must match/);
 });
 
-test("exported panels are labeled and share a unit", () => {
+slow("exported panels are labeled and share a unit", () => {
   const figures = defaultFigures(result);
   assert.match(textOf(figures.commitLatency), /RTT = 100.*RTT = 20 ms/);
   assert.match(textOf(figures["commitLatency-1"]), /RTT = 100.*\[ms\]/);
@@ -127,14 +128,14 @@ test("a latency warning covers only latency charts, and a minor one is only a ca
   assert.match(plot(2, "commitLatency").caption, /rejected/);
 });
 
-test("a table explains many zero shares in one note", async () => {
+slow("a table explains many zero shares in one note", async () => {
   const timeouts = await study(scenario("raft", { timeout: "5 ms" }))
     .sweep({ rtt: [0.001, 0.002, 0.003, 0.01] })
     .run(short);
   assert.equal(String(timeouts.table()).match(/none seen/g)?.length, 1);
 });
 
-test("colors for the rows of one series are rejected", async () => {
+slow("colors for the rows of one series are rejected", async () => {
   const policies = await study(scenario("balancer"))
     .sweep({ policy: ["random", "round-robin"] })
     .run(short);
@@ -143,7 +144,7 @@ test("colors for the rows of one series are rejected", async () => {
   assert.match(JSON.stringify(policies.plot({ ...options, colors: ["#123456"] })), /#123456/);
 });
 
-test("constant delays that hide stale reads get a warning", async () => {
+slow("constant delays that hide stale reads get a warning", async () => {
   const warningsWith = async (settings: object): Promise<string> => {
     const store = scenario("quorum-store", { readShare: 0.5, read: 1, write: 1, ...settings });
     return JSON.stringify((await study(store).run({ ...short, measure: "staleShare" })).warnings);
@@ -174,7 +175,7 @@ test("a result iterates over its records, and a selection of nothing lists the s
   );
 });
 
-test("comparing a log with single-decree Paxos warns of the different workloads", async () => {
+slow("comparing a log with single-decree Paxos warns of the different workloads", async () => {
   const { warnings } = await study(scenario(["raft", "paxos"])).run({
     seed: 1,
     maxRuns: 5,

@@ -9,6 +9,7 @@ import { defineProtocol } from "../protocols/define-protocol.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { SiteLink } from "../simulation/timed/network/site-links.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
+import { slow } from "../slow.fixture.ts";
 import { study } from "../study/study.ts";
 import { scenario } from "./scenario.ts";
 import { specsOf } from "./specs.fixture.ts";
@@ -106,7 +107,7 @@ test("the servers of a testbed's site share its link", () => {
   assert.deepEqual(specs[0].network.siteLinks?.origins, [0, 1, 0, 1]);
 });
 
-test("a busy link keeps each connection in order and never exceeds its bandwidth", () => {
+slow("a busy link keeps each connection in order and never exceeds its bandwidth", () => {
   const seen = { last: new Map<string, number>(), times: [] as number[] };
   defineProtocol({
     name: "numbered-stream",
@@ -199,7 +200,7 @@ test("the settings of links between sites are rejected if they have no effect", 
   );
 });
 
-test("a study draws no model that ignores a slow link, and names the link as the bottleneck", async () => {
+slow("a study draws no model that ignores a slow link, and names the link as the bottleneck", async () => {
   const result = await study(scenario("raft", { ...SITES, place: "A=1,B=2", transport: "tcp" }))
     .sweep({ rate: [1, 9] })
     .run({ seed: 1, runs: 5, operations: 200, warmUp: { rule: "fixed", operations: 20 }, workers: 1 });
@@ -208,7 +209,7 @@ test("a study draws no model that ignores a slow link, and names the link as the
   assert.match(JSON.stringify(result.rows[1].warnings), /link from A to B/);
 });
 
-test("a model of small values names the link as an omission", async () => {
+slow("a model of small values names the link as an omission", async () => {
   const settings = { ...SITES, payload: "100B", rate: 5, runs: 2, operations: 100, warmUp: 10 };
   const result = await study(scenario("raft", settings)).run({ seed: 1, workers: 1 });
   assert.match(String(result.table()), /ignores bandwidth between sites/);

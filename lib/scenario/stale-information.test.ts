@@ -1,6 +1,7 @@
 /** Tests how load balancers and failure detectors behave when their information arrives late. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../slow.fixture.ts";
 import { scenario } from "./scenario.ts";
 import { runOnce } from "./simulation/run-once.ts";
 
@@ -11,7 +12,7 @@ function meanLatency(policy: object): number {
   return served.reduce((sum, { invoked, completed }) => sum + completed - invoked, 0) / served.length;
 }
 
-test("with stale reports, least loaded is slower than random, unless it counts its own requests", () => {
+slow("with stale reports, least loaded is slower than random, unless it counts its own requests", () => {
   const stale = { policy: "least-loaded", reportInterval: "10 ms" };
   const random = meanLatency({ policy: "random" });
   assert.ok(meanLatency(stale) > 1.5 * random);

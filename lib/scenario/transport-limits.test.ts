@@ -1,6 +1,7 @@
 /** Tests TCP with heartbeats, under overload and loss, and with messages that exceed the window. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../slow.fixture.ts";
 import type { StudyRow } from "../study/results/row.ts";
 import { study } from "../study/study.ts";
 import { type ScenarioSettings, scenario } from "./scenario.ts";
@@ -12,14 +13,14 @@ async function rowOf(settings: ScenarioSettings, system = "raft"): Promise<Study
 
 const warned = ({ warnings }: StudyRow): string => warnings.map(({ message }) => message).join("\n");
 
-test("heartbeats do not prevent slow start", async () => {
+slow("heartbeats do not prevent slow start", async () => {
   const { measures } = await rowOf({ transport: "tcp", tcpSlowStart: true, users: 1, think: 5 });
   // 691 packets need seven rounds, which begin with 10 and double.
   const seconds = Number(measures.commitLatency?.mean);
   assert.ok(seconds > 0.65 && seconds < 0.85, `${seconds}`);
 });
 
-test("an overloaded point warns if TCP would change its capacity", async () => {
+slow("an overloaded point warns if TCP would change its capacity", async () => {
   const overload = { rate: 1000, operations: 400, warmUp: 100 };
   assert.match(warned(await rowOf({ ...overload, bandwidth: 1e10 })), /capacity would differ.*tcpWindow/);
   // Headers alone cost 6%.
@@ -33,7 +34,7 @@ test("small messages under packet loss warn of the missing timeouts", async () =
   );
 });
 
-test("after its last wait for the window, a model sends only the rest of a message", async () => {
+slow("after its last wait for the window, a model sends only the rest of a message", async () => {
   for (const system of ["raft", "epaxos"]) {
     const { predictions } = await rowOf(
       { transport: "tcp", payload: 1e7, rate: 0.01, operations: 10 },
@@ -45,7 +46,7 @@ test("after its last wait for the window, a model sends only the rest of a messa
   }
 });
 
-test("heartbeats on an incoming link do not delay a large message", async () => {
+slow("heartbeats on an incoming link do not delay a large message", async () => {
   const settings = { transport: "tcp", nodes: 4, bandwidth: 1e8, rtt: 0.01, users: 1, lease: 100 };
   const { measures } = await rowOf({ ...settings, heartbeatInterval: 0.01 }, "chain");
   // Two hops of 85 ms and 5 ms each.
@@ -55,14 +56,14 @@ test("heartbeats on an incoming link do not delay a large message", async () => 
   );
 });
 
-test("rare losses limit even a short run", async () => {
+slow("rare losses limit even a short run", async () => {
   const lossy = { transport: "tcp", packetLoss: 1e-5, rtt: 0.05, payload: 1e5, users: 20, nodes: 2 };
   const { measures } = await rowOf({ ...lossy, operations: 300, warmUp: 50 });
   // A window of √(3/2p) = 387 packets carries 112 writes per second.
   assert.ok(Math.abs(Number(measures.throughput?.mean) / 112 - 1) < 0.25, `${measures.throughput?.mean}`);
 });
 
-test("values above the window warn if their clients are distant", async () => {
+slow("values above the window warn if their clients are distant", async () => {
   const large = { testbed: "regions", payload: 1e7, rate: 0.1, operations: 10 };
   assert.match(warned(await rowOf({ ...large, clients: "Tokyo" })), /clients have no window/);
   assert.doesNotMatch(warned(await rowOf({ ...large, clients: "Washington DC" })), /no window/);

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { protocolNamed } from "../protocols/index.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
+import { slow } from "../slow.fixture.ts";
 import type { ScenarioSettings } from "./scenario.ts";
 import { specsOf } from "./specs.fixture.ts";
 
@@ -27,7 +28,7 @@ const ALONE = { arrivals: "deterministic", rate: 0.2 };
 const near = (value: number, expected: number, tolerance: number): void =>
   assert.ok(Math.abs(value / expected - 1) <= tolerance, `${value} against ${expected}`);
 
-test("a quorum waits for all copies of a large write, in any node order", () => {
+slow("a quorum waits for all copies of a large write, in any node order", () => {
   const rtts = "0.63ms,0.63ms,13ms,13ms,13ms,29ms,29ms,29ms";
   const copy = (8 * (102_464 + 71 * 90)) / 400e3;
   near(run({ ...ALONE, rtts, egress: "400Mbit/s" }, 3).latency, 13 + 8 * copy, 0.01);
@@ -35,14 +36,14 @@ test("a quorum waits for all copies of a large write, in any node order", () => 
     near(run({ ...ALONE, rtts: order, egress: "100Mbit/s" }, 3).latency, 14 + 16 * copy, 0.01);
 });
 
-test("on a busy shared link, a small quorum saves little, and a chain is no slower than Raft", () => {
+slow("on a busy shared link, a small quorum saves little, and a chain is no slower than Raft", () => {
   const slow = { nodes: 5, rtt: "2ms", egress: "50Mbit/s", rate: 6 };
   const { latency } = run(slow);
   near(latency, run({ ...slow, quorum: 5 }).latency, 0.15);
   assert.ok(run({ ...slow, nodes: 6 }, 400, "chain").latency < latency);
 });
 
-test("single packets are not split", () => {
+slow("single packets are not split", () => {
   const small = {
     ...ALONE,
     nodes: 5,
@@ -86,7 +87,7 @@ test("slow start after an idle period sends 71 packets in rounds of 10, 20, 40, 
   near(run(idle, 3).latency, 81, 0.01);
 });
 
-test("packet loss limits Reno to the rate of the Mathis formula, but only delays BBR", () => {
+slow("packet loss limits Reno to the rate of the Mathis formula, but only delays BBR", () => {
   const lossy = { nodes: 2, rtt: "14ms", rate: 20, packetLoss: 0.01 };
   near(run(lossy).throughput, (1.22 * 1448) / (0.014 * Math.sqrt(0.01)) / 102_400, 0.15);
   const paced = { ...lossy, pacing: "bbr", rate: 2 };
@@ -101,7 +102,7 @@ test("BBR keeps its highest pacing rate, as measured on a busy connection", () =
   );
 });
 
-test("small and large messages stay in order", () => {
+slow("small and large messages stay in order", () => {
   const mixed = {
     rtt: "10ms",
     egress: "80Mbit/s",

@@ -9,6 +9,7 @@ import { workload } from "../core/spec/workloads.ts";
 import { Mbps, ms, us } from "../core/units.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { buildSystem } from "../protocols/system.ts";
+import { slow } from "../slow.fixture.ts";
 import { OK } from "./timed/history.ts";
 import { simulateRun } from "./timed/run.ts";
 
@@ -28,7 +29,7 @@ const SYSTEMS: readonly (readonly [name: string, given: Readonly<Record<string, 
 ];
 
 for (const [name, given] of SYSTEMS)
-  test(`${name}: latency components sum to each operation's latency within 1e-9`, () => {
+  slow(`${name}: latency components sum to each operation's latency within 1e-9`, () => {
     const protocol = protocolNamed(name);
     let checked = 0;
     const load = name === "paxos" ? workload.closed(1) : workload.poisson(100, { payload: 2000 });

@@ -8,6 +8,7 @@ import type { SystemSpec } from "../core/spec/system.ts";
 import { workload } from "../core/spec/workloads.ts";
 import { balancer, station } from "../protocols/builders.ts";
 import { protocolNamed } from "../protocols/index.ts";
+import { slow } from "../slow.fixture.ts";
 import { type RunResult, simulateRun } from "./timed/run.ts";
 
 const network = networks.lan({ nodes: 1, rtt: 0 });
@@ -64,7 +65,7 @@ test("a node that is paused 90% of the time has a tenth of its capacity", () => 
   assert.ok(Math.abs(throughput - 0.5) < 0.005, `${throughput}`);
 });
 
-test("with pauses, every queueing discipline completes each job exactly once", () => {
+slow("with pauses, every queueing discipline completes each job exactly once", () => {
   const faults = [fault.pause({ node: 0, mttf: 2, mttr: 0.5 })];
   for (const discipline of ["fcfs", "sharing", "priority", "preemptive"] as const)
     for (let seed = 1; seed <= 5; seed++) {

@@ -9,6 +9,7 @@ import { canonicalJson } from "../core/spec/system.ts";
 import { workload } from "../core/spec/workloads.ts";
 import { station } from "../protocols/builders.ts";
 import { protocolNamed } from "../protocols/index.ts";
+import { slow } from "../slow.fixture.ts";
 import { type RunResult, simulateRun } from "./timed/run.ts";
 
 const system = station({ network: networks.lan({ nodes: 1, rtt: 0 }) });
@@ -18,7 +19,7 @@ function run(law: PopularitySpec | undefined, operations: number, reads = 0): Ru
   return simulateRun(protocolNamed("station"), system, load, { seed: 5, operations, history: "keep" });
 }
 
-test("popularity: key frequencies match the distribution within four standard deviations", () => {
+slow("popularity: key frequencies match the distribution within four standard deviations", () => {
   const operations = 20_000;
   for (const law of [popularity.zipf(20, 1.2), popularity.hot(20, { share: 0.7, hotKeys: 2 })]) {
     const counts = new Array<number>(20).fill(0);

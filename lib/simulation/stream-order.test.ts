@@ -10,6 +10,7 @@ import { workload } from "../core/spec/workloads.ts";
 import { raft } from "../protocols/builders.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { buildSystem } from "../protocols/system.ts";
+import { slow } from "../slow.fixture.ts";
 import { type AnyProtocol, erased, type Protocol } from "./protocol.ts";
 import { simulateRun } from "./timed/run.ts";
 
@@ -78,7 +79,7 @@ test("with four cores, messages are handled in order on streams but not on datag
   for (const numbers of heard("stream", faults)) assert.ok(numbers.length > 0 && inOrder(numbers));
 });
 
-test("Raft with 100 kB values over 50 Mbit/s sustains 13/s of a possible 15.6/s on one or two cores", () => {
+slow("Raft with 100 kB values over 50 Mbit/s sustains 13/s of a possible 15.6/s on one or two cores", () => {
   for (const cores of [1, 2]) {
     const system = raft({
       network: networks.lan({ nodes: 5, rtt: 0.02, egress: "50 Mbit/s" }),

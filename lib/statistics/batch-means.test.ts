@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../core/random/random.ts";
+import { slow } from "../slow.fixture.ts";
 import { BatchMeans, batchMeans } from "./batch-means.ts";
 import { replicationInterval } from "./interval.ts";
 
@@ -24,7 +25,7 @@ test("the interval is Student's t over the batch means, with leftover observatio
   assert.ok(Math.abs(got.lag1 - products.reduce((a, b) => a + b, 0) / squares) < 1e-12);
 });
 
-test("correlated batch means are flagged, and independent ones are not", () => {
+slow("correlated batch means are flagged, and independent ones are not", () => {
   // AR(1) with coefficient 0.99 has a correlation time of about 100. Batches of 25 are too short, and 5,000
   // suffice.
   const stream = randomStreams(32).stream("batches");

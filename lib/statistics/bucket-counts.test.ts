@@ -2,10 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../core/random/random.ts";
+import { slow } from "../slow.fixture.ts";
 import { BucketCounts } from "./bucket-counts.ts";
 import { LatencyHistogram } from "./histogram.ts";
 
-test("merged counts give the same results as the merged histogram for every query", () => {
+slow("merged counts give the same results as the merged histogram for every query", () => {
   const random = randomStreams(3).stream("values");
   for (let round = 0; round < 50; round++) {
     const parts = Array.from({ length: 1 + random.integer(4) }, () => {

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../core/random/random.ts";
+import { slow } from "../slow.fixture.ts";
 import { countedInterval, poissonBounds, rateInterval, shareInterval } from "./counted.ts";
 import { replicationInterval } from "./interval.ts";
 
@@ -95,7 +96,7 @@ test("rejects invalid counts with a reason", () => {
   refused(() => shareInterval([0], [9]), /at least 2 runs/);
 });
 
-test("intervals stay within [0, 1] and reach their coverage, from very rare to very common events", () => {
+slow("intervals stay within [0, 1] and reach their coverage, from very rare to very common events", () => {
   const stream = randomStreams(7).stream("counted");
   const trials = 1000;
   for (const truth of [0.00005, 0.0005, 0.005, 0.5, 0.9995]) {

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DomainError } from "../core/errors.ts";
 import { randomStreams } from "../core/random/random.ts";
+import { slow } from "../slow.fixture.ts";
 import { Halves } from "./halves.ts";
 
 function kept(values: readonly number[]): [number, number] {
@@ -36,20 +37,23 @@ test("Halves is bit-exact for every length up to 300, and for 65,535 and 65,536"
   }
 });
 
-test("Halves splits longer series within 1/32,768 of the middle, and the means stay accurate under drift", () => {
-  for (const count of [65_537, 100_001, 1_000_003]) {
-    const values = drifting(count);
-    const [found, truth] = [halvesOf(values) as [number, number], kept(values)];
-    for (const half of [0, 1]) assert.ok(Math.abs(found[half] - truth[half]) < 1e-4 * truth[half]);
-    // The two halves together must account for every value.
-    const size = 2 ** Math.ceil(Math.log2(count / 2 ** 16));
-    const first = Math.floor(count / 2 / size) * size;
-    assert.ok(Math.floor(count / 2) - first < count / 2 ** 15);
-    const whole = found[0] * first + found[1] * (count - first);
-    const sum = values.reduce((a, b) => a + b, 0);
-    assert.ok(Math.abs(whole - sum) < 1e-9 * sum);
-  }
-});
+slow(
+  "Halves splits longer series within 1/32,768 of the middle, and the means stay accurate under drift",
+  () => {
+    for (const count of [65_537, 100_001, 1_000_003]) {
+      const values = drifting(count);
+      const [found, truth] = [halvesOf(values) as [number, number], kept(values)];
+      for (const half of [0, 1]) assert.ok(Math.abs(found[half] - truth[half]) < 1e-4 * truth[half]);
+      // The two halves together must account for every value.
+      const size = 2 ** Math.ceil(Math.log2(count / 2 ** 16));
+      const first = Math.floor(count / 2 / size) * size;
+      assert.ok(Math.floor(count / 2) - first < count / 2 ** 15);
+      const whole = found[0] * first + found[1] * (count - first);
+      const sum = values.reduce((a, b) => a + b, 0);
+      assert.ok(Math.abs(whole - sum) < 1e-9 * sum);
+    }
+  },
+);
 
 test("Halves accepts a series twice as long as expected, and rejects an expected length of 0", () => {
   const values = Array.from({ length: 64 }, (_, i) => i);

@@ -3,6 +3,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { cases } from "../cases.fixture.ts";
 import { randomStreams } from "../core/random/random.ts";
+import { slow } from "../slow.fixture.ts";
 import { cleared, LatencyHistogram } from "./histogram.ts";
 
 /** Quantile levels in thousandths, so that the rank ceil(p·n) can be computed exactly. */
@@ -28,7 +29,7 @@ function checkQuantiles(values: readonly number[]): void {
   }
 }
 
-test("quantiles are within 2^-10 of the exact sample quantiles for many distributions", () => {
+slow("quantiles are within 2^-10 of the exact sample quantiles for many distributions", () => {
   const stream = randomStreams(11).stream("histogram");
   const draw = (make: () => number) => Array.from({ length: 20_001 }, make);
   checkQuantiles(draw(() => stream.exponential() * 0.01));
@@ -41,7 +42,7 @@ test("quantiles are within 2^-10 of the exact sample quantiles for many distribu
   checkQuantiles(draw(() => 0.005));
 });
 
-test("quantiles are accurate for any finite nonnegative doubles, including the extremes", () => {
+slow("quantiles are accurate for any finite nonnegative doubles, including the extremes", () => {
   checkQuantiles([0]);
   checkQuantiles([Number.MAX_VALUE]);
   checkQuantiles([0, 2 ** -1022, 1, Number.MAX_VALUE]);
@@ -65,7 +66,7 @@ test("values below the smallest normal double count as 0", () => {
   assert.equal(histogram.quantile(0.5), 0);
 });
 
-test("merging gives byte-identical results in any order and grouping", () => {
+slow("merging gives byte-identical results in any order and grouping", () => {
   const value = fc.oneof(fc.double({ min: 1e-6, max: 1e6, noNaN: true }), fc.constant(0));
   const part = fc.array(value, { maxLength: 20 });
   fc.assert(
@@ -87,7 +88,7 @@ test("merging gives byte-identical results in any order and grouping", () => {
   assert.equal(JSON.stringify(twice.merge(twice)), JSON.stringify(LatencyHistogram.of([0, 0, 1, 1, 2, 2])));
 });
 
-test("fractionAbove is accurate to one bucket width, and exact outside the recorded range", () => {
+slow("fractionAbove is accurate to one bucket width, and exact outside the recorded range", () => {
   const stream = randomStreams(12).stream("fraction");
   const values = Array.from({ length: 5000 }, () =>
     stream.uniform() < 0.2 ? 0 : 0.01 * stream.exponential(),

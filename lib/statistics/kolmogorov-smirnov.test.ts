@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../core/random/random.ts";
+import { slow } from "../slow.fixture.ts";
 import { kolmogorovSmirnov, kolmogorovSmirnovTwo } from "./kolmogorov-smirnov.ts";
 
 const uniform = (x: number) => Math.min(1, Math.max(0, x));
@@ -58,7 +59,7 @@ test("critical values match Miller's table", () => {
   }
 });
 
-test("p-values agree with the exact distribution in the center and in the tail", () => {
+slow("p-values agree with the exact distribution in the center and in the tail", () => {
   for (const n of [4, 10, 40, 80]) {
     for (let i = 1; i <= 30; i++) {
       const d = (0.35 + i * 0.06) / Math.sqrt(n);

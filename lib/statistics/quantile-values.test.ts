@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import { randomStreams } from "../core/random/random.ts";
+import { slow } from "../slow.fixture.ts";
 import { BucketCounts } from "./bucket-counts.ts";
 import { LatencyHistogram } from "./histogram.ts";
 import { pairedDifference, replicationInterval } from "./interval.ts";
 import { quantileValues } from "./quantile-values.ts";
 
-test("intervals for a p99 and for the difference of two p99s reach their coverage", () => {
+slow("intervals for a p99 and for the difference of two p99s reach their coverage", () => {
   const random = randomStreams(3).stream("draws");
   const truth = Math.log(100); // The p99 of an exponential distribution with mean 1.
   const [experiments, runs] = [200, 10];

@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { quantileSorted } from "simple-statistics";
 import { cases } from "../cases.fixture.ts";
 import { randomStreams } from "../core/random/random.ts";
+import { slow } from "../slow.fixture.ts";
 import { LatencyHistogram } from "./histogram.ts";
 import { quantileInterval, sampleQuantile, sectionedQuantile } from "./quantiles.ts";
 import { quantileRank } from "./rank.ts";
@@ -119,7 +120,7 @@ test("a sample that is too small for its quantile is rejected with the size need
   );
 });
 
-test("the interval for a million values is fast and matches the normal approximation", () => {
+slow("the interval for a million values is fast and matches the normal approximation", () => {
   const n = 1_000_000;
   const { ranks } = quantileInterval(
     Float64Array.from({ length: n }, (_, i) => i),

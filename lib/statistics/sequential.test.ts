@@ -3,6 +3,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { cases } from "../cases.fixture.ts";
 import { randomStreams } from "../core/random/random.ts";
+import { slow } from "../slow.fixture.ts";
 import { type Interval, replicationInterval } from "./interval.ts";
 import { type PrecisionPlan, precisionPlan } from "./sequential.ts";
 
@@ -111,7 +112,7 @@ test("with several metrics, the least precise one decides", () => {
   assert.deepEqual(plan.decideAll([a, b]), plan.decide(wide));
 });
 
-test("coverage at the stopping point is close to nominal, and the error is within the precision", () => {
+slow("coverage at the stopping point is close to nominal, and the error is within the precision", () => {
   // Run values are normal, with a relative standard deviation of 0.3 (about 150 runs needed) or 0.08 (about
   // 12).
   for (const [deviation, minReplications, least] of [

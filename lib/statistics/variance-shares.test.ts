@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type RandomStream, randomStreams } from "../core/random/random.ts";
+import { slow } from "../slow.fixture.ts";
 import { type PairOutputs, samplePairs, type VarianceShare, varianceShares } from "./variance-shares.ts";
 
 type Output = (inputs: readonly number[], random: RandomStream) => number;
@@ -42,7 +43,7 @@ test("the Sobol' indices of the Ishigami function match their closed form", () =
     }
 });
 
-test("confidence intervals reach their coverage, with and without noise", () => {
+slow("confidence intervals reach their coverage, with and without noise", () => {
   const noisy: Output = (inputs, random) => ishigami(inputs, random) + 4 * random.normal();
   let [covered, all] = [0, 0];
   for (let seed = 0; seed < 12; seed++)

@@ -3,13 +3,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { workload } from "../core/spec/workloads.ts";
 import { linspace } from "../core/units.ts";
+import { slow } from "../slow.fixture.ts";
 import { raftSystem, server } from "./study.fixture.ts";
 import { type Study, study } from "./study.ts";
 
 const load: Study = study({ system: server(), workload: (p) => workload.poisson(p.rate) });
 const run = { seed: 1, workers: 1, progress: false } as const;
 
-test("oversized workloads, runs, and grids are rejected before any simulation", async () => {
+slow("oversized workloads, runs, and grids are rejected before any simulation", async () => {
   const system = raftSystem();
   await assert.rejects(study({ system, workload: workload.poisson(1e300) }).run(run), {
     message:

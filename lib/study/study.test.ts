@@ -5,12 +5,13 @@ import { few } from "../cases.fixture.ts";
 import { workload } from "../core/spec/workloads.ts";
 import { ms } from "../core/units.ts";
 import { claim } from "../notebook/claim.ts";
+import { slow } from "../slow.fixture.ts";
 import { mm1Study, raftSystem, server } from "./study.fixture.ts";
 import { study } from "./study.ts";
 
 const QUIET = { progress: false, workers: 1 } as const;
 
-test("simulated M/M/1 agrees with its closed form at 50% utilization and above", async () => {
+slow("simulated M/M/1 agrees with its closed form at 50% utilization and above", async () => {
   const result = await mm1Study(few([500, 800, 900], 2)).run({
     ...QUIET,
     seed: 7,
@@ -38,7 +39,7 @@ test("simulated M/M/1 agrees with its closed form at 50% utilization and above",
   }
 });
 
-test("a wrong model gets the verdict differs, and a short run gets undecided", async () => {
+slow("a wrong model gets the verdict differs, and a short run gets undecided", async () => {
   const options = { ...QUIET, seed: 7, operations: 5000, measure: "clientLatency", precision: 0.1 } as const;
   const result = await mm1Study([800], 0.001).run(options);
   assert.equal(result.rows[0].comparisons[0].verdict, "undecided");
@@ -56,30 +57,36 @@ test("a wrong model gets the verdict differs, and a short run gets undecided", a
   assert.ok((row.comparisons[0].error ?? 0) > 0.8);
 });
 
-test("an overloaded point terminates as unstable, reports no mean latency, and agrees with an unstable model", async () => {
-  const result = await mm1Study([900, 1200, 100_000]).run({ ...QUIET, seed: 3, measure: "clientLatency" });
-  assert.deepEqual(
-    result.rows.map((row) => row.state),
-    ["steady", "unstable", "unstable"],
-  );
-  const [, over, far] = result.rows;
-  for (const row of [over, far]) {
-    assert.equal(row.measures.clientLatency, null);
-    assert.equal(row.precisionReached, false);
-    assert.equal(row.comparisons[0].verdict, "agrees");
-    assert.match(row.comparisons[0].unstable ?? "", /^unstable: utilisation/);
-    // A saturated server completes one operation per millisecond.
-    const served = row.measures.throughput;
-    assert.ok(served !== null && Math.abs(served.mean - 1000) < 3 * served.halfWidth + 1, `${served?.mean}`);
-  }
-  assert.equal(
-    over.reason,
-    "demand on the CPU of node 0 is at least 120% of its capacity, so the backlog grows without bound",
-  );
-  assert.ok((over.transient?.clientLatency.mean ?? 0) > 0.1);
-});
+slow(
+  "an overloaded point terminates as unstable, reports no mean latency, and agrees with an unstable model",
+  async () => {
+    const result = await mm1Study([900, 1200, 100_000]).run({ ...QUIET, seed: 3, measure: "clientLatency" });
+    assert.deepEqual(
+      result.rows.map((row) => row.state),
+      ["steady", "unstable", "unstable"],
+    );
+    const [, over, far] = result.rows;
+    for (const row of [over, far]) {
+      assert.equal(row.measures.clientLatency, null);
+      assert.equal(row.precisionReached, false);
+      assert.equal(row.comparisons[0].verdict, "agrees");
+      assert.match(row.comparisons[0].unstable ?? "", /^unstable: utilisation/);
+      // A saturated server completes one operation per millisecond.
+      const served = row.measures.throughput;
+      assert.ok(
+        served !== null && Math.abs(served.mean - 1000) < 3 * served.halfWidth + 1,
+        `${served?.mean}`,
+      );
+    }
+    assert.equal(
+      over.reason,
+      "demand on the CPU of node 0 is at least 120% of its capacity, so the backlog grows without bound",
+    );
+    assert.ok((over.transient?.clientLatency.mean ?? 0) > 0.1);
+  },
+);
 
-test("runs are lengthened near saturation, and no biased mean is reported", async () => {
+slow("runs are lengthened near saturation, and no biased mean is reported", async () => {
   const result = await mm1Study([700, 990]).run({
     ...QUIET,
     seed: 5,
@@ -97,7 +104,7 @@ test("runs are lengthened near saturation, and no biased mean is reported", asyn
   }
 });
 
-test("a row is unsettled if the requested run length is too short to reach a steady state", async () => {
+slow("a row is unsettled if the requested run length is too short to reach a steady state", async () => {
   const result = await mm1Study([980]).run({
     ...QUIET,
     seed: 5,
@@ -112,7 +119,7 @@ test("a row is unsettled if the requested run length is too short to reach a ste
   assert.match(row.reason ?? "", /measure more operations/);
 });
 
-test("MSER-5 chooses a point's warm-up from pilot runs", async () => {
+slow("MSER-5 chooses a point's warm-up from pilot runs", async () => {
   const result = await mm1Study([800]).run({
     ...QUIET,
     seed: 5,
@@ -133,7 +140,7 @@ test("exceeding maxEvents gives the state limit", async () => {
   assert.equal(result.rows[0].measures.throughput, null);
 });
 
-test("a point's results do not depend on the other points", async () => {
+slow("a point's results do not depend on the other points", async () => {
   const options = { ...QUIET, seed: 11, operations: 1000, precision: 0.2 } as const;
   const alone = await mm1Study([500]).run(options);
   const among = await mm1Study([700, 500, 300]).run(options);
@@ -142,7 +149,7 @@ test("a point's results do not depend on the other points", async () => {
   assert.notDeepEqual(other.rows[0].measures, alone.rows[0].measures);
 });
 
-test("common random numbers reduce the noise in the difference between two designs", async () => {
+slow("common random numbers reduce the noise in the difference between two designs", async () => {
   const designs = (commonRandomNumbers: boolean) =>
     study({ system: (p) => raftSystem(p.nodes), workload: workload.poisson(100, { payload: 1000 }) })
       .sweep({ nodes: [3, 5] })
@@ -158,7 +165,7 @@ test("common random numbers reduce the noise in the difference between two desig
   assert.ok(gap(apart) > gap(paired));
 });
 
-test("the latency components sum to the latency for every operation", async () => {
+slow("the latency components sum to the latency for every operation", async () => {
   const result = await study({
     system: raftSystem(),
     workload: (p) => workload.poisson(p.rate, { payload: p.payload, clients: "LAN" }),
@@ -200,38 +207,41 @@ test("closed-loop throughput equals clients divided by think time plus response 
   );
 });
 
-test("the capacity lies between the last point that meets the target and the first that misses it", async () => {
-  const result = await mm1Study([500, 700, 900, 1200]).run({
-    ...QUIET,
-    seed: 7,
-    precision: 0.05,
-    operations: 10_000,
-    measure: "clientLatency",
-  });
-  // Mean 1/(mu - lambda) = 5 ms at 800/s.
-  const [mean] = result.knee({ mean: ms(5) });
-  assert.equal(mean.target, "mean of clientLatency <= 5 ms");
-  assert.equal(mean.simulated.meets, 700);
-  assert.equal(mean.simulated.misses, 900);
-  const value = mean.simulated.value ?? 0;
-  assert.ok(value > 700 && value < 900, `${value}`);
-  assert.ok(Math.abs((mean.modelled[0].value ?? 0) - 800) < 1e-6);
-  // p99 = -ln(0.01)/(mu - lambda) = 20 ms at 769.74/s.
-  const [p99] = result.knee({ p99: "20 ms" });
-  assert.ok(Math.abs((p99.modelled[0].value ?? 0) - (1000 + Math.log(0.01) / 0.02)) < 1e-6);
-  const [all] = result.knee({ mean: 10 });
-  assert.deepEqual(
-    [all.simulated.meets, all.simulated.misses, all.simulated.note],
-    [900, 1200, "the first point that misses the target is unstable"],
-  );
-  const [none] = result.knee({ mean: "1 us" });
-  assert.deepEqual([none.simulated.meets, none.simulated.misses], [null, 500]);
-  assert.equal(none.simulated.note, "the lowest value of rate does not meet the target");
-  assert.equal(none.modelled[0].note, "the lowest value of rate does not meet the target");
-  const table = result.kneeTable({ mean: ms(5) }).toString();
-  assert.match(table, /700 1\/s .* 900 1\/s +800 1\/s/);
-  assert.equal(inspect(result.knee({ mean: ms(5) })), table, "consoles and notebooks display the table");
-});
+slow(
+  "the capacity lies between the last point that meets the target and the first that misses it",
+  async () => {
+    const result = await mm1Study([500, 700, 900, 1200]).run({
+      ...QUIET,
+      seed: 7,
+      precision: 0.05,
+      operations: 10_000,
+      measure: "clientLatency",
+    });
+    // Mean 1/(mu - lambda) = 5 ms at 800/s.
+    const [mean] = result.knee({ mean: ms(5) });
+    assert.equal(mean.target, "mean of clientLatency <= 5 ms");
+    assert.equal(mean.simulated.meets, 700);
+    assert.equal(mean.simulated.misses, 900);
+    const value = mean.simulated.value ?? 0;
+    assert.ok(value > 700 && value < 900, `${value}`);
+    assert.ok(Math.abs((mean.modelled[0].value ?? 0) - 800) < 1e-6);
+    // p99 = -ln(0.01)/(mu - lambda) = 20 ms at 769.74/s.
+    const [p99] = result.knee({ p99: "20 ms" });
+    assert.ok(Math.abs((p99.modelled[0].value ?? 0) - (1000 + Math.log(0.01) / 0.02)) < 1e-6);
+    const [all] = result.knee({ mean: 10 });
+    assert.deepEqual(
+      [all.simulated.meets, all.simulated.misses, all.simulated.note],
+      [900, 1200, "the first point that misses the target is unstable"],
+    );
+    const [none] = result.knee({ mean: "1 us" });
+    assert.deepEqual([none.simulated.meets, none.simulated.misses], [null, 500]);
+    assert.equal(none.simulated.note, "the lowest value of rate does not meet the target");
+    assert.equal(none.modelled[0].note, "the lowest value of rate does not meet the target");
+    const table = result.kneeTable({ mean: ms(5) }).toString();
+    assert.match(table, /700 1\/s .* 900 1\/s +800 1\/s/);
+    assert.equal(inspect(result.knee({ mean: ms(5) })), table, "consoles and notebooks display the table");
+  },
+);
 
 test("a false claim throws", () => {
   claim("one is one", 1 > 0);

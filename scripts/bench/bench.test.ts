@@ -7,6 +7,7 @@ import { test } from "node:test";
 import { EventQueue } from "../../lib/core/collections/event-queue.ts";
 import { DataError, DomainError, UsageError } from "../../lib/core/errors.ts";
 import { randomStreams } from "../../lib/core/random/random.ts";
+import { slow } from "../../lib/slow.fixture.ts";
 import { agreements } from "./agreement.ts";
 import { runProgram } from "./program.ts";
 import {
@@ -254,7 +255,7 @@ test("the expected waiting times of W2 match Erlang C", () => {
   assert.equal(w28.toFixed(5), "0.28603");
 });
 
-test("aborting kills the running program and rejects with the abort reason", async () => {
+slow("aborting kills the running program and rejects with the abort reason", async () => {
   const controller = new AbortController();
   const reason = new Error("stop");
   const folder = mkdtempSync(join(tmpdir(), "bench-"));
@@ -279,7 +280,7 @@ test("aborting kills the running program and rejects with the abort reason", asy
   rmSync(folder, { recursive: true });
 });
 
-test("a failed or missing program returns a result instead of throwing", async () => {
+slow("a failed or missing program returns a result instead of throwing", async () => {
   const failed = await runProgram(process.execPath, ["-e", "console.error('why'); process.exit(3)"], {
     cwd: ROOT,
   });
@@ -289,7 +290,7 @@ test("a failed or missing program returns a result instead of throwing", async (
   assert.match(none.err, /ENOENT/);
 });
 
-test("benchmarks never reuse stored results", async (t) => {
+slow("benchmarks never reuse stored results", async (t) => {
   const before = process.env["PROTOLAB_REUSE"] ?? "off";
   t.after(() => Object.assign(process.env, { PROTOLAB_REUSE: before }));
   process.env["PROTOLAB_REUSE"] = "on";
@@ -297,7 +298,7 @@ test("benchmarks never reuse stored results", async (t) => {
   assert.equal(out.trim(), "off");
 });
 
-test("a missing tool comes with installation instructions", async () => {
+slow("a missing tool comes with installation instructions", async () => {
   const python = await commandOf({
     kind: "python",
     module: "no_such_module_at_all",

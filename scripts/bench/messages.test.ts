@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { protocolIndex } from "../../lib/protocols/index.ts";
+import { slow } from "../../lib/slow.fixture.ts";
 import { speedTables } from "../docs/speed.ts";
 import { type Sample, sampleCosts } from "./message-cost.ts";
 import { messageRow, nearestCase, REASONS } from "./workloads-messages.ts";
@@ -17,7 +18,7 @@ const BASELINE = [sample(0.4), sample(0.5), sample(0.9)];
 const noteOf = (name: string, one: Sample): string | undefined =>
   messageRow(name, { nodes: 5, samples: [one] }, BASELINE).note;
 
-test("every protocol can be measured at 5 and at 50 nodes", () => {
+slow("every protocol can be measured at 5 and at 50 nodes", () => {
   for (const name of protocolIndex.keys())
     for (const nodes of [5, 50]) {
       const { length } = nearestCase(name, nodes).system.network.placement;
@@ -26,7 +27,7 @@ test("every protocol can be measured at 5 and at 50 nodes", () => {
   for (const name of Object.keys(REASONS)) assert.ok(protocolIndex.has(name), name);
 });
 
-test("a run has the requested number of events, unless the protocol finishes earlier", () => {
+slow("a run has the requested number of events, unless the protocol finishes earlier", () => {
   const effort = { events: 2000, warmUp: 0, sample: 0, samples: 1 };
   const [[raft], [gossip]] = sampleCosts([nearestCase("raft", 5), nearestCase("gossip", 5)], effort);
   assert.ok(raft.events > 1500 && raft.events < 3000, `${raft.events} events`);

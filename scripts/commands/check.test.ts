@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../../lib/slow.fixture.ts";
 import { runCli } from "../cli.ts";
 import { recordingTerminal } from "./recording-terminal.ts";
 
@@ -9,7 +10,7 @@ async function nodesChecked(...words: string[]): Promise<number> {
   return (JSON.parse(terminal.written.out) as { readonly nodes: number }[])[0].nodes;
 }
 
-test("by default, a BFT protocol is checked with enough nodes to tolerate a Byzantine one", async () => {
+slow("by default, a BFT protocol is checked with enough nodes to tolerate a Byzantine one", async () => {
   assert.equal(await nodesChecked("hotstuff"), 4);
   assert.equal(await nodesChecked("hotstuff", "--nodes", "3"), 3);
   assert.equal(await nodesChecked("raft"), 3);

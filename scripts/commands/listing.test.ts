@@ -4,6 +4,7 @@ import { QUESTIONS } from "../../lib/catalog/questions.ts";
 import { hits, stemOf, subjectOf } from "../../lib/catalog/search-words.ts";
 import { modelIndex } from "../../lib/models/index.ts";
 import { protocolIndex } from "../../lib/protocols/index.ts";
+import { slow } from "../../lib/slow.fixture.ts";
 import { runCli } from "../cli.ts";
 import { recordingTerminal } from "./recording-terminal.ts";
 
@@ -16,7 +17,7 @@ async function listed(command: "models" | "protocols", asked: string): Promise<s
   return lines.filter((name) => all.has(name));
 }
 
-test("searching by task finds models and protocols, with the most relevant first", async () => {
+slow("searching by task finds models and protocols, with the most relevant first", async () => {
   for (const [command, asked, ...first] of [
     ["models", "balancing", "centralQueue", "randomSplit"],
     ["models", "load balancer", "centralQueue", "randomSplit"],
@@ -40,7 +41,7 @@ test("searching by task finds models and protocols, with the most relevant first
     assert.deepEqual((await listed(command, asked)).slice(0, first.length), first, `${command} ${asked}`);
 });
 
-test("a search with no full match lists the closest results and says so", async () => {
+slow("a search with no full match lists the closest results and says so", async () => {
   const terminal = recordingTerminal();
   assert.equal(await runCli(["models", "availability of my blog"], terminal), 0);
   assert.match(

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { batchTable, checkSets, readParameters, runName } from "../../lib/notebook/notebook-batch.ts";
+import { slow } from "../../lib/slow.fixture.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-batch-"));
 after(() => rmSync(folder, { recursive: true }));
@@ -30,7 +31,7 @@ const book = written(
   }),
 );
 
-test("a table given to -p yields one run per row, combined with the other parameters", () => {
+slow("a table given to -p yields one run per row, combined with the other parameters", () => {
   const table = written("sets.csv", "nodes;load\r\n3;0,5\r\n7;\r\n");
   const given = readParameters(["site=b", table]);
   assert.deepEqual(

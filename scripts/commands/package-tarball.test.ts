@@ -5,6 +5,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, utimesSync, wri
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { after, test } from "node:test";
+import { slow } from "../../lib/slow.fixture.ts";
 import { packProtolab } from "./package-tarball.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-tarball-"));
@@ -51,7 +52,7 @@ test("the bytes do not depend on the folder, the clock, file times, or caches", 
   assert.deepEqual(packProtolab(used), fresh);
 });
 
-test("a checkout is built first, and a failed build is reported in one line", () => {
+slow("a checkout is built first, and a failed build is reported in one line", () => {
   const broken = installed("broken", { "scripts/pack/prepare.mjs": "throw new Error(process.argv[2]);" });
   assert.throws(() => packProtolab(broken), {
     message: `archive: cannot build Protolab (Error: --build); run npm pack in ${broken} for details`,

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { thorough } from "../../lib/cases.fixture.ts";
 import { closeWorkers } from "../../lib/runs/threads.ts";
+import { slow } from "../../lib/slow.fixture.ts";
 import { runCli } from "../cli.ts";
 import { recordingTerminal } from "./recording-terminal.ts";
 
@@ -20,7 +21,7 @@ async function simulated(...settings: readonly string[]): Promise<{ text: string
   return { text: said.written.out, reached: JSON.parse(data.written.out).precisionReached };
 }
 
-test("a missed precision target is reported in text and JSON, and a met one only in JSON", async () => {
+slow("a missed precision target is reported in text and JSON, and a met one only in JSON", async () => {
   // The run limit of 200 is reached first.
   const missed = await simulated("rate=0.5 1/s", "precision=0.001", "operations=400", "warmUp=100");
   assert.match(
@@ -37,7 +38,7 @@ test("a missed precision target is reported in text and JSON, and a met one only
   assert.equal(stated.reached, null);
 });
 
-test("runs and replications are aliases and cannot be combined", async () => {
+slow("runs and replications are aliases and cannot be combined", async () => {
   const simulated = async (...words: readonly string[]): Promise<Record<string, unknown>> => {
     const data = recordingTerminal();
     await runCli(["simulate", "raft", ...words, "operations=100", "seed=1", "--json", "--quiet"], data);
@@ -53,56 +54,65 @@ test("runs and replications are aliases and cannot be combined", async () => {
   });
 });
 
-test("an upper bound is printed when no stale reads, reordered commits, or anomalies are observed", async () => {
-  const shown = async (...words: readonly string[]): Promise<string> => {
-    const said = recordingTerminal();
-    const load = ["rate=100 1/s", "replications=5", "operations=300", "seed=1", "--quiet", "--verbose"];
-    assert.equal(await runCli(["simulate", ...words, ...load], said), 0, said.written.err);
-    return said.written.out;
-  };
-  assert.match(await shown("commit-wait"), /^out-of-order commits +none seen; at most 0\.\d+% +5$/m);
-  const store = await shown("quorum-store", "readShare=0.5");
-  assert.match(store, /^stale reads +none seen; at most 0\.\d+% +5$/m);
-  assert.doesNotMatch(store, /disk utili[sz]ation/, "there is no disk");
-  // This relies on the protocol's default workload. With a single key on the clients' node, no messages would
-  // be sent.
-  assert.match(
-    await shown("transaction-store"),
-    /^transactions with an anomaly +none seen; at most 0\.\d+% +5$/m,
-  );
-});
+slow(
+  "an upper bound is printed when no stale reads, reordered commits, or anomalies are observed",
+  async () => {
+    const shown = async (...words: readonly string[]): Promise<string> => {
+      const said = recordingTerminal();
+      const load = ["rate=100 1/s", "replications=5", "operations=300", "seed=1", "--quiet", "--verbose"];
+      assert.equal(await runCli(["simulate", ...words, ...load], said), 0, said.written.err);
+      return said.written.out;
+    };
+    assert.match(await shown("commit-wait"), /^out-of-order commits +none seen; at most 0\.\d+% +5$/m);
+    const store = await shown("quorum-store", "readShare=0.5");
+    assert.match(store, /^stale reads +none seen; at most 0\.\d+% +5$/m);
+    assert.doesNotMatch(store, /disk utili[sz]ation/, "there is no disk");
+    // This relies on the protocol's default workload. With a single key on the clients' node, no messages would
+    // be sent.
+    assert.match(
+      await shown("transaction-store"),
+      /^transactions with an anomaly +none seen; at most 0\.\d+% +5$/m,
+    );
+  },
+);
 
-test("--control-variate needs few runs for a loaded queue, shows the unadjusted mean, and is rejected for paxos", async () => {
-  const loaded = [
-    "serviceTime=1 s",
-    "rate=0.9 1/s",
-    "seed=2",
-    "precision=0.02",
-    "operations=5000",
-    "--quiet",
-  ];
-  const said = recordingTerminal();
-  assert.equal(
-    await runCli(["simulate", "station", ...loaded, "--control-variate"], said),
-    0,
-    said.written.err,
-  );
-  assert.match(
-    said.written.out,
-    /^means are adjusted with control variates; unadjusted: response time \[s\] \d+\.\d+ ± \d\.\d+, client latency/m,
-  );
-  const data = recordingTerminal();
-  await runCli(["simulate", "station", ...loaded, "--control-variate", "--json"], data);
-  const { measures, unadjusted, replications } = JSON.parse(data.written.out);
-  assert.ok(
-    replications < 30 && measures.clientLatency.low < 10 && 10 < measures.clientLatency.high,
-    said.written.out,
-  );
-  assert.ok(unadjusted.clientLatency.halfWidth > 5 * measures.clientLatency.halfWidth);
-  const refused = recordingTerminal();
-  assert.equal(await runCli(["simulate", "paxos", "--control-variate"], refused), 2);
-  assert.match(refused.written.err, /--control-variate has no effect for a protocol that decides only once/);
-});
+slow(
+  "--control-variate needs few runs for a loaded queue, shows the unadjusted mean, and is rejected for paxos",
+  async () => {
+    const loaded = [
+      "serviceTime=1 s",
+      "rate=0.9 1/s",
+      "seed=2",
+      "precision=0.02",
+      "operations=5000",
+      "--quiet",
+    ];
+    const said = recordingTerminal();
+    assert.equal(
+      await runCli(["simulate", "station", ...loaded, "--control-variate"], said),
+      0,
+      said.written.err,
+    );
+    assert.match(
+      said.written.out,
+      /^means are adjusted with control variates; unadjusted: response time \[s\] \d+\.\d+ ± \d\.\d+, client latency/m,
+    );
+    const data = recordingTerminal();
+    await runCli(["simulate", "station", ...loaded, "--control-variate", "--json"], data);
+    const { measures, unadjusted, replications } = JSON.parse(data.written.out);
+    assert.ok(
+      replications < 30 && measures.clientLatency.low < 10 && 10 < measures.clientLatency.high,
+      said.written.out,
+    );
+    assert.ok(unadjusted.clientLatency.halfWidth > 5 * measures.clientLatency.halfWidth);
+    const refused = recordingTerminal();
+    assert.equal(await runCli(["simulate", "paxos", "--control-variate"], refused), 2);
+    assert.match(
+      refused.written.err,
+      /--control-variate has no effect for a protocol that decides only once/,
+    );
+  },
+);
 
 thorough(
   "a very low request rate reduces the number of requests, and an extreme one is rejected",
@@ -127,7 +137,7 @@ thorough(
   },
 );
 
-test("the JSON states what was assumed about an input file", async (t) => {
+slow("the JSON states what was assumed about an input file", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "protolab-simulate-"));
   t.after(() => rmSync(folder, { recursive: true }));
   const file = join(folder, "ping.csv");
@@ -142,7 +152,7 @@ test("the JSON states what was assumed about an input file", async (t) => {
   );
 });
 
-test("a bandwidth that limits only the messages of the warm-up has an effect", async () => {
+slow("a bandwidth that limits only the messages of the warm-up has an effect", async () => {
   const said = recordingTerminal();
   const settings = ["bandwidth=1Mbit/s", "runs=5", "operations=100", "warmUp=20", "seed=1"];
   assert.equal(await runCli(["simulate", "clock-sync", ...settings, "--quiet"], said), 0, said.written.err);
@@ -166,7 +176,7 @@ async function printed(line: string, ...faults: readonly string[]): Promise<stri
   return said.written.out;
 }
 
-test("the answer comes first and fits a screen, and a permanent caveat is a note", async () => {
+slow("the answer comes first and fits a screen, and a permanent caveat is a note", async () => {
   const line = "kafka replication.factor=3 price=0.1 rate=500/s operations=500 runs=5";
   const text = await printed(line);
   assert.match(text, /^kafka: .*\n\nmetric .*\nproduce latency/);
@@ -176,7 +186,7 @@ test("the answer comes first and fits a screen, and a permanent caveat is a note
   assert.match(await printed(`${line} --verbose`), /^ {2}linger .*^epoch/ms);
 });
 
-test("a failure detector with a crash reports its detection time", async () => {
+slow("a failure detector with a crash reports its detection time", async () => {
   const text = await printed(
     "failure-detector nodes=2 heartbeatInterval=1s detectionTimeout=3s",
     "crash node=1 at=10s",
@@ -188,7 +198,7 @@ test("a failure detector with a crash reports its detection time", async () => {
   assert.ok(Math.abs(seconds - 2.5) < 0.15, text);
 });
 
-test("a run in which nothing happens says what to add", async () => {
+slow("a run in which nothing happens says what to add", async () => {
   assert.match(await printed("monitoring nodes=3 runs=5"), /no run measured the time to alert; .*add nodes/);
   assert.match(
     await printed("block-store nodes=6 runs=5 horizon=1min"),
@@ -196,14 +206,14 @@ test("a run in which nothing happens says what to add", async () => {
   );
 });
 
-test("users that move in lockstep get a warning, unless they pause at random or share nothing", async () => {
+slow("users that move in lockstep get a warning, unless they pause at random or share nothing", async () => {
   const line = "raft rtt=0.18ms bandwidth=10Gbit/s payload=256B users=16 runs=5 operations=320 warmUp=64";
   assert.match(await printed(`${line} batchMax=100`), /Warning: the users move in lockstep/);
   assert.doesNotMatch(await printed(`${line} batchMax=100 think=exponential(mean=20us)`), /lockstep/);
   assert.doesNotMatch(await printed("raft users=2 runs=5 operations=100"), /lockstep/);
 });
 
-test("explain abridges a store with many keys in each step", async () => {
+slow("explain abridges a store with many keys in each step", async () => {
   const said = recordingTerminal();
   const words = "explain raft keys=100000 operations=300 warmUp=100 runs=5 seed=1 --workers 1 --quiet";
   assert.equal(await runCli(words.split(" "), said), 0, said.written.err);

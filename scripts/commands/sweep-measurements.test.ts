@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { thorough } from "../../lib/cases.fixture.ts";
 import { neededBy } from "../../lib/notebook/archive-files.ts";
+import { slow } from "../../lib/slow.fixture.ts";
 import { runCli } from "../cli.ts";
 import { recordingTerminal } from "./recording-terminal.ts";
 
@@ -26,7 +27,7 @@ async function sweep(...words: string[]): Promise<{ code: number; out: string; e
 
 const RAFT = ["raft", "operations=300", "warmUp=50", "runs=5", "--over", "rate=100/s,200/s"];
 
-test("--measurements adds a file, and labels several files with their names", async () => {
+slow("--measurements adds a file, and labels several files with their names", async () => {
   assert.match(
     (await sweep(...RAFT, "--measurements", "real.csv")).out,
     /measured \[us\].*\n.*\n.* 5000 ± 2485 /,
@@ -42,7 +43,7 @@ test("--measurements adds a file, and labels several files with their names", as
   );
 });
 
-test("flags choose rows and columns, and the result lists what was left out", async () => {
+slow("flags choose rows and columns, and the result lists what was left out", async () => {
   writeFileSync(
     "wide.csv",
     "db,host,qps in,t,p99,tput\netcd,a,100,4,9,99\netcd,b,100,6,9,99\nzk,a,100,50,90,99\n",
@@ -75,7 +76,7 @@ test("a mistake in the file stops the sweep before its first run", async () => {
   );
 });
 
-test("--calibrate and fit --to fit a cost", async () => {
+slow("--calibrate and fit --to fit a cost", async () => {
   const fit = "fsync to commitLatency=3 ms at rate=100/s rtt=1 ms";
   const { calibrations } = JSON.parse((await sweep(...RAFT, "--calibrate", fit, "--json")).out);
   assert.ok(Math.abs(calibrations[0].settings.fsync - 0.0018) < 2e-4, JSON.stringify(calibrations));

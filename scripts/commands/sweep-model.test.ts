@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { studyOf } from "../../lib/scenario/sweep-plan.ts";
+import { slow } from "../../lib/slow.fixture.ts";
 import { withOnlyFiles } from "./protocol-argument.ts";
 import { readModels, readSweep, scriptIn } from "./sweep-by-name.ts";
 
@@ -18,7 +19,7 @@ test("a system's name selects the system, and a metric's name starts an equation
   assert.match(scriptIn(".", plan), /\.compareWith\("commitLatency=rtt\/2", \{ tolerance: 0.05 \}\)/);
 });
 
-test("a model's file is compared, unless the server does not allow it", async (t) => {
+slow("a model's file is compared, unless the server does not allow it", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "protolab-model-"));
   t.after(() => rmSync(folder, { recursive: true }));
   const file = join(folder, "model.mjs");

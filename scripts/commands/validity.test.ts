@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { thorough } from "../../lib/cases.fixture.ts";
 import { scenario, study } from "../../lib/index.ts";
+import { slow } from "../../lib/slow.fixture.ts";
 import { runCli } from "../cli.ts";
 import { holdJson } from "../e2e/json-shapes.fixture.ts";
 import { recordingTerminal } from "./recording-terminal.ts";
@@ -22,7 +23,7 @@ async function run(line: string): Promise<{ code: number; out: string; err: stri
   return { code, ...terminal.written };
 }
 
-test("the command of a result prints the same JSON, in the documented shape", async () => {
+slow("the command of a result prints the same JSON, in the documented shape", async () => {
   const over = { payload: { values: [1024, 262_144] } };
   for (const result of [
     await study(scenario("raft", SETTINGS)).whereItHolds({

@@ -203,6 +203,8 @@ test("imports between modules follow the dependency table", () => {
         target.endsWith(".ts") || target.endsWith(".cjs"),
         `${source.path}: write the extension in ${specifier}`,
       );
+      // The sizes of tests belong to no module.
+      if (source.path.endsWith(".fixture.ts") && target === "lib/cases.fixture.ts") continue;
       const [from, to] = [moduleOf(source.path), moduleOf(target)];
       assert.ok(from in ALLOWED_IMPORTS, `${source.path}: module ${from} is not in the dependency table`);
       const allowed =

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { paxosMutants } from "../../lib/protocols/consensus/paxos/paxos.mutants.ts";
+import { slow } from "../../lib/slow.fixture.ts";
 import { runCli } from "../cli.ts";
 import { recordingTerminal } from "../commands/recording-terminal.ts";
 
@@ -125,7 +126,7 @@ test("faults with invalid values are rejected", async () => {
   ]);
 });
 
-test("simulate and check both reject settings that break a protocol's guarantees", async () => {
+slow("simulate and check both reject settings that break a protocol's guarantees", async () => {
   const simulate = (protocol: string, ...set: string[]): string[] => [
     "simulate",
     protocol,

@@ -25,12 +25,13 @@ import {
 import { modelIndex } from "../../lib/models/index.ts";
 import { protocolIndex } from "../../lib/protocols/index.ts";
 import { ownProtocols } from "../../lib/protocols/registry.ts";
+import { slow } from "../../lib/slow.fixture.ts";
 import { type Case, group, load, model, refused, seedRule, set, simulate } from "./bad-input.fixture.ts";
 
 const WRITE = { id: 0, client: 1, kind: "write", key: 3, value: 7, invoked: 0, completed: 1, outcome: "ok" };
 const raftKeys = Object.keys(protocolNamed("raft").parameters);
 
-test("unknown and duplicate names are rejected", async () => {
+slow("unknown and duplicate names are rejected", async () => {
   const settings = raftKeys.length + SHARED_KEYS.length;
   await refused([
     [

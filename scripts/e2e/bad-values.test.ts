@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { disk, models, ms, network, raft, workload } from "../../lib/index.ts";
+import { slow } from "../../lib/slow.fixture.ts";
 import { runCli } from "../cli.ts";
 import { recordingTerminal } from "../commands/recording-terminal.ts";
 import { model, refused, set, simulate } from "./bad-input.fixture.ts";
@@ -162,7 +163,7 @@ test("a missing, mismatched, or unknown unit is rejected", async () => {
   ]);
 });
 
-test("the error for conflicting values names both of them", async () => {
+slow("the error for conflicting values names both of them", async () => {
   await refused([
     [
       model("quorumAvailability", "nodes=3", "quorum=4", "nodeAvailability=0.9"),
@@ -216,7 +217,7 @@ test("the error for conflicting values names both of them", async () => {
   ]);
 });
 
-test("an unsustainable load is reported as unstable", async () => {
+slow("an unsustainable load is reported as unstable", async () => {
   await refused([
     [
       model("mm1", "arrivalRate=1000 1/s", "serviceTime=1 ms"),

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test } from "node:test";
+import { slow } from "../../lib/slow.fixture.ts";
 import { runCli } from "../cli.ts";
 import { recordingTerminal } from "../commands/recording-terminal.ts";
 
@@ -64,9 +64,9 @@ for (const [line, code, expected] of [
   ["sweep raft --over nodes=3,5 --plot fig.pdf", 2, /use --out/],
   [`sweep raft --over nodes=3,5 --metric p99 ${SHORT}`, 0, /^nodes +commit latency p99/m],
 ] as const)
-  test(`protolab ${line}`, () => check(line, code, expected));
+  slow(`protolab ${line}`, () => check(line, code, expected));
 
-test("an output folder that is named like a CSV file says where the CSV is", async (t) => {
+slow("an output folder that is named like a CSV file says where the CSV is", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "protolab-csv-"));
   t.after(() => rmSync(folder, { recursive: true }));
   await check(

@@ -11,6 +11,7 @@ import { productIndex } from "../../lib/products/index.ts";
 import { scenario } from "../../lib/scenario/scenario.ts";
 import { readSystem } from "../../lib/scenario/systems.ts";
 import { simulateRun } from "../../lib/simulation/timed/run.ts";
+import { slow } from "../../lib/slow.fixture.ts";
 import { settingWarnings } from "../../lib/study/diagnosis/setup.ts";
 import { study } from "../../lib/study/study.ts";
 
@@ -61,7 +62,7 @@ function assertWithin(value: number, low: number, high: number): void {
 const SILENT = "crash node=1 at=1.02s";
 const KILLED = `${SILENT} killed=true`;
 
-test("PostgreSQL waits for the standbys that are named, and for none by default", () => {
+slow("PostgreSQL waits for the standbys that are named, and for none by default", () => {
   const median = (names?: string): number =>
     run("postgres", { rtts: "40 ms,10 ms,20 ms", ...(names && { synchronous_standby_names: names }) }).median;
   assertWithin(median(), 0, 0.002);
@@ -134,7 +135,7 @@ test("PostgreSQL needs no standby to commit, and promotes none", () => {
   assert.equal(warningsOf("postgres", { fsync: "1 ms" }, SILENT), "");
 });
 
-test("fsync describes the disk, and the product decides whether a request waits for it", () => {
+slow("fsync describes the disk, and the product decides whether a request waits for it", () => {
   const writes = (name: string, settings: Settings): number =>
     Math.floor(run(name, { fsync: "20 ms", rate: "5/s", ...settings }, [], 10).median / 0.02);
   const standby = { synchronous_standby_names: "ANY 1 (*)" };
@@ -182,7 +183,7 @@ test("NATS elects a leader with its own timeouts, and RabbitMQ says that it does
   assert.match(String((await crashed("rabbitmq")).table()), /the time of a failover is not\s+RabbitMQ's/);
 });
 
-test("nginx passes requests on from a dead server, and tries it again after fail_timeout", () => {
+slow("nginx passes requests on from a dead server, and tries it again after fail_timeout", () => {
   const { failed, counts } = run("nginx", {}, [KILLED], 600);
   // The server is tried at about 1 s, 12 s, and 23 s.
   assert.deepEqual([failed, counts.attempts - counts.requests], [0, 3]);

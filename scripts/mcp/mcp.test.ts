@@ -21,6 +21,7 @@ import { Client, InMemoryTransport } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
 import { thorough } from "../../lib/cases.fixture.ts";
 import { codePath } from "../../lib/files/package-paths.ts";
+import { slow } from "../../lib/slow.fixture.ts";
 import { runCli } from "../cli.ts";
 import { PROGRAM } from "../commands/program-path.ts";
 import { protocolArgument, withOnlyFiles } from "../commands/protocol-argument.ts";
@@ -65,7 +66,7 @@ test("every tool has a description and declares its required arguments", async (
   }
 });
 
-test("an assistant lists, describes, evaluates, and simulates", async () => {
+slow("an assistant lists, describes, evaluates, and simulates", async () => {
   assert.match((await ask("list_systems", { about: "lock" })).text, /^redlock /m);
   assert.match((await ask("describe_system", { system: "raft" })).text, /electionTimeout/);
   const inputs = { arrivalRate: "800 1/s", serviceTime: "1 ms" };
@@ -88,7 +89,7 @@ thorough("an assistant sizes a protocol, sizes a product with a fault, and check
   assert.match((await ask("check", { system: "etcd" })).text, /^raft\n.* 0 violations.*check etcd /s);
 });
 
-test("an invalid call returns a one-line error, and an unlisted file is rejected", async () => {
+slow("an invalid call returns a one-line error, and an unlisted file is rejected", async () => {
   const refused = async (name: string, given: Record<string, unknown>, message: RegExp): Promise<void> => {
     const { text, isError } = await ask(name, given);
     assert.ok(isError && !text.includes("\n"), text);
@@ -111,7 +112,7 @@ async function assertRejected(name: string, given: Record<string, unknown>, mess
   assert.ok(isError && text.length < 400, text);
 }
 
-test("an argument of the wrong type is rejected with its name and the expected type", async () => {
+slow("an argument of the wrong type is rejected with its name and the expected type", async () => {
   const size = { system: "balancer", find: ["servers=1:9"], meet: ["clientLatency <= 2 ms"] };
   await assertRejected("size", { ...size, find: "servers=1:9" }, /find must be an array of strings, got "/);
   await assertRejected("size", { ...size, meet: [2] }, /meet\[0\] must be a string, got 2/);
@@ -138,7 +139,7 @@ test("strings, lists, and objects have length limits", async () => {
   await assertRejected("check", { system, settings }, /settings must have at most 200 entries, got 201/);
 });
 
-test("products are accepted as systems", async () => {
+slow("products are accepted as systems", async () => {
   assert.match((await ask("describe_system", { system: "etcd" })).text, /simulated as\s+raft/);
   assert.match((await ask("list_systems", { about: "haproxy" })).text, /simulated as\s+balancer/);
   const several = { system: "etcd, zab", over: { rate: "10/s" }, settings: { runs: 5, operations: 50 } };
@@ -165,7 +166,7 @@ test("a product's configuration file is not read", async (t) => {
     await assertRejected(tool, given, /the config setting is not available/);
 });
 
-test("the searches take a shipped model, but import no model file", async (t) => {
+slow("the searches take a shipped model, but import no model file", async (t) => {
   const settings = { operations: 20, warmUp: 5, rate: "100/s" };
   const search = { system: "raft", over: { nodes: "3,5" }, settings };
   const held = await ask("where_model_holds", { ...search, formula: "rttPlusFsync", tolerance: 0.5 });
@@ -179,7 +180,7 @@ test("the searches take a shipped model, but import no model file", async (t) =>
   await assertRejected("crossover", both, /not listed with --allow/);
 });
 
-test("a product's configuration is given as text, and the reply says what was read", async () => {
+slow("a product's configuration is given as text, and the reply says what was read", async () => {
   const settings = { configText: "---\nheartbeat-interval: 50\nname: a", runs: 5, operations: 20, warmUp: 0 };
   const { text } = await ask("simulate", { system: "etcd", settings });
   assert.match(
@@ -188,7 +189,7 @@ test("a product's configuration is given as text, and the reply says what was re
   );
 });
 
-test("a product is simulated with faults", async () => {
+slow("a product is simulated with faults", async () => {
   const faults = ["slow-node node=1 factor=2 at=10ms"];
   const { text } = await ask("simulate", { system: "etcd", faults, settings: { runs: 5, operations: 50 } });
   assert.match(text, /commit latency.*simulate etcd --fault 'slow-node node=1 factor=2 at=10ms'/is);
@@ -201,7 +202,7 @@ test("a product is simulated with faults", async () => {
   );
 });
 
-test("results are saved only in the folder that the user named, and no file is overwritten", async (t) => {
+slow("results are saved only in the folder that the user named, and no file is overwritten", async (t) => {
   const question = {
     formula: "mm1",
     inputs: { arrivalRate: "800 1/s", serviceTime: "1 ms" },
@@ -257,7 +258,7 @@ test("a file named as a topic or in a design is rejected before it is imported",
   assert.match((await ask("list_systems", { about: "M/M/1" })).text, /^station /m);
 });
 
-test("no argument of any tool imports a file or passes a flag", async (t) => {
+slow("no argument of any tool imports a file or passes a flag", async (t) => {
   const { file, wasImported } = markerModule(t);
   const valid: Record<string, unknown> = {
     system: "raft",
@@ -334,7 +335,7 @@ async function cancelAt(expected: RegExp): Promise<void> {
   await untilIdle();
 }
 
-test("a call reports progress and stops when it is canceled", () => cancelAt(/./));
+slow("a call reports progress and stops when it is canceled", () => cancelAt(/./));
 
 thorough("progress messages count the finished runs", () => cancelAt(/[1-9]\d+ of about 4000/));
 
@@ -366,7 +367,7 @@ thorough("a run that never yields blocks neither other calls nor its cancellatio
   await untilIdle();
 });
 
-test("the server supports revision 2026-07-28 and exits when its input ends during a call", async (t) => {
+slow("the server supports revision 2026-07-28 and exits when its input ends during a call", async (t) => {
   const server = spawn(process.execPath, [PROGRAM, "mcp"], { stdio: ["pipe", "pipe", "inherit"] });
   t.after(() => server.kill("SIGKILL"));
   const lines = createInterface({ input: server.stdout })[Symbol.asyncIterator]();

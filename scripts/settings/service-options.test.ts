@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { cases } from "../../lib/cases.fixture.ts";
 import { type RandomStream, randomStreams } from "../../lib/core/random/random.ts";
 import { idleSettings } from "../../lib/protocols/idle-settings.ts";
+import { slow } from "../../lib/slow.fixture.ts";
 import { inputOf, type Scenario, trialOf } from "./trial.fixture.ts";
 
 type Options = Record<string, unknown>;
@@ -103,7 +104,7 @@ function without(graph: Graph, path: string): Graph {
   return copy;
 }
 
-test("removing an option that is reported as having no effect leaves the run unchanged", () => {
+slow("removing an option that is reported as having no effect leaves the run unchanged", () => {
   const random = randomStreams(1).stream("graphs");
   let checked = 0;
   for (let i = 0; i < cases(80); i++) {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runInNewContext } from "node:vm";
+import { slow } from "../../slow.fixture.ts";
 import { withoutFootnote } from "../caption.ts";
 import { seriesFigure } from "../figures/series.ts";
 import { componentsFigure, payloadFigure } from "../figures.fixture.ts";
@@ -9,7 +10,7 @@ import { figureHtml, figureTitle, standaloneHtml, svgImage } from "./html.ts";
 import { figureBundle } from "./mime.ts";
 import { plotlyLibrary } from "./plotly-file.ts";
 
-test("a page embeds Plotly once, contains every figure, and loads no external resources", () => {
+slow("a page embeds Plotly once, contains every figure, and loads no external resources", () => {
   const html = standaloneHtml([payloadFigure(), componentsFigure()]);
   assert.equal(html.match(/plotly\.js \(cartesian - minified\)/g)?.length, 1);
   assert.equal(html.match(/Plotly\.newPlot\("figure-\d"/g)?.length, 2);
@@ -18,7 +19,7 @@ test("a page embeds Plotly once, contains every figure, and loads no external re
   assert.match(html, /<title>The leader&#39;s|<title>The leader's egress link, not the round trip/);
 });
 
-test("the inlined Plotly is valid JavaScript and cannot close its script element", () => {
+slow("the inlined Plotly is valid JavaScript and cannot close its script element", () => {
   const html = standaloneHtml([payloadFigure()]);
   const start = html.indexOf("<script>") + "<script>".length;
   const inlined = html.slice(start, html.indexOf("</script>", start));
@@ -48,7 +49,7 @@ test("figure text cannot close the script element, and the figure reaches Plotly
   assert.deepEqual(config, { ...figure.config, responsive: true });
 });
 
-test("a fragment has a content-based ID and a noscript image with alt text", () => {
+slow("a fragment has a content-based ID and a noscript image with alt text", () => {
   const html = figureHtml(payloadFigure());
   assert.equal(html, figureHtml(payloadFigure()));
   assert.notEqual(/id="([^"]+)"/.exec(html)?.[1], /id="([^"]+)"/.exec(figureHtml(componentsFigure()))?.[1]);

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { LayoutAxis } from "plotly.js";
+import { slow } from "../../slow.fixture.ts";
 import { gridFigure } from "../figures.fixture.ts";
 import { smallMultiples } from "./small-multiples.ts";
 
@@ -11,7 +12,7 @@ function axis(layout: object, name: string): Partial<LayoutAxis> {
   return (layout as Record<string, Partial<LayoutAxis>>)[name];
 }
 
-test("panels share axes and do not overlap, and only the outer ones have axis titles", () => {
+slow("panels share axes and do not overlap, and only the outer ones have axis titles", () => {
   const { layout } = gridFigure();
   const domains = [1, 2, 3, 4, 5].map((i) => {
     const suffix = i === 1 ? "" : String(i);
@@ -29,7 +30,7 @@ test("panels share axes and do not overlap, and only the outer ones have axis ti
   }
 });
 
-test("each panel has a heading, and each series has one legend entry and one color", () => {
+slow("each panel has a heading, and each series has one legend entry and one color", () => {
   const { data, layout } = gridFigure();
   const texts = layout.annotations?.map((note) => note.text);
   for (const size of ["1 KiB", "10 KiB", "100 KiB", "300 KiB", "1 MiB"])

@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import type { SpaceTime, TraceMessage } from "../../core/trace.ts";
+import { slow } from "../../slow.fixture.ts";
 import { linearTicks } from "../ticks.ts";
 import { durationText, timeScale } from "./axis.ts";
 import { arrowsOf } from "./bundles.ts";
@@ -223,7 +224,7 @@ test("the page formats times, sizes, and ticks like the static diagram", () => {
   );
 });
 
-test("100,000 messages fit in 3 MB, and the page includes every module", () => {
+slow("100,000 messages fit in 3 MB, and the page includes every module", () => {
   const html = spaceTime(largeTrace(100_000)).html();
   assert.ok(html.length < 3e6, `${html.length}`);
   assert.ok(!/^(import|export) /m.test(html));

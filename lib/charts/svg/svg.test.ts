@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../../slow.fixture.ts";
 import type { Figure } from "../figure.ts";
 import { seriesFigure } from "../figures/series.ts";
 import { allFigures, mapFigure, payloadFigure } from "../figures.fixture.ts";
@@ -22,7 +23,7 @@ test("the XML checker detects malformed documents", () => {
     assert.notEqual(illFormed(text), undefined, text);
 });
 
-test("every sample figure renders as deterministic, well-formed SVG", () => {
+slow("every sample figure renders as deterministic, well-formed SVG", () => {
   for (const [name, figure] of Object.entries(allFigures())) {
     const svg = staticSvg(figure);
     assert.equal(illFormed(svg), undefined, name);
@@ -45,7 +46,7 @@ test("svgWithTips adds a tooltip with each point's value", () => {
   assert.equal(svg.replace(/<circle [^>]*><title>[^<]*<\/title><\/circle>/g, ""), staticSvg(figure));
 });
 
-test("uses no SVG features that notebook sanitizers remove", () => {
+slow("uses no SVG features that notebook sanitizers remove", () => {
   for (const [name, figure] of Object.entries(allFigures()))
     assert.doesNotMatch(
       staticSvg(figure),

@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { cases } from "../../cases.fixture.ts";
 import type { CheckedTransaction, IsolationLevel } from "../../core/history-types.ts";
 import { randomStreams } from "../../core/random/random.ts";
+import { slow } from "../../slow.fixture.ts";
 import { isolationAnomalies } from "./counts.ts";
 import { ISOLATION_FIXTURES } from "./isolation.fixture.ts";
 import { isolation } from "./isolation.ts";
@@ -22,7 +23,7 @@ function counted(history: readonly CheckedTransaction[], level?: IsolationLevel)
   return Object.fromEntries(Object.entries(anomalies).filter(([, count]) => count > 0));
 }
 
-test("each anomaly planted in a long history is counted exactly once", () => {
+slow("each anomaly planted in a long history is counted exactly once", () => {
   const stream = randomStreams(1).stream("planted");
   // `no order` needs an exhaustive search, which counting does not perform.
   const known = ISOLATION_FIXTURES.filter(({ anomaly }) => anomaly !== "no order");
@@ -39,33 +40,36 @@ test("each anomaly planted in a long history is counted exactly once", () => {
   assert.deepEqual(counted(history), planted);
 });
 
-test("with unlocked counters, every write that replaces a version other than the one read is a lost update", () => {
-  const stream = randomStreams(2).stream("counters");
-  const counters = [-1, -1, -1];
-  let lost = 0;
-  const open: { id: number; invoked: number; key: number; read: number }[] = [];
-  const history: CheckedTransaction[] = [];
-  for (let now = 0; now < 20_000; now++) {
-    if (open.length < 2 || stream.uniform() < 0.5) {
-      const key = stream.integer(counters.length);
-      open.push({ id: now, invoked: now, key, read: counters[key] });
-      continue;
+slow(
+  "with unlocked counters, every write that replaces a version other than the one read is a lost update",
+  () => {
+    const stream = randomStreams(2).stream("counters");
+    const counters = [-1, -1, -1];
+    let lost = 0;
+    const open: { id: number; invoked: number; key: number; read: number }[] = [];
+    const history: CheckedTransaction[] = [];
+    for (let now = 0; now < 20_000; now++) {
+      if (open.length < 2 || stream.uniform() < 0.5) {
+        const key = stream.integer(counters.length);
+        open.push({ id: now, invoked: now, key, read: counters[key] });
+        continue;
+      }
+      const [{ id, invoked, key, read }] = open.splice(stream.integer(open.length), 1);
+      const replaced = counters[key];
+      counters[key] = id;
+      if (replaced !== read) lost++;
+      const accesses = [
+        { kind: "read", key, value: read } as const,
+        { kind: "write", key, value: id, replaced } as const,
+      ];
+      history.push({ id, client: id, accesses, invoked, completed: now, outcome: "ok" });
     }
-    const [{ id, invoked, key, read }] = open.splice(stream.integer(open.length), 1);
-    const replaced = counters[key];
-    counters[key] = id;
-    if (replaced !== read) lost++;
-    const accesses = [
-      { kind: "read", key, value: read } as const,
-      { kind: "write", key, value: id, replaced } as const,
-    ];
-    history.push({ id, client: id, accesses, invoked, completed: now, outcome: "ok" });
-  }
-  assert.ok(lost > 1000, `${lost} lost updates`);
-  assert.deepEqual(counted(history), { "lost update": lost });
-});
+    assert.ok(lost > 1000, `${lost} lost updates`);
+    assert.deepEqual(counted(history), { "lost update": lost });
+  },
+);
 
-test("snapshots without first-committer-wins give only lost updates and write conflicts", () => {
+slow("snapshots without first-committer-wins give only lost updates and write conflicts", () => {
   const stream = randomStreams(4).stream("snapshots");
   let state = [-1, -1, -1, -1];
   let lost = 0;
@@ -90,7 +94,7 @@ test("snapshots without first-committer-wins give only lost updates and write co
   assert.deepEqual(found, { "lost update": lost, "write conflict": found["write conflict"] });
 });
 
-test("in small histories, anomalies are counted if and only if the level is violated", () => {
+slow("in small histories, anomalies are counted if and only if the level is violated", () => {
   const stream = randomStreams(3).stream("transactions");
   for (let i = 0; i < cases(10_000); i++) {
     const transactions = 2 + stream.integer(5);

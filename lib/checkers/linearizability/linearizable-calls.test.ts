@@ -4,6 +4,7 @@ import { cases } from "../../cases.fixture.ts";
 import { type RandomStream, randomStreams } from "../../core/random/random.ts";
 import { semanticsIndex, semanticsOf } from "../../semantics/index.ts";
 import type { Plain, Semantics } from "../../semantics/semantics.ts";
+import { slow } from "../../slow.fixture.ts";
 import { verdictOf } from "./brute-force.fixture.ts";
 import { CALL_RULES, type CallRules } from "./call-rules.ts";
 import { CALL_MUTANTS } from "./call-search.mutants.ts";
@@ -70,7 +71,7 @@ function nearlyTrue(stream: RandomStream, semantics: Semantics, operations: numb
 }
 
 for (const semantics of semanticsIndex.values())
-  test(`${semantics.name}: the search matches the brute-force oracle`, () => {
+  slow(`${semantics.name}: the search matches the brute-force oracle`, () => {
     const stream = randomStreams(7).stream(semantics.name);
     const counts = { linearizable: 0, violation: 0, unknown: 0 };
     for (let i = 0; i < cases(3000); i++) {
@@ -109,12 +110,14 @@ const SMALL = [...semanticsIndex.values()].flatMap((semantics) => {
 const misjudged = (rules: CallRules) =>
   SMALL.find(({ history, truth }) => searchCalls(history, 10_000, rules).verdict !== truth);
 
-test("the unmodified rules give the correct verdict on all small histories", () =>
-  assert.equal(misjudged(CALL_RULES), undefined));
+slow("the unmodified rules give the correct verdict on all small histories", () =>
+  assert.equal(misjudged(CALL_RULES), undefined),
+);
 
 for (const { name, patch } of CALL_MUTANTS)
-  test(`mutant "${name}" is detected`, () =>
-    assert.ok(misjudged({ ...CALL_RULES, ...patch }), "the mutant matches the oracle on all histories"));
+  slow(`mutant "${name}" is detected`, () =>
+    assert.ok(misjudged({ ...CALL_RULES, ...patch }), "the mutant matches the oracle on all histories"),
+  );
 
 /** Builds a history from `[call, arguments, result]` rows, either sequential or all concurrent. */
 function historyOf(

@@ -4,6 +4,7 @@ import { cases } from "../../cases.fixture.ts";
 import type { CheckedOperation } from "../../core/history-types.ts";
 import { randomStreams } from "../../core/random/random.ts";
 import { semanticsOf } from "../../semantics/index.ts";
+import { slow } from "../../slow.fixture.ts";
 import {
   type HistoryShape,
   longHistory,
@@ -135,7 +136,7 @@ test("a witness is a violation, and removing any one operation makes it lineariz
   }
 });
 
-test("a long history on 1,000 keys passes, and one stale read planted in it is found", (context) => {
+slow("a long history on 1,000 keys passes, and one stale read planted in it is found", (context) => {
   const stream = randomStreams(6).stream("long");
   const history = longHistory(stream, {
     operations: cases(100_000),

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../../slow.fixture.ts";
 import { DomainError, UsageError } from "../errors.ts";
 import { EventQueue } from "./event-queue.ts";
 
@@ -95,7 +96,7 @@ const TIMES: Record<string, (now: number, u: () => number) => number> = {
 };
 
 for (const [name, timeOf] of Object.entries(TIMES)) {
-  test(`pops in the same order as a sorted array: ${name}`, () => {
+  slow(`pops in the same order as a sorted array: ${name}`, () => {
     for (const [steps, seed] of [
       [400, 1],
       [3000, 2],
@@ -173,7 +174,7 @@ test("a burst of 200,000 equal times stays in FIFO order while more are pushed",
   for (let i = 100_000; i < 300_000; i++) assert.equal(queue.pop(), i);
 });
 
-test("a million events pop in order", () => {
+slow("a million events pop in order", () => {
   const queue = new EventQueue();
   const u = uniforms(9);
   for (let i = 0; i < 1_000_000; i++) queue.push(u(), i & 0xffff);
@@ -187,7 +188,7 @@ test("a million events pop in order", () => {
   assert.equal(queue.size, 0);
 });
 
-test("far-future timers leave the near array and stay in FIFO order", () => {
+slow("far-future timers leave the near array and stay in FIFO order", () => {
   // Most events are near. The rest are far ahead, on a coarse grid so that many have equal times.
   const mixed = (now: number, u: () => number): number => {
     if (u() < 0.9) return now + exponential(u);

@@ -1,6 +1,7 @@
 /** Compares `IdSet` with a plain `Set`, and tests how it forgets old IDs. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../../slow.fixture.ts";
 import { randomStreams } from "../random/random.ts";
 import { IdSet } from "./id-set.ts";
 
@@ -36,7 +37,7 @@ test("IDs outside the window are forgotten and cannot be added", () => {
   assert.ok(!ids.has(40) && ids.forgets(4 * MOST) && !ids.has(4 * MOST + 40) && ids.has(5 * MOST));
 });
 
-test("a jump forgets exactly the IDs that leave the window", () => {
+slow("a jump forgets exactly the IDs that leave the window", () => {
   for (const first of [0, 5, 31])
     for (const jump of [1, 26, 27, 31, 32, 33, 100]) {
       const ids = new IdSet();

@@ -3,6 +3,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { few } from "../../cases.fixture.ts";
 import { publishedTable } from "../../input/published-table.ts";
+import { slow } from "../../slow.fixture.ts";
 import { DomainError } from "../errors.ts";
 import { chiSquarePValue, kolmogorovPValue } from "../math/goodness-of-fit.ts";
 import { harmonicNumber } from "../math/harmonic.ts";
@@ -96,7 +97,7 @@ test("the alias table samples in proportion to its weights and never picks a wei
   assert.throws(() => new AliasTable([1, Number.NaN]), DomainError);
 });
 
-test("samplers match their stated probabilities (chi-square at 1e-7, 3 seeds)", () => {
+slow("samplers match their stated probabilities (chi-square at 1e-7, 3 seeds)", () => {
   const total = 300_000;
   const laws: PopularitySpec[] = [
     popularity.uniform(1000),
@@ -127,7 +128,7 @@ test("the chi-square test detects a Zipf exponent that is 2% off, and a missing 
   assert.ok(pValue(counts, total, (key) => shifting.probability(key, 0)) < Q);
 });
 
-test("Zipf over a million keys passes the Kolmogorov–Smirnov and chi-square tests", () => {
+slow("Zipf over a million keys passes the Kolmogorov–Smirnov and chi-square tests", () => {
   const [keys, total] = [1_000_000, 500_000];
   for (const exponent of few([0.99, 1.2])) {
     const sampler = keySampler(popularity.zipf(keys, exponent));
@@ -146,7 +147,7 @@ test("Zipf over a million keys passes the Kolmogorov–Smirnov and chi-square te
   }
 });
 
-test("probabilities sum to 1 for single keys, and match observed frequencies for scans", () => {
+slow("probabilities sum to 1 for single keys, and match observed frequencies for scans", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 300 }),

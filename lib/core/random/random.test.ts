@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few } from "../../cases.fixture.ts";
+import { slow } from "../../slow.fixture.ts";
 import { chiSquarePValue, kolmogorovDistance, kolmogorovPValue } from "../math/goodness-of-fit.ts";
 import { normalCdf, normalSurvival } from "../math/special.ts";
 import { RandomStream, type RandomStreams, randomStreams } from "./random.ts";
@@ -186,7 +187,7 @@ function judge(
   );
 }
 
-test("uniform, exponential, and normal samples follow their distributions", () => {
+slow("uniform, exponential, and normal samples follow their distributions", () => {
   for (const seed of few([1, 2])) {
     const stream = randomStreams(seed).stream("judged");
     const clip = (x: number) => Math.min(Math.max(x, 0), 1);
@@ -197,7 +198,7 @@ test("uniform, exponential, and normal samples follow their distributions", () =
   }
 });
 
-test("the exponential and normal tails have the correct mass and shape", () => {
+slow("the exponential and normal tails have the correct mass and shape", () => {
   const stream = randomStreams(5).stream("tails");
   const draws = 3_000_000;
   let exponentialExcess = 0;
@@ -228,7 +229,7 @@ test("the exponential and normal tails have the correct mass and shape", () => {
   assert.ok(Math.abs(meanExcess - 1) < 5 / Math.sqrt(exponentialCount), `mean excess ${meanExcess}`);
 });
 
-test("samples from the normal tail follow the tail distribution", () => {
+slow("samples from the normal tail follow the tail distribution", () => {
   const stream = randomStreams(6).stream("tail");
   const sample = Float64Array.from({ length: 100_000 }, () => normalSlowPath(stream, 0, 0));
   sample.sort((a, b) => a - b);
@@ -240,7 +241,7 @@ test("samples from the normal tail follow the tail distribution", () => {
   assert.ok(p > LEVEL, `p = ${p}`);
 });
 
-test("integer is unbiased, because it redraws the words that would cause bias", () => {
+slow("integer is unbiased, because it redraws the words that would cause bias", () => {
   // 2^32 mod 6 = 4, so a word with remainder 0 must be rejected.
   const six = new Scripted([0, 1]);
   assert.equal(six.integer(6), 0);

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../../slow.fixture.ts";
 import { type Distribution, distributionFrom, empirical, toDistribution } from "../distributions.ts";
 import { randomStreams } from "../random/random.ts";
 import { networks } from "./networks.ts";
@@ -13,7 +14,7 @@ function pings(rtt: Distribution): Distribution {
   return empirical(Array.from({ length: 50_000 }, () => oneWay.sample(random) + oneWay.sample(random)));
 }
 
-test("an idle ping has the stated mean, and the stated percentiles within 5%", () => {
+slow("an idle ping has the stated mean, and the stated percentiles within 5%", () => {
   for (const text of [
     "lognormal(p50=10 ms, p99=60 ms)",
     "lognormal(p50=100 ms, p99=110 ms)",
@@ -37,7 +38,7 @@ test("an exponential round trip gives gamma delays of shape 1/2, whose squared c
   assert.ok(Math.abs(oneWayOf(toDistribution("rtt", "exponential(mean=10 ms)")).scv - 2) < 0.1);
 });
 
-test("a sample of a few values has no exact root, but keeps its median and its p90", () => {
+slow("a sample of a few values has no exact root, but keeps its median and its p90", () => {
   const rtt = empirical([0.0009, 0.001, 0.0011, 0.0012, 0.0014]);
   const seen = pings(rtt);
   for (const level of [0.5, 0.9]) assert.ok(Math.abs(seen.quantile(level) / rtt.quantile(level) - 1) < 0.05);

@@ -8,6 +8,7 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { buildSystem } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { shapesFor } from "../shapes.ts";
 import { screenedFor, WORKLOAD } from "../structures.fixture.ts";
 import { subjectOf } from "../subject.ts";
@@ -87,7 +88,7 @@ test("nested, overlapping, and weighted quorums are learned exactly", () => {
   }
 });
 
-test("Raft's formula is in terms of n", () => {
+slow("Raft's formula is in terms of n", () => {
   const system = placed("raft", "abcde");
   const { text, latex } = geographyFormula(
     subjectOf(system, load(1), { seed: 1, pause }),
@@ -98,7 +99,7 @@ test("Raft's formula is in terms of n", () => {
   assert.match(latex, /smallest\}_\{\\lfloor n\/2 \\rfloor \+ 1\}/);
 });
 
-test("a rank that does not name its setting says for which value it holds", () => {
+slow("a rank that does not name its setting says for which value it holds", () => {
   const { network } = placed("raft", "abcde");
   const formulaFor = (system: SystemSpec) =>
     geographyFormula(subjectOf(system, load(1), { seed: 1, pause }), graphsOf(system, load(1)), "write");
@@ -108,7 +109,7 @@ test("a rank that does not name its setting says for which value it holds", () =
   assert.deepEqual(formulaFor(placed("raft", "abcde")).onlyFor, ["the default quorum"]);
 });
 
-test("a quorum of the nearest nodes is the k-th smallest round trip, for the requests of every site", () => {
+slow("a quorum of the nearest nodes is the k-th smallest round trip, for the requests of every site", () => {
   const workload = load(1, [..."abcde"]);
   const formulaFor = (system: SystemSpec, variables: string[]) => {
     const { screened, finder } = shapesFor(
@@ -132,7 +133,7 @@ test("a quorum of the nearest nodes is the k-th smallest round trip, for the req
   );
 });
 
-test("the idle latency agrees with the simulation, also if the protocol measures its peers", () => {
+slow("the idle latency agrees with the simulation, also if the protocol measures its peers", () => {
   for (const system of [
     placed("abd", "abcde"),
     placed("chain", "abcd"),
@@ -145,12 +146,12 @@ test("the idle latency agrees with the simulation, also if the protocol measures
     );
 });
 
-test("in-order links and group commit add to the latency under load", () => {
+slow("in-order links and group commit add to the latency under load", () => {
   const system = placed("raft", "abc", { disk: disk.fsync(0.01) }, 0.2);
   near(predict(system, load(500), undefined, 4000).client.mean, simulatedMean(system, load(500), 4000), 0.02);
 });
 
-test("the slowest of five exponential disks has the mean and the p99 of their maximum", () => {
+slow("the slowest of five exponential disks has the mean and the p99 of their maximum", () => {
   const system = buildSystem(protocolNamed("quorum-store"), {
     network: networks.lan({ nodes: 5, rtt: 0 }),
     disk: disk.fsync(exponential(0.005)),
@@ -162,7 +163,7 @@ test("the slowest of five exponential disks has the mean and the p99 of their ma
   assert.deepEqual([isUneven(system), isUneven({ ...system, disk: null })], [true, false]);
 });
 
-test("a quorum skips a crashed or slow follower, but a chain needs a timeout", () => {
+slow("a quorum skips a crashed or slow follower, but a chain needs a timeout", () => {
   const node = rtt[0][1] < rtt[0][2] ? 1 : 2;
   const mean = (name: string, sites: string, one: object): number =>
     predict(placed(name, sites, { faults: [one] }), load(0.001), undefined, 10).commit.mean;
@@ -172,7 +173,7 @@ test("a quorum skips a crashed or slow follower, but a chain needs a timeout", (
   assert.throws(() => predict(placed("calvin", "abc"), load(1)), /wait for a timer/);
 });
 
-test("the search finds the same optimum as simulating every placement", async () => {
+slow("the search finds the same optimum as simulating every placement", async () => {
   const [sites, clients] = [[..."abcd"], [..."aef"]];
   const all = sites
     .flatMap((a) => sites.flatMap((b) => sites.map((c) => [a, b, c])))

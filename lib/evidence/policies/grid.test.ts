@@ -6,6 +6,7 @@ import { recordingTerminal } from "../../../scripts/commands/recording-terminal.
 import { few } from "../../cases.fixture.ts";
 import { DomainError } from "../../core/errors.ts";
 import { exactTime } from "../../models/balancing/sorted-queues.fixture.ts";
+import { slow } from "../../slow.fixture.ts";
 import { LOADS, type Load, ORDERS, POLICIES, type PolicyCase } from "./cases.ts";
 import { type PolicyResult, runPolicy } from "./policy-run.ts";
 import { orderOf, rowOf, tasksOf } from "./run-grid.ts";
@@ -36,7 +37,7 @@ test("the two-queue Markov chain matches an independent solver and the join-idle
   );
 });
 
-test("the grid includes every balancer policy and has a theory at every utilization", async () => {
+slow("the grid includes every balancer policy and has a theory at every utilization", async () => {
   const { policies } = await import("../../protocols/balancing/policies/index.ts");
   assert.deepEqual(
     POLICIES.map(({ policy }) => policy),
@@ -51,7 +52,7 @@ test("the grid includes every balancer policy and has a theory at every utilizat
   for (const { better, worse } of ORDERS) assert.ok(caseOf(better) && caseOf(worse));
 });
 
-test("simulated policies agree with their formulas at a sample of grid points", () => {
+slow("simulated policies agree with their formulas at a sample of grid points", () => {
   for (const [name, servers, rho, effort] of few(
     [
       ["idle-queue", 2, 0.7, 1],
@@ -75,27 +76,33 @@ test("simulated policies agree with their formulas at a sample of grid points", 
   }
 });
 
-test("orderings hold with common random numbers, and two choices differs from round robin as predicted", () => {
-  const half = new Map(
-    ["shortest-queue", "d-choices", "round-robin", "random"].map((name) => [name, runs(name, 100, 0.5, 0.5)]),
-  );
-  for (const order of ORDERS) {
-    const [better, worse] = [half.get(order.better), half.get(order.worse)];
-    if (better === undefined || worse === undefined) continue;
-    const row = orderOf(order, 100, 0.5, better, worse);
-    const told = `${order.better} before ${order.worse}: ${row.difference.mean}`;
-    if (order.note === undefined) assert.equal(row.verdict, "holds", told);
-    else {
-      // With 100 servers at half load, round robin is 0.4% faster, so the ordering for small clusters does
-      // not generalize.
-      const [two, turn] = [order.better, order.worse].map((name) => caseOf(name).theory(100, 0.5));
-      assert.ok(two.kind === "formula" && turn.kind === "formula" && two.time > turn.time);
-      assert.ok(Math.abs(row.difference.mean - two.time + turn.time) < 2 * row.difference.halfWidth, told);
+slow(
+  "orderings hold with common random numbers, and two choices differs from round robin as predicted",
+  () => {
+    const half = new Map(
+      ["shortest-queue", "d-choices", "round-robin", "random"].map((name) => [
+        name,
+        runs(name, 100, 0.5, 0.5),
+      ]),
+    );
+    for (const order of ORDERS) {
+      const [better, worse] = [half.get(order.better), half.get(order.worse)];
+      if (better === undefined || worse === undefined) continue;
+      const row = orderOf(order, 100, 0.5, better, worse);
+      const told = `${order.better} before ${order.worse}: ${row.difference.mean}`;
+      if (order.note === undefined) assert.equal(row.verdict, "holds", told);
+      else {
+        // With 100 servers at half load, round robin is 0.4% faster, so the ordering for small clusters does
+        // not generalize.
+        const [two, turn] = [order.better, order.worse].map((name) => caseOf(name).theory(100, 0.5));
+        assert.ok(two.kind === "formula" && turn.kind === "formula" && two.time > turn.time);
+        assert.ok(Math.abs(row.difference.mean - two.time + turn.time) < 2 * row.difference.halfWidth, told);
+      }
     }
-  }
-});
+  },
+);
 
-test("message-level and queue-level simulation agree", () => {
+slow("message-level and queue-level simulation agree", () => {
   for (const name of ["d-choices", "idle-queue"]) {
     const [a, b] = [false, true].map(
       (messages) => rowOf(caseOf(name), 10, loadOf(0.5), runs(name, 10, 0.5, 0.15, messages), 0).simulated,
@@ -105,7 +112,7 @@ test("message-level and queue-level simulation agree", () => {
   }
 });
 
-test("the command prints the grid and rejects values outside it", async () => {
+slow("the command prints the grid and rejects values outside it", async () => {
   const terminal = recordingTerminal();
   const words = "policies random --servers 2 --loads 0.5 --effort 0.01 --workers 1 --quiet".split(" ");
   assert.equal(await runCli(words, terminal), 0);

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../../core/random/random.ts";
+import { slow } from "../../slow.fixture.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { throwBalls } from "./balls-bins-fluid.ts";
 import type { ReproduceContext } from "./case.ts";
@@ -44,7 +45,7 @@ test("jump hash: exact bucket fractions match an enumeration of all small random
   assert.ok(Math.abs(jumpShares(1000).reduce((sum, share) => sum + share, 0) - 1) < 1e-12);
 });
 
-test("supermarket: one choice is M/M/1, and the control variate halves the interval for two choices", () => {
+slow("supermarket: one choice is M/M/1, and the control variate halves the interval for two choices", () => {
   const runs = (choices: number, lambda: number) =>
     Array.from({ length: 12 }, (_, replication) =>
       simulateChoices({
@@ -105,7 +106,7 @@ test("round robin and fan-out: every row agrees with its formula", async () => {
   }
 });
 
-test("copysets: the effective helper counts match the note on recovery time", () => {
+slow("copysets: the effective helper counts match the note on recovery time", () => {
   for (const [least, helpers, copysets] of [
     [2, 2, 13],
     [14, 14.9, 145],

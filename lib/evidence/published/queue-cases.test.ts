@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { deterministic, exponential } from "../../core/distributions.ts";
 import { randomStreams } from "../../core/random/random.ts";
 import { erlangB } from "../../models/queueing/erlang-b.ts";
+import { slow } from "../../slow.fixture.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { batchCosts, batchedRate } from "./kafka-batching.ts";
 import { lostShare } from "./queue-erlang-b-capacity.ts";
@@ -23,7 +24,7 @@ test("simulated blocking matches Erlang B for any service time distribution", ()
   }
 });
 
-test("two-way fork-join matches Flatto and Hahn, and the control variate removes most of the error", () => {
+slow("two-way fork-join matches Flatto and Hahn, and the control variate removes most of the error", () => {
   const runs = Array.from({ length: 16 }, (_, i) =>
     forkJoinRun(0.8, 4000, randomStreams(i).stream("queues")),
   );

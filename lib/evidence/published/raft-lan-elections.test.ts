@@ -3,8 +3,8 @@
  * own write.
  */
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import { publishedTable } from "../../input/published-table.ts";
+import { slow } from "../../slow.fixture.ts";
 import { electionModel, ONE_WAY, QUANTILES, WRITE } from "./raft-lan-elections.ts";
 
 /** Counts, per timeout range, the quantiles that are off by more than the files' 15% tolerance. */
@@ -29,7 +29,7 @@ function missed(write?: number): Map<string, number> {
 
 const total = (counts: Map<string, number>): number => [...counts.values()].reduce((sum, n) => sum + n, 0);
 
-test("4.8 ms writes miss 25 of 80 quantiles, and 7.1 ms writes miss 37", () => {
+slow("4.8 ms writes miss 25 of 80 quantiles, and 7.1 ms writes miss 37", () => {
   assert.ok(Math.abs(WRITE - 0.0048) < 1e-5);
   const own = missed();
   assert.equal(total(own), 25);

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { packagePath } from "../../files/package-paths.ts";
+import { slow } from "../../slow.fixture.ts";
 import { verdict } from "../../statistics/verdict.ts";
 import type { ReproducedCase } from "./case.ts";
 import { REPRODUCTIONS } from "./index.ts";
@@ -27,7 +28,7 @@ test("the committed table has every reproduction, and each verdict follows from 
   }
 });
 
-test("rejects a malformed table with its file and line", () => {
+slow("rejects a malformed table with its file and line", () => {
   const folder = mkdtempSync(join(tmpdir(), "protolab-reproduced-"));
   const path = join(folder, "r.csv");
   const one: ReproducedCase = {

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { projectFile } from "../../input/project-file.ts";
 import { publishedNames, publishedTable } from "../../input/published-table.ts";
+import { slow } from "../../slow.fixture.ts";
 import type { ReproducedCase } from "./case.ts";
 import { type Evidence, evidenceOf } from "./evidence.ts";
 import { readReproducedTable, withTablesReplaced } from "./reproduced-table.ts";
@@ -13,7 +14,7 @@ const all = classify(stored);
 const of = (...tables: string[]): ClassifiedCase[] => all.filter(({ table }) => tables.includes(table));
 const header = (table: string): Evidence => evidenceOf(publishedTable(table));
 
-test("every table states a kind of evidence that is consistent with its source", () => {
+slow("every table states a kind of evidence that is consistent with its source", () => {
   for (const name of publishedNames()) {
     const { source, status } = publishedTable(name);
     const { kind, exceptions } = header(name);

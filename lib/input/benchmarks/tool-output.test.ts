@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import type * as hdr from "hdr-histogram-js";
+import { slow } from "../../slow.fixture.ts";
 import { type LatencyOptions, type MeasuredLatency, measuredLatency } from "../latency/file.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-tools-"));
@@ -46,7 +47,7 @@ function histogramLog(recorded: readonly number[], greatest = (value: number) =>
 `;
 }
 
-test("an HdrHistogram log is read in its recorded unit, regardless of the printed maximum", () => {
+slow("an HdrHistogram log is read in its recorded unit, regardless of the printed maximum", () => {
   const inUs = [2000, 4000, 6000, 8000, 10_000];
   for (const greatest of [(value: number) => value / 1e6, (value: number) => value]) {
     near(latencyOf(histogramLog(inUs, greatest), { unit: "us" }).distribution.maximum, 0.01, 1e-3);
@@ -102,7 +103,7 @@ const WRK2 = `Running 30s test @ http://127.0.0.1:8080/index.html
     Req/Sec     1.05k     1.12k    2.50k    64.84%${spectrum("Recorded Latency", 3.3)}${spectrum("Uncorrected Latency (measured without taking delayed starts into account)", 1.5)}  1000 requests in 30.00s, 19.81MB read
 `;
 
-test("wrk2's corrected latencies are read by default", () => {
+slow("wrk2's corrected latencies are read by default", () => {
   const { distribution, notes, count } = latencyOf(WRK2);
   near(distribution.quantile(0.5), 0.0066);
   near(distribution.quantile(0.9), 0.0132);
@@ -133,7 +134,7 @@ Latency distribution:
   99${unit} in 0.0185 secs
 `;
 
-test("hey output is read with one or two percent signs", () => {
+slow("hey output is read with one or two percent signs", () => {
   for (const unit of ["%", "%%", " %"]) {
     const { distribution, count } = latencyOf(hey(unit));
     assert.deepEqual([distribution.quantile(0.5), distribution.quantile(0.99)], [0.0039, 0.0185]);
@@ -268,7 +269,7 @@ test("summaries without tail latencies are rejected, and the error names the too
   );
 });
 
-test("a tool's JSON may have Python's NaN next to its latencies", () => {
+slow("a tool's JSON may have Python's NaN next to its latencies", () => {
   const json =
     '{"metrics": {"other": {"avg": NaN}, "http_req_duration": {"avg": 4, "med": 3.5, "p(95)": 8, "max": 12}}}';
   near(latencyOf(json).distribution.quantile(0.95), 0.008);

@@ -1,6 +1,7 @@
 /** Tests that CDFs and tables of percentiles are never read as samples. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../../slow.fixture.ts";
 import { sampleFiles } from "../sample-files.fixture.ts";
 import { measuredLatency } from "./file.ts";
 
@@ -23,7 +24,7 @@ function assertExponential(content: string, choice?: string): void {
   assert.ok(Math.abs(distribution.quantile(0.5) / (0.002 * Math.LN2) - 1) < 0.02, label);
 }
 
-test("a CDF gives its distribution, under any usual name and in any order", () => {
+slow("a CDF gives its distribution, under any usual name and in any order", () => {
   for (const name of [
     "cdf",
     "ecdf",
@@ -69,7 +70,7 @@ test("samples stay samples beside their ranks or an unrelated fraction", () => {
 const percentiles = (header: string, label: (p: number) => string): string =>
   `${header}\n${label(50)},200\n${label(90)},300\n${label(99)},500\n${label(99.9)},4000\n`;
 
-test("percentiles are recognized in any usual spelling", () => {
+slow("percentiles are recognized in any usual spelling", () => {
   for (const suffix of ["%-tile", "th %ile", " %tile", "th-percentile", "th pct", "p", "% percentile"])
     for (const header of ["Percentile,Latency (us)", "stat,us"])
       assert.deepEqual(inUs(percentiles(header, (p) => `${p}${suffix}`)), [200, 300, 500], suffix);
@@ -122,7 +123,7 @@ test("lines with cumulative percentages are not a log of requests", () => {
   assert.equal(read("10% done, took 5 ms\n50% done, took 1 ms\n100% done, took 6 ms").mean, 0.004);
 });
 
-test("latencies that end at 100 are told from their probabilities", () => {
+slow("latencies that end at 100 are told from their probabilities", () => {
   for (const choice of ["", "#1"]) {
     assert.deepEqual(
       inUs(

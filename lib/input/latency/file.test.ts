@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { exponential, lognormal, pareto, shifted } from "../../core/distributions.ts";
 import { fitUsl } from "../../models/queueing/usl-fit.ts";
+import { slow } from "../../slow.fixture.ts";
 import { arrivalInstants } from "../load/arrival-file.ts";
 import { scalingOfOne, scalingPoints } from "../scaling-file.ts";
 import { type LatencyOptions, type MeasuredLatency, measuredLatency } from "./file.ts";
@@ -53,7 +54,7 @@ test("samples are read as one number per line or from a named column", () => {
   assert.deepEqual(latencyOf("1.5\n2.5\n").notes, ["times in ms"]);
 });
 
-test("a large sample keeps its mean and its tail", () => {
+slow("a large sample keeps its mean and its tail", () => {
   const law = lognormal({ mean: 0.003, scv: 2 });
   const times = Array.from({ length: 50_000 }, (_, i) => law.quantile((i + 0.5) / 50_000));
   const { distribution, count, notes } = latencyOf(`latency_s\n${times.join("\n")}\n`);
@@ -148,7 +149,7 @@ const WRK = `Running 30s test @ http://127.0.0.1:8080/index.html
   20000 requests in 30.00s, 17.76GB read
 `;
 
-test("wrk's summary is read with or without quantiles", () => {
+slow("wrk's summary is read with or without quantiles", () => {
   const { distribution, notes } = latencyOf(WRK);
   const quantiles = [0.5, 0.75, 0.9, 0.99].map((p) => distribution.quantile(p));
   assert.deepEqual(quantiles, [0.00045, 0.00079, 0.0013, 0.0032]);
@@ -225,7 +226,7 @@ test("fittedLaws ranks the true distribution first and reports its distance", ()
   }
 });
 
-test("scaling tables in various layouts give the same points", () => {
+slow("scaling tables in various layouts give the same points", () => {
   const law = (n: number): number => (100 * n) / (1 + 0.05 * (n - 1) + 0.001 * n * (n - 1));
   const sizes = [1, 2, 4, 8, 16, 32];
   const table = (separator: string, header: string, decimal = "."): string =>

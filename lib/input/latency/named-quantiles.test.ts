@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { slow } from "../../slow.fixture.ts";
 import { measuredLatency } from "./file.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-quantiles-"));
@@ -43,7 +44,7 @@ const fioJob = (
   lat (usec)   : 20=96.89%, 50=3.09%, 100=0.02%
 `;
 
-test("fio output is read as text and as JSON", () => {
+slow("fio output is read as text and as JSON", () => {
   const head = "disk: (groupid=0, jobs=1): err= 0: pid=379504: Mon Jul  3 22:30:33 2026\n";
   assert.deepEqual(times(head + fioJob("write", "usec", 1000)), [null, 4, 20, 50]);
   assert.deepEqual(times(head + fioJob("write", "nsec", 1000)), [null, 0.004, 0.02, 0.05]);
@@ -86,7 +87,7 @@ test("fio output is read as text and as JSON", () => {
   );
 });
 
-test("YCSB output is read as text, as JSON, and from go-ycsb", () => {
+slow("YCSB output is read as text, as JSON, and from go-ycsb", () => {
   const rows = (operation: string): [string, string, number][] => [
     [operation, "Operations", 5000],
     [operation, "AverageLatency(us)", 4321.5],
@@ -117,7 +118,7 @@ test("YCSB output is read as text, as JSON, and from go-ycsb", () => {
   assert.deepEqual(times(`${go(2500, 41_000)}Run finished\n${go(5000, 50_000)}`), [5000, 4, 20, 50]);
 });
 
-test("vegeta output is read as text, as JSON, and as a percentile table", () => {
+slow("vegeta output is read as text, as JSON, and as a percentile table", () => {
   const text = `Requests      [total, rate, throughput]         1200, 120.00, 65.87
 Duration      [total, attack, wait]             10.094965987s, 9.949883921s, 145.082066ms
 Latencies     [min, mean, 50, 90, 95, 99, max]  998µs, 4.4ms, 4ms, 6ms, 10ms, 20ms, 1m0.05s
@@ -133,7 +134,7 @@ Success       [ratio]                           55.42%
   assert.deepEqual(times(table), [1200, 4, 20, 50]);
 });
 
-test("k6 output is read as text and as JSON", () => {
+slow("k6 output is read as text and as JSON", () => {
   const text = `
      http_req_blocked...............: avg=2.75µs  min=972ns  med=2.14µs   max=15.49ms p(90)=3.37µs  p(99)=31.98µs
    ✓ http_req_duration..............: avg=4.4ms   min=998µs  med=4ms      max=1m0.05s p(90)=6ms     p(99)=20ms
@@ -162,7 +163,7 @@ test("k6 output is read as text and as JSON", () => {
   assert.deepEqual(times(JSON.stringify(handled, null, 2)), [null, 4, 20, 50]);
 });
 
-test("memtier output is read as text and as JSON", () => {
+slow("memtier output is read as text and as JSON", () => {
   const text = `ALL STATS
 =====================================================================================================
 Type         Ops/sec     Hits/sec   Misses/sec    Avg. Latency     p50 Latency     p99 Latency   p99.9 Latency       KB/sec
@@ -188,7 +189,7 @@ Totals      78391.78         0.00     71264.40         4.11259         4.00000  
   assert.deepEqual(times(JSON.stringify(json), "#Sets"), [1200, 5, 25, 50]);
 });
 
-test("redis-benchmark and ApacheBench output is read", () => {
+slow("redis-benchmark and ApacheBench output is read", () => {
   const redis = `====== SET ======
   100000 requests completed in 1.20 seconds
 
@@ -208,7 +209,7 @@ Percentage of the requests served within a certain time (ms)
   assert.deepEqual(times(ab), [1200, 4, 20, 50]);
 });
 
-test("tables of quantiles are not mistaken for samples", () => {
+slow("tables of quantiles are not mistaken for samples", () => {
   for (const table of [
     "percentile,latency_ms\n50,4\n90,6\n99,20\n100,50\n",
     "quantile;latency_us\n0,5;4000\n0,99;20000\n1;50000\n",
@@ -223,7 +224,7 @@ test("tables of quantiles are not mistaken for samples", () => {
   assert.deepEqual(times(redis, "#set"), [null, 4, 20, 50]);
 });
 
-test("sysbench output is read, and fio's terse output is rejected with advice", () => {
+slow("sysbench output is read, and fio's terse output is rejected with advice", () => {
   const sysbench =
     "Latency (ms):\n         min:      1.00\n         avg:      4.40\n         max:     50.00\n         99th percentile:     20.00\n         sum:    1000.00\n";
   assert.equal(times(sysbench)[2], 20);
@@ -283,7 +284,7 @@ wal_fsync_duration_seconds_count 1000
   assert.deepEqual(times(metrics), [1000, 4, 20, 50]);
 });
 
-test("common quantile names are recognized in rows, columns, JSON, and text", () => {
+slow("common quantile names are recognized in rows, columns, JSON, and text", () => {
   const values = [4, 8, 20, 50];
   const lists: readonly (readonly string[])[] = [
     ["p50", "p90", "p99", "max"],
@@ -326,7 +327,7 @@ test("a summary in a comment does not replace the samples", () => {
   );
 });
 
-test("labeled statistics are read from the output of arbitrary tools", () => {
+slow("labeled statistics are read from the output of arbitrary tools", () => {
   const files: readonly (readonly [text: string, right: readonly (number | null)[]])[] = [
     [
       "Latency mean              :    4.4 ms [WRITE: 4.4 ms]\nLatency median            :    4.0 ms [WRITE: 4.0 ms]\nLatency 99th percentile   :   20.0 ms [WRITE: 20.0 ms]\nLatency max               :   50.0 ms\nTotal partitions          :  1,000,000\n",

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../../slow.fixture.ts";
 import { sampleFiles } from "../sample-files.fixture.ts";
 import { measuredLatency } from "./file.ts";
 import { fromSummary } from "./summary.ts";
@@ -8,7 +9,7 @@ const write = sampleFiles();
 const quantilesOf = (path: string): number[] =>
   [0.5, 0.99].map((p) => measuredLatency(path).distribution.quantile(p));
 
-test("a summary without a median keeps its mean and its percentiles", () => {
+slow("a summary without a median keeps its mean and its percentiles", () => {
   const quantiles = [
     [0.99, 1.5],
     [0.999, 2.5],
@@ -52,7 +53,7 @@ test("a percentile may be followed by words that say what was timed", () => {
   );
 });
 
-test("a mean that lies in the tail is kept, with or without a median", () => {
+slow("a mean that lies in the tail is kept, with or without a median", () => {
   const tail = [
     [0.95, 0.021],
     [0.99, 0.04],
@@ -72,7 +73,7 @@ test("a mean that lies in the tail is kept, with or without a median", () => {
   }
 });
 
-test("a mean that the quantiles rule out does not distort them", () => {
+slow("a mean that the quantiles rule out does not distort them", () => {
   const summary = {
     quantiles: [
       [0.5, 0.01],
@@ -95,7 +96,7 @@ test("progress lines do not replace the totals of Kafka's producer test", () => 
   assert.ok(Math.abs(distribution.mean / 0.0075 - 1) <= 0.02, String(distribution.mean));
 });
 
-test("the totals of cockroach workload are read, for all requests or for one kind", () => {
+slow("the totals of cockroach workload are read, for all requests or for one kind", () => {
   const header =
     "_elapsed___errors_____ops(total)___ops/sec(cum)__avg(ms)__p50(ms)__p95(ms)__p99(ms)_pMax(ms)__";
   const lines = [

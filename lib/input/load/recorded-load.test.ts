@@ -10,6 +10,7 @@ import type { WorkloadSpec } from "../../core/spec/system.ts";
 import { raft, station } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { resultProvenance } from "../../study/export/result-provenance.ts";
 import { study } from "../../study/study.ts";
 import { measuredLatency } from "../latency/file.ts";
@@ -61,7 +62,7 @@ test("invalid, too few, or unordered arrival times are rejected", () => {
   );
 });
 
-test("a schedule produces the expected number of arrivals in each interval", () => {
+slow("a schedule produces the expected number of arrivals in each interval", () => {
   const day = workload.schedule(
     [
       { at: 0, rate: 100 },
@@ -85,33 +86,36 @@ test("a schedule produces the expected number of arrivals in each interval", () 
     );
 });
 
-test("a study replays the recording once per run, and reports overload only if the backlog does not drain", async () => {
-  const run = (load: WorkloadSpec) =>
-    study({ system: server, workload: load }).run({
-      seed: 1,
-      minReplications: 5,
-      maxReplications: 5,
-      workers: 1,
-    });
-  const steady = Array.from({ length: 2000 }, (_, i) => i / 800);
-  const [row] = (await run(workload.replay(steady))).rows;
-  assert.equal(row.state, "steady");
-  assert.ok(Math.abs((row.measures.clientLatency?.mean ?? 0) - 0.001) < 1e-9);
-  const tooMuch = await run(workload.replay(steady, { speed: 2 }));
-  assert.equal(tooMuch.rows[0].state, "unstable");
-  // The peak exceeds the capacity of 1000/s, but the backlog drains, so the result is latency and not
-  // overload.
-  const peak = [
-    { at: 0, rate: 200 },
-    { at: 2, rate: 1500 },
-    { at: 4, rate: 200 },
-  ];
-  const day = (await run(workload.schedule(peak, { every: 8 }))).rows[0];
-  assert.equal(day.state, "steady");
-  assert.ok((day.measures.clientLatency?.quantiles.p99.mean ?? 0) > 0.1);
-});
+slow(
+  "a study replays the recording once per run, and reports overload only if the backlog does not drain",
+  async () => {
+    const run = (load: WorkloadSpec) =>
+      study({ system: server, workload: load }).run({
+        seed: 1,
+        minReplications: 5,
+        maxReplications: 5,
+        workers: 1,
+      });
+    const steady = Array.from({ length: 2000 }, (_, i) => i / 800);
+    const [row] = (await run(workload.replay(steady))).rows;
+    assert.equal(row.state, "steady");
+    assert.ok(Math.abs((row.measures.clientLatency?.mean ?? 0) - 0.001) < 1e-9);
+    const tooMuch = await run(workload.replay(steady, { speed: 2 }));
+    assert.equal(tooMuch.rows[0].state, "unstable");
+    // The peak exceeds the capacity of 1000/s, but the backlog drains, so the result is latency and not
+    // overload.
+    const peak = [
+      { at: 0, rate: 200 },
+      { at: 2, rate: 1500 },
+      { at: 4, rate: 200 },
+    ];
+    const day = (await run(workload.schedule(peak, { every: 8 }))).rows[0];
+    assert.equal(day.state, "steady");
+    assert.ok((day.measures.clientLatency?.quantiles.p99.mean ?? 0) > 0.1);
+  },
+);
 
-test("the latency of a single burst can be measured", async () => {
+slow("the latency of a single burst can be measured", async () => {
   const costs = async (instants: readonly number[], options: { operations?: number } = {}) => {
     const system = station({
       network: networks.lan({ nodes: 1, rtt: 0 }),
@@ -137,7 +141,7 @@ test("the latency of a single burst can be measured", async () => {
   assert.equal((await costs([0, 0, 0, 0, 0, 0, 0, 0, 0, 0.2], { operations: 200 })).state, "unstable");
 });
 
-test("notes on latency and arrival files appear in the provenance and below the table", async () => {
+slow("notes on latency and arrival files appear in the provenance and below the table", async () => {
   const [ping, sent] = ["lan.csv", "sent.csv"].map((name) => join(folder, name));
   writeFileSync(ping, "host;latency\na;1,5\nb;2,5\n");
   writeFileSync(sent, "sent;bytes\n1764583200,25;10\n1764583200,5;10\n1764583201,25;20\n");

@@ -9,6 +9,7 @@ import { ms } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { buildSystem } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { network } from "./matrix.ts";
 
 /** Three nodes on a line, at 0, 3, and 10 ms. */
@@ -42,7 +43,7 @@ const delayIn = ({ pairDelays }: NetworkSpec) =>
   pairDelayOf((pairDelays as NonNullable<typeof pairDelays>).source);
 
 for (const [name, build] of Object.entries(LINES)) {
-  test(`messages and clients have the delays of the ${name}`, () => {
+  slow(`messages and clients have the delays of the ${name}`, () => {
     assert.deepEqual(latenciesOn(build(), "leader"), [6, 6]);
     assert.deepEqual(latenciesOn(build(), "node 2"), [26, 26]);
     // Clients without a node have the mean delay, which is 20/3 ms.

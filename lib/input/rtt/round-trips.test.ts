@@ -9,6 +9,7 @@ import { distributionFrom } from "../../core/distributions.ts";
 import type { NetworkSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { raft } from "../../protocols/builders.ts";
+import { slow } from "../../slow.fixture.ts";
 import { study } from "../../study/study.ts";
 import { network, type RttMatrixOptions } from "./matrix.ts";
 
@@ -207,7 +208,7 @@ const FILES: readonly (readonly [what: string, content: string | Uint8Array, rig
   ],
 ];
 
-test("round-trip times are read from files written by programs, by spreadsheets, and by hand", () => {
+slow("round-trip times are read from files written by programs, by spreadsheets, and by hand", () => {
   for (const [what, content, right] of FILES)
     assert.deepEqual(trips(networkOf(content)), right ?? [190, 310, 260], what);
   assert.deepEqual(trips(networkOf(TABLE, {}, "RTT.CSV")), [190, 310, 260]);
@@ -244,7 +245,7 @@ test("zone measurements are required only for sites with several nodes", () => {
   });
 });
 
-test("errors truncate very wide rows", () => {
+slow("errors truncate very wide rows", () => {
   const names = Array.from({ length: 300 }, (_, i) => `column ${i}`);
   assert.throws(
     () => networkOf(`${names}\n${names.map(() => "x")}\n`),
@@ -314,7 +315,7 @@ test("the latest window is chosen by date, in any date format", () => {
   );
 });
 
-test("the bundled region file gives the same network after a spreadsheet reformats it", () => {
+slow("the bundled region file gives the same network after a spreadsheet reformats it", () => {
   const shipped = readFileSync("data/rtt/ibm-cloud-regions-2026.csv", "utf8");
   const place = { Frankfurt: 1, Tokyo: 1, "Sao Paulo": 1 };
   const right = networkOf(shipped, { place });
@@ -405,7 +406,7 @@ thorough("a file of 500 sites is read in a few seconds of CPU time", () => {
   assert.equal(spec.notes, undefined);
 });
 
-test("a study's provenance includes the notes on its network file", async () => {
+slow("a study's provenance includes the notes on its network file", async () => {
   const system = raft({ network: networkOf(GERMAN) });
   const result = await study({ system, workload: workload.poisson(1) }).run({
     seed: 1,

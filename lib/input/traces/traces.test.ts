@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { gzipSync } from "node:zlib";
+import { slow } from "../../slow.fixture.ts";
 import { type DeploymentFacts, readFacts } from "./facts.ts";
 import { RecordScanner } from "./json-stream.ts";
 import { readTraces, type TracedDeployment } from "./read-traces.ts";
@@ -107,7 +108,7 @@ test("all formats give the same description, which keeps no private attributes",
   assert.deepEqual((await readPath(join(folder, "parts"), facts)).services, expected.services);
 });
 
-test("records are found wherever the stream is cut", () => {
+slow("records are found wherever the stream is cut", () => {
   const text = Buffer.from(`${jaeger([order(0)])}\n${otlp([order(0)])}`);
   const records = (size: number): object[] => {
     const found: object[] = [];

@@ -1,6 +1,7 @@
 /** Tests cells compiled for the browser by running the worker's runtime in Node. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { slow } from "../../slow.fixture.ts";
 import type { CellReply, CellRequest } from "../messages.ts";
 import { type CellFunction, parseParameterValue, startCells } from "./cell-runtime.ts";
 import { pageCells } from "./page-cells.ts";
@@ -8,7 +9,7 @@ import { pageCells } from "./page-cells.ts";
 const { log, info, error, warn } = console;
 after(() => void Object.assign(console, { log, info, error, warn }));
 
-test("cells share variables, take parameters from the page, and render their outputs as HTML", async () => {
+slow("cells share variables, take parameters from the page, and render their outputs as HTML", async () => {
   const sources = {
     values: 'let nodes = __tslab__.given("nodes", 5);\nlet rate = __tslab__.given("rate", 2);',
     define: "let count = 0;\nfunction next(by: number): number { count += by; return count + nodes; }",

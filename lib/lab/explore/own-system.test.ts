@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defineModel } from "../../formula/model.ts";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
+import { slow } from "../../slow.fixture.ts";
 import { exploredNotebook } from "./explored-notebook.ts";
 import { addOwnSystem } from "./own-system.ts";
 import { Explored, ratesUpTo } from "./study.ts";
@@ -36,7 +37,7 @@ const queueWith = (work: string) =>
 const add = (exports: Readonly<Record<string, unknown>>) =>
   addOwnSystem({ path: "echo.ts", name: "echo", exports }, ".");
 
-test("the exported model follows the sliders that its inputs are named after", () => {
+slow("the exported model follows the sliders that its inputs are named after", () => {
   add({ echo, queue: queueWith("work") });
   const state = readState("system=echo&work=4ms");
   const explored = new Explored(state);

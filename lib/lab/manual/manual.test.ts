@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { posix } from "node:path";
 import { test } from "node:test";
+import { slow } from "../../slow.fixture.ts";
 import type { ManualSection } from "../messages.ts";
 import { manualFiles } from "./manual.ts";
 import { manualSources, withLinks } from "./sources.ts";
@@ -39,7 +40,7 @@ test("the navigation lists every hand-written page", () => {
   );
 });
 
-test("the search index has every page, and its anchors exist", () => {
+slow("the search index has every page, and its anchors exist", () => {
   const script = files.get("sections.js")?.() ?? "";
   const sections = JSON.parse(script.slice(script.indexOf("["), -1)) as ManualSection[];
   for (const { path } of sections) assertExists("index.html", path);

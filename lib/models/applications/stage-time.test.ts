@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../../cases.fixture.ts";
 import { randomStreams } from "../../core/random/random.ts";
+import { slow } from "../../slow.fixture.ts";
 import { models } from "../index.ts";
 
 const near = (ours: number, truth: number): void =>
@@ -43,7 +44,7 @@ test("without stragglers the stage time is a whole number of waves, and speculat
   }
 });
 
-test("stragglers in early waves delay the stage, which never beats its work bound", () => {
+slow("stragglers in early waves delay the stage, which never beats its work bound", () => {
   const given = { tasks: 200, slots: 10, taskTime: 10, slowTasks: 0.2 };
   // The simulated job scheduler takes about 390 s. The work alone takes 200 × 18 s / 10.
   assert.ok(Math.abs(models.stageTime(given).stageTimeAlone / 390 - 1) < 0.03);

@@ -8,6 +8,7 @@ import fc from "fast-check";
 import { few } from "../../cases.fixture.ts";
 import { randomStreams } from "../../core/random/random.ts";
 import { publishedTable } from "../../input/published-table.ts";
+import { slow } from "../../slow.fixture.ts";
 import { ballsInBins } from "./balls-in-bins.ts";
 import { dChoicesFluid } from "./d-choices-fluid.ts";
 import { atMost } from "./fullest-bin.ts";
@@ -51,7 +52,7 @@ test("ballsInBins: the maximum load matches an enumeration of all placements", (
     near(ballsInBins({ balls: m, bins: n }).maxLoad, enumerated(m, n), 1e-12);
 });
 
-test("ballsInBins: one bin, one ball, and two bins match known values within the stated error", () => {
+slow("ballsInBins: one bin, one ball, and two bins match known values within the stated error", () => {
   assert.equal(ballsInBins({ balls: 1000, bins: 1 }).maxLoad, 1000);
   assert.equal(ballsInBins({ balls: 1, bins: 77 }).maxLoad, 1);
   // For two bins, the maximum is m/2 + E|X − m/2|. De Moivre's formula for that deviation is m/2^m·C(m − 1,
@@ -70,7 +71,7 @@ test("ballsInBins: one bin, one ball, and two bins match known values within the
   near(ballsInBins({ balls: 9e8, bins: 3 }).maxLoad - 3e8, Math.sqrt(3e8) * three, 1e-4);
 });
 
-test("ballsInBins: the Poisson approximation is within 1/(2m) of the exact excess over the mean", () => {
+slow("ballsInBins: the Poisson approximation is within 1/(2m) of the exact excess over the mean", () => {
   for (const [m, n] of few([
     [300, 10],
     [400, 400],
@@ -189,40 +190,43 @@ test("dChoicesFluid: matches a Taylor-series integration to 1e-9", () => {
   }
 });
 
-test("dChoicesFluid: conserves balls, improves with more choices, and matches published maximum loads", () => {
-  fc.assert(
-    fc.property(
-      fc.integer({ min: 1, max: 8 }),
-      fc.double({ min: 0.01, max: 6, noNaN: true }),
-      (choices, ballsPerBin) => {
-        let sum = 0;
-        let before = 1;
-        for (let level = 1; level < 60; level++) {
-          const { atLeast } = dChoicesFluid({ choices, ballsPerBin, bins: 100, level });
-          assert.ok(atLeast <= before * (1 + 1e-12) + 1e-15);
-          sum += atLeast;
-          before = atLeast;
-        }
-        near(sum, ballsPerBin, 1e-9);
-        const given = { ballsPerBin, bins: 1e6 };
-        assert.ok(
-          dChoicesFluid({ ...given, choices: choices + 1 }).maxLoad <=
-            dChoicesFluid({ ...given, choices }).maxLoad + 1e-9,
-        );
-      },
-    ),
-    { numRuns: 40, seed: 2 },
-  );
-  // The most common maximum in 100 runs, from the table's header, for n = 256 and 4096 and d = 1, 2, 3.
-  for (const [bins, modes] of [
-    [256, [5, 3, 2]],
-    [4096, [6, 3, 3]],
-  ] as const)
-    modes.forEach((mode, i) => {
-      const { maxLoad } = dChoicesFluid({ choices: i + 1, ballsPerBin: 1, bins });
-      assert.ok(Math.abs(maxLoad - mode) < 0.6, `n ${bins}, d ${i + 1}: ${maxLoad}`);
-    });
-  const edge = dChoicesFluid({ choices: 16, ballsPerBin: 16, bins: 1e15, level: 1e4 });
-  assert.deepEqual([edge.atLeast, edge.exactly], [0, 0]);
-  assert.ok(edge.maxLoad > 16 && edge.maxLoad < 20);
-});
+slow(
+  "dChoicesFluid: conserves balls, improves with more choices, and matches published maximum loads",
+  () => {
+    fc.assert(
+      fc.property(
+        fc.integer({ min: 1, max: 8 }),
+        fc.double({ min: 0.01, max: 6, noNaN: true }),
+        (choices, ballsPerBin) => {
+          let sum = 0;
+          let before = 1;
+          for (let level = 1; level < 60; level++) {
+            const { atLeast } = dChoicesFluid({ choices, ballsPerBin, bins: 100, level });
+            assert.ok(atLeast <= before * (1 + 1e-12) + 1e-15);
+            sum += atLeast;
+            before = atLeast;
+          }
+          near(sum, ballsPerBin, 1e-9);
+          const given = { ballsPerBin, bins: 1e6 };
+          assert.ok(
+            dChoicesFluid({ ...given, choices: choices + 1 }).maxLoad <=
+              dChoicesFluid({ ...given, choices }).maxLoad + 1e-9,
+          );
+        },
+      ),
+      { numRuns: 40, seed: 2 },
+    );
+    // The most common maximum in 100 runs, from the table's header, for n = 256 and 4096 and d = 1, 2, 3.
+    for (const [bins, modes] of [
+      [256, [5, 3, 2]],
+      [4096, [6, 3, 3]],
+    ] as const)
+      modes.forEach((mode, i) => {
+        const { maxLoad } = dChoicesFluid({ choices: i + 1, ballsPerBin: 1, bins });
+        assert.ok(Math.abs(maxLoad - mode) < 0.6, `n ${bins}, d ${i + 1}: ${maxLoad}`);
+      });
+    const edge = dChoicesFluid({ choices: 16, ballsPerBin: 16, bins: 1e15, level: 1e4 });
+    assert.deepEqual([edge.atLeast, edge.exactly], [0, 0]);
+    assert.ok(edge.maxLoad > 16 && edge.maxLoad < 20);
+  },
+);

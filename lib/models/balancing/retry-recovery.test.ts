@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
+import { slow } from "../../slow.fixture.ts";
 import { retryRecovery } from "./retry-recovery.ts";
 
 const near = (actual: number, expected: number, relative = 1e-9): void =>
@@ -97,7 +98,7 @@ function followed(rho: number, timeout: number, retries: number, stop: number): 
   return -1;
 }
 
-test("matches a time-stepped fluid in both recovery time and stability", () => {
+slow("matches a time-stepped fluid in both recovery time and stability", () => {
   for (const rho of [0.2, 0.3, 0.45, 0.5, 0.7, 0.9])
     for (const retries of [0, 1, 2, 3])
       for (const stop of [15, 23, 40, 100]) {

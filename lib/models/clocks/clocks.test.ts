@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { deterministic, exponential, lognormal, shifted } from "../../core/distributions.ts";
 import { RandomStream } from "../../core/random/random.ts";
 import { ms, us } from "../../core/units.ts";
+import { slow } from "../../slow.fixture.ts";
 import { clockSkewLimit } from "./clock-skew-limit.ts";
 import { clockUncertainty } from "./clock-uncertainty.ts";
 import { commitWait } from "./commit-wait.ts";
@@ -38,7 +39,7 @@ test("the mean absolute error of a drifting clock matches a numerical average", 
   }
 });
 
-test("the mean of the best of several polls matches 100,000 samples", () => {
+slow("the mean of the best of several polls matches 100,000 samples", () => {
   const random = new RandomStream(1, 2, 3, 4);
   const there = shifted(exponential(ms(1)), ms(0.5));
   const back = lognormal({ mean: ms(2), scv: 0.3 });

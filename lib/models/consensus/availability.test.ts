@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { RandomStream } from "../../core/random/random.ts";
 import { publishedTable } from "../../input/published-table.ts";
+import { slow } from "../../slow.fixture.ts";
 import { clusterAvailability } from "./cluster-availability.ts";
 import { failover } from "./elections/failover.ts";
 import { flexiblePaxos } from "./flexible-paxos.ts";
@@ -199,7 +200,7 @@ test("failover downtime is the sum of its phases, and unavailability is rate tim
   );
 });
 
-test("flexiblePaxos matches its limiting cases and trades replication latency for recovery latency", () => {
+slow("flexiblePaxos matches its limiting cases and trades replication latency for recovery latency", () => {
   // Howard, Malkhi, and Spiegelman 2016, §1: with ten acceptors, a replication quorum of three needs a
   // recovery quorum of eight.
   const ten = { nodes: 10, roundTrip: "uniform(min=0 ms, max=100 ms)", nodeAvailability: 0.99 } as const;

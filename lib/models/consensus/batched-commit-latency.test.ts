@@ -6,6 +6,7 @@ import { FREE_CPU } from "../../core/spec/machines.ts";
 import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { publishedTable } from "../../input/published-table.ts";
+import { slow } from "../../slow.fixture.ts";
 import { batchedCommitLatency } from "./batched-commit-latency.ts";
 import { backlog, gather, pipeline } from "./batching.ts";
 import { COMMIT_OUTPUTS } from "./commit-symbols.ts";
@@ -36,7 +37,7 @@ test("without batching, the model equals leaderCommitLatency", () => {
   }
 });
 
-test("timer-based batching matches enumeration and Simpson's rule in 1,000 random cases", () => {
+slow("timer-based batching matches enumeration and Simpson's rule in 1,000 random cases", () => {
   const cases = fc.record({
     rate: fc.integer({ min: 1, max: 2000 }),
     delay: fc.integer({ min: 1, max: 20 }).map((n) => n * 1e-3),
@@ -103,7 +104,7 @@ test("at high load, one slot with unlimited batches takes one and a half rounds"
   near(found.commitLatencyP99, 0.01995, 5e-3);
 });
 
-test("backlog matches a Gaussian random walk solved on a grid", () => {
+slow("backlog matches a Gaussian random walk solved on a grid", () => {
   for (const [arrivals, limit] of [
     [50, 60],
     [50, 55],
@@ -179,7 +180,7 @@ test("a pipeline that cannot keep up is reported as unstable", () => {
   );
 });
 
-test("latency is finite near the pipeline's capacity and with 1,000 slots", () => {
+slow("latency is finite near the pipeline's capacity and with 1,000 slots", () => {
   const near1 = batchedCommitLatency({ leader: { links: LAN, arrivalRate: 999 }, batchMax: 10, pipeline: 1 });
   assert.ok(Number.isFinite(near1.commitLatency) && near1.commitLatency > 0.02);
   const wide = batchedCommitLatency({
@@ -205,7 +206,7 @@ test("fromSystem reads the batching settings", () => {
   assert.ok(found.batch > 2.9 && found.commitLatency > 0.01 && found.commitLatency < 0.013);
 });
 
-test("without batching, the slots of a pipeline are the servers of an M/D/c queue", () => {
+slow("without batching, the slots of a pipeline are the servers of an M/D/c queue", () => {
   const random = randomStreams(1).stream("arrivals");
   for (const [slots, arrivalRate] of [
     [1, 50],

@@ -5,6 +5,7 @@ import { cases, few } from "../../cases.fixture.ts";
 import { exponential } from "../../core/distributions.ts";
 import { RandomStream } from "../../core/random/random.ts";
 import { publishedTable } from "../../input/published-table.ts";
+import { slow } from "../../slow.fixture.ts";
 import { duellingProposers } from "./elections/duelling-proposers.ts";
 import { fastPath } from "./fast-path.ts";
 import { keyConflict } from "./key-conflict.ts";
@@ -96,7 +97,7 @@ test("duellingProposers has geometric rounds, fewer collisions with longer backo
   assert.equal(!never.stable && never.reason, "unstable: phase / backOff 1.000 must be < 1");
 });
 
-test("fastPath matches the published quorums, its limiting cases, and simulated Poisson conflicts", () => {
+slow("fastPath matches the published quorums, its limiting cases, and simulated Poisson conflicts", () => {
   // Moraru et al. 2013, §4.3 and §7: 2 of 3, 3 of 5, 5 of 7. Lamport 2006, §2.2: 3 of 4, 6 of 7.
   const size = (nodes: number, protocol: "epaxos" | "fast-paxos") =>
     fastPath({ nodes, protocol, roundTrip: 1, rate: 0, interference: 0 }).fastQuorum;

@@ -8,6 +8,7 @@ import { networks } from "../../core/spec/networks.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { publishedTable } from "../../input/published-table.ts";
+import { slow } from "../../slow.fixture.ts";
 import { giM1 } from "../queueing/gi-m1.ts";
 import { md1 } from "../queueing/md1.ts";
 import { mg1 } from "../queueing/mg1.ts";
@@ -214,7 +215,7 @@ const anywhere = fc.record({
   clientRoundTrip: micros(200_000),
 });
 
-test("components add up, waits grow with load, and outputs are finite for random systems", () => {
+slow("components add up, waits grow with load, and outputs are finite for random systems", () => {
   fc.assert(
     fc.property(anywhere, (x) => {
       const { rtts, jitter, load, fsync, ...rest } = x;
@@ -244,7 +245,7 @@ test("components add up, waits grow with load, and outputs are finite for random
   );
 });
 
-test("the model agrees with an independent simulation", () => {
+slow("the model agrees with an independent simulation", () => {
   const lan = links(...new Array<number>(4).fill(0.0005));
   const cases = [
     {

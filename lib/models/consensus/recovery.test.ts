@@ -10,6 +10,7 @@ import {
   uniform,
 } from "../../core/distributions.ts";
 import { RandomStream } from "../../core/random/random.ts";
+import { slow } from "../../slow.fixture.ts";
 import { catchUp } from "./elections/catch-up.ts";
 import { leaderServiceTime } from "./leader-service-time.ts";
 import { quorumLatency } from "./quorums/quorum-latency.ts";
@@ -83,7 +84,7 @@ test("retransmission rejects timeouts that leave hundreds of attempts in flight"
   });
 });
 
-test("retransmission matches the geometric closed forms when replies beat the timeout", () => {
+slow("retransmission matches the geometric closed forms when replies beat the timeout", () => {
   fc.assert(
     fc.property(
       fc.double({ min: 0, max: 0.4, noNaN: true }),
@@ -129,7 +130,7 @@ test("retransmission with no loss and a long timeout equals quorumLatency", () =
   }
 });
 
-test("retransmission matches simulation, even when replies arrive after the timeout", () => {
+slow("retransmission matches simulation, even when replies arrive after the timeout", () => {
   const cases: readonly (readonly [Distribution, number, number, number])[] = [
     [exponential(0.02), 0.1, 0.03, 2],
     [lognormal({ p50: 0.01, p99: 0.04 }), 0.3, 0.008, 1],
@@ -171,7 +172,7 @@ test("retransmission matches simulation, even when replies arrive after the time
   }
 });
 
-test("retransmission reports an infinite mean as unstable and keeps five-nines quantiles finite", () => {
+slow("retransmission reports an infinite mean as unstable and keeps five-nines quantiles finite", () => {
   const never = retransmission.evaluate({ roundTrip: 1, loss: 0.5, timeout: 1, backOff: 4 });
   assert.equal(!never.stable && never.reason, "unstable: loss * (2 - loss) * backOff 3.000 must be < 0.98");
   const hard = retransmission({ roundTrip: 0.01, loss: 0.5, timeout: 1, backOff: 1.3, probability: 0.99999 });

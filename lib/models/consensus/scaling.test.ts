@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { exponential, lognormal, uniform } from "../../core/distributions.ts";
 import { RandomStream } from "../../core/random/random.ts";
+import { slow } from "../../slow.fixture.ts";
 import { compartmentalized } from "./compartmentalized.ts";
 import { messagesPerOperation } from "./messages-per-operation.ts";
 import { multiLeader } from "./multi-leader.ts";
@@ -47,7 +48,7 @@ test("relay matches a per-node count of the messages in one round", () => {
   );
 });
 
-test("relay matches the published loads, Multi-Paxos for singleton groups, and simulated latency", () => {
+slow("relay matches the published loads, Multi-Paxos for singleton groups, and simulated latency", () => {
   // Charapko et al. 2021, message loads at 25 nodes with 3 groups: 8 at the leader and 3.75 at a follower.
   const three = relay({ nodes: 25, groups: 3, roundTrip: "1 ms" });
   assert.deepEqual([three.leaderMessages, three.followerMessages, three.directMessages], [8, 3.75, 50]);
@@ -150,7 +151,7 @@ test("compartmentalized matches the published counts, and the slowest role limit
 const exponentialKth = (others: number, k: number): number =>
   Array.from({ length: k }, (_, i) => 1 / (others - i)).reduce((a, b) => a + b, 0);
 
-test("multiLeader matches direct message counts and order statistics", () => {
+slow("multiLeader matches direct message counts and order statistics", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 25 }),

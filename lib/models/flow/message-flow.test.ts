@@ -11,6 +11,7 @@ import type { AnyModel } from "../../formula/model.ts";
 import { epaxos, fastPaxos, mencius, pigPaxos, zab } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { kthInStep } from "../consensus/decision.ts";
 import { cutDelay, meanDelay, withoutGaps } from "../consensus/quorums/atoms.ts";
 import { overtaken } from "../consensus/quorums/link-order.ts";
@@ -135,7 +136,7 @@ function messagesOf(model: AnyModel, system: SystemSpec, load: WorkloadSpec): nu
   return links.flat().reduce((sum, { rate }) => sum + rate, 0);
 }
 
-test("flows have as many messages per operation as the simulation sends", () => {
+slow("flows have as many messages per operation as the simulation sends", () => {
   const net = networks.lan({ nodes: 5, rtt: ms(1) });
   const quiet = { heartbeatInterval: 1000, electionTimeoutMin: 10_000 };
   const silent = { skipDelay: 1000, suspectAfter: 10_000 };
@@ -222,7 +223,7 @@ test("bad input gets a clear error", () => {
     assert.throws(call, message);
 });
 
-test("a custom flow models chain replication, and invalid flows are rejected", () => {
+slow("a custom flow models chain replication, and invalid flows are rejected", () => {
   const along = (at: number, nodes: number): Action[] => [
     { persist: OPERATION },
     at < nodes - 1 ? { send: OPERATION, to: at + 1, does: along(at + 1, nodes) } : { answer: true },

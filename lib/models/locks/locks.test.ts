@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { lognormal } from "../../core/distributions.ts";
+import { slow } from "../../slow.fixture.ts";
 import { models } from "../index.ts";
 
 const near = (value: number, expected: number): void =>
@@ -88,7 +89,7 @@ test("a lease is safe under worst-case drift, and the outage is its mean remaini
   );
 });
 
-test("outages beyond a grace period match constant, exponential, and numerically integrated cases", () => {
+slow("outages beyond a grace period match constant, exponential, and numerically integrated cases", () => {
   const outageRate = 1e-4;
   near(models.outageGrace({ outage: 10, outageRate, grace: 6 }).feltUnavailability, 4e-4);
   near(models.outageGrace({ outage: 10, outageRate, grace: 12 }).feltUnavailability, 0);

@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../../core/random/random.ts";
+import { slow } from "../../slow.fixture.ts";
 import { configureDetector } from "./configure-detector.ts";
 import { failureDetectorQuality } from "./failure-detector-quality.ts";
 
@@ -21,7 +22,7 @@ test("configureDetector matches the examples in Chen, Toueg, and Aguilera 2002, 
   near(moments.margin, 20.29, 1e-3);
 });
 
-test("the configured interval meets the requirements, and a longer one does not", () => {
+slow("the configured interval meets the requirements, and a longer one does not", () => {
   for (const [detectionTime, mistakeRecurrence, loss, mean] of [
     [3, 86_400, 0.01, 0.05],
     [2, 3600, 0.1, 0.2],
@@ -92,7 +93,7 @@ function mistakesWithWindow(gaps: readonly number[], window: number, deviations:
   return mistakes;
 }
 
-test("with reordering, arrival statistics and false suspicions match sampled heartbeats", () => {
+slow("with reordering, arrival statistics and false suspicions match sampled heartbeats", () => {
   const stream = randomStreams(7).stream("heartbeats");
   const [beats, loss, mean] = [300_000, 0.05, 0.3];
   const arrivals: { at: number; beat: number }[] = [];

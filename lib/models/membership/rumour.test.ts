@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../../core/random/random.ts";
+import { slow } from "../../slow.fixture.ts";
 import { rumourRounds } from "./rumour-rounds.ts";
 import { harmonic, rumourSpread } from "./rumour-spread.ts";
 
@@ -24,7 +25,7 @@ test("rumourSpread matches a term-by-term sum over its Markov chain", () => {
   assert.ok(Math.abs(harmonic(1001) - harmonic(1000) - 1 / 1001) < 1e-12);
 });
 
-test("the mean informed fraction matches a closed form for two nodes and simulation for more", () => {
+slow("the mean informed fraction matches a closed form for two nodes and simulation for more", () => {
   // With two nodes, the second is informed at rate 1.
   for (const after of [0, 0.5, 3])
     assert.ok(Math.abs(rumourSpread({ nodes: 2, after }).shareThatKnows - (1 - Math.exp(-after) / 2)) < 1e-6);
@@ -92,7 +93,7 @@ test("rumourRounds matches an enumeration of all calls for a few nodes", () => {
   }
 });
 
-test("rumourRounds matches simulation, and is within the published bounds for very large clusters", () => {
+slow("rumourRounds matches simulation, and is within the published bounds for very large clusters", () => {
   const stream = randomStreams(5).stream("calls");
   const [nodes, runs] = [300, 400];
   let sum = 0;

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { publishedTable } from "../../input/published-table.ts";
+import { slow } from "../../slow.fixture.ts";
 import { type Jump, meanOver, stationary } from "./chain.fixture.ts";
 import { holds, near, within } from "./checks.fixture.ts";
 import { forkJoin } from "./fork-join.ts";
@@ -61,7 +62,7 @@ test("the response time lies between its bounds and grows with servers and load"
   );
 });
 
-test("is exact for two servers, where the number of unfinished jobs is the longer queue's length", () => {
+slow("is exact for two servers, where the number of unfinished jobs is the longer queue's length", () => {
   const SIDE = 70;
   for (const rho of [0.2, 0.5, 0.65]) {
     const chain = stationary(SIDE * SIDE, SIDE + 1, (state): readonly Jump[] => {

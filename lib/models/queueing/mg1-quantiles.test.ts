@@ -8,6 +8,7 @@ import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { distributionFrom, exponential, mixture } from "../../core/distributions.ts";
 import { publishedTable } from "../../input/published-table.ts";
+import { slow } from "../../slow.fixture.ts";
 import { holds, near, within } from "./checks.fixture.ts";
 import { md1 } from "./md1.ts";
 import { mg1 } from "./mg1.ts";
@@ -45,7 +46,7 @@ function area(survival: (t: number) => number, piece: number): number {
   return sum;
 }
 
-test("the waiting-time distribution integrates to the published Pollaczek–Khinchine means", () => {
+slow("the waiting-time distribution integrates to the published Pollaczek–Khinchine means", () => {
   for (const row of publishedTable("queue_mg1_pk").rows.filter((r) => Number(r.rho) <= 0.9)) {
     const rho = Number(row.rho);
     within(area(mg1WaitDistribution("test", rho, SCV4).wait, 0.5), Number(row.Wq_MG1_cv2_4), 6e-6);
@@ -53,7 +54,7 @@ test("the waiting-time distribution integrates to the published Pollaczek–Khin
   }
 });
 
-test("matches Tijms' conditional waiting-time percentiles for E2 and H2 service", () => {
+slow("matches Tijms' conditional waiting-time percentiles for E2 and H2 service", () => {
   // Tijms, A First Course in Stochastic Models (2003), Table 9.2.2, p. 353, rows "exa". His η(p) is
   // conditional on waiting, so the overall level is 1 − (1 − p)ρ. The H2 phases follow his appendix, with scv
   // 2 and E[S³] = 15.

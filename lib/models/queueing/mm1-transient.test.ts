@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
+import { slow } from "../../slow.fixture.ts";
 import { holds, near, within } from "./checks.fixture.ts";
 import { mm1 } from "./mm1.ts";
 import { mm1MeanAt, mm1Transient } from "./mm1-transient.ts";
@@ -91,7 +92,7 @@ test("grows monotonically from empty and with load, and converges at the rate of
   within(Math.log(rest(50) / rest(60)) / 10, 1 / relaxationTime, 0.004);
 });
 
-test("matches a numerical integration of the Markov chain, including under overload", () => {
+slow("matches a numerical integration of the Markov chain, including under overload", () => {
   for (const [rho, t, start] of [
     [0.6, 8, 2],
     [1.5, 10, 0],

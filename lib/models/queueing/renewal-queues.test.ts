@@ -7,6 +7,7 @@ import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { distributionFrom, toDistribution } from "../../core/distributions.ts";
 import { publishedTable } from "../../input/published-table.ts";
+import { slow } from "../../slow.fixture.ts";
 import { type Jump, meanOver, stationary } from "./chain.fixture.ts";
 import { holds, near, within } from "./checks.fixture.ts";
 import { dM1, ekM1 } from "./ek-m1.ts";
@@ -153,7 +154,7 @@ test("the D/M/1 waiting-time quantile inverts the distribution that arrivals see
   near(above, 0.03);
 });
 
-test("the numerical Laplace transform matches closed forms and averages over quantiles", () => {
+slow("the numerical Laplace transform matches closed forms and averages over quantiles", () => {
   for (const s of [1e-6, 0.01, 1, 30, 1e4]) {
     // A Weibull with shape 1 is exponential, so the quadrature can be compared with a closed form.
     near(laplaceComplement({ distribution: "weibull", shape: 1, scale: 2 }, s), (2 * s) / (1 + 2 * s), 1e-10);

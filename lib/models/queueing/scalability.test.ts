@@ -7,6 +7,7 @@ import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { randomStreams } from "../../core/random/random.ts";
 import { publishedTable } from "../../input/published-table.ts";
+import { slow } from "../../slow.fixture.ts";
 import { fitAmdahl } from "./amdahl-fit.ts";
 import { holds, near, within } from "./checks.fixture.ts";
 import { amdahl, little, usl } from "./scalability.ts";
@@ -17,7 +18,7 @@ const dataset = (name: string): UslPoint[] =>
     .rows.filter((row) => row.dataset === name)
     .map((row) => ({ nodes: Number(row.load), throughput: Number(row.throughput) }));
 
-test("matches published examples of Little's and Amdahl's laws, and the fits of the usl package", () => {
+slow("matches published examples of Little's and Amdahl's laws, and the fits of the usl package", () => {
   // Little and Graves, "Little's law" (2008), §5.1: a wine rack holds 160 bottles and gets 8 per month, so
   // each stays 20 months.
   near(little({ arrivalRate: 8, responseTime: 20 }).inSystem, 160);
@@ -74,7 +75,7 @@ test("USL throughput never exceeds its peak, and Amdahl's speedup stays below 1/
   );
 });
 
-test("fitting exact data recovers the parameters, including at the constraints", () => {
+slow("fitting exact data recovers the parameters, including at the constraints", () => {
   fc.assert(
     fc.property(constants, ({ single, contention, coherency }) => {
       const points = NODES.map((nodes) => ({
@@ -100,77 +101,83 @@ test("fitting exact data recovers the parameters, including at the constraints",
   );
 });
 
-test("the fit is the constrained minimum on a fine grid, and heavily weighted points pull it toward them", () => {
-  const points = dataset("raytracer");
-  const fit = fitUsl(points);
-  assert.deepEqual(fit.atBound, ["coherency"]);
-  const left = (single: number, a: number, b: number): number =>
-    points.reduce(
-      (sum, { nodes: n, throughput }) =>
-        sum + (throughput - (single * n) / (1 + a * (n - 1) + b * n * (n - 1))) ** 2,
-      0,
-    );
-  near(left(fit.single, fit.contention, fit.coherency), fit.residualSquares, 1e-12);
-  for (let i = 0; i <= 100; i++)
-    for (let j = 0; j <= 100; j++)
-      for (const b of [0, 1e-6, 1e-5, 1e-4])
+slow(
+  "the fit is the constrained minimum on a fine grid, and heavily weighted points pull it toward them",
+  () => {
+    const points = dataset("raytracer");
+    const fit = fitUsl(points);
+    assert.deepEqual(fit.atBound, ["coherency"]);
+    const left = (single: number, a: number, b: number): number =>
+      points.reduce(
+        (sum, { nodes: n, throughput }) =>
+          sum + (throughput - (single * n) / (1 + a * (n - 1) + b * n * (n - 1))) ** 2,
+        0,
+      );
+    near(left(fit.single, fit.contention, fit.coherency), fit.residualSquares, 1e-12);
+    for (let i = 0; i <= 100; i++)
+      for (let j = 0; j <= 100; j++)
+        for (const b of [0, 1e-6, 1e-5, 1e-4])
+          holds(
+            left(18 + i * 0.08, 0.03 + j * 0.0006, b) >= fit.residualSquares * (1 - 1e-9),
+            "no grid point fits better",
+          );
+    const heavy = fitUsl(points.map((point) => ({ ...point, weight: point.nodes === 64 ? 1e9 : 1 })));
+    within((heavy.single * 64) / (1 + heavy.contention * 63 + heavy.coherency * 64 * 63), 310, 1e-3);
+    const doubled = fitUsl([...points, ...points]);
+    const weighted = fitUsl(points.map((point) => ({ ...point, weight: 2 })));
+    near(doubled.contention, weighted.contention, 1e-6);
+  },
+);
+
+slow(
+  "fitAmdahl recovers exact parameters, finds the constrained minimum, and agrees with the USL interval for β",
+  () => {
+    for (const [single, contention] of [
+      [20, 0.03],
+      [1, 0.5],
+      [7, 0],
+    ]) {
+      const fit = fitAmdahl(
+        NODES.map((nodes) => ({ nodes, throughput: (single * nodes) / (1 + contention * (nodes - 1)) })),
+      );
+      near(fit.single, single, 1e-8);
+      within(fit.contention, contention, 1e-8);
+      if (contention > 0) near(fit.limit ?? 0, single / contention, 1e-6);
+      else assert.equal(fit.limit, null);
+    }
+    // If the USL fit has β = 0, the two fits coincide.
+    const open = dataset("raytracer");
+    const [serial, both] = [fitAmdahl(open), fitUsl(open)];
+    near(serial.residualSquares, both.residualSquares, 1e-12);
+    near(serial.contention, both.contention, 1e-6);
+    const left = (points: readonly UslPoint[], single: number, a: number): number =>
+      points.reduce(
+        (sum, { nodes: n, throughput }) => sum + (throughput - (single * n) / (1 + a * (n - 1))) ** 2,
+        0,
+      );
+    const fallen = dataset("specsdm91");
+    const best = fitAmdahl(fallen);
+    near(left(fallen, best.single, best.contention), best.residualSquares, 1e-12);
+    for (let i = -50; i <= 50; i++)
+      for (let j = -50; j <= 50; j++)
         holds(
-          left(18 + i * 0.08, 0.03 + j * 0.0006, b) >= fit.residualSquares * (1 - 1e-9),
+          left(fallen, best.single * (1 + i / 500), best.contention * (1 + j / 500)) >=
+            best.residualSquares * (1 - 1e-9),
           "no grid point fits better",
         );
-  const heavy = fitUsl(points.map((point) => ({ ...point, weight: point.nodes === 64 ? 1e9 : 1 })));
-  within((heavy.single * 64) / (1 + heavy.contention * 63 + heavy.coherency * 64 * 63), 310, 1e-3);
-  const doubled = fitUsl([...points, ...points]);
-  const weighted = fitUsl(points.map((point) => ({ ...point, weight: 2 })));
-  near(doubled.contention, weighted.contention, 1e-6);
-});
-
-test("fitAmdahl recovers exact parameters, finds the constrained minimum, and agrees with the USL interval for β", () => {
-  for (const [single, contention] of [
-    [20, 0.03],
-    [1, 0.5],
-    [7, 0],
-  ]) {
-    const fit = fitAmdahl(
-      NODES.map((nodes) => ({ nodes, throughput: (single * nodes) / (1 + contention * (nodes - 1)) })),
+    // Seven points leave four degrees of freedom, so t = 2.776 at 97.5% (Abramowitz and Stegun 1964, Table
+    // 26.10).
+    const full = fitUsl(fallen);
+    const worse = (best.residualSquares / full.residualSquares - 1) * 4 > 2.776 ** 2;
+    assert.equal(worse, full.intervals.coherency.low > 0);
+    assert.throws(
+      () => fitAmdahl([]),
+      /^DomainError: fitAmdahl: points must be a list of at least 4 measurements, got \[\]$/,
     );
-    near(fit.single, single, 1e-8);
-    within(fit.contention, contention, 1e-8);
-    if (contention > 0) near(fit.limit ?? 0, single / contention, 1e-6);
-    else assert.equal(fit.limit, null);
-  }
-  // If the USL fit has β = 0, the two fits coincide.
-  const open = dataset("raytracer");
-  const [serial, both] = [fitAmdahl(open), fitUsl(open)];
-  near(serial.residualSquares, both.residualSquares, 1e-12);
-  near(serial.contention, both.contention, 1e-6);
-  const left = (points: readonly UslPoint[], single: number, a: number): number =>
-    points.reduce(
-      (sum, { nodes: n, throughput }) => sum + (throughput - (single * n) / (1 + a * (n - 1))) ** 2,
-      0,
-    );
-  const fallen = dataset("specsdm91");
-  const best = fitAmdahl(fallen);
-  near(left(fallen, best.single, best.contention), best.residualSquares, 1e-12);
-  for (let i = -50; i <= 50; i++)
-    for (let j = -50; j <= 50; j++)
-      holds(
-        left(fallen, best.single * (1 + i / 500), best.contention * (1 + j / 500)) >=
-          best.residualSquares * (1 - 1e-9),
-        "no grid point fits better",
-      );
-  // Seven points leave four degrees of freedom, so t = 2.776 at 97.5% (Abramowitz and Stegun 1964, Table
-  // 26.10).
-  const full = fitUsl(fallen);
-  const worse = (best.residualSquares / full.residualSquares - 1) * 4 > 2.776 ** 2;
-  assert.equal(worse, full.intervals.coherency.low > 0);
-  assert.throws(
-    () => fitAmdahl([]),
-    /^DomainError: fitAmdahl: points must be a list of at least 4 measurements, got \[\]$/,
-  );
-});
+  },
+);
 
-test("a confidence interval ends where the sum of squares has grown by the fraction t²/(n − 3)", () => {
+slow("a confidence interval ends where the sum of squares has grown by the fraction t²/(n − 3)", () => {
   const points = dataset("specsdm91");
   const fit = fitUsl(points);
   const left = (a: number, b: number): number => {
@@ -207,7 +214,7 @@ test("a confidence interval ends where the sum of squares has grown by the fract
     );
 });
 
-test("confidence intervals have about their nominal coverage, and are one-sided at a constraint", () => {
+slow("confidence intervals have about their nominal coverage, and are one-sided at a constraint", () => {
   const stream = randomStreams(64).stream("noise");
   const [single, contention, coherency] = [100, 0.03, 0.0005];
   const runs = cases(100);

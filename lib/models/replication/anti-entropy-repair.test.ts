@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RandomStream } from "../../core/random/random.ts";
+import { slow } from "../../slow.fixture.ts";
 import { models } from "../index.ts";
 
 const agreedAfter = (replicas: number, here: number, answered: number): number =>
@@ -24,7 +25,7 @@ function played(replicas: number, here: number, answered: boolean, random: Rando
     }
 }
 
-test("the Markov chain matches simulation and is symmetric in the two sides", () => {
+slow("the Markov chain matches simulation and is symmetric in the two sides", () => {
   const random = new RandomStream(1, 2, 3, 4);
   for (const [replicas, here, answered] of [
     [3, 1, 0],

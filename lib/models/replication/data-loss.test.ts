@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../../core/random/random.ts";
+import { slow } from "../../slow.fixture.ts";
 import { models } from "../index.ts";
 import { solveLinear } from "../queueing/linear-system.ts";
 import { lossChain, lossWithin } from "./loss-chain.ts";
@@ -139,7 +140,7 @@ test("the loss probability for two permutations matches enumeration of all pairs
   }
 });
 
-test("independentLoss matches the binomial formulas even when nodes are down most of the time", () => {
+slow("independentLoss matches the binomial formulas even when nodes are down most of the time", () => {
   // Each node is up for an hour and down for ten.
   const slow = { nodes: 3, replicas: 3, mttf: "1 h", recoveryTime: "10 h", copysets: 1 };
   near(models.independentLoss(slow).lossProbability, (10 / 11) ** 3, 1e-12);

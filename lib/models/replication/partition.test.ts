@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RandomStream } from "../../core/random/random.ts";
+import { slow } from "../../slow.fixture.ts";
 import { models } from "../index.ts";
 
 const near = (actual: number, expected: number, relative = 1e-9): void =>
@@ -43,7 +44,7 @@ function integrated(length: number, here: number, there: number): readonly [shar
   return [share, over((w) => w - (1 - Math.exp(-there * w)) / there) / share];
 }
 
-test("staleness matches numerical integration for random rates", () => {
+slow("staleness matches numerical integration for random rates", () => {
   const random = new RandomStream(1, 2, 3, 4);
   for (let i = 0; i < 20; i++) {
     const [length, here, there] = [1 + 20 * random.uniform(), random.uniform(), 0.01 + random.uniform()];

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../../core/random/random.ts";
+import { slow } from "../../slow.fixture.ts";
 import { models } from "../index.ts";
 import { minimise } from "./linear-program.ts";
 import { quorums, readQuorums } from "./quorum-sets.ts";
@@ -27,7 +28,7 @@ test("minimise solves the dual of a textbook problem and rejects an infeasible o
   assert.throws(() => minimise([1], [[-1]], [1]), /must have an optimal solution, got status "infeasible"/);
 });
 
-test("for random systems, the strategy achieves the reported load and respects the lower bound", () => {
+slow("for random systems, the strategy achieves the reported load and respects the lower bound", () => {
   const stream = randomStreams(3).stream("systems");
   for (let run = 0; run < 150; run++) {
     const nodes = 3 + stream.integer(5);

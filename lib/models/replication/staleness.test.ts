@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { few } from "../../cases.fixture.ts";
 import { type Distribution, exponential, mixture, pareto, uniform } from "../../core/distributions.ts";
 import { RandomStream } from "../../core/random/random.ts";
+import { slow } from "../../slow.fixture.ts";
 import { kStaleness } from "./k-staleness.ts";
 import { quorumStaleness } from "./quorum-staleness.ts";
 
@@ -40,7 +41,7 @@ function drawn(n: number, r: number, w: number, ways: readonly Distribution[], a
   return { stale: stale / draws, read: read / draws, write: write / draws };
 }
 
-test("staleness and latency match Monte Carlo for a range of distributions", () => {
+slow("staleness and latency match Monte Carlo for a range of distributions", () => {
   const heavy = mixture([
     { weight: 0.6, of: exponential(0.005) },
     { weight: 0.4, of: pareto({ minimum: 0.001, shape: 2.5 }) },
@@ -63,19 +64,22 @@ test("staleness and latency match Monte Carlo for a range of distributions", () 
   }
 });
 
-test("intersecting quorums are never stale, and reads after visibleAfter are fresh with the given probability", () => {
-  const base = { replicas: 3, send: exponential(0.005), probability: 0.99 } as const;
-  assert.equal(quorumStaleness({ ...base, read: 2, write: 2 }).staleRead, 0);
-  assert.equal(quorumStaleness({ ...base, read: 3, write: 1, writeRate: "100/s" }).staleShare, 0);
-  const { visibleAfter } = quorumStaleness(base);
-  const { staleRead } = quorumStaleness({ ...base, after: visibleAfter });
-  assert.ok(Math.abs(staleRead - 0.01) < 1e-6, `${staleRead}`);
-  // For rare writes, the stale fraction is proportional to the write rate.
-  const [rare, more] = ["0.1/s", "1/s"].map(
-    (writeRate) => quorumStaleness({ ...base, writeRate }).staleShare,
-  );
-  assert.ok(Math.abs(more / rare / 10 - 1) < 0.02, `${rare} ${more}`);
-});
+slow(
+  "intersecting quorums are never stale, and reads after visibleAfter are fresh with the given probability",
+  () => {
+    const base = { replicas: 3, send: exponential(0.005), probability: 0.99 } as const;
+    assert.equal(quorumStaleness({ ...base, read: 2, write: 2 }).staleRead, 0);
+    assert.equal(quorumStaleness({ ...base, read: 3, write: 1, writeRate: "100/s" }).staleShare, 0);
+    const { visibleAfter } = quorumStaleness(base);
+    const { staleRead } = quorumStaleness({ ...base, after: visibleAfter });
+    assert.ok(Math.abs(staleRead - 0.01) < 1e-6, `${staleRead}`);
+    // For rare writes, the stale fraction is proportional to the write rate.
+    const [rare, more] = ["0.1/s", "1/s"].map(
+      (writeRate) => quorumStaleness({ ...base, writeRate }).staleShare,
+    );
+    assert.ok(Math.abs(more / rare / 10 - 1) < 0.02, `${rare} ${more}`);
+  },
+);
 
 test("kStaleness matches the paper and is zero for intersecting quorums", () => {
   const fresh = (read: number, write: number, versions: number): string =>

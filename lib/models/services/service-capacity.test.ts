@@ -3,13 +3,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ServicesInput, StepInput } from "../../core/services/description.ts";
 import { services } from "../../protocols/services/describe-services.ts";
+import { slow } from "../../slow.fixture.ts";
 import { type ServiceCapacity, serviceCapacity, whyUnmodeled } from "./service-capacity.ts";
 
 const fixed = (ms: number): StepInput => ({ work: { ms: [ms] } });
 const solved = (description: ServicesInput, rate = 1): ServiceCapacity =>
   serviceCapacity(services(description, { rtt: 0 }), rate);
 
-test("a service has no longer queue than its callers' limits allow", () => {
+slow("a service has no longer queue than its callers' limits allow", () => {
   const back = { workers: 1, steps: [{ work: "20 ms" }] } as const;
   const steps = [{ call: "back" }];
   // The callers only pass requests on, so the capacity is that of the single worker.
@@ -19,7 +20,7 @@ test("a service has no longer queue than its callers' limits allow", () => {
   assert.equal(solved({ web: { workers: 1, steps }, back }, 40).latency.toFixed(4), "0.1000");
 });
 
-test("the bottleneck is the resource whose doubling helps, and not the caller that fills up", () => {
+slow("the bottleneck is the resource whose doubling helps, and not the caller that fills up", () => {
   const eta = { workers: 2, steps: [{ work: "25 ms" }] } as const;
   const fanOut = { workers: 16, steps: [{ repeat: 4, fanOut: true, steps: [{ call: "eta" }] }] };
   assert.equal(solved({ api: fanOut, eta }).bottleneck, "worker pool of eta");

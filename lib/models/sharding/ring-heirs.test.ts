@@ -4,6 +4,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { placements } from "../../protocols/sharding/placements.ts";
+import { slow } from "../../slow.fixture.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { ringHeirs } from "./ring-heirs.ts";
 
@@ -33,7 +34,7 @@ function heirsOf(circle: readonly number[]): number {
   return heirs.size;
 }
 
-test("ringHeirs: matches an enumeration of all orders on small rings", () => {
+slow("ringHeirs: matches an enumeration of all orders on small rings", () => {
   for (const [nodes, points] of [
     [2, 1],
     [3, 1],
@@ -68,7 +69,7 @@ test("ringHeirs: lies between 1 and min(virtual nodes, remaining nodes), and gro
   );
 });
 
-test("ringHeirs: matches real rings that lose a node", () => {
+slow("ringHeirs: matches real rings that lose a node", () => {
   for (const [nodes, points] of [
     [10, 1],
     [10, 8],

@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { UsageError } from "../../core/errors.ts";
 import { publishedTable } from "../../input/published-table.ts";
+import { slow } from "../../slow.fixture.ts";
 import { mm1 } from "../queueing/mm1.ts";
 import { cpuBound, nicBound, parallelSends, treeFanOut } from "./delay-readings.ts";
 import { dimensionalVerdict } from "./dimensional-verdict.ts";
@@ -18,14 +19,14 @@ const near = (actual: number, expected: number, relative = 1e-12): void =>
     `got ${actual}, expected ${expected} within ${relative}`,
   );
 
-test("the printed formulas give the printed numbers", () => {
+slow("the printed formulas give the printed numbers", () => {
   assert.equal(textbookDelay({ t: 2, n: 5, b: 4 }).d, 2);
   assert.equal(textbookDelay({ t: 2, n: 1, b: 4 }).d, 0);
   assert.equal(textbookLoad({ L: 1200, n: 3, t: 4 }).d, 100);
   assert.match(textbookDelay.latex("d"), /\\frac/);
 });
 
-test("the verdict on the textbook delay is derived from its dimensions", () => {
+slow("the verdict on the textbook delay is derived from its dimensions", () => {
   const printed = textbookDelay.dimensionalVerdict;
   assert.deepEqual([printed.holds, printed.unit, printed.wanted], [false, "s^2/bit", "s"]);
   assert.match(printed.text, /right side is in s\^2\/bit, d must be in s/);

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RandomStream } from "../../core/random/random.ts";
+import { slow } from "../../slow.fixture.ts";
 import { deterministicOrder } from "./deterministic-order.ts";
 
 const near = (value: number, expected: number, relative: number): void =>
@@ -20,7 +21,7 @@ function simulatedWait(arrivalRate: number, epoch: number, holdTime: number, cou
   return waited / count;
 }
 
-test("the hot-key wait is within 2% of simulation, for epochs longer and shorter than a transaction", () => {
+slow("the hot-key wait is within 2% of simulation, for epochs longer and shorter than a transaction", () => {
   for (const [utilisation, holdTime] of [
     [0.3, 0.001],
     [0.8, 0.0037],

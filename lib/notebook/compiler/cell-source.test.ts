@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../../slow.fixture.ts";
 import { prepareCell } from "./cell-source.ts";
 
-test("expands shorthand properties and changes nothing else", () => {
+slow("expands shorthand properties and changes nothing else", () => {
   const same = (code: string): void => assert.equal(prepareCell(code).code, code);
   assert.equal(prepareCell("f({ a, b: 1, c })").code, "f({ a: a, b: 1, c: c })");
   assert.equal(prepareCell("({ a } = { a })").code, "({ a: a } = { a: a })");

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mm1 } from "../../models/queueing/mm1.ts";
+import { slow } from "../../slow.fixture.ts";
 import { asMimeBundle, type MimeBundle } from "../mime.ts";
 import { inEquations, modelHelp } from "./model-help.ts";
 
@@ -26,7 +27,7 @@ test("Shift+Tab describes a model at its name or in its call", () => {
   assert.equal(modelHelp("models.mm1.latex", 14, variables), undefined);
 });
 
-test("a derivative is typeset", () => {
+slow("a derivative is typeset", () => {
   const shown = asMimeBundle(mm1.derivative("utilisation", "arrivalRate")) as MimeBundle;
   assert.match(String(shown["text/latex"]), /^\$\$\\frac\{\\partial/);
 });

@@ -6,6 +6,7 @@ import { after, test } from "node:test";
 import { FileSaver } from "../../files/output-folder.ts";
 import { makeProtocol } from "../../protocols/define-protocol.ts";
 import { protocolCode } from "../../runs/code/protocol-code.ts";
+import { slow } from "../../slow.fixture.ts";
 import { statesOf, watchReads } from "./read-files.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-reads-"));
@@ -24,7 +25,7 @@ test("saving a new file does not count as reading its folder's list", () => {
   assert.deepEqual(Object.keys(statesOf(inFolder(), folder)), ["a.txt"]);
 });
 
-test("the note on a handler that reads a file names the function that it calls", () => {
+slow("the note on a handler that reads a file names the function that it calls", () => {
   const request = (): unknown => readFileSync("sizes.json");
   const code = protocolCode(
     makeProtocol({ name: "reads", boot: () => ({}), request, messages: {} } as never),

@@ -13,6 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import { delimiter, isAbsolute, join } from "node:path";
 import { after, test } from "node:test";
+import { slow } from "../../slow.fixture.ts";
 import { parseNotebook } from "../notebook-file.ts";
 import { projectRoot } from "../project-root.ts";
 import { provenance } from "../report/provenance.ts";
@@ -92,7 +93,7 @@ test("the project root is the nearest folder with a package.json, or else the fo
   assert.equal(projectRoot(join(folder, "p")), join(folder, "p"));
 });
 
-test("provenance reports versions, the commit, and a hash that ignores outputs", () => {
+slow("provenance reports versions, the commit, and a hash that ignores outputs", () => {
   const cell = (output: string, source = "1"): string =>
     `{"nbformat":4,"nbformat_minor":5,"metadata":{"kernelspec":{"name":"protolab"}},"cells":[{"cell_type":"code","id":"a","metadata":{},"source":"${source}","execution_count":null,"outputs":[${output}]}]}`;
   const of = (text: string): string | undefined =>
@@ -105,10 +106,12 @@ test("provenance reports versions, the commit, and a hash that ignores outputs",
   assert.deepEqual([from.seed, from.parameters, from.node], [7, { nodes: 5 }, process.version]);
   assert.match(`${from.tslab} ${from.typescript} ${from.protolab}`, /^1\.0\.\d+ 5\.0\.4 \d+\.\d+\.\d+$/);
   if (from.commit !== undefined) assert.match(from.commit, /^[0-9a-f]{40}$/);
+  mkdirSync(join(folder, "q"));
+  writeFileSync(join(folder, "q", "package.json"), "{}");
   // Outside a repository, the commit is omitted without an error.
-  assert.equal(provenance({ path: join(folder, "p", "n.ipynb") }).commit, undefined);
+  assert.equal(provenance({ path: join(folder, "q", "n.ipynb") }).commit, undefined);
   assert.equal(
-    provenance({ path: join(folder, "p", "notebooks", "n.ipynb") }).notebook,
+    provenance({ path: join(folder, "q", "notebooks", "n.ipynb") }).notebook,
     join("notebooks", "n.ipynb"),
   );
 });

@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { slow } from "../../slow.fixture.ts";
 import { dataTable } from "../../study/tables/data-table.ts";
 import type { Cell, CodeCell, Notebook, Output } from "../notebook-file.ts";
 import { injectParameters } from "../notebook-parameters.ts";
@@ -163,7 +164,7 @@ test("a pipe inside a formula does not end the table cell", () => {
   assert.match(html, /x-tex">\|x\|</);
 });
 
-test("upgrades old-style Plotly titles and embeds map outlines", () => {
+slow("upgrades old-style Plotly titles and embeds map outlines", () => {
   const mime = "application/vnd.plotly.v1+json";
   const old = {
     data: [{ type: "scattermapbox", lat: [1], lon: [2] }],

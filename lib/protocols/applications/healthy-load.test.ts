@@ -10,6 +10,7 @@ import { disk } from "../../core/spec/machines.ts";
 import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { protocolNamed } from "../index.ts";
 import { buildSystem } from "../system.ts";
 
@@ -57,7 +58,7 @@ function checkRandom(
   }
 }
 
-test("a healthy log serves large payloads over long links, without failovers or consumer lag", () => {
+slow("a healthy log serves large payloads over long links, without failovers or consumer lag", () => {
   const draw = (random: RandomStream): Setup => {
     const [rtt, payload] = [logUniform(random, 0.01, 1.5), logUniform(random, 1e5, 2e7)];
     const transfer = logUniform(random, 0.02, 6);
@@ -98,7 +99,7 @@ test("a healthy log serves large payloads over long links, without failovers or 
   );
 });
 
-test("a healthy block store serves transfers of seconds to minutes, and repairs nothing", () => {
+slow("a healthy block store serves transfers of seconds to minutes, and repairs nothing", () => {
   const draw = (random: RandomStream): Setup => {
     const [rtt, payload] = [logUniform(random, 0.01, 1.5), logUniform(random, 1e5, 3e7)];
     const [linkTime, diskTime] = [logUniform(random, 0.1, 150), logUniform(random, 0.1, 150)];

@@ -8,6 +8,7 @@ import { fault } from "../../core/spec/faults.ts";
 import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { balancer } from "../builders.ts";
 import { protocolNamed } from "../index.ts";
 
@@ -69,7 +70,7 @@ function afterStop(settings: object) {
   return { counts: outcome as Readonly<Record<string, number>>, recovers: Number.isFinite(own[moment]) };
 }
 
-test("a pause causes a metastable failure, unless servers drop work whose client has timed out", () => {
+slow("a pause causes a metastable failure, unless servers drop work whose client has timed out", () => {
   const [unaware, aware] = [afterStop({}), afterStop({ abort: true })];
   assert.deepEqual([unaware.recovers, aware.recovers], [false, true]);
   assert.ok(
@@ -78,7 +79,7 @@ test("a pause causes a metastable failure, unless servers drop work whose client
   );
 });
 
-test("without a retry budget, every retry is sent, however many are due at once", () => {
+slow("without a retry budget, every retry is sent, however many are due at once", () => {
   assert.equal(afterStop({}).counts.withoutBudget, 0);
   assert.ok(afterStop({ retryBudget: 0.1 }).counts.withoutBudget > 50);
 });

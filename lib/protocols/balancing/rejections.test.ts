@@ -8,6 +8,7 @@ import { networks } from "../../core/spec/networks.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { balancer, station } from "../builders.ts";
 import { protocolNamed } from "../index.ts";
 
@@ -38,7 +39,7 @@ const fleet = (servers: number, settings: object): SystemSpec =>
     ...settings,
   });
 
-test("a balancer counts the requests that full queues reject, as in M/M/1/5", () => {
+slow("a balancer counts the requests that full queues reject, as in M/M/1/5", () => {
   for (const servers of [2, 8, 9]) {
     const load = 10 / servers;
     const blocking = ((1 - load) * load ** 5) / (1 - load ** 6);
@@ -47,17 +48,20 @@ test("a balancer counts the requests that full queues reject, as in M/M/1/5", ()
   }
 });
 
-test("a balancer counts each rejected request once, regardless of its attempts and the limit that it hit", () => {
-  for (const settings of [
-    { queueLimit: 2, retries: 2 },
-    { queueLimit: 3, fanOut: 2, inFlightLimit: 6 },
-    { tryTimeout: 0.02, abort: true },
-  ]) {
-    const { metric, seen } = rejections(fleet(4, settings), 400);
-    assert.ok(seen > 0.05);
-    assert.ok(Math.abs(metric - seen) < EDGE, `${JSON.stringify(settings)}: ${metric}, ${seen}`);
-  }
-});
+slow(
+  "a balancer counts each rejected request once, regardless of its attempts and the limit that it hit",
+  () => {
+    for (const settings of [
+      { queueLimit: 2, retries: 2 },
+      { queueLimit: 3, fanOut: 2, inFlightLimit: 6 },
+      { tryTimeout: 0.02, abort: true },
+    ]) {
+      const { metric, seen } = rejections(fleet(4, settings), 400);
+      assert.ok(seen > 0.05);
+      assert.ok(Math.abs(metric - seen) < EDGE, `${JSON.stringify(settings)}: ${metric}, ${seen}`);
+    }
+  },
+);
 
 test("a network of stations divides rejections by requests, not by visits", () => {
   const network = networks.lan({ nodes: 3, rtt: 0 });

@@ -6,6 +6,7 @@ import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { ms } from "../../core/units.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { clockSync } from "../builders.ts";
 import { protocolNamed } from "../index.ts";
 import { bestOverlap, clockRules, narrower } from "./time-bounds.ts";
@@ -21,16 +22,19 @@ function run(nodes: number, given: Given = {}, operations = 2000): RunResult {
 const near = (value: number, expected: number, tolerance = 1e-9): void =>
   assert.ok(Math.abs(value - expected) <= tolerance, `${value} is not ${expected}`);
 
-test("with a server 1 ms away, the error is the actual drift, and the uncertainty is 1 ms plus the maximum drift", () => {
-  const drifting = fault.clock({ node: 1, at: 0, drift: 1e-4 });
-  const { own, messages, seconds } = run(2, { faults: [drifting] });
-  // Polls are 30 s apart, and a reply is already 1 ms old when it arrives.
-  near(own.clockErrorMax, 30 * 1e-4, 2e-5);
-  near(own.uncertaintyP99, 0.001 + 0.99 * 30 * 200e-6, 7e-5);
-  assert.equal(own.clockRight, 1);
-  // Each poll is one request and one reply.
-  near(messages.sent / seconds, 2 / 30, 2 / seconds + 1e-9);
-});
+slow(
+  "with a server 1 ms away, the error is the actual drift, and the uncertainty is 1 ms plus the maximum drift",
+  () => {
+    const drifting = fault.clock({ node: 1, at: 0, drift: 1e-4 });
+    const { own, messages, seconds } = run(2, { faults: [drifting] });
+    // Polls are 30 s apart, and a reply is already 1 ms old when it arrives.
+    near(own.clockErrorMax, 30 * 1e-4, 2e-5);
+    near(own.uncertaintyP99, 0.001 + 0.99 * 30 * 200e-6, 7e-5);
+    assert.equal(own.clockRight, 1);
+    // Each poll is one request and one reply.
+    near(messages.sent / seconds, 2 / 30, 2 / seconds + 1e-9);
+  },
+);
 
 test("a clock that exceeds maxDrift is outside its interval part of the time", () => {
   // The uncertainty is 1 ms + t·200 µs/s and the error is t·500 µs/s, so the interval is wrong from t = 1/0.3
@@ -44,16 +48,19 @@ test("a known minimum delay reduces the uncertainty by that amount", () => {
   near(own.uncertainty, ms(0.25));
 });
 
-test("TrueTime outvotes one of three servers that is far off, whereas a node that polls only that server inherits its error", () => {
-  const wrong = fault.clock({ node: 1, at: 0, offset: 10 });
-  const agreed = run(6, { method: "truetime", servers: 3, faults: [wrong] }).own;
-  assert.equal(agreed.clockRight, 1);
-  assert.ok(agreed.clockErrorMax < 0.001);
-  // Nodes 3 and 5 poll servers 0 and 2. Node 4 polls the faulty one.
-  const { own } = run(6, { servers: 3, faults: [wrong] });
-  near(own.clockErrorMax, 10, 0.001);
-  near(own.clockRight, 2 / 3);
-});
+slow(
+  "TrueTime outvotes one of three servers that is far off, whereas a node that polls only that server inherits its error",
+  () => {
+    const wrong = fault.clock({ node: 1, at: 0, offset: 10 });
+    const agreed = run(6, { method: "truetime", servers: 3, faults: [wrong] }).own;
+    assert.equal(agreed.clockRight, 1);
+    assert.ok(agreed.clockErrorMax < 0.001);
+    // Nodes 3 and 5 poll servers 0 and 2. Node 4 polls the faulty one.
+    const { own } = run(6, { servers: 3, faults: [wrong] });
+    near(own.clockErrorMax, 10, 0.001);
+    near(own.clockRight, 2 / 3);
+  },
+);
 
 test("an interval contains the true time for any message delays and any drift within the bound", () => {
   const random = new RandomStream(1, 2, 3, 4);

@@ -7,6 +7,7 @@ import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { ms } from "../../core/units.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { commitWait } from "../builders.ts";
 import { protocolNamed } from "../index.ts";
 
@@ -29,32 +30,38 @@ const latencies = ({ history }: RunResult): number[] =>
 const near = (value: number, expected: number): void =>
   assert.ok(Math.abs(value - expected) < 1e-6, `${value} is not ${expected}`);
 
-test("a commit takes the longer of twice the uncertainty and the log write, or only the log write without the wait", () => {
-  for (const [fsync, wait, expected] of [
-    [0, true, 2],
-    [1.5, true, 2],
-    [3, true, 3],
-    [1.5, false, 1.5],
-  ] as const) {
-    const { own, ...rest } = run(2, { disk: disk.fsync(ms(fsync)), wait });
-    // Use the minimum, because concurrent writes queue behind each other.
-    near(Math.min(...latencies({ own, ...rest })), ms(expected));
-    if (fsync === 0) near(own.commitWait, ms(2));
-  }
-  for (const latency of latencies(run(4))) near(latency, ms(2));
-});
+slow(
+  "a commit takes the longer of twice the uncertainty and the log write, or only the log write without the wait",
+  () => {
+    for (const [fsync, wait, expected] of [
+      [0, true, 2],
+      [1.5, true, 2],
+      [3, true, 3],
+      [1.5, false, 1.5],
+    ] as const) {
+      const { own, ...rest } = run(2, { disk: disk.fsync(ms(fsync)), wait });
+      // Use the minimum, because concurrent writes queue behind each other.
+      near(Math.min(...latencies({ own, ...rest })), ms(expected));
+      if (fsync === 0) near(own.commitWait, ms(2));
+    }
+    for (const latency of latencies(run(4))) near(latency, ms(2));
+  },
+);
 
-test("timestamps follow real-time order across two groups with skewed clocks, unless a clock exceeds maxDrift", () => {
-  const apart = (drift: number): Given => ({
-    groups: 2,
-    faults: [fault.clock({ node: 0, at: 0, drift }), fault.clock({ node: 1, at: 0, drift: -drift })],
-  });
-  assert.equal(timeOrderViolation(run(3, { ...apart(1e-3), maxDrift: 1e-3 }, 2).history), null);
-  assert.match(
-    timeOrderViolation(run(3, apart(1e-3), 2).history) ?? "",
-    /^operation \d+ has timestamp [\d.]+, but an operation with an equal or later timestamp ended before it began$/,
-  );
-});
+slow(
+  "timestamps follow real-time order across two groups with skewed clocks, unless a clock exceeds maxDrift",
+  () => {
+    const apart = (drift: number): Given => ({
+      groups: 2,
+      faults: [fault.clock({ node: 0, at: 0, drift }), fault.clock({ node: 1, at: 0, drift: -drift })],
+    });
+    assert.equal(timeOrderViolation(run(3, { ...apart(1e-3), maxDrift: 1e-3 }, 2).history), null);
+    assert.match(
+      timeOrderViolation(run(3, apart(1e-3), 2).history) ?? "",
+      /^operation \d+ has timestamp [\d.]+, but an operation with an equal or later timestamp ended before it began$/,
+    );
+  },
+);
 
 test("a node count that does not match the groups is rejected", () => {
   assert.throws(() => run(6, { groups: 2 }), {

@@ -7,6 +7,7 @@ import type { WorkloadSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { protocolNamed } from "../index.ts";
 import { buildSystem } from "../system.ts";
 
@@ -99,7 +100,7 @@ for (const name of LOGS) {
     assertNear(added, 0.002, 1e-6, "added latency");
   });
 
-  test(`${name}: without group commit, the leader's fsyncs limit the throughput`, () => {
+  slow(`${name}: without group commit, the leader's fsyncs limit the throughput`, () => {
     const load = workload.closed(40, { clients: "node 0", keys: 1e6 });
     const serial = disk.fsync(0.005, { groupCommit: false });
     for (const [syncCommit, rate] of [
@@ -124,7 +125,7 @@ test("a thrifty leader sends the value only once to the nodes outside its quorum
   }
 });
 
-test("the other logs execute every write at every replica too", () => {
+slow("the other logs execute every write at every replica too", () => {
   const free = { signTime: 0, verifyTime: 0, network: networks.lan({ nodes: 4, rtt: 0.01 }) };
   for (const [name, given] of Object.entries({
     "fast-paxos": {},
@@ -160,7 +161,7 @@ test("EPaxos sends a commit by itself if no message takes it along", () => {
   assert.equal(perRequest("epaxos", given, sent), 6);
 });
 
-test("EPaxos visits a command once without conflicts, and repeats only blocked searches per key", () => {
+slow("EPaxos visits a command once without conflicts, and repeats only blocked searches per key", () => {
   for (const execution of ["per-key", "single-thread"]) {
     const visits = (load: WorkloadSpec): number => {
       const { utilisation, throughput } = run("epaxos", { execution, visitTime: 1e-6 }, load, 600);

@@ -9,12 +9,13 @@ import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { ms, us } from "../../core/units.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { protocolIndex, protocolNamed } from "../index.ts";
 import { buildSystem } from "../system.ts";
 
 const lan = (nodes: number) => networks.lan({ nodes, rtt: ms(1), jitter: 0.2 });
 
-test("raft elects a leader from randomized timeouts alone, within the expected time", () => {
+slow("raft elects a leader from randomized timeouts alone, within the expected time", () => {
   const raft = protocolNamed("raft");
   for (let seed = 0; seed < 50; seed++) {
     const system = buildSystem(raft, {
@@ -54,7 +55,7 @@ test("clients that contact a follower are redirected to the leader", () => {
   }
 });
 
-test("paxos: contending proposers agree on one value, over many schedules", () => {
+slow("paxos: contending proposers agree on one value, over many schedules", () => {
   const paxos = protocolNamed("paxos");
   let collisions = 0;
   for (let seed = 0; seed < 300; seed++) {
@@ -113,7 +114,7 @@ test("paxos: a lone proposer does not time out while waiting for slow disks", ()
   }
 });
 
-test("batching reduces the number of messages", () => {
+slow("batching reduces the number of messages", () => {
   for (const name of ["raft", "multi-paxos"]) {
     const protocol = protocolNamed(name);
     const sent = (given: Record<string, number>): number => {
@@ -183,7 +184,7 @@ test("every protocol states its source, guarantees, assumptions, and omissions",
   }
 });
 
-test("raft: reordered appends are rejected and resent without a message storm", () => {
+slow("raft: reordered appends are rejected and resent without a message storm", () => {
   const raft = protocolNamed("raft");
   const network = networks.star({ rtts: [10, 20, 30, 40].map(ms), order: "datagram", jitter: 0.2 });
   for (let seed = 1; seed <= 5; seed++) {

@@ -6,6 +6,7 @@ import { fault } from "../../core/spec/faults.ts";
 import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { protocolNamed } from "../index.ts";
 import { buildSystem } from "../system.ts";
 
@@ -29,7 +30,7 @@ for (const name of ["raft", "zab", "multi-paxos", "flexible-paxos", "pig-paxos",
     assert.ok(leader([fault.isolation({ node: 0, at: 1 })]) > 0);
   });
 
-test("raft: no leader is reported without a majority, and an isolated candidate's term is ignored", () => {
+slow("raft: no leader is reported without a majority, and an isolated candidate's term is ignored", () => {
   const alone = outcomeOf("raft", [fault.isolation({ node: 2, at: 0.5 })]);
   assert.deepEqual([alone.leader, alone.term], [0, 1]);
   const dead = [fault.crash({ node: 0, at: 1 }), fault.crash({ node: 1, at: 1 })];

@@ -9,6 +9,7 @@ import { cpu, disk } from "../../core/spec/machines.ts";
 import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { protocolNamed } from "../index.ts";
 import { buildSystem } from "../system.ts";
 
@@ -31,7 +32,7 @@ const meanLatency = (name: string, settings: object, rate: number): number => {
 };
 
 for (const name of ["raft", "multi-paxos"]) {
-  test(`${name}: batching sustains 20,000/s, above the unbatched limit of 16,667/s`, () => {
+  slow(`${name}: batching sustains 20,000/s, above the unbatched limit of 16,667/s`, () => {
     // Unbatched, an operation costs the leader six messages at 10 µs each: a request, two sends, two acks,
     // and a reply.
     assert.ok(run(name, {}, 20_000).throughput < 17_000);
@@ -40,7 +41,7 @@ for (const name of ["raft", "multi-paxos"]) {
     assert.ok(meanLatency(name, { batchMax: 100 }, 20_000) < 0.0015);
   });
 
-  test(`${name}: batching adds no latency when the leader is idle`, () => {
+  slow(`${name}: batching adds no latency when the leader is idle`, () => {
     const [one, many] = [1, 100].map((batchMax) => meanLatency(name, { batchMax }, 10));
     assert.ok(Math.abs(many / one - 1) < 1e-3, `${one} ${many}`);
   });

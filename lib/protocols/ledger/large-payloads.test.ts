@@ -9,6 +9,7 @@ import { workload } from "../../core/spec/workloads.ts";
 import { ms, us } from "../../core/units.ts";
 import { TransferDelays } from "../../simulation/timed/network/transfer-delays.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { hotstuff, mysticeti, narwhal, pbft, tendermint } from "../builders.ts";
 import { protocolNamed } from "../index.ts";
 import type { Machines } from "../system.ts";
@@ -49,12 +50,12 @@ test("hotstuff and pbft keep their view while a large block is in transit", () =
   }
 });
 
-test("mysticeti sends each block once", () => {
+slow("mysticeti sends each block once", () => {
   const load = workload.poisson(70, { payload: "100 kB", clients: everyNode(7), timeout: 10 });
   assert.equal(serveAll(mysticeti(machines(7, 100e6)), load, 700).messages.sentByKind["blocks"], 0);
 });
 
-test("mysticeti orders a block that takes longer to send than 50 normal rounds", () => {
+slow("mysticeti orders a block that takes longer to send than 50 normal rounds", () => {
   serveAll(
     mysticeti(machines(7, 20e6, ms(30))),
     workload.deterministic(0.08, { payload: "2 MB", timeout: 60 }),
@@ -62,14 +63,14 @@ test("mysticeti orders a block that takes longer to send than 50 normal rounds",
   );
 });
 
-test("narwhal resends no batch while its links are 84% busy", () => {
+slow("narwhal resends no batch while its links are 84% busy", () => {
   const load = workload.poisson(140, { payload: "100 kB", clients: everyNode(4), timeout: 10 });
   const run = serveAll(narwhal(machines(4, 100e6)), load, 1400, 0, 2);
   const patient = serveAll(narwhal({ ...machines(4, 100e6), resendDelay: 30 }), load, 1400, 0, 2);
   assert.equal(run.messages.sentByKind["batch"], patient.messages.sentByKind["batch"]);
 });
 
-test("tendermint with 20 distant nodes carries 200 requests per second at 36% link utilization", () => {
+slow("tendermint with 20 distant nodes carries 200 requests per second at 36% link utilization", () => {
   const load = workload.poisson(200, { payload: "1 KiB", timeout: 60 });
   const { utilisation, throughput } = serveAll(tendermint(machines(20, 100e6, ms(200))), load, 3000, 400);
   assert.ok(throughput > 180, `${throughput}/s`);
@@ -82,7 +83,7 @@ test("tendermint sends 90 messages per block among 7 nodes, even on long links",
   assert.equal(messages.sent - messages.sentByKind["transactions"], 90 * 20);
 });
 
-test("nodes that time out during a partition send digests, and recover all requests afterward", () => {
+slow("nodes that time out during a partition send digests, and recover all requests afterward", () => {
   const faults = [
     fault.partition({
       groups: [
@@ -103,7 +104,7 @@ test("nodes that time out during a partition send digests, and recover all reque
   }
 });
 
-test("large blocks do not lengthen the time that tendermint waits for a dead proposer", ({ mock }) => {
+slow("large blocks do not lengthen the time that tendermint waits for a dead proposer", ({ mock }) => {
   const system = tendermint({ ...machines(4, 100e6), faults: [fault.crash({ node: 1, at: 0 })] });
   const load = workload.poisson(5, { payload: "200 kB", clients: ["node 0"], timeout: 60 });
   const adaptive = serveAll(system, load, 300).own["blockInterval"];
@@ -112,7 +113,7 @@ test("large blocks do not lengthen the time that tendermint waits for a dead pro
   assert.ok(Math.abs(adaptive / fixed - 1) < 0.05, `${adaptive} s, and ${fixed} s with fixed timeouts`);
 });
 
-test("pbft replaces a Byzantine primary with one view change", () => {
+slow("pbft replaces a Byzantine primary with one view change", () => {
   const system = pbft({ ...machines(4, 1e9, ms(10)), faults: [fault.lying({ node: [0], at: 0 })] });
   const { own } = serveAll(system, workload.poisson(10, { clients: ["node 2"], timeout: 60 }), 200);
   assert.equal(Math.round(200 * own["viewChangesPerBatch"]), 1);

@@ -4,6 +4,7 @@ import { fault } from "../../core/spec/faults.ts";
 import { networks } from "../../core/spec/networks.ts";
 import { erased } from "../../simulation/protocol.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { failureDetector as build } from "../builders.ts";
 import { failureDetector } from "./failure-detector.ts";
 
@@ -30,7 +31,7 @@ function run(
   return simulateRun(erased(protocol), system, null, { seed: 1, maxSeconds: seconds, ...options });
 }
 
-test("every detector suspects a crashed node at its deadline, and trusts it again after recovery", () => {
+slow("every detector suspects a crashed node at its deadline, and trusts it again after recovery", () => {
   for (const detector of DETECTORS) {
     const faults = [fault.crash({ node: 0, at: 2000.4, lasts: 10 })];
     const moments = ["failureKnownAfterCrash", "trustedAfterCrashEnd"];
@@ -58,7 +59,7 @@ test("every node sends each peer one heartbeat per interval (Chen et al. 2002, F
   }
 });
 
-test("a paused process is falsely suspected once per pause, until its next heartbeat", () => {
+slow("a paused process is falsely suspected once per pause, until its next heartbeat", () => {
   for (const detector of DETECTORS) {
     const faults = [fault.pause({ node: 0, at: 1100.4, lasts: 10, every: 100 })];
     const { own } = run({ detector, ...ALIKE[detector], faults, heartbeatInterval: 1 }, 4100, { seed: 5 });
@@ -79,7 +80,7 @@ test("known bug: accepting a reordered heartbeat shortens the deadline (Chen et 
   assert.ok(mistakeRate > 0.005, `${mistakeRate}`);
 });
 
-test("known bug: with zero variance, φ suspects a slightly late heartbeat (Akka, min-std-deviation)", () => {
+slow("known bug: with zero variance, φ suspects a slightly late heartbeat (Akka, min-std-deviation)", () => {
   const faults = [fault.delay({ extra: "uniform(min=0 ms, max=1 ms)", at: 1500, lasts: 500 })];
   const rate = (minDeviation: number): number =>
     run({ detector: "phi-accrual", sampleWindow: 100, minDeviation, faults }, 2000).own.mistakeRate;
@@ -105,7 +106,7 @@ test("runs are deterministic, unused settings are zeroed, and invalid settings a
   });
 });
 
-test("a partition that lasts until the end of the run counts as one mistake on each side", () => {
+slow("a partition that lasts until the end of the run counts as one mistake on each side", () => {
   for (const detector of DETECTORS) {
     const faults = [fault.partition({ groups: [[0]], at: 3000.4 })];
     const { own } = run({ detector, ...ALIKE[detector], faults }, 4000);

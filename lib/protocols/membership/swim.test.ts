@@ -6,6 +6,7 @@ import { networks } from "../../core/spec/networks.ts";
 import { swimDetection } from "../../models/membership/swim-detection.ts";
 import { erased } from "../../simulation/protocol.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { swim as build } from "../builders.ts";
 import { swim } from "./swim.ts";
@@ -30,7 +31,7 @@ test("a healthy node sends one ping and one ack per period at any group size (Da
   }
 });
 
-test("a crashed node is probed through k relays, and is declared failed after the suspicion timeout", () => {
+slow("a crashed node is probed through k relays, and is declared failed after the suspicion timeout", () => {
   const nodes = 30;
   const least = 4 * Math.log10(nodes);
   for (let seed = 0; seed < 20; seed++) {
@@ -94,7 +95,7 @@ thorough("detection time, failed probes, and message rate match the model within
   }
 });
 
-test("known bugs: no refutation, no suspicion timeout, and no indirect probes (§3.1, §4.2)", () => {
+slow("known bugs: no refutation, no suspicion timeout, and no indirect probes (§3.1, §4.2)", () => {
   const faults = [fault.loss({ probability: 0.05 })];
   const lossy = { faults, indirectProbes: 2, suspicionMultiplier: 8 };
   const failures = (given: Given, rules = {}): number => {
@@ -121,7 +122,7 @@ test("known bugs: no refutation, no suspicion timeout, and no indirect probes (�
   );
 });
 
-test("runs are deterministic, and invalid settings and single-node groups are rejected", () => {
+slow("runs are deterministic, and invalid settings and single-node groups are rejected", () => {
   const faults = [fault.loss({ probability: 0.2 })];
   assert.deepEqual(run(40, { faults }, 50), run(40, { faults }, 50));
   assert.throws(() => run(1, {}, 50), {

@@ -7,6 +7,7 @@ import { ms, us } from "../../core/units.ts";
 import { campaign } from "../../fuzzing/campaign.ts";
 import type { AnyProtocol, MessageShape, NodeId } from "../../simulation/protocol.ts";
 import { type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { protocolNamed } from "../index.ts";
 import { mutantNamed } from "../mutants.ts";
 import { buildSystem } from "../system.ts";
@@ -32,18 +33,22 @@ function told(protocol: AnyProtocol) {
 }
 
 for (const name of ["raft", "multi-paxos", "flexible-paxos", "pig-paxos", "zab"])
-  test(`${name} gives exactly the same results embedded as on its own, with or without group tags`, () => {
+  slow(`${name} gives exactly the same results embedded as on its own, with or without group tags`, () => {
     const alone = told(protocolNamed(name));
     for (const groups of [0, 1])
       assert.deepEqual(told(onlyPart(protocolNamed(name), 3, groups)), alone, `${groups} groups`);
   });
 
-test("embedded epaxos, which replies between messages to itself, sends as many messages and has latency within 2%", () => {
-  const [alone, part] = [told(protocolNamed("epaxos")), told(onlyPart(protocolNamed("epaxos")))];
-  const total = ({ latencies }: typeof alone): number => latencies.reduce((sum, latency) => sum + latency, 0);
-  assert.ok(Math.abs(part.sent / alone.sent - 1) < 0.002, `${part.sent} is not ${alone.sent}`);
-  assert.ok(Math.abs(total(part) / total(alone) - 1) < 0.02, `${total(part)} is not ${total(alone)}`);
-});
+slow(
+  "embedded epaxos, which replies between messages to itself, sends as many messages and has latency within 2%",
+  () => {
+    const [alone, part] = [told(protocolNamed("epaxos")), told(onlyPart(protocolNamed("epaxos")))];
+    const total = ({ latencies }: typeof alone): number =>
+      latencies.reduce((sum, latency) => sum + latency, 0);
+    assert.ok(Math.abs(part.sent / alone.sent - 1) < 0.002, `${part.sent} is not ${alone.sent}`);
+    assert.ok(Math.abs(total(part) / total(alone) - 1) < 0.02, `${total(part)} is not ${total(alone)}`);
+  },
+);
 
 /** Runs eight Raft groups on three nodes. */
 function eight(options: Partial<SimulateOptions> = {}) {
@@ -70,19 +75,22 @@ test("each group has its own election and timers, which the trace distinguishes"
   assert.ok(fired.size >= 8, [...fired].join());
 });
 
-test("random walks of the enclosing protocol catch a bug in an embedded one through its invariants and claims", () => {
-  const outside = { raft: ["R4", "R9", "R10"], "multi-paxos": ["P3"], zab: ["Z5"] };
-  for (const [name, ids] of Object.entries(outside))
-    for (const id of ids) {
-      const { protocol } = mutantNamed(name, id);
-      const { violation } = campaign(onlyPart(protocol), {
-        walks: 5000,
-        schedules: 0,
-        stopAtFirst: true,
-      }).walks;
-      assert.ok(violation?.kind === "invariant" || violation?.kind === "claim", `${name} ${id}`);
-    }
-});
+slow(
+  "random walks of the enclosing protocol catch a bug in an embedded one through its invariants and claims",
+  () => {
+    const outside = { raft: ["R4", "R9", "R10"], "multi-paxos": ["P3"], zab: ["Z5"] };
+    for (const [name, ids] of Object.entries(outside))
+      for (const id of ids) {
+        const { protocol } = mutantNamed(name, id);
+        const { violation } = campaign(onlyPart(protocol), {
+          walks: 5000,
+          schedules: 0,
+          stopAtFirst: true,
+        }).walks;
+        assert.ok(violation?.kind === "invariant" || violation?.kind === "claim", `${name} ${id}`);
+      }
+  },
+);
 
 test("a name used by both the enclosing and the embedded protocol is rejected", () => {
   const raft = protocolNamed("raft");

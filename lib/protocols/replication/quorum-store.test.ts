@@ -5,6 +5,7 @@ import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { ms } from "../../core/units.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { quorumStore } from "../builders.ts";
 import { protocolNamed } from "../index.ts";
 import { buildSystem } from "../system.ts";
@@ -63,7 +64,7 @@ function divergentAfter(given: Given) {
   return { keys: Number(run.outcome.divergentKeys), byKind: run.messages.byKind };
 }
 
-test("replicas converge after a partition with read repair or anti-entropy, but not without either", () => {
+slow("replicas converge after a partition with read repair or anti-entropy, but not without either", () => {
   const ways: readonly Given[] = [{}, { readRepair: true }, { antiEntropy: 1 }];
   const [left, read, compared] = ways.map(divergentAfter);
   assert.ok(left.keys >= 5, `${left.keys} keys`);
@@ -75,7 +76,7 @@ test("replicas converge after a partition with read repair or anti-entropy, but 
   assert.ok(Math.abs(compared.byKind.versions - 3 * 26) <= 25, `${compared.byKind.versions} comparisons`);
 });
 
-test("operations with lost replies are garbage-collected once their clients time out", () => {
+slow("operations with lost replies are garbage-collected once their clients time out", () => {
   const nodes: { readonly pending: ReadonlyMap<number, object> }[] = [];
   for (const name of ["quorum-store", "abd"]) {
     const protocol = protocolNamed(name);

@@ -5,6 +5,7 @@ import { type PopularitySpec, popularity } from "../../core/random/key-popularit
 import type { ServicesInput, StepInput } from "../../core/services/description.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { defaultLengths } from "../../study/planning/run-lengths.ts";
 import { protocolNamed } from "../index.ts";
 import { services } from "./describe-services.ts";
@@ -18,7 +19,7 @@ function near(actual: number, expected: number, tolerance: number): void {
   assert.ok(Math.abs(actual / expected - 1) <= tolerance, `got ${actual}, expected ${expected}`);
 }
 
-test("with skewed keys, measurement starts at the hit rate of Che's approximation", () => {
+slow("with skewed keys, measurement starts at the hit rate of Che's approximation", () => {
   const graph = { web: { steps: [cache(5000)] } };
   const keys = popularity.zipf(100_000, 1.3);
   const options = { seed: 1, warmUp: warmUpOf(graph, keys), operations: 20_000, history: "off" } as const;

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import type { FaultSpec } from "../../core/spec/fault-types.ts";
 import { fault } from "../../core/spec/faults.ts";
 import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { protocolNamed } from "../index.ts";
 import { services } from "./describe-services.ts";
 
@@ -23,13 +23,13 @@ function lostWith(faults: FaultSpec[], work = "5 ms"): number {
   return simulateRun(protocolNamed("services"), system, load, options).own["lostMessageShare"];
 }
 
-test("messages in flight, in a queue, or at a paused server are not lost", () => {
+slow("messages in flight, in a queue, or at a paused server are not lost", () => {
   assert.equal(lostWith([]), 0);
   assert.equal(lostWith([], "50 ms"), 0);
   assert.equal(lostWith([fault.pause({ node: 2, at: 10, lasts: 100 })]), 0);
 });
 
-test("messages to a crashed server are lost, and so is its queue", () => {
+slow("messages to a crashed server are lost, and so is its queue", () => {
   const near = (lost: number, expected: number): void =>
     assert.ok(Math.abs(lost - expected) < 0.02, `${lost}`);
   near(lostWith([fault.crash({ node: 2, at: 0 })]), 0.5);

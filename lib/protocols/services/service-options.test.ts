@@ -7,6 +7,7 @@ import { networks } from "../../core/spec/networks.ts";
 import type { WorkloadSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { protocolNamed } from "../index.ts";
 import { type ServicesOptions, services } from "./describe-services.ts";
 
@@ -51,7 +52,7 @@ function near(actual: number, expected: number, tolerance: number): void {
   assert.ok(Math.abs(actual - expected) <= tolerance, `got ${actual}, expected ${expected}`);
 }
 
-test("requests that a database drops do not leak the workers of its caller", () => {
+slow("requests that a database drops do not leak the workers of its caller", () => {
   const graph = {
     web: wide({ call: "api", timeout: "200 ms", deadline: true }),
     api: { workers: 16, steps: [{ work: "30 ms" }, { call: "db", deadline: true }] },
@@ -106,14 +107,14 @@ test("a hedge carries the deadline of its attempt", () => {
 const idleWithLimit = (rate: number, mu: number, limit: number): number =>
   (1 - rate / mu) / (1 - (rate / mu) ** 2 * Math.exp((rate - mu) * limit));
 
-test("an async service sheds load like M/M/1 with a limit on the wait", () => {
+slow("an async service sheds load like M/M/1 with a limit on the wait", () => {
   const graph = { web: { async: true, shed: "30 ms", steps: [{ work: "10 ms" }] } };
   const rejected = 1 - (1 - idleWithLimit(90, 100, 0.03)) / 0.9;
   near(rejected, 0.167, 0.001);
   near(run(graph, workload.poisson(90), 10_000).failed, rejected, 0.02);
 });
 
-test("an overloaded async service drops expired requests", () => {
+slow("an overloaded async service drops expired requests", () => {
   const graph = {
     web: wide({ call: "db", timeout: "50 ms", deadline: true }),
     db: { async: true, steps: [{ work: "10 ms" }] },

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { AliasTable } from "../../core/random/alias-table.ts";
 import { makeProtocol } from "../../protocols/define-protocol.ts";
+import { slow } from "../../slow.fixture.ts";
 import { loadProtocol } from "./load-protocol.ts";
 import { protocolCode } from "./protocol-code.ts";
 
@@ -18,7 +19,7 @@ function copyOf(read: () => unknown): () => unknown {
   return () => (loadProtocol(code.text).protocol.rules as { read(): unknown }).read();
 }
 
-test("data keeps its types, cycles, and shared parts", () => {
+slow("data keeps its types, cycles, and shared parts", () => {
   const bytes = new Float64Array([0.1, 0.2, 0.3]);
   const ring: { next?: object } = {};
   ring.next = ring;
@@ -42,42 +43,45 @@ test("data keeps its types, cycles, and shared parts", () => {
   assert.equal(copyOf(() => chain !== null)(), true);
 });
 
-test("classes keep their methods, parents, and static values, and their initializers do not run again", () => {
-  const effects: string[] = [];
-  class Link {
-    static scale = effects.push("static");
-    delay: number;
-    constructor(delay: number) {
-      this.delay = delay;
+slow(
+  "classes keep their methods, parents, and static values, and their initializers do not run again",
+  () => {
+    const effects: string[] = [];
+    class Link {
+      static scale = effects.push("static");
+      delay: number;
+      constructor(delay: number) {
+        this.delay = delay;
+      }
+      get cost(): number {
+        return this.delay * Link.scale;
+      }
+      *[Symbol.iterator](): Generator<number> {
+        yield this.cost;
+      }
     }
-    get cost(): number {
-      return this.delay * Link.scale;
+    class Slow extends (effects.push("parent") ? Link : Link) {
+      override get cost(): number {
+        return super.cost + 1;
+      }
     }
-    *[Symbol.iterator](): Generator<number> {
-      yield this.cost;
+    class Counter {
+      #count = 5;
+      next = (): number => ++this.#count;
     }
-  }
-  class Slow extends (effects.push("parent") ? Link : Link) {
-    override get cost(): number {
-      return super.cost + 1;
-    }
-  }
-  class Counter {
-    #count = 5;
-    next = (): number => ++this.#count;
-  }
-  Link.scale = 10;
-  const [link, table] = [new Slow(2), new AliasTable([1, 2])];
-  const read = () => [
-    ...link,
-    ...new Slow(3),
-    link instanceof Link,
-    table instanceof AliasTable,
-    new Counter().next(),
-  ];
-  assert.deepEqual(copyOf(read)(), [21, 31, true, true, 6]);
-  assert.deepEqual(effects, ["static", "parent"]);
-});
+    Link.scale = 10;
+    const [link, table] = [new Slow(2), new AliasTable([1, 2])];
+    const read = () => [
+      ...link,
+      ...new Slow(3),
+      link instanceof Link,
+      table instanceof AliasTable,
+      new Counter().next(),
+    ];
+    assert.deepEqual(copyOf(read)(), [21, 31, true, true, 6]);
+    assert.deepEqual(effects, ["static", "parent"]);
+  },
+);
 
 test("functions see the arguments of their own factory call, and ignore variables that they shadow", () => {
   const times = (factor: number) => (x: number) => x * factor;

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
+import { slow } from "../../slow.fixture.ts";
 import { protocolCodes } from "./protocol-code.ts";
 
 let count = 0;
@@ -13,7 +14,7 @@ function jobOf(read: () => unknown): { readonly lines: string[]; readonly journa
   return { lines, journal };
 }
 
-test("a handler that uses Math.random or the real clock gets one warning and no journal", () => {
+slow("a handler that uses Math.random or the real clock gets one warning and no journal", () => {
   const { random } = Math;
   for (const [read, expected] of [
     [() => Math.random() + Math.random(), /uses Math\.random, .*seed.*context\.random.*journal/],

@@ -1,6 +1,7 @@
 /** Tests settings, faults, and models that are functions of the point. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../../slow.fixture.ts";
 import { study } from "../../study/study.ts";
 import { scenario } from "../scenario.ts";
 import { runOnce } from "../simulation/run-once.ts";
@@ -9,7 +10,7 @@ const short = { seed: 1, operations: 200, maxRuns: 5, workers: 1, progress: fals
 const distant = scenario("raft", (p) => ({ hardware: "ideal", rate: 100, oneWay: p.kilometers / 200_000 }));
 const sweep = study(distant).sweep({ kilometers: [100, 400], nodes: [5] });
 
-test("a function computes settings from any swept name, and swept settings still apply", async () => {
+slow("a function computes settings from any swept name, and swept settings still apply", async () => {
   const result = await sweep.run(short);
   assert.deepEqual(result.records().map(String), ["1 ms", "4 ms"]);
   assert.equal(result.rows[0].system.network.placement.length, 5);
@@ -47,7 +48,7 @@ test("mistakes in computed settings are rejected", async () => {
   assert.throws(() => scenario("raft", { hardware: "fast" }).system(), /hardware must be ideal/);
 });
 
-test("functions of the point are compared like models", async () => {
+slow("functions of the point are compared like models", async () => {
   const result = await sweep
     .compareWith({ commitLatency: (p) => 2 * p.oneWay })
     .compareWith({ commitLatency: (p) => (p.kilometers > 100 ? null : 0.002) })
@@ -64,7 +65,7 @@ test("functions of the point are compared like models", async () => {
   assert.equal(result.lowest().measuredError.toFixed(3), "-0.750");
 });
 
-test("in a sweep of the load, a function also gets the rate and the capacity", async () => {
+slow("in a sweep of the load, a function also gets the rate and the capacity", async () => {
   const result = await study(scenario("raft", { hardware: "ideal", cpuRequest: "1 ms" }))
     .sweep({ load: [0.25] })
     .compareWith({ throughput: (p) => p.rate, cpuUtilisation: (p) => p.rate / p.capacity })
@@ -88,14 +89,14 @@ test("one run keeps its history, and ideal hardware keeps a stated cost", () => 
   assert.equal((completed - invoked).toFixed(6), "0.005000");
 });
 
-test("a difference in guarantees that is intended is no warning", async () => {
+slow("a difference in guarantees that is intended is no warning", async () => {
   const result = await study(scenario(["raft", "pbft"], { rate: 100 })).run(short);
   assert.match(result.plot().caption, /Warning: the systems differ/);
   assert.doesNotMatch(result.plot({ unequal: true }).caption, /Warning: the systems differ/);
   assert.match(JSON.stringify(result.plot({ unequal: true })), /The systems differ in tolerated faults/);
 });
 
-test("Kafka warns of the heartbeats' phase only if a pause can be detected", async () => {
+slow("Kafka warns of the heartbeats' phase only if a pause can be detected", async () => {
   for (const [fault, warns] of [
     ["node=4 lasts=1s", false],
     ["node=4 lasts=50s", true],
@@ -117,7 +118,7 @@ test("the time to a failure may be a distribution", () => {
   assert.match(JSON.stringify(faults), /"mttf":{"distribution":"uniform","min":3,"max":4}/);
 });
 
-test("a function that gives a negative time predicts overload", async () => {
+slow("a function that gives a negative time predicts overload", async () => {
   const { rows } = await sweep.compareWith({ commitLatency: (p) => 1 / (200 - p.kilometers) }).run(short);
   assert.deepEqual(
     rows.map(({ predictions }) => predictions[0].unstable),
@@ -125,7 +126,7 @@ test("a function that gives a negative time predicts overload", async () => {
   );
 });
 
-test("runs that are too short for a saturated queue do not refute its exact model", async () => {
+slow("runs that are too short for a saturated queue do not refute its exact model", async () => {
   const pool = { hardware: "ideal", rtt: 0, policy: "round-robin", servers: 10, warmUp: 6000 };
   const result = await study(
     scenario({ "round robin": "balancer" }, (p) => ({ ...pool, rate: p.u * 10_000 })),

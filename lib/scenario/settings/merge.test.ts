@@ -7,6 +7,7 @@ import { meanOf } from "../../core/distributions.ts";
 import type { Settings } from "../../core/settings/setting-texts.ts";
 import { measuredNotes } from "../../core/spec/file-notes.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
+import { slow } from "../../slow.fixture.ts";
 import { scenario } from "../scenario.ts";
 import { readSystem } from "../systems.ts";
 
@@ -39,7 +40,7 @@ test("nodes in a testbed's file counts the servers", () => {
   );
 });
 
-test("a setting overrides its alternatives in a testbed's file, without a note", () => {
+slow("a setting overrides its alternatives in a testbed's file, without a note", () => {
   const pairs: readonly (readonly [inFile: Settings, stated: Settings, system?: string])[] = [
     [{ rate: "500/s" }, { users: "4" }],
     [{ rate: "500/s" }, { arrivals: "closed:4" }],

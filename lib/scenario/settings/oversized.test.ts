@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../../slow.fixture.ts";
 import { statedModel } from "../../study/comparison/stated-model.ts";
 import { scenario } from "../scenario.ts";
 
-test("a statement with too many operators is refused in one short line, and one at the limit works", () => {
+slow("a statement with too many operators is refused in one short line, and one at the limit works", () => {
   const texts = (count: number): string[] => [
     `commitLatency = ${"rtt+".repeat(count)}rtt`,
     `commitLatency = ${"(".repeat(count / 2)}rtt${")".repeat(count / 2)}`,

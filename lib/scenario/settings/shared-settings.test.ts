@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { SHARED_KEYS, SHARED_SETTINGS, sharedKeysWhere } from "../../core/settings/shared-settings.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import { type Dimension, SI_UNIT } from "../../core/units.ts";
+import { slow } from "../../slow.fixture.ts";
 import { type RunOptions, readRunOptions } from "../../study/planning/options.ts";
 import { study } from "../../study/study.ts";
 import { type ScenarioSettings, scenario } from "../scenario.ts";
@@ -32,7 +33,7 @@ const NEEDS: Readonly<Record<string, ScenarioSettings>> = {
   horizon: { clients: "none" },
 };
 
-test("every quantity is a number or a text with a unit in code, and needs a unit in the shell", () => {
+slow("every quantity is a number or a text with a unit in code, and needs a unit in the shell", () => {
   const builtWith = (settings: ScenarioSettings): string => {
     const { system, workload, presets } = scenario("raft", settings);
     return canonicalJson([system(), workload(), presets?.at([{}], 1).run]);
@@ -73,7 +74,7 @@ test("a run setting means the same in the shell and as an option of run", () => 
   assert.throws(() => readRunOptions({ seed: 1, warmUp: -1 }), /warmUp must be an integer >= 0/);
 });
 
-test("the options runs and warmUp override a scenario's, and appear in its command", async () => {
+slow("the options runs and warmUp override a scenario's, and appear in its command", async () => {
   const described = scenario("raft", { runs: 9, warmUp: 50, operations: 100 });
   const result = await study(described).run({ seed: 1, runs: 6, warmUp: 30, progress: false });
   assert.deepEqual([result.rows[0].replications, result.rows[0].warmUp], [6, 30]);
@@ -105,18 +106,21 @@ test("a swept jitterPeriod may be a number, and its texts stay texts", () => {
   );
 });
 
-test("a plain number that is unlikely in SI units gets a warning, and a text with its unit does not", async () => {
-  const warned = async (settings: ScenarioSettings): Promise<string[]> => {
-    const { warnings } = await study(scenario("raft", { rate: 1, ...settings })).run({
-      seed: 1,
-      runs: 5,
-      operations: 20,
-      warmUp: 0,
-    });
-    return warnings.flatMap(({ code, message }) => (code === "unitless" ? message : []));
-  };
-  assert.deepEqual(await warned({ rtt: 10 }), [
-    'rtt: 10 means 10 s, because plain numbers are in SI units; write "10 ms", or "10 s" to confirm it',
-  ]);
-  assert.deepEqual(await warned({ rtt: "10 s", fsync: 0.01, bandwidth: 1e6 }), []);
-});
+slow(
+  "a plain number that is unlikely in SI units gets a warning, and a text with its unit does not",
+  async () => {
+    const warned = async (settings: ScenarioSettings): Promise<string[]> => {
+      const { warnings } = await study(scenario("raft", { rate: 1, ...settings })).run({
+        seed: 1,
+        runs: 5,
+        operations: 20,
+        warmUp: 0,
+      });
+      return warnings.flatMap(({ code, message }) => (code === "unitless" ? message : []));
+    };
+    assert.deepEqual(await warned({ rtt: 10 }), [
+      'rtt: 10 means 10 s, because plain numbers are in SI units; write "10 ms", or "10 s" to confirm it',
+    ]);
+    assert.deepEqual(await warned({ rtt: "10 s", fsync: 0.01, bandwidth: 1e6 }), []);
+  },
+);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { empirical, exponential, lognormal, mixture, uniform } from "../../core/distributions.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
+import { slow } from "../../slow.fixture.ts";
 import { scenario } from "../scenario.ts";
 
 const built = (...given: Parameters<typeof scenario>): string => {
@@ -36,7 +37,7 @@ const CASES: readonly (readonly [system: string, structured: object, texts: obje
   ],
 ];
 
-test("a list, an object, or a distribution builds the same system as its text", () => {
+slow("a list, an object, or a distribution builds the same system as its text", () => {
   for (const [system, structured, texts] of CASES) {
     const expected = built(system, { ...structured, ...texts });
     assert.equal(built(system, { ...structured }), expected);

@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { randomStreams } from "../../core/random/random.ts";
 import type { Step } from "../../semantics/transaction.ts";
 import { PlainSource } from "../../simulation/timed/clients/operation-source.ts";
+import { slow } from "../../slow.fixture.ts";
 import { readSystem } from "../systems.ts";
 
 /** Returns the keys of each of a number of transactions. */
@@ -17,7 +18,7 @@ function keysOf(count: number, ...settings: string[]): number[][] {
   );
 }
 
-test("conflictRate is the fraction of transactions that use the shared key", () => {
+slow("conflictRate is the fraction of transactions that use the shared key", () => {
   for (const keys of [8, 1e6])
     for (const rate of [0.1, 0.6]) {
       const all = keysOf(10_000, `conflictRate=${rate}`, `keys=${keys}`);

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runOnce, simulation } from "../../index.ts";
+import { slow } from "../../slow.fixture.ts";
 import { addHold, type Holds } from "./holds.ts";
 
 test("a run keeps the 50 longest holds, in descending order", () => {
@@ -10,7 +11,7 @@ test("a run keeps the 50 longest holds, in descending order", () => {
   assert.deepEqual(holds, { peers: 1, slots: 1, count: 101, held: 5050, waited: 202, longest });
 });
 
-test("holds count after the warm-up, by the kind of their resource, unless its queue has a limit", () => {
+slow("holds count after the warm-up, by the kind of their resource, unless its queue has a limit", () => {
   const shop = simulation("shop", { warmUp: "10 s" }, (sim) => {
     const [first, second, lock] = ["desk1", "desk2", "lock"].map((name) => sim.resource(name));
     const [pair, small] = [sim.resource("pair", 2), sim.resource("small", 1, { limit: 1 })];
@@ -31,7 +32,7 @@ test("holds count after the warm-up, by the kind of their resource, unless its q
   });
 });
 
-test("eight resources whose names differ only in a number are sampled as one kind", () => {
+slow("eight resources whose names differ only in a number are sampled as one kind", () => {
   const kindsOf = (count: number): string[] => {
     const farm = simulation("farm", { rate: "100/s" }, (sim) => {
       const all = Array.from({ length: count }, (_, i) => sim.resource(`server${i}`));

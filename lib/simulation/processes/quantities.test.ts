@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runOnce, simulation } from "../../index.ts";
 import { runProcesses } from "../../scenario/processes.fixture.ts";
+import { slow } from "../../slow.fixture.ts";
 
-test("each kind of quantity has its value by hand, as a whole and by label", () => {
+slow("each kind of quantity has its value by hand, as a whole and by label", () => {
   const { own, tallies } = runProcesses(function* (sim) {
     sim.ratio("perJob", "tries", "jobs");
     sim.record("offset", -3, { side: "a" });
@@ -51,7 +52,7 @@ test("a difference of clock readings is a time, and other values are plain numbe
   );
 });
 
-test("a warm-up is not measured, and the duration starts after it", () => {
+slow("a warm-up is not measured, and the duration starts after it", () => {
   const stepped = simulation("stepped", { warmUp: "4.5 s" }, function* (sim) {
     for (;;) {
       sim.level("second", sim.now);
@@ -63,7 +64,7 @@ test("a warm-up is not measured, and the duration starts after it", () => {
   assert.deepEqual([own.second, own.ticks, seconds], [(0.5 * 4 + 5 + 0.5 * 6) / 2, 2, 6.5]);
 });
 
-test("draws have the means that their arguments give, and samples are distinct and uniform", () => {
+slow("draws have the means that their arguments give, and samples are distinct and uniform", () => {
   const { own } = runProcesses((sim) => {
     const { random } = sim;
     for (let i = 0; i < 20_000; i++) {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runProcesses } from "../../scenario/processes.fixture.ts";
+import { slow } from "../../slow.fixture.ts";
 import type { ResourceOptions } from "./resources.ts";
 
 interface Job {
@@ -35,7 +36,7 @@ test("a queue follows its order, priorities, limit, and custom positions", () =>
   assert.equal(served(jobs, { dequeue: (queue) => Math.min(1, queue.length - 1) }), "acdeb");
 });
 
-test("in random order, each waiting job is equally likely to be next", () => {
+slow("in random order, each waiting job is equally likely to be next", () => {
   const { own } = runProcesses(function* (sim) {
     const server = sim.resource("server", 1, { order: "random" });
     for (let i = 0; i < 6000; i++) {

@@ -11,6 +11,7 @@ import { workload } from "../../core/spec/workloads.ts";
 import { Gbps, KiB, Mbps, ms, us } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { buildSystem } from "../../protocols/system.ts";
+import { slow } from "../../slow.fixture.ts";
 import { erased, type Protocol } from "../protocol.ts";
 import { type SimulateOptions, simulateRun } from "./run.ts";
 
@@ -59,7 +60,7 @@ const bare = (network: SystemSpec["network"], more: Partial<SystemSpec> = {}): S
   ...more,
 });
 
-test("100 messages of 1 MB over 8 Mbit/s arrive at 1, 2 … 100 s", () => {
+slow("100 messages of 1 MB over 8 Mbit/s arrive at 1, 2 … 100 s", () => {
   for (let count = 1; count <= 100; count++) {
     const network = networks.lan({ nodes: 2, rtt: 0, bandwidth: Mbps(8) });
     const run = simulateRun(erased(burst(count, 1e6).protocol), bare(network), null, { seed: 1 });
@@ -188,7 +189,7 @@ for (const name of ["raft", "multi-paxos"]) {
     assert.ok(mean({ batchDelay: ms(3), batchMax: 10 }) > base + 1e-3, "waiting for a batch adds latency");
   });
 
-  test(`${name}: attribution adds up to each operation's latency`, () => {
+  slow(`${name}: attribution adds up to each operation's latency`, () => {
     const variants: Record<string, unknown>[] = [
       {},
       { cpu: cpu({ receive: us(300), send: us(40) }), disk: disk.fsync(exponential(ms(1))) },

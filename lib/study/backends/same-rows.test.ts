@@ -6,7 +6,6 @@
 
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { test } from "node:test";
 import { few } from "../../cases.fixture.ts";
 import { cpu, disk } from "../../core/spec/machines.ts";
 import { networks } from "../../core/spec/networks.ts";
@@ -16,6 +15,7 @@ import { ms, us } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { buildSystem } from "../../protocols/system.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
+import { slow } from "../../slow.fixture.ts";
 import type { StudyRow } from "../results/row.ts";
 import { study } from "../study.ts";
 
@@ -80,7 +80,7 @@ async function rowsOf(protocol: AnyProtocol, seed: number): Promise<string> {
   return createHash("sha256").update(text).digest("hex").slice(0, 16);
 }
 
-test("the same seeds give every protocol the same rows as before", async () => {
+slow("the same seeds give every protocol the same rows as before", async () => {
   for (const seed of few([1, 2])) {
     const now: Record<string, string> = {};
     for (const name of Object.keys(ROWS)) now[name] = await rowsOf(protocolNamed(name), seed);

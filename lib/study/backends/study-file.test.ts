@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { slow } from "../../slow.fixture.ts";
 import { loadStudyFile } from "./study-file.ts";
 
 // This folder has no package.json or node_modules above it, so loading depends on the resolution hooks.
@@ -15,7 +16,7 @@ function write(name: string, lines: readonly string[]): string {
   return path;
 }
 
-test("a .ts study file with imports and top-level await loads from any folder", async () => {
+slow("a .ts study file with imports and top-level await loads from any folder", async () => {
   write("rates.ts", ["export const rates: readonly number[] = [100, 200];"]);
   const path = write("sweep.ts", [
     'import { ms, network, raft, study, workload } from "protolab";',

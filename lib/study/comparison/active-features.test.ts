@@ -9,6 +9,7 @@ import { idleSettings } from "../../protocols/idle-settings.ts";
 import { protocolIndex } from "../../protocols/index.ts";
 import { defaultModels, whyNoModel } from "../../scenario/default-models.ts";
 import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
+import { slow } from "../../slow.fixture.ts";
 import { predict } from "./comparison.ts";
 import { someOutputs } from "./some-outputs.ts";
 
@@ -29,7 +30,7 @@ test("a model covers scans only if it says so", () => {
   assert.deepEqual([scans, reads].map(listsScans), [true, false]);
 });
 
-test("a testbed's unused disk removes no model, and gets no warning", () => {
+slow("a testbed's unused disk removes no model, and gets no warning", () => {
   for (const name of ["station", "balancer", "mutex", "clock-sync", "haproxy", "nginx"]) {
     const one = caseOf(name, { testbed: "lan" });
     assert.ok(
@@ -68,7 +69,7 @@ test("a default model that ignores a fault does not apply", () => {
   assert.equal(whyNoModel(crashed, "commitLatency"), `${spec.model.id} does not model faults`);
 });
 
-test("a search evaluates no output that it does not need", () => {
+slow("a search evaluates no output that it does not need", () => {
   let calls = 0;
   const time = { tex: "t", dimension: "time", meaning: "time" } as const;
   const model = defineModel({

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultModels } from "../../scenario/default-models.ts";
 import { scenario } from "../../scenario/scenario.ts";
+import { slow } from "../../slow.fixture.ts";
 import { columnsOf } from "../export/columns.ts";
 import { withReleasedModels } from "../export/released-models.ts";
 import { study } from "../study.ts";
@@ -10,7 +11,7 @@ import { predict } from "./comparison.ts";
 const RUN = { seed: 1, workers: 1, progress: false, operations: 1000, maxRuns: 5 } as const;
 
 for (const system of ["raft", "epaxos", "chain"])
-  test(`the client percentiles of ${system} across regions are predicted within 1%`, async () => {
+  slow(`the client percentiles of ${system} across regions are predicted within 1%`, async () => {
     const settings = { testbed: "regions", rate: "50/s", measure: "clientLatency.p50,clientLatency.p99" };
     const { rows } = await study(scenario(system, settings)).run(RUN);
     const close = rows[0].comparisons.filter(
@@ -19,7 +20,7 @@ for (const system of ["raft", "epaxos", "chain"])
     assert.equal(close.length, 2);
   });
 
-test("client percentiles are predicted if the clients' links have jitter", async () => {
+slow("client percentiles are predicted if the clients' links have jitter", async () => {
   const settings = { clients: "node 1", rtt: "exponential(mean=1 ms)", measure: "clientLatency.p99" };
   const { rows } = await study(scenario("raft", settings)).run(RUN);
   const found = rows[0].comparisons.find(({ measure }) => measure === "clientLatency.p99");
@@ -31,7 +32,7 @@ for (const [system, model] of [
   ["quorum-store", "consistencyPrice"],
   ["two-phase-commit", "twoPhaseCommitLatency"],
 ])
-  test(`exports of ${system} keep the columns of ${model}`, async () => {
+  slow(`exports of ${system} keep the columns of ${model}`, async () => {
     const subject = study(scenario(system));
     const cellsOf = async (one: typeof subject) =>
       columnsOf(withReleasedModels(await one.run(RUN)))
@@ -42,7 +43,7 @@ for (const [system, model] of [
     assert.deepEqual(cells, await cellsOf(subject.compareWith(model)));
   });
 
-test("a model's capacity is found without its latencies, which take minutes near saturation", () => {
+slow("a model's capacity is found without its latencies, which take minutes near saturation", () => {
   const described = scenario("multi-raft", { testbed: "regions" });
   const one = { point: {}, system: described.system(), workload: described.workload() };
   const [capacity] = defaultModels([one], ["capacity"]).flatMap((spec) =>
@@ -66,7 +67,7 @@ test("a default model predicts the same for shared hardware and for equal overri
   assert.deepEqual(predicted({ machine: machines([0, 1, 2]) }), shared);
 });
 
-test("a slow follower is an omission only if the quorum would be faster with its vote", () => {
+slow("a slow follower is an omission only if the quorum would be faster with its vote", () => {
   const isOmitted = (settings: Record<string, string>): boolean => {
     const described = scenario("raft", { rate: 200, ...settings });
     const one = { point: {}, system: described.system(), workload: described.workload() };

@@ -5,6 +5,7 @@ import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { balancedLatency } from "../../models/balancing/balanced-latency.ts";
 import { balancer } from "../../protocols/builders.ts";
+import { slow } from "../../slow.fixture.ts";
 import { study } from "../study.ts";
 import { balancerTheory } from "./balancer-theory.ts";
 import { predict } from "./comparison.ts";
@@ -15,7 +16,7 @@ const network = (servers: number) => networks.lan({ nodes: servers + 1, rtt: 0 }
 const SETTINGS = { policy: "idle-queue", serviceTime: "10 ms", workers: 2 } as const;
 const FAST = { ...SETTINGS, fastServers: 1, fastSpeed: 4 } as const;
 
-test("a comparison lists the changed settings that its model never reads", async () => {
+slow("a comparison lists the changed settings that its model never reads", async () => {
   const result = await study({
     system: ({ fast }) => balancer({ network: network(3), ...(fast > 0 ? FAST : SETTINGS) }),
     workload: workload.poisson(100),
@@ -30,7 +31,7 @@ test("a comparison lists the changed settings that its model never reads", async
   assert.match(String(result.table()), /ignores fastServers, fastSpeed/);
 });
 
-test("sizing lists the ignored settings with the model's estimate", async () => {
+slow("sizing lists the ignored settings with the model's estimate", async () => {
   const { formula } = await study({
     system: ({ servers }) => balancer({ network: network(servers), ...FAST }),
     workload: workload.poisson(100),

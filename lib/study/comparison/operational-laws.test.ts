@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { models } from "../../models/index.ts";
 import { defaultModels } from "../../scenario/default-models.ts";
 import { scenario } from "../../scenario/scenario.ts";
+import { slow } from "../../slow.fixture.ts";
 import type { StudyRow } from "../results/row.ts";
 import { study } from "../study.ts";
 import { predict } from "./comparison.ts";
@@ -33,7 +34,7 @@ test("P7: a closed loop weights sites by their requests", () => {
   near(closedLoopOf(delays, users(10), clients).clientLatency, 0.1041);
 });
 
-test("A20: a system without clients shows the model of its main metric, by default or by name", async () => {
+slow("A20: a system without clients shows the model of its main metric, by default or by name", async () => {
   const gossip = study(scenario("gossip", { nodes: 32 }));
   for (const subject of [gossip, gossip.compareWith("rumourSpread")]) {
     const { rows } = await subject.run({ seed: 1, workers: 1, progress: false });
@@ -41,7 +42,7 @@ test("A20: a system without clients shows the model of its main metric, by defau
   }
 });
 
-test("A22: a closed loop has a model of its throughput", async () => {
+slow("A22: a closed loop has a model of its throughput", async () => {
   const { rows } = await study(scenario("raft", { rtt: "5 ms", measure: "throughput" }))
     .sweep({ arrivals: ["closed:1", "closed:100", "closed:250"] })
     .run(RUN);
@@ -49,7 +50,7 @@ test("A22: a closed loop has a model of its throughput", async () => {
     near(of(rows[i], "throughput")?.prediction, rate, 0.01);
 });
 
-test("A23: a large point takes the model only from its own row, and says so", async () => {
+slow("A23: a large point takes the model only from its own row, and says so", async () => {
   const result = await study(scenario("raft", { rate: 100 }))
     .sweep({ nodes: [3, 51] })
     .run({ ...RUN, operations: 100 });
@@ -63,7 +64,7 @@ test("A23: a large point takes the model only from its own row, and says so", as
   );
 });
 
-test("N7: utilizations, percentiles, and the capacity are predicted", async () => {
+slow("N7: utilizations, percentiles, and the capacity are predicted", async () => {
   const { rows } = await study(
     scenario("raft", { rate: 1000, measure: "cpuUtilisation,commitLatency.p99,capacity" }),
   ).run(RUN);
@@ -72,7 +73,7 @@ test("N7: utilizations, percentiles, and the capacity are predicted", async () =
   assert.equal(of(rows[0], "commitLatency.p99")?.verdict, "agrees");
 });
 
-test("a chart draws only the default model that each point is judged by", async () => {
+slow("a chart draws only the default model that each point is judged by", async () => {
   const result = await study(scenario("raft", { users: 200, measure: "throughput" }))
     .sweep({ batchMax: [1, 8] })
     .run(RUN);
@@ -84,7 +85,7 @@ test("a chart draws only the default model that each point is judged by", async 
   assert.ok(atEight.length > 1 && atEight.every((rate) => rate > 40_000), String(atEight));
 });
 
-test("a balancer with many users has a model, whose servers are saturated", () => {
+slow("a balancer with many users has a model, whose servers are saturated", () => {
   const described = scenario("balancer", { users: 64 });
   const one = { point: {}, system: described.system(), workload: described.workload() };
   const [spec] = defaultModels([one]);

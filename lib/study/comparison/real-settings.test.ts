@@ -11,6 +11,7 @@ import { near } from "../../models/queueing/checks.fixture.ts";
 import { batchedAnswers } from "../../models/services/continuous-batching.ts";
 import { twoPhaseCommitFlow } from "../../models/transactions/two-phase-commit-flow.ts";
 import { scenario } from "../../scenario/scenario.ts";
+import { slow } from "../../slow.fixture.ts";
 import { type Prediction, predict } from "./comparison.ts";
 import { chooseModels } from "./model-choice.ts";
 
@@ -69,7 +70,7 @@ test("the p99 of a fan-out at an idle pool is that of the slowest of its exponen
   near(Number(p99), -Math.log(1 - Math.sqrt(0.99)), 0.001);
 });
 
-test("a request that needs every server gains nothing from a policy", () => {
+slow("a request that needs every server gains nothing from a policy", () => {
   const pool = { hardware: "ideal", rtt: 0, servers: 4, serviceTime: "1 s", rate: 0.5, fanOut: 4 };
   const [blind, informed] = ["random", "shortest-queue"].map((policy) =>
     Number(predicted("balancer", { ...pool, policy })?.outputs?.commitLatency),
@@ -114,7 +115,7 @@ test("reads of ZooKeeper are local, and those of a backup may go to the primary"
   assert.equal(predicted("zab", { ...idle, reads: "sync" }), undefined);
 });
 
-test("users share one batch, fill batches, or are left over", () => {
+slow("users share one batch, fill batches, or are left over", () => {
   const leader = { hardware: "ideal", cpuReceive: "1 ns", rtt: "10 ms", batchMax: 10 };
   const latency = (users: number, batchDelay: string): number =>
     Number(predicted("raft", { ...leader, users, batchDelay })?.outputs?.clientLatency);
@@ -175,7 +176,7 @@ test("hedging at M/M/1 servers matches its closed form, and overloads busy ones"
   assert.ok(predicted("balancer", { ...pool, rate: 70 })?.unstable);
 });
 
-test("least connections treats idle servers alike, and keeps busy ones equally full", () => {
+slow("least connections treats idle servers alike, and keeps busy ones equally full", () => {
   const pool = { hardware: "ideal", rtt: 0, servers: 4, fastServers: 2, fastSpeed: 3, serviceTime: "1 s" };
   const at = (more: object) => predicted("balancer", { ...pool, policy: "least-connections", ...more });
   near(Number(at({ rate: 1e-4 })?.outputs?.commitLatency), (1 + 1 / 3) / 2, 0.001);
@@ -194,7 +195,7 @@ test("conflicts of EPaxos across regions choose the model that has them, which n
   );
 });
 
-test("with many keys, the client's own group takes part in a transaction as often as any other", () => {
+slow("with many keys, the client's own group takes part in a transaction as often as any other", () => {
   const shards = { hardware: "ideal", rtt: "10 ms", fsync: "1 ms", nodes: 5, participants: 2, rate: 0.01 };
   const disk = (keys: number): number =>
     Number(predicted("two-phase-commit", { ...shards, keys })?.outputs?.diskUtilisation);
@@ -236,7 +237,7 @@ test("a single server has a model, which counts the bytes of a request over loop
     near(Number(predicted(name, { ...alone, ...bytes })?.outputs?.commitLatency), 0.003, 0.001);
 });
 
-test("a disk whose time goes into bytes serves batches like a gated M/D/1 queue", () => {
+slow("a disk whose time goes into bytes serves batches like a gated M/D/1 queue", () => {
   const disk = {
     hardware: "ideal",
     nodes: 1,

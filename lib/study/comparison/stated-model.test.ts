@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fitConstants } from "../../formula/curve-fit.ts";
 import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
+import { slow } from "../../slow.fixture.ts";
 import { study } from "../study.ts";
 import { predict } from "./comparison.ts";
 
@@ -19,7 +20,7 @@ function predicted(model: string, settings: ScenarioSettings = {}, system = "raf
   });
 }
 
-test("an equation reads stated and default settings, and converts bytes to bits", () => {
+slow("an equation reads stated and default settings, and converts bytes to bits", () => {
   const latency = (text: string, settings: ScenarioSettings = {}) =>
     predicted(`commitLatency = ${text}`, settings).outputs?.commitLatency;
   near(latency("rtt + (nodes - 1) * payload / bandwidth", { nodes: 5 }), 5e-4 + (4 * 8192) / 1e9);
@@ -56,7 +57,7 @@ test("a shipped model without a reader takes the settings of the same names", ()
   near(predicted("mm1", { rate: 750, serviceTime: "1 ms" }, "station").outputs?.responseTime, 4e-3);
 });
 
-test("N8: an input that contradicts the point gets a warning, and the other inputs bind", async () => {
+slow("N8: an input that contradicts the point gets a warning, and the other inputs bind", async () => {
   const { rows } = await study(scenario("raft"))
     .sweep({ nodes: [3, 5] })
     .compareWith("commitLatency = nodes * rtt", { inputs: () => ({ nodes: 5 }) })
@@ -66,7 +67,7 @@ test("N8: an input that contradicts the point gets a warning, and the other inpu
   assert.deepEqual(rows[1].warnings, []);
 });
 
-test("a fitted constant is labeled, and each point is judged by the others", async () => {
+slow("a fitted constant is labeled, and each point is judged by the others", async () => {
   const subject = study(scenario("raft", { cpuSend: 0, cpuReceive: 0, bandwidth: "none" }));
   const result = await subject
     .sweep({ rtt: [0.001, 0.002] })
@@ -116,7 +117,7 @@ test("an equation is unstable where it gives a negative time", () => {
   assert.match(String(at(1200).unstable), /negative time/);
 });
 
-test("runs that end before the first stall give no verdict", async () => {
+slow("runs that end before the first stall give no verdict", async () => {
   const { rows } = await study(scenario("raft", { stalls: "1 s every 6000 s" })).run(RUN);
   assert.equal(rows[0].comparisons[0].verdict, "undecided");
 });

@@ -8,6 +8,7 @@ import * as build from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { services as describeServices } from "../../protocols/services/describe-services.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { withPrices } from "./prices.ts";
 import { billingSentence, costsOf, pricedMachines } from "./run-cost.ts";
 
@@ -30,7 +31,7 @@ const autoscaled = (scaleFrom: number): SystemSpec =>
     },
   );
 
-test("an autoscaled fleet is billed by its machine time", () => {
+slow("an autoscaled fleet is billed by its machine time", () => {
   // Five busy servers at a target utilization of 70% need 7 or 8 servers, at $73 each.
   const busy = monthlyCost(autoscaled(8), workload.poisson(100), 5000);
   assert.ok(busy >= 7 * 73 && busy <= 8.01 * 73, `${busy}`);
@@ -61,7 +62,7 @@ const services = (first: string): SystemSpec =>
     db: { workers: 8, steps: [{ work: "1 ms" }] },
   });
 
-test("the services protocol bills every server regardless of its name, but not the client node", () => {
+slow("the services protocol bills every server regardless of its name, but not the client node", () => {
   for (const name of ["web", "router", "clients"]) {
     const cost = monthlyCost(withPrices(services(name), { machine: 0.1 }), workload.poisson(100), 10);
     assert.equal(cost.toFixed(2), "219.00");
@@ -90,7 +91,7 @@ const threeZones = (region: string): SystemSpec => {
   return withPrices(build.raft({ network }), { machine: 0.1, traffic: { a: region, b: region, c: region } });
 };
 
-test("traffic between the zones of one region is billed", () => {
+slow("traffic between the zones of one region is billed", () => {
   // Two copies of 10 kB, 1000 times per second, at $0.02 per GB. Headers add about 2%.
   const expected = 219 + ((2 * 1e4 * 1000 * 730 * 3600) / 1e9) * 0.02;
   const cost = monthlyCost(threeZones("aws/eu-central-1"), workload.poisson(1000, { payload: 1e4 }), 9000);

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../../slow.fixture.ts";
 import {
   CLIENT,
   COMMIT,
@@ -83,7 +84,7 @@ test("a model's commit latency substitutes for client latency only if they are w
   await assert.rejects(meaning([9, 2.1], CLIENT, [false, true]), /clients of B wait 2.1 s longer/);
 });
 
-test("the simulation bisects a crossing only if the models misplace it", async () => {
+slow("the simulation bisects a crossing only if the models misplace it", async () => {
   // Without randomness, no request queues. A takes 4 ms, and B takes x ms.
   const from: Subject = {
     ...STATION,

@@ -6,6 +6,7 @@ import type { SystemSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { balancer } from "../../protocols/builders.ts";
 import { services } from "../../protocols/services/describe-services.ts";
+import { slow } from "../../slow.fixture.ts";
 import type { DayPlan } from "./plan.ts";
 import { type DayRun, runDay } from "./run.ts";
 import { setupOf } from "./setup.ts";
@@ -40,7 +41,7 @@ function run(system: SystemSpec, plan: Omit<DayPlan, "runs">): DayRun {
 const server = balancer({ network: networks.lan({ nodes: 2, rtt: 0 }), serviceTime: 0.1, serviceScv: 0 });
 const followedOf = ({ followed }: DayRun): number[] => followed[0].pieces.map(({ index }) => index);
 
-test("a backlog is simulated past the request limit, and its pieces are not sampled again", () => {
+slow("a backlog is simulated past the request limit, and its pieces are not sampled again", () => {
   // The backlog grows at 20/s for 2 min and drains at 5/s, which takes four more pieces.
   const found = run(server, { required: [0, 10], stressed: [10], strata: [[12, 13, 20, 21]] });
   assert.deepEqual(followedOf(found).slice(0, 6), [0, 10, 11, 12, 13, 14]);

@@ -23,6 +23,7 @@ import {
 } from "../../protocols/builders.ts";
 import { services } from "../../protocols/services/describe-services.ts";
 import { closeWorkers } from "../../runs/threads.ts";
+import { slow } from "../../slow.fixture.ts";
 import { study } from "../study.ts";
 import { floodOf, provenOverload } from "./demand.ts";
 
@@ -124,7 +125,7 @@ test("bounded queues, D/D/1 at 100%, closed loops, and reads spread by CRAQ are 
   never(craq({ ...lan(4), queryTime: "10 ms" }), workload.poisson(250, { reads: 1 }));
 });
 
-test("a study reports a proven overload and gives no latency", async () => {
+slow("a study reports a proven overload and gives no latency", async () => {
   const result = await study({
     system: balancer({ ...lan(10), serviceTime, serviceScv: 4 }),
     workload: workload.poisson(900),

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Warning } from "../../core/warning.ts";
 import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
+import { slow } from "../../slow.fixture.ts";
 import { sweepFairness } from "./fairness.ts";
 
 function warningsOf(name: string, settings: ScenarioSettings, sizes: readonly number[]): Warning[] {
@@ -44,18 +45,18 @@ test("added nodes that only run clients do not count as servers", () => {
     assert.match(textOf("log", {}, sizes), /^unused-nodes: .*log uses 3 nodes .*brokers=3/);
 });
 
-test("a master among the nodes is named, unless a testbed adds it on top", () => {
+slow("a master among the nodes is named, unless a testbed adds it on top", () => {
   assert.match(textOf("chain", {}, [3, 4, 6]), /^counted-masters: .*only 2 nodes at nodes=3;.*$/);
   for (const name of ["chain", "spanner"]) assert.equal(textOf(name, { testbed: "lan" }, [4, 6]), "", name);
 });
 
-test("clients that come with the added nodes are named, if they are far away", () => {
+slow("clients that come with the added nodes are named, if they are far away", () => {
   assert.match(textOf("raft", { testbed: "regions" }, [5, 6, 7]), /^moved-clients: .*\(Sydney, Toronto\).*$/);
   const clients = "Washington DC,Frankfurt,Tokyo,Dallas,London";
   assert.equal(textOf("raft", { testbed: "regions", clients }, [5, 7]), "");
 });
 
-test("an ordinary sweep of nodes gets no warning", () => {
+slow("an ordinary sweep of nodes gets no warning", () => {
   for (const name of ["raft", "multi-paxos", "zab", "etcd", "pbft", "balancer", "postgres"])
     for (const settings of [{}, { testbed: "lan" }, { testbed: "zones" }, { users: 16 }])
       assert.equal(textOf(name, settings, [4, 7]), "", `${name} ${JSON.stringify(settings)}`);
@@ -75,6 +76,6 @@ test("a setting other than nodes gets the same checks if it adds nodes", () => {
   assert.match(sweepFairness(cases)[0].message, /with servers=6, no more than with servers=2/);
 });
 
-test("a default key does not hide that all clients use one node", () => {
+slow("a default key does not hide that all clients use one node", () => {
   assert.match(textOf("epaxos", { users: 64 }, [3, 5]), /one key.*\n.*all clients use one node/);
 });

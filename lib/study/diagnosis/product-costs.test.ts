@@ -1,12 +1,12 @@
 /** Tests how charts show the assumptions in a product's costs. */
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { products } from "../../products/system.ts";
+import { slow } from "../../slow.fixture.ts";
 import { study } from "../study.ts";
 
-test("a sweep chart mentions the missing stalls in its caption instead of a banner", async () => {
+slow("a sweep chart mentions the missing stalls in its caption instead of a banner", async () => {
   const result = await study({
     system: products.etcd({ network: networks.lan({ nodes: 3, rtt: 0.001 }) }),
     workload: (p: { rate: number }) => workload.poisson(p.rate),

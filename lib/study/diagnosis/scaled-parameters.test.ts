@@ -6,6 +6,7 @@ import { workload } from "../../core/spec/workloads.ts";
 import { KiB, Mbps, ms, us } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { buildSystem } from "../../protocols/system.ts";
+import { slow } from "../../slow.fixture.ts";
 import { study } from "../study.ts";
 import { scaledParameterWarnings } from "./scaled-parameters.ts";
 
@@ -85,7 +86,7 @@ test("SI values, other factors, coincidences, and names without a unit get no wa
   );
 });
 
-test("a result warns once, unless the study states the unit", async () => {
+slow("a result warns once, unless the study states the unit", async () => {
   const run = (units: { rtt?: "one" }) =>
     study({ system: (p) => raftOn({ rtt: ms(p.rtt) }), workload: workload.poisson(100), units })
       .sweep({ rtt: [1, 10] })

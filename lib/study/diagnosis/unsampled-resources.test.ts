@@ -9,6 +9,7 @@ import { workload } from "../../core/spec/workloads.ts";
 import { lockService, multiPaxos, mutex, raft } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { study } from "../study.ts";
 import { demandsOf, provenOverload } from "./demand.ts";
 
@@ -31,7 +32,7 @@ async function assertBottleneck(
   return rows[0].reason;
 }
 
-test("a pipeline is busy for one round trip per batch, in open and closed loops", async () => {
+slow("a pipeline is busy for one round trip per batch, in open and closed loops", async () => {
   await assertBottleneck(
     raft({ network, pipeline: 1 }),
     workload.deterministic(8),
@@ -41,7 +42,7 @@ test("a pipeline is busy for one round trip per batch, in open and closed loops"
   await assertBottleneck(multiPaxos({ network, pipeline: 2 }), workload.closed(10), "leader's pipeline", 1);
 });
 
-test("a lock is busy while it is acquired and held, also when it is overloaded", async () => {
+slow("a lock is busy while it is acquired and held, also when it is overloaded", async () => {
   const load = (rate: number): WorkloadSpec =>
     workload.deterministic(rate, { clients: ["node 3", "node 2"] });
   // Each entry takes a round trip and the hold time.
@@ -52,7 +53,7 @@ test("a lock is busy while it is acquired and held, also when it is overloaded",
   await assertBottleneck(mutex({ network: instant, hold: 0.02 }), load(60), "lock", 1);
 });
 
-test("a lock that is held briefly is saturated by its handovers", async () => {
+slow("a lock that is held briefly is saturated by its handovers", async () => {
   // With one server on the client's node, a visit takes 2 + 1 ms and one round trip to the resource.
   const system = lockService({ network, replicas: 1, hold: 0.002 });
   await assertBottleneck(system, workload.deterministic(40), "lock", 0.52);
@@ -70,7 +71,7 @@ test("a lock is also busy while its holder's client has timed out", () => {
   assert.ok(Math.abs((load?.serial?.system ?? 0) - 0.42) < 0.01, `${load?.serial?.system}`);
 });
 
-test("a lock's utilization matches a queue that drops the requests that time out while they wait", () => {
+slow("a lock's utilization matches a queue that drops the requests that time out while they wait", () => {
   const [rate, service, timeout] = [35, 0.02153, 0.04];
   const random = randomStreams(1).stream("arrivals");
   let [now, free, busy] = [0, 0, 0];

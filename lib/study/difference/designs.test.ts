@@ -5,6 +5,7 @@ import { networks } from "../../core/spec/networks.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { balancer, log, raft, station } from "../../protocols/builders.ts";
+import { slow } from "../../slow.fixture.ts";
 import type { LoadState } from "../diagnosis/state.ts";
 import { compareDesigns, type DesignDifference, type SimulatedDesign } from "./designs.ts";
 import { DesignComparison } from "./result.ts";
@@ -14,7 +15,7 @@ const QUIET = { seed: 1, workers: 1, progress: false, operations: 2000 } as cons
 const queue = (serviceTime: number): SystemSpec =>
   station({ network: networks.lan({ nodes: 1, rtt: 0 }), serviceTime });
 
-test("the difference between two M/M/1 queues matches the exact mean and p99", async () => {
+slow("the difference between two M/M/1 queues matches the exact mean and p99", async () => {
   const rate = 50;
   const found = await compareDesigns(
     { slow: queue(0.01), fast: queue(0.008) },
@@ -33,7 +34,7 @@ test("the difference between two M/M/1 queues matches the exact mean and p99", a
   );
 });
 
-test("the difference is the second design minus the first, also without control variates", async () => {
+slow("the difference is the second design minus the first, also without control variates", async () => {
   // With one client and no think time, throughput is 1 / mean service time.
   const always = { ...QUIET, workload: workload.closed(1), measure: "throughput" };
   const { differences } = await compareDesigns({ slow: queue(0.01), fast: queue(0.008) }, always);
@@ -42,7 +43,7 @@ test("the difference is the second design minus the first, also without control 
   assert.ok(difference.halfWidth < 5);
 });
 
-test("the difference in a quantile of a protocol's metric matches the quantiles of the designs", async () => {
+slow("the difference in a quantile of a protocol's metric matches the quantiles of the designs", async () => {
   const network = networks.lan({ nodes: 5, rtt: "0.1 ms" });
   const { designs, differences } = await compareDesigns(
     { A: log({ network, work: "2 ms" }), B: log({ network, work: "6 ms" }) },
@@ -53,23 +54,29 @@ test("the difference in a quantile of a protocol's metric matches the quantiles 
   assert.ok(Math.abs(mean / (b - a) - 1) < 0.02, `${mean}, not ${b - a}`);
 });
 
-test("the fraction of runs that never recover is compared as a fraction, and recovery quantiles are rejected", async () => {
-  const group = (timeout: number): SystemSpec =>
-    raft({
-      network: networks.lan({ nodes: 3, rtt: "1 ms" }),
-      electionTimeoutMin: timeout,
-      electionTimeoutMax: 2 * timeout,
-      faults: [fault.crash({ node: 0, at: 1 })],
-    });
-  const load = workload.poisson(50, { clients: "node 1", retry: 0.1, timeout: 5 });
-  const compare = (measure: string) =>
-    compareDesigns({ A: group(0.15), B: group(0.6) }, { ...QUIET, operations: 100, workload: load, measure });
-  const { differences } = await compare("leaderStandsNeverAfterCrash");
-  assert.equal(differences[0].difference?.mean, 0);
-  await assert.rejects(compare("leaderStandsAfterCrash.p50"), /statistic of \w+ must be mean, .* got p50$/);
-});
+slow(
+  "the fraction of runs that never recover is compared as a fraction, and recovery quantiles are rejected",
+  async () => {
+    const group = (timeout: number): SystemSpec =>
+      raft({
+        network: networks.lan({ nodes: 3, rtt: "1 ms" }),
+        electionTimeoutMin: timeout,
+        electionTimeoutMax: 2 * timeout,
+        faults: [fault.crash({ node: 0, at: 1 })],
+      });
+    const load = workload.poisson(50, { clients: "node 1", retry: 0.1, timeout: 5 });
+    const compare = (measure: string) =>
+      compareDesigns(
+        { A: group(0.15), B: group(0.6) },
+        { ...QUIET, operations: 100, workload: load, measure },
+      );
+    const { differences } = await compare("leaderStandsNeverAfterCrash");
+    assert.equal(differences[0].difference?.mean, 0);
+    await assert.rejects(compare("leaderStandsAfterCrash.p50"), /statistic of \w+ must be mean, .* got p50$/);
+  },
+);
 
-test("comparing balancing policies needs less than a fifth of the runs of independent sampling", async () => {
+slow("comparing balancing policies needs less than a fifth of the runs of independent sampling", async () => {
   const network = networks.lan({ nodes: 6, rtt: 0 });
   const policies = ["d-choices", "least-connections", "random"] as const;
   const designs = policies.map((policy) => [policy, balancer({ network, policy })]);
@@ -93,7 +100,7 @@ test("the headline does not blame a design that only loses some requests", () =>
   assert.match(headline, /^B cannot be compared with A, because it has no steady state/);
 });
 
-test("the headline reports identical designs and a design with no steady state", async () => {
+slow("the headline reports identical designs and a design with no steady state", async () => {
   const load = { ...QUIET, workload: workload.poisson(90) };
   const same = await compareDesigns({ A: queue(0.005), B: queue(0.005) }, load);
   assert.equal(same.headline, "A and B do not differ (mean client latency, 95% confidence).");

@@ -10,6 +10,7 @@ import { ms } from "../../core/units.ts";
 import { network } from "../../input/rtt/matrix.ts";
 import { station } from "../../protocols/builders.ts";
 import { closeWorkers } from "../../runs/threads.ts";
+import { slow } from "../../slow.fixture.ts";
 import type { RunOptions } from "../planning/options.ts";
 import { study } from "../study.ts";
 
@@ -41,7 +42,7 @@ thorough(
   },
 );
 
-test("heavy load, overload, and quantiles fall back to full-length runs with unchanged results", async () => {
+slow("heavy load, overload, and quantiles fall back to full-length runs with unchanged results", async () => {
   const sweep = queue.sweep({ load: [0.8, 0.95, 1.3] });
   const [plain, brief] = [
     await sweep.run({ ...BRIEF, minOperations: 5000, seed: 3 }),

@@ -18,6 +18,7 @@ import { ms } from "../../core/units.ts";
 import { network } from "../../input/rtt/matrix.ts";
 import { raft, station } from "../../protocols/builders.ts";
 import { closeWorkers } from "../../runs/threads.ts";
+import { slow } from "../../slow.fixture.ts";
 import type { RunOptions } from "../planning/options.ts";
 import { study } from "../study.ts";
 import { operationsToSee, runsForRecovery } from "./rare-tails.ts";
@@ -87,7 +88,7 @@ async function coveredBy(law: ReturnType<typeof rarely>, rate: number, seeds: nu
 }
 
 // The expected coverage is 19 of 20. Fewer than 16 has a probability of 1 in 400.
-test("intervals cover the true mean when 1 request in 3,333 takes 0.5 s instead of 1 ms", async () => {
+slow("intervals cover the true mean when 1 request in 3,333 takes 0.5 s instead of 1 ms", async () => {
   const seeds = cases(20);
   const covered = await coveredBy(rarely(3333, "1 ms", "0.5 s"), 1, seeds);
   assert.ok(covered >= 0.8 * seeds, `${covered} of ${seeds}`);
@@ -108,24 +109,27 @@ async function few(system: SystemSpec, load: WorkloadSpec, options: Partial<RunO
 
 const lan = network.lan({ nodes: 1, rtt: 0 });
 
-test("the precision is not reached if a slow request, large payload, or pause is too rare to sample", async () => {
-  const slow = station({ network: lan, cpu: cpu({ receive: rarely(1e6, "10 us", "50 ms") }) });
-  const port = raft({ network: network.lan({ nodes: 3, rtt: "0.1 ms", bandwidth: "1 Gbit/s" }) });
-  const large = mixture([
-    { weight: 1e5, of: deterministic(100) },
-    { weight: 1, of: deterministic(1e7) },
-  ]);
-  const pause = fault.pause({ node: 0, mttf: "1 h", mttr: "10 s" });
-  const paused = station({ network: lan, serviceTime: "1 ms", faults: [pause] });
-  const rows = [
-    await few(slow, workload.poisson(10_000)),
-    await few(port, workload.poisson(1000, { payload: large })),
-    await few(paused, workload.poisson(100)),
-  ];
-  for (const row of rows) assert.deepEqual([row.precisionReached, row.replications], [false, 10]);
-});
+slow(
+  "the precision is not reached if a slow request, large payload, or pause is too rare to sample",
+  async () => {
+    const slow = station({ network: lan, cpu: cpu({ receive: rarely(1e6, "10 us", "50 ms") }) });
+    const port = raft({ network: network.lan({ nodes: 3, rtt: "0.1 ms", bandwidth: "1 Gbit/s" }) });
+    const large = mixture([
+      { weight: 1e5, of: deterministic(100) },
+      { weight: 1, of: deterministic(1e7) },
+    ]);
+    const pause = fault.pause({ node: 0, mttf: "1 h", mttr: "10 s" });
+    const paused = station({ network: lan, serviceTime: "1 ms", faults: [pause] });
+    const rows = [
+      await few(slow, workload.poisson(10_000)),
+      await few(port, workload.poisson(1000, { payload: large })),
+      await few(paused, workload.poisson(100)),
+    ];
+    for (const row of rows) assert.deepEqual([row.precisionReached, row.replications], [false, 10]);
+  },
+);
 
-test("short runs suffice when WAN latency dwarfs rare slow writes", async () => {
+slow("short runs suffice when WAN latency dwarfs rare slow writes", async () => {
   const system = raft({
     network: network.lan({ nodes: 3, rtt: "100 ms" }),
     disk: disk.fsync(rarely(1e4, "0.1 ms", "20 ms")),

@@ -7,6 +7,7 @@ import { workload } from "../../core/spec/workloads.ts";
 import { ms } from "../../core/units.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
 import { primaryBackup, raft } from "../../protocols/builders.ts";
+import { slow } from "../../slow.fixture.ts";
 import { study } from "../study.ts";
 import { FULL, MM1, queue, RARELY_SLOW, rowOf, STALLING } from "./short-runs.fixture.ts";
 
@@ -24,13 +25,16 @@ test("an easy point ends after short runs, and its intervals contain the exact m
     assert.ok(low < factor / 800 && factor / 800 < high, `${low} to ${high}`);
 });
 
-test("fixed lengths, a fixed number of runs, pairing, and a high precision keep the default length", async () => {
-  const warmUp = { rule: "fixed", operations: 1000 } as const;
-  for (const options of [{ maxRuns: 5 }, { warmUp }, { commonRandomNumbers: true }, { precision: 0.05 }])
-    assert.equal((await rowOf(MM1, LIGHT, options)).operations, 5000, JSON.stringify(options));
-});
+slow(
+  "fixed lengths, a fixed number of runs, pairing, and a high precision keep the default length",
+  async () => {
+    const warmUp = { rule: "fixed", operations: 1000 } as const;
+    for (const options of [{ maxRuns: 5 }, { warmUp }, { commonRandomNumbers: true }, { precision: 0.05 }])
+      assert.equal((await rowOf(MM1, LIGHT, options)).operations, 5000, JSON.stringify(options));
+  },
+);
 
-test("high load, rare delays, and retries give the same rows as without short runs", async () => {
+slow("high load, rare delays, and retries give the same rows as without short runs", async () => {
   for (const [system, load] of [
     [queue(ms(1)), workload.poisson(700)],
     [queue(RARELY_SLOW), LIGHT],
@@ -40,7 +44,7 @@ test("high load, rare delays, and retries give the same rows as without short ru
     assert.deepEqual(await rowOf(system, load), await rowOf(system, load, FULL));
 });
 
-test("short runs that miss a rare delay are not accepted", async () => {
+slow("short runs that miss a rare delay are not accepted", async () => {
   const system = queue(
     mixture([
       { weight: 0.99998, of: ms(1) },
@@ -50,12 +54,12 @@ test("short runs that miss a rare delay are not accepted", async () => {
   assert.equal((await rowOf(system, LIGHT)).operations, 5000);
 });
 
-test("runs last long enough for a setting to take effect", async () => {
+slow("runs last long enough for a setting to take effect", async () => {
   assert.equal((await rowOf(raft({ network, snapshotAfter: 1500 }), LIGHT)).operations, 1500);
   assert.equal((await rowOf(raft({ network, snapshotAfter: 4000 }), LIGHT)).operations, 5000);
 });
 
-test("a text setting rules out short runs, unless it is at its default", async () => {
+slow("a text setting rules out short runs, unless it is at its default", async () => {
   const usual = { network, mode: "semi-synchronous" } as const;
   assert.equal((await rowOf(primaryBackup(usual), LIGHT)).operations, 1000);
   assert.equal((await rowOf(primaryBackup({ ...usual, backups: "1,2" }), LIGHT)).operations, 5000);
@@ -74,7 +78,7 @@ test("an undecided verdict gets runs of the default length", async () => {
   }
 });
 
-test("a proven or measured overload ends after 3 runs, unless their number is fixed", async () => {
+slow("a proven or measured overload ends after 3 runs, unless their number is fixed", async () => {
   const load = workload.poisson(1500);
   const proven = await rowOf(queue(ms(1)), load);
   assert.deepEqual([proven.state, proven.replications], ["unstable", 3]);

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FAR_OVERDUE, OVERDUE } from "../../simulation/timed/clients/unserved.ts";
+import { slow } from "../../slow.fixture.ts";
 import { starvedIn } from "./starved.ts";
 
 /** Counts the starved clients of runs in which one user each is overdue by the given multiple. */
@@ -19,6 +20,6 @@ test("an overdue client starves only if more than half of the runs have one", ()
   assert.deepEqual(starvedCounts([LATE, LATE, LATE, 1]), [1, 1, 1, 0]);
 });
 
-test("a far overdue client starves even in a single run", () => {
+slow("a far overdue client starves even in a single run", () => {
   assert.deepEqual(starvedCounts([FAR_OVERDUE + 1, LATE, 1, 1]), [1, 0, 0, 0]);
 });

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { workload } from "../../core/spec/workloads.ts";
+import { slow } from "../../slow.fixture.ts";
 import { readRunOptions } from "../planning/options.ts";
 import { planPoints } from "../planning/plan.ts";
 import { mm1Study, raftSystem } from "../study.fixture.ts";
@@ -16,7 +17,7 @@ const OPTIONS = {
   warmUp: { rule: "fixed", operations: 100 },
 } as const;
 
-test("the parts' rows combine to the whole study's rows for any number of parts", async () => {
+slow("the parts' rows combine to the whole study's rows for any number of parts", async () => {
   const rates = mm1Study([100, 200, 300, 400, 500]);
   const whole = await rates.run(OPTIONS);
   for (const of of [1, 2, 7]) {

@@ -8,6 +8,7 @@ import { network } from "../../input/rtt/matrix.ts";
 import { models } from "../../models/index.ts";
 import { primaryBackup, quorumStore, raft } from "../../protocols/builders.ts";
 import { closeWorkers } from "../../runs/threads.ts";
+import { slow } from "../../slow.fixture.ts";
 import { verdict } from "../../statistics/verdict.ts";
 import { type PartitionMeasure, runPartitions } from "./partitions.ts";
 
@@ -122,7 +123,7 @@ test("invalid options are rejected with the reason", async () => {
   );
 });
 
-test("a column of fractions shows its estimates and its bounds as percentages", async () => {
+slow("a column of fractions shows its estimates and its bounds as percentages", async () => {
   const systems = {
     any: quorumStore({ network: net, read: 1, write: 1 }),
     majority: quorumStore({ network: net }),

@@ -6,16 +6,17 @@ import { test } from "node:test";
 import { thorough } from "../../cases.fixture.ts";
 import { deterministic } from "../../core/distributions.ts";
 import { models } from "../../models/index.ts";
+import { slow } from "../../slow.fixture.ts";
 import { poissonRateInterval } from "../../statistics/poisson-rate.ts";
 import { verdict } from "../../statistics/verdict.ts";
 import { LOSS_GRID, lossCase } from "./storage.fixture.ts";
 import { simulateStorage } from "./storage.ts";
 
-test("the data loss rate of disjoint groups matches the birth-death chain when MTTR/MTTF is 0.2", () => {
+slow("the data loss rate of disjoint groups matches the birth-death chain when MTTR/MTTF is 0.2", () => {
   for (const group of LOSS_GRID) assert.equal(...lossCase(group, 0.2));
 });
 
-test("recovery time is close to the model's: a node's data divided by the total rebuild bandwidth", () => {
+slow("recovery time is close to the model's: a node's data divided by the total rebuild bandwidth", () => {
   const [nodes, objects] = [60, 20_000];
   const given = { nodes, objects, lifetime: 1e6, rebuildTime: deterministic(1), time: 1e6 };
   const { recoveryTime } = simulateStorage(given, { seed: 1, replications: 4 });

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test } from "node:test";
 import { scenario, study } from "../../index.ts";
+import { slow } from "../../slow.fixture.ts";
 
 const BRIEF = { seed: 1, operations: 200, runs: 5, workers: 1 };
 
-test("a report begins with its figure, under a title that says what was swept", async (context) => {
+slow("a report begins with its figure, under a title that says what was swept", async (context) => {
   const folder = mkdtempSync(join(tmpdir(), "first-impression-"));
   context.after(() => rmSync(folder, { recursive: true }));
   const result = await study(scenario("raft"))
@@ -19,7 +19,7 @@ test("a report begins with its figure, under a title that says what was swept", 
   assert.match(body.slice(0, body.indexOf("<table")), /<figure|<svg|<img/);
 });
 
-test("a caption describes an idle setting without the protocol's code", async () => {
+slow("a caption describes an idle setting without the protocol's code", async () => {
   const systems = scenario(["raft", "abd"], { cpuExecute: "10 us", keys: 1000, measure: "throughput" });
   const result = await study(systems)
     .sweep({ users: [2, 8] })

@@ -3,11 +3,12 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
-import { after, test } from "node:test";
+import { after } from "node:test";
 import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { BACKUPS, saveFile } from "../../files/output-folder.ts";
 import { WRITTEN_FILES } from "../../files/written-files.ts";
+import { slow } from "../../slow.fixture.ts";
 import { ResultFolder } from "./result-folder.ts";
 
 const root = fs.mkdtempSync(join(tmpdir(), "protolab-no-loss-"));
@@ -156,7 +157,7 @@ function check(
   if (!isInPlace) for (const file of NAMES) assert.equal(now.get(file), before.get(file));
 }
 
-test("exports lose no byte that the user wrote, and name every stale file", async () => {
+slow("exports lose no byte that the user wrote, and name every stale file", async () => {
   const property = fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 10 }), play);
   await fc.assert(property, { seed: 1, numRuns: cases(1000) });
 });

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { publishedNames, publishedTable } from "../../input/published-table.ts";
 import { modelIndex } from "../../models/index.ts";
 import { protocolIndex } from "../../protocols/index.ts";
+import { slow } from "../../slow.fixture.ts";
 import { bibtex, worksIn } from "./references.ts";
 
 const keysIn = (text: string): string[] =>
@@ -48,7 +49,7 @@ test("each entry appears once, after comments that list each name's citations", 
   assert.match(bibtex([]), /^@misc\{protolab,[^@]*\}$/);
 });
 
-test("every published table that cites a paper has an entry for it", () => {
+slow("every published table that cites a paper has an entry for it", () => {
   const tables = publishedNames().map(publishedTable);
   const papers = tables.filter(({ source }) =>
     /^[A-Z][\w-]+(, [A-Z]| et al| &).*\b(19|20)\d\d\b/.test(source),
@@ -60,12 +61,12 @@ test("every published table that cites a paper has an entry for it", () => {
 
 const everything = (): string => bibtex([...modelIndex.keys(), ...protocolIndex.keys(), ...publishedNames()]);
 
-test("only an entry contains @, because BibTeX has no comments", () => {
+slow("only an entry contains @, because BibTeX has no comments", () => {
   assert.match(bibtex(["llm_vllm_requests"]), /^% .*LLMServingSim at 5daddb2/);
   assert.deepEqual(everything().match(/^%.*@.*/gm), null);
 });
 
-test("every entry has the fields that BibTeX requires for its type", () => {
+slow("every entry has the fields that BibTeX requires for its type", () => {
   const required: Readonly<Record<string, readonly string[]>> = {
     article: ["journal"],
     book: ["publisher"],

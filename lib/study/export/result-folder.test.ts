@@ -6,7 +6,8 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test } from "node:test";
+import { after, test } from "node:test";
+import { slow } from "../../slow.fixture.ts";
 import type { PointShape } from "../planning/points.ts";
 import { defaultFigures } from "../plots/result-figure-set.ts";
 import { mm1Study } from "../study.fixture.ts";
@@ -14,7 +15,7 @@ import { StudyResult } from "../study-result.ts";
 
 process.env["PROTOLAB_BROWSER"] = "none";
 const folder = mkdtempSync(join(tmpdir(), "protolab-folder-"));
-process.once("exit", () => rmSync(folder, { recursive: true }));
+after(() => rmSync(folder, { recursive: true }));
 
 const small = {
   seed: 1,
@@ -34,13 +35,13 @@ function at(points: readonly PointShape[], complete = true): StudyResult {
 
 const quiet = { warn: () => {}, onFile: () => {} };
 
-test("series are split over several charts if there are too few colors", () => {
+slow("series are split over several charts if there are too few colors", () => {
   const nine = Array.from({ length: 9 }, (_, i) => i + 1);
   const figures = defaultFigures(at(nine.flatMap((rate) => nine.map((nodes) => ({ rate, nodes })))));
   assert.deepEqual(Object.keys(figures).slice(0, 3), ["clientLatency", "clientLatency-1", "clientLatency-2"]);
 });
 
-test("a fine grid is downsampled, and the chart says so", () => {
+slow("a fine grid is downsampled, and the chart says so", () => {
   const points = Array.from({ length: 6000 }, (_, i) => ({ rate: 1 + (i >> 1), nodes: 1 + (i & 1) }));
   const { data, caption } = defaultFigures(at(points))["clientLatency"];
   const sizes = (data as { x: unknown[] }[]).map(({ x }) => x.length);
@@ -101,7 +102,7 @@ test("files that fail are listed in the error, and the others are still written"
   assert.ok(files.every((file) => existsSync(file)));
 });
 
-test("a complete result is kept until a new one is complete", async () => {
+slow("a complete result is kept until a new one is complete", async () => {
   const into = join(folder, "kept");
   const formats = ["csv", "json", "svg"] as const;
   await at([{ rate: 1 }, { rate: 2 }, { rate: 3 }]).export(into, { ...quiet, formats });

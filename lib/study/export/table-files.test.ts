@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { parquetReadObjects } from "hyparquet";
 import { numberIn, readDataFile } from "../../input/data-file.ts";
+import { slow } from "../../slow.fixture.ts";
 import { TextTable } from "../tables/text-table.ts";
 import { checkColumn, type DataColumn } from "./columns.ts";
 import { csvText, jsonText, parquetBytes } from "./table-files.ts";
@@ -82,7 +83,7 @@ const known = columns.map(({ name, values }) => [name, values.slice()] as const)
 
 const sameBits = (a: unknown, b: unknown): boolean => Object.is(a, b);
 
-test("numbers round-trip exactly through CSV", () => {
+slow("numbers round-trip exactly through CSV", () => {
   const path = join(folder, "rows.csv");
   const plain = columns.filter(({ name }) => name !== "text");
   writeFileSync(path, csvText(plain));
@@ -110,7 +111,7 @@ test("strings that look like spreadsheet formulas are escaped, but signed number
   );
 });
 
-test("Parquet has the same columns, and every value round-trips exactly", async () => {
+slow("Parquet has the same columns, and every value round-trips exactly", async () => {
   const bytes = await parquetBytes(columns);
   assert.deepEqual(await parquetBytes(columns), bytes, "the same table gives the same bytes");
   const file = bytes.buffer.slice(bytes.byteOffset, bytes.byteOffset + bytes.byteLength) as ArrayBuffer;
@@ -151,7 +152,7 @@ test("NaN and infinities are rejected in result columns", () => {
   });
 });
 
-test("a table prints even if it has more rows than a call can take arguments", () => {
+slow("a table prints even if it has more rows than a call can take arguments", () => {
   const cells = Array.from({ length: 200_000 }, (_, i) => [String(i)]);
   const lines = new TextTable([{ heading: "n" }], cells, []).toString().split("\n");
   assert.deepEqual([lines.length, lines[0], lines[200_001]], [200_002, "     n", "199999"]);

@@ -10,6 +10,7 @@ import type { SystemSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { models } from "../../models/index.ts";
 import { abd, atomicCommit, raft, zab } from "../../protocols/builders.ts";
+import { slow } from "../../slow.fixture.ts";
 import type { ComparableModel } from "../comparison/comparison.ts";
 import { study } from "../study.ts";
 import type { StudyResult } from "../study-result.ts";
@@ -38,36 +39,39 @@ async function resultOf(
     })) as unknown as StudyResult;
 }
 
-test("permanent loss of a quorum shows 80% lost requests next to the latency, and no model agrees", async () => {
-  const { leaderCommitLatency, abdCommitLatency, zabCommitLatency, atomicCommitLatency } = models;
-  const cases: [string, SystemSpec, ComparableModel][] = [
-    ["raft, crashes", raft({ network, faults: CRASHES }), leaderCommitLatency],
-    ["raft, partition", raft({ network, faults: PARTITION }), leaderCommitLatency],
-    ["abd, partition", abd({ network, faults: PARTITION }), abdCommitLatency],
-    // These protocols reject requests instead of letting them time out.
-    ["zab, partition", zab({ network, faults: PARTITION }), zabCommitLatency],
-    ["atomic-commit, crashes", atomicCommit({ network, faults: CRASHES }), atomicCommitLatency],
-  ];
-  for (const [name, system, model] of cases) {
-    const result = await resultOf(system, "node 0", model);
-    const [row] = result.rows;
-    const { requests, answers, refused, unanswered } = row;
-    assert.equal(requests, 5000, name);
-    assert.equal(answers + refused + unanswered, requests, name);
-    assert.equal(answers, row.ended.ok, name);
-    const share = (refused + unanswered) / requests;
-    assert.ok(Math.abs(share - 0.8) < 0.02, `${name}: ${share}`);
-    assert.equal(row.state, "partly answered", name);
-    assert.equal(row.comparisons[0].verdict, "differs", name);
-    assert.ok(row.measures.commitLatency !== null, name);
-    const { low, high } = row.measures[unanswered > refused ? "unansweredShare" : "failedShare"] ?? {};
-    assert.ok((low ?? 1) < 0.81 && (high ?? 0) > 0.77, `${name}: ${low} to ${high}`);
-    assert.match(result.table().toString(), /commit latency \[\w+\] +(no reply|rejected) \[%\]/, name);
-    assert.match(result.comparison().toString(), /(no reply|rejected) \[%\]/, name);
-  }
-});
+slow(
+  "permanent loss of a quorum shows 80% lost requests next to the latency, and no model agrees",
+  async () => {
+    const { leaderCommitLatency, abdCommitLatency, zabCommitLatency, atomicCommitLatency } = models;
+    const cases: [string, SystemSpec, ComparableModel][] = [
+      ["raft, crashes", raft({ network, faults: CRASHES }), leaderCommitLatency],
+      ["raft, partition", raft({ network, faults: PARTITION }), leaderCommitLatency],
+      ["abd, partition", abd({ network, faults: PARTITION }), abdCommitLatency],
+      // These protocols reject requests instead of letting them time out.
+      ["zab, partition", zab({ network, faults: PARTITION }), zabCommitLatency],
+      ["atomic-commit, crashes", atomicCommit({ network, faults: CRASHES }), atomicCommitLatency],
+    ];
+    for (const [name, system, model] of cases) {
+      const result = await resultOf(system, "node 0", model);
+      const [row] = result.rows;
+      const { requests, answers, refused, unanswered } = row;
+      assert.equal(requests, 5000, name);
+      assert.equal(answers + refused + unanswered, requests, name);
+      assert.equal(answers, row.ended.ok, name);
+      const share = (refused + unanswered) / requests;
+      assert.ok(Math.abs(share - 0.8) < 0.02, `${name}: ${share}`);
+      assert.equal(row.state, "partly answered", name);
+      assert.equal(row.comparisons[0].verdict, "differs", name);
+      assert.ok(row.measures.commitLatency !== null, name);
+      const { low, high } = row.measures[unanswered > refused ? "unansweredShare" : "failedShare"] ?? {};
+      assert.ok((low ?? 1) < 0.81 && (high ?? 0) > 0.77, `${name}: ${low} to ${high}`);
+      assert.match(result.table().toString(), /commit latency \[\w+\] +(no reply|rejected) \[%\]/, name);
+      assert.match(result.comparison().toString(), /(no reply|rejected) \[%\]/, name);
+    }
+  },
+);
 
-test("a fault that loses no requests adds no columns or notes about losses", async () => {
+slow("a fault that loses no requests adds no columns or notes about losses", async () => {
   const result = await resultOf(raft({ network, faults: [fault.crash({ node: 2, at: 2 })] }));
   const [row] = result.rows;
   assert.deepEqual([row.state, row.unanswered, row.refused], ["steady", 0, 0]);
@@ -75,7 +79,7 @@ test("a fault that loses no requests adds no columns or notes about losses", asy
   assert.doesNotMatch(result.table().toString(), /no reply|rejected|answered|successful/);
 });
 
-test("aborts in a healthy system count as normal replies, so the model is still compared", async () => {
+slow("aborts in a healthy system count as normal replies, so the model is still compared", async () => {
   const result = await resultOf(
     atomicCommit({ network, noVotes: 0.2 }),
     "node 0",

@@ -5,6 +5,7 @@ import { workload } from "../../core/spec/workloads.ts";
 import { network } from "../../input/rtt/matrix.ts";
 import { atomicCommit, balancer, quorumStore } from "../../protocols/builders.ts";
 import { closeWorkers } from "../../runs/threads.ts";
+import { slow } from "../../slow.fixture.ts";
 import { estimateOwn } from "../estimation/estimates.ts";
 import type { RunSummary } from "../estimation/task.ts";
 import type { RunOptions } from "../planning/options.ts";
@@ -20,7 +21,7 @@ const QUIET: Omit<RunOptions, "seed"> = {
   maxReplications: 5,
 };
 
-test("no stale reads out of 1,250 gives an upper bound of 0.3%, in the row and in the table", async () => {
+slow("no stale reads out of 1,250 gives an upper bound of 0.3%, in the row and in the table", async () => {
   const system = quorumStore({
     network: network.lan({ nodes: 3, rtt: "1 ms" }),
     replicas: 3,
@@ -42,7 +43,7 @@ test("no stale reads out of 1,250 gives an upper bound of 0.3%, in the row and i
   );
 });
 
-test("with concurrent writes, 1.5% of reads are stale in real-time order", async () => {
+slow("with concurrent writes, 1.5% of reads are stale in real-time order", async () => {
   const system = quorumStore({
     network: network.lan({ nodes: 4, oneWay: "exponential(mean=10 ms)", order: "datagram" }),
     replicas: 3,
@@ -59,7 +60,7 @@ test("with concurrent writes, 1.5% of reads are stale in real-time order", async
   assert.ok(Math.abs((staleShare?.mean ?? 0) - 0.0146) < 0.004, `${staleShare?.mean}`);
 });
 
-test("retries and rejections get an upper bound if none are observed", async () => {
+slow("retries and rejections get an upper bound if none are observed", async () => {
   const system = balancer({ network: network.lan({ nodes: 3, rtt: 0 }), serviceTime: "1 ms" });
   const [{ measures }] = (
     await study({ system, workload: workload.poisson(100) }).run({ ...QUIET, seed: 1, operations: 1000 })
@@ -72,7 +73,7 @@ test("retries and rejections get an upper bound if none are observed", async () 
   }
 });
 
-test("a frequent event gets a symmetric Student's t interval over the runs", async () => {
+slow("a frequent event gets a symmetric Student's t interval over the runs", async () => {
   const system = atomicCommit({ network: network.lan({ nodes: 3, rtt: "1 ms" }), noVotes: 0.5 });
   const [{ measures }] = (
     await study({ system, workload: workload.poisson(5) }).run({ ...QUIET, seed: 1, operations: 500 })

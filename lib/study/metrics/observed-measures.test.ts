@@ -8,6 +8,7 @@ import { mm1 } from "../../models/queueing/mm1.ts";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
 import { observed } from "../../simulation/custom-metrics.ts";
 import type { Operation } from "../../simulation/protocol.ts";
+import { slow } from "../../slow.fixture.ts";
 import { study } from "../study.ts";
 
 interface Node {
@@ -50,33 +51,36 @@ const copier = defineProtocol({
   bytes: (_message: Message) => 64,
 });
 
-test("the mean and p99 of the time to replicate equal the M/M/1 response time plus the one-way delay", async () => {
-  const rate = 50;
-  const oneWay = 0.1;
-  const { rows } = await study({
-    system: copier({ network: networks.lan({ nodes: 2, rtt: 2 * oneWay }) }),
-    workload: workload.poisson(rate),
-  }).run({
-    seed: 4,
-    progress: false,
-    workers: 1,
-    precision: 0.03,
-    operations: 4000,
-    measure: "untilCopied.p99",
-  });
-  const { untilCopied, queueLength } = rows[0].measures;
-  const { responseTime } = mm1({ arrivalRate: rate, serviceTime: SERVICE });
-  const covers = (estimate: { low: number; high: number } | undefined, truth: number): void =>
-    assert.ok(
-      estimate && estimate.low <= truth && truth <= estimate.high,
-      `${JSON.stringify(estimate)}: ${truth}`,
-    );
-  covers(untilCopied ?? undefined, oneWay + responseTime);
-  covers(untilCopied?.quantiles.p99, oneWay + responseTime * Math.log(100));
-  covers(queueLength ?? undefined, 1);
-});
+slow(
+  "the mean and p99 of the time to replicate equal the M/M/1 response time plus the one-way delay",
+  async () => {
+    const rate = 50;
+    const oneWay = 0.1;
+    const { rows } = await study({
+      system: copier({ network: networks.lan({ nodes: 2, rtt: 2 * oneWay }) }),
+      workload: workload.poisson(rate),
+    }).run({
+      seed: 4,
+      progress: false,
+      workers: 1,
+      precision: 0.03,
+      operations: 4000,
+      measure: "untilCopied.p99",
+    });
+    const { untilCopied, queueLength } = rows[0].measures;
+    const { responseTime } = mm1({ arrivalRate: rate, serviceTime: SERVICE });
+    const covers = (estimate: { low: number; high: number } | undefined, truth: number): void =>
+      assert.ok(
+        estimate && estimate.low <= truth && truth <= estimate.high,
+        `${JSON.stringify(estimate)}: ${truth}`,
+      );
+    covers(untilCopied ?? undefined, oneWay + responseTime);
+    covers(untilCopied?.quantiles.p99, oneWay + responseTime * Math.log(100));
+    covers(queueLength ?? undefined, 1);
+  },
+);
 
-test("marking a misspelled metric is rejected with a suggestion", async () => {
+slow("marking a misspelled metric is rejected with a suggestion", async () => {
   const wrong = defineProtocol({
     name: "wrong-mark",
     boot: (): Node => ({ waiting: [] }),

@@ -14,6 +14,7 @@ import { gossip, raft } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { closeWorkers } from "../../runs/threads.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import { slow } from "../../slow.fixture.ts";
 import { study } from "../study.ts";
 
 after(closeWorkers);
@@ -23,25 +24,28 @@ const systemOf = (nodes: number) =>
 const spreading = study({ system: ({ nodes }) => systemOf(nodes) }).sweep({ nodes: [2, 50] });
 const quiet = { seed: 3, precision: 0.2, progress: false } as const;
 
-test("a study without a workload measures the protocol's conditions, regardless of the number of workers", async () => {
-  const [one, two] = [
-    await spreading.run({ ...quiet, workers: 1 }),
-    await spreading.run({ ...quiet, workers: 2 }),
-  ];
-  assert.deepEqual(one.rows, two.rows);
-  const [pair, many] = one.rows;
-  // The first node contacts the second in the first round, which takes half a round trip.
-  assert.ok(Math.abs((pair.measures.untilAllKnow?.mean ?? 0) - 1.0005) < 1e-9);
-  assert.ok((many.measures.untilAllKnow?.mean ?? 0) > (many.measures.untilHalfKnow?.mean ?? 0));
-  for (const { state, operations, warmUp, measures, precisionReached } of one.rows) {
-    assert.deepEqual([state, operations, warmUp, precisionReached], ["steady", 0, 0, true]);
-    assert.deepEqual(
-      [measures.commitLatency, measures.throughput, measures.messagesPerOperation],
-      [null, null, null],
-    );
-  }
-  assert.match(String(one.table()), /time until all know .* runs without clients/s);
-});
+slow(
+  "a study without a workload measures the protocol's conditions, regardless of the number of workers",
+  async () => {
+    const [one, two] = [
+      await spreading.run({ ...quiet, workers: 1 }),
+      await spreading.run({ ...quiet, workers: 2 }),
+    ];
+    assert.deepEqual(one.rows, two.rows);
+    const [pair, many] = one.rows;
+    // The first node contacts the second in the first round, which takes half a round trip.
+    assert.ok(Math.abs((pair.measures.untilAllKnow?.mean ?? 0) - 1.0005) < 1e-9);
+    assert.ok((many.measures.untilAllKnow?.mean ?? 0) > (many.measures.untilHalfKnow?.mean ?? 0));
+    for (const { state, operations, warmUp, measures, precisionReached } of one.rows) {
+      assert.deepEqual([state, operations, warmUp, precisionReached], ["steady", 0, 0, true]);
+      assert.deepEqual(
+        [measures.commitLatency, measures.throughput, measures.messagesPerOperation],
+        [null, null, null],
+      );
+    }
+    assert.match(String(one.table()), /time until all know .* runs without clients/s);
+  },
+);
 
 test("the time to reach a condition can be compared with a model and exported", async () => {
   const model = {

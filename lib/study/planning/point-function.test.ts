@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../core/spec/faults.ts";
 import { workload } from "../../core/spec/workloads.ts";
+import { slow } from "../../slow.fixture.ts";
 import { raftSystem, server } from "../study.fixture.ts";
 import { type Study, type StudyDefinition, study } from "../study.ts";
 
@@ -87,7 +88,7 @@ test("errors for arguments of the wrong type name the argument", async () => {
   for (const [call, message] of refusals) await assert.rejects(async () => call(), { message });
 });
 
-test("a study builds a point's system a few times, however many runs the point needs", async () => {
+slow("a study builds a point's system a few times, however many runs the point needs", async () => {
   const callsFor = async (runs: number): Promise<number> => {
     let calls = 0;
     const system = (): ReturnType<typeof server> => {

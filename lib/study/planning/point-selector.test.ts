@@ -2,10 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mm1 } from "../../models/queueing/mm1.ts";
+import { slow } from "../../slow.fixture.ts";
 import { AS_FAST, QUICK, twoServers, withFastModel } from "../results/two-systems.fixture.ts";
 import { readSelector } from "./point-selector.ts";
 
-test("points outside where get no prediction and no verdict", async () => {
+slow("points outside where get no prediction and no verdict", async () => {
   const { rows } = await withFastModel.resweep({ rate: [200] }).run(QUICK);
   const [fast, slow] = rows.map(({ comparisons }) => comparisons[0]);
   assert.ok(Math.abs((fast.prediction ?? 0) - 1 / 800) < 1e-12);

@@ -6,6 +6,7 @@ import { workload } from "../../core/spec/workloads.ts";
 import { KiB, ms, perSecond } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { buildSystem } from "../../protocols/system.ts";
+import { slow } from "../../slow.fixture.ts";
 import { server } from "../study.fixture.ts";
 import { type Study, study } from "../study.ts";
 
@@ -151,7 +152,7 @@ test("a swept parameter that has no effect is rejected", async () => {
   );
 });
 
-test("a payload, disk, or bandwidth that has no effect is rejected", async () => {
+slow("a payload, disk, or bandwidth that has no effect is rejected", async () => {
   const system = server();
   const load =
     (payload: number, clients = "leader") =>

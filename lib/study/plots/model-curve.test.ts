@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mm1 } from "../../models/queueing/mm1.ts";
+import { slow } from "../../slow.fixture.ts";
 import { AS_FAST, QUICK, twoServers } from "../results/two-systems.fixture.ts";
 import { denseSamples, type Sample } from "./model-curve.ts";
 
@@ -19,7 +20,7 @@ test("a curve is sampled densely only where it bends, and stays within 0.5%", ()
   assert.equal(sampled((x) => x % 2, "one").length, 49);
 });
 
-test("the charts of a result share their evaluations of a model", async () => {
+slow("the charts of a result share their evaluations of a model", async () => {
   let between = 0;
   const inputs = (point: { readonly rate?: number }): object => {
     between += Number(![100, 200, 700].includes(Number(point.rate)));

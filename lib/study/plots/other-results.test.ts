@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { publishedTable } from "../../evidence/published/table-plot.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
 import { mmc } from "../../models/queueing/mmc.ts";
+import { slow } from "../../slow.fixture.ts";
 import { elections } from "../experiments/elections.ts";
 import { simulateQueues } from "../experiments/queues.ts";
 import { overlay } from "../overlay.ts";
@@ -52,7 +53,7 @@ test("counts stay whole", () => {
   assert.ok(many.length > 30 && many.every(Number.isInteger));
 });
 
-test("results of one point each are drawn over the parameters that the caller gives", () => {
+slow("results of one point each are drawn over the parameters that the caller gives", () => {
   const entries = [3, 5].map((nodes) => ({
     point: { nodes },
     result: elections({ system: raftSystem(nodes), elections: 20, seed: 1 }),

@@ -2,13 +2,14 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test } from "node:test";
+import { after, test } from "node:test";
 import type { Figure } from "../../charts/figure.ts";
 import { staticSvg } from "../../charts/svg/svg.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { ms } from "../../core/units.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
 import { figureBundle } from "../../notebook/mime.ts";
+import { slow } from "../../slow.fixture.ts";
 import { AS_FAST, QUICK, twoServers } from "../results/two-systems.fixture.ts";
 import { readStoredResult } from "../stored-result.ts";
 import { server } from "../study.fixture.ts";
@@ -17,7 +18,7 @@ import { captionWarnings, pointLabel } from "./figure-text.ts";
 import { assertSmooth } from "./plots.fixture.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-figures-"));
-process.once("exit", () => rmSync(folder, { recursive: true }));
+after(() => rmSync(folder, { recursive: true }));
 
 const other = { id: "otherMetric", title: "Other metric", outputs: mm1.outputs, evaluate: mm1.evaluate };
 /** The slow server saturates at 500/s, between the swept rates 200/s and 700/s. */
@@ -71,7 +72,7 @@ test("the method names exactly the models that have a line, and no identifier ap
   assert.deepEqual(legendOf(result.plot({ ...ALONG_RATE, width: "column" })).slice(0, 2), ["Fast", "Slow"]);
 });
 
-test("at column width, the axes take at least 70% of the figure, and the data rectangle 45%", async () => {
+slow("at column width, the axes take at least 70% of the figure, and the data rectangle 45%", async () => {
   const both = result.plot({ ...ALONG_RATE, quantiles: ["mean", "p99"] });
   for (const figure of [chart, both, result.plot({ ...ALONG_RATE, title: "Slow saturates first" })]) {
     const svg = readFileSync(await figure.save(join(folder, "column.svg"), { width: "column" }), "utf8");
@@ -165,7 +166,7 @@ test("a count takes each integer that can be built, `where` interrupts the line,
   assert.deepEqual(legendOf(narrow).slice(0, 2), ["n = 13", "n = 19"]);
 });
 
-test("a warning says why measurements are not drawn", async () => {
+slow("a warning says why measurements are not drawn", async () => {
   const warning = ({ layout }: Figure): string =>
     JSON.stringify(layout).replaceAll("<br>", " ").replace(/\s+/g, " ");
   const client = result.withMeasurements([{ server: "Slow", rate: 100, clientLatency: "9 ms" }]);

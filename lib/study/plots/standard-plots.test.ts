@@ -6,6 +6,7 @@ import { staticSvg } from "../../charts/svg/svg.ts";
 import { fault } from "../../core/spec/faults.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
+import { slow } from "../../slow.fixture.ts";
 import { overlay } from "../overlay.ts";
 import { mm1Study, raftSystem, server } from "../study.fixture.ts";
 import { study } from "../study.ts";
@@ -49,7 +50,7 @@ test("latency is drawn against the achieved throughput, and the model up to its 
   assertClose([Number(chart.layout.shapes?.find(({ name }) => name === "saturation")?.x0)], [1000], 1e-4);
 });
 
-test("the CDF replays the study's runs, and shows the model's whole distribution", () => {
+slow("the CDF replays the study's runs, and shows the model's whole distribution", () => {
   const chart = queue.cdfPlot({ at: { rate: 500 } });
   const [empirical] = tracesNamed(chart, "Station");
   const median = empirical.x[empirical.y.findIndex((p) => p >= 0.5)];
@@ -81,7 +82,7 @@ test("the tail plot has a point for each percentile, and a curve for the model",
   );
 });
 
-test("a replayed breakdown equals the one of a traced study", async () => {
+slow("a replayed breakdown equals the one of a traced study", async () => {
   const traced = await mm1Study([500]).run({ ...RUN, attribution: true });
   const replayed = queue.breakdownPlot({ at: { rate: 500 } });
   for (const part of ["CPU wait", "CPU time", "interval of the total"])
@@ -90,7 +91,7 @@ test("a replayed breakdown equals the one of a traced study", async () => {
   assertClose(tracesNamed(replayed, "CPU wait")[0].y, [1e3 * cpuWait.mean]);
 });
 
-test("the scaling plot finds the parameter that sets the number of nodes", async () => {
+slow("the scaling plot finds the parameter that sets the number of nodes", async () => {
   const result = await study({
     system: (p) => raftSystem(p.nodes),
     workload: (p) => workload.closed(p.users),
@@ -106,7 +107,7 @@ test("the scaling plot finds the parameter that sets the number of nodes", async
   assert.equal(tracesNamed(result.latencyThroughputPlot(), "n = 5 · simulated")[0].x.length, 2);
 });
 
-test("the timeline shows a pause as an outage and then a backlog", async () => {
+slow("the timeline shows a pause as an outage and then a backlog", async () => {
   const paused = (at: number) =>
     study({
       system: { ...server(), faults: [fault.pause({ node: 0, at, lasts: 0.5 })] },
@@ -140,7 +141,7 @@ test("an interval's latency is the mean over runs of each run's statistic", () =
   assertClose([latency[0]?.y ?? 0, throughput[0]?.y ?? 0], [4, 2 / 3]);
 });
 
-test("measurements appear in every plot whose axes can hold them", () => {
+slow("measurements appear in every plot whose axes can hold them", () => {
   const measured = queue
     .withMeasurements([
       { rate: 500, clientLatency: "2.5 ± 0.5 ms", "clientLatency.p99": "11 ms", throughput: 480 },

@@ -5,6 +5,7 @@ import type { Chart } from "../../charts/chart.ts";
 import { staticSvg } from "../../charts/svg/svg.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
+import { slow } from "../../slow.fixture.ts";
 import { overlay } from "../overlay.ts";
 import { AS_FAST, QUICK, twoServers } from "../results/two-systems.fixture.ts";
 import { raftSystem, server } from "../study.fixture.ts";
@@ -44,7 +45,7 @@ test("measurements are drawn with panels, with curves, and on an overlay", () =>
   }
 });
 
-test("the default plot draws the whole sweep, or says what it leaves out", async () => {
+slow("the default plot draws the whole sweep, or says what it leaves out", async () => {
   assert.equal(countPoints(grid.plot()), 8);
   assert.match(staticSvg(grid.plot()), />n = 5</);
   const run = { ...SHORT, operations: 100 };
@@ -69,13 +70,13 @@ test("a title changes nothing that is plotted", async () => {
   }
 });
 
-test("scales and markers keep the points of the default chart", () => {
+slow("scales and markers keep the points of the default chart", () => {
   for (const options of [{ xScale: "log" }, { yScale: "log" }, { knees: [] }] as const)
     assert.equal(countPoints(grid.plot(options)), countPoints(grid.plot()));
   assert.notEqual(staticSvg(grid.plot({ yScale: "log" })), staticSvg(grid.plot({ yScale: "linear" })));
 });
 
-test("options draw whenever the default chart does, and keep its layout", async () => {
+slow("options draw whenever the default chart does, and keep its layout", async () => {
   const crowded = await queue.sweep({ a: [1, 2, 3, 4], nodes: [3, 5, 7], rate: [100, 200] }).run(SHORT);
   for (const result of [crowded, grid]) {
     for (const options of [{ models: true }, { transient: false }, { x: undefined as never }])
@@ -131,17 +132,23 @@ test("systems that are swept over different rates get separate lines", async () 
     assert.deepEqual(tracesNamed(result.plot({ x: "rate", y }), "tikv · simulated")[0].x, [30, 40]);
 });
 
-test("panels show rival models, unless there are too few line styles or the caller gives curves", async () => {
-  const withModels = (count: number) =>
-    Array.from({ length: count }, (_, i) => ({ ...mm1, id: `copy${i}`, title: `Model ${i}` }))
-      .reduce((all, model) => all.compareWith(model, AS_FAST), queue.sweep({ nodes: [3, 5], rate: [10, 20] }))
-      .run(SHORT);
-  const countModels = ({ method = "" }: Chart): number => method.split("Lines show the model").length - 1;
-  const [two, nine] = [await withModels(2), await withModels(9)];
-  assert.equal(countModels(two.plot({ ...LATENCY, panels: "nodes" })), 2);
-  assert.equal(countModels(two.plot({ ...LATENCY, curves: { SLO: () => 0.003 } })), 1);
-  assert.equal(countModels(nine.plot(LATENCY)), 1);
-});
+slow(
+  "panels show rival models, unless there are too few line styles or the caller gives curves",
+  async () => {
+    const withModels = (count: number) =>
+      Array.from({ length: count }, (_, i) => ({ ...mm1, id: `copy${i}`, title: `Model ${i}` }))
+        .reduce(
+          (all, model) => all.compareWith(model, AS_FAST),
+          queue.sweep({ nodes: [3, 5], rate: [10, 20] }),
+        )
+        .run(SHORT);
+    const countModels = ({ method = "" }: Chart): number => method.split("Lines show the model").length - 1;
+    const [two, nine] = [await withModels(2), await withModels(9)];
+    assert.equal(countModels(two.plot({ ...LATENCY, panels: "nodes" })), 2);
+    assert.equal(countModels(two.plot({ ...LATENCY, curves: { SLO: () => 0.003 } })), 1);
+    assert.equal(countModels(nine.plot(LATENCY)), 1);
+  },
+);
 
 test("an error about overlapping points suggests an option that works", () => {
   for (const draw of [
@@ -195,7 +202,7 @@ test("the method describes the error bars of points and of stars separately", ()
   }
 });
 
-test("a narrow figure has no generated title, and its caption suits a paper", async () => {
+slow("a narrow figure has no generated title, and its caption suits a paper", async () => {
   const free = await study({
     system: { ...raftSystem(3), network: { ...raftSystem(3).network, egress: null, ingress: null } },
     workload: (p) => workload.poisson(p.rate),

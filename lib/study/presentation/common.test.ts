@@ -3,10 +3,11 @@ import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, test } from "node:test";
+import { after } from "node:test";
 import { inspect } from "node:util";
 import { parse } from "csv-parse/sync";
 import * as protolab from "../../index.ts";
+import { slow } from "../../slow.fixture.ts";
 import type { Result } from "./common.ts";
 
 const { fault, ms, network, raft, scenario, study, workload } = protolab;
@@ -65,7 +66,7 @@ const RESULTS: Readonly<Record<string, () => Result | Promise<Result>>> = {
 const TYPED = ["elections", "availability", "partitions", "queues", "storage"];
 
 for (const [kind, make] of Object.entries(RESULTS))
-  test(`the result of ${kind} has rows, warnings, a table, a chart, JSON, and files`, async () => {
+  slow(`the result of ${kind} has rows, warnings, a table, a chart, JSON, and files`, async () => {
     const result = await make();
     assert.ok(result.rows.length > 0);
     assert.ok(result.table().cells.some((row) => row.some((cell) => /\d/.test(cell))));
@@ -83,7 +84,7 @@ for (const [kind, make] of Object.entries(RESULTS))
     else assert.match(`${result.toCommand()}\n${result.toScript()}`, /^npx protolab .* seed=1.*\nimport /);
   });
 
-test("a result lists the resources that cost nothing, and scenario defaults leave none", async () => {
+slow("a result lists the resources that cost nothing, and scenario defaults leave none", async () => {
   const run = { ...RUN, operations: 100, warmUp: { rule: "fixed", operations: 10 } } as const;
   const typed = await study({ system: raft({ network: lan }), workload: workload.poisson(30_000) }).run(run);
   assert.match(String(typed.table()), /CPU time, link bandwidth, and payloads are free here/);
@@ -95,25 +96,28 @@ test("a result lists the resources that cost nothing, and scenario defaults leav
   assert.deepEqual((await queue.run(run)).assumptions.slice(1), []);
 });
 
-test("notes on input files reach the assumptions and the JSON, and appear once in a sweep's table", async () => {
-  const [times, rtt] = [join(folder, "times.csv"), join(folder, "rtt.csv")];
-  writeFileSync(times, `latency_ms,status\n${"1,200\n2,200\n".repeat(100)}1,500\n`);
-  writeFileSync(rtt, ",a,b,c\na,0,10,20\nb,10,0,30\nc,20,30,0\n");
-  const sweep = await study(
-    scenario("raft", { ...SHORT, fsync: times, rttMatrix: rtt, place: "a=1,b=1,c=1", rate: 50 }),
-  ).run({
-    ...RUN,
-    maxRuns: 5,
-  });
-  const derived = await study(scenario("station", { cpuSend: times, rate: 50 })).derive(RUN);
-  for (const [result, note] of [
-    [sweep, "1 of 201 requests"],
-    [sweep, "Network file: "],
-    [derived, "1 of 201 requests"],
-  ] as const) {
-    const sentence = result.assumptions.find((one) => one.includes(note));
-    assert.ok(sentence, note);
-    assert.ok(JSON.parse(JSON.stringify(result)).assumptions.includes(sentence));
-    if (result === sweep) assert.equal(sweep.table().notes.filter((one) => one === sentence).length, 1);
-  }
-});
+slow(
+  "notes on input files reach the assumptions and the JSON, and appear once in a sweep's table",
+  async () => {
+    const [times, rtt] = [join(folder, "times.csv"), join(folder, "rtt.csv")];
+    writeFileSync(times, `latency_ms,status\n${"1,200\n2,200\n".repeat(100)}1,500\n`);
+    writeFileSync(rtt, ",a,b,c\na,0,10,20\nb,10,0,30\nc,20,30,0\n");
+    const sweep = await study(
+      scenario("raft", { ...SHORT, fsync: times, rttMatrix: rtt, place: "a=1,b=1,c=1", rate: 50 }),
+    ).run({
+      ...RUN,
+      maxRuns: 5,
+    });
+    const derived = await study(scenario("station", { cpuSend: times, rate: 50 })).derive(RUN);
+    for (const [result, note] of [
+      [sweep, "1 of 201 requests"],
+      [sweep, "Network file: "],
+      [derived, "1 of 201 requests"],
+    ] as const) {
+      const sentence = result.assumptions.find((one) => one.includes(note));
+      assert.ok(sentence, note);
+      assert.ok(JSON.parse(JSON.stringify(result)).assumptions.includes(sentence));
+      if (result === sweep) assert.equal(sweep.table().notes.filter((one) => one === sentence).length, 1);
+    }
+  },
+);

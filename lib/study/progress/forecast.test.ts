@@ -10,6 +10,7 @@ import { type Executor, inThisThread } from "../../runs/executor.ts";
 import { runInParts } from "../../runs/run-in-parts.ts";
 import { watchRun } from "../../runs/run-progress.ts";
 import { runSeeds, type Task, type Work } from "../../runs/task.ts";
+import { slow } from "../../slow.fixture.ts";
 import { simulateDay } from "../day/simulate-day.ts";
 import { deriveForecast } from "../derive/derive-forecast.ts";
 import type { JobOptions, JobProgress } from "../planning/job-options.ts";
@@ -87,7 +88,7 @@ test("a job of less than a minute is not announced, even if it starts slowly", a
   assert.equal((await noticesOf(t, { seconds: 13 })).notices.length, 1);
 });
 
-test("the notice names the setting that dominates", async (t) => {
+slow("the notice names the setting that dominates", async (t) => {
   const open = { minReplications: 5, maxReplications: 1e5, precision: 0.001 };
   const schedule = workload.schedule([
     { at: 0, rate: 100 },
@@ -141,7 +142,7 @@ test("a job whose runs send no pulses is estimated from its finished batches", a
   assert.match(notices.join(), /^elections: this will take about 2 min\. The main cost is elections=12000\./);
 });
 
-test("a slow study writes one notice to a piped stderr, and its results do not change", async (t) => {
+slow("a slow study writes one notice to a piped stderr, and its results do not change", async (t) => {
   const slow = study({
     system: pbft({ network: networks.lan({ nodes: 10, rtt: 0.001 }) }),
     workload: workload.poisson(100),
@@ -203,7 +204,7 @@ async function firstNotice(
   return first;
 }
 
-test("a day, a search over days, and a derivation announce themselves", async (t) => {
+slow("a day, a search over days, and a derivation announce themselves", async (t) => {
   const load = workload.schedule([
     { at: 0, rate: 5 },
     { at: 1800, rate: 20 },
@@ -249,7 +250,7 @@ test("a derivation is announced only if its steps add up to a minute", (t) => {
   assert.deepEqual(noticedAfter("timed", 20, 180), [6]);
 });
 
-test("a sweep of many points is announced once, while its points are still being planned", async (t) => {
+slow("a sweep of many points is announced once, while its points are still being planned", async (t) => {
   t.mock.method(performance, "now", () => now);
   const sweep = async (points: number, stopsAtNotice: boolean): Promise<[string, number][]> => {
     const [begun, notices, stop] = [now, [] as [string, number][], new AbortController()];

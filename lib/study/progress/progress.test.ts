@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scenario } from "../../scenario/scenario.ts";
+import { slow } from "../../slow.fixture.ts";
 import type { PointPlan } from "../planning/plan.ts";
 import { study } from "../study.ts";
 import { ProgressMeter, progressText } from "./progress.ts";
@@ -20,7 +21,7 @@ test("a study is at 100% only when its points are finished, and then has no time
   assert.match(progressText(meter.report(), "raft"), /^raft: 1 of 1 points, \S+ operations\/s$/);
 });
 
-test("a point is written with its units", async () => {
+slow("a point is written with its units", async () => {
   let text = "";
   await study(scenario("raft"))
     .sweep({ bandwidth: ["100 Mbit/s"], rate: [100] })

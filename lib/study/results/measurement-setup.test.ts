@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sampleFiles } from "../../input/sample-files.fixture.ts";
 import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
+import { slow } from "../../slow.fixture.ts";
 import type { Axes, PointShape } from "../planning/points.ts";
 import { study } from "../study.ts";
 import type { StudyResult } from "../study-result.ts";
@@ -21,7 +22,7 @@ const plain = await run({ conflictRate: 0.1, thrifty: true }, { rate: [100, 200]
 const REGIONS = { testbed: "regions", measure: "clientLatency", readShare: 0.5 };
 const PER_SITE = "site,latency_ms,tput\nFrankfurt,175,33\ntokyo,230,33\nall,160,99";
 
-test("a peak is compared with the capacity", async () => {
+slow("a peak is compared with the capacity", async () => {
   const result = await run({ measure: "capacity", cpuReceive: "1 ms" }, { cores: [1] }, "station");
   for (const header of ["throughput (kops/s)", "max throughput (kops/s)", "peak_ktps"]) {
     const table = write(`clients,${header}\n64,0.9`);
@@ -33,7 +34,7 @@ test("a peak is compared with the capacity", async () => {
   assert.throws(() => read(plain, "tput\n900", { at: { rate: 100 } }), /exceeds the study's rate of 100\/s/);
 });
 
-test("the latency of a site is compared with that site's, in tables and charts", async () => {
+slow("the latency of a site is compared with that site's, in tables and charts", async () => {
   const result = await run({ ...REGIONS, by: "site" }, { rate: [100] });
   assert.deepEqual(read(result, PER_SITE), [
     "clientLatency(Frankfurt) 0.175",
@@ -55,7 +56,7 @@ test("the latency of a site is compared with that site's, in tables and charts",
   assert.throws(() => read(result, "op,latency_ms\nget,1"), /run it with by=site,kind/);
 });
 
-test("a table and a study must be split alike", async () => {
+slow("a table and a study must be split alike", async () => {
   const [whole, both] = [await run(REGIONS, {}), await run({ ...REGIONS, by: "site,kind" }, {})];
   assert.throws(() => read(whole, PER_SITE, { where: { site: "Tokyo" } }), /run it with by=site/);
   assert.throws(() => read(whole, "read_latency_ms\n1"), /only some requests; run the study with by=kind/);
@@ -69,7 +70,7 @@ test("a table and a study must be split alike", async () => {
   assert.throws(() => read(both, PER_SITE), /run the study with by=site, got site,kind/);
 });
 
-test("a column must not contradict a stated or a default setting", () => {
+slow("a column must not contradict a stated or a default setting", () => {
   const table = (header: string, cell: string): string => `${header},rate,latency_ms\n${cell},100,1`;
   for (const [header, same, other, setting] of [
     ["nodes", "3", "5", "nodes=3"],
@@ -88,7 +89,7 @@ test("a column must not contradict a stated or a default setting", () => {
   }
 });
 
-test("a rate is not a load, and a percentage is not a fraction", async () => {
+slow("a rate is not a load, and a percentage is not a fraction", async () => {
   const loads = await run({ cpuReceive: "1 ms" }, { load: [0.1, 0.5] }, "station");
   assert.throws(() => read(loads, "rate,latency_ms\n3000,1"), /has rates, but the study sweeps load/);
   assert.throws(() => read(loads, "load,latency_ms\n50,1"), /--rename 'load=load \(%\)'/);

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sampleFiles } from "../../input/sample-files.fixture.ts";
+import { slow } from "../../slow.fixture.ts";
 import type { PointShape } from "../planning/points.ts";
 import { defaultFigures } from "../plots/result-figure-set.ts";
 import { StudyResult } from "../study-result.ts";
@@ -41,7 +42,7 @@ test("a wide table with empty cells loads, and the result lists what was left ou
   assert.match(shown, /rows without a parameter's value left out: 1 in "rate"/);
 });
 
-test("rows that differ in a setting are not averaged, and each remedy works", () => {
+slow("rows that differ in a setting are not averaged, and each remedy works", () => {
   const text = "db,rate,max_ms,bytes,latency_ms\netcd,100,9,81234,1\netcd,100,7,80977,2\nzk,100,8,79001,6";
   assert.throws(
     () => load(text),
@@ -174,7 +175,7 @@ test("a one-way latency is a setting, and its error shows the point without roun
   );
 });
 
-test("words that change nothing do not hide a metric, and advice names no unrelated column", () => {
+slow("words that change nothing do not hide a metric, and advice names no unrelated column", () => {
   const header = "rate,Average write QPS,Average latency per request,Average server RSS";
   assert.deepEqual(values(`${header}\n100,99,1.5ms,50 MB`), ["100 throughput 99", "100  0.0015"]);
   assert.deepEqual(values("rate,write tput,throughput\n100,50,99"), ["100 throughput 99"]);

@@ -5,6 +5,7 @@ import type { SystemSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
 import { station } from "../../protocols/builders.ts";
+import { slow } from "../../slow.fixture.ts";
 import { study } from "../study.ts";
 
 const QUIET = { seed: 1, workers: 1, progress: false, operations: 2000 } as const;
@@ -25,7 +26,7 @@ const queue = study({
 /** Returns the mean response time of an M/M/1 queue. */
 const time = (rate: number, serviceTime: number): number => 1 / (1 / serviceTime - rate);
 
-test("simulated and modeled swings match the M/M/1 formula", async () => {
+slow("simulated and modeled swings match the M/M/1 formula", async () => {
   const truth = {
     serviceTime: time(50, 0.011) - time(50, 0.009),
     rate: time(55, 0.01) - time(45, 0.01),
@@ -48,7 +49,7 @@ test("simulated and modeled swings match the M/M/1 formula", async () => {
   }
 });
 
-test("the swing is positive even if the metric falls as the parameter grows", async () => {
+slow("the swing is positive even if the metric falls as the parameter grows", async () => {
   // With one client and no think time, throughput falls from 1/(9 ms) to 1/(11 ms).
   const truth = 1 / 0.009 - 1 / 0.011;
   const busy = study({ system: ({ serviceTime }) => queueOf(serviceTime), workload: workload.closed(1) });
@@ -81,7 +82,7 @@ const ishigami = {
   }),
 } as const;
 
-test("Sobol' indices match the known values of the Ishigami function", async () => {
+slow("Sobol' indices match the known values of the Ishigami function", async () => {
   const { PI } = Math;
   const found = await study({ system: queue.systemAt(AT), workload: queue.workloadAt(AT) })
     .compareWith(ishigami as never, { tolerance: 0.1, inputs: (point) => point })
@@ -98,14 +99,14 @@ test("Sobol' indices match the known values of the Ishigami function", async () 
   assert.match(found.headline, /The y matters most: it alone explains 44( to 45)?% of the variance/);
 });
 
-test("a parameter with no steady state at one end of its range ranks first", async () => {
+slow("a parameter with no steady state at one end of its range ranks first", async () => {
   const found = await queue.sensitivity({ serviceTime: "±10%", rate: [20, 110] }, { ...QUIET, at: AT });
   assert.match(found.headline, /^Measure the rate first, because at 110 1\/s there is no steady state: /);
   assert.equal(found.effects[0].swing, null);
   assert.ok((found.effects[1].swing?.low ?? 0) > 0);
 });
 
-test("ranges are rounded to integers where required, and invalid ranges are rejected", async () => {
+slow("ranges are rounded to integers where required, and invalid ranges are rejected", async () => {
   const pool = study({
     system: ({ servers }) =>
       station({ network: networks.lan({ nodes: 1, rtt: 0 }), servers, serviceTime: 0.01 }),

@@ -5,6 +5,7 @@ import { workload } from "../../core/spec/workloads.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { station } from "../../protocols/builders.ts";
 import { inThisThread } from "../../runs/executor.ts";
+import { slow } from "../../slow.fixture.ts";
 import { lan, startsAt } from "../diagnosis/runs.fixture.ts";
 import { longScheduleOf, runDayTrial } from "./day-trial.ts";
 import type { SizingProblem } from "./decide.ts";
@@ -57,17 +58,20 @@ test("sampling needs targets that a day reports, no deadline, and no fault durin
     );
 });
 
-test("the first upper limit on a percentile is decided by the fraction of late or lost requests", async () => {
-  const { judgements, isMet } = await dayOf(
-    [MEAN, "clientLatency.p50 >= 1 ms", "clientLatency.p90 <= 10 ms"],
-    0.02,
-  );
-  assert.deepEqual([isMet, ...judgements.map((one) => one.isMet)], [false, true, true, false]);
-  const { late } = judgements[2];
-  assert.ok(late && late.low < late.mean && late.mean < late.high);
-  near(late.mean, Math.exp(-1), 0.3);
-  assert.ok(late.low > 0 && late.high < 1);
-});
+slow(
+  "the first upper limit on a percentile is decided by the fraction of late or lost requests",
+  async () => {
+    const { judgements, isMet } = await dayOf(
+      [MEAN, "clientLatency.p50 >= 1 ms", "clientLatency.p90 <= 10 ms"],
+      0.02,
+    );
+    assert.deepEqual([isMet, ...judgements.map((one) => one.isMet)], [false, true, true, false]);
+    const { late } = judgements[2];
+    assert.ok(late && late.low < late.mean && late.mean < late.high);
+    near(late.mean, Math.exp(-1), 0.3);
+    assert.ok(late.low > 0 && late.high < 1);
+  },
+);
 
 test("without such a target, a day may lose 0.5% of its requests", async () => {
   const { judgements, isMet, lost } = await dayOf([MEAN], 0.02);
@@ -84,12 +88,12 @@ test("a passing day's cost is scaled to a month", async () => {
   near(Number(monthlyCost), 2 * 730, 0.01);
 });
 
-test("a metric that a day does not report is an error, unless no request succeeded", async () => {
+slow("a metric that a day does not report is an error, unless no request succeeded", async () => {
   await assert.rejects(dayOf(["throughput >= 1/s"]), /unknown day metric/);
   assert.deepEqual((await dayOf([MEAN], 1e-9)).isMet, false);
 });
 
-test("the headroom check simulates a second day only if the first is inconclusive", async () => {
+slow("the headroom check simulates a second day only if the first is inconclusive", async () => {
   const withLimit = (seconds: number, load: number) =>
     dayOf([`clientLatency <= ${seconds} s`], null, queue, load);
   for (const [load, days] of [

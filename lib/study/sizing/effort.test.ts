@@ -8,6 +8,7 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { balancer, log } from "../../protocols/builders.ts";
 import { services } from "../../protocols/services/describe-services.ts";
+import { slow } from "../../slow.fixture.ts";
 import type { PointOutcome } from "../execution/point-run.ts";
 import type { PointShape } from "../planning/points.ts";
 import { study } from "../study.ts";
@@ -87,13 +88,13 @@ async function solvedExactly(survive: readonly string[]): Promise<[string, unkno
   return [String(await search.explain()), tried.map(({ servers }) => servers)];
 }
 
-test("a thousand servers and their headroom take four trials", async () => {
+slow("a thousand servers and their headroom take four trials", async () => {
   const [text, tried] = await solvedExactly([]);
   assert.match(text, /^992 servers\..* With 10% more load, you need 1091\.$/);
   assert.deepEqual(tried, [992, 991, 1091, 1090]);
 });
 
-test("the search for a size that survives a large failure starts near the result", async () => {
+slow("the search for a size that survives a large failure starts near the result", async () => {
   const [text, tried] = await solvedExactly(["40 servers"]);
   assert.match(text, /^1032 servers\./);
   assert.deepEqual([...new Set(tried)].slice(0, 5), [992, 991, 1033, 1032, 1030]);
@@ -127,7 +128,7 @@ function overDay(low: number, high: number, of: (rate: number) => number): numbe
   return total(of) / total(() => 1);
 }
 
-test("with a schedule, the search starts at the size that the whole day needs", async () => {
+slow("with a schedule, the search starts at the size that the whole day needs", async () => {
   const targets: Record<string, (servers: number) => boolean> = {
     "clientLatency <= 25 ms": (servers) => overDay(100, 1000, (rate) => 1 / (100 - rate / servers)) <= 0.025,
     "clientLatency.p99 <= 100 ms": (servers) =>

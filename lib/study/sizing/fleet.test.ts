@@ -3,6 +3,7 @@ import { test } from "node:test";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
+import { slow } from "../../slow.fixture.ts";
 import { demanding, deployment, lan, stub } from "../diagnosis/runs.fixture.ts";
 import type { Candidates } from "./candidates.ts";
 import type { SizingProblem } from "./decide.ts";
@@ -117,7 +118,7 @@ test("a miss does not rule out a candidate that is smaller in another service", 
   assert.ok(tried.includes("1,9") && tried.includes("9,1"), tried.join(" "));
 });
 
-test("the search gives up after 200 combinations", async () => {
+slow("the search gives up after 200 combinations", async () => {
   // 171 combinations have fewer than 20 machines, and 210 have fewer than 22.
   const { best } = await solve((web, db) => web + db >= 20, {}, 30);
   assert.deepEqual(Number(best.web) + Number(best.db), 20);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { workload } from "../../core/spec/workloads.ts";
 import { station } from "../../protocols/builders.ts";
+import { slow } from "../../slow.fixture.ts";
 import type { CompareSpec } from "../comparison/comparison.ts";
 import { lan, PLAIN, SCHEDULED } from "../diagnosis/runs.fixture.ts";
 import { formulasFor, guessForSchedule, sizeWithModel } from "./formula.ts";
@@ -85,21 +86,28 @@ test("a model without a result gives the reason", async () => {
   assert.match(String((await sized({ ...mean, protocols: ["raft"] }, MEAN)).note), /^mean does not model/);
 });
 
-test("over a schedule, means are averaged over the requests, and percentiles through the late fraction", async () => {
-  const spec = model("linear", ["clientLatency", "clientLatencyP90"], ({ servers, rate }) => rate / servers);
-  const guess = (target: string, load = SCHEDULED.workload) =>
-    guessForSchedule(predictors([spec], [target])[0], targets(target), source(undefined, load), upTo(200));
-  // On a ramp from 50/s to 150/s, a request sees a mean rate of 108.3/s.
-  assert.deepEqual(await guess(MEAN), 109 - 1);
-  const rates = Array.from({ length: 100 }, (_, i) => 50.5 + i);
-  const late = (servers: number) =>
-    rates.reduce((sum, rate) => sum + (rate / 10_000) * 0.1 ** (servers / rate), 0);
-  assert.deepEqual(
-    await guess(P90),
-    upTo(200).findIndex(({ servers }) => late(Number(servers)) <= 0.1),
-  );
-  assert.deepEqual(await guess(MEAN, workload.poisson(100)), null);
-});
+slow(
+  "over a schedule, means are averaged over the requests, and percentiles through the late fraction",
+  async () => {
+    const spec = model(
+      "linear",
+      ["clientLatency", "clientLatencyP90"],
+      ({ servers, rate }) => rate / servers,
+    );
+    const guess = (target: string, load = SCHEDULED.workload) =>
+      guessForSchedule(predictors([spec], [target])[0], targets(target), source(undefined, load), upTo(200));
+    // On a ramp from 50/s to 150/s, a request sees a mean rate of 108.3/s.
+    assert.deepEqual(await guess(MEAN), 109 - 1);
+    const rates = Array.from({ length: 100 }, (_, i) => 50.5 + i);
+    const late = (servers: number) =>
+      rates.reduce((sum, rate) => sum + (rate / 10_000) * 0.1 ** (servers / rate), 0);
+    assert.deepEqual(
+      await guess(P90),
+      upTo(200).findIndex(({ servers }) => late(Number(servers)) <= 0.1),
+    );
+    assert.deepEqual(await guess(MEAN, workload.poisson(100)), null);
+  },
+);
 
 test("a model that is unstable for every candidate finds no value", async () => {
   assert.deepEqual(

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../../slow.fixture.ts";
 import { readRequirements, requirementText, type Targets } from "./requirements.ts";
 import { targets } from "./sizing.fixture.ts";
 
@@ -19,7 +20,7 @@ test("the operator decides whether a limit is a maximum or a minimum", () => {
     }
 });
 
-test("without an operator, only a throughput is a minimum", () => {
+slow("without an operator, only a throughput is a minimum", () => {
   assert.deepEqual(read({ throughput: 5, clientLatency: "2 s" }), "throughput >= 5/s, clientLatency <= 2 s");
 });
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { workload } from "../../core/spec/workloads.ts";
 import { station } from "../../protocols/builders.ts";
+import { slow } from "../../slow.fixture.ts";
 import { deployment, lan, PLAIN, SCHEDULED, stub } from "../diagnosis/runs.fixture.ts";
 import type { Candidates } from "./candidates.ts";
 import { byRule, MEAN, problem, source, upTo } from "./sizing.fixture.ts";
@@ -173,7 +174,7 @@ test("a setting without effect is rejected", async () => {
   await assert.rejects(findSmallest("size", from, ranges, OPTIONS), /backoff .*remove the setting/);
 });
 
-test("each of two verdicts gets half of the allowed error, which it splits among eight checks", async () => {
+slow("each of two verdicts gets half of the allowed error, which it splits among eight checks", async () => {
   const from = source((servers) => station({ network: lan(1), servers, serviceTime: 0.001, serviceScv: 0 }));
   const options = { ...OPTIONS, meet: "throughput >= 98/s", highest: true, effort: 9 / 512 };
   const trialAt = async (confidence: number) =>

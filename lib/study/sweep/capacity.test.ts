@@ -5,6 +5,7 @@ import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { models } from "../../models/index.ts";
 import { station } from "../../protocols/builders.ts";
+import { slow } from "../../slow.fixture.ts";
 import { study } from "../study.ts";
 import { capacityText } from "./capacity-text.ts";
 
@@ -19,7 +20,7 @@ function needed(limit: number): number {
       return servers;
 }
 
-test("the minimum number of servers is an integer between the swept values", async () => {
+slow("the minimum number of servers is an integer between the swept values", async () => {
   const limit = 0.0108;
   const result = await study({
     system: (p) => station({ network, serviceTime: SERVICE, servers: p.servers }),
@@ -57,7 +58,7 @@ test("the minimum number of servers is an integer between the swept values", asy
   assert.equal(never.modelled[0].note, "the highest value of servers does not meet the target");
 });
 
-test("the maximum rate is bracketed and summarized", async () => {
+slow("the maximum rate is bracketed and summarized", async () => {
   const result = await study({
     system: station({ network, serviceTime: SERVICE }),
     workload: (p) => workload.poisson(p.rate),
@@ -71,7 +72,7 @@ test("the maximum rate is bracketed and summarized", async () => {
   assert.match(knee.text, /^rate \[1\/s\]: about 6\d(\.\d)?, certainly between 50 and 80$/);
 });
 
-test("a target that only intermediate values meet has two limits", async () => {
+slow("a target that only intermediate values meet has two limits", async () => {
   const result = await study({
     // The service time is lowest at a batch size of 5.
     system: (p) => station({ network, serviceTime: (1 + (p.batch - 5) ** 2) / 1000, serviceScv: 0 }),

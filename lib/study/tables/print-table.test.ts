@@ -3,9 +3,10 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test } from "node:test";
+import { after, test } from "node:test";
 import { ms, us } from "../../core/units.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
+import { slow } from "../../slow.fixture.ts";
 import { latexNumbers } from "../export/latex-numbers.ts";
 import { AS_FAST, QUICK, twoServers, withFastModel } from "../results/two-systems.fixture.ts";
 import { readStoredResult } from "../stored-result.ts";
@@ -20,7 +21,7 @@ const measured = result.withMeasurements([
 ]);
 const simulated = result.at({ server: "Fast", rate: 200 }).measures.commitLatency?.mean ?? 0;
 const folder = mkdtempSync(join(tmpdir(), "print-table-"));
-process.once("exit", () => rmSync(folder, { recursive: true }));
+after(() => rmSync(folder, { recursive: true }));
 
 /** Returns the heading and the rows of a table's Markdown. */
 const grid = (table: TextTable): string[][] =>
@@ -143,7 +144,7 @@ test("tables show a measurement, the errors against it, and a point that was onl
   assert.ok(measured.table().notes.includes("measured: errors are (value - measured)/measured"));
 });
 
-test("measurements reach the exported files and survive reopening", async () => {
+slow("measurements reach the exported files and survive reopening", async () => {
   const options = { formats: ["csv", "json", "tex"], onFile: () => {} } as const;
   await measured.export(folder, options);
   const text = (name: string): string => readFileSync(join(folder, name), "utf8");
@@ -212,7 +213,7 @@ const short = await twoServers
   .compareWith(mm1, { ...AS_FAST, inputs: (p) => ({ arrivalRate: p.rate, serviceTime: ms(2) }) })
   .run({ ...QUICK, operations: 300 });
 
-test("LaTeX pivots a grid of two settings, unless it is too long for a paper", () => {
+slow("LaTeX pivots a grid of two settings, unless it is too long for a paper", () => {
   const pages = (rates: number): string => {
     const rows = ["Fast", "Slow"].flatMap((server) =>
       Array.from({ length: rates }, (_, i) => ({ ...result.rows[0], point: { server, rate: i + 1 } })),

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { slow } from "../../slow.fixture.ts";
 import type { Checked } from "./agreement.ts";
 import { claimOf, findValidity, isOpen, searchGrid, traceBoundaries, type ValidityOptions } from "./holds.ts";
 import type { Line } from "./regions.ts";
@@ -128,7 +129,7 @@ test("exactly one model must apply somewhere in the range", () => {
   assert.throws(() => claim({}), /no default model/);
 });
 
-test("an automatic range covers 1% to 95% of the simulated capacity", async () => {
+slow("an automatic range covers 1% to 95% of the simulated capacity", async () => {
   // Without randomness, no request queues, so the relative error of M/M/1 is minus the utilization.
   const span = { name: "rate", unit: undefined, values: [], isList: false };
   const { rows, boundaries, assumptions } = await findValidity(STATION, [span], {

@@ -12,6 +12,7 @@ import {
 } from "../../../core/distributions.ts";
 import { RandomStream } from "../../../core/random/random.ts";
 import { publishedTable } from "../../../input/published-table.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { electionTime } from "./election-time.ts";
 import { electionTimeLaw } from "./election-time-distribution.ts";
 import { splitVote } from "./split-vote.ts";
@@ -66,7 +67,7 @@ test("splitVoteVariable matches the two rates in Ongaro's figure and his bare-ma
   assert.ok(Math.abs(rate(9, 5) - fixed) < 0.005, `${rate(9, 5)} and ${fixed}`);
 });
 
-test("splitVoteVariable with a constant latency equals splitVote", () => {
+slow("splitVoteVariable with a constant latency equals splitVote", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 7 }),
@@ -94,7 +95,7 @@ test("a single server never splits the vote in either model", () => {
   }
 });
 
-test("electionTime handles an unbounded latency that is short relative to the timeouts", () => {
+slow("electionTime handles an unbounded latency that is short relative to the timeouts", () => {
   // For requests that arrive after the last timer, the probability is so close to 1 that the quantile is
   // infinite.
   const latency = lognormal({ mean: 2e-4, scv: 0.25 });
@@ -130,7 +131,7 @@ test("splitVoteVariable matches the closed form for two servers and is scale-inv
   near(splitVoteVariable({ nodes: 5, available: 5, timeoutRange: 1, request: 0 }).expectedTerms, 1, 1e-14);
 });
 
-test("splitVoteVariable matches simulated terms, including reordered requests", () => {
+slow("splitVoteVariable matches simulated terms, including reordered requests", () => {
   const laws = [uniform(0.1, 0.2), exponential(0.1), lognormal({ p50: 0.1, p99: 0.3 })];
   const runs = cases(40_000);
   for (const [nodes, available] of [
@@ -171,7 +172,7 @@ test("splitVoteVariable reports a certain split as unstable and rejects too many
   );
 });
 
-test("electionTime equals Ongaro's formula for fixed latency and simultaneous timers", () => {
+slow("electionTime equals Ongaro's formula for fixed latency and simultaneous timers", () => {
   fc.assert(
     fc.property(
       fc.constantFrom([3, 2], [3, 3], [5, 3], [5, 4], [7, 4], [7, 5]),
@@ -239,7 +240,7 @@ test("electionTime matches AvailSim's means and tails over a WAN (Ongaro 2014, c
   near(two.electionQuantile, 3, 0.07);
 });
 
-test("electionTimeLaw matches the quantiles of simulated elections", () => {
+slow("electionTimeLaw matches the quantiles of simulated elections", () => {
   const [nodes, available, least, range, beat] = [5, 4, 0.15, 0.05, 0.075];
   const latency = uniform(0.004, 0.012);
   const inputs = {
@@ -292,32 +293,35 @@ test("electionTimeLaw matches the quantiles of simulated elections", () => {
   near(area, answer.electionTime, 2e-3);
 });
 
-test("electionTimeLaw is within 15% of the LAN measurements for long timeouts, with two of four eligible", () => {
-  // One-way latencies under 1 ms and a broadcast time of about 15 ms, most of it the voter's disk (ch. 9).
-  for (const row of publishedTable("raft_lan_election_scale_cdf").rows) {
-    const [least, most] = String(row.timeout_ms)
-      .split("-")
-      .map((ms) => Number(ms) / 1000);
-    if (least < 0.1) continue;
-    const law = electionTimeLaw({
-      nodes: 5,
-      available: 4,
-      eligible: 2,
-      timeoutMin: least,
-      timeoutMax: most,
-      heartbeatInterval: least / 2,
-      latency: uniform(0.0002, 0.001),
-      voteWrite: 0.014,
-    });
-    for (const [p, name] of [
-      [0.25, "p25"],
-      [0.5, "p50"],
-      [0.75, "p75"],
-      [0.9, "p90"],
-    ] as const)
-      near(law.quantile(p), Number(row[name]) / 1000, 0.15);
-  }
-});
+slow(
+  "electionTimeLaw is within 15% of the LAN measurements for long timeouts, with two of four eligible",
+  () => {
+    // One-way latencies under 1 ms and a broadcast time of about 15 ms, most of it the voter's disk (ch. 9).
+    for (const row of publishedTable("raft_lan_election_scale_cdf").rows) {
+      const [least, most] = String(row.timeout_ms)
+        .split("-")
+        .map((ms) => Number(ms) / 1000);
+      if (least < 0.1) continue;
+      const law = electionTimeLaw({
+        nodes: 5,
+        available: 4,
+        eligible: 2,
+        timeoutMin: least,
+        timeoutMax: most,
+        heartbeatInterval: least / 2,
+        latency: uniform(0.0002, 0.001),
+        voteWrite: 0.014,
+      });
+      for (const [p, name] of [
+        [0.25, "p25"],
+        [0.5, "p50"],
+        [0.75, "p75"],
+        [0.9, "p90"],
+      ] as const)
+        near(law.quantile(p), Number(row[name]) / 1000, 0.15);
+    }
+  },
+);
 
 test("narrow timeout ranges are slow or unstable, and invalid timeouts are rejected", () => {
   const group = { nodes: 3, available: 2, timeoutMin: 0.15, latency: 0.001 };
@@ -339,25 +343,28 @@ test("narrow timeout ranges are slow or unstable, and invalid timeouts are rejec
   near(alone.electionQuantile, 1.99, 5e-3);
 });
 
-test("electionTime handles times that differ by orders of magnitude, and rejects them if no grid fits", () => {
-  // Minimum timeouts of 1 µs and 1 ms are both negligible here, so the results agree.
-  const [fine, coarse] = [1e-3, 1e-6].map((timeoutMin) =>
-    electionTime({ nodes: 3, available: 2, timeoutMin, timeoutMax: 1, latency: 0.1 }),
-  );
-  near(coarse.electionQuantile, fine.electionQuantile, 0.002);
-  // A latency of a day with a minimum timeout of 1 µs would need 10^12 points on a fine grid.
-  const slow = electionTime({ nodes: 1, available: 1, timeoutMin: 1e-6, timeoutMax: 1, latency: 1e5 });
-  near(slow.electionQuantile, 1e5 + 1, 1e-6);
-  assert.throws(
-    () => electionTime({ nodes: 3, available: 2, timeoutMin: 1e-12, timeoutMax: 1, latency: 0 }),
-    {
-      name: "DomainError",
-      message: /^electionTime: timeoutMin must be >= \S+ s for a timeout range of 1\.0 s, got 1e-12$/,
-    },
-  );
-});
+slow(
+  "electionTime handles times that differ by orders of magnitude, and rejects them if no grid fits",
+  () => {
+    // Minimum timeouts of 1 µs and 1 ms are both negligible here, so the results agree.
+    const [fine, coarse] = [1e-3, 1e-6].map((timeoutMin) =>
+      electionTime({ nodes: 3, available: 2, timeoutMin, timeoutMax: 1, latency: 0.1 }),
+    );
+    near(coarse.electionQuantile, fine.electionQuantile, 0.002);
+    // A latency of a day with a minimum timeout of 1 µs would need 10^12 points on a fine grid.
+    const slow = electionTime({ nodes: 1, available: 1, timeoutMin: 1e-6, timeoutMax: 1, latency: 1e5 });
+    near(slow.electionQuantile, 1e5 + 1, 1e-6);
+    assert.throws(
+      () => electionTime({ nodes: 3, available: 2, timeoutMin: 1e-12, timeoutMax: 1, latency: 0 }),
+      {
+        name: "DomainError",
+        message: /^electionTime: timeoutMin must be >= \S+ s for a timeout range of 1\.0 s, got 1e-12$/,
+      },
+    );
+  },
+);
 
-test("electionTime stays accurate with heavy-tailed latencies", () => {
+slow("electionTime stays accurate with heavy-tailed latencies", () => {
   const group = { nodes: 5, available: 4, timeoutMin: 0.15, timeoutMax: 0.3, heartbeatInterval: 0.075 };
   // Means and 99th percentiles of 10^6 elections, simulated by an independent program.
   for (const [shape, mean, slowest] of [

@@ -12,6 +12,7 @@ import {
   uniform,
 } from "../../../core/distributions.ts";
 import { publishedTable } from "../../../input/published-table.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { quorumLatency, quorumLatencyExponential, quorumLatencyUnequal } from "./quorum-latency.ts";
 
 const near = (actual: number, expected: number, relative = 1e-10): void =>
@@ -110,7 +111,7 @@ test("the published round trips give the published quorum delay", () => {
   }
 });
 
-test("the quantile inverts the CDF, larger quorums are never faster, and large clusters stay finite", () => {
+slow("the quantile inverts the CDF, larger quorums are never faster, and large clusters stay finite", () => {
   fc.assert(
     fc.property(
       group,

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { lognormal } from "../../../core/distributions.ts";
 import { RandomStream } from "../../../core/random/random.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { leaderCommitLatency } from "../leader-commit-latency.ts";
 
 const near = (actual: number, expected: number, relative: number): void =>
@@ -11,7 +12,7 @@ const near = (actual: number, expected: number, relative: number): void =>
     `got ${actual}, expected ${expected} within ${relative}`,
   );
 
-test("in-order links in both directions match a message-by-message simulation", () => {
+slow("in-order links in both directions match a message-by-message simulation", () => {
   const draw = new RandomStream(1, 2, 3, 4);
   for (const [rate, scv] of [
     [20, 0.16],

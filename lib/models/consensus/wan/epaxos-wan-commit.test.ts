@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { popularity } from "../../../core/random/key-popularity.ts";
 import { RandomStream } from "../../../core/random/random.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { models } from "../../index.ts";
 import { epaxosFastQuorum } from "../fast-path.ts";
 import { keyGroupsOf } from "../key-groups.ts";
@@ -21,7 +22,7 @@ const FIVE = [
   [0.06, 0.05, 0.075, 0.1, 0],
 ];
 
-test("commands with no conflict take one round trip to the fast quorum in every region", () => {
+slow("commands with no conflict take one round trip to the fast quorum in every region", () => {
   const roundTrips = FIVE.map((row) => row.map((delay) => 2 * delay));
   for (const replica of [0, 1, 2, 3, 4]) {
     const { leaderlessLatency } = models.wanCommit({ roundTrips, client: replica, leader: 0 });
@@ -97,7 +98,7 @@ test("a third command counts only if it adds more delay than the pair alone", ()
   close(commitLatency - 2 * delay, expected, 0.01 * expected);
 });
 
-test("replicaLatency matches a direct sum over second and third commands", () => {
+slow("replicaLatency matches a direct sum over second and third commands", () => {
   const pairs = new EPaxosPairs(FIVE, 3);
   const rates = [1, 0.5, 2, 1.5, 1];
   const meeting = { share: 1, chance: 1, next: 0.6 };
@@ -160,7 +161,7 @@ test("the slow path starts once a majority has replied, not the whole fast quoru
   assert.equal(new EPaxosPairs(detour, 5).outcome(0, 2, -0.021).fast, true);
 });
 
-test("the examined time window covers every conflict and every latency", () => {
+slow("the examined time window covers every conflict and every latency", () => {
   const random = new RandomStream(1, 2, 3, 4);
   let latest = 0;
   for (let seed = 0; seed < 60; seed++) {

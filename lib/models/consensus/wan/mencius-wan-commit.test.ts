@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deterministic } from "../../../core/distributions.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { models } from "../../index.ts";
 import { meanDelay } from "../quorums/atoms.ts";
 import { beside, equal } from "../regions.fixture.ts";
@@ -38,19 +39,22 @@ test("with two infrequent proposers, half of the proposals within one delay caus
   );
 });
 
-test("two constant proposers add half a round trip, and an infrequent proposer always has the earlier slot", () => {
-  const even = { oneWay: equal(3, 0.05), clients: beside(0, 1), arrivalRate: 40_000 };
-  close(models.menciusWanCommit(even).commitLatency, 0.15, 0.003);
-  // The infrequent proposer's slot precedes everything that the other proposes before learning of it.
-  const uneven = [
-    { replica: 0, share: 1 - 1e-6, roundTrip: null },
-    { replica: 1, share: 1e-6, roundTrip: null },
-  ];
-  const driving = models.menciusWanCommit({ ...even, clients: uneven });
-  // The extra wait is ∫ λ(u + d) du from −d to d, with λ = 0.04/s. The rare proposer's own 0.2 s is
-  // negligible.
-  close(driving.commitLatency, 0.1 + 2 * 0.04 * 0.05 ** 2, 1e-6);
-});
+slow(
+  "two constant proposers add half a round trip, and an infrequent proposer always has the earlier slot",
+  () => {
+    const even = { oneWay: equal(3, 0.05), clients: beside(0, 1), arrivalRate: 40_000 };
+    close(models.menciusWanCommit(even).commitLatency, 0.15, 0.003);
+    // The infrequent proposer's slot precedes everything that the other proposes before learning of it.
+    const uneven = [
+      { replica: 0, share: 1 - 1e-6, roundTrip: null },
+      { replica: 1, share: 1e-6, roundTrip: null },
+    ];
+    const driving = models.menciusWanCommit({ ...even, clients: uneven });
+    // The extra wait is ∫ λ(u + d) du from −d to d, with λ = 0.04/s. The rare proposer's own 0.2 s is
+    // negligible.
+    close(driving.commitLatency, 0.1 + 2 * 0.04 * 0.05 ** 2, 1e-6);
+  },
+);
 
 test("an infrequent proposer does not wait for the previous proposer or for servers later in the rotation", () => {
   // Server 2 is far away. If 0 proposed last, 1 takes the next slot and does not depend on any slot of 2.
@@ -68,7 +72,7 @@ test("an infrequent proposer does not wait for the previous proposer or for serv
   close(commitLatency, (3 * 0.4 + 0.02) / 4, 1e-4);
 });
 
-test("a server that lags far behind learns at once that the others are past its slot", () => {
+slow("a server that lags far behind learns at once that the others are past its slot", () => {
   // Servers 0 and 1 are close together, as are 2, 3, and 4, and 0 proposes constantly. The proposals already
   // in flight to 2 are all in later slots. So 2 waits only for a nearby quorum, not for the remote round
   // trip.

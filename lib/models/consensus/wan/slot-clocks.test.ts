@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RandomStream } from "../../../core/random/random.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { equal } from "../regions.fixture.ts";
 import { SlotClocks } from "./slot-clocks.ts";
 
@@ -49,7 +50,7 @@ function drawn(random: RandomStream, rate: number, first: number, second: number
   return [a, b];
 }
 
-test("the probability of a lower clock matches simulated proposals", () => {
+slow("the probability of a lower clock matches simulated proposals", () => {
   // The rates are low enough that all offsets are 0, so the simulation follows the definition exactly.
   const rates = [8, 5, 12];
   const clocks = new SlotClocks(DELAYS, rates);

@@ -8,6 +8,7 @@ import { workload } from "../../../core/spec/workloads.ts";
 import { models } from "../../../models/index.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { systemBuilder } from "../../system.ts";
 import { jobScheduler } from "./job-scheduler.ts";
 
@@ -47,14 +48,14 @@ test("independent stages share the slots, and a stage waits for all of its depen
   assert.ok(Math.abs(run(2, 1, { stages }).jobTime - (6 + 2 * RTT)) < 1e-9);
 });
 
-test("a stage of n parallel exponential tasks takes H(n) times the mean", () => {
+slow("a stage of n parallel exponential tasks takes H(n) times the mean", () => {
   const stages = [{ tasks: 20, duration: exponential(1) }];
   const harmonic = Array.from({ length: 20 }, (_, i) => 1 / (i + 1)).reduce((a, b) => a + b);
   const { jobTime } = run(20, 2000, { stages, secondAttempts: false });
   assert.ok(Math.abs(jobTime / harmonic - 1) < 0.03, `${jobTime}, model ${harmonic}`);
 });
 
-test("stage time with stragglers matches the model within 2% for one wave and 5% for several", () => {
+slow("stage time with stragglers matches the model within 2% for one wave and 5% for several", () => {
   for (const [tasks, tolerance, jobs] of [
     [5, 0.02, 10_000],
     [12, 0.05, 2500],

@@ -10,6 +10,7 @@ import { networks } from "../../../core/spec/networks.ts";
 import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { buildSystem } from "../../system.ts";
 
@@ -52,27 +53,30 @@ test("a batch costs two messages for the producer, two for each follower, and tw
   }
 });
 
-test("a follower that cannot fetch blocks writes for 30 to 45 s; a dead one blocks them for its 9 s session", () => {
-  const load = workload.poisson(20, { clients: "node 3", timeout: 100 });
-  const pause = (kind: "Cut" | "Pause", at: number): number => {
-    const when = { at, lasts: 100 };
-    const faults = [
-      kind === "Cut" ? fault.cut({ links: [[1, 0]], ...when }) : fault.pause({ node: 1, ...when }),
-    ];
-    const moments = [`writesGoOnAfter${kind}`];
-    const run = simulateRun(log, system({ faults }), load, { seed: 1, operations: 2200, moments });
-    return run.own[moments[0]];
-  };
-  for (const at of [20, 25, 29, 32, 40]) {
-    const seconds = pause("Cut", at);
-    assert.ok(seconds >= 30 && seconds <= 46, `cut at ${at} s: ${seconds} s`);
-  }
-  // The controller checks eight times per session.
-  const seconds = pause("Pause", 20);
-  assert.ok(seconds >= 7 && seconds <= 10.5, `${seconds} s`);
-});
+slow(
+  "a follower that cannot fetch blocks writes for 30 to 45 s; a dead one blocks them for its 9 s session",
+  () => {
+    const load = workload.poisson(20, { clients: "node 3", timeout: 100 });
+    const pause = (kind: "Cut" | "Pause", at: number): number => {
+      const when = { at, lasts: 100 };
+      const faults = [
+        kind === "Cut" ? fault.cut({ links: [[1, 0]], ...when }) : fault.pause({ node: 1, ...when }),
+      ];
+      const moments = [`writesGoOnAfter${kind}`];
+      const run = simulateRun(log, system({ faults }), load, { seed: 1, operations: 2200, moments });
+      return run.own[moments[0]];
+    };
+    for (const at of [20, 25, 29, 32, 40]) {
+      const seconds = pause("Cut", at);
+      assert.ok(seconds >= 30 && seconds <= 46, `cut at ${at} s: ${seconds} s`);
+    }
+    // The controller checks eight times per session.
+    const seconds = pause("Pause", 20);
+    assert.ok(seconds >= 7 && seconds <= 10.5, `${seconds} s`);
+  },
+);
 
-test("a leader crash loses unreplicated records with acks=leader, but none with acks=all", () => {
+slow("a leader crash loses unreplicated records with acks=leader, but none with acks=all", () => {
   const lost = (acks: string): number => {
     const faults = [fault.crash({ node: 0, at: 1, lasts: 1 })];
     const soon = { brokerSession: 0.5, heartbeatInterval: 0.1 };
@@ -85,29 +89,32 @@ test("a leader crash loses unreplicated records with acks=leader, but none with 
   assert.ok(lost("leader") > 0);
 });
 
-test("when a consumer leaves and rejoins, eager pauses all partitions, and cooperative only those that move", () => {
-  const pauses = (rebalance: string): number => {
-    const faults = [fault.crash({ node: 4, at: 2, lasts: 6 })];
-    const settings = {
-      rebalance,
-      faults,
-      partitions: 4,
-      consumers: 2,
-      consumerSession: 1,
-      heartbeatInterval: 0.2,
+slow(
+  "when a consumer leaves and rejoins, eager pauses all partitions, and cooperative only those that move",
+  () => {
+    const pauses = (rebalance: string): number => {
+      const faults = [fault.crash({ node: 4, at: 2, lasts: 6 })];
+      const settings = {
+        rebalance,
+        faults,
+        partitions: 4,
+        consumers: 2,
+        consumerSession: 1,
+        heartbeatInterval: 0.2,
+      };
+      const load = workload.poisson(50, { clients: "node 2", keys: 4, timeout: 30 });
+      let count = 0;
+      const observation = (name: string): void => void (name === "consumerPause" && count++);
+      simulateRun(log, system(settings), load, { seed: 2, operations: 700, observation });
+      return count;
     };
-    const load = workload.poisson(50, { clients: "node 2", keys: 4, timeout: 30 });
-    let count = 0;
-    const observation = (name: string): void => void (name === "consumerPause" && count++);
-    simulateRun(log, system(settings), load, { seed: 2, operations: 700, observation });
-    return count;
-  };
-  // With eager, the survivor pauses its two partitions and later all four. With cooperative, it only hands
-  // two back.
-  assert.deepEqual([pauses("eager"), pauses("cooperative")], [6, 2]);
-});
+    // With eager, the survivor pauses its two partitions and later all four. With cooperative, it only hands
+    // two back.
+    assert.deepEqual([pauses("eager"), pauses("cooperative")], [6, 2]);
+  },
+);
 
-test("records that a crashed consumer processed but did not commit are read again", () => {
+slow("records that a crashed consumer processed but did not commit are read again", () => {
   const repeated = (commitInterval: number): number => {
     const faults = [fault.crash({ node: 4, at: 5.45, lasts: 1 })];
     const load = workload.deterministic(100, { clients: "node 3", timeout: 30 });
@@ -131,7 +138,7 @@ test("a slow batch is sent only once to the leader, each follower, and the consu
   assert.ok(copies(3) < 1.03 && copies(0) < 3.09, `${copies(3)} and ${copies(0)} copies of each batch`);
 });
 
-test("pollRecords does not limit how much a consumer fetches per round trip, but fetchBytes does", () => {
+slow("pollRecords does not limit how much a consumer fetches per round trip, but fetchBytes does", () => {
   const untilConsumed = (settings: object): number => {
     const network = networks.lan({ nodes: 5, rtt: ms(80), bandwidth: 1e9 });
     const given = {

@@ -11,6 +11,7 @@ import type { WorkloadSpec } from "../../../core/spec/system.ts";
 import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { buildSystem } from "../../system.ts";
 import { retransmitProposals } from "./member.ts";
@@ -78,7 +79,7 @@ test("when two proposals collide, the winner and the loser both take two round t
   assert.equal(messages.byKind.accept, 2);
 });
 
-test("a distant proposer that loses every collision is still served", () => {
+slow("a distant proposer that loses every collision is still served", () => {
   for (const [nodes, initialLeader] of [
     [3, 0],
     [3, 2],

@@ -15,6 +15,7 @@ import { Mbps, ms, us } from "../../../core/units.ts";
 import { runPart } from "../../../fuzzing/campaign-part.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { buildSystem } from "../../system.ts";
 import { mencius as typed } from "./mencius.ts";
@@ -77,25 +78,28 @@ test("mencius: the owner's fsync overlaps with replication unless writeFirst is 
         assert.ok(Math.abs(latency - expected) < 1e-12, `${latency}`);
 });
 
-test("mencius: a mostly idle server's fsync also overlaps with replication, however many slots the others use", () => {
-  // About 20,000 slots pass per second, and an fsync takes 3 ms. The first 0.1 s is excluded, since no slots
-  // are reserved yet.
-  const network = lan(3);
-  const system = buildSystem(mencius, { network, disk: disk.fsync(deterministic(ms(3))) });
-  const { history } = simulateRun(
-    mencius,
-    system,
-    workload.poisson(7000, { clients: [...new Array<string>(50).fill("node 0"), "node 1"] }),
-    { seed: 1, operations: 7000, history: "keep" },
-  );
-  const seldom = history.filter(({ client, invoked }) => client === 50 && invoked > 0.1 && invoked < 0.9);
-  assert.ok(seldom.length > 50);
-  // A write on a busy disk can take two fsyncs. Writing before sending would add a third.
-  for (const { invoked, completed } of seldom)
-    assert.ok(completed - invoked < 0.0165 + 1e-9, `${completed - invoked}`);
-});
+slow(
+  "mencius: a mostly idle server's fsync also overlaps with replication, however many slots the others use",
+  () => {
+    // About 20,000 slots pass per second, and an fsync takes 3 ms. The first 0.1 s is excluded, since no slots
+    // are reserved yet.
+    const network = lan(3);
+    const system = buildSystem(mencius, { network, disk: disk.fsync(deterministic(ms(3))) });
+    const { history } = simulateRun(
+      mencius,
+      system,
+      workload.poisson(7000, { clients: [...new Array<string>(50).fill("node 0"), "node 1"] }),
+      { seed: 1, operations: 7000, history: "keep" },
+    );
+    const seldom = history.filter(({ client, invoked }) => client === 50 && invoked > 0.1 && invoked < 0.9);
+    assert.ok(seldom.length > 50);
+    // A write on a busy disk can take two fsyncs. Writing before sending would add a third.
+    for (const { invoked, completed } of seldom)
+      assert.ok(completed - invoked < 0.0165 + 1e-9, `${completed - invoked}`);
+  },
+);
 
-test("mencius: with clients at every node, CPU load is even, whereas Zab's leader is the busiest", () => {
+slow("mencius: with clients at every node, CPU load is even, whereas Zab's leader is the busiest", () => {
   const load = workload.poisson(2000, { clients: everyNode(5) });
   const busiest = (name: string): number => {
     const protocol = protocolNamed(name);
@@ -190,14 +194,14 @@ test("mencius: a lost message is fetched within a round trip or two, without wai
   assert.ok(during < 3 * before, `${during} s, ${before} s before`);
 });
 
-test("mencius: the others make progress without a server that can send but not receive", () => {
+slow("mencius: the others make progress without a server that can send but not receive", () => {
   const deaf = fault.isolation({ node: 1, way: "in", at: 10, lasts: 30 });
   // Its heartbeats still arrive, so suspecting it takes twice as long (4.2 s).
   const { before, during } = mediansUnder(deaf, 15, 25);
   assert.ok(during < 3 * before, `${during} s, ${before} s before`);
 });
 
-test("slow transfers are not retransmitted: 1 MB values get through at two thirds of the bandwidth", () => {
+slow("slow transfers are not retransmitted: 1 MB values get through at two thirds of the bandwidth", () => {
   // Each copy takes 80 ms at 100 Mbit/s, with two copies per operation and 4 operations per second. Replies
   // take another 100 ms.
   const network = networks.lan({ nodes: 3, rtt: ms(100), bandwidth: Mbps(100) });
@@ -212,7 +216,7 @@ test("slow transfers are not retransmitted: 1 MB values get through at two third
   }
 });
 
-test("mencius: a server that crashes twice in a row keeps the slots that its peers dropped", () => {
+slow("mencius: a server that crashes twice in a row keeps the slots that its peers dropped", () => {
   // In this schedule, a server crashes again before replaying its log. If it lost its progress, a chosen slot
   // would be decided again as a no-op.
   const part = {

@@ -8,6 +8,7 @@ import { networks } from "../../../core/spec/networks.ts";
 import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
 import { type SimulateOptions, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { buildSystem } from "../../system.ts";
 import { multiPaxosOnRequest } from "./multi-paxos.ts";
@@ -89,7 +90,7 @@ test("without alpha, reconfiguration is ignored, and nodes beyond members do not
   for (const { invoked, completed } of three) assert.ok(Math.abs(completed - invoked - 0.01) < 1e-9);
 });
 
-test("a restarted node catches up from the log, or from a snapshot if the slots were dropped", () => {
+slow("a restarted node catches up from the log, or from a snapshot if the slots were dropped", () => {
   const watched = { ...protocol, sometimes: { ...protocol.sometimes, ...multiPaxosOnRequest } };
   const seen = (keep: number, lasts: number): readonly string[] => {
     const network = networks.lan({ nodes: 3, rtt: ms(1) });

@@ -8,6 +8,7 @@ import { networks } from "../../../core/spec/networks.ts";
 import { workload } from "../../../core/spec/workloads.ts";
 import { ms, us } from "../../../core/units.ts";
 import { type SimulateOptions, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { buildSystem } from "../../system.ts";
 import { includes, memberAt, union } from "../vote-sets.ts";
@@ -24,7 +25,7 @@ function run(
   return simulateRun(protocol, system, load, { seed: 1, operations: 300, history: "keep", ...more });
 }
 
-test("an operation costs the leader 2r + 2 messages, and each follower one accept and one vote", () => {
+slow("an operation costs the leader 2r + 2 messages, and each follower one accept and one vote", () => {
   for (const groups of [1, 2, 3, 6]) {
     const from = 1; // At one operation per 10 ms, a 1 s window holds 100 of them.
     const { trace } = run({ groups }, { record: { from, to: from + 1 } });
@@ -71,7 +72,7 @@ test("a commit takes two round trips through relays, or one if every group is a 
   }
 });
 
-test("the leader's CPU load is 2r + 2 messages per operation, regardless of cluster size", () => {
+slow("the leader's CPU load is 2r + 2 messages per operation, regardless of cluster size", () => {
   for (const [groups, nodes] of [
     [2, 7],
     [2, 13],
@@ -146,21 +147,24 @@ test("a relay with an unresponsive member times out and reports the votes that i
   assert.ok(seen.includes("relayGaveUp"));
 });
 
-test("with aggressive client retries, median latency stays below 100 ms despite a crash or 5% message loss", () => {
-  const network = networks.lan({ nodes: 3, rtt: ms(1) });
-  const load = workload.poisson(200, { timeout: 60, retry: 0.02 });
-  for (const wrong of [
-    fault.crash({ node: 2, at: 0.5, lasts: 100 }),
-    fault.loss({ probability: 0.05, at: 0.5, lasts: 100 }),
-  ]) {
-    const { history } = run({ network, faults: [wrong] }, { warmUp: 0, operations: 1200 }, load);
-    const late = history
-      .filter((row) => row.invoked > 2)
-      .map((row) => row.completed - row.invoked)
-      .sort((a, b) => a - b);
-    assert.ok(late.length > 500 && late[late.length >> 1] < 0.1, `${late[late.length >> 1]}`);
-  }
-});
+slow(
+  "with aggressive client retries, median latency stays below 100 ms despite a crash or 5% message loss",
+  () => {
+    const network = networks.lan({ nodes: 3, rtt: ms(1) });
+    const load = workload.poisson(200, { timeout: 60, retry: 0.02 });
+    for (const wrong of [
+      fault.crash({ node: 2, at: 0.5, lasts: 100 }),
+      fault.loss({ probability: 0.05, at: 0.5, lasts: 100 }),
+    ]) {
+      const { history } = run({ network, faults: [wrong] }, { warmUp: 0, operations: 1200 }, load);
+      const late = history
+        .filter((row) => row.invoked > 2)
+        .map((row) => row.completed - row.invoked)
+        .sort((a, b) => a - b);
+      assert.ok(late.length > 500 && late[late.length >> 1] < 0.1, `${late[late.length >> 1]}`);
+    }
+  },
+);
 
 test("relay groups partition the followers as evenly as possible", () => {
   for (let nodes = 2; nodes <= 12; nodes++)

@@ -9,6 +9,7 @@ import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
 import type { AnyProtocol } from "../../../simulation/protocol.ts";
 import { type SimulateOptions, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { buildSystem, type Machines } from "../../system.ts";
 import { applyConfiguration } from "./config.ts";
@@ -57,19 +58,22 @@ test("a read costs a round trip plus an fsync through the log, a round trip with
   near(latency("lease"), 0);
 });
 
-test("heartbeats take no pipeline slot, so stop-and-wait is an M/D/1 queue with a service time of one round trip", () => {
-  // At 50/s and 10 ms each, utilization is 50%, so Pollaczek-Khinchine gives a 5 ms wait and 15 ms in total.
-  // If heartbeats took the slot, the mean would be 17 ms.
-  const latencies: number[] = [];
-  const given = { network: lan(3), pipeline: 1, heartbeatInterval: ms(20) };
-  run(given, workload.poisson(50), {
-    operations: 40_000,
-    history: "off",
-    completion: (at) => latencies.push(at),
-  });
-  const mean = latencies.reduce((sum, at) => sum + at, 0) / latencies.length;
-  assert.ok(Math.abs(mean - ms(15)) < ms(0.25), `${mean * 1e3} ms`);
-});
+slow(
+  "heartbeats take no pipeline slot, so stop-and-wait is an M/D/1 queue with a service time of one round trip",
+  () => {
+    // At 50/s and 10 ms each, utilization is 50%, so Pollaczek-Khinchine gives a 5 ms wait and 15 ms in total.
+    // If heartbeats took the slot, the mean would be 17 ms.
+    const latencies: number[] = [];
+    const given = { network: lan(3), pipeline: 1, heartbeatInterval: ms(20) };
+    run(given, workload.poisson(50), {
+      operations: 40_000,
+      history: "off",
+      completion: (at) => latencies.push(at),
+    });
+    const mean = latencies.reduce((sum, at) => sum + at, 0) / latencies.length;
+    assert.ok(Math.abs(mean - ms(15)) < ms(0.25), `${mean * 1e3} ms`);
+  },
+);
 
 test("PreVote adds one round trip to an election", () => {
   const opened = (preVote: boolean): number =>
@@ -82,7 +86,7 @@ test("PreVote adds one round trip to an election", () => {
   near(opened(true), ms(30));
 });
 
-test("a leadership transfer delays a request by at most an election, a retry, and a round trip", () => {
+slow("a leadership transfer delays a request by at most an election, a retry, and a round trip", () => {
   const at = { at: "2 s" } as const;
   const faults = [fault.command({ node: 0, command: "transfer", argument: 1, ...at })];
   const { history, operations } = run(
@@ -125,27 +129,30 @@ test("with CheckQuorum, a partitioned leader steps down", () => {
   assert.ok(!seen(false).includes("leaderLostQuorum"));
 });
 
-test("a leader is never silent for longer than its heartbeat interval, even after an election or an entry", () => {
-  // With a 120 ms timeout and a heartbeat every 100 ms, skipping one heartbeat would trigger an election.
-  const patience = {
-    heartbeatInterval: ms(100),
-    electionTimeoutMin: ms(120),
-    electionTimeoutMax: ms(130),
-  };
-  for (const reads of ["log", "readIndex", "lease"]) {
-    for (const rate of [3, 7.3, 40]) {
-      const { protocol, nodes } = watched();
-      const system = buildSystem(protocol, { network: lan(3), reads, ...patience });
-      simulateRun(protocol, system, workload.poisson(rate, { reads: 0.5 }), {
-        seed: 1,
-        operations: 300,
-        maxSeconds: 150,
-        history: "off",
-      });
-      for (const { term } of nodes) assert.equal(term, 1, `${reads}, ${rate} operations per second`);
+slow(
+  "a leader is never silent for longer than its heartbeat interval, even after an election or an entry",
+  () => {
+    // With a 120 ms timeout and a heartbeat every 100 ms, skipping one heartbeat would trigger an election.
+    const patience = {
+      heartbeatInterval: ms(100),
+      electionTimeoutMin: ms(120),
+      electionTimeoutMax: ms(130),
+    };
+    for (const reads of ["log", "readIndex", "lease"]) {
+      for (const rate of [3, 7.3, 40]) {
+        const { protocol, nodes } = watched();
+        const system = buildSystem(protocol, { network: lan(3), reads, ...patience });
+        simulateRun(protocol, system, workload.poisson(rate, { reads: 0.5 }), {
+          seed: 1,
+          operations: 300,
+          maxSeconds: 150,
+          history: "off",
+        });
+        for (const { term } of nodes) assert.equal(term, 1, `${reads}, ${rate} operations per second`);
+      }
     }
-  }
-});
+  },
+);
 
 test("an idle leader sends each follower one heartbeat per interval", () => {
   const { messages } = simulateRun(
@@ -181,7 +188,7 @@ test("clock drift beyond the lease's bound is rejected unless unsafe is set", ()
   });
 });
 
-test("logs stay short, with or without snapshots", () => {
+slow("logs stay short, with or without snapshots", () => {
   for (const snapshotAfter of [0, 200]) {
     const { protocol, nodes } = watched();
     const system = buildSystem(protocol, { network: lan(3), snapshotAfter });
@@ -225,7 +232,7 @@ test("a snapshot carries the configuration as of its index, even while a newer o
   assert.deepEqual([snapshot.index, snapshot.config], [leader.commit, joint]);
 });
 
-test("a restarted follower catches up under load and returns to pipelined replication", () => {
+slow("a restarted follower catches up under load and returns to pipelined replication", () => {
   const away = fault.crash({ node: 2, at: "1 s", lasts: "1 s" });
   const messages = (faults: readonly (typeof away)[]): number => {
     const { messages: sent, operations } = run(

@@ -12,6 +12,7 @@ import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { buildSystem } from "../../system.ts";
 import { zab as typed } from "./zab.ts";
 
@@ -94,7 +95,7 @@ test("zab: sync reads return the last value written, at any server", () => {
   }
 });
 
-test("zab: a follower that cannot receive keeps starting elections without disrupting the leader", () => {
+slow("zab: a follower that cannot receive keeps starting elections without disrupting the leader", () => {
   const faults = [fault.isolation({ node: 3, way: "in", at: 1, lasts: 4 })];
   const system = buildSystem(zab, { network: networks.lan({ nodes: 5, rtt: ms(1) }), faults });
   const load = workload.deterministic(100, { clients: "node 1", timeout: 10 });

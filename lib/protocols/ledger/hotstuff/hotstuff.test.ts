@@ -8,6 +8,7 @@ import { ms } from "../../../core/units.ts";
 import { campaign } from "../../../fuzzing/campaign.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { hotstuff as build } from "../../builders.ts";
 import { hotstuff } from "./hotstuff.ts";
 
@@ -43,7 +44,7 @@ test("the commit time of 10 nodes in five regions matches the published measurem
   assert.ok(Math.abs(time / 528 - 1) < 0.15, `${time} ms, measured 528 ms`);
 });
 
-test("without TCP_NODELAY, votes wait for batches that Nagle's algorithm delays", () => {
+slow("without TCP_NODELAY, votes wait for batches that Nagle's algorithm delays", () => {
   const place = Object.fromEntries(SITES.map((site) => [site, 2]));
   const rtt = RTT.map((row) => row.map((time) => time / 1000));
   const network = networks.fromMatrix({ sites: SITES, rtt, place, interleave: true });
@@ -59,7 +60,7 @@ test("without TCP_NODELAY, votes wait for batches that Nagle's algorithm delays"
   assert.ok(held > atOnce + ms(50) && held < atOnce + ms(200), `${held} s, and ${atOnce} s with TCP_NODELAY`);
 });
 
-test("a block costs one proposal to each other node and one vote from each", () => {
+slow("a block costs one proposal to each other node and one vote from each", () => {
   const lan = networks.lan({ nodes: 4, rtt: ms(1) });
   const load = workload.poisson(1000);
   const { own, messages } = simulateRun(erased(hotstuff), build({ network: lan }), load, {
@@ -78,7 +79,7 @@ test("a block costs one proposal to each other node and one vote from each", () 
   assert.ok(Math.abs(checked / ((3 * 4 + 2) / 4) - 1) < 0.02, `${checked} signatures checked`);
 });
 
-test("a crashed node costs two views per rotation, which stops all 3-chain commits among four nodes", () => {
+slow("a crashed node costs two views per rotation, which stops all 3-chain commits among four nodes", () => {
   const commits = (chain: number, nodes: number) => {
     const lan = networks.lan({ nodes, rtt: ms(1) });
     const faults = [fault.crash({ node: 1, at: 0 })];
@@ -102,7 +103,7 @@ test("a crashed node costs two views per rotation, which stops all 3-chain commi
   assert.equal(commits(3, 4).served, 0);
 });
 
-test("f Byzantine nodes out of 3f + 1 cannot cause conflicting commits, but f + 1 can", () => {
+slow("f Byzantine nodes out of 3f + 1 cannot cause conflicting commits, but f + 1 can", () => {
   const runs = { walks: cases(1000), schedules: cases(30), nodes: 4 };
   const tooMany = erased({ ...hotstuff, liars: () => 2 } as typeof hotstuff);
   for (const chain of [2, 3]) {

@@ -8,6 +8,7 @@ import { ms } from "../../../core/units.ts";
 import { campaign } from "../../../fuzzing/campaign.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { narwhal as build } from "../../builders.ts";
 import { narwhal } from "./narwhal.ts";
 
@@ -22,7 +23,7 @@ const FAST = {
   certificateTime: 0,
 };
 
-test("bullshark's ordering time matches the number of rounds that a batch needs", () => {
+slow("bullshark's ordering time matches the number of rounds that a batch needs", () => {
   const lan = networks.lan({ nodes: 4, rtt: ms(100) });
   const load = workload.poisson(100, { clients: everywhere(4) });
   const { own } = simulateRun(erased(narwhal), build({ network: lan, ...FAST, headerDelay: 5 }), load, {
@@ -56,7 +57,7 @@ test("a header costs three messages per other node: the header, a vote, and the 
   assert.deepEqual([...new Set(Object.values(others))], [0]);
 });
 
-test("bullshark waits headerDelay for a crashed leader and then skips it", () => {
+slow("bullshark waits headerDelay for a crashed leader and then skips it", () => {
   const lan = networks.lan({ nodes: 4, rtt: ms(1) });
   const faults = [fault.crash({ node: 1, at: 0 })];
   const load = workload.poisson(200, { clients: ["node 0", "node 2", "node 3"], timeout: 60 });
@@ -74,7 +75,7 @@ test("bullshark waits headerDelay for a crashed leader and then skips it", () =>
   assert.ok(Math.abs(mean / 0.5 - 1) < 0.05, `${mean} s`);
 });
 
-test("tusk rotates leaders, so a crashed node leads exactly one turn in four", () => {
+slow("tusk rotates leaders, so a crashed node leads exactly one turn in four", () => {
   const faults = [fault.crash({ node: 1, at: 0 })];
   const system = build({ network: networks.lan({ nodes: 4, rtt: ms(1) }), faults, rule: "tusk" });
   const load = workload.deterministic(1, { clients: ["node 0"], timeout: 60 });
@@ -84,7 +85,7 @@ test("tusk rotates leaders, so a crashed node leads exactly one turn in four", (
   }
 });
 
-test("a node that is down for longer than the retained rounds installs a snapshot and serves clients", () => {
+slow("a node that is down for longer than the retained rounds installs a snapshot and serves clients", () => {
   const lan = networks.lan({ nodes: 4, rtt: ms(1) });
   const faults = [fault.crash({ node: 3, at: 1, lasts: 5 })];
   const system = build({ network: lan, faults, headerDelay: 0.02, batchDelay: 0.01 });
@@ -100,7 +101,7 @@ test("a node that is down for longer than the retained rounds installs a snapsho
   assert.ok(served.length > 50 && served.every(({ outcome }) => outcome === "ok"));
 });
 
-test("f Byzantine nodes out of 3f + 1 cannot cause conflicting orders, but f + 1 can", () => {
+slow("f Byzantine nodes out of 3f + 1 cannot cause conflicting orders, but f + 1 can", () => {
   for (const rule of ["tusk", "bullshark"]) {
     const { walks, schedules } = campaign(erased(narwhal), {
       walks: cases(300),

@@ -8,6 +8,7 @@ import { ms } from "../../../core/units.ts";
 import { campaign } from "../../../fuzzing/campaign.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { type SimulateOptions, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { pbft as build } from "../../builders.ts";
 import { pbft } from "./pbft.ts";
 
@@ -50,7 +51,7 @@ test("a crashed primary causes one outage of three timeouts", () => {
   assert.ok(longest > 0.59 && longest < 0.62, `${longest} s`);
 });
 
-test("f Byzantine nodes out of 3f + 1 cannot cause conflicting batches, but f + 1 can", () => {
+slow("f Byzantine nodes out of 3f + 1 cannot cause conflicting batches, but f + 1 can", () => {
   const runs = { walks: cases(500), schedules: cases(20), nodes: 4 };
   const { walks, schedules } = campaign(erased(pbft), runs);
   assert.equal(walks.violations + schedules.violations + schedules.stuck, 0);

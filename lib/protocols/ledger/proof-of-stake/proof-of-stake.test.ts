@@ -5,6 +5,7 @@ import { fault } from "../../../core/spec/faults.ts";
 import { networks } from "../../../core/spec/networks.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { systemBuilder } from "../../system.ts";
 import { proofOfStake } from "./proof-of-stake.ts";
 
@@ -17,7 +18,7 @@ function run(epochs: number, given: Partial<Parameters<typeof build>[0]> = {}): 
 }
 const finalEpoch = ({ outcome }: RunResult): number => Number(outcome["Final epoch"]);
 
-test("a block is final after 64 to 95 slots, on average 79.5", () => {
+slow("a block is final after 64 to 95 slots, on average 79.5", () => {
   const result = run(60);
   assert.equal(finalEpoch(result), 58);
   assert.ok(Math.abs(result.own.finalityTime / (79.5 * 12) - 1) < 0.01, `${result.own.finalityTime}`);
@@ -36,7 +37,7 @@ test("finality stops only if more than a third of the validators are offline", (
   assert.equal(finalEpoch(run(6, { network, offline: 11 / 30 })), 0);
 });
 
-test("an even partition halts finality until it heals", () => {
+slow("an even partition halts finality until it heals", () => {
   const half = Array.from({ length: 16 }, (_, node) => node);
   const groups = [half, half.map((node) => node + 16)];
   const faults = [fault.partition({ groups, at: 4.5 * EPOCH, lasts: 4 * EPOCH })];

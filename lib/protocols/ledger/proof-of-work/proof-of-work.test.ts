@@ -7,6 +7,7 @@ import { workload } from "../../../core/spec/workloads.ts";
 import { models } from "../../../models/index.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { systemBuilder } from "../../system.ts";
 import { proofOfWork } from "./proof-of-work.ts";
 import { type Block, BlockTree, GENESIS } from "./tree.ts";
@@ -51,7 +52,7 @@ test("every node announces a block to its peers and downloads it once", () => {
   assert.equal(announce, (block / 9) * (9 + 9 * 8));
 });
 
-test("the stale block rate and chain growth match the model within 10%", () => {
+slow("the stale block rate and chain growth match the model within 10%", () => {
   const network = networks.lan({ nodes: 20, rtt: 2 });
   const given = { network, miners: new Array<number>(20).fill(1), betweenMiners: "short-blocks" } as const;
   const { own } = run(cases(20_000), { ...given, interval: 4 });
@@ -64,7 +65,7 @@ test("the stale block rate and chain growth match the model within 10%", () => {
 /** Three honest miners, with a network round trip 30,000 times shorter than the block interval. */
 const attacked = { network: networks.lan({ nodes: 4, rtt: 0.002 }), interval: 60 } as const;
 
-test("selfish mining revenue matches the model within 2 percentage points", () => {
+slow("selfish mining revenue matches the model within 2 percentage points", () => {
   for (const followers of [0, 0.5]) {
     const { own } = run(cases(200_000), { ...attacked, attackerShare: 0.4, tieSwitch: followers });
     const { attackerRevenue } = models.selfishMining({ attackerShare: 0.4, followers });
@@ -72,7 +73,7 @@ test("selfish mining revenue matches the model within 2 percentage points", () =
   }
 });
 
-test("the double-spend success rate matches the model within 3 percentage points", () => {
+slow("the double-spend success rate matches the model within 3 percentage points", () => {
   const given = { attackerShare: 0.3, attack: "double-spend", confirmations: 2 } as const;
   const network = networks.lan({ nodes: 2, rtt: 0.002 });
   const { own } = run(cases(600_000), { ...attacked, ...given, network });
@@ -83,7 +84,7 @@ test("the double-spend success rate matches the model within 3 percentage points
   );
 });
 
-test("a payment waits for its confirmations, and none is reversed on a fast network", () => {
+slow("a payment waits for its confirmations, and none is reversed on a fast network", () => {
   const system = build({ network: networks.lan({ nodes: 5, rtt: 0.002 }), interval: 10, confirmations: 3 });
   const load = workload.poisson(0.1, { clients: "node 0", timeout: 1e6 });
   const options = { seed: 1, operations: 4000, history: "keep" } as const;

@@ -8,13 +8,14 @@ import { ms } from "../../../core/units.ts";
 import { campaign } from "../../../fuzzing/campaign.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { tendermint as build } from "../../builders.ts";
 import { tendermint } from "./tendermint.ts";
 
 const lan = networks.lan({ nodes: 4, rtt: ms(1) });
 const load = workload.poisson(20, { clients: ["node 0"], timeout: 60 });
 
-test("a block takes three message delays, and a transaction waits for the next block", () => {
+slow("a block takes three message delays, and a transaction waits for the next block", () => {
   const system = build({ network: lan, signTime: 0, verifyTime: 0 });
   const run = simulateRun(erased(tendermint), system, load, {
     seed: 1,
@@ -29,7 +30,7 @@ test("a block takes three message delays, and a transaction waits for the next b
   assert.ok(Math.abs(mean / 0.502 - 1) < 0.04, `${mean} s`);
 });
 
-test("transaction validation lengthens the block interval under load", () => {
+slow("transaction validation lengthens the block interval under load", () => {
   const system = build({ network: lan, signTime: 0, verifyTime: 0, checkTime: ms(20) });
   const { own } = simulateRun(erased(tendermint), system, load, { seed: 1, warmUp: 100, operations: 4000 });
   // The proposer sends its block before validating it. Validation takes 40% of the time, and commitWait the
@@ -51,7 +52,7 @@ test("a crashed validator costs one timeout whenever it is the proposer", () => 
   assert.ok(longest > 3.9 && longest < 5.1, `${longest} s`);
 });
 
-test("f Byzantine nodes out of 3f + 1 cannot cause conflicting decisions, but f + 1 can", () => {
+slow("f Byzantine nodes out of 3f + 1 cannot cause conflicting decisions, but f + 1 can", () => {
   const { walks, schedules } = campaign(erased(tendermint), {
     walks: cases(500),
     schedules: cases(20),

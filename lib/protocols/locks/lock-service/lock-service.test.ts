@@ -7,6 +7,7 @@ import { networks } from "../../../core/spec/networks.ts";
 import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
 import { type RunResult, type SimulateOptions, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { lockService } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
 
@@ -82,7 +83,7 @@ test("a write that is retried after a lost reply is counted once", () => {
   assert.equal(stoodStill("count", unanswered).own.lateWrites, 1);
 });
 
-test("a visit takes seven messages, or six plus three per waiter when all waiters are woken", () => {
+slow("a visit takes seven messages, or six plus three per waiter when all waiters are woken", () => {
   for (const clients of [2, 5, 20])
     for (const wakes of ["next", "all"] as const) {
       const network = networks.lan({ nodes: clients + 2, oneWay: ONE_WAY });

@@ -9,6 +9,7 @@ import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
 import { models } from "../../../models/index.ts";
 import { type RunResult, type SimulateOptions, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { mutex } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
 import { quorumOf } from "./quorums.ts";
@@ -46,7 +47,7 @@ test("an uncontended entry takes two delays plus the hold time, and each paper's
   assert.equal(tree.messages.sent, 4);
 });
 
-test("every algorithm matches the model at low load and at saturation", () => {
+slow("every algorithm matches the model at low load and at saturation", () => {
   for (const nodes of few([7, 13]))
     for (const algorithm of ALGORITHMS) {
       const clients = everybody(nodes);
@@ -64,7 +65,7 @@ test("every algorithm matches the model at low load and at saturation", () => {
     }
 });
 
-test("at 50% utilization, latency matches a queue whose service time includes the handover", () => {
+slow("at 50% utilization, latency matches a queue whose service time includes the handover", () => {
   for (const algorithm of ["central", "lamport", "ricart-agrawala", "suzuki-kasami"] as const) {
     const load = workload.poisson(0.5 / (HOLD + ONE_WAY), { clients: everybody(31) });
     const system = mutex({ network: networks.lan({ nodes: 31, oneWay: ONE_WAY }), hold: HOLD, algorithm });
@@ -77,7 +78,7 @@ test("at 50% utilization, latency matches a queue whose service time includes th
   }
 });
 
-test("critical sections never overlap, even when messages are reordered", () => {
+slow("critical sections never overlap, even when messages are reordered", () => {
   for (const algorithm of ALGORITHMS)
     for (let seed = 1; seed <= 5; seed++) {
       const network = networks.lan({ nodes: 7, rtt: ms(2), jitter: 0.8, order: "datagram" });
@@ -104,7 +105,7 @@ test("timed-out requests are skipped, so the next client is served immediately",
   near(last.completed - last.invoked, HOLD, 1e-9, "latency of the last request");
 });
 
-test("quorums intersect pairwise, include their own node, and are minimal for projective planes", () => {
+slow("quorums intersect pairwise, include their own node, and are minimal for projective planes", () => {
   for (let nodes = 1; nodes <= 80; nodes++) {
     const quorums = Array.from({ length: nodes }, (_, node) => quorumOf(node, nodes));
     for (const a of quorums) {

@@ -6,6 +6,7 @@ import { networks } from "../../../core/spec/networks.ts";
 import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { redlock } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
 import { redlockMutants } from "./redlock.mutants.ts";
@@ -52,15 +53,18 @@ function lateShare(protocol: ReturnType<typeof protocolNamed>, given: Given) {
   return { share: counted.late / counted.ok, ...counted };
 }
 
-test("a holder paused between its check and its write overwrites the next holder unless writes are fenced", () => {
-  const faults = [fault.pause({ node: 5, at: 0.3, lasts: 1.5, every: 3 })];
-  const given = { faults, writeDelay: 0.1 };
-  assert.ok(lateShare(protocolNamed("redlock"), given).late > 0);
-  const fenced = lateShare(protocolNamed("redlock"), { ...given, fencing: "on" });
-  assert.ok(fenced.late === 0 && fenced.refused > 0);
-});
+slow(
+  "a holder paused between its check and its write overwrites the next holder unless writes are fenced",
+  () => {
+    const faults = [fault.pause({ node: 5, at: 0.3, lasts: 1.5, every: 3 })];
+    const given = { faults, writeDelay: 0.1 };
+    assert.ok(lateShare(protocolNamed("redlock"), given).late > 0);
+    const fenced = lateShare(protocolNamed("redlock"), { ...given, fencing: "on" });
+    assert.ok(fenced.late === 0 && fenced.refused > 0);
+  },
+);
 
-test("without fencing, known bugs cause late writes where the correct rules cause none", () => {
+slow("without fencing, known bugs cause late writes where the correct rules cause none", () => {
   const masters = [0, 1, 2];
   const restarts = masters.map((node) => fault.crash({ node, at: 1.1 + node / 50, lasts: 0.01, every: 3 }));
   const jumps = masters.map((node) =>
@@ -80,7 +84,7 @@ test("without fencing, known bugs cause late writes where the correct rules caus
   }
 });
 
-test("on slow links, ignoring the time to acquire the lock causes many more late writes", () => {
+slow("on slow links, ignoring the time to acquire the lock causes many more late writes", () => {
   const network = networks.lan({ nodes: 8, oneWay: ms(100), jitter: 0.8 });
   const given = { network, askTimeout: 0.9, hold: 0.45 };
   const forgets = redlockMutants.find(({ id }) => id === "RL5");

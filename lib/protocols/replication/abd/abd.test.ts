@@ -12,6 +12,7 @@ import { workload } from "../../../core/spec/workloads.ts";
 import { ms, us } from "../../../core/units.ts";
 import { models } from "../../../models/index.ts";
 import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { abd } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
 
@@ -79,7 +80,7 @@ function contended(writeBack: "always" | "if needed" | "off", seed: number): Run
   return simulateRun(protocolNamed("abd"), system, load, { seed, operations: 300, history: "keep" });
 }
 
-test("reads are atomic with write-back, and only regular without it", () => {
+slow("reads are atomic with write-back, and only regular without it", () => {
   const anomalies = new Set<string>();
   for (let seed = 1; seed <= 20; seed++) {
     for (const writeBack of ["always", "if needed"] as const)

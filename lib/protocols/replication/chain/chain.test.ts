@@ -12,6 +12,7 @@ import { workload } from "../../../core/spec/workloads.ts";
 import { Mbps, ms } from "../../../core/units.ts";
 import { models } from "../../../models/index.ts";
 import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { chain, craq } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
 
@@ -85,7 +86,7 @@ test("the chain recovers from any server's crash once its lease expires, and sta
     }
 });
 
-test("a spare server joins as the new tail once the volume has been copied to it", () => {
+slow("a spare server joins as the new tail once the volume has been copied to it", () => {
   const at = (volumeBytes: number): RunResult => {
     const network = networks.lan({ nodes: 5, oneWay: ms(5), bandwidth: Mbps(800) });
     const system = chain({ network, replicas: 3, volumeBytes, faults: [halted(1)], lease: ms(200) });
@@ -119,7 +120,7 @@ function saturated(build: typeof chain | typeof craq, replicas: number, reads: n
 /** Chosen before running the test. */
 const TOLERANCE = 0.02;
 
-test("the busiest server limits throughput, for any chain length and write fraction", () => {
+slow("the busiest server limits throughput, for any chain length and write fraction", () => {
   const within = (build: typeof chain | typeof craq, shares: readonly number[]): void => {
     for (const replicas of [2, 3])
       for (const reads of shares) {
@@ -159,7 +160,7 @@ test("invalid settings are rejected", () => {
   );
 });
 
-test("a retry after a lost reply succeeds, even while newer updates to its key are always in flight", () => {
+slow("a retry after a lost reply succeeds, even while newer updates to its key are always in flight", () => {
   for (const build of [chain, craq]) {
     // For 50 ms, the tail's replies to clients at the head are lost. The chain itself keeps working.
     const faults = [fault.cut({ links: [[2, 0]], at: 0.2, lasts: ms(50) })];

@@ -8,6 +8,7 @@ import { ms } from "../../../core/units.ts";
 import { semanticsOf } from "../../../semantics/index.ts";
 import type { Operation } from "../../../simulation/protocol.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { crdt } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
 import { requireCalls } from "../../require-calls.ts";
@@ -36,20 +37,23 @@ function replicas(type: TypeName, random: RandomStream): KeyState[] {
   return states;
 }
 
-test("merging is idempotent, commutative, and associative, and returns the same object if nothing is new", () => {
-  const random = new RandomStream(1, 2, 3, 4);
-  const join = (a: KeyState, b: KeyState): KeyState => merged(a, b, crdtRules);
-  const plain = ({ clock, content }: KeyState) => ({ clock: [0, 1, 2].map((i) => clock[i] ?? 0), content });
-  for (const type of Object.keys(dataTypes) as TypeName[])
-    for (let i = 0; i < 300; i++) {
-      const [a, b, c] = replicas(type, random);
-      const all = join(join(a, b), c);
-      assert.equal(join(a, a), a);
-      assert.equal(join(all, b), all);
-      assert.deepEqual(plain(join(a, b)), plain(join(b, a)), type);
-      assert.deepEqual(plain(all), plain(join(a, join(b, c))), type);
-    }
-});
+slow(
+  "merging is idempotent, commutative, and associative, and returns the same object if nothing is new",
+  () => {
+    const random = new RandomStream(1, 2, 3, 4);
+    const join = (a: KeyState, b: KeyState): KeyState => merged(a, b, crdtRules);
+    const plain = ({ clock, content }: KeyState) => ({ clock: [0, 1, 2].map((i) => clock[i] ?? 0), content });
+    for (const type of Object.keys(dataTypes) as TypeName[])
+      for (let i = 0; i < 300; i++) {
+        const [a, b, c] = replicas(type, random);
+        const all = join(join(a, b), c);
+        assert.equal(join(a, a), a);
+        assert.equal(join(all, b), all);
+        assert.deepEqual(plain(join(a, b)), plain(join(b, a)), type);
+        assert.deepEqual(plain(all), plain(join(a, join(b, c))), type);
+      }
+  },
+);
 
 test("a concurrent add beats a remove in an OR-set; the later one wins in an LWW-set", () => {
   const tag = (origin: number, number: number, time: number, isIn: boolean) => ({

@@ -8,6 +8,7 @@ import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
 import { campaign } from "../../../fuzzing/campaign.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { dynamoStore } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
 import { joined, mergeVectors, type Siblings, siblings, type Version } from "./versions.ts";
@@ -44,7 +45,7 @@ test("an operation waits for its quorum, and a non-replica forwards it according
   }
 });
 
-test("with ten nodes and three replicas, 70% of requests are forwarded, for a mean latency of 17 ms", () => {
+slow("with ten nodes and three replicas, 70% of requests are forwarded, for a mean latency of 17 ms", () => {
   const load = workload.poisson(20, { clients: "node 3", keys: 10 });
   const lan = { network: networks.lan({ nodes: 10, rtt: ms(10) }) };
   const { history } = run(lan, load, 4000);
@@ -63,15 +64,18 @@ test("a write whose coordinator crashes is forwarded to the next replica and kee
   assert.equal(own.lostUpdates, 0);
 });
 
-test("abandoned requests are not retried, so message count grows linearly with the length of an outage", () => {
-  const sentIn = (lasts: number, operations: number): number => {
-    const faults = [1, 2].map((node) => fault.crash({ node, at: 0.5, lasts }));
-    const load = workload.poisson(200, { clients: "node 0", keys: 1, timeout: 0.3 });
-    return run({ sloppy: false, faults }, load, operations).messages.sent;
-  };
-  const [short, long] = [sentIn(2, 400), sentIn(8, 1600)];
-  assert.ok(long < 6 * short, `${long} after ${short}`);
-});
+slow(
+  "abandoned requests are not retried, so message count grows linearly with the length of an outage",
+  () => {
+    const sentIn = (lasts: number, operations: number): number => {
+      const faults = [1, 2].map((node) => fault.crash({ node, at: 0.5, lasts }));
+      const load = workload.poisson(200, { clients: "node 0", keys: 1, timeout: 0.3 });
+      return run({ sloppy: false, faults }, load, operations).messages.sent;
+    };
+    const [short, long] = [sentIn(2, 400), sentIn(8, 1600)];
+    assert.ok(long < 6 * short, `${long} after ${short}`);
+  },
+);
 
 /** Reads and writes ten keys on both sides of a 5 s partition, and for 3 s afterward. */
 const parted = (given: Given) =>
@@ -107,7 +111,7 @@ test("a sloppy quorum serves both sides of a partition and hands off hints after
   assert.ok(longest > 0.05 && longest < 0.21, `${longest}`);
 });
 
-test("siblings lose no updates, while last-writer-wins loses one in three", () => {
+slow("siblings lose no updates, while last-writer-wins loses one in three", () => {
   const load = workload.poisson(100, { reads: 0.5, keys: 10, clients: ["node 0", "node 4"] });
   const [kept, last] = [run({}, load, 8000), run({ conflicts: "last writer wins" }, load, 8000)];
   assert.equal(kept.own.lostUpdates, 0);
@@ -166,7 +170,7 @@ test("merging random cells in either order leaves exactly the versions that no w
   }
 });
 
-test("write overload aborts the run with an error that explains the cause", () => {
+slow("write overload aborts the run with an error that explains the cause", () => {
   const load = workload.poisson(30_000, { payload: 1024 });
   const network = networks.lan({ nodes: 3, rtt: ms(0.5), bandwidth: "1 Gbit/s" });
   assert.throws(() => run({ network }, load, 6000), {

@@ -6,6 +6,7 @@ import { networks } from "../../../core/spec/networks.ts";
 import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { sentinel } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
 
@@ -25,18 +26,21 @@ function outages(killed: boolean, runs: number): number[] {
   });
 }
 
-test("failover takes downAfter plus six ticks for a killed primary, plus the wait for a ping for a silent one", () => {
-  const [killed, silent] = [outages(true, 24), outages(false, 24)];
-  // A tick takes 1/19 s to 1/10 s. Two of the six ticks are partial: the one that notices the crash, and the
-  // first after downAfter.
-  for (const seconds of killed)
-    assert.ok(seconds > 2 + 4 / 19 && seconds < 2 + 6 / 10 + 0.02, `killed: ${seconds} s`);
-  // Pings are one second apart, and the quorum is reached when the second of three sentinels misses one.
-  const mean = (times: readonly number[]): number =>
-    times.reduce((sum, time) => sum + time, 0) / times.length;
-  const later = mean(silent) - mean(killed);
-  assert.ok(later > 0.3 && later < 0.7, `silent: ${later} s later`);
-});
+slow(
+  "failover takes downAfter plus six ticks for a killed primary, plus the wait for a ping for a silent one",
+  () => {
+    const [killed, silent] = [outages(true, 24), outages(false, 24)];
+    // A tick takes 1/19 s to 1/10 s. Two of the six ticks are partial: the one that notices the crash, and the
+    // first after downAfter.
+    for (const seconds of killed)
+      assert.ok(seconds > 2 + 4 / 19 && seconds < 2 + 6 / 10 + 0.02, `killed: ${seconds} s`);
+    // Pings are one second apart, and the quorum is reached when the second of three sentinels misses one.
+    const mean = (times: readonly number[]): number =>
+      times.reduce((sum, time) => sum + time, 0) / times.length;
+    const later = mean(silent) - mean(killed);
+    assert.ok(later > 0.3 && later < 0.7, `silent: ${later} s later`);
+  },
+);
 
 /** Writes from a client at the primary, which is partitioned together with one sentinel from 10 s to 20 s. */
 function cutOff(given: Given): {
@@ -56,7 +60,7 @@ function cutOff(given: Given): {
   };
 }
 
-test("a partitioned primary keeps acknowledging writes and loses them, unless minReplicas stops it", () => {
+slow("a partitioned primary keeps acknowledging writes and loses them, unless minReplicas stops it", () => {
   const free = cutOff({});
   assert.notEqual(free.leader, 0);
   assert.equal(free.meanwhile, 1000);

@@ -9,6 +9,7 @@ import { workload } from "../../../core/spec/workloads.ts";
 import { models } from "../../../models/index.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { systemBuilder } from "../../system.ts";
 import { llmServing } from "./llm-serving.ts";
 
@@ -53,7 +54,7 @@ test("a single request is prefilled in chunks of stepTokens, then generates one 
   near(mean(values.betweenTokens), 0.011);
 });
 
-test("at half load, step time, batch size, and latency match the model within 5%", () => {
+slow("at half load, step time, batch size, and latency match the model within 5%", () => {
   const arrivalRate = 8;
   const { own, values, latencies } = run(1, workload.poisson(arrivalRate), 6000, {});
   const law = models.batchedAnswers({ arrivalRate });
@@ -76,7 +77,7 @@ test("a full KV cache preempts requests, and all of them still complete", () => 
   near(run(1, workload.replay([0, 100]), 2, exact).own.tokenRate, 2, 0.05);
 });
 
-test("prefix routing raises the prefix cache hit rate and lowers TTFT", () => {
+slow("prefix routing raises the prefix cache hit rate and lowers TTFT", () => {
   const given = { ...STEPS, prefixes: 40, prefixTokens: 2000, memory: 60_000, prompt: 100, answer: 20 };
   const [apart, together] = (["round-robin", "prefix"] as const).map((routing) =>
     run(4, workload.poisson(40), 3000, { ...given, routing }),

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { networks } from "../../../core/spec/networks.ts";
 import type { Operation } from "../../../simulation/protocol.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { systemBuilder } from "../../system.ts";
 import { type LlmContext, llmServing } from "./llm-serving.ts";
 import { LlmServer } from "./server.ts";
@@ -38,7 +39,7 @@ function saturate(prompt: number, answer: number): { rate: number; peak: number;
   return { rate: REQUESTS / now, peak, server };
 }
 
-test("long prompts do not thrash the KV cache, and never overfill it", () => {
+slow("long prompts do not thrash the KV cache, and never overfill it", () => {
   for (const [prompt, answer, expected] of [
     [4000, 500, 0.9],
     [8000, 500, 0.44],

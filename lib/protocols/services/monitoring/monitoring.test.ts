@@ -10,6 +10,7 @@ import { networks } from "../../../core/spec/networks.ts";
 import { models } from "../../../models/index.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { systemBuilder } from "../../system.ts";
 import { monitoring } from "./monitoring.ts";
 
@@ -34,7 +35,7 @@ function run(
   return { ...result, delays };
 }
 
-test("alert delays stay within the model's bounds, and their mean is within 3% of the model's", () => {
+slow("alert delays stay within the model's bounds, and their mean is within 3% of the model's", () => {
   for (const given of [{}, { hold: 90, scrapeInterval: 30 }]) {
     const { delays } = run(203, 2, { ...given, problemLength: uniform(600, 1800) });
     const law = models.alertDelay(given);
@@ -45,7 +46,7 @@ test("alert delays stay within the model's bounds, and their mean is within 3% o
   }
 });
 
-test("two managers rarely send duplicates while connected, and always do while partitioned", () => {
+slow("two managers rarely send duplicates while connected, and always do while partitioned", () => {
   const apart = fault.cut({ links: [[2, 3], [3, 2]], at: 0 }); // biome-ignore format: two directions of one link
   assert.equal(run(24, 24, { managers: 2 }).own.repeatedPages, 0);
   // The second manager sends its state from 15 s earlier. If the group interval is shorter than that, the
@@ -59,7 +60,7 @@ test("two managers rarely send duplicates while connected, and always do while p
   assert.ok(run(24, 24, { managers: 2 }, deaf).own.repeatedPages > 1);
 });
 
-test("a single manager never sends duplicates, however much alerts flap", () => {
+slow("a single manager never sends duplicates, however much alerts flap", () => {
   for (const oneGroup of [false, true])
     assert.equal(run(23, 12, { falseReadings: 0.05, oneGroup }).own.repeatedPages, 0);
 });
@@ -69,12 +70,12 @@ test("reminders after the repeat interval are not duplicates, even while other g
   assert.equal(run(13, 12, given).own.repeatedPages, 0);
 });
 
-test("a restarted manager recovers the notification log from its peer", () => {
+slow("a restarted manager recovers the notification log from its peer", () => {
   const faults = [fault.crash({ node: 2, at: 4 * HOUR, lasts: 600 })];
   assert.ok(run(24, 24, { managers: 2, faults }).own.repeatedPages < 0.05);
 });
 
-test("an alert that joins an already notified group waits for the next group interval", () => {
+slow("an alert that joins an already notified group waits for the next group interval", () => {
   const given = { problemLength: 20 * HOUR, betweenProblems: uniform(0, HOUR) };
   const [alone, together] = [false, true].map((oneGroup) => run(103, 2, { ...given, oneGroup }).delays);
   const mean = (delays: readonly number[]): number => delays.reduce((a, b) => a + b, 0) / delays.length;
@@ -84,7 +85,7 @@ test("an alert that joins an already notified group waits for the next group int
   assert.ok(Math.abs(mean(together) - 210) < 20, `${mean(together)}`);
 });
 
-test("`for` suppresses false alerts, but misses more problems when scrapes are lost", () => {
+slow("`for` suppresses false alerts, but misses more problems when scrapes are lost", () => {
   const noisy = { falseReadings: 0.1, betweenProblems: exponential(HOUR) };
   const [at0, at120] = [0, 120].map((hold) => run(53, 12, { ...noisy, hold }).own.falseAlertShare);
   assert.ok(at0 > 0.8 && at120 < 0.3, `${at0}, ${at120}`);

@@ -7,6 +7,7 @@ import { ms, us } from "../../../core/units.ts";
 import { campaign } from "../../../fuzzing/campaign.ts";
 import { multiRaftThroughput } from "../../../models/sharding/multi-raft-throughput.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { multiRaft } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
 import { mutantNamed } from "../../mutants.ts";
@@ -35,7 +36,7 @@ test("an operation takes one round trip in its group, plus another if the leader
   );
 });
 
-test("an operation costs two messages per follower, plus two if it has to be forwarded to the leader", () => {
+slow("an operation costs two messages per follower, plus two if it has to be forwarded to the leader", () => {
   for (const [nodes, groups, replicas] of [
     [3, 3, 3],
     [5, 10, 3],
@@ -57,26 +58,33 @@ test("an operation costs two messages per follower, plus two if it has to be for
  */
 const TOLERANCE = 0.05;
 
-test(`the busiest CPU's utilization is within ${100 * TOLERANCE}% of the model for any number of groups`, () => {
-  for (const [nodes, groups] of [
-    [3, 1],
-    [3, 2],
-    [3, 3],
-    [3, 8],
-    [5, 1],
-    [5, 12],
-  ]) {
-    const machines = { cpu: cpu({ receive: us(10), send: us(10) }) };
-    const { system, load, result } = run(nodes, { groups, ...machines }, { rate: 5000, operations: 20_000 });
-    const inputs = multiRaftThroughput.fromSystem?.(system, load);
-    const { cpuUtilisation } = multiRaftThroughput(inputs as never);
-    const busiest = Math.max(...result.utilisation.cpu);
-    assert.ok(
-      Math.abs(busiest / cpuUtilisation - 1) < TOLERANCE,
-      `${nodes}, ${groups}: ${busiest}, ${cpuUtilisation}`,
-    );
-  }
-});
+slow(
+  `the busiest CPU's utilization is within ${100 * TOLERANCE}% of the model for any number of groups`,
+  () => {
+    for (const [nodes, groups] of [
+      [3, 1],
+      [3, 2],
+      [3, 3],
+      [3, 8],
+      [5, 1],
+      [5, 12],
+    ]) {
+      const machines = { cpu: cpu({ receive: us(10), send: us(10) }) };
+      const { system, load, result } = run(
+        nodes,
+        { groups, ...machines },
+        { rate: 5000, operations: 20_000 },
+      );
+      const inputs = multiRaftThroughput.fromSystem?.(system, load);
+      const { cpuUtilisation } = multiRaftThroughput(inputs as never);
+      const busiest = Math.max(...result.utilisation.cpu);
+      assert.ok(
+        Math.abs(busiest / cpuUtilisation - 1) < TOLERANCE,
+        `${nodes}, ${groups}: ${busiest}, ${cpuUtilisation}`,
+      );
+    }
+  },
+);
 
 test("a bug in the underlying log is caught", () => {
   const { protocol: broken, settings = {} } = mutantNamed("multi-raft", "G3");

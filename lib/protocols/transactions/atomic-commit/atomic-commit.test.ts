@@ -6,6 +6,7 @@ import { networks } from "../../../core/spec/networks.ts";
 import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
 import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { atomicCommit } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
 
@@ -93,7 +94,7 @@ test("participants count as blocked during a long or permanent coordinator outag
     }
 });
 
-test("a transaction commits only if every participant votes yes", () => {
+slow("a transaction commits only if every participant votes yes", () => {
   const { own } = run(4, { noVotes: 0.2 }, 3000);
   near(own.abortShare, 1 - 0.8 ** 3, 4 * Math.sqrt(0.25 / 3000));
 });
@@ -161,11 +162,14 @@ test("incompatible settings are rejected", () => {
   );
 });
 
-test("without any fault, a disk write that outlasts the timeout breaks 3PC, and the error gives the condition", () => {
-  const slowDisk = { variant: "three-phase", disk: disk.fsync({ p50: ms(4), p99: ms(200) }) } as const;
-  assert.throws(
-    () => run(6, { ...slowDisk, rpcTimeout: ms(50) }, 2000),
-    /claim outcome .* only if every timeout is due to a crash/,
-  );
-  assert.equal(run(6, { ...slowDisk, rpcTimeout: 10 }, 2000).operations.failed, 0);
-});
+slow(
+  "without any fault, a disk write that outlasts the timeout breaks 3PC, and the error gives the condition",
+  () => {
+    const slowDisk = { variant: "three-phase", disk: disk.fsync({ p50: ms(4), p99: ms(200) }) } as const;
+    assert.throws(
+      () => run(6, { ...slowDisk, rpcTimeout: ms(50) }, 2000),
+      /claim outcome .* only if every timeout is due to a crash/,
+    );
+    assert.equal(run(6, { ...slowDisk, rpcTimeout: 10 }, 2000).operations.failed, 0);
+  },
+);

@@ -7,6 +7,7 @@ import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
 import { campaignOf } from "../../../fuzzing/campaign.fixture.ts";
 import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { calvin } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
 
@@ -50,7 +51,7 @@ test("each epoch sends one batch per pair of nodes, and reads go to every writer
   }
 });
 
-test("short fuzzing runs find no violation", () => {
+slow("short fuzzing runs find no violation", () => {
   const { walks, schedules } = campaignOf(protocol, {
     walks: cases(500),
     schedules: 2,

@@ -8,6 +8,7 @@ import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
 import { campaignOf } from "../../../fuzzing/campaign.fixture.ts";
 import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { percolator } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
 import {
@@ -84,7 +85,7 @@ test("the oracle issues timestamps from memory, so reads on other nodes do not w
   assert.ok(quick.length > 0.99 * reads.length, `${quick.length} of ${reads.length} in two round trips`);
 });
 
-test("outcomes are garbage-collected in memory and on disk despite message loss", () => {
+slow("outcomes are garbage-collected in memory and on disk despite message loss", () => {
   const logs = new Set<PercolatorLog>();
   const watched = {
     ...protocol,
@@ -150,7 +151,7 @@ test("a restarted server does not report an old, garbage-collected commit as abo
   assert.deepEqual(told, [{ kind: "committed", attempt: 2, yes: true }]);
 });
 
-test("short fuzzing runs find no violation at either isolation level", () => {
+slow("short fuzzing runs find no violation at either isolation level", () => {
   for (const isolation of ["snapshot", "serializable"]) {
     const { walks, schedules } = campaignOf(protocol, {
       walks: cases(500),

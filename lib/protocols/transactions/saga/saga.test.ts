@@ -8,6 +8,7 @@ import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
 import { campaignOf } from "../../../fuzzing/campaign.fixture.ts";
 import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { saga } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
 
@@ -62,7 +63,7 @@ test("a successful saga takes exactly two messages per step", () => {
   assert.equal(messages.sent, 2 * 3 * operations.ok);
 });
 
-test("short fuzzing runs leave no saga partially applied", () => {
+slow("short fuzzing runs leave no saga partially applied", () => {
   const { walks, schedules } = campaignOf(protocol, { walks: 500, schedules: 5 });
   assert.deepEqual([walks.violation, schedules.violation], [null, null]);
 });

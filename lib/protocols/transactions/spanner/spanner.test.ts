@@ -9,6 +9,7 @@ import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
 import { campaignOf } from "../../../fuzzing/campaign.fixture.ts";
 import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { spanner } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
 import { mutantNamed } from "../../mutants.ts";
@@ -52,7 +53,7 @@ test("across two groups, a transaction takes a read round trip, a prepare round 
   );
 });
 
-test("a deposed leader stops resending its votes, so idle groups stay quiet", () => {
+slow("a deposed leader stops resending its votes, so idle groups stay quiet", () => {
   const faults = [fault.isolation({ node: 3, at: 1, lasts: 3 })];
   const system = spanner({
     network: networks.lan({ nodes: 7, rtt: ms(4) }),
@@ -98,7 +99,7 @@ function apart(mutant: string | null, seed: number, wait = true): RunResult {
   return simulateRun(run, system, load, { seed, operations: 400, history: "keep" });
 }
 
-test("without commit wait, transactions are serializable but not strictly serializable", () => {
+slow("without commit wait, transactions are serializable but not strictly serializable", () => {
   for (const seed of [1, 2, 3]) {
     assert.equal(isolationViolation(apart(null, seed).history, "strict-serializable"), null);
     const { history } = apart("SP1", seed);
@@ -109,7 +110,7 @@ test("without commit wait, transactions are serializable but not strictly serial
   }
 });
 
-test("taking write locks at commit restarts transactions that have read the same keys", () => {
+slow("taking write locks at commit restarts transactions that have read the same keys", () => {
   const restartsWith = (writeLocks: "commit" | "read"): readonly [number, number] => {
     const system = spanner({
       network: networks.lan({ nodes: 4, rtt: ms(2) }),
@@ -150,7 +151,7 @@ test("settings that need more nodes are rejected", () => {
   });
 });
 
-test("short fuzzing runs find no violation on any log protocol, or without commit wait", () => {
+slow("short fuzzing runs find no violation on any log protocol, or without commit wait", () => {
   const some = { walks: cases(500), schedules: 1, semantics: "transaction" };
   const logs = ["raft", "multi-paxos", "flexible-paxos", "pig-paxos", "zab"].map((log) => ({ log }));
   for (const settings of [...logs, { wait: false, maxDrift: 0.1, pollInterval: 1 }]) {

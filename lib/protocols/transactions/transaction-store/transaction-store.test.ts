@@ -9,6 +9,7 @@ import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
 import { campaignOf } from "../../../fuzzing/campaign.fixture.ts";
 import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { transactionStore } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
 import { LockTable } from "../lock-table.ts";
@@ -105,7 +106,7 @@ test("a transaction times out if a server does not vote", () => {
   assert.ok(first.completed - first.invoked < 0.6, `after ${first.completed - first.invoked} s`);
 });
 
-test("short fuzzing runs find no violation in any mode", () => {
+slow("short fuzzing runs find no violation in any mode", () => {
   const some = { walks: cases(1000), schedules: 1, semantics: "transaction" };
   for (const settings of [
     ...["wound-wait", "wait-die", "detection", "lock-timeout"].map((deadlocks) => ({ deadlocks })),

@@ -6,6 +6,7 @@ import { networks } from "../../../core/spec/networks.ts";
 import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
 import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { twoPhaseCommit } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
 
@@ -61,7 +62,7 @@ test("with the receiving site as coordinator, a transaction takes two delays and
   assert.equal(site.messages.sent + 2, site.operations.ok * 8);
 });
 
-test("a crashed site blocks only its own transactions, but a crashed fixed coordinator blocks all", () => {
+slow("a crashed site blocks only its own transactions, but a crashed fixed coordinator blocks all", () => {
   const answered = (coordinator: "site" | "one", node: number): number => {
     const faults = [fault.crash({ node, at: 1 })];
     const { operations } = run(5, { coordinator, faults }, 100);
@@ -123,7 +124,7 @@ test("each participant writes twice and the coordinator once", () => {
   assert.ok(Math.abs(diskWrites / operations.ok - 7) < 0.1, `${diskWrites / operations.ok}`);
 });
 
-test("a transaction commits with probability (1 - q)^N, when all N participants vote yes", () => {
+slow("a transaction commits with probability (1 - q)^N, when all N participants vote yes", () => {
   const { operations } = run(4, { noVotes: 0.2 }, 3000);
   const expected = 0.8 ** 3;
   const error = Math.sqrt((expected * (1 - expected)) / 3000);

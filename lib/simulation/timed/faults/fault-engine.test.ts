@@ -9,6 +9,7 @@ import { networks } from "../../../core/spec/networks.ts";
 import type { CpuSpec, DiskSpec } from "../../../core/spec/system.ts";
 import { workload } from "../../../core/spec/workloads.ts";
 import { buildSystem } from "../../../protocols/system.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { type AnyProtocol, erased, type Protocol } from "../../protocol.ts";
 import { type RunResult, simulateRun } from "../run.ts";
 
@@ -224,7 +225,7 @@ test("a scheduled fault repeats until its end time, and a command reaches the le
   assert.deepEqual(numbers(nodes[1]), [1, 1007, 2]);
 });
 
-test("with random crashes, the fraction of time down is mttr / (mttf + mttr)", () => {
+slow("with random crashes, the fraction of time down is mttr / (mttf + mttr)", () => {
   const { result } = run([fault.crash({ node: 1, mttf: 3, mttr: 1 })], 4000);
   const down = result.faults.spans.reduce((sum, { from, to }) => sum + Math.min(to, 4000) - from, 0) / 4000;
   // Over about 1000 cycles, the standard error is about 0.0084 (renewal-reward). Allow four times that.

@@ -7,6 +7,7 @@ import type { WorkloadSpec } from "../../../core/spec/system.ts";
 import { workload } from "../../../core/spec/workloads.ts";
 import { epaxos, raft, shardedStore } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { neverName, readRecoveryMetric, recoveryMetricInfo, timeName } from "../../recovery-metric-names.ts";
 import { simulateRun } from "../run.ts";
 
@@ -75,7 +76,7 @@ test("a recovery time is Infinity if the condition is never met, and NaN if the 
   assert.ok(Number.isNaN(timesOf(late, ["leaderStandsAfterCrash"]).own.leaderStandsAfterCrash));
 });
 
-test("in a partition, the majority side is served immediately, and the minority only after healing", () => {
+slow("in a partition, the majority side is served immediately, and the minority only after healing", () => {
   const groups = [
     [0, 1, 2],
     [3, 4],
@@ -90,7 +91,7 @@ test("in a partition, the majority side is served immediately, and the minority 
   assert.ok(own.everyoneServedAfterPartition > 2 && own.everyoneServedAfterPartition < 2.1);
 });
 
-test("replicas agree once the isolated one has caught up", () => {
+slow("replicas agree once the isolated one has caught up", () => {
   const cut = fault.isolation({ node: 4, at: 1, lasts: 2 });
   const asked = ["replicasAgreeAfterIsolation", "replicasAgreeAfterIsolationEnd"];
   const { own } = timesOf(raft({ network, preVote: true, faults: [cut] }), asked, { load });

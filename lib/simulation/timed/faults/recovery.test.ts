@@ -7,6 +7,7 @@ import type { WorkloadSpec } from "../../../core/spec/system.ts";
 import { workload } from "../../../core/spec/workloads.ts";
 import { balancer, raft } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { simulateRun } from "../run.ts";
 
 const network = networks.lan({ nodes: 2, rtt: 0 });
@@ -28,7 +29,7 @@ function recovered(load: WorkloadSpec, given: Given = {}, name = "recoveredAfter
 
 const even = (rate: number): WorkloadSpec => workload.deterministic(rate);
 
-test("a constant-service queue recovers once its wait falls to one service time: (D − S)/(1 − ρ)", () => {
+slow("a constant-service queue recovers once its wait falls to one service time: (D − S)/(1 − ρ)", () => {
   for (const load of [0.2, 0.5, 0.8]) {
     const byHand = (stop - service) / (1 - load);
     const time = recovered(even(load / service));
@@ -41,17 +42,17 @@ test("a constant-service queue recovers once its wait falls to one service time:
   assert.ok(Math.abs(end - ((stop - service) / 0.5 - stop)) <= 0.04, `${end} s`);
 });
 
-test("with one retry, a load of 0.45 recovers and one of 0.55 never does", () => {
+slow("with one retry, a load of 0.45 recovers and one of 0.55 never does", () => {
   const retries = { tryTimeout: 10 * service, retries: 1 };
   assert.ok(recovered(even(45), retries) < Number.POSITIVE_INFINITY);
   assert.equal(recovered(even(55), retries), Number.POSITIVE_INFINITY);
 });
 
-test("a system that was down before the fault has no recovery time", () => {
+slow("a system that was down before the fault has no recovery time", () => {
   assert.equal(recovered(even(130), { tryTimeout: 10 * service, retries: 1 }), Number.NaN);
 });
 
-test("closed-loop clients detect a pause from one slow request each", () => {
+slow("closed-loop clients detect a pause from one slow request each", () => {
   const time = recovered(workload.closed(5, { think: 0.1 }));
   assert.ok(Math.abs(time - stop) < 0.3, `${time} s`);
 });
@@ -65,7 +66,7 @@ test("a fault that clients do not notice has a recovery time of 0", () => {
   assert.equal(simulateRun(protocolNamed("raft"), system, load, options).own[name], 0);
 });
 
-test("requests still in flight at the end of the run do not count as late", () => {
+slow("requests still in flight at the end of the run do not count as late", () => {
   const lan = networks.lan({ nodes: 101, rtt: 0 });
   const faults = [fault.slowNode({ node: 1, factor: 1, at: 20 })];
   // About 40 requests are in flight at any time.

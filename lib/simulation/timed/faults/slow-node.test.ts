@@ -8,6 +8,7 @@ import { workload } from "../../../core/spec/workloads.ts";
 import { raft } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import type { Machines } from "../../../protocols/system.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { simulateRun } from "../run.ts";
 
 /** Returns the throughput of Raft with a leader that is `factor` times slower and whose CPU is saturated. */
@@ -39,7 +40,7 @@ const COSTS: Readonly<Record<string, CpuOptions>> = {
 };
 
 for (const [name, options] of Object.entries(COSTS))
-  test(`a slow node multiplies the time for ${name}, also on a machine of its own`, () => {
+  slow(`a slow node multiplies the time for ${name}, also on a machine of its own`, () => {
     const expected = throughput({ cpu: cpu(options) }, 1) / 10;
     near(throughput({ cpu: cpu(options) }, 10), expected);
     near(throughput({ machines: { "node 0": { cpu: cpu(options) } } }, 10), expected);

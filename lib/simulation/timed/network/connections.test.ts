@@ -10,6 +10,7 @@ import type { WorkloadSpec } from "../../../core/spec/system.ts";
 import { workload } from "../../../core/spec/workloads.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import { buildSystem } from "../../../protocols/system.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { type SimulateOptions, simulateRun } from "../run.ts";
 import { Stalls } from "../stalls.ts";
 import { Network } from "./network.ts";
@@ -110,7 +111,7 @@ test("loopback charges the bytes of a local request, and readDelay replaces requ
   assert.deepEqual([one(delays, { reads: 0 }), one(delays, { reads: 1 })], [3, 1]);
 });
 
-test("stalls hold up all requests at once, for the stated fraction of the time", () => {
+slow("stalls hold up all requests at once, for the stated fraction of the time", () => {
   const stalled = { cpu: cpu({ stalls: "20 ms every 200 ms" }) };
   const waits = latencies(run({ nodes: 1 }, workload.poisson(200), stalled, { operations: 10_000 }));
   const delayed = waits.filter((wait) => wait > 0).length;

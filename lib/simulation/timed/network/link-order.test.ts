@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../../../core/random/random.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { LinkOrder } from "./link-order.ts";
 
-test("the hash table delays messages exactly as the dense table does, despite evictions", () => {
+slow("the hash table delays messages exactly as the dense table does, despite evictions", () => {
   const random = randomStreams(1).stream("test");
   const endpoints = 300;
   const [table, hashed] = [new LinkOrder(endpoints), new LinkOrder(endpoints, 0)];

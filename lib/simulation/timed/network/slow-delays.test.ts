@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { exponential } from "../../../core/distributions.ts";
 import { randomStreams } from "../../../core/random/random.ts";
 import { networks } from "../../../core/spec/networks.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { Network } from "./network.ts";
 
 /** Sends 1,000 messages per second over one in-order link. Returns their delays, and the link. */
@@ -14,7 +15,7 @@ function sent(options: { readonly jitterPeriod?: number }): [delays: number[], N
 
 const mean = (values: readonly number[]): number => values.reduce((a, b) => a + b) / values.length;
 
-test("a new delay for every message inflates the mean, and the link counts by how much", () => {
+slow("a new delay for every message inflates the mean, and the link counts by how much", () => {
   const [delays, { heldSeconds, flightSeconds }] = sent({});
   assert.ok(mean(delays) > 0.01);
   assert.ok(Math.abs((0.005 * (1 + heldSeconds / flightSeconds)) / mean(delays) - 1) < 0.01);

@@ -8,44 +8,48 @@ import { fault } from "../../../core/spec/faults.ts";
 import { workload } from "../../../core/spec/workloads.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { balanced } from "./balancing.fixture.ts";
 
 const protocol = protocolNamed("balancer");
 
-test("the autoscaler counts a retry storm as load, and service recovers within two minutes of a 4 s pause", () => {
-  const [serviceTime, at, length] = [0.1, 60, 300];
-  const rate = (0.6 * 5) / serviceTime;
-  for (const [policy, scaleDelay] of [
-    ["random", 0],
-    ["least-connections", 30],
-  ] as const) {
-    const system = balanced(10, {
-      policy,
-      serviceTime,
-      tryTimeout: 1,
-      retries: 3,
-      scaleInterval: 15,
-      scaleTarget: 0.6,
-      scaleFrom: 5,
-      scaleDelay,
-      faults: Array.from({ length: 10 }, (_, i) => fault.pause({ node: i + 1, at, lasts: 4 })),
-    });
-    const load = workload.poisson(rate);
-    const { history } = simulateRun(protocol, system, load, {
-      seed: 1,
-      operations: rate * length,
-      history: "keep",
-    });
-    const answered = (from: number, to: number): number => {
-      const rows = history.filter(({ invoked }) => invoked >= from && invoked < to);
-      return rows.filter(({ outcome }) => outcome === "ok").length / rows.length;
-    };
-    assert.ok(answered(at + 4, at + 19) < 0.5, "the pause starts a retry storm");
-    assert.ok(answered(at + 120, length - 10) > 0.99, `${policy}: ${answered(at + 120, length - 10)}`);
-  }
-});
+slow(
+  "the autoscaler counts a retry storm as load, and service recovers within two minutes of a 4 s pause",
+  () => {
+    const [serviceTime, at, length] = [0.1, 60, 300];
+    const rate = (0.6 * 5) / serviceTime;
+    for (const [policy, scaleDelay] of [
+      ["random", 0],
+      ["least-connections", 30],
+    ] as const) {
+      const system = balanced(10, {
+        policy,
+        serviceTime,
+        tryTimeout: 1,
+        retries: 3,
+        scaleInterval: 15,
+        scaleTarget: 0.6,
+        scaleFrom: 5,
+        scaleDelay,
+        faults: Array.from({ length: 10 }, (_, i) => fault.pause({ node: i + 1, at, lasts: 4 })),
+      });
+      const load = workload.poisson(rate);
+      const { history } = simulateRun(protocol, system, load, {
+        seed: 1,
+        operations: rate * length,
+        history: "keep",
+      });
+      const answered = (from: number, to: number): number => {
+        const rows = history.filter(({ invoked }) => invoked >= from && invoked < to);
+        return rows.filter(({ outcome }) => outcome === "ok").length / rows.length;
+      };
+      assert.ok(answered(at + 4, at + 19) < 0.5, "the pause starts a retry storm");
+      assert.ok(answered(at + 120, length - 10) > 0.99, `${policy}: ${answered(at + 120, length - 10)}`);
+    }
+  },
+);
 
-test("a request that outlasts the scaling interval counts as load for its whole duration", () => {
+slow("a request that outlasts the scaling interval counts as load for its whole duration", () => {
   // With 10 concurrent requests of 60 s each, a 50% target needs 20 servers. Few requests complete in any 5 s
   // interval.
   const system = balanced(40, {

@@ -7,10 +7,11 @@ import { workload } from "../../../core/spec/workloads.ts";
 import { network } from "../../../input/rtt/matrix.ts";
 import { models } from "../../../models/index.ts";
 import { balancer } from "../../../protocols/builders.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { verdict } from "../../../statistics/verdict.ts";
 import { balanced, measure, quantile } from "./balancing.fixture.ts";
 
-test("with random routing, each four-worker server is an M/M/4 queue", () => {
+slow("with random routing, each four-worker server is an M/M/4 queue", () => {
   const system = balanced(4, { policy: "random", workers: 4 });
   const { time, times, runs } = measure(system, 12, { operations: 12_000, replications: 6 });
   const truth = models.mmc({ arrivalRate: 3, serviceTime: 1, servers: 4 });
@@ -21,7 +22,7 @@ test("with random routing, each four-worker server is an M/M/4 queue", () => {
   assert.ok(Math.abs(busy - 0.75) < 0.03, `${busy}`);
 });
 
-test("with 95% short and 5% long requests, each server is an M/G/1 queue", () => {
+slow("with 95% short and 5% long requests, each server is an M/G/1 queue", () => {
   const service = mixture([
     { weight: 0.95, of: 0.5 },
     { weight: 0.05, of: 10.5 },
@@ -53,7 +54,7 @@ test("a service-time distribution excludes serviceScv and must have a finite mea
   );
 });
 
-test("health checks detect a crashed server after 5 to 6 intervals, and its requests fail until then", () => {
+slow("health checks detect a crashed server after 5 to 6 intervals, and its requests fail until then", () => {
   const load = workload.deterministic(100, { timeout: 3 });
   const failedAfter = (at: number): { readonly failed: number; readonly left: number } => {
     const system = balancer({

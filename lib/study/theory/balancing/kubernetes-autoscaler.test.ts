@@ -5,6 +5,7 @@ import type { WorkloadSpec } from "../../../core/spec/system.ts";
 import { workload } from "../../../core/spec/workloads.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { balanced } from "./balancing.fixture.ts";
 
 type Given = Parameters<typeof balanced>[1];
@@ -22,7 +23,7 @@ function scaled(
   return { ...run.own, servers: run.own.machineTime / run.seconds };
 }
 
-test("the autoscaler stays at 63 servers instead of 64, unless its tolerance is below the difference", () => {
+slow("the autoscaler stays at 63 servers instead of 64, unless its tolerance is below the difference", () => {
   const load = workload.deterministic(64 * 0.5);
   const usual = scaled(80, { scaleFrom: 63 }, load, 8000);
   assert.ok(Math.abs(usual.servers - 63) < 0.3, `${usual.servers}`);
@@ -31,18 +32,21 @@ test("the autoscaler stays at 63 servers instead of 64, unless its tolerance is 
   assert.ok(exact.servers > 63.4 && exact.servers < 64.1, `${exact.servers}`);
 });
 
-test("scaling up after a load step takes the metric age (60 s), a decision (up to 15 s), and startup (210 s)", () => {
-  const load = workload.schedule([
-    { at: 0, rate: 100 },
-    { at: 300, rate: 100 },
-    { at: 300.1, rate: 180 },
-  ]);
-  const given = { scaleFrom: 10, scaleDelay: 210, serviceTime: 0.05 };
-  const { timeAboveTarget, scalingReversals } = scaled(40, given, load, 110_000);
-  // The autoscaler measures whole intervals of 15 s.
-  assert.ok(timeAboveTarget >= 270 && timeAboveTarget <= 300, `${timeAboveTarget} s`);
-  assert.equal(scalingReversals, 0);
-});
+slow(
+  "scaling up after a load step takes the metric age (60 s), a decision (up to 15 s), and startup (210 s)",
+  () => {
+    const load = workload.schedule([
+      { at: 0, rate: 100 },
+      { at: 300, rate: 100 },
+      { at: 300.1, rate: 180 },
+    ]);
+    const given = { scaleFrom: 10, scaleDelay: 210, serviceTime: 0.05 };
+    const { timeAboveTarget, scalingReversals } = scaled(40, given, load, 110_000);
+    // The autoscaler measures whole intervals of 15 s.
+    assert.ok(timeAboveTarget >= 270 && timeAboveTarget <= 300, `${timeAboveTarget} s`);
+    assert.equal(scalingReversals, 0);
+  },
+);
 
 test("a 5-minute stabilization window delays scaling down", () => {
   const load = workload.deterministic(5);

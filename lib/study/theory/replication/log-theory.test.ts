@@ -11,11 +11,12 @@ import { fromSystem } from "../../../models/applications/log-inputs.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import { buildSystem } from "../../../protocols/system.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { study } from "../../study.ts";
 
 const log = protocolNamed("log");
 
-test("produce latency is within 5% of the model of linger and the farthest in-sync replica", async () => {
+slow("produce latency is within 5% of the model of linger and the farthest in-sync replica", async () => {
   const network = networks.star({ rtts: [ms(1), ms(8), ms(2), ms(1)] });
   const { rows } = await study({
     system: ({ acks, linger }: { acks: string; linger: number }) =>
@@ -60,7 +61,7 @@ test("waits for the follower's next fetch and the in-flight window are within 10
     }
 });
 
-test("with partitions that share produce requests, latency is within 10% of the model", () => {
+slow("with partitions that share produce requests, latency is within 10% of the model", () => {
   const network = networks.lan({ nodes: 4, rtt: ms(10) });
   const load = workload.poisson(2000, { clients: "node 3", keys: 60, payload: 100 });
   for (const acks of ["leader", "all"])
@@ -79,7 +80,7 @@ test("with partitions that share produce requests, latency is within 10% of the 
     }
 });
 
-test("a paused consumer's catch-up is within 5% of the model", () => {
+slow("a paused consumer's catch-up is within 5% of the model", () => {
   const given = { arrivalRate: 600, pause: 10, workTime: 0.001 };
   const system = buildSystem(log, {
     network: networks.lan({ nodes: 5, rtt: ms(0.5) }),

@@ -13,6 +13,7 @@ import { network } from "../../../input/rtt/matrix.ts";
 import { models } from "../../../models/index.ts";
 import { abd, shardedStore } from "../../../protocols/builders.ts";
 import { closeWorkers } from "../../../runs/threads.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { study } from "../../study.ts";
 import { runStore } from "./resharding.fixture.ts";
 
@@ -70,22 +71,25 @@ test("a scan takes as long as its slowest part, whose time grows with its number
   assert.ok(checked > 30);
 });
 
-test("scans and writes all succeed and are linearizable on the first key, despite moves, crashes, and message loss", () => {
-  const faults = [
-    fault.crash({ node: 2, at: 2, until: 3 }),
-    fault.loss({ probability: 0.02, at: 1, until: 6 }),
-  ];
-  const settings = { keySpace: 40, planInterval: 0.2, imbalance: 0.05, serviceTime: 2e-3, faults };
-  const popular = popularity.scan(popularity.zipf(40), { longest: 8 });
-  const load = workload.poisson(400, { reads: 0.5, popularity: popular, timeout: 20, retry: 1 });
-  const run = runStore(5, settings, load, {
-    operations: 4000,
-    seed: 3,
-  });
-  assert.ok(Number(run.outcome.moves) > 0, "ranges moved");
-  assert.equal(run.operations.failed + run.operations.unknown, 0);
-  assert.equal(linearizable(run.history).verdict, "linearizable");
-});
+slow(
+  "scans and writes all succeed and are linearizable on the first key, despite moves, crashes, and message loss",
+  () => {
+    const faults = [
+      fault.crash({ node: 2, at: 2, until: 3 }),
+      fault.loss({ probability: 0.02, at: 1, until: 6 }),
+    ];
+    const settings = { keySpace: 40, planInterval: 0.2, imbalance: 0.05, serviceTime: 2e-3, faults };
+    const popular = popularity.scan(popularity.zipf(40), { longest: 8 });
+    const load = workload.poisson(400, { reads: 0.5, popularity: popular, timeout: 20, retry: 1 });
+    const run = runStore(5, settings, load, {
+      operations: 4000,
+      seed: 3,
+    });
+    assert.ok(Number(run.outcome.moves) > 0, "ranges moved");
+    assert.equal(run.operations.failed + run.operations.unknown, 0);
+    assert.equal(linearizable(run.history).verdict, "linearizable");
+  },
+);
 
 test("a protocol that reads one key at a time rejects scans", () => {
   const load = workload.poisson(10, { reads: 1, popularity: scans(5) });

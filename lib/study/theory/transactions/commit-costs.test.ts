@@ -14,6 +14,7 @@ import { atomicCommit } from "../../../protocols/transactions/atomic-commit/atom
 import type { CommitNode, Ctx } from "../../../protocols/transactions/atomic-commit/state.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 
 interface Case {
   readonly variant: CommitVariant;
@@ -104,7 +105,7 @@ function count(given: Case, operations: number): Counted {
   return { votes, messages: sent, forced, lazy, delays };
 }
 
-test("simulated messages, forced and lazy writes, and message delays match the model exactly", () => {
+slow("simulated messages, forced and lazy writes, and message delays match the model exactly", () => {
   for (const given of cases([2, 3, 8], [0, 1, 3])) {
     const costs = models.commitCosts({ ...given, colocated: given.colocated ? "yes" : "no" });
     const { messages, forced, lazy, delays } = count(given, 3);
@@ -122,7 +123,7 @@ test("simulated messages, forced and lazy writes, and message delays match the m
   }
 });
 
-test("the costs of aborts and read-only participants match the model for each transaction", () => {
+slow("the costs of aborts and read-only participants match the model for each transaction", () => {
   const operations = 60;
   for (const given of cases([2, 5], [0, 1])) {
     if (given.colocated && isPaxos(given.variant)) continue; // A "no" voter may also be an acceptor.

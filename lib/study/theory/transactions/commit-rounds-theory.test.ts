@@ -10,6 +10,7 @@ import { percolator, spanner } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import { scenario } from "../../../scenario/scenario.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
+import { slow } from "../../../slow.fixture.ts";
 import { study } from "../../study.ts";
 
 test("Spanner's multi-group commit matches the model's latency and number of writes", () => {
@@ -85,11 +86,14 @@ test("Percolator's commit latency matches the model with sequential and parallel
     }
 });
 
-test("a coordinating site's reply waits for the decision to be sent, in the model as in the simulation", async () => {
-  const settings = { nodes: 15, cpuSend: "20 us", rate: "1/s", operations: 20, warmUp: 3, runs: 5 };
-  const { rows } = await study(scenario("atomic-commit", settings))
-    .sweep({ variant: ["presumed-abort", "presumed-commit", "three-phase"] })
-    .run({ seed: 1, workers: 1, progress: false });
-  for (const { point, comparisons } of rows)
-    assert.ok(Math.abs(comparisons[0].error ?? 1) < 0.01, `${point["variant"]}: ${comparisons[0].error}`);
-});
+slow(
+  "a coordinating site's reply waits for the decision to be sent, in the model as in the simulation",
+  async () => {
+    const settings = { nodes: 15, cpuSend: "20 us", rate: "1/s", operations: 20, warmUp: 3, runs: 5 };
+    const { rows } = await study(scenario("atomic-commit", settings))
+      .sweep({ variant: ["presumed-abort", "presumed-commit", "three-phase"] })
+      .run({ seed: 1, workers: 1, progress: false });
+    for (const { point, comparisons } of rows)
+      assert.ok(Math.abs(comparisons[0].error ?? 1) < 0.01, `${point["variant"]}: ${comparisons[0].error}`);
+  },
+);
