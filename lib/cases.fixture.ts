@@ -6,6 +6,22 @@ import { test } from "node:test";
 
 const ALL = process.env["PROTOLAB_CASES"] === "all";
 
+/** Whether the long-running tests use their small sizes and first seeds, as in CI. */
+export const FEW_SEEDS = process.env["PROTOLAB_SEEDS"] === "few";
+
+/** Returns `small`, or `full` under `npm run campaign` without `--ci`. */
+export const sized = <T>(small: T, full: T): T => (ALL && !FEW_SEEDS ? full : small);
+
+/**
+ * Returns one in `stride` items, or all of them at full size. To sample the pairs of two lists, pass the index in the
+ * other list as `shift`. Each item of both lists then still occurs, unless one is shorter than the stride.
+ */
+export const sampled = <T>(list: readonly T[], stride: number, shift = 0): readonly T[] =>
+  sized(
+    list.filter((_, i) => (i + shift) % stride === 0),
+    list,
+  );
+
 /** Returns a tenth of `count`, or all of it under `npm run campaign`. */
 export const cases = (count: number): number => (ALL ? count : Math.ceil(count / 10));
 

@@ -1,6 +1,7 @@
 /** Fuzzing assertions shared by the tests of all protocols. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { FEW_SEEDS } from "../cases.fixture.ts";
 import { packagePath } from "../files/package-paths.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import type { Mutant } from "../simulation/mutant.ts";
@@ -13,9 +14,6 @@ const { runPart } = partCode();
 
 /** Minimum fraction of fault schedules in which each `sometimes` condition must occur. */
 const LEAST = 0.01;
-
-/** Whether fuzzing uses only its first seeds, as in CI. Those are too few to measure how often a rare event occurs. */
-export const FEW_SEEDS = process.env["PROTOLAB_SEEDS"] === "few";
 
 type Counts = Pick<CampaignOptions, "walks" | "schedules">;
 
@@ -56,6 +54,7 @@ export function assertSafe(protocol: AnyProtocol, options: CampaignOptions): voi
     null,
     `${protocol.name}: no progress after schedule ${schedules.firstStuck} (${schedules.stuck} stuck in total)`,
   );
+  // The first seeds are too few to measure how often a rare event occurs.
   if (FEW_SEEDS) return;
   for (const name of Object.keys(protocol.sometimes)) {
     const share = schedules.sometimes[name] / schedules.tried;

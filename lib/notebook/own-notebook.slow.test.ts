@@ -2,15 +2,16 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { test } from "node:test";
+import { after, test } from "node:test";
 import { KernelClient } from "./kernel/client.ts";
 import { texts, topic, write } from "./notebook-run.fixture.ts";
 import { runNotebook } from "./notebook-run.ts";
 import { findingsOf, keyChartOf } from "./summary-outputs.ts";
 
-test("Tab completes systems, settings, swept names, and metrics, and each has its documentation", async (t) => {
-  const kernel = await KernelClient.start({ folder: topic });
-  t.after(() => kernel.shutdown());
+const kernel = await KernelClient.start({ folder: topic });
+after(() => kernel.shutdown());
+
+test("Tab completes systems, settings, swept names, and metrics, and each has its documentation", async () => {
   const code = `import { scenario, study } from "protolab";
 const raft = study(scenario("raft"));
 const result = await raft.sweep({ nodes: [3], rate: [100] }).run({ seed: 1, operations: 100, workers: 1 });
@@ -70,10 +71,8 @@ test("after a false claim, a notebook draws its figures, lists the claim, and th
   assert.ok(JSON.stringify(notebook.cells[3]).includes("<iframe sandbox"));
 });
 
-test("a file that is missing at the project's root, but lies beside the notebook, gets its path", async (t) => {
+test("a file that is missing at the project's root, but lies beside the notebook, gets its path", async () => {
   writeFileSync(join(topic, "links.csv"), "from,to,rtt_ms\nA,B,20\n");
-  const kernel = await KernelClient.start({ folder: topic });
-  t.after(() => kernel.shutdown());
   for (const code of [
     'import { network } from "protolab"; network.fromRttMatrix("links.csv", { place: { A: 1, B: 1 } });',
     'import { readFileSync } from "node:fs"; readFileSync("links.csv");',

@@ -1,6 +1,7 @@
 /** Checks how collisions, lost heartbeats, and forks hurt protocols, in cases that no model covers. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { sized } from "../cases.fixture.ts";
 import { study } from "../study/study.ts";
 import { type ScenarioSettings, scenario } from "./scenario.ts";
 import { runOnce } from "./simulation/run-once.ts";
@@ -10,7 +11,11 @@ const RUN = { seed: 1, workers: 1, progress: false };
 test("collisions overload Fast Paxos at half of Raft's capacity", async () => {
   const machines = { nodes: 5, cpuReceive: "10 us", cpuSend: "10 us", fsync: "p50 0.5 ms, p99 3 ms" };
   const settings = { ...machines, rtt: "1 ms", jitter: 0.05, clients: "every node", rate: 5000 };
-  const result = await study(scenario("fast-paxos", settings)).run({ ...RUN, operations: 4000, maxRuns: 5 });
+  const result = await study(scenario("fast-paxos", settings)).run({
+    ...RUN,
+    operations: sized(2000, 4000),
+    maxRuns: 5,
+  });
   assert.equal(result.record().state, "unstable");
 });
 
@@ -30,7 +35,7 @@ test("forks among the honest miners make a double spend likelier", async () => {
   const attack = { attack: "double-spend", attackerShare: 0.3, confirmations: 4, interval: "4 s" };
   const result = await study(scenario("proof-of-work", { ...miners, ...attack }))
     .sweep({ rtt: ["2 ms", "2 s"] })
-    .run({ ...RUN, horizon: "1 d", precision: 0.08, measure: "doubleSpendShare" });
+    .run({ ...RUN, horizon: sized("6 h", "1 d"), precision: sized(0.15, 0.08), measure: "doubleSpendShare" });
   const [withoutForks, withForks] = result.records();
   assert.ok(withForks.isAbove(withoutForks), `${withForks} with forks, ${withoutForks} without`);
 });

@@ -26,9 +26,17 @@ test("piggybacked commits cause no convoys at 70% load", async () => {
 });
 
 test("the output names blocking execution, and the commands that wait for Mencius's skips", async () => {
-  const blocking = await run("raft", { cpuExecute: "100 us", rate: 3000, blockingExecution: true });
+  const blocking = await run(
+    "raft",
+    { cpuExecute: "100 us", rate: 3000, blockingExecution: true },
+    { operations: 1000 },
+  );
   assert.match(String(blocking.table()), /ignores.*blocking execution/);
-  const mencius = await run("mencius", { testbed: "lan", nodes: 5, cpuExecute: "300 us", rate: 1000 });
+  const mencius = await run(
+    "mencius",
+    { testbed: "lan", nodes: 5, cpuExecute: "300 us", rate: 1000 },
+    { operations: 1000 },
+  );
   assert.match(String(mencius.table()), /ignores.*commands that wait for skipped slots/);
 });
 

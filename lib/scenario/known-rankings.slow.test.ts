@@ -1,7 +1,9 @@
 /** Checks the field's known rankings with only a testbed, the swept setting, and the workload stated. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { few } from "../cases.fixture.ts";
 import type { Interval } from "../statistics/interval.ts";
+import { withoutModels } from "../study/study.fixture.ts";
 import { study } from "../study/study.ts";
 import { type ScenarioSettings, scenario } from "./scenario.ts";
 
@@ -15,7 +17,9 @@ async function assertRises(
   settings: ScenarioSettings,
 ): Promise<void> {
   const named = Object.fromEntries(designs.map((text) => [text, text]));
-  const { rows, warnings } = await study(scenario(named, { ...settings, ...LENGTH, measure })).run(RUN);
+  const { rows, warnings } = await withoutModels(
+    study(scenario(named, { ...settings, ...LENGTH, measure })),
+  ).run(RUN);
   assert.deepEqual(
     warnings.filter(({ kind }) => kind === "assumption"),
     [],
@@ -45,7 +49,7 @@ test("a chain is slower than Raft for small writes, and sustains more large ones
 });
 
 test("sharding scales", async () => {
-  const sizes = [3, 6, 12].map((nodes) => `multi-raft nodes=${nodes}`);
+  const sizes = few([3, 6, 12], 2).map((nodes) => `multi-raft nodes=${nodes}`);
   await assertRises("throughput", sizes, { testbed: "lan", users: 300 });
 });
 

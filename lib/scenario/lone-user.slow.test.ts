@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { sampled } from "../cases.fixture.ts";
 import { deterministic, meanOf } from "../core/distributions.ts";
 import { DomainError, UsageError } from "../core/errors.ts";
 import { hasClients } from "../core/spec/no-clients.ts";
@@ -78,9 +79,9 @@ function loneUser(name: string, testbed: string | undefined): Case | null {
   }
 }
 
-for (const name of [...protocolIndex.keys(), ...productIndex.keys()])
+for (const [i, name] of [...protocolIndex.keys(), ...productIndex.keys()].entries())
   test(`the default model of ${name} predicts a lone user, or names the cause of its miss`, async () => {
-    for (const testbed of [undefined, "lan", "zones", "regions"]) {
+    for (const testbed of [undefined, ...sampled(["lan", "zones", "regions"], 3, i)]) {
       const one = loneUser(name, testbed);
       if (one === null) continue;
       const { misses, named, latency } = await judged(one, 60);

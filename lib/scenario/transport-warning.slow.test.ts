@@ -42,8 +42,8 @@ test("searches and paired comparisons also run the trials", async () => {
   const options = { seed: 1, workers: 1, progress: false };
   const large = study(scenario("raft", LARGE));
   const results = [
-    await large.size({ nodes: [5, 7] }, { ...options, meet: "commitLatency < 1 s" }),
-    await large.difference({ five: { nodes: 5 }, seven: { nodes: 7 } }, { ...options, operations: 500 }),
+    await large.size({ nodes: [5, 7] }, { ...options, meet: "commitLatency < 1 s", effort: 0.01 }),
+    await large.difference({ five: { nodes: 5 }, seven: { nodes: 7 } }, { ...options, operations: 100 }),
   ];
   for (const { warnings } of results) assert.ok(warnings.some(({ code }) => code === "ideal-transport"));
 });

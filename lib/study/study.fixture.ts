@@ -1,4 +1,5 @@
 /** Small systems and studies that several tests share. */
+
 import { exponential } from "../core/distributions.ts";
 import { cpu, disk } from "../core/spec/machines.ts";
 import { networks } from "../core/spec/networks.ts";
@@ -8,6 +9,7 @@ import { Mbps, ms, us } from "../core/units.ts";
 import { mm1 } from "../models/queueing/mm1.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { buildSystem } from "../protocols/system.ts";
+import type { PointShape } from "./planning/points.ts";
 import { type Study, study } from "./study.ts";
 
 /** Returns an M/M/1 server with a mean service time of 1 ms. */
@@ -37,3 +39,7 @@ export function raftSystem(nodes = 3): SystemSpec {
     disk: disk.fsync(ms(1)),
   });
 }
+
+/** Displaces the default models. In a closed loop, they can take far longer than a short simulation. */
+export const withoutModels = <P extends PointShape>(subject: Study<P>): Study<P> =>
+  subject.compareWith({ throughput: () => 1 });

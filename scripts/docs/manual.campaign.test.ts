@@ -1,10 +1,13 @@
 /**
  * Runs every shell command and TypeScript block in the README and under `docs`. Each must succeed and print
- * the output that the page shows. Examples that are marked as slow run in `snippets.campaign.test.ts`.
+ * the output that the page shows, unless CI shrinks it. Examples that are marked as slow run in `snippets.campaign.test.ts`.
  */
+
+import { sized } from "../../lib/cases.fixture.ts";
 import { type Example, examplesOf } from "./examples.ts";
 import { testExamples, testScriptsTogether } from "./page-tests.fixture.ts";
 import { manualPages, readPage } from "./pages.ts";
+import { shrinker } from "./small-examples.fixture.ts";
 
 const independent: Example[] = [];
 for (const path of manualPages()) {
@@ -19,10 +22,8 @@ for (const path of manualPages()) {
       example.needs.length === 0 &&
       !all.some(({ needs }) => needs.includes(example)),
   );
-  independent.push(...alone);
-  testExamples(
-    fast.filter((example) => !alone.includes(example)),
-    ({ long }) => !long,
-  );
+  const resize = sized(shrinker(path, fast), (example: Example) => example);
+  independent.push(...alone.map(resize));
+  testExamples(fast.filter((example) => !alone.includes(example)).map(resize), ({ long }) => !long);
 }
 testScriptsTogether(independent);

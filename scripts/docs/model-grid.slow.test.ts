@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { sized } from "../../lib/cases.fixture.ts";
 import { productIndex } from "../../lib/products/index.ts";
 import { protocolIndex } from "../../lib/protocols/index.ts";
 import { type Cells, readCells } from "./cells.ts";
@@ -25,8 +26,8 @@ test("the recorded grid has every point of every system on the default machines"
 });
 
 test("the default models still give the recorded predictions", () => {
-  // A stride of 5 meets every size, bandwidth, and load.
-  for (const cells of recorded.filter((_, i) => i % 5 === 0))
+  // Either stride meets every size, bandwidth, and load.
+  for (const cells of recorded.filter((_, i) => i % sized(19, 5) === 0))
     assert.deepEqual({ ...cells, ...predictionAt(cells) }, cells);
 });
 

@@ -9,6 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { setTimeout as wait } from "node:timers/promises";
+import { sized } from "../../lib/cases.fixture.ts";
 import { randomStreams } from "../../lib/core/random/random.ts";
 import { connectRedis, redisPackages } from "../../lib/runs/redis/client.ts";
 import { NO_REDIS, type TestRedis, testRedis } from "../../lib/runs/redis/redis.fixture.ts";
@@ -18,7 +19,7 @@ const folder = mkdtempSync(join(tmpdir(), "protolab on redis "));
 after(() => rmSync(folder, { recursive: true, force: true }));
 process.env["PROTOLAB_BROWSER"] = "none";
 
-const POINTS = 40;
+const POINTS = sized(10, 40);
 const REPLICATIONS = 5;
 const study = writeStudy(
   join(folder, "study.mts"),
@@ -111,7 +112,7 @@ describe("sweeps on a Redis queue", { skip: NO_REDIS }, () => {
     end();
   });
 
-  test("no result is lost or duplicated when the sweep and workers are killed at 20 random times", async () => {
+  test("no result is lost or duplicated when the sweep and workers are killed at random times", async () => {
     const random = randomStreams(26).stream("kills");
     const workers = [startWorker(), startWorker()];
     const before = (await results()).length;
@@ -120,7 +121,7 @@ describe("sweeps on a Redis queue", { skip: NO_REDIS }, () => {
       sweep(seed, `killed-${seed}`, "--on", redis.url, "--journal", join(folder, `${seed}.journal`));
     const finished: number[] = [];
     let child = begin();
-    for (let kills = 0; kills < 20; ) {
+    for (let kills = 0; kills < sized(3, 20); ) {
       await wait(500 + random.integer(4000));
       if (child.exitCode !== null) {
         assert.equal(child.exitCode, 0);
@@ -128,7 +129,7 @@ describe("sweeps on a Redis queue", { skip: NO_REDIS }, () => {
         child = begin();
         continue;
       }
-      const victim = random.integer(3);
+      const victim = sized(kills, random.integer(3));
       const killed = victim === 2 ? child : workers[victim];
       killed.kill("SIGKILL");
       if (victim === 2) child = begin();

@@ -2,9 +2,10 @@
  * Tests a notebook in more tabs than the browser's connection limit, a kernel crash, and a kernel restart.
  */
 import assert from "node:assert/strict";
-import { copyFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { sized } from "../../lib/cases.fixture.ts";
 import { choose, LONG, ran, skip, textOf, withLab } from "./lab.fixture.ts";
 
 test(
@@ -12,7 +13,11 @@ test(
   { skip },
   () =>
     withLab(async (lab) => {
-      copyFileSync(join("notebooks", "start-here.ipynb"), join(lab.folder, "a.ipynb"));
+      const lesson = readFileSync(join("notebooks", "start-here.ipynb"), "utf8");
+      writeFileSync(
+        join(lab.folder, "a.ipynb"),
+        sized(lesson.replace("0.3, 0.6, 0.8, 0.9]", "0.3]"), lesson),
+      );
       const first = await lab.open(lab.address);
       await first.waitForSelector(".questions li");
       const tabs = [];

@@ -4,17 +4,23 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { sized } from "../../lib/cases.fixture.ts";
 import { distributionFrom } from "../../lib/core/distributions.ts";
 import { type ScenarioSettings, scenario } from "../../lib/scenario/scenario.ts";
 import { groupMetric, groupsOf } from "../../lib/simulation/request-groups.ts";
 import type { StudyRow } from "../../lib/study/results/row.ts";
+import { withoutModels } from "../../lib/study/study.fixture.ts";
 import { study } from "../../lib/study/study.ts";
 import { SYSTEMS } from "../settings/checks.fixture.ts";
 
 const USERS = 6;
 const TOLERANCE = 0.1;
-const SHORT = { users: USERS, by: "site", runs: 5, operations: 120, warmUp: 30 };
+const SHORT = { users: USERS, by: "site", runs: sized(2, 5), operations: 120, warmUp: 30 };
 const RUN = { seed: 1, workers: 1, progress: false, histories: false, maxEvents: 3e6 } as const;
+const SMALL: Readonly<Record<string, ScenarioSettings>> = sized(
+  { gossip: { nodes: 12 }, "rumour-mongering": { nodes: 12 } },
+  {},
+);
 
 /** Lists of systems, by the reason that they are exempt. */
 type Exceptions = Readonly<Record<string, string>>;
@@ -87,7 +93,11 @@ for (const [variant, { settings, exempt, starving, operations }] of Object.entri
     const starved: string[] = [];
     for (const name of SYSTEMS.filter((one) => !skipped.includes(one))) {
       const length = { operations: operations[name] ?? SHORT.operations };
-      const [row] = (await study(scenario(name, { ...SHORT, ...length, ...settings })).run(RUN)).rows;
+      const [row] = (
+        await withoutModels(study(scenario(name, { ...SHORT, ...SMALL[name], ...length, ...settings }))).run(
+          RUN,
+        )
+      ).rows;
       problems.push(...violations(row).map((text) => `${name}: ${text}`));
       if (row.starved !== undefined) starved.push(name);
     }

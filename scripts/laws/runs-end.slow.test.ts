@@ -1,6 +1,7 @@
 /** Tests that a run of every system ends, with utilizations of at most 1, under workloads that strain it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { sized } from "../../lib/cases.fixture.ts";
 import { DomainError, UsageError } from "../../lib/core/errors.ts";
 import { hasClients } from "../../lib/core/spec/no-clients.ts";
 import { type ScenarioSettings, scenario } from "../../lib/scenario/scenario.ts";
@@ -40,7 +41,7 @@ for (const [variant, settings] of Object.entries(VARIANTS))
       if (withClients === null) continue;
       accepted++;
       // A run with clients has no time limit, so it must end by itself.
-      const length = withClients ? { operations: 40, warmUp: 10 } : { maxSeconds: 2 };
+      const length = withClients ? { operations: sized(15, 40), warmUp: sized(3, 10) } : { maxSeconds: 2 };
       try {
         const run = runOnce(scenario(name, settings), { seed: 1, maxEvents: 3e5, ...length });
         const busiest = Math.max(...Object.values(run.utilisation).flat());

@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { sized } from "../../lib/cases.fixture.ts";
 import type { SystemSpec, WorkloadSpec } from "../../lib/core/spec/system.ts";
 import { productIndex } from "../../lib/products/index.ts";
 import { protocolIndex, protocolNamed } from "../../lib/protocols/index.ts";
@@ -138,7 +139,7 @@ const nodesOf = (name: string): number => build(name, { settings: {} }).system.n
 
 /** Runs a system briefly. Returns its latencies, its number of messages, and each resource's utilization. */
 function observe({ system, load }: Built): Record<string, readonly number[]> {
-  const length = load === null ? { maxSeconds: 20 } : { operations: 60, warmUp: 10 };
+  const length = load === null ? { maxSeconds: 20 } : { operations: sized(20, 60), warmUp: sized(2, 10) };
   const { history, messages, utilisation } = simulateRun(protocolNamed(system.protocol), system, load, {
     seed: 1,
     history: "keep",

@@ -20,10 +20,10 @@ after(() => rmSync(folder, { recursive: true, force: true }));
 
 before(() => {
   const options =
-    "--noCheck --noEmit false --allowImportingTsExtensions false --rewriteRelativeImportExtensions";
+    "--ignoreConfig --noCheck --noEmit false --allowImportingTsExtensions false --rewriteRelativeImportExtensions";
   const settings = "--target es2022 --module nodenext --types node --skipLibCheck --rootDir .";
   const file = "scripts/pack/model-answers.fixture.ts";
-  const compiler = "node_modules/typescript/bin/tsc";
+  const compiler = "node_modules/typescript-7/bin/tsc";
   execFileSync(process.execPath, [
     compiler,
     ...`${options} ${settings}`.split(" "),

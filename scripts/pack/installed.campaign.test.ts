@@ -7,15 +7,18 @@ import { dirname, join, resolve } from "node:path";
 import { before, test } from "node:test";
 import { unzipSync } from "fflate";
 import * as legacy from "../../lib/api/legacy.ts";
+import { sized } from "../../lib/cases.fixture.ts";
 import { startScript } from "../../lib/lab/explore/worker.fixture.ts";
 import { type CellOutput, stockKernel } from "../../lib/notebook/kernel/stock-kernel.fixture.ts";
 import { joined, readNotebook } from "../../lib/notebook/notebook-file.ts";
 import { deprecatedImports } from "../conventions/deprecated-imports.fixture.ts";
+import { printedBy, RERUN } from "../e2e/notebook-outputs.fixture.ts";
 import { environment, tarball, userProject } from "./user-project.fixture.ts";
 
 const { folder: app, run, output } = userProject("app");
 
-const protolab = (...words: string[]): string => output("npx", "--no-install", "protolab", ...words);
+const protolab = (...words: string[]): string =>
+  output(join(app, "node_modules", ".bin", "protolab"), ...words);
 
 before(async () => {
   output("npm", "install", "--prefer-offline", "--no-audit", "--no-fund", await tarball(), "typescript@5");
@@ -68,11 +71,19 @@ test("the package's declarations mark the deprecated names", () => {
   assert.deepEqual(deprecatedImports(app, [...old, "scenario", "ms"]), new Set(old));
 });
 
-test("an archive reproduces the same bytes in another folder", () => {
-  protolab("new", "for-others");
-  const study = "for-others/store-study.ts";
-  protolab("sweep", study, "--seed", "5", "--out", "for-others/report");
-  protolab("archive", study, "for-others/report", "--out", "for-others.zip");
+test("an archive of any folder stays the same after other commands, and reproduces its bytes elsewhere", () => {
+  protolab("new", "50% load");
+  const [study, report] = ["50% load/store-study.ts", "50% load/report"];
+  const text = readFileSync(join(app, study), "utf8");
+  writeFileSync(
+    join(app, study),
+    sized(text.replace("seed: 7", "seed: 7, operations: 200, warmUp: 20"), text),
+  );
+  protolab("sweep", study, "--seed", "5", "--out", report);
+  protolab("archive", study, report, "--out", "for-others.zip");
+  protolab("simulate", "raft");
+  protolab("archive", study, report, "--out", "second.zip");
+  assert.ok(readFileSync(join(app, "for-others.zip")).equals(readFileSync(join(app, "second.zip"))));
   const { folder: other, run: runInOther } = userProject("other");
   for (const [path, bytes] of Object.entries(unzipSync(readFileSync(join(app, "for-others.zip"))))) {
     mkdirSync(dirname(join(other, path)), { recursive: true });
@@ -82,14 +93,6 @@ test("an archive reproduces the same bytes in another folder", () => {
   const { status, stdout, stderr } = runInOther("sh", "-ec", steps);
   assert.equal(status, 0, `${stdout}\n${stderr}`);
   assert.match(steps, /\ndiff /);
-});
-
-test("an archive does not change after other commands, and its folder may have any name", () => {
-  protolab("new", "50% load");
-  protolab("archive", "50% load/store-study.ts", "--out", "first.zip");
-  protolab("simulate", "raft");
-  protolab("archive", "50% load/store-study.ts", "--out", "second.zip");
-  assert.ok(readFileSync(join(app, "first.zip")).equals(readFileSync(join(app, "second.zip"))));
 });
 
 test("the installation guide's study runs in a CommonJS project, under the name that the guide gives", () => {
@@ -157,11 +160,17 @@ test("every command is available except bench", () => {
   assert.match(protolab("model", "mm1", "--set", "arrivalRate=800 1/s", "--set", "serviceTime=1 ms"), /5 ms/);
   assert.match(protolab("simulate", "raft", "nodes=3", "rtt=1 ms", "rate=100 1/s", "--seed", "1"), /1\.0/);
   assert.match(
-    protolab("check", "raft", "--walks", "40000", "--schedules", "10", "--workers", "2"),
-    /40,?000/,
+    protolab("check", "raft", "--walks", sized("2000", "40000"), "--schedules", "10", "--workers", "2"),
+    sized(/2,?000/, /40,?000/),
   );
-  assert.match(protolab("reproduce", "queue_erlang_c", "leader_nic_bound"), /agree/);
-  assert.match(protolab("policies", "random", "--servers", "2", "--loads", "0.5"), /random/);
+  assert.match(
+    protolab("reproduce", "queue_erlang_c", "leader_nic_bound", ...sized(["--effort", "0.05"], [])),
+    /agree/,
+  );
+  assert.match(
+    protolab("policies", "random", "--servers", "2", "--loads", "0.5", "--effort", sized("0.05", "1")),
+    /random/,
+  );
   assert.match(protolab("kernel", "install", "--folder", "kernels"), /kernel\.json/);
   const { status, stderr } = run("npx", "--no-install", "protolab", "bench");
   assert.equal(status, 2);
@@ -244,7 +253,7 @@ test("the declarations pass a strict type check on TypeScript 5.0 and later", ()
   assert.equal(output("npx", "--yes", "--package", "typescript@7", "--", "tsc", "-p", "."), "");
 });
 
-test("a bundled notebook runs and writes its report", () => {
+test("a bundled notebook runs at full size, confirms its stored claims, and writes its report", () => {
   const printed = protolab(
     "notebook",
     "notebooks/consensus/commit-latency.ipynb",
@@ -252,7 +261,9 @@ test("a bundled notebook runs and writes its report", () => {
     "report",
     "--quiet",
   );
+  const stored = printedBy(readNotebook("notebooks/consensus/commit-latency.ipynb")).join("");
   assert.match(printed, /holds: The round trip and the disk set the minimum/);
+  assert.deepEqual(printed.match(/holds: .*/g), stored.match(/holds: .*/g), RERUN);
   assert.match(readFileSync(join(app, "report", "commit-latency.html"), "utf8"), /<h1/);
 });
 

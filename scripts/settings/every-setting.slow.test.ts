@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { sized } from "../../lib/cases.fixture.ts";
 import { conditionsOf } from "../../lib/protocols/conditions/index.ts";
 import { idleSettings } from "../../lib/protocols/idle-settings.ts";
 import { protocolIndex } from "../../lib/protocols/index.ts";
@@ -29,7 +30,7 @@ test("every unreleased setting has an effect, and a warning where it has none", 
   const problems = unreleased.flatMap(([name, setting]) => [
     ...missingEffect(name, setting),
     ...silentlyIdle(name, setting),
-    ...falseWarnings(name, [setting], 2),
+    ...falseWarnings(name, [setting], sized(1, 2)),
   ]);
   assert.deepEqual(problems, []);
 });

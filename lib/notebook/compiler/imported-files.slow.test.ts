@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { thorough } from "../../cases.fixture.ts";
 import { KernelClient } from "../kernel/client.ts";
 import type { WireContent } from "../kernel/jupyter-wire.ts";
 import type { MimeBundle } from "../mime.ts";
@@ -61,20 +60,17 @@ test("an edit to an indirect import marks the dependent cells, and takes effect 
   assert.equal(value, "1", "the compiler sees the edit too");
 });
 
-thorough(
-  "a failed import works once the missing file exists, or once the file that it imports is fixed",
-  async () => {
-    const code = 'import { checked } from "./late.ts"; checked';
-    assert.match(String((await run("late", code))["evalue"]), /^Cannot find module '\.\/late\.ts'/);
-    writeFileSync(join(topic, "digits.ts"), "export const digits = -1;");
-    const late = 'import { digits } from "./digits.ts"; export const checked = (1).toFixed(digits);';
-    writeFileSync(join(topic, "late.ts"), late);
-    assert.equal((await run("late", code))["ename"], "RangeError");
-    writeFileSync(join(topic, "digits.ts"), "export const digits = 1;");
-    await run("late", code);
-    assert.equal(value, "1.0");
-  },
-);
+test("a failed import works once the missing file exists, or once the file that it imports is fixed", async () => {
+  const code = 'import { checked } from "./late.ts"; checked';
+  assert.match(String((await run("late", code))["evalue"]), /^Cannot find module '\.\/late\.ts'/);
+  writeFileSync(join(topic, "digits.ts"), "export const digits = -1;");
+  const late = 'import { digits } from "./digits.ts"; export const checked = (1).toFixed(digits);';
+  writeFileSync(join(topic, "late.ts"), late);
+  assert.equal((await run("late", code))["ename"], "RangeError");
+  writeFileSync(join(topic, "digits.ts"), "export const digits = 1;");
+  await run("late", code);
+  assert.equal(value, "1.0");
+});
 
 test("a deleted cell loses its mark", async () => {
   await run("n", "const n = 3;");

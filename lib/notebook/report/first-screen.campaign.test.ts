@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { type Browser, chromium, type Page } from "playwright-core";
+import { sampled } from "../../cases.fixture.ts";
 import { findBrowser } from "../../charts/export/browser.ts";
 import { readNotebook } from "../notebook-file.ts";
 import { liftedSummary } from "../summary-outputs.ts";
@@ -46,7 +47,10 @@ describe("the first screen of a report", { skip: found === undefined ? "no brows
     rmSync(folder, { recursive: true });
   });
 
-  for (const path of notebooks)
+  for (const path of sampled(
+    notebooks.sort((a, b) => (a < b ? -1 : 1)),
+    4,
+  ))
     test(`${path} shows its key chart, findings, and equation without scrolling`, async () => {
       const file = join(folder, "report.html");
       const notebook = readNotebook(join("notebooks", path));

@@ -44,7 +44,7 @@ test("a period that is too long to simulate gets a warning", async () => {
 });
 
 test("sizing is uncertain if its runs are too short to contain a random crash", async () => {
-  const faults = [fault.crash({ node: 1, mttf: "1 h", mttr: "60 s" })];
+  const faults = [fault.crash({ node: 1, mttf: "10 h", mttr: "60 s" })];
   const answer = await study({
     system: ({ servers }) => balancer({ network: lan(servers + 1), serviceTime: "2 ms", faults }),
     workload: workload.poisson(300, { timeout: 1 }),

@@ -4,6 +4,7 @@ import { sum } from "simple-statistics";
 import { scenario, study } from "../../index.ts";
 import { runSeed } from "../estimation/single-run.ts";
 import type { RunSummary, StudyTask } from "../estimation/task.ts";
+import { withoutModels } from "../study.fixture.ts";
 
 type Settings = Record<string, string | number>;
 const QUIET = { seed: 1, progress: false, workers: 1 } as const;
@@ -63,8 +64,8 @@ test("one run of an M/D/1 queue gives the Pollaczek-Khinchine mean, and says whe
 });
 
 test("two runs have five batches each, and the same bytes on two workers", async () => {
-  const sweep = study(
-    scenario("epaxos", { runs: 2, operations: 2500, by: "site", testbed: "zones", fsync: "none" }),
+  const sweep = withoutModels(
+    study(scenario("epaxos", { runs: 2, operations: 2500, by: "site", testbed: "zones", fsync: "none" })),
   ).sweep({
     users: [6, 30],
   });

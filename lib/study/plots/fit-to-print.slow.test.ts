@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { sized } from "../../cases.fixture.ts";
 import { captionParts, sentences } from "../../charts/caption.ts";
 import { oklab } from "../../charts/color.ts";
 import { figureHtml } from "../../charts/export/html.ts";
@@ -36,7 +37,7 @@ const SITES = { testbed: "regions", nodes: 5, by: "site" };
 const results = {
   variants: await sweep(["raft", "epaxos"], { testbed: "lan" }, { nodes: [3, 5], rate: [100, 1000, 3000] }),
   sites: await sweep(["raft", "epaxos"], SITES, { rate: [50] }),
-  users: await sweep("mencius", { testbed: "lan", fsync: "none" }, { users: [2, 24, 50] }),
+  users: await sweep(sized("raft", "mencius"), { testbed: "lan", fsync: "none" }, { users: [2, 24, 50] }),
   machines: await sweep("raft", { users: 20 }, { machine: ["node 0: cores=1", "node 0: cores=4"] }),
   payloads: await sweep("raft", { fsync: "0.3 ms" }, { payload: ["1 KiB", "32 KiB"], rate: [100, 1e5] }),
   crash: await sweep("raft", { retry: "100 ms", clients: "node 1" }, { rate: [100] }, ["crash node=2 at=1s"]),

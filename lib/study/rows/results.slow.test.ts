@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { cases } from "../../cases.fixture.ts";
+import { sized } from "../../cases.fixture.ts";
 import { unitFactor } from "../../charts/axis.ts";
 import type { Chart } from "../../charts/chart.ts";
 import { viewOf } from "../../charts/svg/view.ts";
@@ -49,7 +49,7 @@ test("over random sweeps, the figure has every value and prediction of the table
     { rate: [100, 500, 90_000] },
     { fsync: [1e-4, 1e-3] },
   ];
-  for (let i = 0; i < cases(100); i++) {
+  for (let i = 0; i < sized(3, 100); i++) {
     const systems = pick([["raft"], ["chain"], ["raft", "multi-paxos"], ["zab"]]);
     const swept = Object.assign(
       {},

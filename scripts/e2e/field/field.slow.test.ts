@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { sized } from "../../../lib/cases.fixture.ts";
 import { shareInterval, study } from "../../../lib/index.ts";
 import { backoff } from "./backoff.fixture.ts";
 import { collapse } from "./collapse.fixture.ts";
@@ -47,7 +48,7 @@ test("disciplines: one mean for the three blind orders, and their ranking in the
   const orders = ["nudge", "fifo", "random", "lifo"];
   const result = await study(disciplines)
     .sweep({ order: orders })
-    .run({ ...SEEDED, runs: 5, operations: 2e5, commonRandomNumbers: true });
+    .run({ ...SEEDED, runs: 5, operations: sized(4e4, 2e5), commonRandomNumbers: true });
   for (const order of orders.slice(1)) holds(result.record({ order }), 93.7);
   const tails = result.records({ metrics: "response.p99" }).map(({ estimate }) => estimate);
   assert.deepEqual(
@@ -59,9 +60,9 @@ test("disciplines: one mean for the three blind orders, and their ranking in the
 test("collapse: successes per second from 75 to 80 s", async () => {
   const result = await study(collapse)
     .sweep({ backoff: [0, 20] })
-    .run({ ...SEEDED, runs: 10 });
+    .run({ ...SEEDED, runs: sized(5, 10) });
   const [plain, jittered] = result
-    .overTime("successes", { interval: 5, runs: 20 })
+    .overTime("successes", { interval: 5, runs: sized(10, 20) })
     .filter(({ time }) => time === 77.5);
   // Without backoff, a run serves either 40/s or nothing. The stated 15.6/s means that 4 of its 10 runs recovered.
   const { low, high } = shareInterval([1, 1, 1, 1, 0, 0, 0, 0, 0, 0], Array(10).fill(1));

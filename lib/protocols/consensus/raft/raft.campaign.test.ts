@@ -1,7 +1,8 @@
 /** Fuzzes Raft under faults. Every combination of features must be safe, and every mutant must be caught. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { assertCaught, campaignOf, FEW_SEEDS, scaled } from "../../../fuzzing/campaign.fixture.ts";
+import { FEW_SEEDS } from "../../../cases.fixture.ts";
+import { assertCaught, campaignOf, scaled } from "../../../fuzzing/campaign.fixture.ts";
 import { type CampaignResult, reportWalk } from "../../../fuzzing/campaign.ts";
 import { protocolNamed } from "../../index.ts";
 import { type RaftVariant, raftVariants } from "./raft.fixture.ts";
