@@ -14,7 +14,7 @@ import { compileTests } from "./test-runner/compiled-tests.ts";
 import { costLines } from "./test-runner/costs.ts";
 import { distances, importGraph } from "./test-runner/import-graph.ts";
 import { type Batch, summarize, titleOf } from "./test-runner/results.ts";
-import { runBatches } from "./test-runner/run-batches.ts";
+import { BRIEF_FLAGS, runBatches } from "./test-runner/run-batches.ts";
 import { campaignParts, ciParts } from "./test-runner/suites.ts";
 import { batchesOf, CAMPAIGN, hasSlowTests, isSlow, shuffled, testFiles } from "./test-runner/test-files.ts";
 
@@ -108,7 +108,7 @@ function testBatches(): Batch[] {
     process.env["PROTOLAB_TIER"] = "quick";
     return largestFirst(batchesOf(quick, BATCH_SIZES.quick));
   }
-  const names = (flags.testNamePattern ?? [""]).map((pattern) => `(?=.*${SLOW_MARK}$)(?:${pattern})`);
+  const names = [`${SLOW_MARK}$`];
   const others = flags.slow
     ? batchesOf(quick.filter(hasSlowTests), BATCH_SIZES.marked).map((batch) => ({ ...batch, names }))
     : batchesOf(quick, BATCH_SIZES.marked);
@@ -135,6 +135,13 @@ function changedBatches(): Batch[] {
   );
 }
 
+/** Limits a batch to the tests that match both its own name patterns and the given ones. */
+function withPatterns(batch: Batch, patterns: readonly string[] = []): Batch {
+  const lists = [batch.names ?? [], patterns].filter((list) => list.length > 0);
+  const all = lists.map((list) => `(?=.*(?:${list.join("|")}))`).join("");
+  return all === "" ? batch : { ...batch, names: [`^${all}`] };
+}
+
 /** Runs the batches and prints a summary. Resolves to whether the run counts as a success. */
 async function run(batches: readonly Batch[]): Promise<boolean> {
   const isWhole = words.length === 0 && !flags.changed;
@@ -147,13 +154,14 @@ async function run(batches: readonly Batch[]): Promise<boolean> {
   const stop = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => stop.abort());
   if (flags.changed) setTimeout(() => stop.abort("time limit"), CHANGED_LIMIT * 1000).unref();
-  const named = batches.map((batch) => ({ names: flags.testNamePattern ?? [], ...batch }));
+  const named = batches.map((batch) => withPatterns(batch, flags.testNamePattern));
   // Use one more process than cores, because tests often wait for kernels, browsers, and commands.
   const results = await timed("testing", () =>
     runBatches(named, entries, {
       atOnce: availableParallelism() + 1,
       timeout,
       signal: stop.signal,
+      flags: flags.campaign ? [] : BRIEF_FLAGS,
       onResult: (result) => revision && recordPart(result, revision),
     }),
   );

@@ -19,14 +19,15 @@ import {
 } from "./results.ts";
 
 /**
- * Tests run a lot of code briefly and keep every core busy. Optimizing later and less, and collecting garbage less often
+ * Tests run a lot of code briefly and keep every core busy. Optimizing later, and collecting garbage less often
  * and on one thread, saves CPU time. V8 12 no longer has `--interrupt-budget`.
  */
 const V8_FLAGS = [
   ...["--min-semi-space-size=32", "--max-semi-space-size=32", "--single-threaded-gc"],
-  ...["--max-inlined-bytecode-size=60", "--no-turbo-loop-peeling"],
   ...(process.versions.v8.startsWith("11.") ? ["--interrupt-budget=600000"] : []),
 ];
+/** Flags that shorten the compilation of briefly used code, but slow down long simulations. */
+export const BRIEF_FLAGS = ["--max-inlined-bytecode-size=60", "--no-turbo-loop-peeling"];
 
 export interface RunOptions {
   /** Number of concurrent processes. */
@@ -35,6 +36,8 @@ export interface RunOptions {
   readonly timeout: number;
   /** Stops the running batches when aborted. Their results are discarded. */
   readonly signal: AbortSignal;
+  /** More flags for Node. */
+  readonly flags?: readonly string[];
   readonly onResult?: (result: BatchResult) => void;
 }
 
@@ -51,7 +54,7 @@ export async function runBatches(
 ): Promise<BatchResult[]> {
   const results: BatchResult[] = [];
   // Test processes inherit these flags. The compiled tests need source maps, but no TypeScript loader.
-  process.execArgv = ["--enable-source-maps", ...V8_FLAGS];
+  process.execArgv = ["--enable-source-maps", ...V8_FLAGS, ...(options.flags ?? [])];
   // Notebooks under test must simulate their runs. A test of reuse turns it on for itself.
   process.env["PROTOLAB_REUSE"] = "off";
   const runOne = async (batch: Batch, entry: string): Promise<void> => {
