@@ -1,7 +1,7 @@
 /** Tests the costs of commits, execution, and fsyncs in models, derived formulas, and comparisons. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sampled, sized } from "../cases.fixture.ts";
+import { sampled } from "../cases.fixture.ts";
 import { defineProtocol, models, type ScenarioSettings, scenario, study } from "../index.ts";
 import { unrepresented } from "../protocols/declarations.ts";
 import { predict } from "../study/comparison/comparison.ts";
@@ -92,7 +92,7 @@ test("with serialExecution, more cores do not execute more commands", async () =
 });
 
 test("derive states no capacity for execution on one of several cores", async () => {
-  const serial = scenario(sized("primary-backup", "raft"), {
+  const serial = scenario("raft", {
     cores: 4,
     cpuExecute: "100 us",
     serialExecution: true,

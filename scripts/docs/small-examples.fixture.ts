@@ -10,7 +10,7 @@ const script = (options: string) => ({ [`.run({ ${options} })`]: `.run({ seed: 1
 /** Replacements in the examples of each page. Each text must occur. */
 const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "README.md": command("raft,epaxos testbed=regions"),
-  "docs/guides/charts.md": { ...script("seed: 1, operations: 1000"), "[5, 20, 50]": "[5]" },
+  "docs/guides/charts.md": { ...script("seed: 1, operations: 1000"), "[5, 20, 50]": "[2, 5]" },
   "docs/guides/compare.md": script("seed: 1"),
   "docs/guides/fair-comparisons.md": {
     "users=256": `users=8 ${WORDS}`,

@@ -13,6 +13,7 @@ import { after, test } from "node:test";
 import { type CellOutputs, OutputCollector } from "../../lib/notebook/cell-outputs.ts";
 import { codeOf } from "../../lib/notebook/compiler/checked-notebooks.ts";
 import { KernelClient } from "../../lib/notebook/kernel/client.ts";
+import { type MimeBundle, PLOTLY_MIME } from "../../lib/notebook/mime.ts";
 import { type Cell, joined, type Notebook, readNotebook } from "../../lib/notebook/notebook-file.ts";
 import { keyChartOf } from "../../lib/notebook/summary-outputs.ts";
 import { notebookFiles } from "../test-runner/test-files.ts";
@@ -45,6 +46,15 @@ async function executed(notebook: Notebook, edits: readonly [string, string][]):
   return { ...notebook, cells };
 }
 
+/** Lists the points in a chart that have error bars. They are rounded, because last digits depend on Node's version. */
+function pointsOf(chart: MimeBundle): string {
+  const { data } = chart[PLOTLY_MIME] as { readonly data: readonly Readonly<Record<string, unknown>>[] };
+  const points = data.filter(({ error_x, error_y }) => error_x ?? error_y).map(({ x, y }) => [x, y]);
+  return JSON.stringify(points, (_, value) =>
+    typeof value === "number" ? Number(value.toPrecision(3)) : value,
+  );
+}
+
 function assertDigest(name: string, text: string): void {
   const digest = createHash("sha256").update(text).digest("hex").slice(0, 12);
   const known: Record<string, string> = JSON.parse(readFileSync(DIGESTS, "utf8"));
@@ -65,5 +75,5 @@ for (const file of notebookFiles().filter((one) => !AT_FULL_SIZE.includes(one)))
     assert.equal(charts.length, chartsOf(shipped).length);
     for (const chart of charts) assert.match(`${chart["image/svg+xml"]}`, /^<svg(?![\s\S]*\bNaN\b)/);
     if (edits.length === 0) assert.deepEqual(printedBy(notebook), printedBy(shipped), RERUN);
-    else assertDigest(name, printedBy(notebook).join(""));
+    else assertDigest(name, [...printedBy(notebook), ...charts.map(pointsOf)].join("\n"));
   });

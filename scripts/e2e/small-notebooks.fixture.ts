@@ -6,8 +6,9 @@ export const AT_FULL_SIZE = ["notebooks/start-here.ipynb", "notebooks/consensus/
 /** Replacements in the code of each notebook that takes over about 10 CPU seconds. Each text must occur. */
 export const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "epaxos-paper": {
-    "operations = 6000": "operations = 600",
-    "runs: 1, operations }": "runs: 1, operations, warmUp: 100 }",
+    "operations = 6000": "operations = 2000",
+    "Math.max(operations,": "Math.max(1000,",
+    "runs: 1, operations }": "runs: 1, operations, warmUp: 300 }",
     '.calibrate("cpuRe': "// ",
     '.calibrate("cpuPerByte': "// ",
     '.calibrate("fsync': "// ",
@@ -74,8 +75,8 @@ export const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string
     "Chain: chain },": "Chain: chain }, maxRuns: 5, operations: 300, warmUp: 50,",
   },
   "predict-a-real-balancer": {
-    "operations = 20_000": "operations = 500",
-    "warmUp: 5000, precision: 0.03": "warmUp: 200, runs: 5",
+    "operations = 20_000": "operations = 3000",
+    "warmUp: 5000, precision: 0.03": "warmUp: 1500, runs: 5",
     "runs = 12": "runs = 2",
     "77 * rate": "25 * rate",
   },
@@ -87,7 +88,7 @@ export const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string
   "retry-storms": {
     "50 : 10": "50 : 5",
     ".run(options)": ".run({ ...options, runs })",
-    "20_000 * load": "2000 * load",
+    "20_000 * load": "4000 * load",
   },
   "what-does-a-failover-cost": { "maxRuns: 200": "maxRuns: 5", "runs: 6": "runs: 2" },
   "how-short-may-the-interval-be": { '"1 h", precision': '"10 min", runs: 5' },

@@ -15,7 +15,7 @@ import { SYSTEMS } from "../settings/checks.fixture.ts";
 
 const USERS = 6;
 const TOLERANCE = 0.1;
-const SHORT = { users: USERS, by: "site", runs: sized(2, 5), operations: 120, warmUp: 30 };
+const SHORT = { users: USERS, by: "site", runs: 5, operations: 120, warmUp: 30 };
 const RUN = { seed: 1, workers: 1, progress: false, histories: false, maxEvents: 3e6 } as const;
 const SMALL: Readonly<Record<string, ScenarioSettings>> = sized(
   { gossip: { nodes: 12 }, "rumour-mongering": { nodes: 12 } },

@@ -163,10 +163,7 @@ test("every command is available except bench", () => {
     protolab("check", "raft", "--walks", sized("2000", "40000"), "--schedules", "10", "--workers", "2"),
     sized(/2,?000/, /40,?000/),
   );
-  assert.match(
-    protolab("reproduce", "queue_erlang_c", "leader_nic_bound", ...sized(["--effort", "0.05"], [])),
-    /agree/,
-  );
+  assert.match(protolab("reproduce", "queue_erlang_c", "leader_nic_bound"), /agree/);
   assert.match(
     protolab("policies", "random", "--servers", "2", "--loads", "0.5", "--effort", sized("0.05", "1")),
     /random/,

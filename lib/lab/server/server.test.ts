@@ -17,7 +17,6 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { after, before, test } from "node:test";
 import { notebookText, writeNotebook } from "../../notebook/notebook-file.ts";
-import { slow } from "../../slow.fixture.ts";
 import { exploredNotebook } from "../explore/explored-notebook.ts";
 import { readState } from "../explore/table.ts";
 import type { ListedNotebook, OpenedNotebook } from "../messages.ts";
@@ -152,7 +151,7 @@ test("paths outside the folder are rejected", async () => {
   assert.equal(readFileSync(join(outside, "secret.ipynb"), "utf8"), notebookText(notebook));
 });
 
-slow("Home lists notebooks by title, and explains why one cannot be opened", async () => {
+test("Home lists notebooks by title, and explains why one cannot be opened", async () => {
   const { notebooks } = JSON.parse((await ask("/api/notebooks")).text) as { notebooks: ListedNotebook[] };
   const topics = notebooks.map(({ topic }) => topic).filter((topic, i, all) => topic !== all[i - 1]);
   assert.deepEqual(topics, ["In your folder", ...TOPICS]);
@@ -179,7 +178,7 @@ slow("Home lists notebooks by title, and explains why one cannot be opened", asy
   assert.equal((await ask("/api/copy", { method: "POST", body: { path: "../README.md" } })).status, 404);
 });
 
-slow("the copy of a shipped notebook does not depend on files that the user's folder lacks", async () => {
+test("the copy of a shipped notebook does not depend on files that the user's folder lacks", async () => {
   await ask("/api/copy", { method: "POST", body: { path: "consensus/commit-latency.ipynb" } });
   assert.deepEqual((await open("commit-latency.ipynb")).files, {});
 });

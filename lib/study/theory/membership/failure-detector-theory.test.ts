@@ -15,6 +15,6 @@ for (const detector of few(Object.keys(TOLERANCE) as Detector[]))
   test(`${detector}: mistake rate, mistake duration, and accuracy are within ${100 * TOLERANCE[detector]}% of the model`, () =>
     assertAgrees(
       detector,
-      { loss: few([0.3, 0.05]), jitter: [0.15], until: [UNTIL[detector]] },
+      { loss: [...few([0.3, 0.05])], jitter: [0.15], until: [UNTIL[detector]] },
       { horizon: "4 h", maxReplications: 15, workers: 1 },
     ));
