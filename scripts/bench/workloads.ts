@@ -26,7 +26,7 @@ import { reuse } from "./workloads-reuse.ts";
 import { chain, recordedDay } from "./workloads-services.ts";
 import { sizings } from "./workloads-sizing.ts";
 import { notebookStart, start } from "./workloads-start.ts";
-import { pageSimulation, workbench } from "./workloads-workbench.ts";
+import { motion, pageSimulation, redraw, workbench } from "./workloads-workbench.ts";
 
 /** How a benchmark program is built and run. `tools.ts` locates the tool or reports that it is missing. */
 export type Tool =
@@ -77,6 +77,8 @@ export interface Workload {
   readonly reading?: "rate" | "time" | "peak";
   /** A fixed target. If set, ratios are relative to it instead of to a baseline engine. */
   readonly limit?: { readonly name: string; readonly value: number };
+  /** A target for the result itself. Unlike with `limit`, ratios stay relative to the baseline engine. */
+  readonly goal?: number;
   /** Measures a workload that has a procedure of its own instead of `engines`. */
   readonly measure?: (runs: number, options: BenchOptions) => Promise<BenchRow[]>;
 }
@@ -386,6 +388,8 @@ export const WORKLOADS: readonly Workload[] = [
   queues("event-queue", 10_000),
   queues("event-queue-30", 30),
   workbench,
+  redraw,
+  motion,
   pageSimulation,
 ];
 

@@ -28,7 +28,7 @@ import { formulaTopics, modelList, modelSections, questionTable } from "./models
 import { dataTypes, limitTable } from "./options.ts";
 import { productSections } from "./products.ts";
 import { protocolList, protocolSettings, resultKeys, simulateSettings } from "./protocols.ts";
-import { engineTable, speedTables, waitTable } from "./speed.ts";
+import { engineTable, missTable, speedTables, waitTable } from "./speed.ts";
 import { storyTable } from "./stories.ts";
 
 const GENERATORS: Readonly<Record<string, () => string>> = {
@@ -61,6 +61,7 @@ const GENERATORS: Readonly<Record<string, () => string>> = {
   "counted coverage": countedCoverageTable,
   speeds: speedTables,
   waits: waitTable,
+  "missed goals": missTable,
   engines: engineTable,
   "real systems": realSystems,
   "public names": publicNames,

@@ -21,16 +21,30 @@ const speeds = (): Speed[] =>
 const digits = (value: number): string =>
   value >= 1000 ? Number(value.toPrecision(3)).toLocaleString("en-US") : `${Number(value.toPrecision(3))}`;
 
-/** Returns one sentence for each engine that misses the workload's limit. */
-function misses({ limit, reading = "rate" }: Workload, rows: readonly Speed[]): string[] {
-  if (limit === undefined) return [];
-  return rows
-    .filter(({ rate }) => (reading === "rate" ? rate < limit.value : rate > limit.value))
-    .map(
-      ({ engine, rate, unit }) =>
-        `**${code(engine)} misses the target:** it measures ${digits(rate)} ${unit}, and the target is ` +
-        `${reading === "rate" ? "at least" : "at most"} ${digits(limit.value)} ${unit}.`,
-    );
+const targetOf = ({ limit, goal }: Workload): number => limit?.value ?? goal ?? Number.NaN;
+
+const targetText = (workload: Workload): string =>
+  `${(workload.reading ?? "rate") === "rate" ? "at least" : "at most"} ${digits(targetOf(workload))} ${workload.unit}`;
+
+/** Returns the results that miss a workload's target. */
+function missing(workload: Workload): Speed[] {
+  const [{ name, reading = "rate" }, target] = [workload, targetOf(workload)];
+  return speeds().filter(
+    (row) => row.workload === name && (reading === "rate" ? row.rate < target : row.rate > target),
+  );
+}
+
+/** Generates the table of missed targets. */
+export function missTable(): string {
+  const rows = WORKLOADS.flatMap((workload) =>
+    missing(workload).map(({ engine, rate, unit }) => [
+      code(workload.name),
+      plain(engine),
+      `${digits(rate)} ${unit}`,
+      targetText(workload),
+    ]),
+  );
+  return table(["benchmark", "case", ">measured", "goal"], rows);
 }
 
 /** Generates a table for each workload, with one row per engine. */
@@ -57,7 +71,9 @@ export function speedTables(): string {
         `## ${plain(workload.title[0].toUpperCase() + workload.title.slice(1))}`,
         `Measured with \`npx protolab bench ${name}\`. ${workload.settings}`,
         table(head, cells),
-        ...misses(workload, of),
+        ...missing(workload).map(
+          ({ engine }) => `**${code(engine)} misses the target** of ${targetText(workload)}.`,
+        ),
       ].join("\n\n");
     })
     .join("\n\n");
