@@ -1,7 +1,6 @@
 /** Tests the costs of commits, execution, and fsyncs in models, derived formulas, and comparisons. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sampled } from "../cases.fixture.ts";
 import { defineProtocol, models, type ScenarioSettings, scenario, study } from "../index.ts";
 import { unrepresented } from "../protocols/declarations.ts";
 import { predict } from "../study/comparison/comparison.ts";
@@ -52,10 +51,10 @@ test("the models agree with the simulation under these costs", async () => {
     { commitMessages: "with-value", cpuExecute: "100 us", payload: "10 kB", rate: 1500 },
     { fsync: "1 ms", groupCommit: false, syncCommit: true, rtt: "10 ms", rate: 150 },
   ];
-  for (const [i, settings] of costs.entries()) {
+  for (const settings of costs) {
     // Idle Mencius servers learn of each other's skips from heartbeats, and then execute in bursts.
     const names = ["raft", "multi-paxos", "zab", "epaxos", ...("cpuExecute" in settings ? [] : ["mencius"])];
-    const logs = scenario(sampled(names, 2, i + 1), { ...settings, keys: 1e6 });
+    const logs = scenario(names, { ...settings, keys: 1e6 });
     const result = await study(logs).run(RUN);
     assert.ok(result.agrees(), String(result.table()));
   }
@@ -92,11 +91,7 @@ test("with serialExecution, more cores do not execute more commands", async () =
 });
 
 test("derive states no capacity for execution on one of several cores", async () => {
-  const serial = scenario("raft", {
-    cores: 4,
-    cpuExecute: "100 us",
-    serialExecution: true,
-  });
+  const serial = scenario("raft", { cores: 4, cpuExecute: "100 us", serialExecution: true });
   const { at, warnings } = await study(serial).derive({ seed: 1, workers: 1 });
   assert.equal(at.capacity, null);
   assert.ok(warnings.some(({ code }) => code === "unknown-capacity"));
