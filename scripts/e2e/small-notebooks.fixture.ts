@@ -51,7 +51,8 @@ export const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string
   },
   "how-eventual-is-eventual": {
     "operations: 20_000": "operations: 2000",
-    "maxRuns: 60": "maxRuns: 5",
+    // No chart shows this simulation, so print it for the digest.
+    '60, measure: "staleShare" });': '5, measure: "staleShare" }); console.log(result.records().join());',
     "2, 5, 10, 15, 20, 25, 30, 40, 50, 60, 80, 100": "10",
   },
   "what-does-a-commit-cost": {
