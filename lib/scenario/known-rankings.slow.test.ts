@@ -1,7 +1,6 @@
 /** Checks the field's known rankings with only a testbed, the swept setting, and the workload stated. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { few } from "../cases.fixture.ts";
 import type { Interval } from "../statistics/interval.ts";
 import { withoutModels } from "../study/study.fixture.ts";
 import { study } from "../study/study.ts";
@@ -49,7 +48,7 @@ test("a chain is slower than Raft for small writes, and sustains more large ones
 });
 
 test("sharding scales", async () => {
-  const sizes = few([3, 6, 12], 2).map((nodes) => `multi-raft nodes=${nodes}`);
+  const sizes = [3, 6, 12].map((nodes) => `multi-raft nodes=${nodes}`);
   await assertRises("throughput", sizes, { testbed: "lan", users: 300 });
 });
 
