@@ -74,5 +74,5 @@ export const precompiledModels = (isComplete: boolean): Promise<string> =>
     (path) => isComplete || path === INSTALLED || /lib[\\/](formula[\\/]|core[\\/]units)/.test(path),
   );
 
-/** Precompiles the models anew. */
+/** Precompiles the models without the cache. */
 export const freshModels = async (): Promise<string> => (await program.preparedFormulas(resolve("."))).text;
