@@ -157,7 +157,7 @@ export type { FormulaAnswer } from "../study/sizing/formula.ts";
 export type { Targets } from "../study/sizing/requirements.ts";
 export type { SizingAnswer, SizingCost, SizingScenario, TriedCandidate } from "../study/sizing/result.ts";
 export type { Price, SizingOptions } from "../study/sizing/smallest.ts";
-export { loadResult } from "../study/stored-result.ts";
+export { type LoadOptions, loadResult } from "../study/stored-result.ts";
 export { Study, type StudyDefinition, study } from "../study/study.ts";
 export { StudyResult } from "../study/study-result.ts";
 export type { KneeRequest, KneeRow, ModelledKnee } from "../study/sweep/capacity.ts";

@@ -4,6 +4,7 @@
  */
 
 import { messageOf } from "../core/errors.ts";
+import { refuseLockedCode } from "../core/stored-code.ts";
 import { allowManyListeners } from "./builtin.ts";
 import { runConcurrently } from "./concurrency.ts";
 import type { Outcomes, Task, Work } from "./task.ts";
@@ -124,6 +125,8 @@ export async function runRetrying<Given extends Task, Value>(
   task: Given,
   signal?: AbortSignal,
 ): Promise<Outcomes<Value>> {
+  // A worker cannot tell where the code in a task came from.
+  refuseLockedCode(task);
   try {
     return await executor.run(work, task, signal);
   } catch (error) {

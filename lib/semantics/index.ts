@@ -6,6 +6,7 @@
 import { DomainError, show, unknownName } from "../core/errors.ts";
 import { RandomStream } from "../core/random/random.ts";
 import type { SemanticsSpec } from "../core/spec/system.ts";
+import { ownCode, refuseLockedCode } from "../core/stored-code.ts";
 import { checkDefinition, Semantics, type SemanticsDefinition } from "./semantics.ts";
 import { SHIPPED } from "./shipped.ts";
 
@@ -29,6 +30,7 @@ export function semanticsOf(spec: SemanticsSpec): Semantics {
     if (known === undefined) throw unknownName("workload", "semantics", spec, [...semanticsIndex.keys()]);
     return known;
   }
+  refuseLockedCode(spec);
   const known = loaded.get(spec.code) ?? new Semantics(evaluate(spec.code), spec);
   loaded.set(spec.code, known);
   return known;
@@ -60,7 +62,7 @@ export function defineSemantics<State>(definition: SemanticsDefinition<State>): 
     throw new DomainError(
       `defineSemantics: name must differ from the name of every built-in semantics, got ${show(name)}`,
     );
-  const own = semanticsOf({ name, code: serialize(given) });
+  const own = semanticsOf({ name, code: ownCode(serialize(given)) });
   tryOnce(own);
   return own;
 }

@@ -7,12 +7,13 @@
 
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { DataError, show, UsageError } from "../core/errors.ts";
+import { checkNames, DataError, show, UsageError } from "../core/errors.ts";
 import { readFormat } from "../core/file-format.ts";
 import { jsonLines } from "../core/json-lines.ts";
 import { missingField, readShape } from "../core/json-shape.ts";
 import type { Calibration } from "../core/spec/calibration.ts";
 import { withFileNotes } from "../core/spec/file-notes.ts";
+import { lockCode } from "../core/stored-code.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import type { Note } from "../core/warning.ts";
 import { kindOfFile } from "../input/file-text.ts";
@@ -97,6 +98,15 @@ export function readJsonFile(path: string): unknown {
   }
 }
 
+/** Options of `loadResult`. */
+export interface LoadOptions {
+  /**
+   * Whether replays may run the JavaScript that `network.fromFunction` and `defineSemantics` store in the file. Such
+   * code can do anything that your script can. Defaults to false.
+   */
+  readonly allowCode?: boolean;
+}
+
 /**
  * Loads a result that `export` or `--out` wrote. It has its tables, records, and charts, and can be compared with
  * further models. Models are drawn only through the swept points, because the file has no others.
@@ -105,12 +115,14 @@ export function readJsonFile(path: string): unknown {
  * @throws DataError if there is no such file, or if it is not a study's result
  * @example typeof loadResult; // => "function"
  */
-export function loadResult(path: string): StudyResult<AnyPoint> {
+export function loadResult(path: string, options: LoadOptions | number = {}): StudyResult<AnyPoint> {
+  // In `paths.map(loadResult)`, the options are an index, which has no keys.
+  checkNames("loadResult", "option", Object.keys(options), ["allowCode"]);
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory();
   const file = isFolder ? join(path, "result.json") : path;
   if (!existsSync(file))
     throw new DataError(`${file}: cannot be read (no such file); await result.export(folder) writes it`);
-  return readStoredResult(file);
+  return readStoredResult(file, options as LoadOptions);
 }
 
 /**
@@ -118,7 +130,7 @@ export function loadResult(path: string): StudyResult<AnyPoint> {
  *
  * @throws DataError if the file is not a study result, lacks a field, or has a newer format
  */
-export function readStoredResult(path: string): StudyResult {
+export function readStoredResult(path: string, { allowCode }: LoadOptions = {}): StudyResult {
   const stored = readJsonFile(path) as Stored;
   readFormat(path, "result", (stored as { readonly format?: unknown } | null)?.format);
   const missing = stored === null ? "study" : missingField(stored, FORMAT_1);
@@ -126,6 +138,7 @@ export function readStoredResult(path: string): StudyResult {
     throw new DataError(
       `${path}:1: must be a study result with the field ${missing || "study"}, got ${show(stored)}`,
     );
+  if (allowCode !== true) for (const { system, workload } of stored.rows) lockCode([system, workload], path);
   const folder = dirname(path);
   checkColumns(join(folder, "columns.json"));
   const { workers, started, ended, notes: onFiles, provenance } = provenanceOf(folder, stored.settings.seed);

@@ -40,16 +40,19 @@ export async function exportResult(
     readonly formats: string;
     readonly out?: string;
     readonly json?: boolean;
+    readonly allowCode?: boolean;
   },
 ): Promise<number> {
   const formats = readFormats(flags.formats);
   const stored = storedResultAt(path);
   checkOutputFolder(flags.out);
-  const write = stored === undefined ? drawFigures : writeStored;
   const warn = (line: string): void => terminal.err(`${line}\n`);
-  const written = await untilStopped(terminal.signal, (onFile) =>
-    write(stored ?? path, formats, flags.out, { warn, signal: terminal.signal, onFile }),
-  );
+  const written = await untilStopped(terminal.signal, (onFile) => {
+    const options = { warn, signal: terminal.signal, onFile };
+    return stored === undefined
+      ? drawFigures(path, formats, flags.out, options)
+      : writeResult(readStoredResult(stored, flags), flags.out ?? dirname(stored), { ...options, formats });
+  });
   if (flags.json) terminal.out(`${JSON.stringify(filesJson(written), null, 2)}\n`);
   else terminal.out(`${fileLines(written.files).join("\n")}\n`);
   if (terminal.signal.aborted && !flags.json)
@@ -92,15 +95,6 @@ function storedResultAt(path: string): string | undefined {
     return existsSync(inside) ? inside : undefined;
   }
   return basename(path) === "result.json" ? path : undefined;
-}
-
-async function writeStored(
-  path: string,
-  formats: readonly Format[],
-  out: string | undefined,
-  options: WriteOptions,
-): Promise<Written> {
-  return writeResult(readStoredResult(path), out ?? dirname(path), { ...options, formats });
 }
 
 async function drawFigures(

@@ -38,8 +38,12 @@ export function addNotebooks(add: Add, choose: Choose): void {
       "svg,png,pdf,html,csv,parquet",
     )
     .option("--out <folder>", "write the files to this folder (default: next to the result)")
+    .option(
+      "--allow-code",
+      "let replays run JavaScript that the result contains; use it only for files you trust",
+    )
     .option(...JSON_OPTION)
-    .action((path: string, options: { formats: string; out?: string; json?: boolean }) =>
+    .action((path: string, options: { formats: string; out?: string; json?: boolean; allowCode?: boolean }) =>
       choose(async (t) => (await import("./export.ts")).exportResult(t, path, options)),
     );
   addKernel(add, choose);

@@ -3,6 +3,7 @@ import { EventQueue } from "../collections/event-queue.ts";
 import { Memo } from "../collections/memo.ts";
 import { type Entry, type Maker, rebuild } from "../copied-values.ts";
 import { DomainError, show } from "../errors.ts";
+import { refuseLockedCode } from "../stored-code.ts";
 import type { PairDelaySource } from "./system.ts";
 
 /** Returns the mean one-way delay from one node to another, in seconds. */
@@ -33,6 +34,7 @@ export function pairDelayOf(source: PairDelaySource): PairDelay {
 }
 
 function prepare(source: PairDelaySource): PairDelay {
+  refuseLockedCode(source);
   if (source.kind === "function") return ofFunction(source.code);
   if (source.kind === "graph") return ofGraph(source.vertices, source.edges);
   const { coordinates, dimensions, base, perUnit } = source;

@@ -8,6 +8,7 @@ import { pathToFileURL } from "node:url";
 import { DomainError } from "../../core/errors.ts";
 import { type FunctionCode, pairDelayOf } from "../../core/spec/pair-delays.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
+import { ownCode } from "../../core/stored-code.ts";
 import type { Warning } from "../../core/warning.ts";
 import { listed } from "../../core/words.ts";
 import { codePath } from "../../files/package-paths.ts";
@@ -60,7 +61,7 @@ export function functionCode(where: string, given: object): string {
       throw new Error(`it uses ${listed([...unseeded])}, which does not follow from the seed`);
     const programs = [programOf(functions, 0).text];
     const copy: FunctionCode = { entries, programs };
-    const code = JSON.stringify(copy);
+    const code = ownCode(JSON.stringify(copy));
     pairDelayOf({ kind: "function", code });
     return code;
   } catch (error) {
