@@ -55,6 +55,9 @@ export const planningForecast: typeof forecasts.planningForecast = () => (pass) 
 /** In a browser, user-defined protocols run directly, so there is no code to bundle. */
 export const currentCode: typeof protocolCode.currentCode = () => undefined;
 
+export const copyingOnce: typeof protocolCode.copyingOnce = (_names, run) => run();
+export const keptProtocol: typeof protocolCode.keptProtocol = (own) => own;
+
 export const functionCode: typeof protocolCode.functionCode = needsNode("network.fromFunction");
 
 export const unseededWarnings: typeof protocolCode.unseededWarnings = () => [];

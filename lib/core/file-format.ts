@@ -13,6 +13,10 @@ import { DataError, show } from "./errors.ts";
 export const FILE_FORMATS = {
   /** `result.json`. */
   result: 1,
+  /** The field `kept` of a row in `result.json`. */
+  keptRuns: 1,
+  /** The field `standalone` of `result.json`. */
+  standalone: 1,
   /** `columns.json`. The file is a list, so each entry carries the version. */
   columns: 1,
   /** A study's journal. Version 2 adds a checksum to each line. */

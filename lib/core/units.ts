@@ -127,6 +127,10 @@ export const SI_UNIT: { readonly [D in Dimension]: string } = {
   one: "1",
 };
 
+/** Returns the dimension whose base unit this is, or `one` for any other value. */
+export const dimensionOfSiUnit = (unit: unknown): Dimension =>
+  (Object.keys(SI_UNIT) as Dimension[]).find((one) => SI_UNIT[one] === unit) ?? "one";
+
 const NUMBER_WITH_UNIT =
   /^\s*([+-]?(?:\d[\d_]*(?:\.[\d_]*)?|\.\d+)(?:[eE][+-]?\d+)?)(?:\s*([^\d\s].*?)|\s+(1\/.*?))?\s*$/;
 

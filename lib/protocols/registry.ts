@@ -1,4 +1,6 @@
 /** The registry of protocols that `defineProtocol` has defined in this process. */
+
+import { Ambient } from "../core/ambient.ts";
 import type { Mutant } from "../simulation/mutant.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import type { SourceLocation } from "./defined-at.ts";
@@ -13,6 +15,8 @@ export interface OwnProtocol {
   readonly place: SourceLocation | undefined;
   /** The fields that it was defined with, from which workers rebuild it. */
   readonly definition?: { readonly name: string; readonly always?: Readonly<Record<string, unknown>> };
+  /** True if it only describes the protocol of a loaded result, and cannot run. */
+  readonly isStandIn?: true;
 }
 
 /**
@@ -78,8 +82,29 @@ export function registerProtocol(own: OwnProtocol): void {
   if (running !== undefined && !executions.has(own.protocol)) executions.set(own.protocol, running);
 }
 
-/** Returns the user-defined protocol called `name`, or undefined if there is none. */
-export const ownProtocol = (name: string): OwnProtocol | undefined => defined.get(name);
+/** The descriptions that loaded results gave for their protocols. A definition takes precedence. */
+const standIns = new Map<string, OwnProtocol>();
 
-/** Returns all user-defined protocols, in the order in which their names were first registered. */
-export const ownProtocols = (): readonly OwnProtocol[] => [...defined.values()];
+export function registerStandIn(own: OwnProtocol): void {
+  standIns.set(own.protocol.name, own);
+}
+
+const preferred = new Ambient<ReadonlyMap<string, OwnProtocol>>();
+
+/** Calls a function in which these protocols take the place of any others with their names. */
+export const withProtocols = <Result>(protocols: readonly OwnProtocol[], call: () => Result): Result =>
+  preferred.during(new Map(protocols.map((own) => [own.protocol.name, own])), call);
+
+/** Returns the protocol that was last defined under a name, if any. */
+export const definedProtocol = (name: string): OwnProtocol | undefined => defined.get(name);
+
+/** Returns the user-defined protocol called `name`, or undefined if there is none. */
+export const ownProtocol = (name: string): OwnProtocol | undefined =>
+  preferred.value?.get(name) ?? defined.get(name) ?? standIns.get(name);
+
+/** Returns all user-defined protocols, oldest first. Those of `withProtocols` come last. */
+export function ownProtocols(): readonly OwnProtocol[] {
+  const last = preferred.value ?? new Map();
+  const others = [...new Map([...standIns, ...defined])].filter(([name]) => !last.has(name));
+  return [...others, ...last].map(([, own]) => own);
+}

@@ -2,7 +2,10 @@
  * Loads Node built-ins on demand rather than by `import`, so that this code also runs in a browser worker.
  */
 
+import { useAsyncStorage } from "../core/ambient.ts";
+
 type Builtins = {
+  readonly "node:async_hooks": typeof import("node:async_hooks");
   readonly "node:events": typeof import("node:events");
   readonly "node:inspector": typeof import("node:inspector");
   readonly "node:os": typeof import("node:os");
@@ -13,6 +16,8 @@ type Builtins = {
 export function builtin<Name extends keyof Builtins>(name: Name): Builtins[Name] | undefined {
   return globalThis.process?.getBuiltinModule?.(name) as Builtins[Name] | undefined;
 }
+
+useAsyncStorage(builtin("node:async_hooks")?.AsyncLocalStorage);
 
 /** Sets V8 flags where the runtime allows it. The flags affect only speed, never results. */
 export function setEngineFlags(...flags: readonly string[]): void {

@@ -16,7 +16,6 @@ import type { WithProcesses } from "../simulation/processes/engine.ts";
 import { ProcessMistake, type QuantityInfos } from "../simulation/processes/model.ts";
 import type { Sim } from "../simulation/processes/sim.ts";
 import { simulateWith } from "../simulation/timed/run.ts";
-import { forgetQuantities } from "../study/metrics/learned-metrics.ts";
 import type { ScenarioDefinition } from "../study/scenario-study.ts";
 import { readSimulateInput } from "./input.ts";
 import { silently } from "./process-input.ts";
@@ -117,7 +116,6 @@ export function simulation<const Defaults extends SettingDefaults>(
     registerProtocol(own);
     return own;
   };
-  forgetQuantities(base.name);
   try {
     // Registering the code makes it available together with the functions that it uses.
     define(NOTHING_KNOWN);

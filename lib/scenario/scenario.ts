@@ -134,7 +134,7 @@ export function scenario<Name extends string = string, Only extends string = str
   const inputAt = readerOf(described);
   // Register the protocols again before each use, in case another protocol with the same name has been
   // defined in the meantime.
-  const register = (): unknown => contendersOf(systems);
+  const register = (): readonly string[] => contendersOf(systems).systems;
   return withDescription(labels, {
     name: (names.length > MAX_NAMED ? [...new Set(names)] : names)
       .map((name) => name.replace(/^(?:.*[\\/])?(.*)\.json$/, "$1"))
@@ -164,6 +164,7 @@ export function scenario<Name extends string = string, Only extends string = str
         };
       },
       whyNoModel,
+      systems: register,
       with: (added, fits) => scenario(systems as never, withAdded(settings, added, fits) as never, faults),
       stated: (point) => statedAt(described, point),
       needsCapacities(point) {

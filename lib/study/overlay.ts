@@ -4,7 +4,7 @@ import type { Chart } from "../charts/chart.ts";
 import { checkNames, show, UsageError } from "../core/errors.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import { asNote, type Note } from "../core/warning.ts";
-import { findProtocol } from "../protocols/index.ts";
+import { ownProtocol } from "../protocols/registry.ts";
 import { sweepFairness } from "./diagnosis/fairness.ts";
 import { protocolsOf } from "./metrics/metrics.ts";
 import type { PointShape } from "./planning/points.ts";
@@ -24,6 +24,7 @@ import { studyMetric, studyNotes, studySource } from "./plots/study-source.ts";
 import type { SweepPlotOptions } from "./plots/sweep-options.ts";
 import { type TimelinePlotOptions, timelinePlot } from "./plots/timeline-plot.ts";
 import type { Result } from "./presentation/common.ts";
+import { asRun, viewsAsRun } from "./results/as-run.ts";
 import { StudyResult } from "./study-result.ts";
 
 /** A result, and the parameter values that distinguish it from the other results of an overlay. */
@@ -44,6 +45,12 @@ export interface OverlayOptions {
 export class Overlay {
   readonly #source: PlotSource;
 
+  static {
+    viewsAsRun(Overlay.prototype, (self) => [
+      ...new Set(self.#source.rows.flatMap(({ study }) => study?.result ?? [])),
+    ]);
+  }
+
   constructor(source: PlotSource) {
     this.#source = source;
   }
@@ -58,7 +65,7 @@ export class Overlay {
     return latencyThroughputPlot(this.#source, options);
   }
 
-  /** Charts the latency distribution of each point, by replaying its first runs. */
+  /** Charts the latency distribution of each point. */
   cdfPlot(options?: CdfPlotOptions): Chart {
     return cdfPlot(this.#source, options);
   }
@@ -106,6 +113,15 @@ export function overlay(
     ? results
     : Object.entries(results ?? {}).map(([label, result]) => ({ result, point: { [name]: label } }));
   if (entries.length === 0) throw new UsageError(`${WHERE} needs at least 1 result, got none`);
+  const studies = entries.flatMap((entry) => (entry?.result instanceof StudyResult ? [entry.result] : []));
+  return asRun(studies, () => overlayOf(entries, units, Array.isArray(results) ? undefined : name));
+}
+
+function overlayOf(
+  entries: readonly OverlayEntry[],
+  units: Readonly<Record<string, Dimension>>,
+  series?: string,
+): Overlay {
   const sources = entries.map(sourceOf);
   const [first] = sources;
   const isStudy = entries.map(({ result }) => result instanceof StudyResult);
@@ -134,7 +150,7 @@ export function overlay(
     sources.find((source) => source.rows.some(({ point }) => parameter in point)) ?? first;
   const known = simulated.flatMap(({ warnings = [] }) => warnings.map(({ message }) => message));
   const cases = rows.flatMap(({ point, study }) =>
-    study && findProtocol(study.row.system.protocol)
+    study && !ownProtocol(study.row.system.protocol)?.isStandIn
       ? [{ ...study.row, point, protocol: study.row.system.protocol }]
       : [],
   );
@@ -154,7 +170,7 @@ export function overlay(
     measured: sources.flatMap(({ measured = [] }, i) =>
       measured.map((row) => ({ ...row, point: { ...entries[i].point, ...row.point } })),
     ),
-    ...(Array.isArray(results) ? {} : { series: name }),
+    ...(series !== undefined && { series }),
     metric: isStudy[0] ? (where, metric) => studyMetric(where, metric, simulated) : first.metric,
     unitOf: (parameter) => units[parameter] ?? ownerOf(parameter).unitOf(parameter),
     notes: isStudy[0] ? studyNotes : () => distinctNotes(sources),

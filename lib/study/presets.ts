@@ -52,6 +52,8 @@ export interface Unplaced {
 export interface StudyPresets {
   /** Parameters that are swept before any others. */
   readonly axes: Readonly<Record<string, readonly PointValue[]>>;
+  /** Returns the names of the systems, once the user's own are registered under them. */
+  systems?(): readonly string[];
   /** The seed that the scenario states, if any. */
   readonly seed?: number;
   /** Returns the seed that the scenario's function states at a point, if any. Absent without such a function. */

@@ -7,6 +7,7 @@
 
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { groupBy } from "../core/collections/records.ts";
 import { checkNames, DataError, show, UsageError } from "../core/errors.ts";
 import { readFormat } from "../core/file-format.ts";
 import { jsonLines } from "../core/json-lines.ts";
@@ -14,22 +15,24 @@ import { missingField, readShape } from "../core/json-shape.ts";
 import type { Calibration } from "../core/spec/calibration.ts";
 import { withFileNotes } from "../core/spec/file-notes.ts";
 import { lockCode } from "../core/stored-code.ts";
-import { type Dimension, SI_UNIT } from "../core/units.ts";
 import type { Note } from "../core/warning.ts";
 import { kindOfFile } from "../input/file-text.ts";
 import type { Tolerance } from "../statistics/verdict.ts";
-import type { ComparableModel } from "./comparison/comparison.ts";
-import { learnQuantities } from "./metrics/learned-metrics.ts";
+import type { ComparableModel, Prediction } from "./comparison/comparison.ts";
+import { measuredPointsIn, type Standalone } from "./export/standalone.ts";
 import { readMetric } from "./metrics/metrics.ts";
 import { withFields, withStoredNotes } from "./older-results.ts";
 import type { RunSettings } from "./planning/options.ts";
 import { pointKey } from "./planning/points.ts";
 import { readWarmUpText } from "./planning/run-lengths.ts";
 import type { AnyPoint } from "./plots/sweep-options.ts";
+import { asRun } from "./results/as-run.ts";
 import { checkedMeasurement, type Measurement } from "./results/measurements.ts";
+import type { RunFacts } from "./results/result-data.ts";
 import type { StudyRow } from "./results/row.ts";
 import type { FixedSetting } from "./results/setup.ts";
-import { knownValues } from "./results/unsimulated.ts";
+import type { MeasuredPoints } from "./results/unsimulated.ts";
+import { storedDimensions, storedProtocols } from "./stored-protocols.ts";
 import { type Study, study } from "./study.ts";
 import { StudyResult } from "./study-result.ts";
 import type { ComparedMeasurement } from "./tables/table-lines.ts";
@@ -63,6 +66,8 @@ interface Stored {
   }[];
   readonly measurements?: readonly Partial<ComparedMeasurement>[];
   readonly measurementNotes?: readonly string[];
+  /** Absent in files from before version 0.4.0. */
+  readonly standalone?: Standalone;
   readonly rows: readonly StudyRow[];
 }
 
@@ -133,17 +138,49 @@ export function loadResult(path: string, options: LoadOptions | number = {}): St
 export function readStoredResult(path: string, { allowCode }: LoadOptions = {}): StudyResult {
   const stored = readJsonFile(path) as Stored;
   readFormat(path, "result", (stored as { readonly format?: unknown } | null)?.format);
+  readFormat(`${path}: standalone`, "standalone", stored?.standalone?.format);
+  readFormat(`${path}: kept`, "keptRuns", stored?.rows?.[0]?.kept?.format);
   const missing = stored === null ? "study" : missingField(stored, FORMAT_1);
   if (missing !== undefined)
     throw new DataError(
       `${path}:1: must be a study result with the field ${missing || "study"}, got ${show(stored)}`,
     );
-  if (allowCode !== true) for (const { system, workload } of stored.rows) lockCode([system, workload], path);
+  const { standalone, measurements = [] } = stored;
+  if (!Array.isArray(measurements))
+    throw new DataError(`${path}:1: measurements must be a list, got ${show(measurements)}`);
+  const measuredPoints = standalone ? measuredPointsIn(standalone) : olderPoints(stored);
+  if (allowCode !== true)
+    lockCode([stored.rows.map(({ system, workload }) => [system, workload]), measuredPoints], path);
+  const known = { protocols: storedProtocols(stored, standalone?.protocols), measuredPoints };
+  return asRun([{ facts: known }], () => resultOf(path, stored, known));
+}
+
+/** Returns the models' values that a file from before version 0.4.0 has beside its measurements. */
+function olderPoints({ measurements = [], compared }: Stored): MeasuredPoints {
+  const entries = [...groupBy(measurements, (one) => pointKey(one?.point ?? {}))].map(([key, own]) => {
+    const predictions = compared.map(({ model, map }): Prediction => {
+      const outputs = own.flatMap((one) =>
+        (one?.predictions ?? [])
+          .filter((each) => each.model === model)
+          .map(({ prediction }) => [map[`${one.metric}`], prediction]),
+      );
+      return {
+        model,
+        outputs: Object.fromEntries(outputs),
+        unstable: null,
+        inapplicable: null,
+        notRepresented: [],
+      };
+    });
+    return [key, { predictions }];
+  });
+  return Object.fromEntries(entries);
+}
+
+function resultOf(path: string, stored: Stored, known: Partial<RunFacts>): StudyResult {
   const folder = dirname(path);
   checkColumns(join(folder, "columns.json"));
   const { workers, started, ended, notes: onFiles, provenance } = provenanceOf(folder, stored.settings.seed);
-  for (const { system, quantities } of stored.rows)
-    if (quantities) learnQuantities(system.protocol, quantities);
   const measures = stored.settings.measures.map((text) => readMetric(path, text));
   // Files from earlier versions lack the diagnosis fields.
   const plain = stored.rows.map((row) => ({
@@ -168,6 +205,7 @@ export function readStoredResult(path: string, { allowCode }: LoadOptions = {}):
       workers,
     },
     measures,
+    ...known,
     ...(Array.isArray(stored.setup) && { setup: stored.setup }),
     ...(Array.isArray(stored.calibrations) && { calibrations: stored.calibrations }),
     ...(modelNotes.length > 0 && { notes, modelNotes }),
@@ -177,20 +215,18 @@ export function readStoredResult(path: string, { allowCode }: LoadOptions = {}):
     ...(provenance && { provenance }),
   };
   const { measurements = [] } = stored;
-  if (!Array.isArray(measurements))
-    throw new DataError(`${path}:1: measurements must be a list, got ${show(measurements)}`);
   const parameters = Object.keys((rows[0] ?? measurements[0])?.point ?? {});
   const checked = measurements.map((one, i) =>
     checkedMeasurement(`${path}: measurements[${i}]`, parameters, one as Measurement),
   );
   const leftOut = [stored.measurementNotes ?? []].flat().map(String);
-  return new StudyResult(studyOf(stored), rows, facts, withFileNotes(checked, leftOut));
+  return new StudyResult(studyOf(stored, rows), rows, facts, withFileNotes(checked, leftOut));
 }
 
-function studyOf(stored: Stored): Study<StudyRow["point"]> {
+function studyOf(stored: Stored, rows: readonly StudyRow[]): Study<StudyRow["point"]> {
   // The file knows the system only at the swept points.
   const rowAt = (point: StudyRow["point"]): StudyRow => {
-    const found = stored.rows.find((row) =>
+    const found = rows.find((row) =>
       Object.entries(row.point).every(([name, value]) => point[name] === value),
     );
     if (found !== undefined) return found;
@@ -199,7 +235,7 @@ function studyOf(stored: Stored): Study<StudyRow["point"]> {
   let made = study<StudyRow["point"]>({
     name: stored.study,
     title: stored.title,
-    units: unitsOf(stored),
+    units: storedDimensions(stored),
     system: (point) => rowAt(point).system,
     workload: (point) => rowAt(point).workload,
   });
@@ -226,23 +262,7 @@ function studyOf(stored: Stored): Study<StudyRow["point"]> {
   // Only default models have `protocols`, which `compareWith` cannot set.
   for (const [i, { protocols }] of stored.compared.entries())
     if (Array.isArray(protocols)) Object.assign(made.compared[i], { protocols });
-  const known = knownValues(made);
-  for (const { point = {}, metric: measure = "", predictions = [] } of stored.measurements ?? []) {
-    const values = predictions.map(({ model, prediction }) => ({ model, measure, prediction }));
-    known.set(pointKey(point), [...(known.get(pointKey(point)) ?? []), ...values]);
-  }
   return made;
-}
-
-/** Returns the dimension of each swept parameter. */
-function unitsOf({ units, rows }: Stored): Record<string, Dimension> {
-  const dimensions = Object.entries(SI_UNIT) as [Dimension, string][];
-  return Object.fromEntries(
-    Object.keys(rows[0]?.point ?? {}).map((name) => [
-      name,
-      dimensions.find(([, si]) => si === units[name])?.[0] ?? "one",
-    ]),
-  );
 }
 
 /** Rejects a `columns.json` in a newer format, because exporting to the same folder would overwrite it. */

@@ -39,6 +39,7 @@ import { studySource } from "./plots/study-source.ts";
 import type { AnyPoint, PlotOptions, SweepPlotOptions } from "./plots/sweep-options.ts";
 import { type TimelinePlotOptions, timelinePlot } from "./plots/timeline-plot.ts";
 import { BaseResult, type Result } from "./presentation/common.ts";
+import { viewsAsRun } from "./results/as-run.ts";
 import { withFitted } from "./results/calibration.ts";
 import { measuredScope } from "./results/measurement-columns.ts";
 import {
@@ -52,6 +53,7 @@ import type { RunFacts } from "./results/result-data.ts";
 import type { RowAttribution, StudyRow } from "./results/row.ts";
 import { warningsOf } from "./results/row-warnings.ts";
 import { setupNotes } from "./results/setup.ts";
+import { measuredPoints } from "./results/unsimulated.ts";
 import { unsimulatedPlot } from "./rows/unsimulated-plot.ts";
 import type { Study } from "./study.ts";
 import { capacitiesOf, type KneeRequest, type KneeRow } from "./sweep/capacity.ts";
@@ -81,6 +83,18 @@ import { shownAs, type TextTable } from "./tables/text-table.ts";
 import type { GapOptions } from "./where-it-holds/gap.ts";
 import type { GapResult } from "./where-it-holds/gap-result.ts";
 
+/** Returns a result's study, whose settings at the swept points are those that it ran with. */
+function withKeptSettings<P extends PointShape>({ study, rows, facts }: StudyResult<P>): Study<P> {
+  const byKey = new Map(rows.map(({ key, kept }) => [key, kept?.settings]));
+  const settingsAt = (point: P): PointShape => ({
+    ...(byKey.get(pointKey(point)) ??
+      facts.measuredPoints?.[pointKey(point)]?.settings ??
+      study.settingsAt(point)),
+    ...point,
+  });
+  return Object.create(study, { settingsAt: { value: settingsAt } });
+}
+
 /** The result of a study: one row per point in sweep order, with methods for tables, charts, and export. */
 export class StudyResult<P extends PointShape = PointShape>
   extends BaseResult
@@ -99,10 +113,13 @@ export class StudyResult<P extends PointShape = PointShape>
     measurements: readonly Measurement[] = [],
   ) {
     super();
-    this.measurements = withFitted(measurements, { study, rows, facts });
+    this.facts =
+      measurements.length === 0
+        ? facts
+        : { ...facts, measuredPoints: measuredPoints({ study, rows, facts, measurements }) };
+    this.measurements = withFitted(measurements, { study, rows, facts: this.facts });
     this.study = study;
     this.rows = rows;
-    this.facts = facts;
     const added = [...setupNotes(facts.setup), ...fileNotes(measurements)];
     withResultOrigin(this, {
       name: study.name,
@@ -110,6 +127,10 @@ export class StudyResult<P extends PointShape = PointShape>
       cases: rows,
       added,
     });
+  }
+
+  override get assumptions(): readonly string[] {
+    return super.assumptions;
   }
 
   get complete(): boolean {
@@ -235,7 +256,7 @@ export class StudyResult<P extends PointShape = PointShape>
   ): StudyResult<P> {
     const isBare = typeof given === "function" && !("evaluate" in given);
     const model = isBare ? { [referenceText(this.mainMeasure)]: given } : given;
-    const study = this.study.compareWith(model as string, options);
+    const study = withKeptSettings(this).compareWith(model as string, options);
     if (study.compared.length === this.study.compared.length)
       throw new UsageError(
         `study: only run loads a model's file; import the model from ${given}, and pass it to compareWith`,
@@ -428,3 +449,5 @@ export class StudyResult<P extends PointShape = PointShape>
     return resultJson(this);
   }
 }
+
+viewsAsRun<StudyResult>(StudyResult.prototype, (result) => [result]);

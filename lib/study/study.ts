@@ -7,6 +7,7 @@
 
 import { checkNames, show, UsageError } from "../core/errors.ts";
 import { calibrationOf } from "../core/spec/calibration.ts";
+import { copyingOnce } from "../runs/code/protocol-code.ts";
 import type { Outcomes, Task } from "../runs/task.ts";
 import { StudyAnalyses } from "./analyses.ts";
 import type { CalibrationRequest } from "./calibrate-study.ts";
@@ -210,7 +211,9 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
     given: GivenExecutor,
     onPlanned: (plans: readonly PointPlan[]) => void = () => {},
   ): Promise<StudyResult<P>> {
-    return runStudy(this.opened, options, given, onPlanned);
+    const { presets, system } = this.definition;
+    const known = presets?.systems?.() ?? (typeof system === "function" ? [] : [system.protocol]);
+    return copyingOnce(known, () => runStudy(this.opened, options, given, onPlanned));
   }
 
   private get opened(): OpenStudy<P> {

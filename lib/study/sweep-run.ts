@@ -2,8 +2,9 @@
 
 import { fittedNotes } from "../core/spec/calibration.ts";
 import type { Warning } from "../core/warning.ts";
+import { ownProtocol } from "../protocols/registry.ts";
 import { type Backend, openBackend } from "../runs/backends.ts";
-import { protocolCodes } from "../runs/code/protocol-code.ts";
+import { keptProtocol, protocolCodes } from "../runs/code/protocol-code.ts";
 import { type Executor, inThisThread } from "../runs/executor.ts";
 import { runYielding } from "../runs/yielding.ts";
 import { refuseInapplicable } from "./comparison/comparison.ts";
@@ -19,6 +20,7 @@ import { checkRecoveryMetrics, type PointBuilder, type PointPlan } from "./plann
 import { expandPoints, gridSize, type PointShape } from "./planning/points.ts";
 import { checkGridSize, isLongStudy, minTotalOperations, ROUGH_SPEED } from "./planning/study-size.ts";
 import { calibrationsAt } from "./results/calibration.ts";
+import { withSettings } from "./results/kept-runs.ts";
 import { measuredScope } from "./results/measurement-columns.ts";
 import { addMeasurements, type Measurement } from "./results/measurements.ts";
 import type { RunFacts } from "./results/result-data.ts";
@@ -131,6 +133,7 @@ export class SweepRun<P extends PointShape> {
     const measurements = part === null ? this.measurementsAt(planned.plans, facts) : [];
     if (this.parts.skipsSimulation) return this.unsimulated(planned, facts, measurements);
     const plans = part === null ? planned.plans : splitIntoParts(planned.plans, part.of)[part.number - 1];
+    const settingsByKey = new Map(plans.map(({ key, point }) => [key, this.study.settingsAt(point as P)]));
     const { backend, executor, codes } = await backendFor(plans, settings, { ...job, given });
     try {
       this.checkModels(planned);
@@ -154,7 +157,8 @@ export class SweepRun<P extends PointShape> {
       const checked = options.signal?.aborted
         ? planned.plans.filter(({ key }) => finished.has(key))
         : planned.plans;
-      const warned = withWarnings(rows, this.warningsAt(checked, facts.measures));
+      const stated = rows.map((row) => withSettings(row, settingsByKey.get(row.key)));
+      const warned = withWarnings(stated, this.warningsAt(checked, facts.measures));
       const result = this.resultOf(warned, { ...facts, ...ran }, measurements);
       if (lost !== undefined) throw Object.defineProperty(lost, "result", { value: result });
       return result;
@@ -219,11 +223,15 @@ export class SweepRun<P extends PointShape> {
     plans: readonly PointPlan[],
     { measures }: RunSettings,
     base: readonly MeasureReference[],
-  ): Pick<RunFacts, "measures" | "setup" | "calibrations" | "notes"> {
+  ): Pick<RunFacts, "measures" | "setup" | "calibrations" | "notes" | "protocols"> {
     const isFree = this.parts.hasDefaultModels ?? (this.parts.compared.length === 0 && plans.length > 1);
     const setup = this.definition.presets?.setup?.(plans.map(({ point }) => point));
     const calibrations = calibrationsAt(this.study, plans);
+    const own = [...new Set(plans.map(({ protocol }) => protocol))].flatMap(
+      (name) => ownProtocol(name) ?? [],
+    );
     return {
+      ...(own.length > 0 && { protocols: own.map((one) => keptProtocol(one)) }),
       measures: measures ?? withClientLatencies(base, plans, isFree),
       ...(setup && { setup }),
       ...(calibrations.length > 0 && {

@@ -62,7 +62,7 @@ const ROW =
   "warmUp, precisionReached, missesEvents?, ended: { ok, failed, unknown }, requests, answers, refused, unanswered, starved?, " +
   COMPARED +
   `attribution: { parts: { PART: { ${INTERVAL} } }, model: { MODEL: { PART } }, untraced, sumError }, judged, seen: [], ` +
-  "quantities?: { MEASURE: {…} }, system: {…}, workload: {…} }";
+  "quantities?: { MEASURE: {…} }, kept?: {…}, system: {…}, workload: {…} }";
 
 const MEASUREMENTS =
   "measurements?: [{ point: { PARAMETER }, metric, mean, low, high, count, label, fitted?, simulated, error, predictions: [{ model, prediction, error }] }], measurementNotes?: [], calibrations?: [{ settings: { SETTING }, metric, target, simulated, points: [{ PARAMETER }], text?, experiment?: { protocol, nodes, digest } }]";
@@ -71,7 +71,7 @@ const STUDY =
   "{ format, study, title, complete, points, settings: { seed, precision, level, minReplications, maxReplications, operations, duration?, minOperations?, warmUp, " +
   "attribution, histories, quantiles: [], maxEvents, measures: [], commonRandomNumbers, controlVariate?, maxPoints }, units: { NAME }, " +
   "hasDefaultMeasures?, setup?: [{ name, text, value?, unit?, system?, isImplied?, isComputed?, isFitted?, isStated? }], " +
-  `compared: [{ model, title, label?, tolerance: {…}, map: { MEASURE }, tolerances: { MEASURE } }], notes: [{ code, text, model? }], ${CAVEATS}, ${CONFIGURATIONS}, ${MEASUREMENTS}, rows: [${ROW}], ${FILES} }`;
+  `compared: [{ model, title, label?, tolerance: {…}, map: { MEASURE }, tolerances: { MEASURE } }], notes: [{ code, text, model? }], ${CAVEATS}, ${CONFIGURATIONS}, ${MEASUREMENTS}, standalone: {…}, rows: [${ROW}], ${FILES} }`;
 
 const CORNER = `{ at: { PARAMETER }, value: { ${INTERVAL} }, reason }`;
 const RANGE_END = `{ at, value: { ${INTERVAL} }, change: { ${INTERVAL} }, reason }`;

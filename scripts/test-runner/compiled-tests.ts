@@ -33,9 +33,8 @@ export const APPENDED: Readonly<Record<string, string>> = {
   // These maps remember a script's earlier calls, and change the results of later ones.
   "lib/charts/series-colors.ts": restoring("firstColors"),
   "lib/lab/explore/catalog.ts": restoring("described", "ownModels"),
-  "lib/protocols/registry.ts": restoring("defined"),
+  "lib/protocols/registry.ts": restoring("defined", "standIns"),
   "lib/scenario/source.ts": restoring("protocolFiles"),
-  "lib/study/metrics/learned-metrics.ts": restoring("byProtocol", "parts"),
 };
 
 /** Matches the comments and imports at the start of a file, up to the end of the last import. */

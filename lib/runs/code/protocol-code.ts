@@ -5,6 +5,7 @@
  * A worker therefore sees what the script computed, and a task's key changes whenever one of these does.
  */
 import { pathToFileURL } from "node:url";
+import { Ambient } from "../../core/ambient.ts";
 import { DomainError } from "../../core/errors.ts";
 import { type FunctionCode, pairDelayOf } from "../../core/spec/pair-delays.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
@@ -173,6 +174,28 @@ function sharedVariables(functions: readonly CopiedFunction[]): Map<string, Capt
   return shared;
 }
 
+/** A protocol with the values that its variables had at one time. */
+export interface KeptProtocol extends OwnProtocol {
+  readonly code?: ProtocolCode | NoCode;
+}
+
+/** The copies that the running study has made. */
+const ofStudy = new Ambient<Map<OwnProtocol, KeptProtocol>>();
+
+/** Runs a study in which each protocol is copied only once. Those that are named are copied right away. */
+export const copyingOnce = <Result>(names: readonly string[], run: () => Result): Result =>
+  ofStudy.during(new Map(), () => {
+    for (const name of names) currentCode(name);
+    return run();
+  });
+
+/** Returns a protocol with its code. It is copied now, unless it is among the `copies` or is one itself. */
+export function keptProtocol(own: KeptProtocol, copies = ofStudy.value): KeptProtocol {
+  const kept = own.code ? own : (copies?.get(own) ?? { ...own, code: protocolCode(own) });
+  copies?.set(own, kept);
+  return kept;
+}
+
 /** The user-defined protocols of a job. */
 export interface ProtocolCodes {
   readonly codes: ReadonlyMap<string, ProtocolCode>;
@@ -209,7 +232,7 @@ export function protocolCodes(
   for (const name of new Set(names)) {
     const own = ownProtocol(name);
     if (protocolIndex.has(name) || own === undefined) continue;
-    const code = protocolCode(own);
+    const code = keptProtocol(own).code as ProtocolCode | NoCode;
     unseededUses.set(name, "text" in code ? code.unseeded : []);
     if ("text" in code) codes.set(name, code);
     else {
@@ -225,23 +248,21 @@ export function protocolCodes(
   return { codes, portable, journal: portable && unseeded.length === 0 ? journal : null };
 }
 
-const recent = new Map<OwnProtocol, ProtocolCode | NoCode>();
+const recent = new Map<OwnProtocol, KeptProtocol>();
 
 /**
  * Returns the current code of a protocol, or undefined if it is built in or cannot be copied. Planning calls
- * this many times, so a copy is kept until the current synchronous work ends.
+ * this many times, so a copy is kept until the study, or else the current synchronous work, ends.
  */
 export function currentCode(name: string): string | undefined {
   const own = ownProtocol(name);
   if (own === undefined) return undefined;
   if (recent.size === 0) queueMicrotask(() => recent.clear());
-  const code = recent.get(own) ?? protocolCode(own);
-  recent.set(own, code);
-  return "text" in code ? code.text : undefined;
+  return (keptProtocol(own, ofStudy.value ?? recent).code as Partial<ProtocolCode>).text;
 }
 
 /**
- * Returns the protocol for a probe or a replay on this thread. A user's protocol is copied, so that the run
+ * Returns the protocol for a probe on this thread. A user's protocol is copied, so that the run
  * leaves the script's variables as they are.
  */
 export function probedProtocol({ protocol }: SystemSpec): AnyProtocol {

@@ -128,6 +128,11 @@ export class Recorder {
     return { commitLatency, clientLatency: this.client?.sample ?? commitLatency };
   }
 
+  /** The mean commit and client latencies, unless no request succeeded. */
+  get means(): number[] {
+    return this.counts[OK] === 0 ? [] : [this.commit.moments.mean, (this.client ?? this.commit).moments.mean];
+  }
+
   private attribute(client: number, attribution: Attribution): void {
     let sum = 0;
     for (let i = 0; i < PARTS.length; i++) {

@@ -28,6 +28,7 @@ import { hungRequest } from "./hung-request.ts";
 import { warmUpJit } from "./jit-warm-up.ts";
 import { outcomeOfTask, protocolOf } from "./protocol-run.ts";
 import { Recorder } from "./recorder.ts";
+import { runDigest } from "./run-digest.ts";
 import { withTagFractions } from "./tag-fractions.ts";
 import type { Pilot, RunSummary, StudyTask, TaskResult } from "./task.ts";
 
@@ -143,6 +144,18 @@ function measuresOf(
   };
 }
 
+/** Returns the options that decide the course of a measured run. */
+export const runOptions = (task: StudyTask, seed: number): SimulateOptions => ({
+  seed,
+  warmUp: task.warmUp,
+  warmUpUntil: task.warmUpUntil ?? 0,
+  operations: task.operations,
+  duration: task.duration,
+  maxEvents: task.maxEvents,
+  ...(task.moments === undefined ? {} : { moments: task.moments }),
+  ...(task.maxSeconds === null ? {} : { maxSeconds: task.maxSeconds }),
+});
+
 function runMeasured(task: StudyTask, seed: number): RunSummary {
   const recorder = new Recorder(task.operations);
   const protocol = protocolOf(task);
@@ -158,16 +171,9 @@ function runMeasured(task: StudyTask, seed: number): RunSummary {
   const run = simulateOneOfMany(protocol, task.system, hasClients(task.workload) ? task.workload : null, {
     ...checker,
     guard: "sample",
-    seed,
-    warmUp: task.warmUp,
-    warmUpUntil: task.warmUpUntil ?? 0,
-    operations: task.operations,
-    duration: task.duration,
+    ...runOptions(task, seed),
     batches: count === 0 ? undefined : { count, onBorder: () => atBorders.push(counted?.()) },
     attribution: task.attribution,
-    maxEvents: task.maxEvents,
-    ...(task.moments === undefined ? {} : { moments: task.moments }),
-    ...(task.maxSeconds === null ? {} : { maxSeconds: task.maxSeconds }),
     observation: (name, value) => {
       recorder.observe(name, value);
       if (count > 0) parts[Math.max(0, Math.min(count, atBorders.length) - 1)].observe(name, value);
@@ -191,7 +197,7 @@ function runMeasured(task: StudyTask, seed: number): RunSummary {
     const eighths = batch.load?.byArrival.latency ?? null;
     return { ...summary, ...hung, seconds: run.seconds, eighths, isBatch: true };
   });
-  return { ...whole, ...hung, ...(batches && { batches }) };
+  return { ...whole, ...hung, digest: runDigest(protocol, run, recorder), ...(batches && { batches }) };
 }
 
 /** The facts of a run that also describe each of its batches. */

@@ -107,6 +107,8 @@ export interface RunSummary
   /** Whether any disk, egress link, or ingress link was used. */
   readonly used: { readonly disk: boolean; readonly egress: boolean; readonly ingress: boolean };
   readonly events: number;
+  /** See `runDigest`. Absent from a batch, and from older journals. */
+  readonly digest?: string;
   /** Present if this summarizes only a batch of a run. */
   readonly isBatch?: true;
   /** The summaries of the run's consecutive batches. Absent unless the task asks for them. */

@@ -2,6 +2,7 @@
 
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { mapLocations } from "../../protocols/handler-error.ts";
+import { protocolNamed } from "../../protocols/index.ts";
 import { runRetrying } from "../../runs/executor.ts";
 import { type SeedPurpose, seedOfRun } from "../../runs/seeds.ts";
 import { errorOf, type Outcome } from "../../runs/task.ts";
@@ -67,7 +68,7 @@ export async function runRound(
   }
   if (summaries[0]?.quantities) {
     const all = quantitiesOf(summaries);
-    learnQuantities(plan.protocol, all);
+    learnQuantities(protocolNamed(plan.protocol), all);
     for (const [i, run] of summaries.entries()) summaries[i] = withQuantities(run, all);
   }
   return null;
@@ -82,6 +83,12 @@ export function seedOf(
   const { seed, commonRandomNumbers } = context.settings;
   return seedOfRun(seed, commonRandomNumbers ? "" : plan.key, runIndex, purpose);
 }
+
+/** Returns the limit on a run's simulated time in seconds, or null for none. */
+export const timeLimitOf = (
+  plan: Pick<PointPlan, "system" | "workload" | "operations" | "horizon">,
+  warmUp: number,
+): number | null => (hasClients(plan.workload) ? runTimeLimit(plan, warmUp) : plan.horizon);
 
 /** Describes some runs of a point for a worker. */
 export function taskOf(
@@ -111,7 +118,7 @@ export function taskOf(
       saturated: capacityRunOf(plan.system, plan.workload),
     }),
     maxEvents: settings.maxEvents,
-    maxSeconds: hasClients(plan.workload) ? runTimeLimit(plan, round.warmUp) : plan.horizon,
+    maxSeconds: timeLimitOf(plan, round.warmUp),
   };
 }
 

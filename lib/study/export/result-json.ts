@@ -6,13 +6,16 @@ import { configurationsOf } from "../../protocols/given-settings.ts";
 import { metricInfo, protocolsOf, referenceText } from "../metrics/metrics.ts";
 import { warmUpText } from "../planning/run-lengths.ts";
 import type { ResultData } from "../results/result-data.ts";
+import type { StudyRow } from "../results/row.ts";
 import { parameterNames } from "../tables/estimate-tables.ts";
 import { comparedMeasurements } from "../tables/table-lines.ts";
+import { standaloneOf } from "./standalone.ts";
 
 /** Returns the SI unit of every numeric parameter and every metric in a result. */
-function unitsOf({ study, rows }: ResultData): Readonly<Record<string, string>> {
-  const numbers = parameterNames(rows).filter((name) =>
-    rows.every(({ point }) => typeof point[name] === "number"),
+function unitsOf({ study, rows, measurements }: ResultData): Readonly<Record<string, string>> {
+  const located: readonly Pick<StudyRow, "point">[] = rows.length > 0 ? rows : measurements;
+  const numbers = parameterNames(located).filter((name) =>
+    located.every(({ point }) => typeof point[name] === "number"),
   );
   const measured = Object.keys(rows[0]?.measures ?? {});
   return Object.fromEntries([
@@ -56,6 +59,7 @@ export function resultJson(result: ResultData) {
     ...configurationsOf(result.rows),
     ...(result.measurements.length === 0 ? {} : { measurements: comparedMeasurements(result) }),
     ...(measurementNotes.length === 0 ? {} : { measurementNotes }),
+    standalone: standaloneOf(result),
     rows: result.rows,
   };
 }

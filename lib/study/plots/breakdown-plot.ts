@@ -11,6 +11,7 @@ import { hasMeans } from "../diagnosis/state.ts";
 import { LATENCY_NAMES } from "../metrics/metrics.ts";
 import { predictedParts } from "../results/row.ts";
 import { withAllModels } from "../results/shown-models.ts";
+import { doubtsOf, Replayer } from "../sweep/replayer.ts";
 import { starNotes } from "./figure-notes.ts";
 import {
   type FigureWords,
@@ -28,7 +29,7 @@ import {
   type SimulatedRow,
   steadyRows,
 } from "./replayed-plots.ts";
-import { refuseCrowded, replayRun, runsToReplay } from "./replays.ts";
+import { refuseCrowded, runsToReplay } from "./replays.ts";
 import { isNumeric, type PlotSource, percentOf, textOf, varyingIn } from "./source.ts";
 import { studyRows } from "./standard-plots.ts";
 import { checkOptions } from "./sweep-options.ts";
@@ -126,6 +127,7 @@ function barsPlot(
   const notes = notesWith(
     [
       "Bars show the simulated mean time on the critical path of a request",
+      ...doubtsOf(bars),
       ...(bars.some(({ halfWidth }) => halfWidth)
         ? [`Error bars show the ${percentOf(source)}% confidence interval of the total`]
         : []),
@@ -149,14 +151,19 @@ function partsOf(
   where: string,
   study: SimulatedRow["study"],
   runs?: number,
-): Pick<BreakdownBar, "parts" | "halfWidth"> {
+): Pick<BreakdownBar, "parts" | "halfWidth"> & Pick<Replayer, "doubts"> {
   const { attribution, unadjusted, measures } = study.row;
   if (attribution !== null)
-    return { parts: attribution.parts, halfWidth: (unadjusted ?? measures).clientLatency?.halfWidth };
+    return {
+      parts: attribution.parts,
+      halfWidth: (unadjusted ?? measures).clientLatency?.halfWidth,
+      doubts: [],
+    };
+  const replayer = new Replayer(where, study);
   const means = runsToReplay(where, study, runs).map((run) => {
     const sums = PARTS.map(() => 0);
     let traced = 0;
-    replayRun(study, run, {
+    replayer.run(run, {
       attribution: true,
       completion(_commit, _client, _isRead, outcome, attribution) {
         if (outcome !== OK || attribution === null) return;
@@ -172,7 +179,7 @@ function partsOf(
   const totals = means.map((values) => values.reduce((sum, seconds) => sum + seconds, 0));
   const ofRow = study.row.batches ? measures.clientLatency : undefined;
   const total = totals.length > 1 ? replicationInterval(totals, study.result.facts.settings.level) : ofRow;
-  return { parts: Object.fromEntries(entries), halfWidth: total?.halfWidth };
+  return { parts: Object.fromEntries(entries), halfWidth: total?.halfWidth, doubts: replayer.doubts };
 }
 
 /** The simulated and the predicted latency components of one point, in seconds. */

@@ -8,7 +8,7 @@ import { moderately } from "../../models/consensus/quorums/atoms.ts";
 import { type CompareSpec, type Prediction, predict } from "../comparison/comparison.ts";
 import { type PointShape, pointKey } from "../planning/points.ts";
 import type { ResultData } from "../results/result-data.ts";
-import type { StudyRow } from "../results/row.ts";
+import { buildsSameSystems, predictionIn, predictsAsBefore } from "../results/unchanged.ts";
 
 /** A model's prediction at one value of the x parameter. */
 export interface Sample {
@@ -74,11 +74,9 @@ export function evaluatorOf(
       return undefined;
     }
   };
-  const stored = (row: StudyRow): Prediction | undefined =>
-    row.predictions.find(({ model, inapplicable }) => model === spec.model.id && inapplicable === null);
-  const outcomeOf = (one?: Prediction): string => JSON.stringify([one?.outputs, one?.unstable]);
-  const probe = rows.find(stored);
-  if (!probe || outcomeOf(evaluate(probe.point)) !== outcomeOf(stored(probe))) return () => undefined;
+  const isModeled = rows.some((row) => predictionIn(row, spec));
+  if (!isModeled || !predictsAsBefore(spec, rows) || !buildsSameSystems({ study, rows }))
+    return () => undefined;
   const byModel = predictionsOfRuns.get(facts.settings) ?? new Map<CompareSpec, Predictions>();
   const kept: Predictions = byModel.get(spec) ?? new Memo(KEPT_PREDICTIONS);
   predictionsOfRuns.set(facts.settings, byModel.set(spec, kept));

@@ -12,10 +12,12 @@ import { asNote, type Note } from "../../core/warning.ts";
 import { OUTCOMES } from "../../simulation/timed/history.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { hasQuantiles, LATENCY_NAMES, metricIn, quantileLabel, quantileOfLabel } from "../metrics/metrics.ts";
+import { metricBehind } from "../results/row-parts.ts";
+import { Replayer } from "../sweep/replayer.ts";
 import { seedText } from "../tables/estimate-tables.ts";
 import { countRange, modelNotes, starNotes } from "./figure-notes.ts";
 import { type FigureWords, type FixedValues, pointLabel, protocolTitle } from "./figure-text.ts";
-import { refuseCrowded, replayRun, runsToReplay } from "./replays.ts";
+import { refuseCrowded, runsToReplay } from "./replays.ts";
 import {
   countValues,
   groupRows,
@@ -25,7 +27,6 @@ import {
   textOf,
   varyingIn,
 } from "./source.ts";
-import { metricBehind } from "./split-rows.ts";
 import { percentilesOf, studyRows } from "./standard-plots.ts";
 import { checkOptions } from "./sweep-options.ts";
 
@@ -185,8 +186,9 @@ function cdfPanels(figure: CdfFigureInput, titles: readonly string[], text: Figu
 /** Replays a point's first runs, and returns every value of a metric. */
 function samplesOf(where: string, study: SimulatedRow["study"], metric: string, runs?: number): number[] {
   const samples: number[] = [];
+  const replayer = new Replayer(where, study);
   for (const run of runsToReplay(where, study, runs))
-    replayRun(study, run, {
+    replayer.run(run, {
       completion(commit, client, _isRead, outcome) {
         if (outcome === OK && metric === "commitLatency") samples.push(commit);
         if (outcome === OK && metric === "clientLatency") samples.push(client);

@@ -1,11 +1,7 @@
-/** Repeats the runs of a point with their original seeds, to get data that a result does not keep. */
+/** Chooses the runs and the points that a chart replays. */
 import { UsageError } from "../../core/errors.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
-import { probedProtocol } from "../../runs/code/protocol-code.ts";
-import { seedOfRun } from "../../runs/seeds.ts";
-import { type RunResult, type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
-import { runTimeLimit, timesOf } from "../planning/plan.ts";
 import type { PlotRow, RowOrigin } from "./source.ts";
 
 const DEFAULT_RUNS = 5;
@@ -25,24 +21,4 @@ export function refuseCrowded(where: string, rows: readonly PlotRow[], most = MA
     throw new UsageError(
       `${where} can show at most ${most} points, got ${rows.length}; select some with "at"`,
     );
-}
-
-export function replayRun(
-  { result, row }: RowOrigin,
-  index: number,
-  options: Partial<SimulateOptions>,
-  protocol = probedProtocol(row.system),
-): RunResult {
-  const { seed, commonRandomNumbers, maxEvents } = result.facts.settings;
-  const maxSeconds = runTimeLimit(row, row.warmUp);
-  return simulateRun(protocol, row.system, row.workload, {
-    seed: seedOfRun(seed, commonRandomNumbers ? "" : row.key, index),
-    warmUp: row.warmUp,
-    operations: row.operations,
-    ...timesOf(row),
-    history: "off",
-    maxEvents,
-    ...(maxSeconds === null ? {} : { maxSeconds }),
-    ...options,
-  });
 }

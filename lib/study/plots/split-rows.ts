@@ -11,28 +11,19 @@ export interface SplitOption {
   readonly split?: boolean;
 }
 
-/** The label of the group that each split row shows. */
-const labels = new WeakMap<StudyRow, string>();
-
-/** Returns the metric that a row reports under the name of a latency. It differs only for the row of a group. */
-export function metricBehind(row: StudyRow, latency: string): string {
-  const label = labels.get(row);
-  return label === undefined ? latency : groupMetric(latency, label);
-}
-
 function splitRow(row: StudyRow): StudyRow[] {
   return groupsOf(row.system, row.workload).map(({ label, values }) => {
     const latencies = LATENCY_NAMES.map((name) => [name, row.measures[groupMetric(name, label)] ?? null]);
     // The ranges of single runs are those of all requests.
     const { runRanges: _, ...shared } = row;
-    const own = {
+    const metrics = Object.fromEntries(LATENCY_NAMES.map((name) => [name, groupMetric(name, label)]));
+    return {
       ...shared,
+      partOf: { point: row.point, metrics },
       point: { ...row.point, ...values },
       measures: { ...row.measures, ...Object.fromEntries(latencies) },
       transient: null,
     };
-    labels.set(own, label);
-    return own;
   });
 }
 

@@ -9,8 +9,9 @@ import { asNote, type Note } from "../../core/warning.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { quantileOfLabel } from "../metrics/metrics.ts";
+import { doubtsOf, Replayer } from "../sweep/replayer.ts";
 import { labelsOf, notesWith, type ReplayPlotOptions } from "./replayed-plots.ts";
-import { refuseCrowded, replayRun, runsToReplay } from "./replays.ts";
+import { refuseCrowded, runsToReplay } from "./replays.ts";
 import { type PlotSource, percentOf, textOf } from "./source.ts";
 import { studyRows } from "./standard-plots.ts";
 import { checkOptions } from "./sweep-options.ts";
@@ -61,9 +62,10 @@ export function timelinePlot(source: PlotSource, options: TimelinePlotOptions = 
     throw new UsageError(
       `${WHERE} needs a fault at every point, got none for ${healthy.study.row.system.protocol}`,
     );
-  const runs = rows.map(({ study }) => {
+  const replayers = rows.map(({ study }) => new Replayer(WHERE, study));
+  const runs = rows.map(({ study }, i) => {
     const own = runsToReplay(WHERE, study, options.runs).flatMap((run) =>
-      aroundFault(replayRun(study, run, { history: "keep" })),
+      aroundFault(replayers[i].run(run, { history: "keep" })),
     );
     if (own.length > 0) return own;
     throw new DomainError(
@@ -82,7 +84,7 @@ export function timelinePlot(source: PlotSource, options: TimelinePlotOptions = 
     .map(asNote)
     .filter(({ code }) => code !== "unsteady")
     .map((note) => (note.code === "faults" ? { ...note, brief: "" } : note));
-  const notes = notesWith(lineNotes(source, runs, interval), rows, relevant);
+  const notes = notesWith([...lineNotes(source, runs, interval), ...doubtsOf(replayers)], rows, relevant);
   const latencies = lines.flatMap(({ latency }) => latency.flatMap((point) => point?.y ?? []));
   const isWide = Math.min(...latencies) > 0 && Math.max(...latencies) > 20 * Math.min(...latencies);
   const ends = all.map(({ lasts }) => lasts);

@@ -4,6 +4,7 @@ import type { Calibration } from "../../core/spec/calibration.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Note, Warning } from "../../core/warning.ts";
+import type { OwnProtocol } from "../../protocols/registry.ts";
 import type { CompareSpec } from "../comparison/comparison.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
 import type { RunSettings } from "../planning/options.ts";
@@ -11,6 +12,7 @@ import type { PointShape } from "../planning/points.ts";
 import type { Measurement } from "./measurements.ts";
 import type { StudyRow } from "./row.ts";
 import type { FixedSetting } from "./setup.ts";
+import type { MeasuredPoints } from "./unsimulated.ts";
 
 /** Metadata about how a study was run: its settings, completeness, and timing. */
 export interface RunFacts {
@@ -27,6 +29,10 @@ export interface RunFacts {
   readonly notes?: readonly Note[];
   /** The texts of `notes`. */
   readonly modelNotes?: readonly string[];
+  /** The user's protocols as they were when the study ran. Absent if there are none. */
+  readonly protocols?: readonly OwnProtocol[];
+  /** The points that were measured, but not simulated. Absent without measurements. */
+  readonly measuredPoints?: MeasuredPoints;
   readonly workers: number;
   readonly started: Date;
   readonly ended: Date;

@@ -37,6 +37,8 @@ import type { RunSettings } from "../planning/options.ts";
 import { timesOf } from "../planning/plan.ts";
 import type { PointShape } from "../planning/points.ts";
 import { withCapacity } from "./capacity-estimate.ts";
+import { type KeptRuns, keptRuns } from "./kept-runs.ts";
+import type { PartOf } from "./row-parts.ts";
 
 /** A point's latency, broken down into components. Times are means over all traced operations, in seconds. */
 export interface RowAttribution {
@@ -113,6 +115,10 @@ export interface StudyRow<P = PointShape> extends RequestCounts {
   readonly seen: readonly string[];
   /** Describes the metrics that processes reported. Absent for a protocol. */
   readonly quantities?: QuantityInfos;
+  /** The facts about the runs that later views need. Absent in files from before version 0.4.0. */
+  readonly kept?: KeptRuns;
+  /** Present if the row shows only one group of requests, or one value of a label. */
+  readonly partOf?: PartOf;
   readonly system: SystemSpec;
   readonly workload: WorkloadSpec;
 }
@@ -186,6 +192,7 @@ function simulatedRow(
     judged: settings.histories,
     seen: [...new Set(summaries.flatMap((r) => r.seen))].sort((a, b) => (a < b ? -1 : 1)),
     ...(quantities && { quantities }),
+    kept: keptRuns(outcome),
     system: plan.system,
     workload: plan.workload,
   };

@@ -5,10 +5,7 @@ import { checkNames, DomainError, show, UsageError, unknownName } from "../../co
 import { checkNumber } from "../../core/settings/parameters.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { parseQuantity, SI_UNIT, type TimeInput } from "../../core/units.ts";
-import { probedProtocol } from "../../runs/code/protocol-code.ts";
-import { seedOfRun } from "../../runs/seeds.ts";
 import type { QuantityInfo } from "../../simulation/processes/model.ts";
-import { type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
 import { simulateSeries, type TimeGrid, type TimeSeries } from "../../simulation/timed/time-series.ts";
 import { quantileRank } from "../../statistics/rank.ts";
 import { meanInterval } from "../estimation/estimates.ts";
@@ -21,12 +18,13 @@ import {
   referenceText,
 } from "../metrics/metrics.ts";
 import { MIN_RUNS } from "../planning/options.ts";
-import { runTimeLimit, timesOf } from "../planning/plan.ts";
 import { type PointSelector, readSelector } from "../planning/point-selector.ts";
 import type { PointShape } from "../planning/points.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
+import { metricBehind } from "../results/row-parts.ts";
 import { plot, type RowPlotOptions } from "../rows/plot.ts";
+import { doubtsOf, Replayer } from "./replayer.ts";
 
 /** Options of `StudyResult.overTime`. */
 export interface OverTimeOptions<P = PointShape> {
@@ -61,39 +59,14 @@ const [USUAL_RUNS, USUAL_INTERVALS, MAX_INTERVALS] = [20, 50, 10_000];
 /** More requests than any replay sends. */
 const ENDLESS = 2 ** 29;
 
-/** The options that repeat one run of a row. */
-function optionsOf({ facts: { settings } }: ResultData, row: StudyRow, run: number): SimulateOptions {
-  const seed = seedOfRun(settings.seed, settings.commonRandomNumbers ? "" : row.key, run);
-  const maxSeconds = hasClients(row.workload)
-    ? runTimeLimit(row, row.warmUp)
-    : (settings.horizon ?? settings.duration);
-  const lengths = hasClients(row.workload) && {
-    warmUp: row.warmUp,
-    operations: row.operations,
-    ...timesOf(row),
-  };
-  return {
-    seed,
-    history: "off",
-    maxEvents: settings.maxEvents,
-    ...lengths,
-    ...(maxSeconds && { maxSeconds }),
-  };
-}
-
 const loadOf = ({ workload }: StudyRow): StudyRow["workload"] | null =>
   hasClients(workload) ? workload : null;
 
 /** Returns the stated duration, or else replays runs to find their end. With clients, the first run is enough. */
-function endOf(result: ResultData, row: StudyRow, runs: number): number {
+function endOf(replayer: Replayer, row: StudyRow, runs: number): number {
   if (row.duration !== undefined) return row.duration;
   const ends = Array.from({ length: hasClients(row.workload) ? 1 : runs }, (_, run) => {
-    const { seconds, load } = simulateRun(
-      probedProtocol(row.system),
-      row.system,
-      loadOf(row),
-      optionsOf(result, row, run),
-    );
+    const { seconds, load } = replayer.run(run);
     return load?.to ?? seconds;
   });
   return Math.max(...ends);
@@ -172,13 +145,13 @@ function readSeriesName({ quantities }: StudyRow, text: string): MeasureReferenc
 }
 
 /** Repeats one run of a row without a warm-up, for as long as the grid needs. */
-function replay(result: ResultData, row: StudyRow, run: number, grid: TimeGrid): TimeSeries {
-  const { maxSeconds, warmUpUntil: _, ...usual } = optionsOf(result, row, run);
+function replay(replayer: Replayer, row: StudyRow, run: number, grid: TimeGrid): TimeSeries {
+  const { maxSeconds, warmUpUntil: _, moments: __, ...usual } = replayer.options(run);
   const duration = row.duration && { duration: Math.max(row.duration, grid.count * grid.interval) };
   const lengths = hasClients(row.workload)
     ? { warmUp: 0, operations: ENDLESS, ...duration }
     : maxSeconds && { maxSeconds };
-  return simulateSeries(probedProtocol(row.system), row.system, loadOf(row), { ...usual, ...lengths }, grid);
+  return simulateSeries(replayer.protocol, row.system, loadOf(row), { ...usual, ...lengths }, grid);
 }
 
 /** Averages one series over the runs that have a value in an interval. */
@@ -189,12 +162,11 @@ function estimateAt(values: readonly number[], level: number): Pick<TimeRecord, 
   return { estimate: mean, low, high };
 }
 
-/** Implements `StudyResult.overTime`. */
-export function overTime(
+function timeRecords(
   result: ResultData,
   metrics: string | readonly string[] | undefined,
   options: OverTimeOptions<never>,
-): TimeRecord[] {
+): { readonly records: TimeRecord[]; readonly doubts: readonly string[] } {
   checkNames(WHERE, "option", Object.keys(options), OPTIONS);
   const keeps = readSelector(`${WHERE}: where`, options.where ?? {}, (name) => result.study.unitOf(name));
   const rows = result.rows.filter(({ point }) => keeps(point));
@@ -208,17 +180,20 @@ export function overTime(
       integer: true,
       min: 1,
     });
-  const hasRounds = probedProtocol(rows[0].system).processes?.hasRounds === true;
+  const replayers = rows.map((row) => new Replayer(WHERE, { result, row }));
+  const hasRounds = replayers[0].protocol.processes?.hasRounds === true;
   // With clients, a longer time costs more requests, so all points get the shortest. Other runs keep their last state.
   const end = (): number =>
     (hasClients(rows[0].workload) ? Math.min : Math.max)(
-      ...rows.map((row) => endOf(result, row, runsAt(row))),
+      ...rows.map((row, i) => endOf(replayers[i], row, runsAt(row))),
     );
   const grid = { ...gridOf(options, end, hasRounds), wanted: references.map(({ measure }) => measure) };
-  return rows.flatMap((row) => {
-    const runs = Array.from({ length: runsAt(row) }, (_, run) => replay(result, row, run, grid));
+  const records = rows.flatMap((row, point) => {
+    const indexes = Array.from({ length: runsAt(row) }, (_, run) => run);
+    replayers[point].confirm(indexes);
+    const runs = indexes.map((run) => replay(replayers[point], row, run, grid));
     return references.flatMap((reference) =>
-      partsOf(runs, reference.measure, options.by).flatMap(([name, info]) => {
+      partsOf(runs, metricBehind(row, reference.measure), options.by).flatMap(([name, info]) => {
         const [metric, p] = [referenceText(reference), quantileOfLabel(reference.statistic)];
         const unit = SI_UNIT[(info ?? metricInfo(name, [row.system.protocol])).dimension];
         const label = info?.part && { [info.part.label]: info.part.value };
@@ -245,6 +220,14 @@ export function overTime(
       }),
     );
   });
+  return { records, doubts: doubtsOf(replayers) };
+}
+
+/** Implements `StudyResult.overTime`. */
+export function overTime(...given: Parameters<typeof timeRecords>): TimeRecord[] {
+  const { records, doubts } = timeRecords(...given);
+  for (const doubt of doubts) console.error(`${WHERE}: ${doubt}`);
+  return records;
 }
 
 /** Options of a chart over time. */
@@ -265,10 +248,10 @@ export function timePlot(
   const given = Object.entries({ interval, until, runs, by, where }).filter(
     ([, value]) => value !== undefined,
   );
-  const records = overTime(result, y, Object.fromEntries(given));
+  const { records, doubts } = timeRecords(result, y, Object.fromEntries(given));
   const note = runs === 1 ? "One run" : "Means over the runs";
   return plot(records, {
-    subtitle: note,
+    subtitle: [note, ...doubts].join(". "),
     xScale: "linear",
     yScale: "linear",
     ...options,

@@ -8,25 +8,22 @@ import { checkNumber } from "../../core/settings/parameters.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SpaceTime } from "../../core/trace.ts";
 import { parseQuantity, type TimeInput } from "../../core/units.ts";
-import { probedProtocol } from "../../runs/code/protocol-code.ts";
-import { seedOfRun } from "../../runs/seeds.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
 import { MIN_RUNS } from "../planning/options.ts";
-import { timesOf } from "../planning/plan.ts";
 import type { PointShape } from "../planning/points.ts";
-import { replayRun } from "../plots/replays.ts";
 import { unsafeNotes } from "../results/fault-text.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { pointText } from "../results/row-warnings.ts";
 import {
   chooseRequest,
-  type Explanation,
+  Explanation,
   explainRequest,
   type RequestChoice,
   type Rerun,
   readRequestChoice,
 } from "./explanation.ts";
+import { Replayer } from "./replayer.ts";
 
 /** Options of `PointResult.replay`, which select a run and a time window. */
 export interface ReplayOptions {
@@ -82,12 +79,11 @@ export class PointResult<P extends PointShape = PointShape> {
         : parseQuantity("replay: to", options.to, "time");
     if (!(from >= 0 && to > from))
       throw new DomainError(`replay: "from" must be earlier than "to", got ${from} s and ${to} s`);
-    const { settings } = result.facts;
-    const seed = seedOfRun(settings.seed, settings.commonRandomNumbers ? "" : row.key, replication);
-    const hasWorkload = hasClients(row.workload);
-    const run = simulateRun(probedProtocol(row.system), row.system, hasWorkload ? row.workload : null, {
-      seed,
-      ...(hasWorkload ? { warmUp: row.warmUp, operations: row.operations, ...timesOf(row) } : {}),
+    const replayer = new Replayer("replay", { result, row });
+    replayer.confirm([replication]);
+    const run = simulateRun(replayer.protocol, row.system, hasClients(row.workload) ? row.workload : null, {
+      ...replayer.options(replication),
+      moments: [],
       maxSeconds: to,
       record: { from, to },
     });
@@ -96,7 +92,7 @@ export class PointResult<P extends PointShape = PointShape> {
       throw new DomainError(`replay: "from" must be < ${end} s, when the run ends, got ${from} s`);
     const { protocol } = row.system;
     const title = Object.keys(row.point).length === 0 ? protocol : `${protocol}, ${row.key}`;
-    return new Replay(run, title, unsafeNotes([row]));
+    return new Replay(run, title, [...unsafeNotes([row]), ...replayer.doubts]);
   }
 
   /**
@@ -112,12 +108,17 @@ export class PointResult<P extends PointShape = PointShape> {
       readRequestChoice("explain", options.request),
     ];
     if (!hasClients(row.workload)) throw new UsageError("explain: the system must have clients, got none");
-    const protocol = probedProtocol(row.system);
-    const rerun: Rerun = (logged, more) => replayRun({ result, row }, index, more, logged);
-    return explainRequest(
-      protocol,
-      rerun,
-      chooseRequest(rerun(protocol, { history: "keep" }).history, choice),
+    const replayer = new Replayer("explain", { result, row });
+    const request = chooseRequest(replayer.run(index, { history: "keep" }).history, choice);
+    replayer.confirm([index]);
+    const rerun: Rerun = (logged, more) =>
+      simulateRun(logged, row.system, row.workload, { ...replayer.options(index), ...more });
+    const { summary, events, trace } = explainRequest(replayer.protocol, rerun, request);
+    const { doubts: warning } = replayer;
+    return new Explanation(
+      [summary, ...warning].join(". "),
+      events,
+      warning.length > 0 ? { ...trace, warning } : trace,
     );
   }
 

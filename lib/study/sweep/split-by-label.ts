@@ -26,7 +26,8 @@ function splitRow(row: StudyRow, label: string): StudyRow[] {
   const quantities = Object.fromEntries(parts.map(({ of, info }) => [of, info]));
   return [...new Set(parts.map(({ value }) => value))].sort(inOrder).map((value) => {
     const point: PointShape = { ...row.point, [label]: value };
-    const own = parts.filter((part) => part.value === value).map(({ of, name }) => [of, row.measures[name]]);
+    const names = parts.filter((part) => part.value === value).map(({ of, name }) => [of, name]);
+    const own = names.map(([of, name]) => [of, row.measures[name]]);
     const measures = { commitLatency: null, clientLatency: null, ...empty, ...Object.fromEntries(own) };
     // A class of jobs can be steady although the system as a whole is overloaded.
     const isSpared =
@@ -38,6 +39,7 @@ function splitRow(row: StudyRow, label: string): StudyRow[] {
       ...shared,
       ...(isSpared && { state: "steady", reason: null, warnings, precisionReached: true, unanswered: 0 }),
       point,
+      partOf: { point: row.point, metrics: Object.fromEntries(names) },
       key: pointKey(point),
       measures,
       quantities,

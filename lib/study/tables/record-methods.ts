@@ -1,7 +1,7 @@
 /** Compares and prints records, for the claims and findings of a notebook. */
 
 import { DomainError, show } from "../../core/errors.ts";
-import { type Dimension, parseQuantity, SI_UNIT } from "../../core/units.ts";
+import { dimensionOfSiUnit, parseQuantity } from "../../core/units.ts";
 
 type Bounds = { readonly low: number; readonly high: number };
 
@@ -35,7 +35,7 @@ const numberOf = (one: Fields): number => (isUnbounded(one) ? Infinity : one.est
 /** Returns the interval of a value, which must have the given SI unit. */
 function boundsOf(value: number | string | Bounds, unit: string): Bounds {
   if (typeof value !== "object") {
-    const dimension = (Object.keys(SI_UNIT) as Dimension[]).find((one) => SI_UNIT[one] === unit) ?? "one";
+    const dimension = dimensionOfSiUnit(unit);
     const number =
       typeof value === "number" ? value : parseQuantity("record: the compared value", value, dimension);
     return { low: number, high: number };

@@ -1,33 +1,30 @@
 /** A study's result as flat records in long form, for code, pandas, and R. */
 
-import { checkNames, DomainError, show, UsageError } from "../../core/errors.ts";
+import { checkNames, show, UsageError } from "../../core/errors.ts";
 import { SI_UNIT } from "../../core/units.ts";
-import { atOnce } from "../../runs/yielding.ts";
 import type { Comparison } from "../comparison/comparison.ts";
 import { chosenModelId, type ModelChoice } from "../comparison/model-names.ts";
 import { countsOf, sampleOf } from "../estimation/estimates.ts";
 import { openIn, requestsIn } from "../estimation/requests.ts";
-import { runTask } from "../estimation/single-run.ts";
 import type { RunSummary } from "../estimation/task.ts";
-import { taskOf } from "../execution/rounds.ts";
 import {
   isCountedShare,
   type MeasureReference,
   type MetricName,
   metricInfo,
-  momentsAmong,
   quantileOfLabel,
   readMetric,
   referenceText,
 } from "../metrics/metrics.ts";
-import { planPoints, timesOf, withOperations } from "../planning/plan.ts";
 import { type PointSelector, readSelector } from "../planning/point-selector.ts";
 import { type PointShape, pointKey } from "../planning/points.ts";
 import type { AnyPoint } from "../plots/sweep-options.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
+import { metricBehind } from "../results/row-parts.ts";
 import { withRecordOrigin } from "../rows/record-origin.ts";
 import { rowTable } from "../rows/row-table.ts";
+import { Replayer } from "../sweep/replayer.ts";
 import { simulatedAt } from "./estimate-tables.ts";
 import { estimateText } from "./format.ts";
 import { type RecordMethods, withMethods } from "./record-methods.ts";
@@ -80,13 +77,13 @@ export interface ResultRecord extends RecordMethods {
 const WHERE = "study: records";
 
 /** Returns a point's settings. With `load`, they include the `rate` and the `capacity` from which it results. */
-function settingsOf({ facts, study }: ResultData, { point, rate, workload: { load } }: StudyRow): PointShape {
+function settingsOf({ facts }: ResultData, { point, kept, rate, workload: { load } }: StudyRow): PointShape {
   const fixed = (facts.setup ?? [])
     .filter(({ system = point.system, isComputed }) => !isComputed && system === point.system)
     .map(({ name, value, text }) => [name, value ?? text]);
   return {
     ...point,
-    ...study.settingsAt?.(point),
+    ...kept?.settings,
     ...Object.fromEntries(fixed),
     ...(load && { rate, capacity: load.capacity }),
     ...point,
@@ -136,26 +133,10 @@ export function recordOf(
 }
 
 /** Simulates the runs of a row again with their seeds, because a result does not keep them. */
-function replayed({ facts: { settings, measures } }: ResultData, row: StudyRow): RunSummary[] {
-  const builder = { system: () => row.system, workload: () => row.workload };
-  const [plan] = atOnce(
-    planPoints([row.point], builder, settings, settings.quantiles, momentsAmong(measures)),
-  );
-  const round = { first: 0, count: row.replications, warmUp: row.warmUp };
-  const context = { settings, measures, codes: new Map() };
-  const task = taskOf(
-    {
-      ...withOperations(plan, row.operations || plan.operations),
-      ...timesOf(row),
-    },
-    context,
-    round,
-    "replication",
-  );
-  return runTask(task).map((outcome) => {
-    if (outcome.is === "done") return outcome.value as RunSummary;
-    throw new DomainError(`${WHERE}: ${outcome.message}`);
-  });
+function replayed(result: ResultData, row: StudyRow): RunSummary[] {
+  const replayer = new Replayer(WHERE, { result, row });
+  for (const doubt of replayer.doubts) console.error(`${WHERE}: ${doubt}`);
+  return replayer.summaries(row.replications);
 }
 
 function valueIn(run: RunSummary, { measure, statistic }: MeasureReference): number {
@@ -197,7 +178,10 @@ export function longRecords<P>(result: ResultData, options: RecordOptions<P>): R
           row,
           referenceText(reference),
           model,
-          one && { run, value: valueIn(one, reference) },
+          one && {
+            run,
+            value: valueIn(one, { ...reference, measure: metricBehind(row, reference.measure) }),
+          },
         ),
       ),
     ),

@@ -14,6 +14,8 @@ import { factsSince, withResultOrigin } from "../results/origin.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { pointText, rowsBeside } from "../results/row-warnings.ts";
+import { predictsAsBefore } from "../results/unchanged.ts";
+import { Replayer } from "../sweep/replayer.ts";
 import { simulatedAt } from "../tables/estimate-tables.ts";
 import { type Checked, type Claim, checkPoint } from "./agreement.ts";
 import { simulatedCapacity } from "./capacity.ts";
@@ -231,9 +233,23 @@ async function combined(
 }
 
 export async function explainGap(result: ResultData, options: GapOptions): Promise<GapResult> {
-  const started = new Date();
   checkKeys(WHERE, "option", options, ["where", "model", "metric", ...JOB_KEYS]);
-  const { row, spec, one } = worstOf(result, options);
+  const worst = worstOf(result, options);
+  if (!predictsAsBefore(worst.spec, [worst.row]))
+    throw new UsageError(
+      `${WHERE}: ${worst.spec.model.id} was loaded from a file, or has changed since the run; add it again with compareWith`,
+    );
+  const replayer = new Replayer(WHERE, { result, row: worst.row });
+  replayer.confirm([0]);
+  return replayer.within(() => gapAt(result, worst, options));
+}
+
+function gapAt(
+  result: ResultData,
+  { row, spec, one }: ReturnType<typeof worstOf>,
+  options: GapOptions,
+): Promise<GapResult> {
+  const started = new Date();
   const mapped = spec.map.find(
     ({ reference }) => referenceText(reference) === one.measure,
   ) as CompareSpec["map"][number];

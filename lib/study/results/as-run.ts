@@ -1,0 +1,28 @@
+/** Lets the views of a result see the user's protocols as they were when it ran, whatever their names mean by now. */
+import { withProtocols } from "../../protocols/registry.ts";
+import type { RunFacts } from "./result-data.ts";
+
+type WithFacts = { readonly facts: Pick<RunFacts, "protocols"> };
+
+/** Calls a view of some results. If they define a name differently, the last one decides. */
+export function asRun<View>(results: readonly WithFacts[], view: () => View): View {
+  const protocols = results.flatMap(({ facts }) => facts.protocols ?? []);
+  return protocols.length === 0 ? view() : withProtocols(protocols, view);
+}
+
+/** Applies `asRun` to every method and getter of a class, so that a new view cannot forget it. */
+export function viewsAsRun<Owner extends object>(
+  prototype: Owner,
+  resultsOf: (owner: Owner) => readonly WithFacts[],
+): void {
+  for (const [key, member] of Object.entries<PropertyDescriptor>(
+    Object.getOwnPropertyDescriptors(prototype),
+  )) {
+    if (key === "constructor") continue;
+    const kind = member.get === undefined ? "value" : "get";
+    function view(this: Owner, ...given: unknown[]): unknown {
+      return asRun(resultsOf(this), () => member[kind].apply(this, given));
+    }
+    Object.defineProperty(prototype, key, { [kind]: Object.defineProperty(view, "name", { value: key }) });
+  }
+}

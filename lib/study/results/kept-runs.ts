@@ -1,0 +1,37 @@
+/** The facts that a row keeps about its runs, so that later views can describe those runs and no others. */
+import { FILE_FORMATS } from "../../core/file-format.ts";
+import type { PointOutcome } from "../execution/point-run.ts";
+import { timeLimitOf } from "../execution/rounds.ts";
+import type { PointShape } from "../planning/points.ts";
+import type { StudyRow } from "./row.ts";
+
+export interface KeptRuns {
+  readonly format: number;
+  /** The planned number of measured requests per run. */
+  readonly operations: number;
+  /** Limit on each run's simulated time in seconds, or null. */
+  readonly maxSeconds: number | null;
+  /** The recovery times that the runs measured. */
+  readonly moments: readonly string[];
+  /** The digests of the first runs, without separators. */
+  readonly digests: string;
+  /** The settings that a scenario stated or computed at this point, in SI units. */
+  readonly settings?: PointShape;
+}
+
+/** Number of runs whose digests are kept. A change of the code shows long before that. */
+const MAX_DIGESTS = 200;
+
+export function keptRuns({ plan, warmUp, summaries, wholes = summaries }: PointOutcome): KeptRuns {
+  const digests = wholes.slice(0, MAX_DIGESTS).map(({ digest }) => digest);
+  return {
+    format: FILE_FORMATS.keptRuns,
+    operations: plan.operations,
+    maxSeconds: timeLimitOf(plan, warmUp),
+    moments: plan.moments,
+    digests: digests.includes(undefined) ? "" : digests.join(""),
+  };
+}
+
+export const withSettings = (row: StudyRow, settings: PointShape = {}): StudyRow =>
+  row.kept ? { ...row, kept: { ...row.kept, settings } } : row;
