@@ -1,5 +1,6 @@
 /** Reads the setting `calibration`, and resolves it to the fitted costs. */
-import { DataError } from "../../core/errors.ts";
+import { DataError, orElse } from "../../core/errors.ts";
+import { readFormat } from "../../core/file-format.ts";
 import type { Calibration, CalibrationOrigin } from "../../core/spec/calibration.ts";
 import type { PointShape } from "../../study/planning/points.ts";
 import { fileExists, fileText } from "../files.ts";
@@ -12,14 +13,12 @@ const isFit = (fit: Partial<Calibration> | null): boolean =>
   [fit.target, ...Object.values(fit.settings ?? [null])].every(Number.isFinite);
 
 /** Returns the fits in a JSON text, or undefined. The text has a list of them, or a result with such a list. */
-function fitsIn(text: string): Calibration[] | undefined {
-  try {
-    const data = JSON.parse(text);
-    const fits = data.calibrations ?? data;
-    return fits.every(isFit) ? fits : undefined;
-  } catch {
-    return undefined;
-  }
+function fitsIn(where: string, text: string): Calibration[] | undefined {
+  const data = orElse([SyntaxError], undefined, () => JSON.parse(text));
+  const fits: unknown = data?.calibrations ?? data;
+  if (!Array.isArray(fits)) return undefined;
+  for (const fit of fits) readFormat(where, "calibration", fit?.format);
+  return fits.every(isFit) ? fits.map(({ format: _, ...fit }) => fit) : undefined;
 }
 
 /**
@@ -32,10 +31,11 @@ export function readCalibration(given: PointShape[string] = "none"): Calibration
   if (text === "none") return [];
   const isJson = /^[[{]/.test(text);
   const path = !isJson && fileExists(`${text}/result.json`) ? `${text}/result.json` : text;
-  const fits = fitsIn(isJson ? text : fileText(path));
+  const where = isJson ? CALIBRATION : path;
+  const fits = fitsIn(where, isJson ? text : fileText(path));
   if (fits !== undefined) return fits;
   throw new DataError(
-    `${isJson ? CALIBRATION : path}: must be a calibration, such as result.calibrations or the folder that sweep --calibrate --out writes`,
+    `${where}: must be a calibration, such as result.calibrations or the folder that sweep --calibrate --out writes`,
   );
 }
 

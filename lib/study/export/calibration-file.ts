@@ -1,4 +1,6 @@
 /** Makes the fits of a study a value that can be saved. */
+
+import { FILE_FORMATS } from "../../core/file-format.ts";
 import type { Calibration } from "../../core/spec/calibration.ts";
 import { saveTable } from "./save-table.ts";
 
@@ -9,7 +11,8 @@ export type Calibrations = readonly Calibration[] & {
 };
 
 export function savable(fits: readonly Calibration[]): Calibrations {
-  const save = (file: string): Promise<string> => saveTable(file, JSON.stringify(fits, null, 2));
+  const versioned = fits.map((fit) => ({ format: FILE_FORMATS.calibration, ...fit }));
+  const save = (file: string): Promise<string> => saveTable(file, JSON.stringify(versioned, null, 2));
   const text = (): string => fits.map((fit) => fit.text ?? JSON.stringify(fit.settings)).join("\n");
   return Object.defineProperties([...fits], { save: { value: save }, toString: { value: text } }) as never;
 }
