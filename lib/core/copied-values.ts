@@ -22,6 +22,14 @@ export type Recipe =
   | readonly [kind: "new", type: string, ...given: Reference[]]
   | readonly [kind: "function", program: number, maker: number, parent: Reference];
 
+/**
+ * A list, or an object of plain fields, in the short form that the many rows of a user's table need. The shape of an
+ * object is the index of an entry that holds its prototype and its keys. That of a list is -1.
+ */
+export type PlainEntry = readonly [shape: number, ...fields: Reference[]];
+
+export const isPlainEntry = (entry: Entry | PlainEntry): entry is PlainEntry => Array.isArray(entry);
+
 export interface Entry {
   recipe: Recipe;
   prototype?: Reference;
@@ -29,6 +37,8 @@ export interface Entry {
   items?: Reference[];
   properties?: Property[];
   lock?: "freeze" | "preventExtensions";
+  /** The keys of the plain entries that have this one as their shape. */
+  keys?: string[];
 }
 
 /**
@@ -38,6 +48,11 @@ export interface Entry {
 export type Maker = (parent: unknown) => readonly [made: unknown, capture: (values: unknown[]) => void];
 
 const bytesOf = (base64: string): Uint8Array => {
+  if (typeof Buffer !== "undefined") {
+    const bytes = Buffer.alloc(Buffer.byteLength(base64, "base64"));
+    bytes.write(base64, "base64");
+    return new Uint8Array(bytes.buffer);
+  }
   const text = atob(base64);
   return new Uint8Array(text.length).map((_, i) => text.charCodeAt(i));
 };
@@ -46,18 +61,21 @@ const bytesOf = (base64: string): Uint8Array => {
  * Rebuilds the value of each entry.
  *
  * @param common the values that every worker has. `host` has the built-in constructors.
+ * @param values those that exist already, and need no change. The others are added.
  */
 export function rebuild(
-  entries: readonly Entry[],
+  entries: readonly (Entry | PlainEntry)[],
   programs: readonly Maker[][],
   common: { readonly host: object },
+  values = new Array<unknown>(entries.length),
 ): unknown[] {
-  const values = new Array<unknown>(entries.length);
+  const missing = indexesWhere(entries, (i) => values[i] === undefined);
   const setters = new Map<number, (values: unknown[]) => void>();
   const read = (reference: Reference = null): unknown => {
     if (reference === null || typeof reference !== "object") return reference;
-    const [i] = reference;
-    values[i] ??= create(entries[i].recipe, i);
+    const i = reference[0];
+    const entry = entries[i];
+    values[i] ??= isPlainEntry(entry) ? (entry[0] < 0 ? [] : {}) : create(entry.recipe, i);
     return values[i];
   };
   function create(recipe: Recipe, i: number): unknown {
@@ -97,20 +115,41 @@ export function rebuild(
         return Reflect.construct(Reflect.get(common.host, recipe[0]), []);
     }
   }
-  for (const [i, entry] of entries.entries()) {
-    const value = read([i]) as object;
-    const items = entry.items?.map(read) ?? [];
-    if (setters.has(i)) setters.get(i)?.(items);
-    else addItems(value, items);
-    for (const [key, field, descriptor] of entry.properties ?? []) {
-      const { get, set, ...flags } = descriptor ?? { writable: true, enumerable: true, configurable: true };
-      const content = get === undefined ? { value: read(field) } : { get: read(get), set: read(set) };
-      Object.defineProperty(value, read(key) as PropertyKey, { ...flags, ...content } as PropertyDescriptor);
-    }
-    if (entry.prototype !== undefined) Object.setPrototypeOf(value, read(entry.prototype) as object | null);
-    if (entry.lock !== undefined) Reflect.apply(Object[entry.lock], Object, [value]);
+  for (const i of missing) {
+    const entry = entries[i];
+    const value = read([i]) as Record<string, unknown>;
+    if (isPlainEntry(entry)) {
+      const shape = entries[entry[0]] as Entry | undefined;
+      for (let at = 1; at < entry.length; at++) value[shape?.keys?.[at - 1] ?? at - 1] = read(entry[at]);
+      if (shape?.prototype !== undefined || shape?.lock) fill(value, shape, read);
+    } else fill(value, entry, read, setters.get(i));
   }
   return values;
+}
+
+export function indexesWhere({ length }: readonly unknown[], holds: (index: number) => boolean): number[] {
+  const found: number[] = [];
+  for (let i = 0; i < length; i++) if (holds(i)) found.push(i);
+  return found;
+}
+
+/** Gives a new value its contents. A function takes its variables through `capture`. */
+function fill(
+  value: object,
+  entry: Entry,
+  read: (reference?: Reference) => unknown,
+  capture?: (values: unknown[]) => void,
+): void {
+  const items = entry.items?.map(read) ?? [];
+  if (capture) capture(items);
+  else addItems(value, items);
+  for (const [key, field, descriptor] of entry.properties ?? []) {
+    const { get, set, ...flags } = descriptor ?? { writable: true, enumerable: true, configurable: true };
+    const content = get === undefined ? { value: read(field) } : { get: read(get), set: read(set) };
+    Object.defineProperty(value, read(key) as PropertyKey, { ...flags, ...content } as PropertyDescriptor);
+  }
+  if (entry.prototype !== undefined) Object.setPrototypeOf(value, read(entry.prototype) as object | null);
+  if (entry.lock !== undefined) Reflect.apply(Object[entry.lock], Object, [value]);
 }
 
 function onlyMethodOf(holder: object): unknown {
@@ -123,24 +162,4 @@ function addItems(value: object, items: readonly unknown[]): void {
   else if (value instanceof Set || value instanceof WeakSet)
     for (const item of items) value.add(item as object);
   else for (let i = 0; i < items.length; i += 2) (value as Map<unknown, unknown>).set(items[i], items[i + 1]);
-}
-
-/** Lists everything that the given objects hold directly. If one of them is modified, the list changes. */
-export function contentsOf(objects: readonly unknown[]): unknown[] {
-  const contents: unknown[] = [];
-  for (const value of objects) {
-    if (ArrayBuffer.isView(value) && !(value instanceof DataView))
-      for (const item of value as Uint8Array) contents.push(item);
-    else if (value instanceof DataView) contents.push(new Uint8Array(value.buffer).join());
-    else if (value instanceof Date) contents.push(value.getTime());
-    else if (Array.isArray(value)) for (const item of value) contents.push(item);
-    else if (Object(value) === value) {
-      if (value instanceof Map || value instanceof Set)
-        value.forEach((item: unknown, key: unknown) => void contents.push(key, item));
-      for (const key of Reflect.ownKeys(value as object))
-        contents.push(key, Object.getOwnPropertyDescriptor(value, key)?.value);
-    }
-    contents.push(contents.length);
-  }
-  return contents;
 }

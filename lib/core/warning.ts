@@ -60,6 +60,8 @@ export interface Note {
   readonly brief?: string;
   /** The ID of the model concerned. */
   readonly model?: string;
+  /** The computed column concerned. */
+  readonly metric?: string;
 }
 
 /** Turns a plain sentence into a note without a topic. */

@@ -2,6 +2,7 @@
 
 import type { Distribution } from "../core/distributions.ts";
 import { DomainError, isRejection, LimitError, show, UsageError } from "../core/errors.ts";
+import { silently } from "../core/silently.ts";
 import { hasClients } from "../core/spec/no-clients.ts";
 import { builderOf, checkName, makeProtocol, type OwnSystemBuilder } from "../protocols/define-protocol.ts";
 import { callerLocation } from "../protocols/defined-at.ts";
@@ -18,7 +19,6 @@ import type { Sim } from "../simulation/processes/sim.ts";
 import { simulateWith } from "../simulation/timed/run.ts";
 import type { ScenarioDefinition } from "../study/scenario-study.ts";
 import { readSimulateInput } from "./input.ts";
-import { silently } from "./process-input.ts";
 import { factsInSource } from "./process-source.ts";
 import { scenario } from "./scenario.ts";
 

@@ -1,6 +1,7 @@
 /** Completes the input of a simulation that consists of processes. */
 import { Memo } from "../core/collections/memo.ts";
 import { UsageError } from "../core/errors.ts";
+import { silently } from "../core/silently.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { STAY_KEY } from "../protocols/process-protocol.ts";
 import { sharedValue, sharedValueKey } from "../protocols/process-settings.ts";
@@ -17,17 +18,6 @@ const LONE_USER = {
 const PROBE = { seed: 1, operations: 20, maxEvents: 5e4, history: "off" } as const;
 
 const stays = new WeakMap<AnyProtocol, Memo<number>>();
-
-/** Runs a probe without the output of the user's `console.log` calls. */
-export function silently<Result>(probe: () => Result): Result {
-  const { log } = console;
-  console.log = () => {};
-  try {
-    return probe();
-  } finally {
-    console.log = log;
-  }
-}
 
 /** Measures how long an arrival takes without others, so that runs can be made long enough to outlast it. */
 function stayOf(system: SystemSpec, workload: WorkloadSpec): number {

@@ -1,7 +1,7 @@
 /** Computes the delay between two nodes of a network that has no matrix. */
 import { EventQueue } from "../collections/event-queue.ts";
 import { Memo } from "../collections/memo.ts";
-import { type Entry, type Maker, rebuild } from "../copied-values.ts";
+import { type Entry, type Maker, type PlainEntry, rebuild } from "../copied-values.ts";
 import { DomainError, show } from "../errors.ts";
 import { refuseLockedCode } from "../stored-code.ts";
 import type { PairDelaySource } from "./system.ts";
@@ -11,7 +11,7 @@ export type PairDelay = (from: number, to: number) => number;
 
 /** A function with the values that it has captured. The first entry is the function itself. */
 export interface FunctionCode {
-  readonly entries: readonly Entry[];
+  readonly entries: readonly (Entry | PlainEntry)[];
   readonly programs: readonly string[];
 }
 

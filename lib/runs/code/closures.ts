@@ -62,11 +62,7 @@ export class Inspector {
     return { scopes, script: this.scriptOf(location.scriptId), location };
   }
 
-  hasPrivateFields(target: object): boolean {
-    return (this.propertiesOf(target).privateProperties ?? []).length > 0;
-  }
-
-  private propertiesOf(target: object): Runtime.GetPropertiesReturnType & { privateProperties?: object[] } {
+  private propertiesOf(target: object): Runtime.GetPropertiesReturnType {
     Reflect.set(globalThis, SLOT, target);
     const { result } = this.post<Runtime.EvaluateReturnType>("Runtime.evaluate", { expression: SLOT });
     return this.post("Runtime.getProperties", { objectId: result.objectId, ownProperties: true });

@@ -153,3 +153,38 @@ test("values that would change their meaning are not copied", () => {
   ];
   for (const value of values) assert.ok("reason" in codeOf(() => value), String(value));
 });
+
+test("private methods, and variables that two calls of a factory made, are not copied", () => {
+  class Cost {
+    #unit(): number {
+      return 1;
+    }
+    read(): number {
+      return this.#unit();
+    }
+  }
+  const cost = new (class extends Cost {})();
+  const cell = (first: number) => {
+    let value = first;
+    return { add: () => value++, get: () => value };
+  };
+  const [{ add }, { get }, one] = [cell(1), cell(1), cell(1)];
+  assert.match(JSON.stringify(codeOf(() => cost.read())), /cost uses an object with private/);
+  assert.match(JSON.stringify(codeOf(() => add() + get())), /several variables named value/);
+  assert.equal(copyOf(() => one.add() + one.get())(), 3);
+});
+
+test("a table is built once, and only its changed rows are built again", () => {
+  let next = 0;
+  const rows: Record<string, number>[] = [{ at: 0 }, { at: Number.NaN }, Object.freeze({ at: 2 })];
+  const byKey = new Map(rows.map((row, i) => [i, row]));
+  const copy = copyOf(() => [rows, byKey, next++]) as () => [typeof rows, typeof byKey, number];
+  const [first] = copy();
+  assert.equal(copy()[0], first);
+  for (const change of [{ at: 5 }, { added: 1 }]) {
+    Object.assign(copy()[0][0], change);
+    const [again, index, cursor] = copy();
+    assert.deepEqual([again, cursor, Object.isFrozen(again[2])], [rows, 0, true]);
+    assert.deepEqual([again[1] === first[1], index.get(0) === again[0]], [true, true]);
+  }
+});

@@ -3,7 +3,7 @@
  * functions have captured. None of the user's code runs, so no side effect is repeated.
  */
 import { types } from "node:util";
-import type { Entry, Property, Recipe, Reference } from "../../core/copied-values.ts";
+import type { Entry, PlainEntry, Property, Recipe, Reference } from "../../core/copied-values.ts";
 import type { Closure, Inspector } from "./closures.ts";
 import { type FunctionSource, readFunction, type Use } from "./function-source.ts";
 import { COMMON_VALUES } from "./load-protocol.ts";
@@ -17,10 +17,14 @@ export interface Captured {
   /** Whether it was declared at the top level of a file or cell, so that its key is unique. */
   readonly isTopLevel: boolean;
   readonly isAssigned: boolean;
+  /** A copy of all variables in its scope. */
+  readonly scope: Readonly<Record<string, unknown>>;
 }
 
 export interface CopiedFunction extends Pick<Closure, "script" | "location"> {
   readonly original: object;
+  /** The variable through which it was reached. */
+  readonly via: string;
   readonly source: FunctionSource;
   readonly variables: readonly Captured[];
   /** Its entry, whose recipe is set once the programs are laid out. */
@@ -38,6 +42,10 @@ const THREAD_STATE: readonly unknown[] = [globalThis, process, process.env];
 /** The host's functions whose results do not follow from the seed. */
 const UNSEEDED = ["Math.random", "crypto.getRandomValues", "Date", "Date.now", "performance.now"];
 const MAX_FUNCTIONS = 5000;
+const LONG_LIST = 1000;
+export const DEFINITION = "its definition";
+/** Holds the place of a value that has not been described yet. */
+const PENDING: PlainEntry = [-1];
 
 const isObject = (value: unknown): value is object => Object(value) === value;
 const kernel = (): { readonly exports?: object; readonly stopped?: object } =>
@@ -73,19 +81,25 @@ function findCommonPaths(): Map<unknown, string[]> {
 
 /** Copies values into a list of entries. Throws an error that names the first value which cannot be copied. */
 export class Copier {
-  readonly entries: Entry[] = [];
+  readonly entries: (Entry | PlainEntry)[] = [];
+  /** See `CopiedProtocol.variables`. The name is empty for the members of a module or a notebook. */
+  readonly variables: [from: number, name: string][] = [];
   readonly functions: CopiedFunction[] = [];
   /** The names of the unseeded functions that the copy uses. */
   readonly unseeded = new Set<string>();
   private readonly inspector: Inspector;
   private readonly indexes = new Map<unknown, number>();
-  private readonly queue: { readonly value: unknown; readonly variable: string }[] = [];
+  /** The value behind each entry. */
+  private readonly originals: unknown[] = [];
+  /** The index of the entry for each shape of plain object. */
+  private readonly shapes = new Map<string, number>();
+  private lastShape = 0;
   private readonly sources = new Map<string, FunctionSource>();
   /** The used members of each namespace. */
   private readonly parts = new Map<object, { readonly entry: Entry; readonly keys: Set<string> }>();
   private readonly checkedPrototypes = new Set<unknown>([null, Object.prototype]);
   /** The variable through which the current value was reached. */
-  private variable = "its definition";
+  private variable = DEFINITION;
 
   private readonly hasLibrary: boolean;
 
@@ -94,12 +108,21 @@ export class Copier {
     this.inspector = inspector;
     this.hasLibrary = hasLibrary;
     this.refer(root);
-    for (let done = 0; done < this.queue.length; this.addWeakItems())
-      for (; done < this.queue.length; done++) {
-        this.variable = this.queue[done].variable;
-        const { value } = this.queue[done];
-        this.describe(value, this.entries[this.indexes.get(value) as number]);
+    for (let done = 0, reached = 0; done < this.entries.length; this.addWeakItems())
+      for (; done < this.entries.length; done++) {
+        if (this.variables[reached + 1]?.[0] === done) reached++;
+        this.variable = this.variables[reached][1];
+        if (this.entries[done] === PENDING) this.entries[done] = this.describe(this.originals[done]);
       }
+  }
+
+  /** Adds an entry for a value, and returns its index. */
+  private add(value: unknown, entry: Entry | PlainEntry, variable = this.variable): number {
+    const index = this.entries.push(entry) - 1;
+    if (this.variables.at(-1)?.[1] !== variable) this.variables.push([index, variable]);
+    this.indexes.set(value, index);
+    this.originals.push(value);
+    return index;
   }
 
   private refuse(what: string): never {
@@ -110,14 +133,11 @@ export class Copier {
     if (value === null || typeof value === "string" || typeof value === "boolean") return value;
     // A map cannot tell -0 from 0, but 0 never gets an entry.
     if (typeof value === "number" && Number.isFinite(value) && !Object.is(value, -0)) return value;
-    if (!this.indexes.has(value)) {
-      this.indexes.set(value, this.entries.push({ recipe: ["object"] }) - 1);
-      this.queue.push({ value, variable: this.variable });
-    }
-    return [this.indexes.get(value) as number];
+    return [this.indexes.get(value) ?? this.add(value, PENDING)];
   }
 
-  private describe(value: unknown, entry: Entry): void {
+  private describe(value: unknown): Entry | PlainEntry {
+    const entry: Entry = { recipe: ["object"] };
     commonPaths ??= findCommonPaths();
     const common = commonPaths.get(value);
     const path = this.hasLibrary || common?.[0] === "host" ? common : undefined;
@@ -128,27 +148,32 @@ export class Copier {
     else if (value === kernel().stopped) entry.recipe = ["new", "Int32Array", 1];
     else if (types.isProxy(value)) this.refuse("a Proxy");
     else if (typeof value === "function") this.describeFunction(value, entry);
-    else this.describeObject(value, entry);
+    else return this.describeObject(value, entry);
+    return entry;
   }
 
   private noteHostUse(path: readonly string[]): void {
     if (UNSEEDED.includes(path.join("."))) this.unseeded.add(path.join("."));
   }
 
-  private describeObject(value: object, entry: Entry): void {
+  private describeObject(value: object, entry: Entry): Entry | PlainEntry {
     const owner: unknown = Object.getOwnPropertyDescriptor(value, "constructor")?.value;
     if (typeof owner === "function" && owner.prototype === value && /^class\b/.test(String(owner))) {
       entry.recipe = ["member", this.refer(owner), "prototype"];
       entry.properties = this.propertiesOf(value, Reflect.ownKeys(value), owner);
-      return;
+      return entry;
     }
     const prototype: unknown = Object.getPrototypeOf(value);
-    if (!this.checkedPrototypes.has(prototype) && this.inspector.hasPrivateFields(value))
-      this.refuse("an object with private fields");
+    if (!this.checkedPrototypes.has(prototype) && this.hasPrivateMembers(prototype))
+      this.refuse("an object with private fields or methods");
     this.checkedPrototypes.add(prototype);
-    entry.recipe = this.recipeOf(value);
+    if (prototype !== Object.prototype) entry.recipe = this.recipeOf(value);
     if (prototype !== Object.prototype && prototype !== Array.prototype)
       entry.prototype = this.refer(prototype);
+    if (!Object.isExtensible(value)) entry.lock = Object.isFrozen(value) ? "freeze" : "preventExtensions";
+    // Code that is stored with a system keeps the long form, which every release reads.
+    const plain = this.hasLibrary && this.plainEntry(value, entry);
+    if (plain) return plain;
     let keys = types.isTypedArray(value) ? [] : Reflect.ownKeys(value);
     if (Array.isArray(value) && keys[value.length] === "length") {
       entry.items = Array.from(value, (item) => this.refer(item));
@@ -156,7 +181,47 @@ export class Copier {
     } else if (types.isMap(value)) entry.items = [...value].flat().map((item) => this.refer(item));
     else if (types.isSet(value)) entry.items = [...value].map((item) => this.refer(item));
     if (keys.length > 0) entry.properties = this.propertiesOf(value, keys);
-    if (!Object.isExtensible(value)) entry.lock = Object.isFrozen(value) ? "freeze" : "preventExtensions";
+    return entry;
+  }
+
+  private hasPrivateMembers(prototype: unknown): boolean {
+    if (prototype === null) return false;
+    const owner: unknown = Object.getOwnPropertyDescriptor(prototype, "constructor")?.value;
+    const isClass = typeof owner === "function" && /^class\b/.test(Function.prototype.toString.call(owner));
+    return (
+      (isClass && this.sourceOf(owner).hasPrivateMembers) ||
+      this.hasPrivateMembers(Object.getPrototypeOf(prototype))
+    );
+  }
+
+  /** Returns the short form of a list without holes, or of an object whose properties are all ordinary fields. */
+  private plainEntry(value: object, entry: Entry): PlainEntry | undefined {
+    const { prototype, lock } = entry;
+    const kind = entry.recipe[0];
+    if (kind === "Array" && prototype === undefined && !lock)
+      return isDense(value as unknown[]) ? this.withFields(-1, value as unknown[]) : undefined;
+    const keys = kind === "object" ? Object.getOwnPropertyNames(value) : [];
+    if (keys.length === 0 || !hasOnlyFields(value, keys, lock === "freeze")) return undefined;
+    return this.withFields(this.shapeOf(keys, entry), Object.values(value));
+  }
+
+  /** Returns the index of the entry with these keys, and with the prototype and the lock of another. */
+  private shapeOf(keys: string[], like: Entry): number {
+    // Most objects have the shape of the one before them.
+    const last = this.entries[this.lastShape] as Entry;
+    const hasKeys = last.keys?.length === keys.length && last.keys.every((key, i) => key === keys[i]);
+    if (hasKeys && last.prototype === like.prototype && last.lock === like.lock) return this.lastShape;
+    const id = JSON.stringify([keys, like]);
+    this.lastShape = this.shapes.get(id) ?? this.add(keys, { ...like, keys });
+    this.shapes.set(id, this.lastShape);
+    return this.lastShape;
+  }
+
+  private withFields(shape: number, fields: readonly unknown[]): PlainEntry {
+    const entry = new Array<Reference>(fields.length + 1);
+    entry[0] = shape;
+    for (let i = 0; i < fields.length; i++) entry[i + 1] = this.refer(fields[i]);
+    return entry as never;
   }
 
   private recipeOf(value: object): Recipe {
@@ -206,7 +271,7 @@ export class Copier {
   }
 
   private describeFunction(original: object, entry: Entry): void {
-    const closure = this.inspector.closureOf(original);
+    const [closure, via] = [this.inspector.closureOf(original), this.variable];
     if (closure === undefined || closure.script.url.startsWith("node:"))
       this.refuse(`the native function ${Reflect.get(original, "name")}`);
     if (this.functions.length > MAX_FUNCTIONS) this.refuse(`more than ${MAX_FUNCTIONS} functions`);
@@ -232,7 +297,7 @@ export class Copier {
       return captured ?? [];
     });
     const { script, location } = closure;
-    this.functions.push({ original, source, variables, entry, parent, script, location });
+    this.functions.push({ original, via, source, variables, entry, parent, script, location });
   }
 
   /** Looks up a variable. Returns undefined for a global that every worker has. */
@@ -246,6 +311,7 @@ export class Copier {
         name,
         key,
         value: object[name],
+        scope: object,
         isTopLevel: depth === 0 && !description.includes("("),
         isAssigned,
       };
@@ -254,7 +320,7 @@ export class Copier {
     const value: unknown = Reflect.get(globalThis, name);
     const isOwn = Object.getOwnPropertyDescriptor(globalThis, name)?.enumerable && !NODE_GLOBALS.test(name);
     return isOwn || THREAD_STATE.includes(value)
-      ? { name, key: name, value, isTopLevel: true, isAssigned }
+      ? { name, key: name, value, scope: {}, isTopLevel: true, isAssigned }
       : undefined;
   }
 
@@ -264,7 +330,7 @@ export class Copier {
     if (THREAD_STATE.includes(value) && uses.some((use) => use.isAssigned)) this.refuse("the global scope");
     const part = this.parts.get(value) ?? { entry: { recipe: ["object"], properties: [] }, keys: new Set() };
     this.parts.set(value, part);
-    if (!this.indexes.has(part)) this.indexes.set(part, this.entries.push(part.entry) - 1);
+    if (!this.indexes.has(part)) this.add(part, part.entry, "");
     for (const use of uses) {
       const key = use.path[depth];
       this.variable = use.path.slice(value === kernel().exports ? 1 : 0, depth + 1).join(".");
@@ -277,13 +343,31 @@ export class Copier {
 
   /** Fills the weak collections, which cannot be listed, with their entries for the objects found so far. */
   private addWeakItems(): void {
-    const found = this.queue.map(({ value }) => value).filter(isObject);
-    for (const weak of found.filter((value) => types.isWeakMap(value) || types.isWeakSet(value))) {
+    const found = this.originals as object[];
+    for (const weak of found.filter((_, i) =>
+      (this.entries[i] as Partial<Entry>).recipe?.[0].startsWith("Weak"),
+    )) {
       const keys = found.filter((key) => (weak as WeakSet<object>).has(key));
       const items = weak instanceof WeakMap ? keys.flatMap((key) => [key, weak.get(key)]) : keys;
-      this.entries[this.indexes.get(weak) as number].items = items.map((item) => this.refer(item));
+      (this.entries[this.indexes.get(weak) as number] as Entry).items = items.map((item) => this.refer(item));
     }
   }
+}
+
+/** Whether a list has neither holes nor other properties. Listing the keys of a long one would take longer than its copy. */
+const isDense = (list: readonly unknown[]): boolean =>
+  Object.values(list).length === list.length &&
+  (list.length > LONG_LIST || Reflect.ownKeys(list).at(-1) === "length");
+
+/** Whether assigning its enumerable keys gives an object the same properties. */
+function hasOnlyFields(value: object, keys: readonly string[], isFrozen: boolean): boolean {
+  let count = 0;
+  for (const key in value) {
+    const field = Object.getOwnPropertyDescriptor(value, key);
+    if (key === "__proto__" || field?.writable !== !isFrozen || field.configurable === isFrozen) return false;
+    count++;
+  }
+  return count === keys.length && Object.getOwnPropertySymbols(value).length === 0;
 }
 
 function primitiveRecipe(value: unknown): Recipe {

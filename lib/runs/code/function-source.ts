@@ -14,6 +14,8 @@ export interface FunctionSource {
   /** A method or accessor is valid only inside an object literal. */
   readonly kind: "function" | "method" | "class";
   readonly uses: readonly Use[];
+  /** Whether it is a class whose instances only its constructor can make. */
+  readonly hasPrivateMembers: boolean;
   /** The positions at which statements and expressions start, in ascending order. */
   readonly starts: readonly number[];
   /** A construct that ties the function to its thread, if there is one. */
@@ -61,7 +63,9 @@ export function readFunction(source: string): FunctionSource {
     )
     .map((name) => useOf(compiler, name));
   const kind = isMethod ? "method" : compiler.isClassLike(root) ? "class" : "function";
-  return { text: text.slice(2, -2), kind, uses, starts: [...starts], obstacle };
+  const hasPrivateMembers =
+    compiler.isClassLike(root) && root.members.some(({ name }) => name && compiler.isPrivateIdentifier(name));
+  return { text: text.slice(2, -2), kind, uses, hasPrivateMembers, starts: [...starts], obstacle };
 }
 
 const isStatic = (compiler: typeof ts, node: ts.Node): boolean =>

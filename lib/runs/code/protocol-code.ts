@@ -19,7 +19,7 @@ import { type OwnProtocol, ownProtocol } from "../../protocols/registry.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { enableSourceMaps } from "../builtin.ts";
 import { Inspector } from "./closures.ts";
-import { type Captured, type CopiedFunction, Copier } from "./copy-values.ts";
+import { type Captured, type CopiedFunction, Copier, DEFINITION } from "./copy-values.ts";
 import { PARENT } from "./function-source.ts";
 import { type CopiedProtocol, loadProtocol, VALUES } from "./load-protocol.ts";
 import { type Placed, placeIn, sourceMapComments } from "./source-places.ts";
@@ -78,8 +78,18 @@ const isOfLibrary = ({ script: { url } }: CopiedFunction): boolean =>
   (/[\\/][\w-]+\.[jt]s$/.test(url) &&
     [codePath("lib/"), pathToFileURL(codePath("lib/")).href].some((folder) => url.startsWith(folder)));
 
+/** Names the variables that a function assigns, including those of other cells. */
+const assignedBy = ({ variables, source, via }: CopiedFunction): string[] => [
+  ...variables.flatMap(({ name, isAssigned, isTopLevel }) =>
+    !isAssigned ? [] : isTopLevel || via === DEFINITION ? name : `${name} in ${via}`,
+  ),
+  ...source.uses.flatMap(({ path, isAssigned }) =>
+    isAssigned && path[0] === "exports" && path.length === 2 ? path[1] : [],
+  ),
+];
+
 function codeOf(
-  { entries, functions, unseeded }: Copier,
+  { entries, variables, functions, unseeded }: Copier,
   invariants: Readonly<Record<string, unknown>>,
 ): ProtocolCode {
   // Protolab's functions form a separate program, so that stack traces do not attribute them to the user.
@@ -89,8 +99,12 @@ function codeOf(
       program,
     ),
   );
-  const isAssigned = functions.some(({ variables }) => variables.some((variable) => variable.isAssigned));
-  const copy: CopiedProtocol = { entries, library: library.text, isAssigned };
+  const copy: CopiedProtocol = {
+    entries,
+    library: library.text,
+    assigned: [...new Set(functions.flatMap(assignedBy))],
+    variables,
+  };
   const values = JSON.stringify(copy).replace(
     /[\u2028\u2029]/g,
     (end) => `\\u${end.charCodeAt(0).toString(16)}`,
@@ -137,25 +151,38 @@ function programOf(
 }
 
 /**
+ * Whether functions took a variable from one call of the function around them. They must differ in their source, and see
+ * the same values. They must also be parts of one value, or one of them must be a variable of that call itself.
+ */
+function shareScope(users: readonly (Captured & Pick<CopiedFunction, "source" | "via">)[]): boolean {
+  const [{ scope, via }] = users;
+  return (
+    new Set(users.map(({ source }) => source)).size === users.length &&
+    users.every((user) => Object.keys(scope).every((name) => Object.is(user.scope[name], scope[name]))) &&
+    (users.every((user) => user.via === via) || users.some((user) => Object.hasOwn(scope, user.via)))
+  );
+}
+
+/**
  * Returns the variables that some function assigns, by name. All functions that use one must share it.
  *
  * @throws if two of them may be different variables, because V8 does not reveal the identity of a scope
  */
 function sharedVariables(functions: readonly CopiedFunction[]): Map<string, Captured> {
   const shared = new Map<string, Captured>();
-  const all = functions.flatMap(({ source, variables }) =>
-    variables.map((variable) => ({ source, ...variable })),
+  const all = functions.flatMap(({ source, via, variables }) =>
+    variables.map((variable) => ({ source, via, ...variable })),
   );
   for (const variable of all.filter(({ isAssigned }) => isAssigned)) {
     const { name, key, value, isTopLevel } = variable;
     const users = all.filter((other) => other.key === key);
-    const isOne = isTopLevel || new Set(users.map(({ source }) => source)).size === users.length;
+    const isOne = isTopLevel || shareScope(users);
     if (
       !isOne ||
       users.some((other) => !Object.is(other.value, value)) ||
       (shared.get(name)?.key ?? key) !== key
     )
-      throw new Error(`its functions assign several variables named ${name}`);
+      throw new Error(`its functions may assign several variables named ${name}`);
     shared.set(name, variable);
   }
   // A cell has its own variables as locals, and those of other cells as members of `exports`.

@@ -98,7 +98,7 @@ export function mayBeTooShort(
   );
 }
 
-/** Withdraws a verdict if the runs missed events. Runs that may be too short for a steady state refute no model. */
+/** Withdraws a verdict if the runs missed events or are not independent. Runs that may be too short for a steady state refute no model. */
 export function withDoubts(
   one: Comparison,
   {
@@ -107,5 +107,6 @@ export function withDoubts(
   }: { readonly missesEvents?: boolean | undefined; readonly warnings: readonly Warning[] },
 ): Comparison {
   const isTooShort = one.verdict === "differs" && mayBeTooShort(one, warnings);
-  return isTooShort || (missesEvents && one.verdict !== null) ? { ...one, verdict: "undecided" } : one;
+  const isInvalid = missesEvents || warnings.some(({ code }) => code === "restarted-state");
+  return isTooShort || (isInvalid && one.verdict !== null) ? { ...one, verdict: "undecided" } : one;
 }

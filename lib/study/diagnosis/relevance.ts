@@ -5,6 +5,7 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
+import { computedMetric } from "../metrics/computed-metrics.ts";
 import { LATENCY_NAMES, type MeasureReference, metricInfo, SCALAR_NAMES } from "../metrics/metrics.ts";
 
 /** A metric that an output shows. */
@@ -74,11 +75,19 @@ export function shownStatistics(
   }));
 }
 
+/** Returns the simulated metrics behind a shown one, which may be a computed column. */
+const sourcesOf = (shown: ShownStatistic): ShownStatistic[] =>
+  computedMetric(shown.measure)?.inputs.map((one) => ({
+    ...shown,
+    ...one,
+    dimension: metricInfo(one.measure)?.dimension,
+  })) ?? [shown];
+
 /** Whether a warning concerns one of the metrics. A warning about a latency applies to every duration. */
 export function concerns({ code = "", metrics }: Warning, shown: readonly ShownStatistic[]): boolean {
   const isOfLatency = LATENCY_NAMES.some((name) => metrics?.includes(name));
   const named: Scope = (one) => (metrics?.includes(one.measure) ?? true) || (isOfLatency && latency(one));
-  return shown.some(WARNINGS.get(code) ?? named);
+  return shown.flatMap(sourcesOf).some(WARNINGS.get(code) ?? named);
 }
 
 /** Returns the warnings for a table or a sentence. They keep every loss at the point's load, which no number shows. */
@@ -86,7 +95,7 @@ export const warningsAbout = (warnings: readonly Warning[], shown: readonly Show
   warnings.filter((one) => concerns(one, shown) || (one.kind === "losses" && shown.some(atLoad)));
 
 export const noteConcerns = (code: string, shown: readonly ShownStatistic[]): boolean =>
-  shown.some(NOTES.get(code) ?? (() => true));
+  shown.flatMap(sourcesOf).some(NOTES.get(code) ?? (() => true));
 
 /** Returns the omissions of a model that concern some metrics. */
 export const omissionsAbout = (

@@ -8,7 +8,7 @@ import { originOf } from "../../core/spec/origin.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
-import { percent } from "../../core/words.ts";
+import { listed, percent } from "../../core/words.ts";
 import { productWarnings } from "../../products/origin.ts";
 import { traitsOf } from "../../protocols/declarations.ts";
 import { idleSettings } from "../../protocols/idle-settings.ts";
@@ -35,6 +35,7 @@ export function setupWarnings(runs: Runs): Warning[] {
       runs.measures.map(({ measure }) => measure),
     ),
     ...unseededWarnings(runs.system.protocol),
+    ...restartedVariables(runs),
     ...unitlessNumbers(runs),
     ...changedMessages(runs),
     ...freePayloads(runs),
@@ -119,6 +120,22 @@ function unitlessNumbers({ system }: Runs): Warning[] {
 function changedMessages({ summaries }: Runs): Warning[] {
   const message = summaries.find(({ changedMessage }) => changedMessage)?.changedMessage;
   return message === undefined ? [] : [{ kind: "assumption", code: "changed-message", message }];
+}
+
+function restartedVariables({ summaries: [first] }: Runs): Warning[] {
+  if (first?.restarted === undefined) return [];
+  const finding = `every run starts from the same ${listed(first.restarted)}, so the runs may not be independent, and the confidence intervals too narrow`;
+  const [random, place] = first.quantities
+    ? ["sim.random", "inside the simulation"]
+    : ["context.random", "in the nodes"];
+  return [
+    {
+      kind: "assumption",
+      code: "restarted-state",
+      finding,
+      message: `${finding}; draw from ${random}, and keep other state ${place}`,
+    },
+  ];
 }
 
 /** Fraction by which in-order delivery must lengthen the delays to cause a warning. */
