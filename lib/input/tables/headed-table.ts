@@ -7,7 +7,7 @@ import { type Sheet, type SheetRow, tooWide } from "./sheet.ts";
 import { isComment } from "./space-columns.ts";
 
 /** A table whose cells have not been interpreted. */
-export interface HeadedTable extends Pick<Sheet, "path" | "separator" | "totals"> {
+export interface HeadedTable extends Pick<Sheet, "path" | "separator" | "totals" | "units"> {
   readonly header: SheetRow;
   /** True if the file has no header, so that `header` numbers the columns from 1. */
   readonly isNumbered: boolean;
@@ -15,6 +15,8 @@ export interface HeadedTable extends Pick<Sheet, "path" | "separator" | "totals"
   readonly rows: () => Iterable<SheetRow>;
   /** The comments and titles above the header. They may state units. */
   readonly preamble: readonly string[];
+  /** Whether the file writes a cell as a string. */
+  readonly isQuoted: (cell: string) => boolean;
 }
 
 const isNumber = (cell: string): boolean => /^[+-]?\.?\d[\d.,]*(?:e[+-]?\d+)?(?: ?[nuµm]?s)?$/i.test(cell);
@@ -48,18 +50,25 @@ function namesIn(comment: string): string[] {
  * comment with a name for each column, as in gnuplot's files. Without one, the columns are numbered.
  *
  * @param isHeader recognizes a header by its names, even if some are numbers
+ * @param onSkipped receives each title, comment, and repeated header among the rows. With it, totals are rows too.
  * @throws DataError if the file cannot be read, has no rows, or has a row that is wider than the header
  */
-export function readHeadedTable(path: string, isHeader: (cells: readonly string[]) => boolean): HeadedTable {
+export function readHeadedTable(
+  path: string,
+  isHeader: (cells: readonly string[]) => boolean,
+  onSkipped?: (row: SheetRow) => void,
+): HeadedTable {
   const source = openText(path);
-  const sheet = sheetIn(source);
-  const start = Math.max(
+  const sheet = sheetIn(source, onSkipped !== undefined);
+  let start = Math.max(
     0,
     sheet.rows.findIndex(({ cells }) => cells.length > 1),
   );
   const top = sheet.rows[start];
   const below = sheet.rows.slice(start + 1).filter(({ cells }) => !isComment(cells[0] ?? ""));
   const hasHeaderRow = !isData(top.cells, below[0]?.cells ?? []) || isHeader(top.cells);
+  // Without a header, a lone number is a row with gaps, and no title.
+  while (!hasHeaderRow && start > 0 && isNumber(sheet.rows[start - 1].cells[0])) start--;
   const width = below.reduce((most, { cells }) => Math.max(most, cells.length), top.cells.length);
   const fitting = sheet.comments.filter(
     (text) => !hasHeaderRow && namesIn(text).length === width && !isData(namesIn(text), top.cells),
@@ -79,11 +88,14 @@ export function readHeadedTable(path: string, isHeader: (cells: readonly string[
   function* rows(): Generator<SheetRow> {
     let index = 0;
     for (const row of sheet.every()) {
-      if (index++ < start || isComment(row.cells[0] ?? "")) continue;
+      const at = index++;
+      if (at === start && header === top) continue;
       // Concatenated files repeat their header.
-      if (!isNumbered && names.every((name, i) => row.cells[i] === name)) continue;
-      if (row.cells.length > names.length) throw tooWide(path, row, names.length);
-      yield row;
+      const isRepeated = !isNumbered && names.every((name, i) => row.cells[i] === name);
+      if (at < start || isRepeated || (sheet.separator !== "json" && isComment(row.cells[0] ?? "")))
+        onSkipped?.(row);
+      else if (row.cells.length > names.length) throw tooWide(path, row, names.length);
+      else yield row;
     }
   }
   const [first] = rows();
@@ -92,7 +104,8 @@ export function readHeadedTable(path: string, isHeader: (cells: readonly string[
       `${path}:${header.line + 1}: table must have at least 1 row below its header, got none`,
     );
   const titles = sheet.rows.slice(0, start).map(({ cells }) => cells[0]);
-  const { separator, totals, comments } = sheet;
+  const { separator, totals, comments, units } = sheet;
+  const isQuoted = (cell: string): boolean => separator === "json" || source.start.includes(`"${cell}"`);
   const preamble = [...comments.filter((text) => text !== comment), ...titles];
-  return { path, separator, totals, header, isNumbered, rows, preamble };
+  return { path, separator, totals, units, header, isNumbered, rows, preamble, isQuoted };
 }

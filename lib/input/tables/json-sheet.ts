@@ -28,19 +28,22 @@ export function readSheet(path: string, text = readFileText(path)): Sheet {
 /**
  * Parses a table from JSON or delimited text. For a long table, only the first rows are kept in memory, and
  * the rest are streamed.
+ *
+ * @param isLiteral whether to keep totals, and the fields that only late records have
  */
-export function sheetIn(source: TextSource): Sheet {
+export function sheetIn(source: TextSource, isLiteral = false): Sheet {
   const { path, start } = source;
   // Web server logs also start with a bracket: [25/Dec/2026:09:00:00 +0000].
   const isList = /^\s*\[(?!\d+\/)/.test(start);
-  if (!isList && !/^\s*\{/.test(start) && !/\.json$/i.test(path)) return sheetOf(source);
+  if (!isList && !/^\s*\{/.test(start) && !/\.json$/i.test(path)) return sheetOf(source, isLiteral);
   if (isList || isJsonLines(start) || /\.(?:jsonl|ndjson)$/i.test(path))
-    return listSheet(path, "value", () => jsonRecords(path, source.pieces(), isList));
+    return listSheet(path, "value", () => jsonRecords(path, source.pieces(), isList), isLiteral);
   const value = parseJson(path, start);
   const sites = siteRows(value, sharesNames);
   const list = sites === undefined ? listIn(value, "value") : undefined;
   const comments = unitsBeside(value).map((unit) => `in ${unit}`);
-  if (list !== undefined) return { ...listSheet(path, list.name, () => recordsOf(list.items)), comments };
+  if (list !== undefined)
+    return { ...listSheet(path, list.name, () => recordsOf(list.items), isLiteral), comments };
   const rows = sites ?? siteRows(value, holdsNumbers) ?? numbersByName(value);
   if (rows !== undefined)
     return {
@@ -160,10 +163,11 @@ function* recordsOf(items: readonly unknown[]): Generator<JsonRecord> {
   for (const value of items) yield { line: 1, value };
 }
 
-/** Builds a sheet with one row per record. Only the first `SAMPLE` or so are kept in memory. */
-function listSheet(path: string, name: string, records: () => Iterable<JsonRecord>): Sheet {
+/** Builds a sheet with one row per record. Unless it is read whole, only the first `SAMPLE` or so are kept in memory. */
+function listSheet(path: string, name: string, records: () => Iterable<JsonRecord>, isWhole: boolean): Sheet {
+  const sample = isWhole ? Number.POSITIVE_INFINITY : SAMPLE;
   const first: JsonRecord[] = [];
-  for (const record of records()) if (first.push(record) > SAMPLE) break;
+  for (const record of records()) if (first.push(record) > sample) break;
   if (first.length === 0) throw new DataError(`${path}:1: table must have rows, got none`);
   const columns = columnsIn(first.map(({ value }) => value));
   const cellsOf = (value: unknown): SheetRow["cells"] =>
@@ -176,7 +180,7 @@ function listSheet(path: string, name: string, records: () => Iterable<JsonRecor
     columns === undefined ? (isColumn ? [name] : undefined) : columns.map((column) => column.name);
   const top: SheetRow[] = header === undefined ? [] : [{ line: first[0].line, cells: header }];
   const rows = [...top, ...first.map(row)];
-  if (first.length <= SAMPLE) return jsonSheet(path, rows);
+  if (first.length <= sample) return jsonSheet(path, rows);
   return jsonSheet(path, rows, function* () {
     yield* top;
     for (const record of records()) yield row(record);

@@ -4,7 +4,7 @@
 import { DataError, show } from "../../core/errors.ts";
 import type { Sheet } from "./sheet.ts";
 
-type Mark = "." | ",";
+export type Mark = "." | ",";
 
 /** A cell's text and location. */
 export interface Cell {
@@ -75,8 +75,23 @@ export class Numerals {
   private sawInteger = false;
   private limits = 0;
 
-  constructor(sheet: Pick<Sheet, "path" | "separator">) {
+  private readonly remedy: string | undefined;
+
+  /** @param remedy says how the user can state the decimal mark without editing the file */
+  constructor(sheet: Pick<Sheet, "path" | "separator">, remedy?: string) {
     this.sheet = sheet;
+    this.remedy = remedy;
+  }
+
+  /** Sets the decimal mark, whatever the cells show. */
+  withMark(mark: Mark): this {
+    this.found = mark;
+    return this;
+  }
+
+  /** Whether some cell shows this decimal mark, and none shows the other. */
+  hasOnly(mark: Mark): boolean {
+    return this.seen.size === 1 && this.seen.has(mark);
   }
 
   /** Records a cell's number format. Non-numeric cells are ignored. */
@@ -114,8 +129,9 @@ export class Numerals {
     if (isDecimalPoint || separator === "json") return ".";
     const digits = text.replace(/[.,]/, "");
     const [name, suffix] = text.includes(".") ? ["period", ",0"] : ["comma", ".0"];
+    const edit = `append "${suffix}" to this number if the ${name} separates thousands, or "0" if it is a decimal mark`;
     throw new DataError(
-      `${path}:${line}: column ${show(column)} may mean ${digits} or ${text.replace(",", ".")}, got ${show(text)}; append "${suffix}" to this number if the ${name} separates thousands, or "0" if it is a decimal mark`,
+      `${path}:${line}: column ${show(column)} may mean ${digits} or ${text.replace(",", ".")}, got ${show(text)}; ${this.remedy ?? edit}`,
     );
   }
 

@@ -35,12 +35,14 @@ export interface Sheet {
   readonly every: () => Iterable<SheetRow>;
   /** Summary rows at the end of the table, such as totals. They are not included in `rows`. */
   readonly totals: readonly SheetRow[];
+  /** The cells of a row of units below the header. That row is not included in `rows`. */
+  readonly units?: readonly string[] | undefined;
   /** Assumptions made while parsing. */
   readonly notes: readonly string[];
 }
 
 /** Parses delimited text. Throws a `DataError` if it has no rows or a misplaced quote. */
-export function sheetOf(source: TextSource): Sheet {
+export function sheetOf(source: TextSource, keepsTotals = false): Sheet {
   const { path, isWhole } = source;
   if (/^\s*<(?:!doctype|html|\?xml|body|table|div|p)\b/i.test(source.start))
     throw new DataError(
@@ -75,7 +77,7 @@ export function sheetOf(source: TextSource): Sheet {
   // Spreadsheets quote comments that contain commas, so these show up as rows.
   while (rows.length > 1 && /^#.{40}/.test(rows[0].cells[0]))
     comments.push(rows.shift()?.cells[0].slice(1).trim() ?? "");
-  const totals = isWhole ? takeTotals(rows) : [];
+  const totals = isWhole && !keepsTotals ? takeTotals(rows) : [];
   const separatorName = toTabs !== undefined ? "spaces" : SEPARATORS[separator];
   const plain = separatorName === "commas" || rows.every(({ cells }) => cells.length === 1);
   const last = rows[rows.length - 1].line;
@@ -84,7 +86,7 @@ export function sheetOf(source: TextSource): Sheet {
     separator,
     rows,
     totals,
-    comments: [...comments, ...takeUnits(rows)],
+    ...takeUnits(rows, comments),
     notes: [
       ...(plain ? [] : [`columns separated by ${separatorName}`]),
       ...totals.map(({ cells }) => `row "${nameOfRow(cells)}" left out`),
@@ -92,7 +94,13 @@ export function sheetOf(source: TextSource): Sheet {
     every: () =>
       isWhole
         ? rows
-        : furtherRows(rows, source, (text, line) => withoutMargin(parsed(text, line), margin), last),
+        : furtherRows(
+            rows,
+            source,
+            (text, line) => withoutMargin(parsed(text, line), margin),
+            last,
+            keepsTotals,
+          ),
   };
 }
 
@@ -102,6 +110,7 @@ function* furtherRows(
   source: TextSource,
   parsed: (text: string, line: number) => SheetRow[],
   last: number,
+  keepsTotals: boolean,
 ): Generator<SheetRow, void, undefined> {
   yield* first;
   // Hold back the most recent chunk of rows. If the file ends with that chunk, its summary rows must be
@@ -115,7 +124,7 @@ function* furtherRows(
       held = rows;
     }
   }
-  takeTotals(held);
+  if (!keepsTotals) takeTotals(held);
   yield* held;
 }
 
@@ -124,12 +133,14 @@ const TOTAL =
 
 const nameOfRow = (cells: readonly string[]): string => cells.find((cell) => cell !== "") ?? "";
 
+export const isTotal = ({ cells }: SheetRow): boolean => TOTAL.test(nameOfRow(cells));
+
 /** Removes and returns trailing summary rows, such as spreadsheet totals or a database's row count. */
 function takeTotals(rows: SheetRow[]): SheetRow[] {
   let end = rows.length;
-  while (end > 2 && TOTAL.test(nameOfRow(rows[end - 1].cells))) end--;
+  while (end > 2 && isTotal(rows[end - 1])) end--;
   // If every row has such a name, it is the name of a series.
-  return end === 2 && TOTAL.test(nameOfRow(rows[1].cells)) ? [] : rows.splice(end);
+  return end === 2 && isTotal(rows[1]) ? [] : rows.splice(end);
 }
 
 const timeUnit = (cell: string): string | undefined => {
@@ -144,19 +155,21 @@ const OTHER_UNIT =
 const REQUEST_RATE = /(?:1|ops|req|requests)\/s/i;
 
 /**
- * Removes a row of units below the header. If all times share one unit, returns that unit as a comment.
+ * Removes a row of units below the header. If all times share one unit, adds that unit to the comments.
  * Otherwise, appends each column's unit to its name. A request rate's unit is always appended.
  */
-function takeUnits(rows: SheetRow[]): string[] {
-  const at = rows
-    .slice(0, 20)
-    .findIndex(
-      ({ cells }, i) =>
-        i > 0 &&
-        cells.some((cell) => timeUnit(cell) !== undefined) &&
-        cells.every((cell) => OTHER_UNIT.test(cell) || timeUnit(cell) !== undefined),
-    );
-  if (at < 0) return [];
+function takeUnits(rows: SheetRow[], comments: readonly string[]): Pick<Sheet, "comments" | "units"> {
+  const at = rows.slice(0, 20).findIndex(
+    ({ cells }, i) =>
+      i > 0 &&
+      // Below data, a row such as `S,-` is data too.
+      !rows
+        .slice(1, i)
+        .some((row) => row.cells.length > 1 && row.cells.slice(1).every((cell) => /^[\d.,]+$/.test(cell))) &&
+      cells.some((cell) => timeUnit(cell) !== undefined) &&
+      cells.every((cell) => OTHER_UNIT.test(cell) || timeUnit(cell) !== undefined),
+  );
+  if (at < 0) return { comments };
   const [{ cells }] = rows.splice(at, 1);
   const units = cells.map(timeUnit);
   const different = [...new Set(units.filter((unit) => unit !== undefined))];
@@ -167,7 +180,7 @@ function takeUnits(rows: SheetRow[]): string[] {
     return isShared || units[i] === undefined ? name : `${name} (${units[i]})`;
   });
   rows[at - 1] = { line: header.line, cells: names };
-  return isShared ? [`in ${different[0]}`] : [];
+  return { comments: isShared ? [...comments, `in ${different[0]}`] : comments, units: cells };
 }
 
 const isSeparator = (text: string): text is Separator => Object.hasOwn(SEPARATORS, text);

@@ -1,0 +1,154 @@
+/** Reads a user's table without interpreting its columns. Whatever it leaves out or cannot be sure of, it says. */
+
+import { groupBy } from "../../core/collections/records.ts";
+import { show } from "../../core/errors.ts";
+import { cellsText } from "./column-names.ts";
+import { type HeadedTable, readHeadedTable } from "./headed-table.ts";
+import { amountsIn, type NumericColumn, numbersIn, numericColumn } from "./literal-column.ts";
+import { type Mark, Numerals } from "./numerals.ts";
+import { isTotal, type SheetRow } from "./sheet.ts";
+import { splitHeading, type WrittenUnit, writtenUnit } from "./written-unit.ts";
+
+export interface LiteralColumn {
+  readonly heading: string;
+  readonly values: readonly (number | string | boolean)[];
+  /** The lower and the upper bounds, if a cell has them. */
+  readonly bounds?: readonly (readonly number[])[];
+  /** The unit that the cells or a row of units state. */
+  readonly unit?: WrittenUnit | undefined;
+}
+
+export interface LiteralTable {
+  readonly columns: readonly LiteralColumn[];
+  readonly notes: readonly string[];
+}
+
+/** Matches the gaps that say nothing but "no value," unlike `timeout` and `inf`. */
+const PLAIN_GAP = /^(?:[-–—−]*|#?n\.?\/?a\.?|nan|null)$/i;
+
+const textsOf = (rows: readonly SheetRow[], column: number): string[] =>
+  rows.map(({ cells }) => cells[column] ?? "");
+
+/** Removes the last rows if they are named like totals and would not fit as data. A row named `total` among names stays. */
+function takeFooters(rows: SheetRow[]): SheetRow[] {
+  let start = rows.length;
+  while (start > 1 && isTotal(rows[start - 1])) start--;
+  const isFooter = ({ cells }: SheetRow): boolean =>
+    (cells.length === 1 && rows[0].cells.length > 1) ||
+    numericColumn(textsOf(rows.slice(0, start), cells.findIndex(Boolean)), undefined) !== undefined;
+  const last = rows.splice(start);
+  const footers = last.filter(isFooter);
+  for (const row of last) if (!footers.includes(row)) rows.push(row);
+  return footers;
+}
+
+class Reader {
+  readonly notes: string[] = [];
+  private readonly table: HeadedTable;
+  private readonly rows: readonly SheetRow[];
+  private readonly decimal: Mark | undefined;
+  private readonly numeric: readonly (NumericColumn | undefined)[];
+
+  constructor(table: HeadedTable, rows: readonly SheetRow[], decimal: Mark | undefined) {
+    this.table = table;
+    this.rows = rows;
+    this.decimal = decimal;
+    this.numeric = table.header.cells.map((name, i) =>
+      numericColumn(textsOf(rows, i), splitHeading(name).unit),
+    );
+  }
+
+  /** Returns the format of the numbers in some columns. */
+  private formatOf(columns: readonly number[]): Numerals {
+    const numerals = new Numerals(this.table, 'pass { decimal: "." } or { decimal: "," } to readRows');
+    if (this.decimal !== undefined) return numerals.withMark(this.decimal);
+    for (const i of columns)
+      for (const { cells, line } of this.rows)
+        for (const [numeral] of this.numeric[i]?.cells.get(cells[i]) ?? [])
+          numerals.see(numeral, line, this.table.header.cells[i]);
+    return numerals;
+  }
+
+  /** A column decides its own decimal mark. Only if `1,125` is all that it has do the other numbers count. */
+  private numeralsOf(column: number): Numerals {
+    const own = this.formatOf([column]);
+    const { separator, header } = this.table;
+    if (!own.isUnsure) return own;
+    const example = textsOf(this.rows, column).find((text) => /\d[.,]\d/.test(text)) as string;
+    const hasPeriod = /\d\.\d/.test(example);
+    if (hasPeriod && separator === "json") return own;
+    const all = this.formatOf([column, ...header.cells.keys()]);
+    if (hasPeriod && separator !== ";" && !all.hasOnly(",")) return own.withMark(".");
+    if (all.hasOnly(",") && separator !== ";")
+      this.notes.push(
+        `${show(example)} in column ${show(header.cells[column])} is read with a decimal comma, like other numbers; the option decimal changes that`,
+      );
+    return all;
+  }
+
+  column(index: number): LiteralColumn {
+    const { header, units, isQuoted } = this.table;
+    const [heading, texts, numeric] = [header.cells[index], textsOf(this.rows, index), this.numeric[index]];
+    const asText = (): LiteralColumn => ({
+      heading,
+      values: texts.map((text) => (/^(?:true|false)$/i.test(text) ? /^t/i.test(text) : text)),
+    });
+    if (numeric === undefined) return asText();
+    const numerals = this.numeralsOf(index);
+    const numbers = new Map(
+      [...new Set(texts)].map((text) => [
+        text,
+        numbersIn(numeric, text, (numeral) => numerals.read(numeral) ?? Number.NaN),
+      ]),
+    );
+    const plain = [...numeric.cells].flatMap(([text, [[numeral]]]) => (numeral === text ? text : []));
+    const merged = [...groupBy(plain, (text) => numbers.get(text)?.[0])].filter(
+      ([, same]) => same.length > 1,
+    );
+    if (merged.some(([value = 0, same]) => same.some(isQuoted) || Math.abs(value) > Number.MAX_SAFE_INTEGER))
+      return asText();
+    if (merged.length > 0)
+      this.notes.push(
+        `${cellsText(merged[0][1])} in column ${show(heading)} are one number; quote them to keep them apart`,
+      );
+    const lost = [...numbers].flatMap(([text, [value]]) =>
+      Number.isNaN(value) && !PLAIN_GAP.test(text) ? text : [],
+    );
+    if (lost.length > 0) this.notes.push(`column ${show(heading)} has NaN in place of ${cellsText(lost)}`);
+    const part = (at: number): number[] => texts.map((text) => numbers.get(text)?.[at] ?? Number.NaN);
+    const hasBounds = [...numbers.values()].some(({ length }) => length > 1);
+    const below = /[\p{L}%][\p{L}/]*/u.exec(units?.[index] ?? "")?.[0];
+    return {
+      heading,
+      values: part(0),
+      ...(hasBounds && { bounds: [part(1), part(2)] }),
+      unit: numeric.unit ?? (below ? writtenUnit(below) : undefined),
+    };
+  }
+}
+
+/**
+ * @param decimal the decimal mark, if the caller states it
+ * @throws DataError with the file and line, if the table cannot be read
+ */
+export function readLiteralTable(path: string, decimal?: Mark): LiteralTable {
+  const skipped = new Map<number, SheetRow>();
+  const table = readHeadedTable(
+    path,
+    () => false,
+    (row) => skipped.set(row.line, row),
+  );
+  const rows = [...table.rows()];
+  const leftOut = [...skipped.values(), ...(table.separator === "json" ? [] : takeFooters(rows))];
+  const reader = new Reader(table, rows, decimal);
+  const { cells: headings, line } = table.header;
+  const columns = headings.map((_, i) => reader.column(i));
+  const mayBeData = !table.isNumbered && headings.some(amountsIn);
+  const notes = [
+    ...(leftOut.length > 0
+      ? [`left out ${cellsText(leftOut.map((row) => `line ${row.line}: ${row.cells.join(", ")}`))}`]
+      : []),
+    ...(mayBeData ? [`line ${line} is read as the header: ${cellsText(headings)}`] : []),
+  ];
+  return { columns, notes: [...notes, ...reader.notes] };
+}
