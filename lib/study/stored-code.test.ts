@@ -40,6 +40,6 @@ for (const [name, define] of Object.entries(WITH_CODE))
     assert.throws(() => loaded.overTime(), refusal);
     assert.throws(() => loaded.point({}).replay(), refusal);
     await assert.rejects(loaded.study.run({ ...RUN, workers: 2 }), refusal);
-    assert.match(String(loaded.compareWith("commitLatency = 2 ms").table()), /Formula/);
+    assert.match(String(loaded.compareWith("commitLatency = 2 ms").table()), /formula: commitLatency = 2 ms/);
     assert.equal(mock.callCount(), 0);
   });

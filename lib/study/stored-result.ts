@@ -7,7 +7,7 @@
 
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { groupBy } from "../core/collections/records.ts";
+import { groupBy, mapValues } from "../core/collections/records.ts";
 import { checkNames, DataError, show, UsageError } from "../core/errors.ts";
 import { readFormat } from "../core/file-format.ts";
 import { jsonLines } from "../core/json-lines.ts";
@@ -71,6 +71,8 @@ interface Stored {
   readonly rows: readonly StudyRow[];
 }
 
+/** The bounds of an estimate that has none, which JSON writes as null. */
+const NO_INTERVAL = { low: Number.NaN, high: Number.NaN, halfWidth: Number.NaN };
 const INTERVALS = "{ MEASURE: { mean, low, high, halfWidth, level, n, quantiles: { LABEL } } }";
 /** The fields that every file of format 1 has. Readers must treat any other field as optional. */
 const FORMAT_1 = readShape(
@@ -81,6 +83,10 @@ const FORMAT_1 = readShape(
     "predictions: [{ model, outputs, unstable, inapplicable, notRepresented: [] }], " +
     "comparisons: [{ model, measure, prediction, unstable, error, verdict, notRepresented: [] }], " +
     "attribution, judged, seen: [], system: {…}, workload: {…} }] }",
+);
+
+const STANDALONE = readShape(
+  "{ standalone: { protocols: [{ name, measures: {…} }], columns: {…}, measuredPoints: [] } }",
 );
 
 /**
@@ -140,7 +146,10 @@ export function readStoredResult(path: string, { allowCode }: LoadOptions = {}):
   readFormat(path, "result", (stored as { readonly format?: unknown } | null)?.format);
   readFormat(`${path}: standalone`, "standalone", stored?.standalone?.format);
   readFormat(`${path}: kept`, "keptRuns", stored?.rows?.[0]?.kept?.format);
-  const missing = stored === null ? "study" : missingField(stored, FORMAT_1);
+  const missing =
+    stored === null
+      ? "study"
+      : (missingField(stored, FORMAT_1) ?? (stored.standalone && missingField(stored, STANDALONE)));
   if (missing !== undefined)
     throw new DataError(
       `${path}:1: must be a study result with the field ${missing || "study"}, got ${show(stored)}`,
@@ -151,7 +160,11 @@ export function readStoredResult(path: string, { allowCode }: LoadOptions = {}):
   const measuredPoints = standalone ? measuredPointsIn(standalone) : olderPoints(stored);
   if (allowCode !== true)
     lockCode([stored.rows.map(({ system, workload }) => [system, workload]), measuredPoints], path);
-  const known = { protocols: storedProtocols(stored, standalone?.protocols), measuredPoints };
+  const known = {
+    protocols: storedProtocols(stored, standalone?.protocols),
+    measuredPoints,
+    columns: standalone?.columns ?? {},
+  };
   return asRun([{ facts: known }], () => resultOf(path, stored, known));
 }
 
@@ -185,6 +198,9 @@ function resultOf(path: string, stored: Stored, known: Partial<RunFacts>): Study
   // Files from earlier versions lack the diagnosis fields.
   const plain = stored.rows.map((row) => ({
     ...row,
+    measures: mapValues(row.measures, (one) =>
+      one?.low === null ? { ...one, ...NO_INTERVAL } : one,
+    ) as StudyRow["measures"],
     warnings: row.warnings ?? [],
     bottleneck: row.bottleneck ?? null,
     unfinished: row.unfinished ?? {},

@@ -39,6 +39,7 @@ import { studySource } from "./plots/study-source.ts";
 import type { AnyPoint, PlotOptions, SweepPlotOptions } from "./plots/sweep-options.ts";
 import { type TimelinePlotOptions, timelinePlot } from "./plots/timeline-plot.ts";
 import { BaseResult, type Result } from "./presentation/common.ts";
+import { type SampleOptions, type SampleRecord, sampleRecords } from "./replay/samples.ts";
 import { viewsAsRun } from "./results/as-run.ts";
 import { withFitted } from "./results/calibration.ts";
 import { measuredScope } from "./results/measurement-columns.ts";
@@ -58,6 +59,7 @@ import { unsimulatedPlot } from "./rows/unsimulated-plot.ts";
 import type { Study } from "./study.ts";
 import { capacitiesOf, type KneeRequest, type KneeRow } from "./sweep/capacity.ts";
 import { capacityTable } from "./sweep/capacity-table.ts";
+import { withComputedColumn } from "./sweep/computed-column.ts";
 import { withLastModel } from "./sweep/model-notes.ts";
 import {
   type OverTimeOptions,
@@ -84,7 +86,7 @@ import type { GapOptions } from "./where-it-holds/gap.ts";
 import type { GapResult } from "./where-it-holds/gap-result.ts";
 
 /** Returns a result's study, whose settings at the swept points are those that it ran with. */
-function withKeptSettings<P extends PointShape>({ study, rows, facts }: StudyResult<P>): Study<P> {
+function studyAsRun<P extends PointShape>({ study, rows, facts }: StudyResult<P>): Study<P> {
   const byKey = new Map(rows.map(({ key, kept }) => [key, kept?.settings]));
   const settingsAt = (point: P): PointShape => ({
     ...(byKey.get(pointKey(point)) ??
@@ -256,7 +258,7 @@ export class StudyResult<P extends PointShape = PointShape>
   ): StudyResult<P> {
     const isBare = typeof given === "function" && !("evaluate" in given);
     const model = isBare ? { [referenceText(this.mainMeasure)]: given } : given;
-    const study = withKeptSettings(this).compareWith(model as string, options);
+    const study = studyAsRun(this).compareWith(model as string, options);
     if (study.compared.length === this.study.compared.length)
       throw new UsageError(
         `study: only run loads a model's file; import the model from ${given}, and pass it to compareWith`,
@@ -278,6 +280,30 @@ export class StudyResult<P extends PointShape = PointShape>
     options: OverTimeOptions<P> = {},
   ): (P & TimeRecord)[] {
     return overTime(this, metrics, options as OverTimeOptions<never>) as (P & TimeRecord)[];
+  }
+
+  /**
+   * Returns every measured value of a metric as a row, such as the latency of each successful request. It replays the runs.
+   *
+   * @throws UsageError if the metric has no single values, as a throughput does not
+   */
+  samples(
+    metric: MetricName = this.mainMeasure.measure,
+    options: SampleOptions<P> = {},
+  ): (P & SampleRecord)[] {
+    return sampleRecords(this, metric, options as SampleOptions<never>) as (P & SampleRecord)[];
+  }
+
+  /**
+   * Returns a copy of this result with a computed column as its main metric, such as `"perNode = commitLatency / nodes"`.
+   * The equations have the syntax of `formula`, and read settings and estimates, such as `commitLatency.p99`. The last one
+   * defines the column. Its unit and its confidence interval follow from theirs.
+   *
+   * @throws DomainError for an unknown name or inconsistent units
+   */
+  withColumn(equations: string): StudyResult<P> {
+    const { rows, facts } = withComputedColumn(this, equations, this.study.units);
+    return new StudyResult(this.study, rows as StudyRow<P>[], facts, this.measurements);
   }
 
   /** Returns a result with a row for each point and each value of a label that processes gave their quantities. */
@@ -389,7 +415,7 @@ export class StudyResult<P extends PointShape = PointShape>
     return latencyThroughputPlot(studySource(this), options);
   }
 
-  /** Charts the latency distribution of each point, by replaying its first runs. */
+  /** Charts the latency distribution of each point. */
   cdfPlot(options?: CdfPlotOptions & SplitOption): Chart {
     const [shown, others] = splitFor<CdfPlotOptions>(this, options, "clientLatency");
     return cdfPlot(studySource(shown), others);

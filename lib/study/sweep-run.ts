@@ -20,7 +20,7 @@ import { checkRecoveryMetrics, type PointBuilder, type PointPlan } from "./plann
 import { expandPoints, gridSize, type PointShape } from "./planning/points.ts";
 import { checkGridSize, isLongStudy, minTotalOperations, ROUGH_SPEED } from "./planning/study-size.ts";
 import { calibrationsAt } from "./results/calibration.ts";
-import { withSettings } from "./results/kept-runs.ts";
+import { withKeptSettings } from "./results/kept-runs.ts";
 import { measuredScope } from "./results/measurement-columns.ts";
 import { addMeasurements, type Measurement } from "./results/measurements.ts";
 import type { RunFacts } from "./results/result-data.ts";
@@ -157,7 +157,7 @@ export class SweepRun<P extends PointShape> {
       const checked = options.signal?.aborted
         ? planned.plans.filter(({ key }) => finished.has(key))
         : planned.plans;
-      const stated = rows.map((row) => withSettings(row, settingsByKey.get(row.key)));
+      const stated = rows.map((row) => withKeptSettings(row, settingsByKey.get(row.key)));
       const warned = withWarnings(stated, this.warningsAt(checked, facts.measures));
       const result = this.resultOf(warned, { ...facts, ...ran }, measurements);
       if (lost !== undefined) throw Object.defineProperty(lost, "result", { value: result });

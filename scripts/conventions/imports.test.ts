@@ -104,7 +104,7 @@ const STUDY_LAYERS: Readonly<Record<string, readonly string[]>> = {
   diagnosis: ["diagnosis", "comparison"],
   execution: ["execution", "progress"],
   "result data": ["results"],
-  presentation: ["presentation", "tables", "plots", "rows", "export"],
+  presentation: ["presentation", "tables", "plots", "replay", "rows", "export"],
   analyses: [
     "sweep",
     "sizing",

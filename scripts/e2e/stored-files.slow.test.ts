@@ -18,7 +18,9 @@ import { notebookText, parseNotebook, readNotebook } from "../../lib/notebook/no
 import { notebookReport } from "../../lib/notebook/report/report.ts";
 import { readJournal, storedRunAt } from "../../lib/runs/journal.ts";
 import { scenario } from "../../lib/scenario/scenario.ts";
+import { readCalibration } from "../../lib/scenario/settings/calibration.ts";
 import type { RunSummary } from "../../lib/study/estimation/task.ts";
+import { savable } from "../../lib/study/export/calibration-file.ts";
 import { defaultFigures } from "../../lib/study/plots/result-figure-set.ts";
 import { readStoredResult } from "../../lib/study/stored-result.ts";
 import { study } from "../../lib/study/study.ts";
@@ -45,6 +47,14 @@ function holds(now: unknown, before: unknown, path: string): void {
     holds((now as Json)[name], value, `${path}.${name}`);
   }
 }
+
+test("a saved calibration has a version, and a newer one is refused", async () => {
+  const fits = readCalibration(join(STORED, "b19407f", "calibration.json"));
+  const file = await savable(fits).save(join(folder, "versioned.json"));
+  assert.deepEqual(readCalibration(file), fits);
+  const newer = readFileSync(file, "utf8").replace('"format": 1', '"format": 2');
+  assert.throws(() => readCalibration(newer), /written by a newer version/);
+});
 
 test("a stored result keeps all its rows, settings, comparisons, figures, and provenance", () => {
   const path = join(STORED, "study", "result.json");

@@ -25,6 +25,8 @@ export interface ProbabilityPoint {
 export interface CdfSeries {
   readonly name: string;
   readonly samples?: ArrayLike<number>;
+  /** Points of an empirical CDF in ascending order, in place of its `samples`. They get no band. */
+  readonly steps?: readonly ProbabilityPoint[];
   readonly model?: readonly ProbabilityPoint[];
   /** Single percentiles that a model predicts. They are drawn as open markers. */
   readonly percentiles?: readonly ProbabilityPoint[];
@@ -118,6 +120,7 @@ function readSeries(where: string, index: number, series: CdfSeries, input: CdfF
   checkNames(where, `option of ${at}`, Object.keys(series), [
     "name",
     "samples",
+    "steps",
     "model",
     "percentiles",
     "measured",
@@ -125,26 +128,31 @@ function readSeries(where: string, index: number, series: CdfSeries, input: CdfF
   const complementary = isTail(input) ?? false;
   if (typeof series.name !== "string" || series.name === "")
     throw new DomainError(`${where}: ${at}.name must be a non-empty string, got ${show(series.name)}`);
-  if (series.samples === undefined && series.model === undefined)
+  if ((series.samples ?? series.steps ?? series.model) === undefined)
     throw new UsageError(`${where}: ${at} must have samples, a model, or both, got neither`);
   const keep = (points: readonly Point[]) =>
     complementary ? points.map(([x, p]) => [x, 1 - p] as const).filter(([, p]) => p > 0) : points;
-  const [model, percentiles, measured] = (["model", "percentiles", "measured"] as const).map((key) =>
-    keep(
-      (series[key] ?? []).map((point, i) => {
-        checkNestedKeys(where, `${at}.${key}[${i}]`, point, ["x", "p"]);
-        const { x, p } = point;
-        finite(where, `${at}.${key}[${i}].x`, x);
-        if (!(p >= 0 && p <= 1))
-          throw new DomainError(
-            `${where}: ${at}.${key}[${i}].p must be a probability, 0 to 1, got ${show(p)}`,
-          );
-        return [x, p] as const;
-      }),
-    ),
+  const [given, ...lists] = (["steps", "model", "percentiles", "measured"] as const).map((key) =>
+    (series[key] ?? []).map((point, i) => {
+      checkNestedKeys(where, `${at}.${key}[${i}]`, point, ["x", "p"]);
+      const { x, p } = point;
+      finite(where, `${at}.${key}[${i}].x`, x);
+      if (!(p >= 0 && p <= 1))
+        throw new DomainError(`${where}: ${at}.${key}[${i}].p must be a probability, 0 to 1, got ${show(p)}`);
+      return [x, p] as const;
+    }),
   );
+  const [model, percentiles, measured] = lists.map(keep);
   if (series.samples === undefined)
-    return { name: series.name, stairs: [], model, percentiles, measured, low: [], high: [] };
+    return {
+      name: series.name,
+      stairs: keep(staircase(given)),
+      model,
+      percentiles,
+      measured,
+      low: [],
+      high: [],
+    };
   const steps = empirical(where, at, series.samples);
   const halfWidth = input.band === undefined ? 0 : massart(series.samples.length, input.band);
   const shifted = (by: number) =>

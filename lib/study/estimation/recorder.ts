@@ -6,6 +6,7 @@ import { type Attribution, PARTS } from "../../simulation/timed/tracer.ts";
 import { Halves } from "../../statistics/halves.ts";
 import { cleared, LatencyHistogram } from "../../statistics/histogram.ts";
 import { Moments } from "../../statistics/moments.ts";
+import { NarrowValues } from "../../statistics/narrow-values.ts";
 import type { LatencySample, RunSummary } from "./task.ts";
 
 /**
@@ -17,6 +18,7 @@ const histograms = new Memo<LatencyHistogram>(32);
 class LatencyRecorder {
   readonly moments: Moments;
   readonly histogram: LatencyHistogram;
+  private narrow = new NarrowValues();
   private negative: LatencyHistogram | null = null;
 
   /** @param metric identifies the metric among those of one run */
@@ -28,6 +30,7 @@ class LatencyRecorder {
   add(latency: number): void {
     this.moments.add(latency);
     this.histogram.record(latency);
+    this.narrow.add(latency, this.histogram);
   }
 
   addNegative(value: number): void {
@@ -38,7 +41,9 @@ class LatencyRecorder {
 
   get sample(): LatencySample {
     const { moments, histogram, negative } = this;
+    const clusters = !negative && this.narrow.clusters(histogram);
     return {
+      ...(clusters && { clusters }),
       moments: moments.toJSON(),
       histogram: histogram.toJSON(),
       ...(negative && { negative: negative.toJSON() }),
@@ -48,6 +53,7 @@ class LatencyRecorder {
   copyAs(metric: string): LatencyRecorder {
     const copy = new LatencyRecorder(metric, Moments.fromJSON(this.moments.toJSON()));
     copy.histogram.merge(this.histogram);
+    copy.narrow = this.narrow.copy();
     return copy;
   }
 }

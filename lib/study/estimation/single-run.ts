@@ -12,15 +12,17 @@ import { LinearizabilityMonitor } from "../../checkers/linearizability/lineariza
 import { SessionMonitor } from "../../checkers/session-monitor.ts";
 import { StalenessMonitor } from "../../checkers/staleness-monitor.ts";
 import { TimeOrderMonitor } from "../../checkers/time-order.ts";
-import { DomainError } from "../../core/errors.ts";
+import { DomainError, orElse } from "../../core/errors.ts";
+import { silently } from "../../core/silently.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
+import { changedVariables } from "../../runs/code/load-protocol.ts";
 import { simulateOneOfMany } from "../../runs/long-runs.ts";
 import { type Outcome, runSeeds, type Work } from "../../runs/task.ts";
 import { type Counts, combined, talliesOf } from "../../simulation/custom-metrics.ts";
 import { type AnyProtocol, isolationOf, replySemanticsOf } from "../../simulation/protocol.ts";
 import type { Batch } from "../../simulation/timed/batches.ts";
 import { OK } from "../../simulation/timed/history.ts";
-import type { RunResult, SimulateOptions } from "../../simulation/timed/run.ts";
+import { type RunResult, type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
 import { capacityIn, runSaturated } from "../capacity/saturated-run.ts";
 import { costsOf } from "../costs/run-cost.ts";
 import type { ScalarName } from "../metrics/metrics.ts";
@@ -39,8 +41,10 @@ export function runTask(task: StudyTask): TaskResult {
 }
 
 /** Executes one measured run or pilot run with the given seed. */
-export function runSeed(task: StudyTask, seed: number): Outcome<RunSummary | Pilot> {
-  return outcomeOfTask(task, () => (task.kind === "pilot" ? runPilot(task, seed) : runMeasured(task, seed)));
+export function runSeed(task: StudyTask, seed: number, index?: number): Outcome<RunSummary | Pilot> {
+  return outcomeOfTask(task, () =>
+    task.kind === "pilot" ? runPilot(task, seed) : runMeasured(task, seed, index === 0),
+  );
 }
 
 /** Tells an executor how to run a study's tasks, in process or on a worker. */
@@ -156,7 +160,45 @@ export const runOptions = (task: StudyTask, seed: number): SimulateOptions => ({
   ...(task.maxSeconds === null ? {} : { maxSeconds: task.maxSeconds }),
 });
 
-function runMeasured(task: StudyTask, seed: number): RunSummary {
+/** Simulates a task's run with further options, and returns it with its digest. */
+export function digestedRun(
+  protocol: AnyProtocol,
+  task: StudyTask,
+  options: SimulateOptions,
+): { readonly run: RunResult; readonly digest: string } {
+  const { system, workload, operations, batches: count } = task;
+  const recorder = new Recorder(operations, " again");
+  const run = simulateRun(protocol, system, hasClients(workload) ? workload : null, {
+    history: "off",
+    ...(count && { batches: { count, onBorder() {} } }),
+    ...options,
+    completion(...ended) {
+      recorder.add(ended[0], ended[1], ended[3], null);
+      options.completion?.(...ended);
+    },
+  });
+  return { run, digest: runDigest(protocol, run, recorder) };
+}
+
+/**
+ * Names the outer variables that a run has changed, if the same seed gives another run with their new values. Such
+ * variables act as a source of random numbers, which every run restarts. A cache or a counter of IDs does not.
+ */
+function restartedVariables(
+  used: AnyProtocol,
+  task: StudyTask,
+  seed: number,
+  first: Pick<RunSummary, "digest" | "events">,
+): Pick<RunSummary, "restarted"> {
+  const restarted = task.code === undefined ? [] : changedVariables(task.code);
+  if (restarted.length === 0) return {};
+  const options = { ...runOptions(task, seed), maxEvents: 100_000 + 10 * first.events };
+  // Code that needs its initial values may fail without them.
+  const { digest } = orElse([Error], first, () => silently(() => digestedRun(used, task, options)));
+  return digest === first.digest ? {} : { restarted };
+}
+
+function runMeasured(task: StudyTask, seed: number, isFirst: boolean): RunSummary {
   const recorder = new Recorder(task.operations);
   const protocol = protocolOf(task);
   const { counted, ...checker }: HistoryChecker = task.histories
@@ -183,7 +225,9 @@ function runMeasured(task: StudyTask, seed: number): RunSummary {
       if (count > 0) parts[batch].add(commit, client, outcome, attribution);
     },
   });
-  const whole = summaryOf(task, wholeOf(run), recorder, counted?.(), count === 0 ? seed : null);
+  const digest = runDigest(protocol, run, recorder);
+  const restarted = isFirst && restartedVariables(protocol, task, seed, { digest, events: run.events });
+  const whole = summaryOf(task, protocol, wholeOf(run), recorder, counted?.(), count === 0 ? seed : null);
   const hung =
     run.isCut &&
     protocol.isUserDefined &&
@@ -192,12 +236,19 @@ function runMeasured(task: StudyTask, seed: number): RunSummary {
   const batches = run.batches?.map((batch, i): RunSummary => {
     const [from, to] = [atBorders[i], atBorders[i + 1]];
     const own = stretchOf(run, batch, parts[i]);
-    const summary = summaryOf(task, own, parts[i], to && combined(to, -1, from), Math.abs(seed - i));
+    const summary = summaryOf(
+      task,
+      protocol,
+      own,
+      parts[i],
+      to && combined(to, -1, from),
+      Math.abs(seed - i),
+    );
     // In the order of completion, slow requests would come last in every batch.
     const eighths = batch.load?.byArrival.latency ?? null;
-    return { ...summary, ...hung, seconds: run.seconds, eighths, isBatch: true };
+    return { ...summary, ...hung, ...restarted, seconds: run.seconds, eighths, isBatch: true };
   });
-  return { ...whole, ...hung, digest: runDigest(protocol, run, recorder), ...(batches && { batches }) };
+  return { ...whole, ...hung, ...restarted, digest, ...(batches && { batches }) };
 }
 
 /** The facts of a run that also describe each of its batches. */
@@ -254,6 +305,7 @@ function stretchOf(run: RunResult, batch: Batch, { counts, observations }: Recor
  */
 function summaryOf(
   task: StudyTask,
+  protocol: AnyProtocol,
   run: Stretch,
   recorder: Recorder,
   counts: Counts | undefined,
@@ -266,7 +318,7 @@ function summaryOf(
     // Without clients, throughput is undefined rather than zero.
     scalars: { ...scalarsOf(task, run), ...(hasClients(task.workload) ? {} : { throughput: Number.NaN }) },
     ...recorder.observations,
-    ...withOwn(measuresOf(protocolOf(task), run, counts), {
+    ...withOwn(measuresOf(protocol, run, counts), {
       ...costsOf(task.system, run),
       ...(seed !== null && capacityOf(task, seed)),
     }),

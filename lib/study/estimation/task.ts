@@ -8,6 +8,7 @@ import type { LoadProfile } from "../../simulation/timed/load-watch.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
 import type { HistogramData } from "../../statistics/histogram.ts";
 import type { MomentsData } from "../../statistics/moments.ts";
+import type { Clusters } from "../../statistics/narrow-values.ts";
 import type { SaturatedRun } from "../capacity/saturated-run.ts";
 import type { LatencyName, ScalarName } from "../metrics/metrics.ts";
 import type { SystemTask } from "./protocol-run.ts";
@@ -43,6 +44,8 @@ export interface LatencySample {
   readonly histogram: HistogramData;
   /** The magnitudes of the negative values. Absent if there are none. */
   readonly negative?: HistogramData;
+  /** A finer view of the values. Present only if their range is narrow. */
+  readonly clusters?: Clusters;
 }
 
 /** The summary of one independent simulation run. */
@@ -87,6 +90,8 @@ export interface RunSummary
   readonly hung?: string;
   /** See `RunResult.changedMessage`. */
   readonly changedMessage?: string;
+  /** The user's outer variables that affect the run and that it changes. Only the first run looks for them. */
+  readonly restarted?: readonly string[];
   readonly ok: number;
   readonly failed: number;
   readonly unknown: number;

@@ -242,7 +242,11 @@ function intervalColumns(
     type: "number",
     unit,
     meaning: `${meaning}: ${words}`,
-    values: cellsOf(rows, (row) => interval(row)?.[part] ?? null),
+    values: cellsOf(rows, (row) => {
+      const value = interval(row)?.[part] ?? null;
+      // A computed column may have no interval.
+      return part !== "mean" && Number.isNaN(value) ? null : value;
+    }),
   });
   return [
     column("mean", estimate, "estimate"),

@@ -2,21 +2,26 @@
 import { FILE_FORMATS } from "../../core/file-format.ts";
 import { type Changes, changesFrom, withChanges } from "../../core/json-changes.ts";
 import { describeProtocol, type ProtocolDescription } from "../../protocols/stand-in.ts";
+import type { ComputedMetrics } from "../metrics/computed-metrics.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { MeasuredPoint, MeasuredPoints } from "../results/unsimulated.ts";
 
 export interface Standalone {
   readonly format: number;
   readonly protocols: readonly ProtocolDescription[];
+  readonly columns: ComputedMetrics;
   /** Each point that was only measured: its key, and its changes from the point before it. */
   readonly measuredPoints: readonly (readonly [string, Changes])[];
 }
 
-export function standaloneOf({ facts: { protocols = [], measuredPoints = {} } }: ResultData): Standalone {
+export function standaloneOf({
+  facts: { protocols = [], columns = {}, measuredPoints = {} },
+}: ResultData): Standalone {
   const points = Object.entries<MeasuredPoint>(JSON.parse(JSON.stringify(measuredPoints)));
   return {
     format: FILE_FORMATS.standalone,
     protocols: protocols.map(({ protocol }) => describeProtocol(protocol)),
+    columns,
     measuredPoints: points.map(([key, point], i) => [key, changesFrom(points[i - 1]?.[1], point)]),
   };
 }

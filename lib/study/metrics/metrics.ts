@@ -24,6 +24,7 @@ import { QUANTITY_SUFFIXES, type QuantityInfos } from "../../simulation/processe
 import { readRecoveryMetric, recoveryMetricInfo, timeName } from "../../simulation/recovery-metric-names.ts";
 import { groupsOf, metricsOfGroup, readGroupMetric } from "../../simulation/request-groups.ts";
 import { roleInfo, roleLatencies, roleOfMeasure } from "../../simulation/role-names.ts";
+import { computedMetric, computedMetrics } from "./computed-metrics.ts";
 import { learnedMetrics, learnedPart } from "./learned-metrics.ts";
 
 export { GENERAL_NAMES, LATENCIES };
@@ -91,6 +92,7 @@ export const MEASURES: Readonly<Record<MeasureName, MetricInfo> & Record<string,
  * protocols take precedence, because another protocol may use the same name for something else.
  */
 export const metricInfo = (name: string, protocols: readonly string[] = []): MetricInfo =>
+  computedMetric(name) ??
   protocols.flatMap((protocol) => ownMeasure(protocol, name))[0] ??
   MEASURES[name] ??
   definedMeasures()[name] ??
@@ -122,7 +124,8 @@ const ownMeasure = (protocol: string, name: string): MetricInfo[] => {
  * Returns true if a metric has quantiles: a latency, a role's latency, or a value that a protocol observes
  * per event.
  */
-export const hasQuantiles = (name: string): boolean =>
+export const hasQuantiles = (name: string): boolean => !computedMetric(name) && isSampled(name);
+const isSampled = (name: string): boolean =>
   (LATENCY_NAMES as string[]).includes(name) ||
   roleOfMeasure(name) !== undefined ||
   (readGroupMetric(name)?.latency ?? "fraction") !== "fraction" ||
@@ -147,7 +150,11 @@ export const isCountedShare = (name: string, protocols: readonly string[]): bool
   )?.isShare === true;
 /** Lists the names of all metrics, with those of user-defined protocols last. */
 export const metricNames = (): string[] => [
-  ...new Set([...Object.keys(MEASURES), ...Object.keys(definedMeasures())]),
+  ...new Set([
+    ...Object.keys(MEASURES),
+    ...Object.keys(definedMeasures()),
+    ...(computedMetrics.value?.keys() ?? []),
+  ]),
 ];
 const definedMeasures = (): Readonly<Record<string, MetricInfo>> =>
   Object.assign({}, ...ownProtocols().map(({ protocol }) => protocol.measures ?? {}), learnedMetrics());

@@ -9,9 +9,9 @@ import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { LATENCY_NAMES } from "../metrics/metrics.ts";
+import { doubtsOf, Replayer } from "../replay/replayer.ts";
 import { predictedParts } from "../results/row.ts";
 import { withAllModels } from "../results/shown-models.ts";
-import { doubtsOf, Replayer } from "../sweep/replayer.ts";
 import { starNotes } from "./figure-notes.ts";
 import {
   type FigureWords,

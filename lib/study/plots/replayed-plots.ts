@@ -1,4 +1,4 @@
-/** Charts the distribution of latency, from the single requests of replayed runs. */
+/** Charts the distribution of latency, as a result keeps it or from replayed runs. */
 
 import { makeAxis } from "../../charts/axis.ts";
 import type { Chart } from "../../charts/chart.ts";
@@ -9,11 +9,14 @@ import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { extent } from "../../charts/ticks.ts";
 import { UsageError } from "../../core/errors.ts";
 import { asNote, type Note } from "../../core/warning.ts";
-import { OUTCOMES } from "../../simulation/timed/history.ts";
+import { stepsOf } from "../../statistics/compact-distribution.ts";
 import { hasMeans } from "../diagnosis/state.ts";
-import { hasQuantiles, LATENCY_NAMES, metricIn, quantileLabel, quantileOfLabel } from "../metrics/metrics.ts";
+import { computedMetric } from "../metrics/computed-metrics.ts";
+import { hasQuantiles, isLatency, metricIn, quantileLabel, quantileOfLabel } from "../metrics/metrics.ts";
+import { doubtsOf, Replayer } from "../replay/replayer.ts";
+import { samplesIn } from "../replay/samples.ts";
+import { distributionAt } from "../results/kept-runs.ts";
 import { metricBehind } from "../results/row-parts.ts";
-import { Replayer } from "../sweep/replayer.ts";
 import { seedText } from "../tables/estimate-tables.ts";
 import { countRange, modelNotes, starNotes } from "./figure-notes.ts";
 import { type FigureWords, type FixedValues, pointLabel, protocolTitle } from "./figure-text.ts";
@@ -40,7 +43,9 @@ export interface ReplayPlotOptions extends FigureWords {
 
 /** Options of `cdfPlot`. */
 export interface CdfPlotOptions extends ReplayPlotOptions {
-  /** Any metric that has percentiles, such as a role's latency. Defaults to the study's main latency. */
+  /** Number of runs to replay per point. By default, the chart shows the stored distribution of all runs. */
+  readonly runs?: number;
+  /** Any metric that has percentiles, such as a role's latency. Defaults to the main latency, or the main quantity of processes. */
   readonly y?: string;
   /** Whether to plot the fraction of slower requests on a log axis, which shows the tail. */
   readonly tail?: boolean;
@@ -51,7 +56,6 @@ export interface CdfPlotOptions extends ReplayPlotOptions {
 
 export type SimulatedRow = ReturnType<typeof studyRows>[number];
 
-const OK = OUTCOMES.indexOf("ok");
 const MAX_PANELS = 8;
 const PANEL_HEIGHT = 180;
 /** The probabilities at which a model's distribution is drawn. */
@@ -95,18 +99,23 @@ export const notesWith = (
 /** Returns the measurements at a row's point. */
 export const measuredAt = (source: PlotSource, row: PlotRow): PlotRow[] => selectMeasured(source, [row], []);
 
+/** Returns the main latency or recorded quantity. A computed column has no samples, so its first input stands for it. */
+function sampledMetric({ mainMetric, rows }: PlotSource): string {
+  const main = computedMetric(mainMetric)?.inputs[0]?.measure ?? metricIn(mainMetric);
+  const isRecorded = rows.some(({ study }) => study?.row.quantities?.[main]) && hasQuantiles(main);
+  return isRecorded || isLatency(main) ? main : "clientLatency";
+}
+
 /** Charts the latency distribution of the successful requests at each point. */
 export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart {
   const where = "cdfPlot";
   checkOptions(where, options, ["at", "runs", "y", "tail", "xScale", "models"]);
-  const latencies: readonly string[] = LATENCY_NAMES;
-  const main = latencies.find((name) => name === metricIn(source.mainMetric)) ?? "clientLatency";
-  const { key, title, dimension } = source.metric(where, options.y ?? main);
+  const { key, quantity: title, dimension } = source.metric(where, options.y ?? sampledMetric(source));
   if (!hasQuantiles(key))
     throw new UsageError(`${where}: y must have a value for each request, like clientLatency, got ${key}`);
   const selected = studyRows(where, source, options.at);
   const rows = steadyRows(where, selected).filter(
-    (row) => latencies.includes(metricBehind(row.study.row, key)) || row.estimate(key),
+    (row) => isLatency(metricBehind(row.study.row, key)) || row.estimate(key),
   );
   if (rows.length === 0)
     throw new UsageError(`${where}: ${key} must have a value for at least 1 point, got none`);
@@ -116,8 +125,8 @@ export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart
     rows.length > SERIES_COLOURS.length && inner.length > 0 && countValues(rows, outer) <= MAX_PANELS;
   for (const group of groupRows(rows, isSplit ? [outer] : [])) refuseCrowded(where, group);
   const labels = isSplit ? rows.map(({ point }) => pointLabel(source, point, inner)) : labelsOf(source, rows);
+  const curves = rows.map(({ study }) => curveOf(where, study, key, options.runs));
   const series = rows.map((row, i) => {
-    const samples = samplesOf(where, row.study, metricBehind(row.study.row, key), options.runs);
     const name = labels[i] || protocolTitle(row.study.row.system.protocol);
     const measured = measuredAt(source, row).flatMap((one) =>
       percentilesOf(one, key).map((label) => ({
@@ -125,9 +134,16 @@ export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart
         p: quantileOfLabel(label) as number,
       })),
     );
-    return { name, samples, measured, ...(options.models === false ? {} : predictedCdf(row, key)) };
+    return {
+      name,
+      ...curves[i].drawn,
+      measured,
+      ...(options.models === false ? {} : predictedCdf(row, key)),
+    };
   });
-  const count = countRange(series.map(({ samples }) => samples.length));
+  const count = countRange(curves.map((curve) => curve.count));
+  const { kind } = rows[0].study.row.quantities?.[key] ?? {};
+  const items = kind === undefined ? "requests" : kind === "result" ? "runs" : "samples";
   const modeled = options.models === false ? [] : [`${key}.p50`, `${key}.p99`];
   const modelLines = rows.flatMap((row, i) => {
     const title = modeled.map((metric) => row.modelTitle?.(metric)).find(Boolean);
@@ -138,7 +154,8 @@ export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart
     .filter((one) => percentilesOf(one, key).length > 0);
   const notes = notesWith(
     [
-      `Each curve has ${count} simulated successful requests`,
+      `Each curve has ${count} simulated ${kind ? items : "successful requests"}`,
+      ...doubtsOf(curves),
       ...starNotes(stars.flatMap(({ experiment }) => experiment ?? [])),
       ...modelNotes(
         modelLines,
@@ -150,12 +167,11 @@ export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart
     source.notes(selected, modeled),
   );
   const means = rows.flatMap((row) => row.estimate(key)?.mean ?? []);
-  const isPositive = series.every(({ samples }) => samples.every((sample) => sample > 0));
-  const highest = series.reduce((most, { samples }) => samples.reduce((a, b) => Math.max(a, b), most), 0);
-  const scale = options.xScale ?? (isPositive && highest > 20 * Math.min(...means) ? "log" : "linear");
+  const [lowest, highest] = extent(endsOf(series));
+  const scale = options.xScale ?? (lowest > 0 && highest > 20 * Math.min(...means) ? "log" : "linear");
   const text = textOf(source, options, { quantity: `distribution of ${title}`, rows, notes });
   const { tail = false } = options;
-  const yLabel = options.yLabel ?? (tail ? "fraction of slower requests" : "fraction of requests");
+  const yLabel = options.yLabel ?? `fraction of ${tail ? (kind ? "larger " : "slower ") : ""}${items}`;
   const figure = { yLabel, x: { name: title, dimension, scale }, series, tail };
   if (!isSplit) return cdfFigure({ ...text, ...figure });
   const titles = rows.map(({ point }) => pointLabel(source, point, [outer]));
@@ -168,7 +184,7 @@ export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart
  * @param titles the title of each series' panel
  */
 function cdfPanels(figure: CdfFigureInput, titles: readonly string[], text: FigureText): Chart {
-  const ends = figure.series.flatMap(({ samples = [] }) => extent(Array.from(samples)));
+  const ends = endsOf(figure.series);
   const { range, factor, unit } = makeAxis("cdfPlot", figure.x, ends);
   const x = { ...figure.x, unit, range: [range[0] * factor, range[1] * factor] as const };
   const distinct = [...new Set(titles)];
@@ -183,21 +199,23 @@ function cdfPanels(figure: CdfFigureInput, titles: readonly string[], text: Figu
   return panels(charts, { ...text, titles: distinct });
 }
 
-/** Replays a point's first runs, and returns every value of a metric. */
-function samplesOf(where: string, study: SimulatedRow["study"], metric: string, runs?: number): number[] {
-  const samples: number[] = [];
-  const replayer = new Replayer(where, study);
-  for (const run of runsToReplay(where, study, runs))
-    replayer.run(run, {
-      completion(commit, client, _isRead, outcome) {
-        if (outcome === OK && metric === "commitLatency") samples.push(commit);
-        if (outcome === OK && metric === "clientLatency") samples.push(client);
-      },
-      observation(name, value) {
-        if (name === metric) samples.push(value);
-      },
-    });
-  return samples;
+const endsOf = (series: readonly CdfSeries[]): number[] =>
+  series.flatMap(({ samples = [], steps }) => extent(steps?.map(({ x }) => x) ?? Array.from(samples)));
+
+interface Curve extends Pick<Replayer, "doubts"> {
+  readonly drawn: Pick<CdfSeries, "samples" | "steps">;
+  readonly count: number;
+}
+
+/** Returns the distribution that a row keeps. It replays the first runs if they are asked for, or if the row is older. */
+function curveOf(where: string, study: SimulatedRow["study"], metric: string, runs?: number): Curve {
+  const kept = distributionAt(study.row, metric);
+  if (study.row.kept && !kept)
+    throw new UsageError(`${where}: ${metric} must have samples, got none; choose another metric with y`);
+  if (kept && runs === undefined) return { drawn: { steps: stepsOf(kept) }, count: kept.count, doubts: [] };
+  const [indexes, replayer] = [runsToReplay(where, study, runs), new Replayer(where, study)];
+  const samples = indexes.flatMap((run) => samplesIn(replayer, run, metricBehind(study.row, metric)));
+  return { drawn: { samples }, count: samples.length, doubts: replayer.doubts };
 }
 
 /** Returns a model's whole distribution, or single percentiles if it predicts no more than those. */

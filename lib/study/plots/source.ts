@@ -120,6 +120,8 @@ export interface PlotSource {
   readonly headings?: Readonly<Record<string, string>>;
   /** True if the rows are a user's own, which need not come from a simulation. */
   readonly isOwn?: boolean;
+  /** True if `xLabel` and `yLabel` title the columns `x` and `y`, whichever way bars are turned. */
+  readonly labelsColumns?: boolean;
   /** The metrics from which the plotted columns were derived. They select the warnings. */
   readonly about?: readonly PlotMetric[];
   /** What the error bars or bands show, if they need not be confidence intervals. */

@@ -151,6 +151,8 @@ export function checkOptions(where: string, options: unknown, own: readonly stri
   checkNames(where, "option", Object.getOwnPropertyNames(options), [...own, ...WORD_KEYS]);
 }
 
+const AVERAGE = "; series: false averages them instead";
+
 /** Validates the options, and fills in the x axis, the series, and the metrics. */
 export function chooseSweep(where: string, source: PlotSource, options: SweepPlotOptions): SweepChoice {
   checkOptions(where, options, KEYS);
@@ -173,10 +175,12 @@ export function chooseSweep(where: string, source: PlotSource, options: SweepPlo
     groupRows(rows, [x, ...panels, ...series]).length === rows.length;
   // Two systems may be swept over different ranges of x. Their points are distinct, but must not share a line.
   const isGrouping = (name: string): boolean =>
-    used.length === 0 &&
-    others.length === 1 &&
-    (rows[0].study !== undefined || source.isOwn === true) &&
-    countValues(rows, name) <= Math.min(rows.length - 1, SERIES_COLOURS.length);
+    source.isOwn
+      ? given.length === 0 && groupRows(rows, others).length <= SERIES_COLOURS.length
+      : used.length === 0 &&
+        others.length === 1 &&
+        rows[0].study !== undefined &&
+        countValues(rows, name) <= Math.min(rows.length - 1, SERIES_COLOURS.length);
   const first = [
     ...new Set([...others.filter((name) => name === source.series || isGrouping(name)), ...given]),
   ];
@@ -190,9 +194,16 @@ export function chooseSweep(where: string, source: PlotSource, options: SweepPlo
     throw new UsageError(
       !isDistinct([...first, ...others])
         ? `${where}: several results have the same parameter values; give each result its own name`
-        : `${where}: the chart cannot tell apart points that differ in ${listed(open)}; select values with "at"${isNumeric(rows, x) ? ', or use "panels"' : ""}; for example, ${atExample(rows[0].point, open)}`,
+        : `${where}: the chart cannot tell apart points that differ in ${listed(open)}; select values with "at"${isNumeric(rows, x) ? ', or use "panels"' : ""}; for example, ${atExample(rows[0].point, open)}${source.isOwn ? AVERAGE : ""}`,
     );
   }
+  if (
+    source.isOwn &&
+    groupRows(rows, panels).some((panel) => groupRows(panel, series).length > SERIES_COLOURS.length)
+  )
+    throw new UsageError(
+      `${where}: a chart can have ${SERIES_COLOURS.length} series, got ${groupRows(rows, series).length} for ${listed(series)}; select some with "at"${AVERAGE}`,
+    );
   return { rows, x, series, panels, metrics: chooseMetrics(where, source, options) };
 }
 

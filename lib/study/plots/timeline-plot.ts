@@ -9,7 +9,7 @@ import { asNote, type Note } from "../../core/warning.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { quantileOfLabel } from "../metrics/metrics.ts";
-import { doubtsOf, Replayer } from "../sweep/replayer.ts";
+import { doubtsOf, Replayer } from "../replay/replayer.ts";
 import { labelsOf, notesWith, type ReplayPlotOptions } from "./replayed-plots.ts";
 import { refuseCrowded, runsToReplay } from "./replays.ts";
 import { type PlotSource, percentOf, textOf } from "./source.ts";

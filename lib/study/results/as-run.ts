@@ -1,13 +1,16 @@
-/** Lets the views of a result see the user's protocols as they were when it ran, whatever their names mean by now. */
+/** Lets the views of a result see its own columns, and the user's protocols as they were when it ran. */
 import { withProtocols } from "../../protocols/registry.ts";
+import { computedMetrics } from "../metrics/computed-metrics.ts";
 import type { RunFacts } from "./result-data.ts";
 
-type WithFacts = { readonly facts: Pick<RunFacts, "protocols"> };
+type WithFacts = { readonly facts: Pick<RunFacts, "protocols" | "columns"> };
 
 /** Calls a view of some results. If they define a name differently, the last one decides. */
 export function asRun<View>(results: readonly WithFacts[], view: () => View): View {
   const protocols = results.flatMap(({ facts }) => facts.protocols ?? []);
-  return protocols.length === 0 ? view() : withProtocols(protocols, view);
+  const columns = new Map(results.flatMap(({ facts }) => Object.entries(facts.columns ?? {})));
+  if (protocols.length + columns.size === 0) return view();
+  return computedMetrics.during(columns, () => withProtocols(protocols, view));
 }
 
 /** Applies `asRun` to every method and getter of a class, so that a new view cannot forget it. */

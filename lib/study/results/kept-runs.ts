@@ -1,9 +1,12 @@
 /** The facts that a row keeps about its runs, so that later views can describe those runs and no others. */
 import { FILE_FORMATS } from "../../core/file-format.ts";
+import type { CompactDistribution } from "../../statistics/compact-distribution.ts";
+import { distributionsOf } from "../estimation/distributions.ts";
 import type { PointOutcome } from "../execution/point-run.ts";
 import { timeLimitOf } from "../execution/rounds.ts";
 import type { PointShape } from "../planning/points.ts";
 import type { StudyRow } from "./row.ts";
+import { metricBehind } from "./row-parts.ts";
 
 export interface KeptRuns {
   readonly format: number;
@@ -15,6 +18,8 @@ export interface KeptRuns {
   readonly moments: readonly string[];
   /** The digests of the first runs, without separators. */
   readonly digests: string;
+  /** The samples of all runs, by metric. */
+  readonly distributions: Readonly<Record<string, CompactDistribution>>;
   /** The settings that a scenario stated or computed at this point, in SI units. */
   readonly settings?: PointShape;
 }
@@ -30,8 +35,12 @@ export function keptRuns({ plan, warmUp, summaries, wholes = summaries }: PointO
     maxSeconds: timeLimitOf(plan, warmUp),
     moments: plan.moments,
     digests: digests.includes(undefined) ? "" : digests.join(""),
+    distributions: distributionsOf(wholes),
   };
 }
 
-export const withSettings = (row: StudyRow, settings: PointShape = {}): StudyRow =>
+export const distributionAt = (row: StudyRow, metric: string): CompactDistribution | undefined =>
+  row.kept?.distributions[metricBehind(row, metric)];
+
+export const withKeptSettings = (row: StudyRow, settings: PointShape = {}): StudyRow =>
   row.kept ? { ...row, kept: { ...row.kept, settings } } : row;

@@ -6,6 +6,7 @@ import type { Dimension } from "../../core/units.ts";
 import type { Note, Warning } from "../../core/warning.ts";
 import type { OwnProtocol } from "../../protocols/registry.ts";
 import type { CompareSpec } from "../comparison/comparison.ts";
+import type { ComputedMetrics } from "../metrics/computed-metrics.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
 import type { RunSettings } from "../planning/options.ts";
 import type { PointShape } from "../planning/points.ts";
@@ -33,6 +34,8 @@ export interface RunFacts {
   readonly protocols?: readonly OwnProtocol[];
   /** The points that were measured, but not simulated. Absent without measurements. */
   readonly measuredPoints?: MeasuredPoints;
+  /** The columns that `withColumn` added. */
+  readonly columns?: ComputedMetrics;
   readonly workers: number;
   readonly started: Date;
   readonly ended: Date;

@@ -171,12 +171,11 @@ test("a file with decimal commas and gaps is read as rows", (t) => {
   ]);
 });
 
-test("dates, ISO timestamps, and epoch times become the elapsed time", () => {
+test("dates and ISO timestamps become the elapsed time", () => {
   const start = Date.UTC(2026, 0, 2, 3, 4);
   for (const form of [
     (at: number) => new Date(at),
     (at: number) => new Date(at).toISOString().slice(0, 19),
-    Number,
   ]) {
     const chart = plot(
       [0, 30, 90].map((second) => ({ time: form(start + 1000 * second), served: second + 1 })),
@@ -241,7 +240,7 @@ test("long lines over time get bands without markers, which stop at a gap", () =
       return { nodes, time: step + nodes / 10, estimate, low: estimate - 1, high: estimate + 1 };
     }),
   );
-  const chart = plot(series, { x: "time", y: "estimate" });
+  const chart = plot(series, { x: "time", y: "estimate", series: "nodes" });
   assert.deepEqual(
     ["simulated", "interval"].map((part) => tracesNamed(chart, `5 · ${part}`).map(({ x }) => x.length)),
     [

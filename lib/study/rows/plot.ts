@@ -2,33 +2,26 @@
 import type { Chart } from "../../charts/chart.ts";
 import type { Figure } from "../../charts/figure.ts";
 import { plainChart } from "../../charts/figures/plain-plotly.ts";
-import { MAX_ERROR_BARS } from "../../charts/figures/series-input.ts";
-import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { checkNames, show, UsageError } from "../../core/errors.ts";
 import { listed } from "../../core/words.ts";
 import { loadOrRatePlot } from "../plots/rate-axis.ts";
-import {
-  countValues,
-  groupRows,
-  isNumeric,
-  type PlotRow,
-  type PlotSource,
-  varyingIn,
-} from "../plots/source.ts";
-import { defaultX, type SweepPlotOptions } from "../plots/sweep-options.ts";
-import { type DerivedAxis, sweepPlot } from "../plots/sweep-plot.ts";
+import type { SweepPlotOptions } from "../plots/sweep-options.ts";
+import { asRun } from "../results/as-run.ts";
+import { resultsOf } from "../results/record-origin.ts";
 import {
   areRecords,
   ERROR_FIELDS,
+  isBound,
   isQuantity,
   isRows,
-  keysOf,
   namesOf,
   type Row,
   valuesIn,
-  withElapsedTimes,
 } from "./columns.ts";
-import { recordSource, rowSource } from "./row-source.ts";
+import { isInUnit } from "./meanings.ts";
+import { type Call, plotOwn } from "./own-plot.ts";
+import { panelsFor } from "./panels.ts";
+import { recordSource } from "./row-source.ts";
 
 /** Options of `plot`. `x`, `y`, `series`, and `panels` name columns. */
 export interface RowPlotOptions extends Omit<SweepPlotOptions, "y" | "quantiles" | "whisker" | "transient"> {
@@ -39,7 +32,16 @@ export interface RowPlotOptions extends Omit<SweepPlotOptions, "y" | "quantiles"
 }
 
 const WHERE = "plot";
-const MAX_PANELS = 12;
+
+const BOUNDS =
+  "for error bars, add the columns NAME.low and NAME.high, or make each cell { mean, low, high }";
+/** The advice for options that other libraries have. */
+const NO_OPTIONS: Readonly<Record<string, string>> = {
+  yerr: BOUNDS,
+  errorBars: BOUNDS,
+  error_y: BOUNDS,
+  errorbar: BOUNDS,
+};
 
 type Columns = Readonly<Record<string, readonly (number | string | boolean | null)[]>>;
 
@@ -61,24 +63,18 @@ function rowsOf(given: unknown): unknown {
   );
 }
 
-function valueColumns(rows: readonly Row[], { x, y }: RowPlotOptions): string[] {
+function valueColumns(rows: readonly Row[], { x, y }: Pick<RowPlotOptions, "x" | "y">): string[] {
   const names = namesOf(rows);
   const numeric = names.filter((name) => isQuantity(rows, name));
-  const last = numeric
-    .filter((name) => name !== x && !/^(?:low|high)$|(?:[._]low|Low|[._]high|High)$/.test(name))
-    .at(-1);
-  const usual = areRecords(rows)
-    ? "run" in rows[0]
-      ? "value"
-      : "estimate"
-    : numeric.includes("estimate")
-      ? "estimate"
-      : last;
+  const last = numeric.filter((name) => name !== x && !isBound(name)).at(-1);
+  const [usual = last] = [...(areRecords(rows) && "run" in rows[0] ? ["value"] : []), "estimate"].filter(
+    (name) => names.includes(name),
+  );
   const chosen = [y ?? usual ?? []].flat();
   if (chosen.length === 0)
     throw new UsageError(`${WHERE} needs a column of numbers for y, got ${listed(names)}`);
   const metric = chosen.find((name) => !names.includes(name) && valuesIn(rows, "metric").includes(name));
-  if (metric !== undefined && valuesIn(rows, "metric").length === 1) return ["estimate"];
+  if (metric !== undefined && valuesIn(rows, "metric").length === 1) return [usual as string];
   checkNames(WHERE, "column", chosen, names);
   const odd = chosen.find((name) => !numeric.includes(name));
   const values = valuesIn(rows, odd ?? "");
@@ -88,25 +84,12 @@ function valueColumns(rows: readonly Row[], { x, y }: RowPlotOptions): string[] 
   );
 }
 
-/** Gives a third parameter panels, if one chart would have too many lines or the caller has chosen the series. */
-function panelsFor({ rows }: PlotSource, options: RowPlotOptions): { panels?: string } {
-  const used = [options.series ?? [], Object.keys(options.at ?? {})].flat();
-  const x = options.x ?? defaultX(rows, used);
-  const others = varyingIn(rows).filter((name) => name !== x && !used.includes(name));
-  const [fewest] = others.sort((a, b) => countValues(rows, a) - countValues(rows, b));
-  // The bands of long lines hide each other.
-  const most = x !== undefined && countValues(rows, x) > MAX_ERROR_BARS ? 3 : 4;
-  const isFull = options.series !== undefined || (others.length > 1 && groupRows(rows, others).length > most);
-  const fits =
-    x !== undefined && isNumeric(rows, x) && !options.bars && countValues(rows, fewest) <= MAX_PANELS;
-  return options.panels === undefined && fewest !== undefined && isFull && fits ? { panels: fewest } : {};
-}
-
 /**
  * Charts a list of flat objects, such as records with a derived column, or the rows of a CSV file.
  *
- * The first columns that tell the rows apart become the x axis, the series, and the panels, unless the options name
- * them. Rows at the same point are averaged. A cell may be `{ mean, low, high }` or a record, and then gets an error bar.
+ * Text columns split the lines. So do numeric columns, but only where nothing else tells rows apart. With `series: false`,
+ * none do. Rows at the same point are averaged. A cell may be `{ mean, low, high }` or a record, and then gets an error bar.
+ * A number is drawn as it is, unless its heading, its cell, its result, or an option states its unit.
  *
  * @param rows the rows; or an object of columns; or numbers, which are drawn over their index; or a plain Plotly
  *   figure of lines or bars, which becomes a chart that can be saved
@@ -116,7 +99,7 @@ function panelsFor({ rows }: PlotSource, options: RowPlotOptions): { panels?: st
  */
 export function plot(
   rows: Iterable<object | number> | Columns | { readonly data: readonly object[]; readonly layout?: object },
-  options: RowPlotOptions = {},
+  options: RowPlotOptions | (Omit<RowPlotOptions, "series"> & { readonly series: false }) = {},
 ): Chart {
   const { data } = (rows ?? {}) as Partial<Figure>;
   if (Array.isArray(data) && typeof data[0] !== "number") return plainChart(WHERE, rows as Figure, options);
@@ -125,113 +108,38 @@ export function plot(
     throw new UsageError(
       `${WHERE} needs a list of flat objects, as in plot([{ nodes: 3, latency: 1.5 }], { x: "nodes", y: "latency" }), got ${show(given)}`,
     );
-  const y = valueColumns(given, options);
-  const named = [
-    options.series ?? [],
-    options.panels ?? [],
-    Object.keys({ ...options.at, ...options.baseline }),
-  ].flat();
-  checkNames(WHERE, "column", [options.x ?? [], named].flat(), namesOf(given));
-  const { scatter, ...others } = options;
-  const whole =
-    !scatter && y.join() === "estimate" ? recordSource(given, [options.x ?? [], named].flat()) : undefined;
-  if (whole !== undefined)
-    return loadOrRatePlot(WHERE, whole, {
-      ...panelsFor(whole, options),
-      ...others,
-      y: valuesIn(given, "metric") as string[],
-    });
-  const units = areRecords(given) && y.includes("estimate") ? valuesIn(given, "unit") : [];
-  if (units.length > 1)
-    throw new UsageError(
-      `${WHERE}: the metrics must have one unit, got ${listed(valuesIn(given, "metric").map(String))}; filter the rows first`,
-    );
-  const areErrors = areRecords(given) && y.every((name) => ERROR_FIELDS.includes(name)) && !options.transform;
-  return (scatter ? plotScatter : plotOwn)(given, y, named, { ...(areErrors && { yUnit: "%" }), ...others });
-}
-
-/** Returns an x axis that shows a column which is not a key. */
-function columnAxis(source: PlotSource, name: string): DerivedAxis {
-  const { title, dimension } = source.metric(WHERE, name);
-  const position = (row: PlotRow): number | undefined => row.estimate(name)?.mean;
-  return { axis: { name: title, dimension }, simulated: position, predicted: position };
-}
-
-/** The key that tells the rows of a scatter plot apart. */
-const ROW_NUMBER = "row number";
-
-/** Draws each row as a point. The first column with a few names gives the series. */
-function plotScatter(
-  dated: readonly Row[],
-  y: readonly string[],
-  named: readonly string[],
-  options: RowPlotOptions,
-): Chart {
-  const [rows, elapsed] = withElapsedTimes(dated);
-  const free = namesOf(rows).filter((name) => !y.includes(name) && !named.includes(name));
-  const { x = free.find((name) => isQuantity(rows, name)) } = options;
-  if (x === undefined || !isQuantity(rows, x))
-    throw new UsageError(`${WHERE}: scatter needs a column of numbers for x, got ${x ?? "none"}`);
-  const {
-    series = keysOf(rows, [], y).find(
-      (name) =>
-        free.includes(name) &&
-        !isQuantity(rows, name) &&
-        valuesIn(rows, name).length <= SERIES_COLOURS.length,
-    ),
-  } = options;
-  const numbered = rows.map((row, i) => ({ ...row, [ROW_NUMBER]: i }));
-  const source = {
-    ...rowSource(numbered, [...named, series ?? [], ROW_NUMBER].flat(), y, elapsed),
-    isScatter: true,
+  const [odd] = Object.keys(options).filter((name) => Object.hasOwn(NO_OPTIONS, name));
+  if (odd !== undefined) throw new UsageError(`${WHERE} has no option ${odd}; ${NO_OPTIONS[odd]}`);
+  const { series, scatter: isScatter = false, ...others } = options;
+  // `null` and `[]` mean the same as `false`.
+  const [line] = [series].flat();
+  const chosen = { ...others, ...(line && { series: String(series) }) };
+  const named = [chosen.series, chosen.panels, ...Object.keys({ ...chosen.at, ...chosen.baseline })].filter(
+    Boolean,
+  ) as string[];
+  const call = {
+    y: valueColumns(given, options),
+    named,
+    isScatter,
+    splits: series === undefined || Boolean(line),
   };
-  const chosen = { ...options, ...(series && { series }), x: ROW_NUMBER, y };
-  return sweepPlot(WHERE, source, chosen, columnAxis(source, x));
+  return asRun(resultsOf(given), () => plotRows(given, call, chosen));
 }
 
-/** Charts rows that have no result behind them. */
-function plotOwn(
-  dated: readonly Row[],
-  y: readonly string[],
-  named: readonly string[],
-  options: RowPlotOptions,
-): Chart {
-  const { x } = options;
-  const [given, elapsed] = withElapsedTimes(dated);
-  const natural = keysOf(given, named, y);
-  const numeric = natural.filter((name) => !named.includes(name) && isQuantity(given, name));
-  // If x is itself a result, such as a throughput, each line follows the setting that drives it.
-  if (x !== undefined && !natural.includes(x) && isQuantity(given, x) && numeric.length > 0) {
-    const source = rowSource(given, natural, y, elapsed);
-    const others = natural.filter((name) => !numeric.includes(name));
-    const driver = defaultX(source.rows, [...named, ...others]) as string;
-    const along = { ...options, x: driver, y, along: "swept" } as const;
-    return sweepPlot(WHERE, source, { ...panelsFor(source, along), ...along }, columnAxis(source, x));
-  }
-  const groups = natural.filter((name) => valuesIn(given, name).length <= SERIES_COLOURS.length);
-  const keys = x === undefined || natural.includes(x) ? natural : keysOf(given, [...groups, x], y);
-  const first =
-    keys.length > 0
-      ? keys
-      : namesOf(given)
-          .filter((name) => !y.includes(name))
-          .slice(0, 1);
-  const rows = given.filter((row) =>
-    first.every((name) => !Number.isNaN(row[name]) && (row[name] != null || !isQuantity(given, name))),
-  );
-  const source =
-    first.length > 0
-      ? rowSource(rows, first, y, elapsed)
-      : rowSource(
-          given.map((row, i) => ({ row: i + 1, ...row })),
-          ["row"],
-          y,
-        );
-  const only = source.rows.length === 1 && x === undefined && { x: first[0] ?? "row" };
-  const isCategory =
-    (x ?? defaultX(source.rows, named)) === "node" &&
-    source.rows.length <= MAX_PANELS &&
-    options.panels === undefined;
-  const chosen = { ...(isCategory && { bars: true }), ...only, ...options, y };
-  return sweepPlot(WHERE, source, { ...panelsFor(source, chosen), ...chosen });
+function plotRows(rows: readonly Row[], call: Call, options: SweepPlotOptions): Chart {
+  const { y, named, isScatter, splits } = call;
+  const used = [options.x ?? [], named].flat();
+  checkNames(WHERE, "column", used, namesOf(rows));
+  if (!areRecords(rows)) return plotOwn(rows, call, options);
+  const metrics = valuesIn(rows, "metric") as string[];
+  const whole = !isScatter && splits && y.join() === "estimate" && recordSource(rows, used);
+  if (whole) return loadOrRatePlot(WHERE, whole, { ...panelsFor(whole, options), ...options, y: metrics });
+  if (y.includes("estimate") && valuesIn(rows, "unit").length > 1)
+    throw new UsageError(
+      `${WHERE}: the metrics must have one unit, got ${listed(metrics)}; filter the rows first`,
+    );
+  const areErrors =
+    !options.transform &&
+    y.every((name) => ERROR_FIELDS.includes(name) && rows.every((row) => isInUnit(row, name)));
+  return plotOwn(rows, call, { ...(areErrors && { yUnit: "%" }), ...options });
 }

@@ -1,171 +1,199 @@
 /** Presents a list of flat objects to the charts, in the same form as a result. */
+
+import { groupBy, mapValues } from "../../core/collections/records.ts";
+import { sum } from "../../core/math/sum.ts";
+import type { Note } from "../../core/warning.ts";
+import { listed } from "../../core/words.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { type PointShape, type PointValue, pointKey } from "../planning/points.ts";
+import { type PointShape, pointKey } from "../planning/points.ts";
 import { countRange } from "../plots/figure-notes.ts";
-import { groupRows, type PlotEstimate, type PlotRow, type PlotSource, plainMetric } from "../plots/source.ts";
+import { parameterTitle } from "../plots/figure-text.ts";
+import {
+  groupRows,
+  type PlotEstimate,
+  type PlotRow,
+  type PlotSource,
+  plainMetric,
+  type RowOrigin,
+} from "../plots/source.ts";
 import { studyNotes, studySource } from "../plots/study-source.ts";
+import { type Meaning, originOf, resultsOf } from "../results/record-origin.ts";
 import { withAllModels } from "../results/shown-models.ts";
 import {
-  areIntact,
   areRecords,
-  columnOf,
   estimateIn,
+  isBound,
   isNumber,
-  metricOfRecords,
+  namesOf,
+  numbersIn,
   type Row,
   valuesIn,
 } from "./columns.ts";
-import { originOfRecord } from "./record-origin.ts";
+import { meaningAt, meaningOf, metricOfRecords, titleOf } from "./meanings.ts";
+
+/** Returns the charted point of a result behind each row that has one. */
+function pointsBehind(rows: readonly Row[], sources: readonly PlotSource[]): PlotRow[][] {
+  const byRow = groupBy(
+    sources.flatMap((source) => source.rows),
+    ({ study }): unknown => withAllModels((study as RowOrigin).row),
+  );
+  return rows.map((row) => byRow.get(originOf(row)?.point?.row) ?? []);
+}
 
 /**
  * Returns the source of the result that records came from, with only their points. Its charts have smooth models,
  * warnings, and the result's colors. Returns undefined unless all are unchanged records of one result.
  */
 export function recordSource(rows: readonly Row[], used: readonly string[]): PlotSource | undefined {
-  const origins = rows.map(originOfRecord);
-  const [first] = origins;
-  const isPure = origins.every(
-    (one, i) =>
-      one &&
-      one.result === first?.result &&
-      Object.is(one.estimate, rows[i]["estimate"]) &&
-      !("run" in rows[i]),
+  const results = resultsOf(rows);
+  const isPure = rows.every((row) => "state" in row && originOf(row)?.gaveAll(row));
+  if (results.length !== 1 || !isPure || !used.every((name) => name in results[0].rows[0].point))
+    return undefined;
+  const source = studySource(results[0], { everyModel: true });
+  const kept = new Set(pointsBehind(rows, [source]).flat());
+  if (kept.size * valuesIn(rows, "metric").length !== rows.length) return undefined;
+  const [keys, { measured: all = [] }] = [[...kept].map(({ point }) => pointKey(point)), source];
+  const measured = all.filter(
+    ({ point }) => kept.size === source.rows.length || keys.includes(pointKey(point)),
   );
-  if (first === undefined || !isPure || !used.every((name) => name in first.row.point)) return undefined;
-  const source = studySource(first.result, { everyModel: true });
-  const byRow = new Map(source.rows.map((row) => [row.study && withAllModels(row.study.row), row]));
-  const kept = [...new Set(origins.map((one) => byRow.get(one?.row) as PlotRow))];
-  const isWhole = kept.length * valuesIn(rows, "metric").length === rows.length;
-  const isKept = ({ point }: PlotRow): boolean => kept.some((row) => pointKey(row.point) === pointKey(point));
-  const measured = kept.length === source.rows.length ? source.measured : source.measured?.filter(isKept);
-  return isWhole
-    ? { ...source, rows: kept, all: source.rows, measured: measured ?? [], hasLegendHeading: true }
-    : undefined;
+  return {
+    ...source,
+    rows: [...kept],
+    all: source.rows,
+    measured,
+    hasLegendHeading: true,
+    labelsColumns: true,
+  };
 }
 
 /** Returns the value of rows at one point: that of the only row, or the mean of several with its confidence interval. */
 function estimateOf(group: readonly Row[], name: string): PlotEstimate | undefined {
-  const own = group.flatMap((row) => estimateIn(row, name) ?? []);
-  if (own.length < 2) return own[0];
-  const { mean, low, high } = replicationInterval(own.map((one) => one.mean));
-  return { mean, low, high };
-}
-
-/** Returns a function that finds the point of a result behind a record or its copy. */
-function pointsBehind(): (row: Row) => PlotRow | undefined {
-  const known = new Map<unknown, PlotRow>();
-  return (record) => {
-    const origin = originOfRecord(record);
-    if (origin !== undefined && !known.has(origin.row))
-      for (const row of studySource(origin.result).rows)
-        known.set(row.study && withAllModels(row.study.row), row);
-    return known.get(origin?.row);
-  };
-}
-
-/** The rows at one point. */
-interface Group {
-  readonly point: PointShape;
-  readonly own: Row[];
-}
-
-function groupsOf(rows: readonly Row[], keys: readonly string[]): Group[] {
-  const located = rows.map((row) => ({
-    point: Object.fromEntries(keys.map((name) => [name, (row[name] ?? "none") as PointValue])),
-    row,
-  }));
-  return groupRows(located, keys).map((group) => ({
-    point: group[0].point,
-    own: group.map(({ row }) => row),
-  }));
-}
-
-function plotRowOf(
-  { point, own }: Group,
-  hasModels: boolean,
-  behind: (row: Row) => PlotRow | undefined,
-): PlotRow {
-  const [{ prediction, model, verdict, state }] = own;
-  const isModeled = (metric: string): boolean =>
-    hasModels && metric === "estimate" && own.length === 1 && model != null;
-  return {
-    point,
-    estimate: (name) => estimateOf(own, name),
-    predict: (metric, changes) =>
-      !isModeled(metric) || Object.keys(changes).length > 0
-        ? undefined
-        : isNumber(prediction)
-          ? prediction
-          : "unstable",
-    modelTitle: (metric) => (isModeled(metric) ? "model" : undefined),
-    verdict: (metric) => (isModeled(metric) ? String(verdict) : undefined),
-    isOverloaded: state === "unstable",
-    warnings: [...new Set(own.flatMap((row) => behind(row)?.warnings ?? []))],
-  };
-}
-
-/**
- * Builds a source whose points are the given columns. Rows at the same point are averaged. Copies of records keep
- * their warnings.
- *
- * @param elapsed the title of each column that holds the seconds since its first timestamp
- */
-export function rowSource(
-  rows: readonly Row[],
-  keys: readonly string[],
-  y: readonly string[],
-  elapsed: Readonly<Record<string, string>> = {},
-): PlotSource {
-  const behind = pointsBehind();
-  const sources = rows.flatMap((row) => behind(row) ?? []);
-  const metrics =
-    sources.length === 0
-      ? []
-      : valuesIn(rows, "metric").map((name) => metricOfRecords(rows.filter((row) => row["metric"] === name)));
-  const hasModels = y.includes("estimate") && !y.includes("prediction") && areIntact(rows);
-  const all = groupsOf(rows, keys);
-  const stars = all.filter(({ own }) => hasModels && isNumber(own[0]["measured"]));
-  const sizes = all.map(({ own }) => own.length);
-  const isAveraged = sizes.some((size) => size > 1);
-  const hasBounds = rows.some((row) =>
-    y.some((name) => typeof row[name] === "number" && estimateIn(row, name)?.low !== undefined),
+  const valued = group.filter((row) => estimateIn(row, name));
+  if (valued.length < 2) return estimateIn({ ...valued[0] }, name);
+  const mean = sum(numbersIn(valued, name)) / valued.length;
+  // The rows of one simulated run are not independent, so each run counts once.
+  const runs = [
+    ...groupBy(valued, (row) => (originOf(row)?.point && "run" in row ? row["run"] : row)).values(),
+  ];
+  const weighted = runs.map(
+    (run) => mean + ((sum(numbersIn(run, name)) - run.length * mean) * runs.length) / valued.length,
   );
-  const averaged = `Points are means of ${countRange(sizes)} rows, with 95% confidence intervals`;
-  const columns = new Map(
-    [...keys, ...y].map((name) => [
+  return runs.length < 2 ? { mean } : { ...replicationInterval(weighted), mean };
+}
+
+/** Returns a row's point. A date becomes its text, and a gap `none`. */
+const pointOf = (row: Row, keys: readonly string[]): PointShape =>
+  Object.fromEntries(
+    keys.map((name) => [
       name,
-      name in elapsed ? plainMetric(name, elapsed[name], "time") : columnOf(rows, name),
+      estimateIn(row, name)?.mean ?? JSON.parse(JSON.stringify([row[name]]))[0] ?? "none",
     ]),
   );
-  const describe = (name: string): ReturnType<typeof columnOf> => columns.get(name) ?? columnOf(rows, name);
+
+/** Returns the members with which a record draws its model's value. */
+function modelIn({ prediction, verdict }: Row): Partial<PlotRow> {
+  const ofEstimate = <Value>(metric: string, value: Value): Value | undefined =>
+    metric === "estimate" ? value : undefined;
   return {
-    title: "",
-    rows: all.map((group) => plotRowOf(group, hasModels, behind)),
-    measured: stars.map(({ point, own }) => ({
+    predict: (metric, changes) =>
+      Object.keys(changes).length > 0
+        ? undefined
+        : ofEstimate(metric, isNumber(prediction) ? prediction : "unstable"),
+    modelTitle: (metric) => ofEstimate(metric, "model"),
+    verdict: (metric) => ofEstimate(metric, String(verdict)),
+  };
+}
+
+/** The roles of the columns in a chart. */
+interface Columns {
+  readonly keys: readonly string[];
+  readonly y: readonly string[];
+  /** The other columns that vary. The caption names those that do so within a point. */
+  readonly others: readonly string[];
+  /** The meanings of the columns on the axes. */
+  readonly meanings: Readonly<Record<string, Meaning>>;
+  readonly notes: readonly string[];
+}
+
+/** Most columns that a caption names. */
+const MAX_NAMED = 4;
+
+/** Says what was averaged, if anything. */
+function averageNotes(groups: readonly (readonly Row[])[], others: readonly string[]): string[] {
+  const mixed = others.filter((name) => groups.some((own) => valuesIn(own, name).length > 1));
+  const names = mixed.slice(0, MAX_NAMED + 1).fill("others", MAX_NAMED);
+  const rows = `${countRange(groups.map(({ length }) => length))} rows${names.length > 0 ? ` that differ in ${listed(names)}` : ""}`;
+  return groups.some(({ length }) => length > 1)
+    ? [`Points are means of ${rows}, with 95% confidence intervals`]
+    : [];
+}
+
+/** Returns the members with which copies of records keep the notes and the warnings of their results. */
+function inherited(
+  rows: readonly Row[],
+  points: readonly PlotRow[],
+  notes: readonly Note[],
+): Partial<PlotSource> {
+  const about = [...groupBy(rows, (row) => row["metric"]).values()].map(metricOfRecords);
+  const method = studyNotes(
+    [...new Set(points)],
+    [],
+    about.map(({ key }) => key),
+  );
+  return { about, notes: () => [...notes, ...method.filter(({ code }) => code !== "intervals")] };
+}
+
+/** Builds a source whose points are the keys. Rows at the same point are averaged. */
+export function rowSource(
+  rows: readonly Row[],
+  { keys, y, others, meanings, notes: stated }: Columns,
+): PlotSource {
+  const behind = pointsBehind(
+    rows,
+    resultsOf(rows).map((result) => studySource(result)),
+  );
+  const located = groupRows(
+    rows.map((row, i) => ({ point: pointOf(row, keys), row, points: behind[i] })),
+    keys,
+  );
+  const groups = located.map((group) => group.map(({ row }) => row));
+  const notes = [...stated, ...averageNotes(groups, others)].map((text) => ({
+    code: "rows",
+    text,
+    brief: text,
+  }));
+  const isIntact = (row: Row): boolean =>
+    ["estimate", "prediction"].every((name) => meaningAt(row, name).dimension);
+  const hasModels = groups.length === rows.length && !y.includes("prediction") && rows.every(isIntact);
+  const stars = located.filter(
+    ([{ row }]) => hasModels && y.includes("estimate") && isNumber(row["measured"]),
+  );
+  const described = { ...Object.fromEntries(keys.map((name) => [name, meaningOf(rows, name)])), ...meanings };
+  const columns = mapValues(described, (meaning, name) =>
+    plainMetric(name, titleOf(rows, name, meaning), meaning.dimension ?? "one"),
+  );
+  const titled = keys.filter((name) => columns[name].title !== parameterTitle(name));
+  const areOwnBounds = groups.length === rows.length && !areRecords(rows) && namesOf(rows).some(isBound);
+  return {
+    ...{ title: "", mainMetric: y[0], level: 0.95, isOwn: true, hasLegendHeading: true, labelsColumns: true },
+    rows: located.map((group, i) => ({
+      point: group[0].point,
+      estimate: (name) => estimateOf(groups[i], name),
+      ...(hasModels && group[0].row["model"] != null && modelIn(group[0].row)),
+      isOverloaded: group[0].row["state"] === "unstable",
+      warnings: [...new Set(group.flatMap(({ points }) => points))].flatMap(({ warnings = [] }) => warnings),
+    })),
+    measured: stars.map(([{ point, row }]) => ({
       point,
       experiment: "measured",
-      isFitted: own[0]["fitted"] === true,
-      estimate: (name) => (name === "estimate" ? estimateIn(own[0], "measured") : undefined),
+      isFitted: row["fitted"] === true,
+      estimate: (name) => estimateIn({ estimate: row["measured"] }, name),
     })),
-    mainMetric: y[0],
-    level: 0.95,
-    isOwn: true,
-    hasLegendHeading: true,
-    metric: (_, name) => describe(name),
-    unitOf: (name) => describe(name).dimension,
-    headings: elapsed,
-    ...(sources.length > 0 && { about: metrics }),
-    ...(!isAveraged && !areRecords(rows) && hasBounds && { barsMeaning: "low to high" }),
-    notes: () => [
-      ...(isAveraged ? [{ code: "averaged", text: averaged, brief: averaged }] : []),
-      ...(sources.length === 0
-        ? []
-        : studyNotes(
-            sources,
-            [],
-            metrics.map(({ key }) => key),
-          )
-      ).filter(({ code }) => code !== "intervals"),
-    ],
+    metric: (_, name) => columns[name],
+    unitOf: (name) => columns[name].dimension,
+    headings: Object.fromEntries(titled.map((name) => [name, columns[name].title])),
+    ...(areOwnBounds && { barsMeaning: "low to high" }),
+    notes: () => notes,
+    ...(behind.flat().length > 0 && inherited(rows, behind.flat(), notes)),
   };
 }

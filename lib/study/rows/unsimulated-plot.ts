@@ -2,6 +2,7 @@ import type { Chart } from "../../charts/chart.ts";
 import { modelLabel } from "../comparison/model-names.ts";
 import { studyMetric } from "../plots/study-source.ts";
 import type { SweepPlotOptions } from "../plots/sweep-options.ts";
+import { withMeanings } from "../results/record-origin.ts";
 import type { ResultData } from "../results/result-data.ts";
 import { comparedMeasurements } from "../tables/table-lines.ts";
 import { plot } from "./plot.ts";
@@ -24,5 +25,14 @@ export function unsimulatedPlot(result: ResultData, { y, ...options }: SweepPlot
         value: prediction,
       })),
     ]);
-  return plot(rows, { y: "value", series: "source", yLabel: title, yDimension: dimension, ...options });
+  const units = Object.keys(all[0].point).map(
+    (name) => [name, { dimension: result.study.unitOf(name) }] as const,
+  );
+  return plot(withMeanings(rows, new Map(units)), {
+    y: "value",
+    series: "source",
+    yLabel: title,
+    yDimension: dimension,
+    ...options,
+  });
 }

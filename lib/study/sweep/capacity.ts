@@ -29,6 +29,7 @@ import {
 import type { PointShape } from "../planning/points.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
+import { buildsSameSystems, predictsAsBefore } from "../results/unchanged.ts";
 import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
 import { capacityText } from "./capacity-text.ts";
 
@@ -228,6 +229,7 @@ function sidesOf(group: readonly StudyRow[], target: Target): OneSide[] {
 
 function takesWholeNumbers(result: ResultData, group: readonly StudyRow[], parameter: string): boolean {
   const { point } = group[0];
+  if (!["one", "size"].includes(result.study.unitOf(parameter))) return false;
   if (!group.every((row) => Number.isInteger(row.point[parameter]))) return false;
   const between = { ...point, [parameter]: (point[parameter] as number) + 0.5 } as never;
   try {
@@ -322,18 +324,27 @@ function modeledCapacity(
       value: null,
       note: `does not predict ${shownReference(target.reference, protocolsOf(group))}`,
     };
+  const isUnchanged =
+    predictsAsBefore(spec, group) && buildsSameSystems({ study: result.study, rows: group });
   /**
    * Returns whether the model is stable and meets the target at `x`, or the reason that it does not apply
    * there.
    */
   const meets = (x: number): boolean | string => {
     const point = { ...group[0].point, [parameter]: x };
+    const swept = group
+      .find((row) => row.point[parameter] === x)
+      ?.predictions.find((one) => one.model === model);
+    if (swept === undefined && !isUnchanged)
+      return "the model was loaded from a file, or has changed since the run";
     try {
-      const prediction = predict(spec, {
-        point,
-        system: result.study.systemAt(point as never),
-        workload: result.study.workloadAt(point as never),
-      });
+      const prediction =
+        swept ??
+        predict(spec, {
+          point,
+          system: result.study.systemAt(point as never),
+          workload: result.study.workloadAt(point as never),
+        });
       if (prediction.inapplicable !== null) return prediction.inapplicable;
       return prediction.outputs !== null && prediction.outputs[output] <= target.limit;
     } catch (error) {
@@ -352,8 +363,10 @@ function modeledCapacity(
   for (let i = 0; i < MAX_BISECTIONS && Math.abs(bad - good) > resolution; i++) {
     const middle = isWhole ? Math.trunc((good + bad) / 2) : good + (bad - good) / 2;
     const outcome = meets(middle);
-    if (typeof outcome === "string")
-      return { model, value: good, note: `cannot be evaluated between the swept values: ${outcome}` };
+    if (typeof outcome === "string") {
+      const value = (side === "from" ? Math.min : Math.max)(good, ...xs.filter((x) => meets(x) === true));
+      return { model, value, note: `cannot be evaluated between the swept values: ${outcome}` };
+    }
     if (outcome) good = middle;
     else bad = middle;
   }

@@ -20,11 +20,12 @@ import {
 import { MIN_RUNS } from "../planning/options.ts";
 import { type PointSelector, readSelector } from "../planning/point-selector.ts";
 import type { PointShape } from "../planning/points.ts";
+import { doubtsOf, Replayer } from "../replay/replayer.ts";
+import { withRecordOrigin } from "../results/record-origin.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { metricBehind } from "../results/row-parts.ts";
 import { plot, type RowPlotOptions } from "../rows/plot.ts";
-import { doubtsOf, Replayer } from "./replayer.ts";
 
 /** Options of `StudyResult.overTime`. */
 export interface OverTimeOptions<P = PointShape> {
@@ -201,7 +202,7 @@ function timeRecords(
         const offset = hasRounds ? 0 : isQueueOfNode ? 1 : 0.5;
         // A run that never reaches a label counts none of its events, and its level stays 0.
         const unreported = info?.kind === "rate" || info?.kind === "level" ? 0 : Number.NaN;
-        return Array.from({ length: grid.count }, (_, i) => {
+        const series = Array.from({ length: grid.count }, (_, i) => {
           const values = runs.flatMap((run) =>
             i < run.slices.length ? (valueIn(run, i, name, p) ?? unreported) : [],
           );
@@ -217,6 +218,7 @@ function timeRecords(
             ...estimateAt(values, result.facts.settings.level),
           } as never;
         });
+        return withRecordOrigin(series, result, row);
       }),
     );
   });

@@ -11,6 +11,7 @@ import { parseQuantity, type TimeInput } from "../../core/units.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
 import { MIN_RUNS } from "../planning/options.ts";
 import type { PointShape } from "../planning/points.ts";
+import { Replayer } from "../replay/replayer.ts";
 import { unsafeNotes } from "../results/fault-text.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
@@ -23,7 +24,6 @@ import {
   type Rerun,
   readRequestChoice,
 } from "./explanation.ts";
-import { Replayer } from "./replayer.ts";
 
 /** Options of `PointResult.replay`, which select a run and a time window. */
 export interface ReplayOptions {

@@ -3,7 +3,7 @@ import { checkNames, DomainError, show } from "../../core/errors.ts";
 import { parseQuantity } from "../../core/units.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { areRecords } from "../rows/columns.ts";
-import { rowTable } from "../rows/row-table.ts";
+import { headingOf, inOneUnit, rowTable } from "../rows/row-table.ts";
 import { MISSING } from "./table-text.ts";
 import { type ColumnUnit, digits, intervalText, PERCENT, TextTable } from "./text-table.ts";
 
@@ -75,8 +75,10 @@ export function dataTable(
   const headings = [...new Set(own.flatMap((row) => Object.keys(row)))];
   const columns = headings.map((heading) => {
     const isText = own.every((row) => ["string", "boolean"].includes(typeof (row[heading] ?? "")));
-    return { heading, align: isText ? "left" : "right" } as const;
+    return { heading: headingOf(own, heading), align: isText ? "left" : "right" } as const;
   });
-  const cells = own.map((row) => headings.map((heading) => cellText(row[heading], heading)));
+  const cells = (inOneUnit(own) as typeof own).map((row) =>
+    headings.map((heading) => cellText(row[heading], heading)),
+  );
   return new TextTable(columns, cells, own, options.notes);
 }

@@ -7,6 +7,7 @@ import { chosenModelId, type ModelChoice } from "../comparison/model-names.ts";
 import { countsOf, sampleOf } from "../estimation/estimates.ts";
 import { openIn, requestsIn } from "../estimation/requests.ts";
 import type { RunSummary } from "../estimation/task.ts";
+import { computedMetric } from "../metrics/computed-metrics.ts";
 import {
   isCountedShare,
   type MeasureReference,
@@ -19,12 +20,12 @@ import {
 import { type PointSelector, readSelector } from "../planning/point-selector.ts";
 import { type PointShape, pointKey } from "../planning/points.ts";
 import type { AnyPoint } from "../plots/sweep-options.ts";
+import { Replayer } from "../replay/replayer.ts";
+import { withRecordOrigin } from "../results/record-origin.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { metricBehind } from "../results/row-parts.ts";
-import { withRecordOrigin } from "../rows/record-origin.ts";
 import { rowTable } from "../rows/row-table.ts";
-import { Replayer } from "../sweep/replayer.ts";
 import { simulatedAt } from "./estimate-tables.ts";
 import { estimateText } from "./format.ts";
 import { type RecordMethods, withMethods } from "./record-methods.ts";
@@ -90,6 +91,14 @@ function settingsOf({ facts }: ResultData, { point, kept, rate, workload: { load
   };
 }
 
+/** Puts settings before the fields of a record. One that is named like a field gets the prefix `setting.`. */
+export const withSettings = <Fields extends object>(settings: PointShape, fields: Fields): Fields => ({
+  ...Object.fromEntries(
+    Object.entries(settings).map(([key, value]) => [key in fields ? `setting.${key}` : key, value]),
+  ),
+  ...fields,
+});
+
 /** Builds the record of one metric in a row. */
 export function recordOf(
   result: ResultData,
@@ -118,18 +127,15 @@ export function recordOf(
     verdict: compared?.verdict ?? null,
     measured: measured?.mean ?? Number.NaN,
     measuredError: measured === undefined || measured.fitted ? Number.NaN : mean / measured.mean - 1,
-    ...(measured?.fitted && { fitted: true }),
+    ...(measured?.fitted && { fitted: true as const }),
     state: row.state,
     ...ofRun,
   };
-  const settings = Object.entries(settingsOf(result, row)).map(([key, value]) => [
-    key in fields ? `setting.${key}` : key,
-    value,
-  ]);
-  const record: ResultRecord = withMethods({ ...Object.fromEntries(settings), ...fields }, () =>
-    estimateText(fields, dimension, isCountedShare(reference.measure, [row.system.protocol])),
+  const isShare = isCountedShare(reference.measure, [row.system.protocol]);
+  const record: ResultRecord = withMethods(withSettings(settingsOf(result, row), fields), () =>
+    estimateText(fields, dimension, isShare),
   );
-  return withRecordOrigin(record, result, row);
+  return withRecordOrigin([record], result, row)[0];
 }
 
 /** Simulates the runs of a row again with their seeds, because a result does not keep them. */
@@ -157,6 +163,11 @@ export function longRecords<P>(result: ResultData, options: RecordOptions<P>): R
   const model =
     options.model === undefined ? undefined : chosenModelId(WHERE, result.study.compared, options.model);
   const references = [metrics].flat().map((name) => readMetric(WHERE, name));
+  const computed = runs && references.find(({ measure }) => computedMetric(measure));
+  if (computed)
+    throw new UsageError(
+      `${WHERE}: ${computed.measure} is computed from estimates, so it has no runs; name its inputs in metrics`,
+    );
   const keeps = readSelector(`${WHERE}: where`, where, (name) => result.study.unitOf(name));
   const rows = result.rows.filter(({ point }) => keeps(point));
   // Without any record, a claim about every record would hold.

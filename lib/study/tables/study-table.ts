@@ -6,6 +6,7 @@ import { type MeasureReference, type MetricName, referenceText } from "../metric
 import { type PointSelector, readSelector } from "../planning/point-selector.ts";
 import type { PointShape } from "../planning/points.ts";
 import { countValues, isNumeric, varyingIn } from "../plots/source.ts";
+import { asRun } from "../results/as-run.ts";
 import type { ResultData } from "../results/result-data.ts";
 import { withShownModels } from "../results/shown-models.ts";
 import { resultTable, shownMeasures } from "./estimate-tables.ts";
@@ -26,6 +27,10 @@ export interface TableOptions<P = PointShape> extends PrintOptions {
 }
 
 const PRINT_OPTIONS = ["columns", "across", "headings", "intervals"] as const;
+
+/** A table makes its layouts on demand, after the call of the result's method has ended. */
+const printedTable: typeof printTable = (result, ...others) =>
+  asRun([result], () => printTable(result, ...others));
 
 /** Builds the main table of a study's result. */
 export function studyTable(given: ResultData, options: TableOptions): TextTable {
@@ -52,8 +57,8 @@ export function studyTable(given: ResultData, options: TableOptions): TextTable 
   const forPrint = (names: "titles" | "ids"): TextTable =>
     // A CSV file keeps the columns of every model.
     names === "ids" && result !== given
-      ? printTable(given, chosen(given), references, options, names)
-      : printTable(result, lines, references, options, names);
+      ? printedTable(given, chosen(given), references, options, names)
+      : printedTable(result, lines, references, options, names);
   const fitted = (table: TextTable, whole?: TextTable): TextTable =>
     options.columns !== undefined || options.across !== undefined
       ? table
@@ -89,7 +94,7 @@ function* latexLayouts(
   whole: TextTable | undefined,
 ): Generator<TextTable> {
   const laid = (shown: readonly MeasureReference[], more: PrintOptions = {}): TextTable =>
-    printTable(result, lines, shown, { ...options, ...more }, "titles");
+    printedTable(result, lines, shown, { ...options, ...more }, "titles");
   if (lines.length > MAX_FITTED_LINES) {
     yield whole ?? laid(references);
     return;

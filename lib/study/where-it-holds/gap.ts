@@ -10,12 +10,12 @@ import { metricInfo, metricTitle, referenceText, SCALAR_NAMES } from "../metrics
 import { JOB_KEYS, type JobOptions } from "../planning/job-options.ts";
 import { type PointSelector, readSelector } from "../planning/point-selector.ts";
 import type { PointShape } from "../planning/points.ts";
+import { Replayer } from "../replay/replayer.ts";
 import { factsSince, withResultOrigin } from "../results/origin.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { pointText, rowsBeside } from "../results/row-warnings.ts";
 import { predictsAsBefore } from "../results/unchanged.ts";
-import { Replayer } from "../sweep/replayer.ts";
 import { simulatedAt } from "../tables/estimate-tables.ts";
 import { type Checked, type Claim, checkPoint } from "./agreement.ts";
 import { simulatedCapacity } from "./capacity.ts";

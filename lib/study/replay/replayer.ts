@@ -1,6 +1,5 @@
 /** Repeats the runs of a row for the data that a result does not keep, and refuses any run that turns out differently. */
 import { DomainError } from "../../core/errors.ts";
-import { hasClients } from "../../core/spec/no-clients.ts";
 import { refuseLockedCode } from "../../core/stored-code.ts";
 import { protocolIndex } from "../../protocols/index.ts";
 import { definedProtocol, withProtocols } from "../../protocols/registry.ts";
@@ -10,12 +9,11 @@ import { seedOfRun } from "../../runs/seeds.ts";
 import { valueIn } from "../../runs/task.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
-import { type RunResult, type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
+import type { RunResult, SimulateOptions } from "../../simulation/timed/run.ts";
 import { capacityRunOf, wantsCapacity } from "../capacity/saturation.ts";
 import { protocolOf } from "../estimation/protocol-run.ts";
-import { Recorder } from "../estimation/recorder.ts";
-import { DIGEST_LENGTH, runDigest } from "../estimation/run-digest.ts";
-import { runOptions, runSeed } from "../estimation/single-run.ts";
+import { DIGEST_LENGTH } from "../estimation/run-digest.ts";
+import { digestedRun, runOptions, runSeed } from "../estimation/single-run.ts";
 import type { RunSummary, StudyTask } from "../estimation/task.ts";
 import { timeLimitOf } from "../execution/rounds.ts";
 import { horizonOf, timesOf } from "../planning/plan.ts";
@@ -118,18 +116,8 @@ export class Replayer {
 
   /** Repeats one run, with further options that only observe it. */
   run(index: number, observers: Partial<SimulateOptions> = {}): RunResult {
-    const { system, workload, operations, batches: count } = this.task;
-    const [protocol, recorder] = [this.protocol, new Recorder(operations)];
-    const run = simulateRun(protocol, system, hasClients(workload) ? workload : null, {
-      ...this.options(index),
-      ...(count && { batches: { count, onBorder() {} } }),
-      ...observers,
-      completion(...ended) {
-        recorder.add(ended[0], ended[1], ended[3], null);
-        observers.completion?.(...ended);
-      },
-    });
-    this.check(index, runDigest(protocol, run, recorder));
+    const { run, digest } = digestedRun(this.protocol, this.task, { ...this.options(index), ...observers });
+    this.check(index, digest);
     return run;
   }
 

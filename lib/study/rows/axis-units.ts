@@ -1,0 +1,97 @@
+/** Reconciles the units of the columns on one axis with those in the caller's options. */
+import { mapValues } from "../../core/collections/records.ts";
+import { show, UsageError } from "../../core/errors.ts";
+import { type Dimension, dimensionOfText, parseQuantity, SI_UNIT } from "../../core/units.ts";
+import { converted, unitInLabel, type WrittenUnit, writtenUnit } from "../../input/tables/written-unit.ts";
+import type { Meaning } from "../results/record-origin.ts";
+import { estimateIn, type Row } from "./columns.ts";
+import { meaningAt, meaningOf } from "./meanings.ts";
+import { releasedDimension } from "./released-conversion.ts";
+
+/** What the options say about one axis. */
+export interface AxisRequest {
+  readonly label?: string | undefined;
+  readonly unit?: string | undefined;
+  readonly dimension?: Dimension | undefined;
+  /** The ranges, targets, and selected values, which may have units. */
+  readonly limits: readonly unknown[];
+}
+
+export interface ReadAxis {
+  /** The cells of each row that had another written unit, converted to that of the axis. */
+  readonly cells: readonly Row[];
+  readonly meanings: Readonly<Record<string, Meaning>>;
+  readonly notes: readonly string[];
+  /** The unit in which the axis is drawn as plain numbers. Absent for SI units, which the chart converts. */
+  readonly unit?: WrittenUnit;
+}
+
+const unitOf = ({ unit, dimension = "one" }: Meaning): WrittenUnit =>
+  unit ?? writtenUnit(SI_UNIT[dimension].replace(/^1$/, ""));
+
+/** Returns a limit such as `"5 ms"`, or a list of them, as numbers on an axis. */
+export function limitOn(axis: ReadAxis, limit: unknown): unknown {
+  const { unit } = axis;
+  if (Array.isArray(limit)) return limit.map((one) => limitOn(axis, one));
+  return unit?.dimension && typeof limit === "string"
+    ? converted(parseQuantity("plot: a limit", limit, unit.dimension), { ...unit, factor: 1 }, unit)
+    : limit;
+}
+
+/** Converts the columns to one written unit. Each file among the rows may have stated its own. */
+function inWrittenUnit(
+  given: readonly Row[],
+  stated: Readonly<Record<string, Meaning>>,
+  unit: WrittenUnit,
+): ReadAxis {
+  const notes = new Set<string>();
+  const alike = Object.keys(stated).filter((name) => unitOf(stated[name]).dimension === unit.dimension);
+  const cellsOf = (row: Row): [string, unknown][] =>
+    alike.flatMap((name) => {
+      const [from, found] = [meaningAt(row, name).unit ?? unitOf(stated[name]), estimateIn(row, name)];
+      if (found === undefined || from.factor === unit.factor) return [];
+      notes.add(`The column ${name} is converted from ${from.text}`);
+      return Object.entries(found).map(([part, value]): [string, unknown] => [
+        `${name}.${part}`.replace(/\.mean$/, ""),
+        converted(value, from, unit),
+      ]);
+    });
+  const cells = given.map((row) => Object.fromEntries(cellsOf(row)));
+  return {
+    cells,
+    meanings: { ...stated, ...Object.fromEntries(alike.map((name) => [name, { unit }])) },
+    notes: [...notes],
+    unit,
+  };
+}
+
+export function readAxis(rows: readonly Row[], names: readonly string[], request: AxisRequest): ReadAxis {
+  const stated = Object.fromEntries(names.map((name) => [name, meaningOf(rows, name)]));
+  const { label = "", unit: asked = "", limits } = request;
+  const [own] = Object.values(stated).flatMap(({ unit }) => unit ?? []);
+  const wanted = asked === "" ? unitInLabel(label) : writtenUnit(asked);
+  if (own?.dimension && asked !== "" && wanted?.dimension !== own.dimension)
+    throw new UsageError(
+      `plot: yUnit must be a unit like ${own.text}, which ${names[0]} has, got ${show(asked)}`,
+    );
+  // Under `yDimension`, a column in the base unit is like any other in SI units.
+  if (own?.dimension && !(request.dimension && own.factor === 1))
+    return inWrittenUnit(rows, stated, wanted?.dimension === own.dimension ? wanted : own);
+  const texts = [`1 ${asked}`, ...limits.map(String)].filter(() => own === undefined);
+  const known = [...Object.values(stated).map((meaning) => meaning.dimension), ...texts.map(dimensionOfText)];
+  const dimension =
+    request.dimension ?? known.find((one = "one") => one !== "one") ?? releasedDimension(rows, names, label);
+  if (dimension === undefined) return { cells: [], meanings: stated, notes: [] };
+  const plain = names.filter(
+    (name) => stated[name].dimension === undefined && request.dimension === undefined,
+  );
+  return {
+    cells: [],
+    meanings: mapValues(stated, (meaning, name) =>
+      plain.includes(name) || request.dimension ? { ...meaning, unit: undefined, dimension } : meaning,
+    ),
+    notes: plain.map(
+      (name) => `The column ${name} is read in ${SI_UNIT[dimension].replace(/^s$/, "seconds")}, the SI unit`,
+    ),
+  };
+}

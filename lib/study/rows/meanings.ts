@@ -1,0 +1,72 @@
+import { isFields } from "../../core/collections/records.ts";
+import { orElse, REJECTIONS } from "../../core/errors.ts";
+import { dimensionOfSiUnit, SI_UNIT } from "../../core/units.ts";
+import { splitHeading, writtenUnit } from "../../input/tables/written-unit.ts";
+import { parameterTitle } from "../plots/figure-text.ts";
+import { type PlotMetric, plainMetric } from "../plots/source.ts";
+import { studyMetric } from "../plots/study-source.ts";
+import { type Meaning, originOf } from "../results/record-origin.ts";
+import { areRecords, ERROR_FIELDS, estimateIn, type Row, VALUE_FIELDS, valuesIn } from "./columns.ts";
+
+/** Whether a field of a record is still in the record's `unit`. Without an origin, only its interval can show a change. */
+export function isInUnit(record: Row, name: string): boolean {
+  const origin = originOf(record);
+  if (origin?.gave("unit", record["unit"])) return origin.gave(name, record[name]);
+  const { estimate, low, high } = record as Readonly<Record<string, number>>;
+  return origin !== undefined || !(typeof low === "number" && (estimate < low || estimate > high));
+}
+
+function ofRecord(record: Row, name: string): Meaning {
+  const [text, dimension] = [String(record["unit"]), dimensionOfSiUnit(record["unit"])];
+  if (!isInUnit(record, name)) return {};
+  return text === SI_UNIT[dimension] ? { dimension } : { unit: writtenUnit(text) };
+}
+
+/** Returns what a cell and its origin say about its number. */
+export function meaningAt(row: Row, name: string): Meaning {
+  const cell = row[name];
+  if (isFields(cell)) return areRecords([cell]) ? ofRecord(cell, "estimate") : {};
+  const origin = originOf(row);
+  // A column that repeats the estimate under another name still belongs to the result.
+  const field = !origin?.has(name) && cell === row["estimate"] ? "estimate" : name;
+  if (areRecords([row]) && VALUE_FIELDS.includes(field)) return ofRecord(row, field);
+  if (!origin?.gave(name, cell)) return {};
+  return origin.meaningOf(name);
+}
+
+/** Returns the meaning that all numbers of a column share. */
+export function meaningOf(rows: readonly Row[], name: string): Meaning {
+  const [first = {}, ...others] = rows
+    .filter((row) => estimateIn(row, name))
+    .map((row) => meaningAt(row, name));
+  const isShared = others.every(
+    ({ dimension, unit }) => dimension === first.dimension && unit?.dimension === first.unit?.dimension,
+  );
+  return isShared && (first.dimension ?? first.unit) ? first : { unit: splitHeading(name).unit };
+}
+
+/** Describes the metric of records. */
+export function metricOfRecords(rows: readonly Row[]): PlotMetric {
+  const [name, dimension] = [String(rows[0]["metric"]), dimensionOfSiUnit(rows[0]["unit"])];
+  const simulated = rows.flatMap((row) => originOf(row)?.point?.row ?? []);
+  const plain = plainMetric(name, parameterTitle(name.replace(".", " ")), dimension);
+  return { ...orElse(REJECTIONS, plain, () => studyMetric("plot", name, simulated)), dimension };
+}
+
+/** The words before the metric in the title of each field that holds it. */
+const PREFIXES: Readonly<Record<string, string>> = { prediction: "predicted ", measured: "measured " };
+
+/** Returns a column's title for a chart. It ends with a unit that the user wrote. */
+export function titleOf(rows: readonly Row[], name: string, meaning: Meaning): string {
+  const { words } = splitHeading(name);
+  const { dimension, unit, title = parameterTitle(name.replace(/ *[[(].*/, "")) } = meaning;
+  if (unit !== undefined)
+    return `${parameterTitle(words)} [${unit.text.replace(/^[uμ]s$/, "µs")}]`.replace(/^ \[(.*)\]$/, "$1");
+  if (dimension === undefined || !areRecords(rows)) return title;
+  if (!VALUE_FIELDS.includes(name)) return ERROR_FIELDS.includes(name) ? "relative error" : title;
+  const metric =
+    valuesIn(rows, "metric").length > 1
+      ? parameterTitle(dimension.replace(/^one$/, "value"))
+      : metricOfRecords(rows).title;
+  return (PREFIXES[name] ?? "") + metric;
+}

@@ -1,0 +1,40 @@
+/** The one guess about a unit that remains, because correct programs of version 0.3.0 rely on it. Do not extend it. */
+import { sharedRow } from "../../core/settings/shared-settings.ts";
+import { type Dimension, SI_UNIT } from "../../core/units.ts";
+import { unitInLabel } from "../../input/tables/written-unit.ts";
+import { metricInfo } from "../metrics/metrics.ts";
+import { originOf } from "../results/record-origin.ts";
+import { numbersIn, type Row } from "./columns.ts";
+
+/** Whether that version took a column's nonzero values for SI units. */
+const SEEMED_SI: Readonly<Partial<Record<Dimension, (values: readonly number[]) => boolean>>> = {
+  time: (values) => values.some((one) => one < 0.1) && values.every((one) => one < 10),
+  bandwidth: (values) => values.every((one) => one >= 1e5),
+  size: (values) => values.some((one) => one >= 1000),
+  rate: () => true,
+};
+
+/**
+ * Returns the dimension of columns that were made in code and are named after a shared setting or a metric, if the
+ * caller's label has another unit of it. It warns of that conversion.
+ */
+export function releasedDimension(
+  rows: readonly Row[],
+  names: readonly string[],
+  label: string,
+): Dimension | undefined {
+  const { dimension = "one", factor, text } = { ...unitInLabel(label) };
+  const isConverted = (name: string): boolean =>
+    (
+      sharedRow(name) ??
+      metricInfo(name.replace(/[._](?:mean|p[\d.]+)$/, "").replace("responseTime", "commitLatency"))
+    )?.dimension === dimension &&
+    !rows.some((row) => originOf(row)?.has(name)) &&
+    SEEMED_SI[dimension]?.(numbersIn(rows, name).filter(Boolean)) === true;
+  if (factor === 1 || !names.some(isConverted)) return undefined;
+  const [[name], base] = [names, SI_UNIT[dimension]];
+  console.error(
+    `plot: Warning: ${name} is converted from ${base} to ${text}, which is a guess; name the column "${name} (${base})" to confirm it, or "${name} (${text})" to draw it as it is`,
+  );
+  return dimension;
+}
