@@ -1,0 +1,149 @@
+/** The law "literal": the cells of a file, the rows read, and the points drawn agree, whatever the other rows and columns are. */
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { plot, readRows } from "protolab";
+import { cases } from "../../lib/cases.fixture.ts";
+import { assertAlike, type Choices, choices, linesIn, scratchFolder } from "./laws.fixture.ts";
+
+/** A cell's value and its text. */
+type Cell = readonly [value: number | string, text: string];
+type Table = readonly Readonly<Record<string, Cell>>[];
+
+const X_NAMES = ["threads", "rtt", "payload", "batchSize", "time", "skew", "readShare", "rate"];
+const Y_NAMES = ["ops", "commitLatency", "bandwidth", "fsync", "throughput", "failedShare", "p99_ms"];
+const SYSTEMS = [
+  ["etcd"],
+  ["fifo", "total"],
+  ["max", "mean", "sum"],
+  ["3.4.27", "3.5.9"],
+  ["10.0.0.1", "10.0.0.2"],
+  ["2PC", "3PC"],
+  ["7B", "70B"],
+];
+
+const plain = (value: number | string): Cell => [value, String(value)];
+
+/** Columns that must change nothing, as functions of a row's index and its x. */
+const BYSTANDERS: Readonly<Record<string, (index: number, x: number) => Cell>> = {
+  id: (index) => plain(index + 1),
+  errors: (index) => plain(index % 5 === 0 ? 1 : 0),
+  machines: (_, x) => plain(Math.ceil(x / 3)),
+  host: () => plain("192.168.100.101"),
+  date: () => plain("04.03.2026"),
+  started: (index) => plain(new Date(1.8e12 + 1000 * index).toISOString()),
+};
+
+/** The ways to write a number of milliseconds. The first row decides the column's unit. */
+const FORMS: readonly ((value: number, index: number) => string)[] = [
+  String,
+  String,
+  (value) => `${value} ms`,
+  (value) => `${value} ± ${value / 4}`,
+  (value, index) => (index % 2 === 0 ? `${value}ms` : `${Math.round(value * 1e6)} ns`),
+];
+
+const delimited = (table: Table, line: (texts: string[]) => string): string =>
+  [Object.keys(table[0]), ...table.map((row) => Object.values(row).map(([, text]) => text))]
+    .map(line)
+    .join("\n");
+
+const DIALECTS: Readonly<Record<string, (table: Table) => string>> = {
+  csv: (table) => delimited(table, (texts) => texts.join()),
+  "quoted.csv": (table) => `\ufeff${delimited(table, (texts) => `"${texts.join('","')}"\r`)}`,
+  tsv: (table) => delimited(table, (texts) => texts.join("\t")),
+  md: (table) => delimited(table, (texts) => `| ${texts.join(" | ")} |`).replace("\n", "\n|---|---|\n"),
+  json: (table) => JSON.stringify(table, (key, cell) => (key !== "" && Array.isArray(cell) ? cell[1] : cell)),
+};
+
+function tableOf(pick: Choices, x: string, y: string): Table {
+  const [xScale, yScale] = [pick.of([1000, 1, 1e-3, 1e-9]), pick.of([1e5, 1000, 1, 1e-3])];
+  const [form, repetition, runs] = [
+    pick.of(FORMS),
+    pick.of(["run", "iteration", "seed"]),
+    pick.of([1, 1, 3]),
+  ];
+  const others = pick.shuffled(Object.keys(BYSTANDERS)).slice(pick.below(7));
+  const order = pick.shuffled(["system", x, repetition, y, ...others]);
+  const points = pick
+    .of(SYSTEMS)
+    .flatMap((system) =>
+      [2, 4, 8].flatMap((at) => Array.from({ length: runs }, (_, run) => ({ system, at, run }))),
+    );
+  return points.map(({ system, at, run }, index) => {
+    const value = Number(((1001 + pick.below(8000)) / yScale).toPrecision(4));
+    const cells: Record<string, Cell> = {
+      ...{
+        system: plain(system),
+        [x]: plain(Number((at / xScale).toPrecision(1))),
+        [repetition]: plain(run),
+        [y]: [value, form(value, index)],
+      },
+      ...Object.fromEntries(others.map((name) => [name, BYSTANDERS[name](index, at)])),
+    };
+    return Object.fromEntries(order.map((name) => [name, cells[name]]));
+  });
+}
+
+/** Returns a line for each system, with the mean of the cells at each x. */
+function expectedLines(table: Table, x: string, y: string): number[][][] {
+  const groups = (rows: Table, name: string): Table[] =>
+    [...new Set(rows.map((row) => row[name][0]))].map((value) =>
+      rows.filter((row) => row[name][0] === value),
+    );
+  return groups(table, "system").map((line) =>
+    groups(line, x).map((rows) => [
+      Number(rows[0][x][0]),
+      rows.reduce((sum, row) => sum + Number(row[y][0]), 0) / rows.length,
+    ]),
+  );
+}
+
+test("a file's cells are the rows that are read and the points that are drawn", (t) => {
+  const folder = scratchFolder(t);
+  for (let seed = 0; seed < cases(200); seed++) {
+    const pick = choices(seed);
+    const [x, y, dialect] = [pick.of(X_NAMES), pick.of(Y_NAMES), pick.of(Object.keys(DIALECTS))];
+    const [table, path] = [tableOf(pick, x, y), join(folder, `${seed}.${dialect}`)];
+    const text = DIALECTS[dialect](table);
+    writeFileSync(path, text);
+    const rows = readRows(path);
+    const names = Object.keys(table[0]);
+    assertAlike(
+      rows.map((row) => names.map((name) => row[name])),
+      table.map((row) => names.map((name) => row[name][0])),
+      text,
+    );
+    const labels = pick.of([{}, { yLabel: "Latency (ms)" }, { xLabel: "Size (kB)" }, { xLabel: "RTT (ms)" }]);
+    const from = pick.below(2);
+    const given = pick.of([rows, rows.map((row) => ({ ...row, added: 1 }))]).slice(from);
+    assertAlike(
+      linesIn(plot(given, { x, y, ...labels })),
+      expectedLines(table.slice(from), x, y),
+      `${text}\n${JSON.stringify(labels)}`,
+    );
+  }
+});
+
+test("every line of a file is a row, or is named as left out", (t) => {
+  const path = join(scratchFolder(t), "lines.csv");
+  const { mock } = t.mock.method(console, "error", () => {});
+  for (let seed = 0; seed < cases(200); seed++) {
+    const pick = choices(seed);
+    const [top, first] = [pick.of([[], ["size,ms"]]), pick.of(["1,2.5", "52.5,"])];
+    const lines = [
+      ...top,
+      first,
+      "3,4.5",
+      pick.of(["#ops,5", "4,", "7,8"]),
+      "9,1.5",
+      pick.of(["Total,9", "(4 rows)", "10,2"]),
+    ];
+    writeFileSync(path, lines.join("\n"));
+    mock.resetCalls();
+    const { length } = readRows(path);
+    const named = mock.calls.flatMap((call) => String(call.arguments[0]).match(/line \d+:/g) ?? []);
+    assert.equal(length + named.length, lines.length - top.length, lines.join("\n"));
+  }
+});
