@@ -167,7 +167,10 @@ test("a column of bandwidths is read in its unit, and every other column is name
     network.fromRttMatrix(table([`from,to,rtt_ms,${header}`, ...rows].join("\n")), { place: { A: 1, B: 1 } });
   const units = {
     bandwidth_mbps: 2e6,
-    "Throughput (MB/s)": 16e6,
+    "Max throughput (MB/s)": 16e6,
+    "MB/s": 16e6,
+    "Link capacity [Gbit/s]": 2e9,
+    rate_limit_kbps: 2e3,
     BW_GBPS: 2e9,
     linkKbps: 2e3,
     mbit_per_s: 2e6,
@@ -186,6 +189,20 @@ test("a column of bandwidths is read in its unit, and every other column is name
     [null, null],
   ]);
   assert.deepEqual(read("bandwidth,loss", "A,B,20,2,0").notes, ['columns not read: "bandwidth", "loss"']);
+  for (const name of [
+    "rx_kbps",
+    "offered_mbps",
+    "probe_rate_kbps",
+    "usd_per_gbit",
+    "throughput_mbps",
+    "bandwidth_cost_per_gbit",
+    "max_rx_mbps",
+  ])
+    for (const cell of ["64", "0", "64 kbit/s"]) {
+      const { siteLinks, notes } = read(name, `A,B,20,${cell}`);
+      assert.deepEqual([siteLinks, notes], [undefined, [`columns not read: "${name}"`]]);
+    }
+  assert.equal(read("rx_kbps,bw_mbps", "A,B,20,64,2").siteLinks?.bandwidth[0][1], 2e6);
   assert.throws(() => read("mbps", "A,B,20,0"), /csv:2: column "mbps" must be a bandwidth > 0/);
 });
 
