@@ -6,6 +6,7 @@
  */
 import * as fs from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { groupBy } from "../core/collections/records.ts";
 import { listed } from "../core/words.ts";
 import { atPath, tempPathFor } from "./atomic-file.ts";
 import {
@@ -66,11 +67,36 @@ function moveNear(file: StagedFile, destination: string): void {
   file.path = near;
 }
 
+/** Gives a file a second, temporary path, from which it can be restored. Returns undefined if there is no file. */
+function spareOf(path: string): string | undefined {
+  if (!isTaken(path)) return undefined;
+  const spare = tempPathFor(path);
+  try {
+    fs.linkSync(path, spare);
+  } catch {
+    // Some file systems have no hard links.
+    copyDurably(path, spare);
+  }
+  return spare;
+}
+
+/** Returns the path of a backup that has the present bytes of a folder's file, if there is one. */
+function equalBackup(folder: string, name: string): string | undefined {
+  const sizeOf = (path: string): number | undefined => attempt(() => fs.lstatSync(path).size);
+  const [size, checksum] = [sizeOf(join(folder, name)), checksumOf(join(folder, name))];
+  if (checksum === undefined) return undefined;
+  return attempt(() => fs.readdirSync(join(folder, BACKUPS)))
+    ?.map((number) => join(folder, BACKUPS, number, name))
+    .find((copy) => sizeOf(copy) === size && checksumOf(copy) === checksum);
+}
+
 /** A folder to which one export, or one call that saves files, writes. */
 export class OutputFolder {
   readonly path: string;
   /** The path of the copy of each replaced file, by that file's name. */
   readonly copies = new Map<string, string>();
+  /** The names that a failed `put` could not return to their earlier state. */
+  readonly unrestored: string[] = [];
   readonly #author: Author;
   #backups: string | undefined;
 
@@ -80,7 +106,8 @@ export class OutputFolder {
   }
 
   /**
-   * Moves files to their names. It replaces nothing until all of them have arrived and all copies are made.
+   * Moves files to their names. It replaces nothing until all of them have arrived and all copies are made. If one
+   * cannot be replaced, as when a viewer has locked it, the earlier files return.
    *
    * @throws the system's error, whose `path` is the destination that failed
    */
@@ -96,24 +123,57 @@ export class OutputFolder {
       }
     };
     forAll(moveNear);
+    const checksums = new Map(files.map(({ name, path }) => [name, checksumOf(path)]));
     const before = readWritten(this.path);
     forAll((file, destination) => {
       if (!isTaken(destination)) return;
       const [found, record] = [checksumOf(destination), before?.get(file.name)];
       const isUnedited = record !== undefined && found === record.checksum;
       if (isUnedited && this.#supersedes(record)) return;
-      if (found === undefined || found !== checksumOf(file.path)) this.#keepCopy(file.name);
+      if (found === undefined || found !== checksums.get(file.name)) this.#keepCopy(file.name);
     });
-    this.update((records) =>
+    const spares = new Map<StagedFile, string | undefined>();
+    const placed = (): StagedFile[] => files.filter(({ name, path }) => path === join(this.path, name));
+    try {
       forAll((file, destination) => {
-        const [checksum, earlier] = [checksumOf(file.path) ?? null, records.get(file.name)];
+        if (files.length > 1) spares.set(file, spareOf(destination));
         fs.renameSync(file.path, destination);
         file.path = destination;
+      });
+    } catch (error) {
+      for (const file of placed()) {
+        this.#takeBack(file, spares.get(file));
+        spares.delete(file);
+      }
+      throw error;
+    } finally {
+      for (const spare of spares.values()) if (spare !== undefined) attempt(() => fs.rmSync(spare));
+      this.#record(placed(), checksums);
+    }
+  }
+
+  /** Stages a placed file again, and restores the earlier one. If that fails, the spare stays as its copy. */
+  #takeBack(file: StagedFile, spare: string | undefined): void {
+    const [destination, near] = [file.path, tempPathFor(file.path)];
+    try {
+      fs.renameSync(destination, near);
+      file.path = near;
+      if (spare !== undefined) fs.renameSync(spare, destination);
+    } catch {
+      this.unrestored.push(file.name);
+      if (spare !== undefined) this.copies.set(file.name, spare);
+    }
+  }
+
+  #record(files: readonly StagedFile[], checksums: ReadonlyMap<string, string | undefined>): void {
+    this.update((records) => {
+      for (const { name } of files) {
+        const [checksum, earlier] = [checksums.get(name) ?? null, records.get(name)];
         // A file that is written again with the same bytes still belongs to its full export.
         const kept = earlier?.checksum === checksum && earlier.result === this.#author.result ? earlier : {};
-        records.set(file.name, { ...kept, checksum, ...this.#author });
-      }),
-    );
+        records.set(name, { ...kept, checksum, ...this.#author });
+      }
+    });
   }
 
   /** Lets a function change the folder's records, and stores them even if it throws. */
@@ -134,10 +194,15 @@ export class OutputFolder {
 
   /** Returns a sentence that says where the copies are, or undefined if there are none. */
   copiesNote(): string | undefined {
-    const names = [...this.copies.keys()].filter((name) => name !== WRITTEN_FILES);
-    if (names.length === 0) return undefined;
-    const where = names.length === 1 ? `is now ${this.copies.get(names[0])}` : `are now in ${this.#backups}`;
-    return `the previous ${listed(names)} ${where}`;
+    const copies = [...this.copies].filter(([name]) => name !== WRITTEN_FILES);
+    const byFolder = groupBy(copies, ([name, copy]) =>
+      copy.endsWith(join(name)) ? copy.slice(0, -name.length - 1) : copy,
+    );
+    const clauses = [...byFolder].map(([folder, own]) => {
+      const where = own.length === 1 ? `is now ${own[0][1]}` : `are now in ${folder}`;
+      return `the previous ${listed(own.map(([name]) => name))} ${where}`;
+    });
+    return clauses.join(", and ") || undefined;
   }
 
   /** Whether an unedited file may be overwritten without a copy. */
@@ -148,15 +213,18 @@ export class OutputFolder {
   }
 
   #keepCopy(name: string): void {
+    this.copies.set(name, equalBackup(this.path, name) ?? this.#newCopy(name));
+  }
+
+  #newCopy(name: string): string {
     for (let number = 1; this.#backups === undefined; number++) {
       const free = join(this.path, BACKUPS, String(number));
       // The call returns undefined if another process has just created the folder.
       if (!isTaken(free) && fs.mkdirSync(free, { recursive: true }) !== undefined) this.#backups = free;
     }
     const copy = join(this.#backups, name);
-    if (this.copies.has(name) && checksumOf(copy) === checksumOf(join(this.path, name))) return;
     copyDurably(join(this.path, name), copy);
-    this.copies.set(name, copy);
+    return copy;
   }
 }
 

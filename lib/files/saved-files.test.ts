@@ -26,3 +26,23 @@ test("an unknown file is copied only if it differs from the new one", (t) => {
     assert.equal(existsSync(join(folder, BACKUPS)), name === "other");
   }
 });
+
+test("the same bytes of a file are backed up once, for as long as that backup has them", (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "protolab-sources-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const notes: string[] = [];
+  const save = (result: string): void =>
+    saveFile(join(folder, "n"), result, (line) => notes.push(line), { result });
+  const copy = (number: number): string => join(folder, BACKUPS, `${number}`, "n");
+  for (const result of "ababcb") save(result);
+  writeFileSync(copy(2), "x");
+  save("a");
+  assert.deepEqual(
+    notes,
+    [1, 2, 1, 2, 3, 4].map((number) => `Note: the previous n is now ${copy(number)}`),
+  );
+  assert.deepEqual(
+    [1, 2, 3, 4].map((number) => readFileSync(copy(number), "utf8")),
+    [..."axcb"],
+  );
+});

@@ -108,7 +108,7 @@ export class ResultFolder {
    */
   async fill(complete: boolean, writeAll: () => Promise<void>): Promise<FolderChanges> {
     const { warn = console.error } = this.#options;
-    const { path } = this.#folder;
+    const { path, unrestored } = this.#folder;
     const stopped = await writeAll().then(
       () => undefined,
       (error: unknown) => ({ error }),
@@ -126,7 +126,8 @@ export class ResultFolder {
     const isWhole = !keeps && stopped === undefined && this.#missing.size === 0;
     const changes = this.#settle(isWhole && this.#author.fullExport !== undefined, keeps, warn);
     if (stopped !== undefined) throw stopped.error;
-    const kept = `${path} keeps its previous complete result; the new, partial result is in ${join(path, UNFINISHED)}`;
+    const except = unrestored.length === 0 ? "" : `, except for ${listed(unrestored)}`;
+    const kept = `${path} keeps its previous complete result${except}; the new, partial result is in ${join(path, UNFINISHED)}`;
     if (this.#missing.size > 0) {
       const lines = [...this.#missing].map(
         ([why, names]) => `${join(path, names[0])}${others(names)}: ${why}`,
