@@ -103,11 +103,8 @@ export function parameterColumns(
     const text = (value: PointValue | undefined): string =>
       typeof value === "number" ? parameterText(value, dimension, unit) : String(value ?? EMPTY);
     const mixed = numbers.length === 0 || dimension === "size" || dimension === "bandwidth";
-    return {
-      heading: mixed ? name : headed(name, unit),
-      align: numbers.length === values.length ? "right" : "left",
-      cells: values.map(text),
-    };
+    const align = numbers.length === values.length ? "right" : "left";
+    return { heading: mixed ? name : headed(name, unit), align, isKey: true, cells: values.map(text) };
   });
 }
 

@@ -1,8 +1,8 @@
 /**
  * Lays out a table as LaTeX that fits a given width, using no package but booktabs.
  *
- * Long headings wrap. A table that is still too wide gets a smaller font, and then is split into several
- * tables that repeat the key columns. A table that is taller than a page is split too.
+ * Long headings wrap. A table that is still too wide gets a smaller font and tighter wrapping, and then is split into
+ * several tables that repeat the key columns. A table that is taller than a page is split too.
  */
 
 import { latexText } from "../../core/latex-text.ts";
@@ -14,6 +14,8 @@ import type { TableColumn } from "./text-table.ts";
 const PAGE_LINES = 32;
 /** Width at which a cell of text wraps, in points. */
 const MAX_CELL = 130;
+/** That width in a tight table, whose headings also wrap at every word. */
+const TIGHT_CELL = 70;
 
 /** A font size, with its width relative to the normal size, and the space on each side of a column in points. */
 interface Size {
@@ -83,7 +85,12 @@ interface Column extends TableColumn {
 
 const halfOf = (cell: string): string => / ± ([\d.]+)$/.exec(cell)?.[1] ?? "";
 
-function measured(column: TableColumn, cells: readonly string[], all: readonly TableColumn[]): Column {
+function measured(
+  column: TableColumn,
+  cells: readonly string[],
+  all: readonly TableColumn[],
+  isTight: boolean,
+): Column {
   const distinct = new Set<string>();
   for (const cell of cells) distinct.add(halfOf(cell).replace(/\d/g, "0"));
   const halves = [...distinct].filter((half) => half !== "");
@@ -91,14 +98,15 @@ function measured(column: TableColumn, cells: readonly string[], all: readonly T
   const halfWidth = isUniform ? largest(halves.map(({ length }) => length)) : 0;
   const padded = (cell: string): number =>
     widthOf(cell) + (halfOf(cell) === "" ? 0 : 5 * Math.max(0, halfWidth - halfOf(cell).length));
-  const widest = largest(cells.map((cell) => Math.max(longestWord(cell), Math.min(MAX_CELL, padded(cell)))));
+  const most = isTight && column.align === "left" ? TIGHT_CELL : MAX_CELL;
+  const widest = largest(cells.map((cell) => Math.max(longestWord(cell), Math.min(most, padded(cell)))));
   // The columns of a group share the width of its heading.
   const { heading, groups = [] } = column;
   const spanOf = (level: number): number =>
     all.filter((other) => groups.every((name, i) => i > level || other.groups?.[i] === name)).length;
   const headings = [longestWord(heading), ...groups.map((name, level) => longestWord(name) / spanOf(level))];
   // A short heading stays on one line, and a long one takes about three lines.
-  const whole = widthOf(column.heading);
+  const whole = isTight ? 0 : widthOf(column.heading);
   return {
     ...column,
     cells,
@@ -113,7 +121,7 @@ const alignOf = ({ align }: TableColumn): string => (align === "left" ? "l" : "r
 function cellText(column: Column, cell: string): string {
   const half = halfOf(cell);
   if (half === "" || half.length >= column.halfWidth)
-    return stacked(cell, Math.max(MAX_CELL, column.width), alignOf(column), "t");
+    return stacked(cell, column.width, alignOf(column), "t");
   return `${latexText(cell.slice(0, -half.length))}\\phantom{${"0".repeat(column.halfWidth - half.length)}}${half}`;
 }
 
@@ -156,10 +164,31 @@ function header(columns: readonly Column[]): string[] {
 const widthAt = (columns: readonly Column[], { scale, padding }: Size): number =>
   sum(columns.map(({ width }) => scale * width + 2 * padding));
 
+/** Returns the marked columns, or else the leading text, and as many of the next columns as it takes to tell the rows apart. */
+function keysOf(columns: readonly Column[]): Column[] {
+  const marked = columns.filter(({ isKey }) => isKey);
+  const texts = columns.slice(
+    0,
+    Math.max(
+      1,
+      columns.findIndex(({ align }) => align !== "left"),
+    ),
+  );
+  const keys = marked.length > 0 ? marked : texts;
+  const distinctIn = (some: readonly Column[]): number =>
+    new Set(columns[0].cells.map((_, i) => some.map(({ cells }) => cells[i]).join("\n"))).size;
+  for (const column of columns) {
+    const count = distinctIn(keys);
+    if (count === column.cells.length) break;
+    if (distinctIn([...keys, column]) > count) keys.push(column);
+  }
+  return columns.filter((column) => keys.includes(column));
+}
+
 /** Splits columns into tables that fit. Columns of one group stay together if possible. */
 function sideBySide(columns: readonly Column[], fits: (some: readonly Column[]) => boolean): Column[][] {
-  const marked = columns.filter(({ isKey }) => isKey);
-  const keys = marked.length > 0 || columns[0]?.align !== "left" ? marked : columns.slice(0, 1);
+  if (fits(columns)) return [[...columns]];
+  const keys = keysOf(columns);
   const tables: Column[][] = [[...keys]];
   const place = (some: readonly Column[], level: number): void => {
     for (const run of runsOf(some, level)) {
@@ -205,18 +234,19 @@ interface Contents {
   readonly notes: readonly string[];
 }
 
-const columnsOf = ({ columns, cells }: Contents): Column[] =>
+const columnsOf = ({ columns, cells }: Contents, isTight = false): Column[] =>
   columns.map((column, i) =>
     measured(
       column,
       cells.map((row) => row[i]),
       columns,
+      isTight,
     ),
   );
 
 /** Whether a table fits into a width, in points, without being split. */
-export const fitsWhole = (table: Contents, width: number): boolean =>
-  widthAt(columnsOf(table), SIZES[SIZES.length - 1]) <= width;
+export const fitsWhole = (table: Contents, width: number, isTight = false): boolean =>
+  widthAt(columnsOf(table, isTight), SIZES[SIZES.length - 1]) <= width;
 
 /**
  * Yields a table with booktabs rules, page by page. The notes become comments above it, and the footnote is printed below.
@@ -224,7 +254,7 @@ export const fitsWhole = (table: Contents, width: number): boolean =>
  * @param width the available width in points
  */
 export function* latexTable(table: Contents, footnote: string, width: number): Generator<string> {
-  const columns = columnsOf(table);
+  const columns = columnsOf(table, !fitsWhole(table, width) && fitsWhole(table, width, true));
   const smallest = SIZES[SIZES.length - 1];
   const parts = sideBySide(columns, (some) => widthAt(some, smallest) <= width);
   const size = SIZES.find((one) => parts.every((part) => widthAt(part, one) <= width)) ?? smallest;

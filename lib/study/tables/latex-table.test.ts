@@ -58,3 +58,17 @@ test("a table has one line per row, turns notes into comments, and guards a lead
     "\\end{tabular}",
   ]);
 });
+
+test("every part of a split table has the columns that tell its rows apart", () => {
+  const headings = ["nodes", "rate", ..."abcdefgh"];
+  const cells = ["3 10", "3 20", "5 10"].map((keys) => [
+    ...keys.split(" "),
+    ...new Array(8).fill("123.45 ± 0.67"),
+  ]);
+  for (const isKey of [false, true]) {
+    const columns = headings.map((heading, i) => ({ heading, isKey: isKey && i === 0 }));
+    const parts = new TextTable(columns, cells, []).latex().split("\\toprule\n").slice(1);
+    assert.ok(parts.length > 1);
+    for (const part of parts) assert.match(part, /^nodes & rate & .*^3 & 20 & /ms);
+  }
+});

@@ -71,3 +71,29 @@ test("a score has the default model of each measured metric, and counts the poin
   assert.deepEqual(drawn("measured"), [1, 1]);
   near((drawn("model") as number[])[0], 2, 0.05);
 });
+
+test("a score is one LaTeX table, whose printed summary also compares at the shared points", async () => {
+  const measured = [
+    [0.002, 0.0025],
+    [0.01, 0.01],
+    [0.08, 0.16],
+  ].map(([rtt, commitLatency]) => ({ rtt, commitLatency }));
+  let result = await study(scenario("raft", { hardware: "ideal", rate: 1 }))
+    .sweep({ rtt: ["2 ms", "10 ms"] })
+    .withMeasurements(measured)
+    .run({ ...RUN, runs: 5, operations: 20, warmUp: 5 });
+  for (const factor of [2, 3, 4, 5, 6]) {
+    const visible = result
+      .score()
+      .latex()
+      .replace(/^%.*\n/gm, "");
+    assert.equal(visible.match(/\\toprule/g)?.length, 1);
+    assert.match(visible, /\b80 & .*\$-\$50\\%/s);
+    assert.match(visible, /Model: mean error 23.3\\%, largest 50\\%, at 3 of 3/);
+    assert.match(
+      visible,
+      /at the 2 shared measurements of mean commit latency: model 10\\%, .*simulation 10\\%/,
+    );
+    result = result.compareWith(`commitLatency = ${factor} * rtt`, { name: `Times ${factor}` });
+  }
+});

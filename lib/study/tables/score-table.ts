@@ -5,12 +5,14 @@ import { sum } from "../../core/math/sum.ts";
 import { relativeError } from "../../statistics/verdict.ts";
 import { modelLabel } from "../comparison/model-names.ts";
 import { readMetric, referenceText } from "../metrics/metrics.ts";
+import { studyMetric } from "../plots/study-source.ts";
 import { calibrationNotes } from "../results/calibration.ts";
 import type { ResultData } from "../results/result-data.ts";
 import { withShownModels } from "../results/shown-models.ts";
 import { defaultValuesAt } from "../results/unsimulated.ts";
 import { type Column, parameterColumns, transposed, unitOfMeasure } from "./estimate-tables.ts";
 import { valueText } from "./measured-columns.ts";
+import { scoreLayouts } from "./score-layouts.ts";
 import { type ComparedMeasurement, type Line, linesOf } from "./table-lines.ts";
 import { type ColumnUnit, digits, headed, signedPercent, TextTable } from "./text-table.ts";
 
@@ -93,16 +95,39 @@ function scoreOf(source: Source, metric: string, unfitted: readonly ComparedMeas
   ];
 }
 
+const percent = (error: number): string => `${digits(100 * error, 3)}%`;
+
 function summaryText(source: Source, metric: string, unfitted: readonly ComparedMeasurement[]): string[] {
   const unstable = unfitted.filter((one) => source.values.get(one) === null).length;
-  const scored = scoreOf(source, metric, unfitted).map(({ points, meanError, largestError }) => {
-    const [mean, largest] = [meanError, largestError].map((error) => `${digits(100 * error, 3)}%`);
-    return `mean error ${mean}, largest ${largest}, at ${points}`;
-  });
+  const scored = scoreOf(source, metric, unfitted).map(
+    ({ points, meanError, largestError }) =>
+      `mean error ${percent(meanError)}, largest ${percent(largestError)}, at ${points}`,
+  );
   const parts = [...scored, ...(unstable > 0 ? [`no steady state at ${unstable}`] : [])];
   if (parts.length === 0)
     return unfitted.length > 0 && source.name === DEFAULT ? [`No default model predicts ${metric} here`] : [];
   return [`${source.name}: ${parts.join(", and ")} of ${unfitted.length} measurements of ${metric}`];
+}
+
+/** Compares the sources at the measurements that all of them predict, if some predict more. */
+function sharedText(
+  sources: readonly Source[],
+  metric: string,
+  unfitted: readonly ComparedMeasurement[],
+): string[] {
+  const scored = sources.filter((source) => scoreOf(source, metric, unfitted).length > 0);
+  const countAt = (one: ComparedMeasurement): number =>
+    scored.filter((source) => errorAt(source, one) !== undefined).length;
+  const predicted = unfitted.filter((one) => countAt(one) > 0);
+  const shared = predicted.filter((one) => countAt(one) === scored.length);
+  if (shared.length === predicted.length) return [];
+  if (shared.length === 0)
+    return [`These errors of ${metric} are not comparable, because no measurement has all of them`];
+  const errors = scored
+    .flatMap((source) => scoreOf(source, metric, shared))
+    .map(({ source, meanError }) => `${source} ${percent(meanError)}`);
+  const noun = shared.length === 1 ? "measurement" : "measurements";
+  return [`Mean error at the ${shared.length} shared ${noun} of ${metric}: ${errors.join(", ")}`];
 }
 
 /** @throws UsageError if the result has no measurements */
@@ -115,45 +140,56 @@ export function scoreTable(given: ResultData): ScoreTable {
   const metrics = [...new Set(all.map(({ metric }) => metric))];
   const units = metrics.map((metric) => unitOfMeasure(result, lines, [readMetric("score", metric)]));
   const unitOf = ({ metric }: ComparedMeasurement): ColumnUnit => units[metrics.indexOf(metric)];
-  const ifVarying = (heading: string, cells: readonly string[]): Column[] =>
-    new Set(cells).size > 1 ? [{ heading, cells, align: "left" }] : [];
-  const titles = all.map((one) => headed(one.metric, unitOf(one)));
-  const heading = (name: string): string => (metrics.length > 1 ? name : headed(name, units[0]));
-  const sources = sourcesOf(result, lines);
-  const columns: Column[] = [
+  const ifVarying = (heading: string, cellOf: (one: ComparedMeasurement) => string): Column[] =>
+    new Set(all.map(cellOf)).size > 1
+      ? [{ heading, cells: all.map(cellOf), align: "left", isKey: true }]
+      : [];
+  const keysWith = (nameOf: (metric: string) => string): Column[] => [
     ...parameterColumns(result, all),
-    ...ifVarying(
-      "experiment",
-      all.map(({ label }) => label),
-    ),
-    ...ifVarying("metric", titles),
-    { heading: heading("measured"), cells: all.map((one) => valueText(one, unitOf(one))) },
-    ...sources.map(({ name, values }) => ({
-      heading: heading(name),
-      cells: all.map((one) => {
-        const value = values.get(one);
-        return value === undefined ? "" : value === null ? "unstable" : digits(value / unitOf(one).factor);
-      }),
-    })),
-    ...sources.map((source) => ({
-      heading: `${source.name} error`,
-      cells: all.map((one) => errorText(source, one)),
-    })),
+    ...ifVarying("experiment", ({ label }) => label),
+    ...ifVarying("metric", (one) => headed(nameOf(one.metric), unitOf(one))),
   ];
-  const forEach = <Item>(of: (...given: Parameters<typeof scoreOf>) => Item[]): Item[] =>
-    metrics.flatMap((metric) => {
-      const unfitted = all.filter((one) => one.metric === metric && !one.fitted);
-      return sources.flatMap((source) => of(source, metric, unfitted));
-    });
-  const summary = forEach(scoreOf);
+  const withUnit = (name: string): string => (metrics.length > 1 ? name : headed(name, units[0]));
+  const sources = sourcesOf(result, lines);
+  const measured = all.map((one) => valueText(one, unitOf(one)));
+  const predictions = sources.map((source) => ({
+    name: source.name,
+    values: all.map((one) => {
+      const value = source.values.get(one);
+      return value === undefined ? "" : value === null ? "unstable" : digits(value / unitOf(one).factor);
+    }),
+    errors: all.map((one) => errorText(source, one)),
+  }));
+  const columns: Column[] = [
+    ...keysWith(String),
+    { heading: withUnit("measured"), cells: measured },
+    ...predictions.map(({ name, values }) => ({ heading: withUnit(name), cells: values })),
+    ...predictions.map(({ name, errors }) => ({ heading: `${name} error`, cells: errors })),
+  ];
+  const unfitted = (metric: string): ComparedMeasurement[] =>
+    all.filter((one) => one.metric === metric && !one.fitted);
+  const summary = metrics.flatMap((metric) =>
+    sources.flatMap((source) => scoreOf(source, metric, unfitted(metric))),
+  );
   const fitted = all.filter((one) => one.fitted).length;
-  const notes = [
-    ...forEach(summaryText),
+  const findingsWith = (nameOf: (metric: string) => string): string[] => [
+    ...metrics.flatMap((metric) => [
+      ...sources.flatMap((source) => summaryText(source, nameOf(metric), unfitted(metric))),
+      ...sharedText(sources, nameOf(metric), unfitted(metric)),
+    ]),
     ...(sources.some(({ name }) => name !== "simulation") ? [] : ["No model predicts these measurements"]),
     `Errors are (value - measured)/measured${fitted > 0 ? `. The summary leaves out ${fitted} fitted` : ""}`,
-    ...calibrationNotes(result).map(({ text }) => text),
-    ...result.warnings.map(({ message }) => message),
-    ...result.assumptions,
   ];
-  return Object.assign(new TextTable(columns, transposed(columns), all, [...new Set(notes)]), { summary });
+  const notes = [
+    ...new Set([
+      ...findingsWith(String),
+      ...calibrationNotes(result).map(({ text }) => text),
+      ...result.warnings.map(({ message }) => message),
+      ...result.assumptions,
+    ]),
+  ];
+  const titleOf = (metric: string): string => studyMetric("score", metric, result.rows).title;
+  const forLatex = (): TextTable[] =>
+    scoreLayouts({ keys: keysWith(titleOf), measured, predictions, withUnit }, findingsWith(titleOf), notes);
+  return Object.assign(new TextTable(columns, transposed(columns), all, notes, { forLatex }), { summary });
 }

@@ -55,6 +55,8 @@ interface PrintLayout {
   readonly forPrint?: (names: "titles" | "ids") => TextTable;
   /** Builds the layouts that LaTeX tries in turn. It takes the first that fits, or else splits the last. */
   readonly forLatex?: () => Iterable<TextTable>;
+  /** Whether LaTeX wraps this layout tightly before it tries the next. */
+  readonly isTight?: boolean;
 }
 
 const WARNING_STYLE = "border-left:3px solid #b3001b;padding-left:8px;max-width:46rem";
@@ -200,7 +202,8 @@ export class TextTable {
   static latexParts(table: TextTable, options: TableFileOptions = {}): Generator<string> {
     const { points, note } = readFileOptions("table.latex", options);
     let printed = table;
-    for (printed of table.#layout.forLatex?.() ?? [table.printed]) if (fitsWhole(printed, points)) break;
+    for (printed of table.#layout.forLatex?.() ?? [table.printed])
+      if (fitsWhole(printed, points, printed.#layout.isTight)) break;
     return latexTable(printed, (note && printed.#layout.footnote) || "", points);
   }
 
