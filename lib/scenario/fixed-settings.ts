@@ -3,7 +3,7 @@
 import { RUN_SETTINGS, sharedRow } from "../core/settings/shared-settings.ts";
 import { calibrationOf } from "../core/spec/calibration.ts";
 import { longestRtt } from "../core/spec/longest-rtt.ts";
-import { type Dimension, parseQuantity, SI_UNIT } from "../core/units.ts";
+import { type Dimension, formatTyped, parseQuantity, SI_UNIT } from "../core/units.ts";
 import { hasFlag } from "../protocols/declarations.ts";
 import type { FixedSetting } from "../study/results/setup.ts";
 import type { SimulateInput } from "./input.ts";
@@ -79,6 +79,14 @@ function numberIn(text: string, dimension: Dimension): Pick<FixedSetting, "value
 const rounded = (text: string): string =>
   text.replace(/\d+\.\d{8,}/g, (number) => String(Number(Number(number).toPrecision(5))));
 
+/** Rewrites a size that is not round in its unit, such as `9.765625 KiB`, as `10 kB` or in bytes. */
+function roundSize(text: string): string {
+  const { value } = numberIn(text, "size");
+  if (value === undefined || !/\.\d{3}/.test(text) || value < 1000) return text;
+  const [typed, inBytes] = [formatTyped(Math.round(value), "size", 12), `${Math.round(value)} B`];
+  return typed.length <= inBytes.length ? typed : inBytes;
+}
+
 /** Drops the folders of an absolute path, which mean nothing to the reader of a report. */
 const withoutFolders = (text: string): string => text.replace(/(?<=^|,)(?:\w:)?[\\/][^,]*[\\/]/g, "");
 
@@ -116,7 +124,10 @@ export function fixedSettings(
         name !== "configText",
     )
     .map(([name, given]) => {
-      const text = rounded(withoutFolders(given)).replace(/ 1\/s$/, "/s");
+      const text = rounded(withoutFolders(units[name] === "size" ? roundSize(given) : given)).replace(
+        / 1\/s$/,
+        "/s",
+      );
       const isShort = text.length <= MAX_LENGTH && !text.includes("\n");
       const isImplied =
         "testbed" in stated && name !== "nodes" && !(name in stated) && sharedRow(name) !== undefined;
