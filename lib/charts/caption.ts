@@ -18,11 +18,30 @@ export interface CaptionParts {
   readonly method: string;
 }
 
-/** Returns the `meta` of a layout, or nothing if there is no statement. */
-export function captionMeta(parts: CaptionParts): { meta?: object } {
+/** A statement of a caption, and the fewer words that may replace it. Without any, only the method states it. */
+export type ShortForm = readonly [full: string, short: string];
+
+/** Number of words beyond which a caption uses short forms. */
+const MAX_WORDS = 60;
+
+/**
+ * Returns the `meta` of a layout, or nothing if there is no statement.
+ *
+ * @param shortForms reword a long caption, and then leave statements out until it is short enough. The method
+ *   gets the full statements.
+ */
+export function captionMeta(parts: CaptionParts, shortForms: readonly ShortForm[] = []): { meta?: object } {
   const warnings = parts.warnings.map((text) => `Warning: ${text}`);
-  const caption = sentences([parts.note, ...parts.marks, ...parts.caveats, ...warnings]);
-  return caption + parts.method === "" ? {} : { meta: { caption, ...parts } };
+  let caption = sentences([parts.note, ...parts.marks, ...parts.caveats, ...warnings]);
+  let { method } = parts;
+  const isLong = (): boolean => caption.split(" ").length > MAX_WORDS;
+  const forms = isLong() ? shortForms.map((form) => form.map((text) => sentences([text]))) : [];
+  for (const [full, short] of forms.sort((a, b) => Number(a[1] === "") - Number(b[1] === ""))) {
+    if (short === "" && !isLong()) break;
+    const shorter = ` ${caption}`.replace(` ${full}`, () => short && ` ${short}`).trim();
+    if (shorter.length < caption.length) [caption, method] = [shorter, sentences([method, full])];
+  }
+  return caption + method === "" ? {} : { meta: { caption, ...parts, method } };
 }
 
 /** Returns the parts of the caption of a builder's figure. */

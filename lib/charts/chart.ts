@@ -7,6 +7,7 @@
 
 import { longTitle, titleWithUnit } from "./axis.ts";
 import { captionOf, methodOf } from "./caption.ts";
+import { forCoordinates } from "./coordinates.ts";
 import { inspect } from "./display-symbols.ts";
 import { IS_EDITED, REDRAW } from "./drawing.ts";
 import { type SaveOptions, saveEdited, saveFigure } from "./export/save-figure.ts";
@@ -38,7 +39,7 @@ export interface Chart extends Figure {
   readonly method?: string;
   /**
    * Returns a copy with changes to its Plotly layout. As in Plotly, a range is in the unit of the axis, and in
-   * powers of ten on a log axis.
+   * powers of ten on a log axis. An axis that is logarithmic only to suit its data may become linear, with a note.
    *
    * @throws DomainError for an invalid range, axis type, or font size
    * @example
@@ -83,7 +84,7 @@ export function chart<Input extends FigureText>(
     height,
     layout = {},
     ...own
-  } = input;
+  } = forCoordinates(input);
   checkLayout(where, layout);
   const colorway = Array.isArray(layout.colorway) && { colors: layout.colorway };
   const changedAxes = (["x", "y"] as const).filter(

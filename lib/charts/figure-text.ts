@@ -1,7 +1,7 @@
 /** Text and size options shared by all figures, and their validation. */
 
 import { checkNames, DomainError, show } from "../core/errors.ts";
-import { sentences } from "./caption.ts";
+import { type ShortForm, sentences } from "./caption.ts";
 import { type LayoutChanges, mergeLayout } from "./layout-changes.ts";
 import { isNarrow } from "./narrow.ts";
 import { type FigureWidth, pixelsOf } from "./page-width.ts";
@@ -47,6 +47,15 @@ export const LEVEL_NOTE: unique symbol = Symbol.for("protolab.levelNote");
 /** The key under which an input says what its error bars or bands show, if they are not confidence intervals. */
 export const BARS_NOTE: unique symbol = Symbol.for("protolab.barsNote");
 
+/** The key under which an input says why its missing points have no value. */
+export const MISSING_NOTE: unique symbol = Symbol.for("protolab.missingNote");
+
+/** The key that says whether the series need the name of their parameter even if their own names are words. */
+export const NAMES_SERIES: unique symbol = Symbol.for("protolab.namesSeries");
+
+/** The key of the short forms of an input's statements, for a caption that would be too long. */
+export const SHORT_FORMS: unique symbol = Symbol.for("protolab.shortForms");
+
 /** The key of an input's caveats. They end the caption, even if the user replaces its note. */
 export const CAVEATS: unique symbol = Symbol.for("protolab.caveats");
 
@@ -91,6 +100,8 @@ export interface FrameText {
   readonly marks?: readonly string[];
   /** The few of them that a reader could mistake, for a figure whose caption has the others. */
   readonly briefMarks?: readonly string[];
+  /** The `marks` that those few make redundant. */
+  readonly repeatedMarks?: readonly string[];
   readonly [EXPLAINS_MARKS]?: boolean;
   readonly warning?: string | readonly string[];
   readonly width?: number;
@@ -102,6 +113,11 @@ export interface FrameText {
   readonly labelRoom?: number;
   /** The axes that the user has named or changed. */
   readonly changedAxes?: readonly ("x" | "y")[];
+  /** The heading of a legend below the plot. */
+  readonly legendTitle?: string;
+  readonly [MISSING_NOTE]?: string;
+  readonly [SHORT_FORMS]?: readonly ShortForm[];
+  readonly [NAMES_SERIES]?: boolean;
   readonly [LEVEL_NOTE]?: string;
   readonly [BARS_NOTE]?: (marks: string) => string;
   readonly [CAVEATS]?: readonly string[];

@@ -8,8 +8,8 @@
  */
 
 import type { Annotations, Config, Data, Layout, Legend, Shape } from "plotly.js";
-import { captionMeta, sentences } from "./caption.ts";
-import { AS_PANEL, CAVEATS, EXPLAINS_MARKS, type FrameText, WARNINGS } from "./figure-text.ts";
+import { captionMeta, type ShortForm, sentences } from "./caption.ts";
+import { AS_PANEL, CAVEATS, EXPLAINS_MARKS, type FrameText, SHORT_FORMS, WARNINGS } from "./figure-text.ts";
 import { EDGE, heightBelow, isNarrow, legendBelow } from "./narrow.ts";
 import { DEFAULT_WIDTH } from "./page-width.ts";
 import { INK } from "./palette.ts";
@@ -50,6 +50,8 @@ export interface FrameNeeds {
   readonly labels?: readonly TopLabel[];
   /** Extra space above the plot, not counting `labels`, in pixels. */
   readonly above?: number;
+  /** True if marks on the top edge of the plot need a gap below the subtitle. */
+  readonly hasTopMarks?: boolean;
   /** Extra space below the x-axis title, in pixels. */
   readonly below?: number;
   /** `right` and `barHeight` are the color bar's width and minimum height, in pixels. */
@@ -57,8 +59,8 @@ export interface FrameNeeds {
   readonly barHeight?: number;
   /** Aspect ratio (height / width) of the plot in a narrow figure with no explicit height. */
   readonly shape?: number;
-  /** True if a taller plot would show no more, so that it keeps its shape however much text surrounds it. */
-  readonly isFlat?: boolean;
+  /** True if the plot has several rows, so that it keeps its shape however tall the figure becomes. */
+  readonly hasRows?: boolean;
 }
 
 /** The figure's size and the margins around the plot, in pixels. */
@@ -73,13 +75,11 @@ export interface Area {
 
 /** Height reserved below the plot for the x axis, in pixels. Plotly's axis title needs all of it. */
 const BELOW_AXIS = 52;
-/** Pixels that the x axis takes below the plot, and that the y axis takes beside its tick labels. */
-const AXIS_INK = { below: 41, beside: 31 } as const;
 const DEFAULT_ASPECT_RATIO = 0.62;
-/** Minimum fraction of a narrow figure that the axes take, with their tick labels and titles. */
-const MIN_PLOT_FRACTION = 0.705;
-/** Height of the tallest plot that is drawn to reach that fraction, relative to its width. */
-export const MAX_ASPECT_RATIO = 1.15;
+/** The height that a narrow figure should not exceed: 3 in, or as much in proportion if it is wider than 3.5 in. */
+const MAX_HEIGHT = { pixels: 288, ofWidth: 3 / 3.5 } as const;
+/** Height of the flattest plot that is drawn to stay within that limit, relative to its width. */
+const MIN_ASPECT_RATIO = 0.45;
 const LEGEND_SIZE = 12;
 const LEGEND_TEXT_WIDTH = 170;
 const LABEL_SIZE = 11;
@@ -111,10 +111,18 @@ const showsMarks = (text: FrameText): boolean =>
   !text[AS_PANEL] &&
   (text.note ? text.title !== "" && !isNarrow(text.width) : text[EXPLAINS_MARKS] !== false);
 
+const showsBriefMarks = (text: FrameText): boolean => text[EXPLAINS_MARKS] ?? text.title !== "";
+
+/** Returns the ways to shorten the caption. There are none without a method of its own to hold the full text. */
+function shortFormsOf(text: FrameText): ShortForm[] {
+  const repeated = (showsBriefMarks(text) && text.repeatedMarks) || [];
+  const forms = [...repeated.map((mark): ShortForm => [mark, ""]), ...(text[SHORT_FORMS] ?? [])];
+  return text.method && !text[AS_PANEL] ? forms : [];
+}
+
 function linesOf(text: FrameText, width: number, plotWidth: number): Lines {
   const full = width - 2 * EDGE;
-  const marks =
-    (showsMarks(text) ? text.marks : (text[EXPLAINS_MARKS] ?? text.title !== "") && text.briefMarks) || [];
+  const marks = (showsMarks(text) ? text.marks : showsBriefMarks(text) && text.briefMarks) || [];
   return {
     title: wrapEvenly(text.title, full, titleSize(width), true),
     subtitle: wrap(
@@ -195,20 +203,17 @@ export function areaOf(text: FrameText, data: readonly Data[], needs: FrameNeeds
     lines.title.length * 22 +
     (lines.subtitle.length > 0 ? lines.subtitle.length * 17 + 4 : 0) +
     (lines.warning.length > 0 ? lines.warning.length * (warningSize(width) + 4) + 18 : 0) +
-    labels +
+    Math.max(labels, needs.hasTopMarks && lines.subtitle.length > 0 ? LABEL_GAP + 2 : 0) +
     (needs.above ?? 0) +
     (lines.title.length > 0 ? 12 : 0);
-  const bottom = BELOW_AXIS + (needs.below ?? 0) + (narrow ? heightBelow(keys, width, right) : 4);
+  const legend = narrow ? heightBelow(keys, width, right, text.legendTitle) : 4;
+  const bottom = BELOW_AXIS + (needs.below ?? 0) + legend;
   const beside = (narrow ? 0 : legendHeight(keys)) + (needs.barHeight ?? 0);
-  // Make the plot taller if the legend and the text would take too much of a narrow figure. A color bar
-  // takes width, which height cannot make up for.
-  const across = (plotWidth + needs.tickWidth + AXIS_INK.beside) / width;
-  const down = Math.min(0.99, MIN_PLOT_FRACTION / across);
-  const axis = AXIS_INK.below + (needs.below ?? 0);
-  const needed =
-    needs.right === undefined && !needs.isFlat ? ((top + bottom - axis) * down) / (1 - down) - axis : 0;
   const shaped = (plotWidth + (text.labelRoom ?? 0)) * (needs.shape ?? DEFAULT_ASPECT_RATIO);
-  const plotHeight = Math.round(Math.max(shaped, Math.min(needed, plotWidth * MAX_ASPECT_RATIO)));
+  const free = Math.max(MAX_HEIGHT.pixels, MAX_HEIGHT.ofWidth * width) - top - bottom;
+  const plotHeight = Math.round(
+    needs.hasRows ? shaped : Math.min(shaped, Math.max(free, MIN_ASPECT_RATIO * plotWidth)),
+  );
   const usual = narrow ? top + plotHeight + bottom : 500;
   const height = Math.max(text.height ?? usual, top + Math.max(beside, narrow ? 80 : 0) + bottom);
   return { width, height, left, right, top, bottom };
@@ -312,13 +317,16 @@ export function baseLayout(
     );
   }
   return {
-    ...captionMeta({
-      marks: showsMarks(text) ? [] : (text.marks ?? []),
-      note: sentences([text.note]),
-      caveats: text[CAVEATS] ?? [],
-      warnings: [...(isNarrow(area.width) ? warningsOf(text) : []), ...(text[WARNINGS] ?? [])],
-      method: text.method ?? "",
-    }),
+    ...captionMeta(
+      {
+        marks: showsMarks(text) ? [] : (text.marks ?? []),
+        note: sentences([text.note]),
+        caveats: text[CAVEATS] ?? [],
+        warnings: [...(isNarrow(area.width) ? warningsOf(text) : []), ...(text[WARNINGS] ?? [])],
+        method: text.method ?? "",
+      },
+      shortFormsOf(text),
+    ),
     width: area.width,
     height: area.height,
     margin: { l: area.left, r: area.right, t: area.top, b: area.bottom, pad: 0 },
@@ -337,7 +345,10 @@ export function baseLayout(
     paper_bgcolor: INK.paper,
     plot_bgcolor: INK.paper,
     showlegend: text.labelRoom === undefined && legendTexts(data).length > 0,
-    legend: isNarrow(area.width) && !text.floatingLegend ? bottomLegend(data, area, needs) : LEGEND,
+    legend:
+      isNarrow(area.width) && !text.floatingLegend
+        ? bottomLegend(data, area, needs, text.legendTitle)
+        : LEGEND,
     hovermode: "closest",
     hoverlabel: { align: "left", font: { size: 12 } },
     annotations,
@@ -346,11 +357,12 @@ export function baseLayout(
 }
 
 /** Positions the legend below the x-axis title, aligned with the figure's left edge. */
-function bottomLegend(data: readonly Data[], area: Area, needs: FrameNeeds): Partial<Legend> {
+function bottomLegend(data: readonly Data[], area: Area, needs: FrameNeeds, title = ""): Partial<Legend> {
   const plot = { width: area.width - area.left - area.right, height: area.height - area.top - area.bottom };
   const x = -(area.left - EDGE) / plot.width;
   const y = -(BELOW_AXIS + (needs.below ?? 0) - 4) / plot.height;
-  return { ...LEGEND, ...legendBelow(data, area, { x, y }) };
+  const heading = { text: joinLines([title]), side: "top", font: { size: LEGEND_SIZE } } as const;
+  return { ...LEGEND, ...legendBelow(data, area, { x, y }), ...(title !== "" && { title: heading }) };
 }
 
 const LEGEND: Partial<Legend> = {

@@ -3,7 +3,7 @@
  * the series do not all fit, the figure keeps its legend.
  */
 import type { Annotations, Shape } from "plotly.js";
-import { type Figure, MAX_ASPECT_RATIO } from "./figure.ts";
+import type { Figure } from "./figure.ts";
 import type { FrameText } from "./figure-text.ts";
 import { isNarrow } from "./narrow.ts";
 import { type Box, type PanelView, panelOf } from "./svg/axes.ts";
@@ -102,15 +102,8 @@ export function withLineLabels(
     const tight = draw({ ...text, labelRoom: 0 });
     // A narrow figure needs its width for the plot, but among many lines, only labels at the ends are clear.
     const isSmall = isNarrow(layout.width) && names.length < 4;
-    const roomy = (): Figure | undefined => {
-      if (room > MAX_ROOM * layout.width) return undefined;
-      const figure = draw({ ...text, labelRoom: room });
-      const { width, height } = plotBox(viewOf(figure).layout);
-      // A plot of the greatest height has not made up for the width that the labels take.
-      const isSqueezed =
-        isNarrow(layout.width) && text.height === undefined && height + 1 > MAX_ASPECT_RATIO * width;
-      return isSqueezed ? undefined : labeled(figure, atEnd(AROUND));
-    };
+    const roomy = (): Figure | undefined =>
+      room > MAX_ROOM * layout.width ? undefined : labeled(draw({ ...text, labelRoom: room }), atEnd(AROUND));
     const along = (): Figure | undefined => labeled(tight, spotsBeside);
     const meet = (count: number, distance: number): boolean =>
       scenesOf(tight).some((scene) => meetingEnds(scene, distance) >= count);

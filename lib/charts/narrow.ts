@@ -76,7 +76,7 @@ export function inColumns(data: readonly Data[], width: number, right = EDGE): D
 }
 
 /** Returns the height of a legend below the plot. `data` must come from `withEntries`. */
-export function heightBelow(data: readonly Data[], width: number, right = EDGE): number {
+export function heightBelow(data: readonly Data[], width: number, right = EDGE, title = ""): number {
   const entries = data.filter(isShown);
   if (entries.length === 0) return 0;
   const columns = Math.floor((width - EDGE - right) / columnWidth(entries.map(textOf), width, right));
@@ -85,7 +85,7 @@ export function heightBelow(data: readonly Data[], width: number, right = EDGE):
   let height = columns === 1 && entries.length > 1 ? 18 : 10;
   for (let i = 0; i < lines.length; i += columns)
     height += 3 + LINE_HEIGHT * Math.max(...lines.slice(i, i + columns));
-  return height;
+  return height + (title === "" ? 0 : LINE_HEIGHT);
 }
 
 /**

@@ -6,7 +6,7 @@ import { withOpacity } from "../color.ts";
 import { INK, type SeriesStyle } from "../palette.ts";
 import { hatchLines } from "../svg/marks.ts";
 import { escapeText } from "../text.ts";
-import { overloadMarks } from "./overload-marks.ts";
+import { boundMarks, overloadMarks } from "./overload-marks.ts";
 import type { SeriesLine } from "./series-input.ts";
 import { hasPoints } from "./series-style.ts";
 import { byFitting, measuredMarker, rangeLine, type Styling, styleOf } from "./series-traces.ts";
@@ -104,6 +104,10 @@ export function tracesOf(
   return [
     ...(form === "dots" ? [model] : []),
     missingMarks(line, position, rows),
+    ...boundMarks(line, styling, {
+      x: line.bounds.map(({ y }) => y / x.factor),
+      y: line.bounds.map((point) => position(point.x)),
+    }),
     ...overloadMarks(line, styling, {
       x: line.overloaded.map(() => x.range[1]),
       y: line.overloaded.map(position),

@@ -77,7 +77,7 @@ function checkedLines(where: string, input: Framed<DotsFigureInput>): SeriesLine
   if (names.length > MAX_NAMES)
     throw new DomainError(`${where}: names must have at most ${MAX_NAMES} entries, got ${names.length}`);
   // An unstable model has no value to draw. A prediction without its simulated value would be read as that value.
-  const lines = readLines(where, { series: input.series }).map((line) => ({
+  const lines = readLines(where, { series: input.series }, input.x?.scale).map((line) => ({
     ...line,
     model: line.model.filter((point) => "y" in point && !line.missing.includes(point.x)),
   }));
@@ -116,7 +116,6 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
     tickWidth: below ? tickWidth(x, 12) : tickWidth(categories, 12) - (categories.title === "" ? 24 : 0),
     below: extra - (below && categories.title === "" ? 20 : 0),
     shape: below ? 0.45 : 0.2 + 0.06 * names.length,
-    isFlat: true,
   };
   const guess = areaOf(marked, keys, needs);
   const height =
@@ -157,7 +156,7 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
 function slotsOf(lines: readonly SeriesLine[], form: Rows["form"]): Slot[] {
   const isOnBar = form === "bars" && lines.every((line) => line.simulated.length > 0 && !hasPrediction(line));
   return lines.flatMap((line): Slot[] => {
-    const stars = { ...line, simulated: line.measured, model: [], overloaded: [], missing: [] };
+    const stars = { ...line, simulated: line.measured, model: [], bounds: [], overloaded: [], missing: [] };
     return [
       { line, isMeasured: false },
       ...(line.measured.length === 0 ? [] : [{ line: stars, isMeasured: true, isOnBar }]),
@@ -169,7 +168,7 @@ function slotsOf(lines: readonly SeriesLine[], form: Rows["form"]): Slot[] {
 function offsetOf(slots: readonly Slot[], slot: number, row: number): number {
   const has = ({ line }: Slot): boolean =>
     [...line.overloaded, ...line.missing].includes(row) ||
-    [...line.simulated, ...line.model].some(({ x }) => x === row);
+    [...line.simulated, ...line.bounds, ...line.model].some(({ x }) => x === row);
   const ownerOf = (i: number): Slot => slots[slots[i].isOnBar ? i - 1 : i];
   const used = [...new Set(slots.flatMap((one, i) => (has(one) ? [ownerOf(i)] : [])))];
   return used.indexOf(ownerOf(slot)) + 0.5 - used.length / 2;

@@ -40,8 +40,40 @@ export function overloadMarks(
   ];
 }
 
+/**
+ * Draws the upper bounds of a line as downward triangles.
+ *
+ * @param position the coordinates and axes of the trace
+ * @param later the later lines, whose smaller marks may lie inside these
+ */
+export function boundMarks(
+  line: SeriesLine,
+  styling: Styling,
+  position: object,
+  later: readonly SeriesLine[] = [],
+): Data[] {
+  if (line.bounds.length === 0) return [];
+  const {
+    name,
+    style: { color },
+  } = styleOf(styling, line);
+  const rank = later.filter(({ bounds }) =>
+    bounds.some(({ x }) => line.bounds.some((own) => own.x === x)),
+  ).length;
+  return [
+    trace([], [], {
+      mode: "markers",
+      name: escapeText(`${line.series} upper bound`.trim()),
+      ...position,
+      legendgroup: name,
+      marker: { symbol: "triangle-down-open", size: 9 + 7 * rank, color, line: { width: 1.4, color } },
+      hoverinfo: "name",
+    }),
+  ];
+}
+
 /** The space that a word on an edge takes, as fractions of the axes. */
-const WORD = { width: 0.1, height: 0.075 } as const;
+const WORD = { width: 0.1, height: 0.095 } as const;
 
 /** Lists what a line writes on the edges: `n/a` for no value, and the values beyond the axis. */
 function wordsOf({ simulated, missing }: SeriesLine, y: Axis) {

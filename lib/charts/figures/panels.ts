@@ -6,6 +6,7 @@ import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { captionParts, sentences } from "../caption.ts";
 import { type Chart, chart } from "../chart.ts";
 import { nonEmpty } from "../checks.ts";
+import { AXIS_USES, type Coordinated } from "../coordinates.ts";
 import { isAsBuilt, REDRAW } from "../drawing.ts";
 import { areaOf, baseLayout, CONFIG, type Figure } from "../figure.ts";
 import { AS_PANEL, CAVEATS, type FigureText, type Framed, WARNINGS, withOverrides } from "../figure-text.ts";
@@ -29,7 +30,7 @@ export interface PanelsOptions extends FigureText {
 
 type Redraw = (changes: FigureText) => Figure;
 
-interface PanelsInput extends PanelsOptions {
+interface PanelsInput extends PanelsOptions, Coordinated {
   readonly charts: readonly Redraw[];
 }
 
@@ -144,6 +145,15 @@ function withStatements(input: Framed<PanelsInput>, figures: readonly Figure[]):
   };
 }
 
+/** Returns the uses of the joined figure's axes that concern the chart at an index. */
+function usesOf(input: Framed<PanelsInput>, figures: readonly Figure[], index: number): Coordinated {
+  const [before, last] = [index, index + 1].map(
+    (end) => figures.slice(0, end).flatMap(({ layout }) => Object.keys(layout).filter(isAxisKey)).length / 2,
+  );
+  const own = (input[AXIS_USES] ?? []).filter(({ panel }) => panel > before && panel <= last);
+  return { [AXIS_USES]: own.map((use) => ({ ...use, panel: use.panel - before })) };
+}
+
 function draw(where: string, input: Framed<PanelsInput>): Figure {
   const { charts, width = DEFAULT_WIDTH } = input;
   const columns = columnsOf(where, input);
@@ -152,7 +162,7 @@ function draw(where: string, input: Framed<PanelsInput>): Figure {
   const wide = charts.map((redraw) => redraw({ width: DEFAULT_WIDTH }));
   const colors = sharedColors(where, wide, input.colors);
   const drawAt = (i: number, size: FigureText = {}): Figure =>
-    charts[i](asPanel(colors, { width: cell, ...size }));
+    charts[i](asPanel(colors, { width: cell, ...size, ...usesOf(input, wide, i) }));
   const headings = wide.map(({ layout }, i) => {
     const title = input.titles?.[i] ?? plainLines(layout.title?.text ?? "").join(" ");
     return wrap(`${letter(i)} ${title}`, cell - EDGE, 12, true);

@@ -89,6 +89,8 @@ export interface SeriesLine {
   readonly series: string;
   readonly measure: string;
   readonly simulated: readonly EstimatePoint[];
+  /** The upper limits of the simulated values that are 0, which a log axis cannot show. */
+  readonly bounds: readonly EstimatePoint[];
   readonly overloaded: readonly number[];
   readonly missing: readonly number[];
   readonly measured: readonly EstimatePoint[];
@@ -125,8 +127,8 @@ const SERIES_KEYS = [
   "isScatter",
 ];
 
-/** Validates a panel and returns its lines. */
-export function readLines(where: string, panel: PanelInput): SeriesLine[] {
+/** Validates a panel and returns its lines, for an axis of values with the given scale. */
+export function readLines(where: string, panel: PanelInput, scale?: AxisInput["scale"]): SeriesLine[] {
   const lines = nonEmpty(where, "series", panel.series, "series").map((input, i) =>
     readLine(where, `series[${i}]`, input),
   );
@@ -147,7 +149,16 @@ export function readLines(where: string, panel: PanelInput): SeriesLine[] {
     checkNestedKeys(where, "target", panel.target, ["y", "label"]);
     finite(where, "target.y", panel.target.y);
   }
-  return lines;
+  return scale === "log" ? lines.map(withBounds) : lines;
+}
+
+function withBounds(line: SeriesLine): SeriesLine {
+  const isUnseen = ({ y, high = 0 }: EstimatePoint): boolean => y === 0 && high > 0 && Number.isFinite(high);
+  return {
+    ...line,
+    simulated: line.simulated.filter((point) => !isUnseen(point)),
+    bounds: line.simulated.filter(isUnseen).map(({ x, high = 0 }) => ({ x, y: high })),
+  };
 }
 
 function readLine(where: string, name: string, input: SeriesInput): SeriesLine {
@@ -184,6 +195,7 @@ function readLine(where: string, name: string, input: SeriesInput): SeriesLine {
     simulated: input.keepsOrder ? simulated : [...simulated].sort((a, b) => a.x - b.x),
     model: [...model].sort((a, b) => a.x - b.x),
     measured: [...measured].sort((a, b) => a.x - b.x),
+    bounds: [],
     measuredName,
     modelGaps,
     modelName,
@@ -251,7 +263,7 @@ export function valuesOf(
 ): { xs: number[]; ys: number[] } {
   const [xs, ys]: [number[], number[]] = [[], []];
   for (const { lines, input } of panels) {
-    const points = lines.flatMap(({ simulated, measured }) => [...simulated, ...measured]);
+    const points = lines.flatMap(({ simulated, measured, bounds }) => [...simulated, ...measured, ...bounds]);
     const observed = points.flatMap((point) => [point.y, ...endsToShow(point, y), ...(point.range ?? [])]);
     for (const { x } of [...points, ...lines.flatMap((line) => line.model)]) xs.push(x);
     for (const x of lines.flatMap((line) => [...line.overloaded, ...line.missing])) xs.push(x);
@@ -321,7 +333,9 @@ function endsToShow({ y: value, low, high }: EstimatePoint, y: AxisInput): numbe
 /** Splits a line at the points without a value, which it must not bridge. */
 export function stretchesOf(line: SeriesLine): SeriesLine[] {
   const valued = new Set(line.simulated.map(({ x }) => x));
-  const gaps = [...line.missing, ...line.overloaded].filter((x) => !valued.has(x));
+  const gaps = [...line.missing, ...line.overloaded, ...line.bounds.map(({ x }) => x)].filter(
+    (x) => !valued.has(x),
+  );
   const before = line.simulated.map(({ x }) => gaps.filter((gap) => gap < x).length);
   return [...new Set(before)].map((count) => ({
     ...line,

@@ -1,8 +1,9 @@
 /** Explains a chart's marks: a legend entry for each series, and a few words for what all series share. */
 
 import type { Dash, Data } from "plotly.js";
+import type { ShortForm } from "../caption.ts";
 import { legendName } from "../figure.ts";
-import { BARS_NOTE, type FrameText, LEVEL_NOTE } from "../figure-text.ts";
+import { BARS_NOTE, type FrameText, LEVEL_NOTE, MISSING_NOTE, SHORT_FORMS } from "../figure-text.ts";
 import { INK } from "../palette.ts";
 import { hasPrediction, limitsOf, type SeriesLine } from "./series-input.ts";
 import { hasPoints, hasSeveralSeries, labelOf, type Styling, styleOf } from "./series-style.ts";
@@ -36,7 +37,11 @@ function seriesKeys(lines: readonly SeriesLine[], styling: Styling): Data[] {
     const own = lines.filter((line) => styleOf(styling, line).name === name);
     const modeled = own.find(hasPrediction);
     const joined = own.find((one) => connectorOf(one, styling).width > 0);
-    const line = modeled && !joined ? modelStroke(modeled, styling) : connectorOf(joined ?? own[0], styling);
+    // A key in the style of a model would misname a single simulated point.
+    const isOfModel =
+      !joined && (styling.followsModels || own.every(({ simulated }) => simulated.length === 0));
+    const line =
+      modeled && isOfModel ? modelStroke(modeled, styling) : connectorOf(joined ?? own[0], styling);
     const parts = own.some((one) => one.simulated.length + one.overloaded.length + one.missing.length > 0)
       ? {
           mode: own.every((one) => one.isBanded) ? "lines" : "lines+markers",
@@ -46,6 +51,7 @@ function seriesKeys(lines: readonly SeriesLine[], styling: Styling): Data[] {
       : modeled === undefined && own.some((one) => one.measured.length > 0)
         ? { mode: "markers", marker: measuredMarker(styling, style) }
         : { mode: "lines", line };
+    if (styling.legendTitle !== "") return key(name, name, parts);
     const label = labelOf(name, styling);
     return key(label, name, parts, i === 0 && label === name ? title : undefined);
   });
@@ -116,10 +122,22 @@ export const hasDiamonds = (
   lines.every(hasPoints) &&
   lines.flatMap(({ simulated }) => simulated).length <= MAX_WIDE_BARS;
 
+const OVERLOADED: ShortForm = ["Triangles at the edge: overloaded", "Triangles: overloaded"];
+const SATURATION = "Vertical lines: saturation";
+
 const FILL_WORDS = {
   markers: ["Filled", "Open", "Open with a dot"],
   bars: ["Dark", "Pale", "Palest"],
 } as const;
+
+/** Says which fill stands for which metric, if there are several. */
+function fillMarks(simulated: readonly SeriesLine[], styling: Styling, form: MarkWords["form"]): string[] {
+  const words = FILL_WORDS[form === "bars" ? "bars" : "markers"];
+  const fills = [...styling.fills.keys()].flatMap((measure, i) =>
+    simulated.some((line) => line.measure === measure) ? [`${words[i]}: ${measure}`] : [],
+  );
+  return fills.length > 1 ? fills : [];
+}
 
 /** Adds the sentences that say what the marks are, such as `Points: simulation` and `Lines: model`. */
 export function withMarks<Text extends FrameText>(
@@ -138,11 +156,7 @@ export function withMarks<Text extends FrameText>(
     (line) => hasPrediction(line) && (form !== "lines" || hasPoints(line) || !some(hasPoints)),
   );
   const hasStars = some(({ measured }) => measured.length > 0);
-  const fills = [...styling.fills.keys()].flatMap((measure, i) =>
-    simulated.some((line) => line.measure === measure)
-      ? [`${FILL_WORDS[form === "bars" ? "bars" : "markers"][i]}: ${measure}`]
-      : [],
-  );
+  const fills = fillMarks(simulated, styling, form);
   const estimated = simulated.filter((line) => line.simulated.some(({ low }) => low !== undefined));
   // A user's own note may state the level too.
   const isStated = [text[LEVEL_NOTE], "confidence interval"].some(
@@ -150,34 +164,42 @@ export function withMarks<Text extends FrameText>(
   );
   const bars = estimated.every(({ isBanded }) => isBanded) ? "Bands" : "Error bars";
   const hasLimits = hasSeveralSeries(styling) && some((line) => limitsOf(line.model).length > 0);
+  const hasBounds = some(({ bounds }) => bounds.length > 0);
   const origin = points === "simulated" ? "simulation" : "measured";
+  const ofPoints = `${form === "bars" ? "Bars" : isDashed ? "Solid lines" : "Points"}: ${origin}`;
   const marks = [
-    simulated.length > 0 &&
-      (hasStars || some(hasPrediction)) &&
-      `${form === "bars" ? "Bars" : isDashed ? "Solid lines" : "Points"}: ${origin}`,
+    simulated.length > 0 && (hasStars || some(hasPrediction)) && ofPoints,
     hasModel && `${model}: model`,
     hasStars && `Stars: measured${experiments.length === 1 ? ` (${experiments[0]})` : ""}`,
     some(({ measured }) => measured.some(({ fitted }) => fitted)) && "Hollow stars: fitted",
-    ...(fills.length > 1 ? fills : []),
+    ...fills,
     text[BARS_NOTE]?.(bars) ?? (estimated.length > 0 && !isStated && `${bars}: ${level}% CI`),
     some((line) => line.simulated.some(({ range }) => range !== undefined)) &&
       "Pale bars: range of simulated runs",
-    some(({ overloaded }) => overloaded.length > 0) && "Triangles at the edge: overloaded",
-    missingSign !== "n/a" && some(({ missing }) => missing.length > 0) && `${missingSign}: no value`,
-    hasLimits && "Vertical lines: saturation",
+    some(({ overloaded }) => overloaded.length > 0) && OVERLOADED[0],
+    (missingSign !== "n/a" || text[MISSING_NOTE] !== undefined) &&
+      some(({ missing }) => missing.length > 0) &&
+      `${missingSign}: ${text[MISSING_NOTE] ?? "no value"}`,
+    hasBounds && `Downward triangles: none seen, drawn at the upper ${level}% confidence limit`,
+    hasLimits && SATURATION,
     some((line) => crossesOf(line).length > 0) && "Crosses at the edge: model unstable",
   ];
   const briefMarks = [
     hasModel && some(hasPoints) && (isDashed ? `Solid: ${origin}. Dashed: model` : `${model}: model`),
     hasStars && `Stars: ${experiments.length === 1 ? experiments[0] : "measured"}`,
     hasLimits && form === "lines" && "Vertical: saturation",
-    // Above a point, a triangle could be taken for another series.
-    some(({ simulated, overloaded }) => simulated.some(({ x }) => overloaded.includes(x))) &&
-      "Triangles: overloaded",
-    ...(fills.length > 1 ? fills : []),
+    hasBounds && "Downward triangles: upper bounds",
+    // Above a point, or without any, a triangle could be taken for a value.
+    some((line) =>
+      line.overloaded.some((at) => simulated.length === 0 || line.simulated.some(({ x }) => x === at)),
+    ) && OVERLOADED[1],
+    ...fills,
   ];
   return {
     ...text,
+    repeatedMarks: [...(hasModel && some(hasPoints) ? [ofPoints, `${model}: model`] : []), SATURATION],
+    [SHORT_FORMS]: [OVERLOADED, ...(text[SHORT_FORMS] ?? [])],
+    legendTitle: styling.legendTitle,
     briefMarks: briefMarks.filter((mark): mark is string => mark !== false),
     marks: [...marks.filter((mark): mark is string => mark !== false), ...(text.marks ?? [])],
   };

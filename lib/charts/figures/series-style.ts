@@ -1,7 +1,7 @@
 /** Assigns colors, markers, and dash patterns to the lines of a chart. */
 import { DomainError, show } from "../../core/errors.ts";
-import type { FrameText } from "../figure-text.ts";
-import { isBareValue } from "../narrow.ts";
+import { type FrameText, NAMES_SERIES } from "../figure-text.ts";
+import { isBareValue, isNarrow } from "../narrow.ts";
 import { DASHES, INK, type SeriesStyle } from "../palette.ts";
 import { namedStyles } from "../series-colors.ts";
 import { isCovered, type SeriesLine } from "./series-input.ts";
@@ -23,6 +23,10 @@ export interface Styling {
   readonly bySeries: boolean;
   /** The parameter that varies between series. */
   readonly parameter: string;
+  /** Whether a label needs that parameter, as in `n = 3`. */
+  readonly needsParameter: boolean;
+  /** The heading of a legend below the plot, or an empty string if its entries name the parameter. */
+  readonly legendTitle: string;
   /**
    * True if every series has a model that passes through all its points. The models are then the solid lines.
    * Otherwise, solid lines join the simulated points, and the models are dashed.
@@ -38,10 +42,13 @@ const MARKER_FILLS = ["", "-open", "-open-dot"];
 /** Dash patterns of the further models, in charts that compare several. */
 export const EXTRA_DASHES = [DASHES[0], DASHES[2], DASHES[3]];
 
+/** Length up to which the name of a parameter, such as `n`, is repeated in each entry of a narrow legend. */
+const MAX_SYMBOL = 2;
+
 const NEUTRAL: SeriesStyle = { color: INK.text, symbol: "circle" };
 
-export const hasPoints = ({ simulated, measured, overloaded, missing }: SeriesLine): boolean =>
-  simulated.length + measured.length + overloaded.length + missing.length > 0;
+export const hasPoints = ({ simulated, measured, overloaded, missing, bounds }: SeriesLine): boolean =>
+  simulated.length + bounds.length + measured.length + overloaded.length + missing.length > 0;
 
 /**
  * Assigns a style to each series and metric.
@@ -51,12 +58,16 @@ export const hasPoints = ({ simulated, measured, overloaded, missing }: SeriesLi
 export function styleLines(
   where: string,
   lines: readonly SeriesLine[],
-  { colors, labelRoom, seriesName = "" }: FrameText & { readonly seriesName?: string },
+  text: FrameText & { readonly seriesName?: string },
 ): Styling {
+  const { colors, labelRoom, seriesName = "" } = text;
   const series = [...new Set(lines.map((line) => line.series))];
   const measures = [...new Set(lines.map((line) => line.measure))];
   const simulated = measures.filter((measure) =>
-    lines.some((line) => line.measure === measure && line.simulated.length + line.measured.length > 0),
+    lines.some(
+      (line) =>
+        line.measure === measure && line.simulated.length + line.bounds.length + line.measured.length > 0,
+    ),
   );
   // Named models are told apart by their dashes, as in a chart with several series, if there are enough.
   const hasRivals =
@@ -87,8 +98,16 @@ export function styleLines(
   );
   // Beside points, a bare curve is a reference line. Among curves, dashes are needed only to read a legend in gray.
   const dashed = bare.length < named.length ? bare : labelRoom === undefined ? bare.slice(1) : [];
+  const areValues = colored.every(
+    (name) => (text[NAMES_SERIES] || isBareValue(name)) && !name.endsWith(` ${seriesName}`),
+  );
+  const needsParameter = bySeries && seriesName !== "" && areValues;
+  const isHeaded =
+    needsParameter && isNarrow(text.width) && !text.floatingLegend && seriesName.length > MAX_SYMBOL;
   return {
     bySeries,
+    needsParameter,
+    legendTitle: isHeaded ? seriesName : "",
     parameter: seriesName,
     dashes: new Map(dashed.map((name, i) => [name, DASHES[i]])),
     followsModels: lines.every(isCovered),
@@ -102,13 +121,8 @@ export function styleLines(
 export const hasSeveralSeries = (styling: Styling): boolean => styling.bySeries && styling.colours.size > 1;
 
 /** Returns a series' label. Bare values read `n = 3`, and names such as `Raft` stand alone. */
-export function labelOf(name: string, { colours, bySeries, parameter, shared }: Styling): string {
-  const isValue = (one: string): boolean => isBareValue(one) && !one.endsWith(` ${parameter}`);
-  const areValues = [...colours.keys()].every((one) => isValue(one) || shared.includes(one));
-  return bySeries && parameter !== "" && areValues && !shared.includes(name)
-    ? `${parameter} = ${name}`
-    : name;
-}
+export const labelOf = (name: string, { needsParameter, parameter, shared }: Styling): string =>
+  needsParameter && !shared.includes(name) ? `${parameter} = ${name}` : name;
 
 /** Returns a line's legend group, style, and marker fill. */
 export function styleOf(

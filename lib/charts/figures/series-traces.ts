@@ -7,7 +7,7 @@ import type { TopLabel } from "../figure.ts";
 import type { LineLabel } from "../line-labels.ts";
 import { INK, type SeriesStyle } from "../palette.ts";
 import { escapeText } from "../text.ts";
-import { atTop, edgeWords, overloadMarks } from "./overload-marks.ts";
+import { atTop, boundMarks, edgeWords, overloadMarks } from "./overload-marks.ts";
 import { targetTrace, toleranceTraces } from "./reference-traces.ts";
 import {
   type EstimatePoint,
@@ -88,6 +88,9 @@ export function drawPanel(
       ...lines.flatMap((line) => unstableMarks(line, axes, styling)),
       ...lines.flatMap((line, i) =>
         overloadMarks(line, styling, atTop(line.overloaded, axes), lines.slice(i + 1)),
+      ),
+      ...lines.flatMap((line, i) =>
+        boundMarks(line, styling, atPoints(line.bounds, axes), lines.slice(i + 1)),
       ),
       ...edgeWords(lines, styling, axes),
       ...targetTrace(input, axes),
@@ -225,6 +228,13 @@ function errorBars(points: readonly EstimatePoint[], { y }: PanelAxes, color: st
   return { error_y: { type: "data", symmetric: false, array, arrayminus, color, thickness: 1, width: 3 } };
 }
 
+const atPoints = (points: readonly EstimatePoint[], axes: PanelAxes): object => ({
+  x: points.map((p) => p.x / axes.x.factor),
+  y: points.map((p) => p.y / axes.y.factor),
+  xaxis: axes.xref,
+  yaxis: axes.yref,
+});
+
 /** Returns the positions and tooltips of a trace of points. */
 function pointsTrace(
   head: string,
@@ -235,10 +245,7 @@ function pointsTrace(
   return {
     type: "scatter",
     name: escapeText(head),
-    x: points.map((p) => p.x / axes.x.factor),
-    y: points.map((p) => p.y / axes.y.factor),
-    xaxis: axes.xref,
-    yaxis: axes.yref,
+    ...atPoints(points, axes),
     showlegend: false,
     text: points.map((p) =>
       hoverText(head, axes, p.x, [

@@ -42,7 +42,7 @@ export function seriesFigure(input: SeriesFigureInput): Chart {
 function draw(where: string, input: Framed<SeriesFigureInput>): Figure {
   const level = checkLevel(where, input.level);
   const points = checkPoints(where, input.points);
-  const lines = readLines(where, input);
+  const lines = readLines(where, input, input.y?.scale);
   const { xs, ys } = valuesOf([{ lines, input }], input.y, input.x.scale);
   const x = makeAxis(`${where}: x`, input.x, xs);
   const y = makeAxis(`${where}: y`, input.y, ys, { fromZero: true });
@@ -59,7 +59,8 @@ function draw(where: string, input: Framed<SeriesFigureInput>): Figure {
   const data = [...withEntries(keys, input.width), ...panel.data];
   // The label of a tick at the end of the axis reaches beyond the plot.
   const overhang = x.ticks.some(({ at }) => fractionAt(x, at) > 0.985) && { right: tickWidth(x, 12) / 2 + 2 };
-  const needs = { tickWidth: tickWidth(y, 12), labels: panel.labels, ...overhang };
+  const hasTopMarks = lines.some(({ overloaded, missing }) => overloaded.length + missing.length > 0);
+  const needs = { hasTopMarks, tickWidth: tickWidth(y, 12), labels: panel.labels, ...overhang };
   const area = areaOf(text, data, needs);
   const layout = baseLayout(text, data, area, needs);
   const placed = placeLabels(panel.labels, area.width - area.left - area.right);

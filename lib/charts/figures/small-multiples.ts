@@ -129,6 +129,7 @@ function draw(where: string, input: Framed<SmallMultiplesInput>): Figure {
   const needs = {
     tickWidth: width,
     above: header,
+    hasRows: rows > 1,
     shape: (rows * (0.7 * panelWidth + header + below)) / (panelWidth * columns),
   };
   const area = areaOf(text, data, needs);
@@ -175,7 +176,7 @@ function readPanels(
       throw new DomainError(
         `${where}: panels[${i}].title must be a non-empty string, got ${show(panel.title)}`,
       );
-    return { lines: readLines(`${where}: panels[${i}]`, panel), input: panel };
+    return { lines: readLines(`${where}: panels[${i}]`, panel, input.y?.scale), input: panel };
   });
 }
 

@@ -89,6 +89,7 @@ function draw(where: string, input: Framed<TimelineFigureInput>): Figure {
     // The last tick may lie on the edge of the plot.
     right: tickWidth(x, 12) / 2 + 2,
     shape: 0.45 * panels.length,
+    hasRows: panels.length > 1,
   };
   const area = areaOf(input, data, needs);
   const base = baseLayout(input, data, area, needs);

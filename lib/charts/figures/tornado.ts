@@ -85,7 +85,7 @@ function draw(where: string, input: Framed<TornadoFigureInput>, rowTitle = ""): 
     bars.map(({ name }, row) => ({ at: -row, text: name })),
   );
   const keys = withEntries(keysOf(ends, level), input.width);
-  const needs = { tickWidth: tickWidth(rows, 12), shape: 0.12 + 0.1 * bars.length };
+  const needs = { tickWidth: tickWidth(rows, 12), shape: 0.12 + 0.1 * bars.length, hasRows: true };
   const guess = areaOf(input, keys, needs);
   const height = guess.top + guess.bottom + ROW * bars.length;
   const text = input.height === undefined ? { ...input, height } : input;

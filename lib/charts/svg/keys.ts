@@ -28,7 +28,8 @@ export function legend(traces: readonly TraceView[], plot: Box, layout: LayoutVi
   const background = opacity === 0 ? "" : element("rect", { ...frame, fill: color, "fill-opacity": opacity });
   const parts = entries.map(({ trace, text, left, top, middle }) => {
     const [x, y] = [box.left + left, box.top + top + size];
-    if (trace === null) return textAt(text, x, y, { size: size + 1, color: INK.text });
+    if (trace === null)
+      return textAt(text, x, y, { size: layout.legend.title ? size : size + 1, color: INK.text });
     return sample(trace, x, box.top + middle) + textAt(text, x + SAMPLE + 5, y, { size, color: INK.text });
   });
   return background + parts.join("");
@@ -48,10 +49,11 @@ export function placeLegend(
   const step = (legend.entrywidth ?? Math.max(0, ...shown.map(({ name }) => widthOf(name)))) + SAMPLE + 10;
   // Wrap like Plotly, which lets a row extend to the right edge of the plot.
   const available = legend.x < 0 ? plot.left + plot.width : plot.width;
-  const entries =
+  const keys =
     legend.orientation === "h"
       ? rows(shown, row, step, Math.max(1, Math.ceil((available + 5) / step) - 1))
       : column(shown, row);
+  const entries = legend.title ? belowTitle(keys, legend.title.text, row) : keys;
   const width = Math.max(0, ...entries.map(({ left, text }) => left + SAMPLE + 5 + widthOf(text)));
   const height = Math.max(0, ...entries.map(({ top, text }) => top + row * plainLines(text).length + 3));
   const before = (anchor: string | undefined, at: number): number => {
@@ -62,6 +64,11 @@ export function placeLegend(
   const top = plot.top + plot.height * (1 - legend.y) - height * before(legend.yanchor, 1 - legend.y);
   return { box: { left, top, width, height }, entries };
 }
+
+const belowTitle = (entries: readonly Entry[], text: string, row: number): Entry[] => [
+  { trace: null, text, left: 0, top: GAP / 2, middle: 0 },
+  ...entries.map((entry) => ({ ...entry, top: entry.top + row, middle: entry.middle + row })),
+];
 
 /** Lays out a horizontal legend with equal-width entries, matching Plotly's layout. */
 function rows(shown: readonly TraceView[], row: number, step: number, columns: number): Entry[] {

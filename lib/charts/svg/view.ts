@@ -119,6 +119,7 @@ export interface LayoutView {
     readonly font: { readonly size: number };
     /** The legend's orientation. The value `h` lays the legend out in rows of equal-width entries. */
     readonly orientation?: string;
+    readonly title?: { readonly text: string };
     readonly entrywidth?: number;
     readonly xanchor?: string;
     readonly yanchor?: string;

@@ -63,6 +63,31 @@ const FINDINGS: Readonly<Record<string, string>> = {
   paced: "large messages are paced as by TCP's BBR",
 };
 
+/** Shorter findings, for a caption that has many. */
+const TERSE_FINDINGS: Readonly<Record<string, string>> = {
+  "ideal-transport": "TCP would change values by over 10%",
+  "few-busy-periods": "short runs may understate latencies",
+  "too-short": "short runs may miss the steady state",
+  "short-warm-up": "the warm-up is too short",
+  "correlated-batches": "intervals may be too narrow",
+  "few-runs": "intervals may be too narrow",
+  "packet-loss": "latencies omit retransmission timeouts",
+  "free-payloads": "latencies omit sending the payloads",
+  "free-bytes": "latencies omit CPU time per byte",
+  "instant-disk": "latencies omit disk writes",
+  "one-copy": "values are not replicated",
+  "slow-reads": "only some systems read from a quorum",
+  "unequal-costs": "the systems differ in costs per commit",
+  "uneven-users": "users are uneven across sites",
+  lockstep: "users move in lockstep",
+};
+
+/** Returns a warning without a label in its fewest words. */
+export const tersely = (warning: Warning): Warning => ({
+  ...warning,
+  message: TERSE_FINDINGS[warning.code ?? ""] ?? warning.message,
+});
+
 /** The findings that state a fraction, or the range of several. */
 const SPANS: Readonly<Record<string, (span: string) => string>> = {
   "inflated-delays": (span) =>

@@ -1,10 +1,11 @@
 /** Helpers that all charts of a result share: titles, notes, labels, and axis scales. */
 
-import { sentences } from "../../charts/caption.ts";
+import { type ShortForm, sentences } from "../../charts/caption.ts";
 import {
   CAVEATS,
   DEFAULT_TITLE,
   type FigureText,
+  SHORT_FORMS,
   TEXT_KEYS,
   WARNINGS,
   withOverrides,
@@ -15,7 +16,7 @@ import { extent } from "../../charts/ticks.ts";
 import { type Dimension, formatTyped } from "../../core/units.ts";
 import { asNote, type Note, notesOn, type Warning } from "../../core/warning.ts";
 import { listed } from "../../core/words.ts";
-import { briefly, clauseOf, isAboutStalls, isMinor } from "../diagnosis/caveats.ts";
+import { briefly, clauseOf, isAboutStalls, isMinor, tersely } from "../diagnosis/caveats.ts";
 import { firstWarnings, type Labeled, labeledWarning } from "../diagnosis/warning-text.ts";
 import { protocolTitle } from "../metrics/protocol-title.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
@@ -91,7 +92,11 @@ export function pointList(labels: readonly string[], total: number): string {
 }
 
 /** Reports a repeated warning once, with all its points. Leaves one that all `total` points have. */
-function withoutRepeats(points: readonly Labeled[], total: number, isCircled: boolean): Labeled[] {
+function withoutRepeats(
+  points: readonly Labeled[],
+  total: number,
+  nameOf: (labels: readonly string[]) => string,
+): Labeled[] {
   const having = new Map<string, { readonly warning: Warning; readonly labels: string[] }>();
   for (const { label, warnings } of points)
     for (const warning of warnings) {
@@ -103,7 +108,7 @@ function withoutRepeats(points: readonly Labeled[], total: number, isCircled: bo
   return [...having.values()]
     .sort((a, b) => Number(isShared(b.labels)) - Number(isShared(a.labels)))
     .map(({ warning, labels }) => ({
-      label: isShared(labels) ? "" : pointList(labels, total) + (isCircled ? " (circled)" : ""),
+      label: isShared(labels) ? "" : nameOf(labels),
       warnings: [warning],
     }));
 }
@@ -127,11 +132,11 @@ function withOneClause(points: readonly Labeled[]): readonly Labeled[] {
 export const captionWarnings = (
   points: readonly Labeled[],
   general: readonly Warning[] = [],
-  { minor = false, isCircled = false } = {},
+  { minor = false, isCircled = false, isTerse = false } = {},
 ): Warning[] =>
   firstWarnings(
     [
-      ...ofRank(general, minor),
+      ...ofRank(general, minor).map((warning) => (isTerse && !warning.at ? tersely(warning) : warning)),
       ...withoutRepeats(
         withOneClause(
           points
@@ -139,11 +144,29 @@ export const captionWarnings = (
             .map(({ label, warnings }) => ({ label, warnings: ofRank(warnings, minor) })),
         ),
         points.length,
-        isCircled,
-      ).map(({ label, warnings: [warning] }) => labeledWarning(warning, label)),
+        (labels) =>
+          isTerse && (isCircled || minor)
+            ? `${labels.length} ${isCircled ? "circled " : ""}${labels.length === 1 ? "point" : "points"}`
+            : pointList(labels, points.length) + (isCircled ? " (circled)" : ""),
+      ).map(({ label, warnings: [warning] }) => labeledWarning(isTerse ? tersely(warning) : warning, label)),
     ],
     MAX_CLAUSES_PER_KIND,
   ).map((warning) => ({ ...warning, message: inWords(warning.message) }));
+
+/** Returns the short forms of the warnings. They count the points that are circled, or whose warning is minor. */
+export function shortWarnings(
+  points: readonly Labeled[],
+  general: readonly Warning[],
+  isCircled = false,
+): ShortForm[] {
+  return [false, true].flatMap((minor) => {
+    const [full, terse] = [false, true].map((isTerse) =>
+      captionWarnings(points, general, { minor, isCircled: isCircled && !minor, isTerse }),
+    );
+    const textOf = ({ message }: Warning): string => (minor ? capitalized(message) : `Warning: ${message}`);
+    return full.map((warning, i): ShortForm => [textOf(warning), textOf(terse[i])]);
+  });
+}
 
 const inWords = (message: string): string =>
   withPrintUnits(message.replace(/\b[a-z]{2,}(?:[A-Z][a-z]+)+\b/g, parameterTitle));
@@ -179,6 +202,7 @@ interface Generated {
   readonly notes: readonly (Note | string)[];
   readonly caveats: readonly string[];
   readonly warnings: readonly string[];
+  readonly shortForms?: readonly ShortForm[];
   /** The unsafe settings, which get a banner. */
   readonly alarms: readonly string[];
 }
@@ -209,7 +233,7 @@ const BRIEFS: Readonly<Record<string, string>> = {
 /** Applies the caller's overrides to generated text. A narrow figure moves the title into its caption. */
 export function generatedText(
   given: FigureWords,
-  { title, fixed, notes, caveats, warnings, alarms }: Generated,
+  { title, fixed, notes, caveats, warnings, alarms, shortForms = [] }: Generated,
 ): FigureText {
   const isCaveat = (note: Note | string): boolean => CAVEAT_CODES.includes(asNote(note).code);
   const others = notes.filter((note) => !isCaveat(note));
@@ -232,6 +256,10 @@ export function generatedText(
     method: sentences(method.map(capitalized)),
     [CAVEATS]: [...notes.filter(isCaveat).map((note) => capitalized(asNote(note).text)), ...caveats],
     [WARNINGS]: warnings,
+    [SHORT_FORMS]: [
+      ...shortForms,
+      ...notes.map(asNote).flatMap(({ code, text }) => (code === "stated" ? [[text, ""]] : [])),
+    ],
     ...(alarms.length > 0 ? { warning: alarms } : {}),
   };
   const words = Object.entries(given).filter(

@@ -67,10 +67,13 @@ test("the setup and method are folded in HTML and saved in their own file, and w
   );
   assert.doesNotMatch(chart.caption, /Setup|seed|stable leader/);
   assert.match(
-    chart.caption,
+    chart.method ?? "",
     /No simulated value at payload = 1 KiB and 32 KiB with rate = 100000\/s, where the backlog grows without bound/,
   );
-  assert.match(results.payloads.plot({ x: "rate", note: "Mine" }).caption, /^Mine\..*No simulated value/);
+  assert.match(
+    results.payloads.plot({ x: "rate", note: "Mine", width: "column" }).caption,
+    /Mine\..*Triangles.*: overloaded.*Warning: .*TCP/,
+  );
   assert.match(
     figureHtml(chart),
     /<details><summary><small>Setup and method.*Setup: .*<\/details><\/figcaption>/,

@@ -7,6 +7,7 @@ import type { Warning } from "../../core/warning.ts";
 import { listed } from "../../core/words.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { predictedMetrics } from "../comparison/predicted-metrics.ts";
+import { hasMeans } from "../diagnosis/state.ts";
 import { hasQuantiles, metricIn, referenceText } from "../metrics/metrics.ts";
 import type { PointValue } from "../planning/points.ts";
 import { plotEstimates } from "../presentation/common.ts";
@@ -66,8 +67,9 @@ export function studyPlot(result: ResultData, options: SweepPlotOptions = {}): C
     keys.some((key) => options[key] !== undefined);
   if (typeof options !== "object" || options === null) return plot(result, options);
   const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
+  const describesMetric = sets(METRIC_KEYS) || Boolean(options.title);
   const outage =
-    result.facts.settings.measures === null && !sets(METRIC_KEYS) ? outageOptions(result) : undefined;
+    result.facts.settings.measures === null && !describesMetric ? outageOptions(result) : undefined;
   if (outage !== undefined) return studyPlot(result, { ...outage, ...given });
   const shown = downsample(result);
   const groupings = (result.facts.settings.by ?? []).filter((name) => countValues(shown.rows, name) > 1);
@@ -236,7 +238,9 @@ export function sweepParts(result: ResultData): PlotOptions[] {
   const reference = result.mainMeasure;
   const { measure } = reference;
   const x = defaultX(rows);
-  if (x === undefined || !rows.some((row) => simulatedAt(row, reference) !== undefined)) return [];
+  const hasMarks =
+    rows.some((row) => simulatedAt(row, reference)) || !rows.some(({ state }) => hasMeans(state));
+  if (x === undefined || !hasMarks) return [];
   const [series, ...fixed] = varyingIn(rows).filter((name) => name !== x);
   // The p99 would double several series, and a measured mean could be mistaken for it. Beside a user's model
   // of the mean alone, it would squeeze the gap.
@@ -284,7 +288,7 @@ export function outageOptions(result: ResultData): SweepPlotOptions | undefined 
     (name) => readRecoveryMetric(name) && result.rows.some(({ measures }) => measures[name]),
   );
   if (y === undefined || y === result.mainMeasure.measure || result.rows.length < 2) return undefined;
-  const subtitle = `The outage is the ${studyMetric("study: plot", y, result.rows).title}`;
+  const subtitle = `the outage is the ${studyMetric("study: plot", y, result.rows).title}`;
   return { y, headings: { [y]: "mean outage" }, subtitle };
 }
 

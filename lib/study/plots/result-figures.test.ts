@@ -72,18 +72,15 @@ test("the method names exactly the models that have a line, and no identifier ap
   assert.deepEqual(legendOf(result.plot({ ...ALONG_RATE, width: "column" })).slice(0, 2), ["Fast", "Slow"]);
 });
 
-slow("at column width, the axes take at least 70% of the figure, and the data rectangle 45%", async () => {
+slow("at column width, a figure is at most 3 in tall, and its plot at least 2.5 by 1.25 in", async () => {
   const both = result.plot({ ...ALONG_RATE, quantiles: ["mean", "p99"] });
   for (const figure of [chart, both, result.plot({ ...ALONG_RATE, title: "Slow saturates first" })]) {
     const svg = readFileSync(await figure.save(join(folder, "column.svg"), { width: "column" }), "utf8");
     const numbers = (pattern: RegExp): number[] => (pattern.exec(svg) ?? []).slice(1).map(Number);
     const [width, height] = numbers(/viewBox="0 0 (\d+) (\d+)"/);
-    const [left, top, across, down] = numbers(/<rect x="([1-9]\d*)" y="(\d+)" width="(\d+)" height="(\d+)"/);
-    const [bottom] = numbers(/y="([\d.]+)"[^>]*>requests per second</);
-    const [baseline, size] = numbers(/<text x="([\d.]+)" y="[\d.]+" font-size="(\d+)"[^>]*rotate/);
-    const axes = ((left + across - (baseline - 0.75 * size)) * (bottom - top)) / (width * height);
-    const data = (across * down) / (width * height);
-    assert.ok(axes >= 0.7 && data >= 0.45, `${axes} ${data}`);
+    const [across, down] = numbers(/<rect x="[1-9]\d*" y="\d+" width="(\d+)" height="(\d+)"/);
+    const inch = width / 3.5;
+    assert.ok(height <= 3 * inch && across >= 2.5 * inch && down >= 1.25 * inch, `${[height, across, down]}`);
   }
 });
 

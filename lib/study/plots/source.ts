@@ -24,6 +24,7 @@ import {
   generatedText,
   minorNotes,
   pointLabel,
+  shortWarnings,
   stallNotes,
   warningDetails,
 } from "./figure-text.ts";
@@ -93,6 +94,8 @@ export interface PlotMetric {
   /** A statistic such as `mean` or `p99`. */
   readonly statistic: string;
   readonly dimension: Dimension;
+  /** Whether the metric is a counted fraction, which tables show in percent. */
+  readonly isShare?: boolean;
 }
 
 /** The rows of one or more results, and the names and units that a chart of them needs. */
@@ -348,6 +351,7 @@ export function textOf(
       ...warningDetails(labeled, general),
       ...notesOn("unequal", given.note ? differences : []),
     ],
+    shortForms: shortWarnings(labeled, general, shown.isCircled),
     alarms: alarms.map(({ message }) => message),
     caveats: [
       ...(given.note ? [] : differences),

@@ -14,6 +14,7 @@ import { hasMeans } from "../diagnosis/state.ts";
 import { sharesText } from "../estimation/requests.ts";
 import {
   hasQuantiles,
+  isCountedShare,
   LATENCY_NAMES,
   type MeasureReference,
   metricIn,
@@ -149,6 +150,7 @@ export function studyMetric(where: string, name: string, rows: readonly StudyRow
     quantity,
     statistic,
     dimension: metricInfo(reference.measure, protocols).dimension,
+    isShare: isCountedShare(reference.measure, protocols),
   };
 }
 
@@ -357,6 +359,9 @@ export function studyNotes(
     const { point, study } = shown.find((one) => one.study?.row === row) as Required<PlotRow>;
     return pointLabel(study.result.study, point, varying);
   };
+  const showsLosses = rows.some(
+    (row) => row.unanswered + row.refused > 0 && (plotted.length === 0 || drawn.has(row)),
+  );
   const setup = mergeSetups(results.map((result) => [labelOf(result), result.facts.setup ?? []]));
   return [
     ...notesOn("downsampled", results.flatMap(downsamplingNotes)),
@@ -377,7 +382,9 @@ export function studyNotes(
         ({ code, model }) => ["equation", "fit"].includes(code) && used.some((one) => one.model.id === model),
       ),
     ...results.flatMap(calibrationNotes),
-    ...failureNotes(rows).filter((note) => concerns(note, plotted, rows)),
+    ...failureNotes(rows).filter(
+      (note) => concerns(note, plotted, rows) && (showsLosses || note.code !== "lost-requests"),
+    ),
     ...notesOn("free-resources", freeResourceClauses(rows)),
     ...originNotes(rows),
     ...statedNotes(setup),

@@ -1,5 +1,6 @@
 /** Chooses the scales and units of a sweep's axes. */
 import type { AxisInput } from "../../charts/axis.ts";
+import { type AxisUse, type Coordinated, FOR_COORDINATES } from "../../charts/coordinates.ts";
 import type { SeriesInput } from "../../charts/figures/series-input.ts";
 import { extent } from "../../charts/ticks.ts";
 import type { Dimension } from "../../core/units.ts";
@@ -16,15 +17,10 @@ const STEEP = 5;
 const WIDE = 15;
 
 /** Returns the unit of an axis of fractions, unless the caller has named or changed the axis. */
-function inPercent(
-  name: string,
-  values: readonly number[],
-  options: SweepPlotOptions,
-  axis: "x" | "y",
-): { unit?: string } {
+function inPercent(values: readonly number[], options: SweepPlotOptions, axis: "x" | "y"): { unit?: string } {
   const isChanged = options[`${axis}Label`] !== undefined || `${axis}axis` in (options.layout ?? {});
   const fits = values.every((value) => value === 0 || (value >= 1e-5 && value <= 1));
-  return isFraction(name) && fits && !isChanged ? { unit: "%" } : {};
+  return fits && !isChanged ? { unit: "%" } : {};
 }
 
 /** Whether a line spans most of all values, and is closer to straight on a linear axis than on a logarithmic one. */
@@ -48,13 +44,20 @@ export function parameterScale(
   return isEven && layout === undefined ? "linear" : scaleOf(values, dimension);
 }
 
-/** Describes the axis of the metrics, given the values that decide its scale and those of each line. */
+export type MetricAxis = AxisInput & { readonly scale: "linear" | "log" };
+
+/**
+ * Describes the axis of the metrics, given the values that decide its scale and those of each line.
+ *
+ * @param uses the uses of this axis by a layout
+ */
 export function metricAxis(
   where: string,
   { metrics, options, categories, panels, xScale }: SweepContext,
   heights: number[],
   lines: readonly number[][],
-): AxisInput & { scale: "linear" | "log" } {
+  uses: readonly AxisUse[] = [],
+): MetricAxis {
   const dimension = options.yDimension ?? metrics[0].dimension;
   // A log axis keeps several lines apart, but over a linear x, it would make a steady rise look like a plateau.
   const rises = lines.some((line) => extent(line)[1] > STEEP * extent(line)[0]);
@@ -73,12 +76,14 @@ export function metricAxis(
   const isPowerLaw =
     !options.bars && options.layout === undefined && sorted[0] > 0 && xScale === "log" && rises;
   const usual =
-    isWide || isPowerLaw
+    (isWide || isPowerLaw) && !uses.some(({ needsScale }) => needsScale)
       ? "log"
       : categories === null && !isBent
         ? scaleOf(scaled, dimension, prefersLinear)
         : "linear";
   const isPlain = dimension === "one" && !options.transform && !options.baseline;
+  const isPercent =
+    isFraction(metrics[0].key) || (uses.length === 0 && metrics.every(({ isShare }) => isShare));
   const name = axisTitle(metrics);
   const limits = rangeOf(`${where}: yRange`, options.yRange, dimension, heights);
   const label = categories === null || options.bars === "vertical" ? options.yLabel : options.xLabel;
@@ -86,10 +91,38 @@ export function metricAxis(
     name,
     dimension,
     scale: options.yScale ?? (limits.range && limits.range[0] <= 0 ? "linear" : usual),
-    ...(isPlain && inPercent(metrics[0].key, heights, options, "y")),
+    ...(isPlain && isPercent && inPercent(heights, options, "y")),
     ...unitIn(label ?? name, dimension),
     ...(options.yUnit && { unit: options.yUnit }),
     ...limits,
+  };
+}
+
+/**
+ * Lets the coordinates of a layout restore the metric's plain axis, on which a number is a value. It says so once.
+ *
+ * @param letters the axes that may show the metric
+ * @param inputWith returns the parts of the builder's input that depend on that axis
+ */
+export function plainForCoordinates(
+  letters: readonly string[],
+  axisFor: (uses?: readonly AxisUse[]) => MetricAxis,
+  inputWith: (axis: MetricAxis) => object,
+): Coordinated {
+  let isNoted = false;
+  return {
+    [FOR_COORDINATES](uses) {
+      const [usual, plain] = [axisFor(), axisFor(uses.filter(({ letter }) => letters.includes(letter)))];
+      if (plain.scale === usual.scale && plain.unit === usual.unit) return undefined;
+      const [kind, option] =
+        plain.scale === usual.scale ? ["in fractions", 'yUnit: "%"'] : ["linear", 'yScale: "log"'];
+      if (!isNoted)
+        console.error(
+          `Note: the axis of ${plain.name} is now ${kind}, because the layout refers to its values; to prevent that, plot with ${option}`,
+        );
+      isNoted = true;
+      return inputWith(plain);
+    },
   };
 }
 
@@ -108,7 +141,7 @@ export function parameterAxis(
     name: headingOf(source, x) === name ? name : axisName(name, dimension),
     scale: xScale,
     ...axisUnit(dimension, xScale, drawn, swept),
-    ...(!derived && inPercent(x, swept, options, "x")),
+    ...(!derived && isFraction(x) && inPercent(swept, options, "x")),
     ...(categories === null && unitIn(options.xLabel ?? name, dimension)),
     ...rangeOf(`${where}: xRange`, options.xRange, dimension, positions),
     ...(xScale === "log" && !derived && { ticks: swept }),
@@ -128,7 +161,11 @@ export const suitsBars = (
   series.some(({ simulated }) => simulated?.length);
 
 /** The parameters of a scenario whose values need no axis title, unlike those of its settings. */
-export const SELF_EXPLANATORY = ["system", "design", "placement", "variant", "site", "kind", "tag"];
+const SELF_EXPLANATORY = ["system", "design", "placement", "variant", "site", "kind", "tag"];
+
+/** Whether a parameter is a scenario's setting, whose values need its name even if they are words. */
+export const needsName = ({ rows }: SweepContext, parameter: string): boolean =>
+  !SELF_EXPLANATORY.includes(parameter) && rows.every(({ study }) => study?.result.facts.setup);
 
 /** Says what a chart shows, such as `latency by nodes`. Rows of categories have the metric on their x axis. */
 export function subjectOfAxes(context: SweepContext, parameter: string, metric: string): string {

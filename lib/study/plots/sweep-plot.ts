@@ -2,14 +2,16 @@
 
 import type { AxisInput } from "../../charts/axis.ts";
 import type { Chart } from "../../charts/chart.ts";
-import { BARS_NOTE, LEVEL_NOTE } from "../../charts/figure-text.ts";
-import { dotsFigure } from "../../charts/figures/dots.ts";
+import type { AxisUse } from "../../charts/coordinates.ts";
+import { BARS_NOTE, LEVEL_NOTE, MISSING_NOTE, NAMES_SERIES } from "../../charts/figure-text.ts";
+import { type DotsFigureInput, dotsFigure } from "../../charts/figures/dots.ts";
 import { seriesFigure } from "../../charts/figures/series.ts";
 import { hasPrediction, type ModelPoint, type SeriesInput } from "../../charts/figures/series-input.ts";
 import { smallMultiples } from "../../charts/figures/small-multiples.ts";
 import { refuseRowColors } from "../../charts/series-colors.ts";
 import { UsageError } from "../../core/errors.ts";
 import { asNote, type Note } from "../../core/warning.ts";
+import { listed } from "../../core/words.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 import { parameterNames } from "../tables/estimate-tables.ts";
@@ -41,17 +43,19 @@ import {
   warnedRows,
 } from "./source.ts";
 import {
+  type MetricAxis,
   metricAxis,
+  needsName,
   parameterAxis,
   parameterScale,
-  SELF_EXPLANATORY,
+  plainForCoordinates,
   subjectOfAxes,
   suitsBars,
 } from "./sweep-axes.ts";
 import { stableColors } from "./sweep-legend.ts";
 import { type Line, legendParameter, linesOf } from "./sweep-lines.ts";
 import { chooseSweep, type SweepChoice, type SweepPlotOptions } from "./sweep-options.ts";
-import { whiskerOf } from "./sweep-points.ts";
+import { lacksMeans, markedStates, missingCause, whiskerOf } from "./sweep-points.ts";
 
 /** An x axis that shows a quantity other than the swept parameter, such as the achieved throughput. */
 export interface DerivedAxis {
@@ -105,14 +109,14 @@ export function sweepPlot(
   const context = contextOf(where, source, options, derived);
   const { rows, x, metrics, categories, warned, warnings } = context;
   const groups = groupRows([...rows, ...context.measured], context.panels);
-  const titles = groups.map(([{ point }]) => pointLabel(source, point, context.panels));
+  const titles = groups.map(([{ point }]) => panelTitle(context, point));
   const lines = groups.map((group) => linesOf(context, group));
   const heights = heightsOf(lines.flat());
-  if (heights.length === 0 && !lines.flat().some(({ input }) => input.model?.length))
-    throw noValues(where, metrics[0]);
-  const y = metricAxis(where, context, heights, lines.flat().map(heightsOfLine));
-  const name = headingOf(source, x) ?? parameterTitle(x);
-  const xAxis = derived?.axis ?? { name, dimension: source.unitOf(x) };
+  if (heights.length === 0 && !hasMarks(context, lines.flat())) throw noValues(where, metrics[0]);
+  const axisFor = (uses?: readonly AxisUse[]): MetricAxis =>
+    metricAxis(where, context, heights, lines.flat().map(heightsOfLine), uses);
+  const y = axisFor();
+  const xAxis = derived?.axis ?? { name: titleOf(context, x), dimension: source.unitOf(x) };
   const references = referencesOf(where, context, xAxis.dimension ?? "one", y.dimension ?? "one");
   const panels = lines.map((own) => ({ series: seriesOf(own, y.scale), ...references }));
   const drawn = panels.flatMap(({ series }) => series);
@@ -128,7 +132,8 @@ export function sweepPlot(
     ...(categories === null && panels.length === 1 && !source.tolerance
       ? overlapNotes(drawn, y.scale, heading)
       : []),
-    ...noneSeenNotes(drawn),
+    ...(y.scale === "log" ? [] : noneSeenNotes(drawn)),
+    ...seriesNotes(context),
     ...outOfRangeNotes(drawn, y.range),
     ...barNotes(method, drawn, stars),
   ];
@@ -142,16 +147,13 @@ export function sweepPlot(
     ...textOf(source, options, shown),
     ...stableColors(where, source, context.series, options),
     ...intervalWords(context, method),
-    ...(heading && { seriesName: heading }),
+    [MISSING_NOTE]: missingCause(context),
+    ...(heading && { seriesName: heading, [NAMES_SERIES]: needsName(context, parameter) }),
   };
-  if (categories !== null) {
-    const [{ series }, names] = [panels[0], categories.map((value) => valueLabel(source, x, value))];
-    if (context.series.length === 0) refuseRowColors(where, x, names, options.colors);
-    const bars = options.bars ?? (stars.length === 0 && suitsBars(y, names.length, series));
-    const showsName = !SELF_EXPLANATORY.includes(x) && rows.every(({ study }) => study?.result.facts.setup);
-    return dotsFigure({ ...common, name: xAxis.name, showsName, names, x: y, series, bars });
-  }
-  const axes = { x: along, y, ...(source.isMeasured ? { points: "measured" as const } : {}) };
+  if (categories !== null)
+    return dotsFigure({ ...common, ...categoryInput(where, context, panels[0].series, axisFor) });
+  const plain = plainForCoordinates(["y"], axisFor, (axis) => ({ y: axis }));
+  const axes = { x: along, y, ...plain, ...(source.isMeasured ? { points: "measured" as const } : {}) };
   if (context.panels.length === 0) return seriesFigure({ ...common, ...axes, ...panels[0] });
   return smallMultiples({
     ...common,
@@ -162,6 +164,51 @@ export function sweepPlot(
       .map((panel, i) => ({ title: titles[i], ...panel }))
       .filter(({ series }) => series.length > 0),
   });
+}
+
+/** Returns the names, the axis, and the form of a chart of categories. */
+function categoryInput(
+  where: string,
+  context: SweepContext,
+  series: readonly SeriesInput[],
+  axisFor: (uses?: readonly AxisUse[]) => MetricAxis,
+): DotsFigureInput {
+  const { source, options, x, categories, measured } = context;
+  const names = (categories ?? []).map((value) => valueLabel(source, x, value));
+  if (context.series.length === 0) refuseRowColors(where, x, names, options.colors);
+  const formOn = (axis: MetricAxis): Pick<DotsFigureInput, "x" | "bars"> => ({
+    x: axis,
+    bars: options.bars ?? (measured.length === 0 && suitsBars(axis, names.length, series)),
+  });
+  const values = { ...formOn(axisFor()), ...plainForCoordinates(["x", "y"], axisFor, formOn) };
+  return { name: titleOf(context, x), showsName: needsName(context, x), names, series, ...values };
+}
+
+/** Whether a chart without any value still shows something: a model, or the marks of points without a steady state. */
+const hasMarks = (context: SweepContext, lines: readonly Line[]): boolean =>
+  lines.some(({ input }) => input.model?.length) ||
+  (context.rows.every(lacksMeans) && markedStates(context).length > 0);
+
+/** Whether a point's label shows the value of a setting without its name. */
+const lacksName = (context: SweepContext, point: PointShape, name: string): boolean =>
+  needsName(context, name) &&
+  pointLabel(context.source, point, [name]) === valueLabel(context.source, name, point[name] ?? "");
+
+const titleOf = ({ source }: SweepContext, name: string): string =>
+  headingOf(source, name) ?? parameterTitle(name);
+
+function panelTitle(context: SweepContext, point: PointShape): string {
+  const [label, [name]] = [pointLabel(context.source, point, context.panels), context.panels];
+  return label && lacksName(context, point, name) ? `${titleOf(context, name)} = ${label}` : label;
+}
+
+/** Names the settings of the series, if their labels do not. */
+function seriesNotes(context: SweepContext): string[] {
+  const { rows, series } = context;
+  const isNeeded =
+    !legendParameter(context) &&
+    series.some((name) => rows.some(({ point }) => lacksName(context, point, name)));
+  return isNeeded ? [`Series: ${listed(series.map((name) => titleOf(context, name)))}`] : [];
 }
 
 const noValues = (where: string, { key, statistic }: PlotMetric): UsageError =>
@@ -191,12 +238,15 @@ const modelLines = (lines: readonly Line[], panel: string): ModelLine[] =>
   );
 
 /** Describes the runs behind the lines that are drawn. */
-function methodNotes({ source, options, rows, metrics, rivals, derived }: SweepContext): Note[] {
+function methodNotes(context: SweepContext): Note[] {
+  const { source, options, rows, metrics, rivals, derived } = context;
   const keys = metrics.map(({ key }) => key);
   const modeled = options.models === false || options.model ? [] : keys;
   const byRival = [...rivals.values()].flat().flatMap((rival) => rowsFor(rival, rows));
   const notes = source.notes([...rows, ...byRival], modeled, keys).map(asNote);
   return notes.map((note) => {
+    // The caption explains the marks, so only the method lists their points.
+    if (note.code === "unsteady" && markedStates(context).length > 0) return { ...note, code: "marked" };
     // Whiskers take the place of the error bars.
     if (options.whisker && note.code === "intervals")
       return { code: "runs", text: `Estimates have ${note.text}` };

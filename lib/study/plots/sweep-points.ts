@@ -1,5 +1,6 @@
 /** Turns the rows of a sweep into the points of a chart. */
 import type { EstimatePoint, SeriesInput } from "../../charts/figures/series-input.ts";
+import { hasMeans, type LoadState } from "../diagnosis/state.ts";
 import { metricIn } from "../metrics/metrics.ts";
 import { pointKey } from "../planning/points.ts";
 import type { PlotMetric, PlotRow } from "./source.ts";
@@ -7,6 +8,35 @@ import type { SweepContext } from "./sweep-plot.ts";
 
 const positionIn = ({ derived, categories, x }: SweepContext, row: PlotRow): number | undefined =>
   derived ? derived.simulated(row) : (categories?.indexOf(row.point[x]) ?? (row.point[x] as number));
+
+export const lacksMeans = ({ study }: PlotRow): boolean => study !== undefined && !hasMeans(study.row.state);
+
+/** Returns the states of the points without a steady state. It is empty unless the chart marks them all. */
+export function markedStates(context: SweepContext): LoadState[] {
+  const unsteady = context.rows.filter(lacksMeans);
+  const isMarked = (row: PlotRow): boolean =>
+    Object.keys(gapsOf(context, [row], context.metrics[0])).length > 0;
+  return unsteady.every(isMarked)
+    ? [...new Set(unsteady.flatMap(({ study }) => study?.row.state ?? []))]
+    : [];
+}
+
+const MISSING_CAUSES: Readonly<Partial<Record<LoadState, string>>> = {
+  unsettled: "runs too short",
+  limit: "event limit reached",
+  "no answers": "too few replies",
+};
+
+/** Says why the points that are marked as missing have no value, if some have no steady state. */
+export function missingCause(context: SweepContext): string | undefined {
+  const causes = markedStates(context).flatMap((state) => MISSING_CAUSES[state] ?? []);
+  const hasOthers = context.rows.some(
+    (row) => !lacksMeans(row) && context.metrics.some(({ key }) => !row.estimate(key)),
+  );
+  return causes.length === 0
+    ? undefined
+    : [...causes, ...(hasOthers ? ["too few samples"] : [])].join(", or ");
+}
 
 /**
  * Finds the points that are overloaded or have no simulated value. Only the line of the first metric marks overload.
@@ -27,7 +57,8 @@ export function gapsOf(context: SweepContext, group: readonly PlotRow[], metric:
   );
   const [present, valued] = [positions(() => true), positions((row) => row.estimate(metric.key))];
   const expected = categories && 2 * present.length > categories.length ? [...categories.keys()] : present;
-  const isMarked = rows.some((row) => row.estimate(metric.key));
+  const isMarked =
+    rows.some((row) => row.estimate(metric.key)) || (metric === metrics[0] && rows.every(lacksMeans));
   // A point that lacks the first metric too has that one's mark.
   const marked =
     categories === null && metric !== metrics[0] ? positions((row) => !row.estimate(metrics[0].key)) : [];

@@ -177,12 +177,16 @@ test("a single cluster size is the only tick", async () => {
   assert.deepEqual(result.scalingPlot({ x: "nodes" }).layout.xaxis?.tickvals, [3]);
 });
 
-test("a caption calls a point hidden only if it is", () => {
+test("the method calls a point hidden only if it is", () => {
   for (const extra of [{}, { panels: "server" }]) {
     const throughput = servers.plot({ x: "rate", y: "throughput", ...extra });
     assert.equal(countPoints(throughput), 6);
-    assert.match(throughput.caption, /No steady state at [^;]*, where the backlog grows without bound\./);
-    assert.match(servers.plot({ ...LATENCY, ...extra }).caption, /No simulated value at /);
+    assert.match(JSON.stringify(throughput.layout.annotations), /Triangles at the edge: overloaded/);
+    assert.match(
+      throughput.method ?? "",
+      /No steady state at [^;]*, where the backlog grows without bound\./,
+    );
+    assert.match(servers.plot({ ...LATENCY, ...extra }).method ?? "", /No simulated value at /);
   }
 });
 
