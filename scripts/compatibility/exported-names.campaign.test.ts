@@ -1,14 +1,16 @@
-/** Today's exports have every file, column, and LaTeX key that a release exported for the same sweep. */
+/** Today's exports have every file, column, and LaTeX key that a release exported for the same sweep, and their charts mean the same. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { readStoredResult } from "../../lib/study/stored-result.ts";
 import { runCli } from "../cli.ts";
 import { recordingTerminal } from "../commands/recording-terminal.ts";
-import { commandOf, namesIn, recordedNames, SWEEPS } from "./exported-names.fixture.ts";
+import { changedMeanings, meaningsIn } from "./chart-meanings.fixture.ts";
+import { commandOf, namesIn, recordedMeanings, recordedNames, SWEEPS } from "./exported-names.fixture.ts";
 
-const recorded = recordedNames();
+const [recorded, meanings] = [recordedNames(), recordedMeanings()];
 
 for (const sweep of SWEEPS)
   test(`sweep ${sweep.join(" ")}`, async (t) => {
@@ -26,4 +28,6 @@ for (const sweep of SWEEPS)
       names.filter((name) => !found.has(name)).map((name) => `${release}: ${name}`),
     );
     assert.equal(lost.length, 0, `${lost.length} names are gone:\n${lost.join("\n")}`);
+    const key = sweep.join(" ");
+    assert.deepEqual(changedMeanings(key, meanings[key], meaningsIn(folder, readStoredResult)), []);
   });

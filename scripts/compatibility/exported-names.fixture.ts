@@ -1,5 +1,6 @@
 /**
  * A fixed list of sweeps, and the names in their exports: files, CSV columns, and the keys of `numbers.tex`.
+ * A second record has the meanings of their charts.
  *
  * `npx tsx scripts/compatibility/exported-names.fixture.ts CHECKOUT` runs the sweeps that are not yet recorded for
  * the installed checkout of a release. It records no names for a sweep that the release rejects.
@@ -10,8 +11,10 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { parse } from "csv-parse/sync";
+import type { Meanings } from "./chart-meanings.fixture.ts";
 
 const RECORD = "data/golden/exported-names.json.gz";
+const CHART_RECORD = "data/golden/chart-meanings.json.gz";
 const STUDY = "data/golden/stored/study.ts";
 const SHORT = ["runs=5", "operations=200", "warmUp=20"];
 const CRASH = ["timeout=1s", "--fault", "crash node=2 at=0.5s lasts=0.5s"];
@@ -45,6 +48,7 @@ export const SWEEPS: readonly (readonly string[])[] = [
     ["pbft,hotstuff rate=20/s --over nodes=4,7"],
     ["station serviceTime=1ms --over rate=500/s,2000/s"],
     ["balancer servers=4 rate=100/s --over fanOut=1,2"],
+    ["raft rate=5/s rtt=0.4ms --over payload=100B,10kB,400kB"],
   ].map(([words, ...more]) => [...words.split(" "), ...SHORT, ...more]),
 ];
 
@@ -68,26 +72,40 @@ export function namesIn(folder: string): string[] {
   ];
 }
 
-/** The names of each sweep's export, by the sweep's arguments and the release's commit. */
-type Recorded = Record<string, Record<string, string[]>>;
+/** A fact about each sweep's export, by the sweep's arguments and the release's commit. */
+type Recorded<Fact> = Record<string, Record<string, Fact>>;
 
-export const recordedNames = (): Recorded =>
-  fs.existsSync(RECORD) ? JSON.parse(gunzipSync(fs.readFileSync(RECORD)).toString()) : {};
+const read = <Fact>(file: string): Recorded<Fact> =>
+  fs.existsSync(file) ? JSON.parse(gunzipSync(fs.readFileSync(file)).toString()) : {};
+
+export const recordedNames = (): Recorded<string[]> => read(RECORD);
+export const recordedMeanings = (): Recorded<Meanings> => read(CHART_RECORD);
+
+function add(file: string, sweep: string, release: string, fact: unknown): void {
+  const recorded = read(file);
+  recorded[sweep] = { [release]: fact, ...recorded[sweep] };
+  fs.writeFileSync(file, gzipSync(JSON.stringify(recorded), { level: 9 }));
+}
 
 function record(checkout: string): void {
-  const release = execFileSync("git", ["rev-parse", "HEAD"], { cwd: checkout, encoding: "utf8" }).slice(0, 7);
-  for (const sweep of SWEEPS.filter((one) => recordedNames()[one.join(" ")]?.[release] === undefined)) {
+  // Without a browser, every release draws its SVG files itself.
+  const there = {
+    cwd: checkout,
+    encoding: "utf8",
+    env: { ...process.env, PROTOLAB_BROWSER: "none" },
+  } as const;
+  const release = execFileSync("git", ["rev-parse", "HEAD"], there).slice(0, 7);
+  const probe = ["--import", "tsx", resolve("scripts/compatibility/chart-meanings.fixture.ts")];
+  for (const sweep of SWEEPS.filter((one) => recordedMeanings()[one.join(" ")]?.[release] === undefined)) {
     const folder = fs.mkdtempSync(join(tmpdir(), "protolab-names-"));
     const words = ["scripts/protolab.mjs", ...commandOf(sweep, folder)];
-    const { status, stderr } = spawnSync(process.execPath, words, { cwd: checkout, encoding: "utf8" });
+    const { status, stderr } = spawnSync(process.execPath, words, there);
     if (status !== 0 && !stderr.startsWith("protolab: ")) throw new Error(stderr);
-    const [recorded, key] = [recordedNames(), sweep.join(" ")];
-    recorded[key] = { ...recorded[key], [release]: namesIn(folder) };
-    fs.writeFileSync(RECORD, gzipSync(JSON.stringify(recorded), { level: 9 }));
+    const [key, names] = [sweep.join(" "), namesIn(folder)];
+    add(RECORD, key, release, names);
+    add(CHART_RECORD, key, release, JSON.parse(execFileSync(process.execPath, [...probe, folder], there)));
     fs.rmSync(folder, { recursive: true });
-    console.log(
-      `${release} ${key}: ${status === 0 ? `${recorded[key][release].length} names` : stderr.trim()}`,
-    );
+    console.log(`${release} ${key}: ${status === 0 ? `${names.length} names` : stderr.trim()}`);
   }
 }
 
