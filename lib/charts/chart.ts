@@ -122,7 +122,7 @@ export function chart<Input extends FigureText>(
 /**
  * Overrides the axis titles. The axis's unit is appended to a new title that does not already include a unit.
  */
-function withAxisLabels(figure: Figure, x: string | undefined, y: string | undefined): Figure {
+export function withAxisLabels(figure: Figure, x: string | undefined, y: string | undefined): Figure {
   if (x === undefined && y === undefined) return figure;
   const layout = Object.fromEntries(
     Object.entries(figure.layout).map(([key, part]: [string, unknown]) => {

@@ -34,3 +34,7 @@ export function intervalImage(
     });
   return Number.isFinite(high - low) && !values.some(turnsAt) ? { low, high } : undefined;
 }
+
+/** Gives an estimate without an interval null for its bounds, as files and printed tables need. */
+export const withKnownBounds = <Given extends Bounds | null | undefined>(estimate: Given): Given =>
+  Number.isNaN(estimate?.low) ? { ...estimate, low: null, high: null, halfWidth: null } : estimate;

@@ -16,14 +16,17 @@ import {
 } from "protolab";
 import { sized } from "../../lib/cases.fixture.ts";
 import { redefining } from "../../lib/protocols/registry.ts";
-import { choices, linesIn, scratchFolder } from "./laws.fixture.ts";
+import { choices, scratchFolder } from "./laws.fixture.ts";
 
 type Result = ReturnType<typeof loadResult>;
 type View = (result: Result, metric: string, folder: string) => unknown;
 
 /** Leaves out the curves of models between the swept points, which need the user's functions. */
 function drawn({ data, layout }: Chart): unknown {
-  const simulated = data.filter((trace) => JSON.stringify(trace).includes("simulated")) as { x: unknown; y: unknown }[];
+  const simulated = data.filter((trace) => JSON.stringify(trace).includes("simulated")) as {
+    x: unknown;
+    y: unknown;
+  }[];
   assert.ok(simulated.length > 0);
   return [simulated.map(({ x, y }) => [x, y]), layout.xaxis?.title, layout.yaxis?.title];
 }

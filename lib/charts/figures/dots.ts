@@ -13,7 +13,7 @@ import {
   tickWidth,
   withTicks,
 } from "../axis.ts";
-import { type Chart, chart } from "../chart.ts";
+import { type Chart, chart, withAxisLabels } from "../chart.ts";
 import { nonEmpty } from "../checks.ts";
 import { areaOf, baseLayout, CONFIG, type Figure } from "../figure.ts";
 import type { FigureText, Framed } from "../figure-text.ts";
@@ -27,6 +27,9 @@ import { hasPrediction, readLines, type SeriesInput, type SeriesLine, valuesOf }
 import { hasDiamonds, legendTraces, withMarks } from "./series-legend.ts";
 import { hasPoints } from "./series-style.ts";
 import { markerOf, type Styling, styleLines, styleOf } from "./series-traces.ts";
+
+/** The key of the titles of the names and of the values, which apply whichever way the bars point. */
+export const COLUMN_LABELS = Symbol("column labels");
 
 /** Input to `dotsFigure`. All values are in SI units. */
 export interface DotsFigureInput extends FigureText {
@@ -149,7 +152,9 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
   const named = unmarked && { xaxis: { ...plotlyAxis(categories), ...unmarked } };
   const shapes = [...(form === "dots" ? dividers(names.length) : []), ...(base.shapes ?? [])];
   const data = [...keys, ...(below ? traces.map(upright) : traces)];
-  return { data, layout: { ...base, ...axes, ...named, shapes }, config: CONFIG };
+  const figure = { data, layout: { ...base, ...axes, ...named, shapes }, config: CONFIG };
+  const labels: readonly (string | undefined)[] = Reflect.get(input, COLUMN_LABELS) ?? [];
+  return withAxisLabels(figure, labels[Number(!below)], labels[Number(!!below)]);
 }
 
 /** Gives measurements a position of their own within each category, unless they can lie on their bars. */

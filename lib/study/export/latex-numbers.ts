@@ -5,6 +5,7 @@
 
 import { greekName, latexText } from "../../core/latex-text.ts";
 import type { Dimension } from "../../core/units.ts";
+import { withKnownBounds } from "../../statistics/interval-image.ts";
 import {
   isCountedShare,
   LATENCY_NAMES,
@@ -118,7 +119,7 @@ function numbersOf(
   };
   for (const [name, estimate] of Object.entries(row?.measures ?? {})) {
     if (estimate === null) continue;
-    add(name, estimate);
+    add(name, withKnownBounds(estimate));
     for (const [statistic, interval] of Object.entries(estimate.quantiles))
       add(`${name}.${statistic}`, interval);
   }

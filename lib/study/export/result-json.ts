@@ -1,8 +1,11 @@
 /** Converts a study's result to the contents of `result.json`. */
+
+import { mapValues } from "../../core/collections/records.ts";
 import { FILE_FORMATS } from "../../core/file-format.ts";
 import { fileNotes } from "../../core/spec/file-notes.ts";
 import { SI_UNIT } from "../../core/units.ts";
 import { configurationsOf } from "../../protocols/given-settings.ts";
+import { withKnownBounds } from "../../statistics/interval-image.ts";
 import { metricInfo, protocolsOf, referenceText } from "../metrics/metrics.ts";
 import { warmUpText } from "../planning/run-lengths.ts";
 import type { ResultData } from "../results/result-data.ts";
@@ -60,6 +63,9 @@ export function resultJson(result: ResultData) {
     ...(result.measurements.length === 0 ? {} : { measurements: comparedMeasurements(result) }),
     ...(measurementNotes.length === 0 ? {} : { measurementNotes }),
     standalone: standaloneOf(result),
-    rows: result.rows,
+    rows: result.rows.map((row) => ({
+      ...row,
+      measures: mapValues(row.measures, withKnownBounds) as typeof row.measures,
+    })) as ResultData["rows"],
   };
 }

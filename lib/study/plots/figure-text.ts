@@ -307,6 +307,7 @@ interface Units {
   unitOf(parameter: string): Dimension;
   readonly headings?: Readonly<Record<string, string>>;
   readonly hasClientSites?: boolean;
+  readonly isOwn?: boolean;
 }
 
 /** Returns the caller's name for a parameter, a value, a metric, or a model, if there is one. */
@@ -323,7 +324,7 @@ export function valueLabel(units: Units, name: string, value: PointValue): strin
     return /^(protocol|system)$/.test(name) ? protocolTitle(value) : (PROPER_NAMES.get(value) ?? value);
   const dimension = units.unitOf(name);
   if (dimension !== "one" && value !== 0) return withPrintUnits(formatTyped(value, dimension));
-  return isFraction(name) && value <= 1
+  return !units.isOwn && isFraction(name) && value <= 1
     ? `${Number((100 * value).toPrecision(12))}%`
     : `${Number(value.toPrecision(12))}`;
 }

@@ -29,10 +29,11 @@ import { type PointShape, pointKey } from "../planning/points.ts";
 import { calibrationNotes } from "../results/calibration.ts";
 import { unsafeNotes } from "../results/fault-text.ts";
 import { originNotes } from "../results/origin-notes.ts";
-import type { ResultData, StudyDescription } from "../results/result-data.ts";
+import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { mergeSetups, setupNotes } from "../results/setup.ts";
 import { ignoredAt, isHiddenAt, withShownModels } from "../results/shown-models.ts";
+import { caseAt } from "../results/unsimulated.ts";
 import { failureNotes, runNotes, simulatedAt, simulatedOrTransient } from "../tables/estimate-tables.ts";
 import { unsteadyNotes } from "./figure-notes.ts";
 import { downsamplingNotes, parameterTitle, pointLabel, statedNotes, subjectOf } from "./figure-text.ts";
@@ -104,12 +105,14 @@ function estimateAt(row: StudyRow, metric: string, transient = false): PlotEstim
   const isDrifting = ["unstable", "unsettled"].includes(row.state) && hasQuantiles(reference.measure);
   if (isDrifting && !transient) return undefined;
   const estimate = transient ? simulatedOrTransient(row, reference) : simulatedAt(row, reference);
+  if (estimate && Number.isNaN(estimate.low)) return { mean: estimate.mean };
   const note = (LATENCY_NAMES as string[]).includes(reference.measure) ? sharesText(row) : "";
   return estimate && note !== "" ? { ...estimate, note } : estimate;
 }
 
 /** Returns a row for each experiment and point that was measured. */
-function measuredRows({ measurements, study }: ResultData): PlotRow[] {
+function measuredRows(result: ResultData): PlotRow[] {
+  const { measurements } = result;
   const groups = groupBy(measurements, (one) => `${one.label} ${one.fitted} ${pointKey(one.point)}`);
   return [...groups.values()].map((own) => ({
     point: own[0].point,
@@ -117,7 +120,7 @@ function measuredRows({ measurements, study }: ResultData): PlotRow[] {
     ...(own[0].fitted && { isFitted: true }),
     metrics: own.map(({ metric }) => metric),
     estimate(metric) {
-      if (metric === OFFERED_RATE) return offeredAt(study, own[0].point);
+      if (metric === OFFERED_RATE) return offeredAt(result, own[0].point);
       const found = own.find((one) => one.metric === metric);
       if (found === undefined) return undefined;
       const { mean, low, high, count } = found;
@@ -129,9 +132,9 @@ function measuredRows({ measurements, study }: ResultData): PlotRow[] {
 const rateOf = ({ arrivals }: StudyRow["workload"]): number | undefined =>
   "rate" in arrivals && arrivals.process !== "mixed" ? arrivals.rate : undefined;
 
-function offeredAt(study: StudyDescription, point: PointShape): PlotEstimate | undefined {
+function offeredAt(result: ResultData, point: PointShape): PlotEstimate | undefined {
   try {
-    const mean = rateOf(study.workloadAt(point));
+    const mean = rateOf(caseAt(result, point)?.workload ?? result.study.workloadAt(point));
     return mean === undefined ? undefined : { mean };
   } catch {
     // The functions of a study need not accept values that were not swept.
@@ -278,7 +281,7 @@ function predictAt(origin: RowOrigin, metric: string, changes: PointShape, evalu
   const { study } = result;
   const point = { ...row.point, ...changes };
   const isSwept = Object.keys(row.point).every((name) => row.point[name] === point[name]);
-  if (metric === OFFERED_RATE) return isSwept ? rateOf(row.workload) : offeredAt(study, point)?.mean;
+  if (metric === OFFERED_RATE) return isSwept ? rateOf(row.workload) : offeredAt(result, point)?.mean;
   // Between the swept points, a model that the table omits everywhere must not return.
   const isTaken = (spec: CompareSpec): boolean =>
     isSwept ? applies(origin, spec, metric) : !isHiddenAt(row, spec.model.id);
@@ -292,6 +295,8 @@ function predictAt(origin: RowOrigin, metric: string, changes: PointShape, evalu
     }
     if (prediction.outputs === null) return `unstable: ${causeOf(prediction.unstable ?? "")}`;
     if (probability === undefined) return prediction.outputs[output];
+    // The model's own variables may have changed since the study.
+    if (isSwept && evaluate(spec, point) === undefined) return undefined;
     try {
       const plan = isSwept
         ? row
@@ -379,7 +384,9 @@ export function studyNotes(
     ...results
       .flatMap(({ facts }) => facts.notes ?? [])
       .filter(
-        ({ code, model }) => ["equation", "fit"].includes(code) && used.some((one) => one.model.id === model),
+        ({ code, model, metric = "" }) =>
+          plotted.includes(metric) ||
+          (["equation", "fit"].includes(code) && used.some((one) => one.model.id === model)),
       ),
     ...results.flatMap(calibrationNotes),
     ...failureNotes(rows).filter(

@@ -44,6 +44,10 @@ export function parameterScale(
   return isEven && layout === undefined ? "linear" : scaleOf(values, dimension);
 }
 
+/** Whether `yLabel` titles the metric. Rows of categories have it on their x axis. */
+const labelsMetricAsY = ({ categories, options, source }: SweepContext): boolean =>
+  categories === null || options.bars === "vertical" || source.labelsColumns === true;
+
 export type MetricAxis = AxisInput & { readonly scale: "linear" | "log" };
 
 /**
@@ -53,11 +57,12 @@ export type MetricAxis = AxisInput & { readonly scale: "linear" | "log" };
  */
 export function metricAxis(
   where: string,
-  { metrics, options, categories, panels, xScale }: SweepContext,
+  context: SweepContext,
   heights: number[],
   lines: readonly number[][],
   uses: readonly AxisUse[] = [],
 ): MetricAxis {
+  const { source, metrics, options, categories, panels, xScale } = context;
   const dimension = options.yDimension ?? metrics[0].dimension;
   // A log axis keeps several lines apart, but over a linear x, it would make a steady rise look like a plateau.
   const rises = lines.some((line) => extent(line)[1] > STEEP * extent(line)[0]);
@@ -83,10 +88,11 @@ export function metricAxis(
         : "linear";
   const isPlain = dimension === "one" && !options.transform && !options.baseline;
   const isPercent =
-    isFraction(metrics[0].key) || (uses.length === 0 && metrics.every(({ isShare }) => isShare));
+    (!source.isOwn && isFraction(metrics[0].key)) ||
+    (uses.length === 0 && metrics.every(({ isShare }) => isShare));
   const name = axisTitle(metrics);
   const limits = rangeOf(`${where}: yRange`, options.yRange, dimension, heights);
-  const label = categories === null || options.bars === "vertical" ? options.yLabel : options.xLabel;
+  const label = labelsMetricAsY(context) ? options.yLabel : options.xLabel;
   return {
     name,
     dimension,
@@ -141,7 +147,7 @@ export function parameterAxis(
     name: headingOf(source, x) === name ? name : axisName(name, dimension),
     scale: xScale,
     ...axisUnit(dimension, xScale, drawn, swept),
-    ...(!derived && isFraction(x) && inPercent(swept, options, "x")),
+    ...(!derived && !source.isOwn && isFraction(x) && inPercent(swept, options, "x")),
     ...(categories === null && unitIn(options.xLabel ?? name, dimension)),
     ...rangeOf(`${where}: xRange`, options.xRange, dimension, positions),
     ...(xScale === "log" && !derived && { ticks: swept }),
@@ -167,10 +173,10 @@ const SELF_EXPLANATORY = ["system", "design", "placement", "variant", "site", "k
 export const needsName = ({ rows }: SweepContext, parameter: string): boolean =>
   !SELF_EXPLANATORY.includes(parameter) && rows.every(({ study }) => study?.result.facts.setup);
 
-/** Says what a chart shows, such as `latency by nodes`. Rows of categories have the metric on their x axis. */
+/** Says what a chart shows, such as `latency by nodes`. */
 export function subjectOfAxes(context: SweepContext, parameter: string, metric: string): string {
-  const { xLabel, yLabel, bars } = context.options;
-  const [by, of] = context.categories === null || bars === "vertical" ? [xLabel, yLabel] : [yLabel, xLabel];
+  const { xLabel, yLabel } = context.options;
+  const [by, of] = labelsMetricAsY(context) ? [xLabel, yLabel] : [yLabel, xLabel];
   return `${of ?? metric} by ${by ?? titleOfX(context, parameter)}`;
 }
 

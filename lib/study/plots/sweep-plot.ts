@@ -4,7 +4,7 @@ import type { AxisInput } from "../../charts/axis.ts";
 import type { Chart } from "../../charts/chart.ts";
 import type { AxisUse } from "../../charts/coordinates.ts";
 import { BARS_NOTE, LEVEL_NOTE, MISSING_NOTE, NAMES_SERIES } from "../../charts/figure-text.ts";
-import { type DotsFigureInput, dotsFigure } from "../../charts/figures/dots.ts";
+import { COLUMN_LABELS, type DotsFigureInput, dotsFigure } from "../../charts/figures/dots.ts";
 import { seriesFigure } from "../../charts/figures/series.ts";
 import { hasPrediction, type ModelPoint, type SeriesInput } from "../../charts/figures/series-input.ts";
 import { smallMultiples } from "../../charts/figures/small-multiples.ts";
@@ -151,7 +151,7 @@ export function sweepPlot(
     ...(heading && { seriesName: heading, [NAMES_SERIES]: needsName(context, parameter) }),
   };
   if (categories !== null)
-    return dotsFigure({ ...common, ...categoryInput(where, context, panels[0].series, axisFor) });
+    return categoryFigure(source, { ...common, ...categoryInput(where, context, panels[0].series, axisFor) });
   const plain = plainForCoordinates(["y"], axisFor, (axis) => ({ y: axis }));
   const axes = { x: along, y, ...plain, ...(source.isMeasured ? { points: "measured" as const } : {}) };
   if (context.panels.length === 0) return seriesFigure({ ...common, ...axes, ...panels[0] });
@@ -164,6 +164,12 @@ export function sweepPlot(
       .map((panel, i) => ({ title: titles[i], ...panel }))
       .filter(({ series }) => series.length > 0),
   });
+}
+
+function categoryFigure({ labelsColumns }: PlotSource, input: DotsFigureInput): Chart {
+  const { xLabel, yLabel, ...others } = input;
+  const labels = { [COLUMN_LABELS]: [xLabel, yLabel], ...(xLabel && { showsName: true }) };
+  return dotsFigure(labelsColumns ? { ...others, ...labels } : input);
 }
 
 /** Returns the names, the axis, and the form of a chart of categories. */

@@ -312,7 +312,7 @@ test("long names in a column stay whole in the legend, and a long axis title get
   const yLabel = "time from the crash until a leader is elected";
   const { data, layout } = plot(batches, { x: "x", yLabel, width: 336 });
   const names = data.flatMap((trace) => ("showlegend" in trace && trace.showlegend ? trace.name : []));
-  assert.deepEqual(names, ["maximum batch size = 1", "maximum batch size = 4"]);
+  assert.deepEqual([layout.legend?.title?.text, ...names], ["maximum batch size", "1", "4"]);
   assert.match(JSON.stringify(layout.yaxis?.title), /<br>.*"size":11/);
 });
 

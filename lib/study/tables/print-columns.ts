@@ -1,5 +1,6 @@
 /** Builds the columns of one metric in a table for print: the simulation, the models, and the measurements. */
 
+import { withKnownBounds } from "../../statistics/interval-image.ts";
 import type { Comparison } from "../comparison/comparison.ts";
 import { type MeasureReference, metricTitle, protocolsOf, referenceText } from "../metrics/metrics.ts";
 import type { ResultData } from "../results/result-data.ts";
@@ -169,7 +170,8 @@ export function metricBlock(context: PrintContext, reference: MeasureReference):
   const metric = referenceText(reference);
   const protocols = protocolsOf(result.rows);
   const labels = labelsOf(lines, metric);
-  const simulated = ({ row }: Line): PrintValue | undefined => row && simulatedAt(row, reference);
+  const simulated = ({ row }: Line): PrintValue | undefined =>
+    withKnownBounds(row && simulatedAt(row, reference));
   const sources = [simulated, ...labels.map((label) => (line: Line) => measuredAt(line, metric, label))];
   const valuesOf = (source: typeof simulated): PrintValue[] => lines.flatMap((line) => source(line) ?? []);
   const all = sources.flatMap(valuesOf);

@@ -180,7 +180,9 @@ export function printNote(context: PrintContext, shown: Shown): string {
     ...context.result.study.compared.flatMap((spec) => modelNote(context, shown, spec)),
     ...blocks.flatMap(({ notes }) => notes),
     ...caveats(context, shown),
-    ...(context.result.facts.notes ?? []).flatMap(({ code, text }) => (code === "hidden-model" ? text : [])),
+    ...(context.result.facts.notes ?? []).flatMap(({ code, text, metric }) =>
+      code === "hidden-model" || context.references.some(({ measure }) => measure === metric) ? text : [],
+    ),
     ...setupOf(context.result),
   ];
   return sentences.map((sentence) => `${sentence}.`).join(" ");

@@ -123,5 +123,8 @@ function* latexLayouts(
   yield whole ?? laid(references);
   if (asked.length < references.length) yield laid(asked);
   if (result.measurements.length === 0) yield laid(asked, { columns: ["error"] });
-  yield laid(asked);
+  // A computed column matters more than the models, and than the metrics behind it.
+  const computed = asked.filter(({ measure }) => result.facts.columns?.[measure]);
+  if (computed.length > 0) yield laid(asked, { columns: ["simulated"] });
+  yield laid(computed.length > 0 && options.measures === undefined ? computed : asked);
 }

@@ -371,6 +371,7 @@ const MAX_ASYMMETRY = 0.1;
  */
 export function intervalText(interval: Bounded, unit: ColumnUnit, isShare = false): string {
   const { mean, low, high } = interval;
+  if (Number.isNaN(low)) return digits(mean / unit.factor, 4);
   if (mean === 0 && low === 0 && high > 0) {
     const { unit: name, factor } = isShare ? PERCENT : unit;
     const suffix = name === "%" ? name : name === "1/s" ? "/s" : ` ${name}`.trimEnd();
