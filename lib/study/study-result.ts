@@ -229,7 +229,14 @@ export class StudyResult<P extends PointShape = PointShape>
 
   /** Returns the largest magnitude of a model's relative error. It is NaN if a selected point has no error. */
   largestError(options: RecordOptions<P> = {}): number {
-    return this.records(options).reduce((most, { error }) => Math.max(most, Math.abs(error)), 0);
+    // No model predicts a computed column.
+    const { columns, measures } = this.facts;
+    const simulated =
+      columns?.[this.mainMeasure.measure] && measures.find(({ measure }) => !columns[measure]);
+    return this.records({ ...(simulated && { metrics: referenceText(simulated) }), ...options }).reduce(
+      (most, { error }) => Math.max(most, Math.abs(error)),
+      0,
+    );
   }
 
   /**

@@ -147,3 +147,33 @@ test("every line of a file is a row, or is named as left out", (t) => {
     assert.equal(length + named.length, lines.length - top.length, lines.join("\n"));
   }
 });
+
+test("rows of several files are drawn in one unit, or are refused", (t) => {
+  const folder = scratchFolder(t);
+  const seconds = { us: 1e-6, ms: 1e-3, s: 1 };
+  let drawn = 0;
+  for (let seed = 0; seed < cases(300); seed++) {
+    const pick = choices(seed);
+    const [y, units] = [`wait${seed}`, pick.shuffled(["us", "ms", "s"] as const).slice(0, 2)];
+    const values = units.map((_, i) => [1 + pick.below(3), 5 + i]);
+    const notes: string[] = [];
+    const rows = units.flatMap((unit, i) => {
+      const path = join(folder, `${seed}-${i}.csv`);
+      writeFileSync(path, [`n,${y}`, ...values[i].map((value, n) => `${n},${value} ${unit}`)].join("\n"));
+      return readRows(path, { warn: (note) => notes.push(note) }).map((row) => ({ ...row, system: unit }));
+    });
+    assert.match(String(notes), /pass \{ units/);
+    const added = pick.of([[], [{ n: 0, [y]: 77, system: "own" }]]);
+    const draw = () => linesIn(plot([...rows, ...added], { x: "n", y, yUnit: "ms" }));
+    if (added.length > 0 || values[0][0] === values[1][0]) assert.throws(draw, /has no known unit/);
+    else {
+      assertAlike(
+        draw(),
+        values.map((line, i) => line.map((value, n) => [n, 1000 * value * seconds[units[i]]])),
+        y,
+      );
+      drawn++;
+    }
+  }
+  assert.ok(drawn > cases(300) / 10);
+});

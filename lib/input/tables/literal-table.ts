@@ -1,7 +1,7 @@
 /** Reads a user's table without interpreting its columns. Whatever it leaves out or cannot be sure of, it says. */
 
 import { groupBy } from "../../core/collections/records.ts";
-import { show } from "../../core/errors.ts";
+import { checkNames, DataError, show } from "../../core/errors.ts";
 import { cellsText } from "./column-names.ts";
 import { type HeadedTable, readHeadedTable } from "./headed-table.ts";
 import { amountsIn, type NumericColumn, numbersIn, numericColumn } from "./literal-column.ts";
@@ -42,6 +42,8 @@ function takeFooters(rows: SheetRow[]): SheetRow[] {
   return footers;
 }
 
+type Units = Readonly<Record<string, string>>;
+
 class Reader {
   readonly notes: string[] = [];
   private readonly table: HeadedTable;
@@ -49,12 +51,15 @@ class Reader {
   private readonly decimal: Mark | undefined;
   private readonly numeric: readonly (NumericColumn | undefined)[];
 
-  constructor(table: HeadedTable, rows: readonly SheetRow[], decimal: Mark | undefined) {
+  constructor(table: HeadedTable, rows: readonly SheetRow[], decimal: Mark | undefined, units: Units) {
     this.table = table;
     this.rows = rows;
     this.decimal = decimal;
     this.numeric = table.header.cells.map((name, i) =>
-      numericColumn(textsOf(rows, i), splitHeading(name).unit),
+      numericColumn(
+        textsOf(rows, i),
+        splitHeading(name).unit ?? (Object.hasOwn(units, name) ? writtenUnit(units[name]) : undefined),
+      ),
     );
   }
 
@@ -111,6 +116,12 @@ class Reader {
       this.notes.push(
         `${cellsText(merged[0][1])} in column ${show(heading)} are one number; quote them to keep them apart`,
       );
+    const version = plain.find((text) => /^\d+\.10$/.test(text) && plain.includes(text.replace(/10$/, "9")));
+    if (version && isQuoted(version)) return asText();
+    if (version)
+      this.notes.push(
+        `${version} in column ${show(heading)} is read as a number; quote it if it is a version`,
+      );
     const lost = [...numbers].flatMap(([text, [value]]) =>
       Number.isNaN(value) && !PLAIN_GAP.test(text) ? text : [],
     );
@@ -129,9 +140,10 @@ class Reader {
 
 /**
  * @param decimal the decimal mark, if the caller states it
+ * @param units those to which the cells of some columns are converted
  * @throws DataError with the file and line, if the table cannot be read
  */
-export function readLiteralTable(path: string, decimal?: Mark): LiteralTable {
+export function readLiteralTable(path: string, decimal?: Mark, units: Units = {}): LiteralTable {
   const skipped = new Map<number, SheetRow>();
   const table = readHeadedTable(
     path,
@@ -140,9 +152,17 @@ export function readLiteralTable(path: string, decimal?: Mark): LiteralTable {
   );
   const rows = [...table.rows()];
   const leftOut = [...skipped.values(), ...(table.separator === "json" ? [] : takeFooters(rows))];
-  const reader = new Reader(table, rows, decimal);
+  const reader = new Reader(table, rows, decimal, units);
   const { cells: headings, line } = table.header;
   const columns = headings.map((_, i) => reader.column(i));
+  checkNames(`${path}: units`, "column", Object.keys(units), headings);
+  const unmet = columns.find(
+    ({ heading, unit }) => Object.hasOwn(units, heading) && unit?.text !== units[heading],
+  );
+  if (unmet)
+    throw new DataError(
+      `${path}:${line}: column ${show(unmet.heading)} can be converted to ${units[unmet.heading]} only if its cells alone state such a unit`,
+    );
   const mayBeData = !table.isNumbered && headings.some(amountsIn);
   const notes = [
     ...(leftOut.length > 0

@@ -67,7 +67,12 @@ export function splitHeading(heading: string): { readonly words: string; readonl
   const [, words = "", last = heading] = /^(?:(.*)[ _.-])?(.+)$/.exec(spaced) ?? [];
   const unit = writtenUnit(last.replace(/^[A-Z]s$/, (short) => short.toLowerCase()));
   const isWord = /^(?:min|[dhB]|second|bit|1)$/.test(last) || (words === "" && /^s$/i.test(last));
-  return unit.dimension && !isWord ? { words, unit } : { words: heading };
+  // `ops_s` and `MB_s` are per second.
+  const previous = words.split(/[ _.-]/).at(-1) ?? "";
+  const mayBeRate =
+    /^s(?:ec)?$/i.test(last) &&
+    /^(?:\w*[^s]s|[kmgt]?i?b(?:it|yte)?|[km]?(?:op|req|msg|txn?)|iter|tok)$/i.test(previous);
+  return unit.dimension && !isWord && !mayBeRate ? { words, unit } : { words: heading };
 }
 
 /** Converts a number, without the rounding error of a decimal factor. It is unchanged unless the units have one dimension. */

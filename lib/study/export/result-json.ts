@@ -15,7 +15,7 @@ import { comparedMeasurements } from "../tables/table-lines.ts";
 import { standaloneOf } from "./standalone.ts";
 
 /** Returns the SI unit of every numeric parameter and every metric in a result. */
-function unitsOf({ study, rows, measurements }: ResultData): Readonly<Record<string, string>> {
+function unitsOf({ study, rows, measurements, facts }: ResultData): Readonly<Record<string, string>> {
   const located: readonly Pick<StudyRow, "point">[] = rows.length > 0 ? rows : measurements;
   const numbers = parameterNames(located).filter((name) =>
     located.every(({ point }) => typeof point[name] === "number"),
@@ -23,7 +23,10 @@ function unitsOf({ study, rows, measurements }: ResultData): Readonly<Record<str
   const measured = Object.keys(rows[0]?.measures ?? {});
   return Object.fromEntries([
     ...numbers.map((name) => [name, SI_UNIT[study.unitOf(name)]]),
-    ...measured.map((name) => [name, SI_UNIT[metricInfo(name, protocolsOf(rows)).dimension]]),
+    ...measured.map((name) => [
+      name,
+      facts.columns?.[name]?.unit ?? SI_UNIT[metricInfo(name, protocolsOf(rows)).dimension],
+    ]),
   ]);
 }
 

@@ -1,14 +1,24 @@
 /** Lets the views of a result see its own columns, and the user's protocols as they were when it ran. */
+
+import { UsageError } from "../../core/errors.ts";
 import { withProtocols } from "../../protocols/registry.ts";
 import { computedMetrics } from "../metrics/computed-metrics.ts";
 import type { RunFacts } from "./result-data.ts";
 
 type WithFacts = { readonly facts: Pick<RunFacts, "protocols" | "columns"> };
 
-/** Calls a view of some results. If they define a name differently, the last one decides. */
+/** Calls a view of some results. If they define a protocol differently, the last one decides. */
 export function asRun<View>(results: readonly WithFacts[], view: () => View): View {
   const protocols = results.flatMap(({ facts }) => facts.protocols ?? []);
-  const columns = new Map(results.flatMap(({ facts }) => Object.entries(facts.columns ?? {})));
+  const all = results.flatMap(({ facts }) => Object.entries(facts.columns ?? {}));
+  const columns = new Map(all);
+  for (const [name, { dimension, unit, meaning }] of all) {
+    const last = columns.get(name);
+    if (last?.dimension !== dimension || last.unit !== unit)
+      throw new UsageError(
+        `the column ${name} must have one unit in all results, got ${meaning} and ${last?.meaning}`,
+      );
+  }
   if (protocols.length + columns.size === 0) return view();
   return computedMetrics.during(columns, () => withProtocols(protocols, view));
 }

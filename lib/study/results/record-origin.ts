@@ -144,9 +144,39 @@ function originOfCopy(copy: Fields): Origin | undefined {
     const shared = Object.keys(copy).filter((name) => origin.has(name)).length;
     return shared - origin.changesIn(copy).length >= Math.min(2, origin.columns?.size ?? 0);
   });
-  return [...ofFiles, ...ofResults]
-    .sort((a, b) => b.changesIn(copy).length - a.changesIn(copy).length)
-    .at(-1);
+  const all = [...ofFiles, ...ofResults].sort((a, b) => b.changesIn(copy).length - a.changesIn(copy).length);
+  const best = all.at(-1);
+  // Equal numbers in files with different units could have come from either.
+  const isRival = (other: Origin): boolean =>
+    other.changesIn(copy).length === best?.changesIn(copy).length &&
+    Object.keys(copy).some(
+      (name) =>
+        other.has(name) &&
+        best.has(name) &&
+        other.meaningOf(name).unit?.factor !== best.meaningOf(name).unit?.factor,
+    );
+  return ofFiles.some(isRival) ? undefined : best;
+}
+
+/** Names the columns of a file whose cells have another unit than in a file that was read before. */
+export function unitConflicts(
+  file: string,
+  columns: readonly (Meaning & { readonly heading: string })[],
+): string[] {
+  return columns.flatMap(({ heading, unit }) =>
+    [...files]
+      .flatMap(([path, origin]) => {
+        const other = origin.meaningOf(heading).unit;
+        return path !== file &&
+          unit &&
+          other &&
+          other.dimension === unit.dimension &&
+          other.factor !== unit.factor
+          ? `${heading} is in ${unit.text} here, but in ${other.text} in ${path}; to compute with both, pass { units: { ${JSON.stringify(heading)}: "${other.text}" } }`
+          : [];
+      })
+      .slice(0, 1),
+  );
 }
 
 /** Returns the origin of a row, or of a copy that still has some of its values. */

@@ -70,7 +70,7 @@ export function readAxis(rows: readonly Row[], names: readonly string[], request
   const { label = "", unit: asked = "", limits } = request;
   const [own] = Object.values(stated).flatMap(({ unit }) => unit ?? []);
   const wanted = asked === "" ? unitInLabel(label) : writtenUnit(asked);
-  if (own?.dimension && asked !== "" && wanted?.dimension !== own.dimension)
+  if (own && asked !== "" && wanted?.dimension !== own.dimension && (own.dimension ?? !request.dimension))
     throw new UsageError(
       `plot: yUnit must be a unit like ${own.text}, which ${names[0]} has, got ${show(asked)}`,
     );
@@ -81,7 +81,12 @@ export function readAxis(rows: readonly Row[], names: readonly string[], request
   const known = [...Object.values(stated).map((meaning) => meaning.dimension), ...texts.map(dimensionOfText)];
   const dimension =
     request.dimension ?? known.find((one = "one") => one !== "one") ?? releasedDimension(rows, names, label);
-  if (dimension === undefined) return { cells: [], meanings: stated, notes: [] };
+  if (dimension === undefined)
+    return {
+      cells: [],
+      meanings: stated,
+      notes: asked === "%" ? names.map((name) => `The column ${name} is read as a fraction`) : [],
+    };
   const plain = names.filter(
     (name) => stated[name].dimension === undefined && request.dimension === undefined,
   );

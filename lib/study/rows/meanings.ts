@@ -1,5 +1,5 @@
 import { isFields } from "../../core/collections/records.ts";
-import { orElse, REJECTIONS } from "../../core/errors.ts";
+import { orElse, REJECTIONS, UsageError } from "../../core/errors.ts";
 import { dimensionOfSiUnit, SI_UNIT } from "../../core/units.ts";
 import { splitHeading, writtenUnit } from "../../input/tables/written-unit.ts";
 import { parameterTitle } from "../plots/figure-text.ts";
@@ -42,6 +42,13 @@ export function meaningOf(rows: readonly Row[], name: string): Meaning {
   const isShared = others.every(
     ({ dimension, unit }) => dimension === first.dimension && unit?.dimension === first.unit?.dimension,
   );
+  const written = new Map(
+    [first, ...others].flatMap(({ unit }) => (unit?.factor ? [[unit.factor, unit.text]] : [])),
+  );
+  if (!isShared && written.size > 1 && !areRecords(rows))
+    throw new UsageError(
+      `${name} is in ${[...written.values()].join(" and ")}, and has no known unit in some rows; give readRows the option units`,
+    );
   return isShared && (first.dimension ?? first.unit) ? first : { unit: splitHeading(name).unit };
 }
 

@@ -3,13 +3,15 @@ import { checkNames } from "../../core/errors.ts";
 import { readLiteralTable } from "../../input/tables/literal-table.ts";
 import { exportedColumns } from "../export/exported-columns.ts";
 import type { AnyPoint } from "../plots/sweep-options.ts";
-import { type Meaning, withMeanings } from "../results/record-origin.ts";
+import { type Meaning, unitConflicts, withMeanings } from "../results/record-origin.ts";
 import { unconverted } from "../tables/data-table.ts";
 
 /** Options of `readRows`. */
 export interface ReadRowsOptions {
   /** The decimal mark, for a table in which `1,125` could mean two numbers. */
   readonly decimal?: "." | ",";
+  /** The unit to which the cells of a column are converted, such as `{ latency: "ms" }`. Defaults to the first cell's. */
+  readonly units?: Readonly<Record<string, string>>;
   /** Receives a line about any rows or cells that were left out. Defaults to printing it to standard error. */
   readonly warn?: (line: string) => void;
 }
@@ -26,11 +28,11 @@ export interface ReadRowsOptions {
  * readRows("data/rtt/ibm-cloud-zones-2026.csv").length > 0; // => true
  */
 export function readRows(path: string, options: ReadRowsOptions | number = {}): AnyPoint[] {
-  checkNames("readRows", "option", Object.keys(options), ["decimal", "warn"]);
-  const { decimal, warn = console.error } = options as ReadRowsOptions;
+  checkNames("readRows", "option", Object.keys(options), ["decimal", "units", "warn"]);
+  const { decimal, units, warn = console.error } = options as ReadRowsOptions;
   checkNames("readRows", "decimal mark", [decimal ?? "."], [".", ","]);
-  const { columns, notes } = readLiteralTable(path, decimal);
-  for (const note of notes) warn(`${path}: ${note}`);
+  const { columns, notes } = readLiteralTable(path, decimal, units);
+  for (const note of [...notes, ...unitConflicts(path, columns)]) warn(`${path}: ${note}`);
   const headings = columns.map(({ heading }) => unconverted(heading));
   const named = columns.flatMap(({ values, bounds = [], unit }, i) => {
     const heading = headings[i];

@@ -31,6 +31,15 @@ export function releasedDimension(
     )?.dimension === dimension &&
     !rows.some((row) => originOf(row)?.has(name)) &&
     SEEMED_SI[dimension]?.(numbersIn(rows, name).filter(Boolean)) === true;
+  if (
+    factor !== 1 &&
+    dimension !== "one" &&
+    names.includes("estimate") &&
+    rows[0]["unit"] === SI_UNIT[dimension]
+  )
+    console.error(
+      `plot: Warning: estimate was changed, so it is drawn as it is; if it is still in ${SI_UNIT[dimension]}, pass yUnit: "${text}", and otherwise change the rows' unit`,
+    );
   if (factor === 1 || !names.some(isConverted)) return undefined;
   const [[name], base] = [names, SI_UNIT[dimension]];
   console.error(

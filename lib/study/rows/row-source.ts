@@ -169,8 +169,14 @@ export function rowSource(
     ([{ row }]) => hasModels && y.includes("estimate") && isNumber(row["measured"]),
   );
   const described = { ...Object.fromEntries(keys.map((name) => [name, meaningOf(rows, name)])), ...meanings };
+  const titles = mapValues(described, (meaning, name) => titleOf(rows, name, meaning));
+  const isShared = (name: string): boolean => y.filter((other) => titles[other] === titles[name]).length > 1;
   const columns = mapValues(described, (meaning, name) =>
-    plainMetric(name, titleOf(rows, name, meaning), meaning.dimension ?? "one"),
+    plainMetric(
+      name,
+      isShared(name) ? titles[name].replace(/^.*?(?= \[|$)/, name) : titles[name],
+      meaning.dimension ?? "one",
+    ),
   );
   const titled = keys.filter((name) => columns[name].title !== parameterTitle(name));
   const areOwnBounds = groups.length === rows.length && !areRecords(rows) && namesOf(rows).some(isBound);

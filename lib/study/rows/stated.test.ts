@@ -181,3 +181,25 @@ slow("a value keeps its result's unit only while it is unchanged", async () => {
     ],
   );
 });
+
+test("a heading that ends in _s is a time only if it is no rate", () => {
+  const titles = ["wait_s", "ops_s", "read_MB_s", "req_sec", "commits_s"].map(
+    (y) => along("y", plot({ n: [1, 2], [y]: [3, 4] }))[0],
+  );
+  assert.deepEqual(
+    titles.map((title) => /\[s(?:ec)?\]/.test(String(title))),
+    [true, false, false, false, false],
+  );
+});
+
+test("columns that differ only in their unit get a line each", () => {
+  const { data } = plot({ n: [1, 2], a_ms: [1, 2], a_us: [900, 950] }, { y: ["a_ms", "a_us"] });
+  assert.match(JSON.stringify(data), /\[1,2\].*\[0\.9,0\.95\]/);
+});
+
+test("the caption says that a unit of % declares fractions", () => {
+  assert.match(
+    JSON.stringify(plot({ n: [1, 2], cpu: [0.5, 0.6] }, { yUnit: "%" })),
+    /cpu is read as a fraction/,
+  );
+});

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { dataTable, loadResult, scenario, study } from "../../index.ts";
+import { dataTable, loadResult, overlay, scenario, study } from "../../index.ts";
 
 const result = await study(scenario("raft"))
   .sweep({ nodes: [3, 5, 7], rate: [100, 5000] })
@@ -33,4 +33,25 @@ test("a point without a valid interval shows none, also in files and after loadi
     assert.doesNotMatch(String(one.record({ nodes: 3, rate: 5000 })), /NaN|±/);
   }
   assert.doesNotMatch(readFileSync(join(folder, "numbers.tex"), "utf8"), /NaN/);
+});
+
+test("a column in two steps equals the one in one step, whatever the unit in between", () => {
+  const at = { nodes: 3, rate: 100 };
+  const first = result.withColumn("power = throughput / commitLatency");
+  const [two, one] = [
+    first.withColumn("back = power * commitLatency").record(at),
+    result.record(at, "throughput"),
+  ];
+  assert.deepEqual(
+    [first.record(at).unit, two.unit, two.estimate.toPrecision(9)],
+    ["1/s^2", one.unit, one.estimate.toPrecision(9)],
+  );
+  assert.equal(first.largestError(), result.largestError());
+});
+
+test("results whose columns have one name and different units cannot be overlaid", () => {
+  const [a, b] = ["x = commitLatency / rtt", "x = commitLatency - rtt"].map((text) =>
+    result.withColumn(text),
+  );
+  assert.throws(() => overlay({ a, b }).plot(), /column x must have one unit/);
 });

@@ -50,10 +50,16 @@ function readColumn({ rows }: ResultData, text: string, units: Readonly<Record<s
   });
   const dimensions = [...named].map(([key, { measure }]) => [
     key,
-    metricInfo(measure, protocolsOf(rows)).dimension,
+    computedMetric(measure)?.unit ?? metricInfo(measure, protocolsOf(rows)).dimension,
   ]);
   const swept = Object.keys(rows[0].point).map((key) => [key, units[key] ?? "one"]);
-  const vocabulary = vocabularyWith({ ...units, ...Object.fromEntries([...swept, ...dimensions]) });
+  // A misspelled metric then gets the right suggestion.
+  const known = Object.keys(rows[0].measures).map((key) => [key, "one"]);
+  const vocabulary = vocabularyWith({
+    ...Object.fromEntries(known),
+    ...units,
+    ...Object.fromEntries([...swept, ...dimensions]),
+  });
   const model = equationModel(WHERE, plain, { ...vocabulary, metric: () => undefined, needsNoMetric: true });
   const [[name, { dimension }]] = Object.entries(model.outputs);
   if (named.has(name) || name in rows[0].point || [...GENERAL_NAMES, RESPONSE_TIME.name].includes(name))
@@ -137,7 +143,8 @@ export function withComputedColumn(
   if (!estimates.some(Boolean)) throw noValues(column, result.rows);
   const unit = model.outputs[name].dimension;
   const dimension = factor === 1 ? dimensionOfSiUnit(unit) : "bandwidth";
-  const title = parameterTitle(name) + (dimension === "one" && unit !== "1" ? ` [${unit}]` : "");
+  const isCompound = dimension === "one" && unit !== "1";
+  const title = parameterTitle(name) + (isCompound ? ` [${unit}]` : "");
   const inputs = [...metrics.values()].flatMap((one) => computedMetric(one.measure)?.inputs ?? one);
   const bare = estimates.filter((one) => Number.isNaN(one?.low)).length;
   const text = `Computed as ${meaning}${bare === 0 ? "" : `, with no valid confidence interval at ${bare} of ${estimates.length} points`}`;
@@ -149,7 +156,10 @@ export function withComputedColumn(
     facts: {
       ...{ ...facts, measures, notes, modelNotes: notes.map((note) => note.text) },
       settings: { ...facts.settings, measures },
-      columns: { ...facts.columns, [name]: { dimension, title, meaning, inputs } },
+      columns: {
+        ...facts.columns,
+        [name]: { dimension, title, meaning, inputs, ...(isCompound && { unit }) },
+      },
     },
   };
 }

@@ -120,7 +120,13 @@ export function recordOf(
     (one) => one.metric === metric && pointKey(one.point) === row.key,
   );
   const fields = {
-    ...{ metric, unit: SI_UNIT[dimension], estimate: mean, low, high },
+    ...{
+      metric,
+      unit: computedMetric(reference.measure)?.unit ?? SI_UNIT[dimension],
+      estimate: mean,
+      low,
+      high,
+    },
     model: compared?.model ?? null,
     prediction: compared?.prediction ?? Number.NaN,
     error: compared?.error ?? Number.NaN,
