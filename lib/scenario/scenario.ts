@@ -13,7 +13,7 @@ import type { OtherSettingNames, SharedSettings, SystemSettings } from "../proto
 import type { ReadRunOptions } from "../study/planning/options.ts";
 import type { PointShape, PointValue } from "../study/planning/points.ts";
 import type { AnyPoint } from "../study/plots/sweep-options.ts";
-import type { StudyQuestion } from "../study/presets.ts";
+import type { StudyPresets, StudyQuestion } from "../study/presets.ts";
 import type { Source } from "../study/results/origin.ts";
 import { type FixedSetting, mergeSetups } from "../study/results/setup.ts";
 import type { ScenarioDefinition } from "../study/scenario-study.ts";
@@ -151,17 +151,7 @@ export function scenario<Name extends string = string, Only extends string = str
       }),
       at(points, seed, measure) {
         register();
-        const cases = sampleOf(points).map((point) => ({ ...inputAt(point), point }));
-        const runOf = (input: SimulateInput): ReadRunOptions =>
-          runOptionsOf(withFewerRequests({ ...input, seed: seed ?? input.seed }));
-        return {
-          run: sharedOptions(cases.map(runOf)),
-          get compared() {
-            const all = sampleOf(points, MODEL_SAMPLE_SIZE).map((point) => ({ ...inputAt(point), point }));
-            return defaultModels(all, [measure ?? cases[0].measure ?? []].flat());
-          },
-          machines: defaultParts(statedNames(described, points)),
-        };
+        return sweepDefaults(described, inputAt, points, seed, measure);
       },
       whyNoModel,
       systems: register,
@@ -184,6 +174,25 @@ export function scenario<Name extends string = string, Only extends string = str
       source: (question) => sourceOf(described, question),
     },
   });
+}
+
+/** Implements `StudyPresets.at`. */
+function sweepDefaults(
+  described: Parameters<typeof readerOf>[0],
+  inputAt: ReturnType<typeof readerOf>,
+  ...[points, seed, measure]: Parameters<StudyPresets["at"]>
+): ReturnType<StudyPresets["at"]> {
+  const cases = sampleOf(points).map((point) => ({ ...inputAt(point), point }));
+  const runOf = (input: SimulateInput): ReadRunOptions =>
+    runOptionsOf(withFewerRequests({ ...input, seed: seed ?? input.seed }));
+  return {
+    run: sharedOptions(cases.map(runOf)),
+    get compared() {
+      const all = sampleOf(points, MODEL_SAMPLE_SIZE).map((point) => ({ ...inputAt(point), point }));
+      return defaultModels(all, [measure ?? cases[0].measure ?? []].flat());
+    },
+    machines: defaultParts(statedNames(described, points)),
+  };
 }
 
 /** Adds fixed settings and fitted costs to those of a scenario, which may be a function of the point. */

@@ -325,8 +325,14 @@ export class StudyResult<P extends PointShape = PointShape>
         workload: (point: PointShape) => study.workloadAt(unlabeled(point)),
       },
     ]);
-    const facts = { ...this.facts, measures, points: rows.length, notes: [], modelNotes: [] };
-    return new StudyResult(split, rows as never, facts);
+    const facts = { ...this.facts, measures, points: rows.length, notes: [], modelNotes: [], columns: {} };
+    // A computed column is split like its inputs.
+    return Object.values(this.facts.columns ?? {})
+      .filter(({ inputs }) => inputs.every(({ measure }) => rows.some((row) => measure in row.measures)))
+      .reduce(
+        (all, { meaning }) => all.withColumn(meaning),
+        new StudyResult<P & AnyPoint>(split, rows as never, facts),
+      );
   }
 
   /** Selects one point for inspection, as in `result.point({ rate: 100 }).replay().diagram()`. */

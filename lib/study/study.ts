@@ -7,6 +7,7 @@
 
 import { checkNames, show, UsageError } from "../core/errors.ts";
 import { calibrationOf } from "../core/spec/calibration.ts";
+import { ownProtocols } from "../protocols/registry.ts";
 import { copyingOnce } from "../runs/code/protocol-code.ts";
 import type { Outcomes, Task } from "../runs/task.ts";
 import { StudyAnalyses } from "./analyses.ts";
@@ -54,6 +55,9 @@ import type { StudyResult } from "./study-result.ts";
 import type { GivenExecutor, OpenStudy } from "./sweep-run.ts";
 import type { ValidityOptions } from "./where-it-holds/holds.ts";
 import type { ValidityResult } from "./where-it-holds/holds-result.ts";
+
+/** Number of the latest own protocols that are copied before it is known whether a study needs them. */
+const MAX_COPIED = 8;
 
 export type { StudyDefinition };
 
@@ -211,9 +215,20 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
     given: GivenExecutor,
     onPlanned: (plans: readonly PointPlan[]) => void = () => {},
   ): Promise<StudyResult<P>> {
+    return this.now(() => runStudy(this.opened, options, given, onPlanned));
+  }
+
+  /** Answers a question with the values that the variables of the user's protocols have at this call. */
+  private now<Answer>(ask: () => Answer): Answer {
     const { presets, system } = this.definition;
-    const known = presets?.systems?.() ?? (typeof system === "function" ? [] : [system.protocol]);
-    return copyingOnce(known, () => runStudy(this.opened, options, given, onPlanned));
+    // A function may build any of the user's protocols.
+    const built = (): string[] =>
+      typeof system === "function"
+        ? ownProtocols()
+            .slice(-MAX_COPIED)
+            .map(({ protocol }) => protocol.name)
+        : [system.protocol];
+    return copyingOnce(presets?.systems?.() ?? built(), ask);
   }
 
   private get opened(): OpenStudy<P> {
@@ -235,17 +250,17 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
     ranges: Readonly<Record<string, Range | string>>,
     options: Seedless<SizingOptions>,
   ): Promise<SizingAnswer> {
-    return this.analyses.size("size", ranges, options);
+    return this.now(() => this.analyses.size("size", ranges, options));
   }
 
   /** Alias of `size`. */
   smallest(range: Readonly<Record<string, Range>>, options: Seedless<SizingOptions>): Promise<SizingAnswer> {
-    return this.analyses.size("study: smallest", range, options);
+    return this.now(() => this.analyses.size("study: smallest", range, options));
   }
 
   /** Alias of `size`. */
   cheapest(ranges: Readonly<Record<string, Range>>, options: Seedless<SizingOptions>): Promise<SizingAnswer> {
-    return this.analyses.size("study: cheapest", ranges, options);
+    return this.now(() => this.analyses.size("study: cheapest", ranges, options));
   }
 
   /**
@@ -259,7 +274,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
     ranges: Readonly<Record<string, UncertainRange>>,
     options: Seedless<SensitivityOptions> = {},
   ): Promise<SensitivityAnswer> {
-    return this.analyses.sensitivity(ranges, options);
+    return this.now(() => this.analyses.sensitivity(ranges, options));
   }
 
   /**
@@ -272,7 +287,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
     designs: Readonly<Record<string, P>>,
     options: Seedless<DifferenceOptions> = {},
   ): Promise<DesignComparison> {
-    return this.analyses.difference(designs, options);
+    return this.now(() => this.analyses.difference(designs, options));
   }
 
   /**
@@ -281,7 +296,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    * @throws UsageError if the study has more than one point, and any error that `simulateDay` throws
    */
   day(options: Seedless<Omit<DayOptions, "system" | "workload">> = {}): Promise<DayAnswer> {
-    return this.analyses.day(options);
+    return this.now(() => this.analyses.day(options));
   }
 
   /**
@@ -290,7 +305,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    * @throws UsageError for unknown options, or if no single model is given; DomainError for invalid ranges
    */
   whereItHolds(options: Seedless<ValidityOptions>): Promise<ValidityResult> {
-    return this.analyses.whereItHolds(options);
+    return this.now(() => this.analyses.whereItHolds(options));
   }
 
   /**
@@ -299,7 +314,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    * @throws UsageError unless the study sweeps two systems with the same workload
    */
   crossover(options: Seedless<CrossoverOptions>): Promise<CrossoverResult> {
-    return this.analyses.crossover(options);
+    return this.now(() => this.analyses.crossover(options));
   }
 
   /**
@@ -309,7 +324,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    * @throws DomainError if the system has no clients, or if its requests get no reply
    */
   derive(options: DeriveOptions = {}): Promise<Derivation> {
-    return this.analyses.derive(options);
+    return this.now(() => this.analyses.derive(options));
   }
 
   /**
@@ -319,7 +334,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    * @throws DomainError if the system has no steady stream of requests
    */
   perRequest(options: DeriveOptions = {}): Promise<PerRequest> {
-    return this.analyses.perRequest(options);
+    return this.now(() => this.analyses.perRequest(options));
   }
 
   /**
@@ -329,7 +344,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    * @throws UsageError for impossible constraints; DomainError if the protocol's requests wait for timers
    */
   place(options: PlaceOptions = {}): Promise<PlacementResult> {
-    return this.analyses.place(options);
+    return this.now(() => this.analyses.place(options));
   }
 
   protected get analyses(): StudyAnalyses {

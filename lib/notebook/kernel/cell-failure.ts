@@ -28,7 +28,7 @@ export function describeThrown(thrown: unknown): CellFailure {
  */
 export function readableStack(thrown: unknown): string[] {
   const kernelFrame =
-    /^\s+at .*(?:[\\/](?:tslab|tsx)[\\/]dist[\\/]|node:(?:internal|vm)|[\\/]notebook[\\/]kernel|[\\/]program[-\w]*\.cjs:)/;
+    /^\s+at .*(?:[\\/](?:tslab|tsx)[\\/]dist[\\/]|node:(?:internal|vm|async_hooks)|[\\/]notebook[\\/]kernel|[\\/]program[-\w]*\.cjs:)/;
   return stripVTControlCharacters(inspect(thrown))
     .replace(BUNDLE_SOURCE_EXCERPT, "")
     .split("\n")

@@ -51,7 +51,8 @@ function isReferredTo(item: unknown, reference: Reference, values: readonly unkn
 
 function hasItems(list: readonly unknown[], entry: PlainEntry, values: readonly unknown[]): boolean {
   for (let at = 1; at < entry.length; at++) if (!isReferredTo(list[at - 1], entry[at], values)) return false;
-  return list.length === entry.length - 1;
+  // An empty list may serve as a dictionary.
+  return list.length === entry.length - 1 && (list.length > 0 || Object.keys(list).length === 0);
 }
 
 function hasFields(

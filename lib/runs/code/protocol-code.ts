@@ -29,6 +29,8 @@ export interface ProtocolCode extends CodePlaces {
   readonly text: string;
   /** The functions that it uses whose results do not follow from the seed, such as `Math.random`. */
   readonly unseeded: readonly string[];
+  /** The assigned variables that several functions are taken to share, although that cannot be observed. */
+  readonly merged: readonly string[];
 }
 
 /** The reason why a protocol cannot be copied. Such a protocol can run only in the thread that defined it. */
@@ -112,6 +114,7 @@ function codeOf(
   return {
     text: own.text + VALUES + values + sourceMapComments(own.placed),
     unseeded: [...unseeded],
+    merged: mergedVariables(functions),
     place(line, column) {
       const placed = own.placed.filter((each) => each.line < line).at(-1);
       return placed === undefined ? "its code" : placeIn(placed, line - 1 - placed.line, column - 1);
@@ -201,6 +204,17 @@ function sharedVariables(functions: readonly CopiedFunction[]): Map<string, Capt
   return shared;
 }
 
+/** Names the variables of a factory that several of its functions use, where only a list or an object joins those. */
+function mergedVariables(functions: readonly CopiedFunction[]): string[] {
+  return [...sharedVariables(functions.filter((one) => !isOfLibrary(one))).values()].flatMap(
+    ({ name, key, isTopLevel, scope }) => {
+      const users = functions.filter(({ variables }) => variables.some((one) => one.key === key));
+      const isKnown = isTopLevel || users.some(({ via }) => via === DEFINITION || Object.hasOwn(scope, via));
+      return users.length < 2 || isKnown ? [] : `${name} in ${users[0].via}`;
+    },
+  );
+}
+
 /** A protocol with the values that its variables had at one time. */
 export interface KeptProtocol extends OwnProtocol {
   readonly code?: ProtocolCode | NoCode;
@@ -268,6 +282,11 @@ export function protocolCodes(
       warn(`${where}: ${name} cannot be sent to workers and will run on ${how}: ${code.reason}`);
     }
   }
+  for (const [name, { merged }] of codes)
+    if (merged.length > 0)
+      warn(
+        `${where}: the copy of ${name} has one ${listed(merged)}, which is wrong if those functions come from several calls of their factory; keep that state in an object to be sure`,
+      );
   const unseeded = [...codes].filter(([, code]) => code.unseeded.length > 0);
   for (const [name] of unseeded)
     for (const { message } of unseededWarnings(name))

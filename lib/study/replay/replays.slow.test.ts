@@ -4,7 +4,17 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { dataTable, defineProtocol, loadResult, overlay, plot, scenario, simulation, study } from "protolab";
+import {
+  dataTable,
+  defineProtocol,
+  loadResult,
+  network,
+  overlay,
+  plot,
+  scenario,
+  simulation,
+  study,
+} from "protolab";
 import { mean } from "simple-statistics";
 import { assertClose, tracesNamed } from "../plots/plots.fixture.ts";
 
@@ -191,4 +201,51 @@ test("a column without a valid interval shows none, and says so", async () => {
     }
   }
   assert.doesNotMatch(readFileSync(join(folder, "numbers.tex"), "utf8"), /NaN/);
+});
+
+const FIVE = { ...QUIET, runs: 5 };
+
+test("a built system and a difference keep the values of their start", async () => {
+  const config = { size: 1 };
+  const drawn = simulation("drawn", { times: 1 }, (sim) => ({ size: config.size * sim.settings.times }));
+  const system = () => drawn({ network: network.lan({ nodes: 1, rtt: 0 }) });
+  const [swept, paired] = [
+    study({ system }).run(FIVE),
+    study(drawn).difference(
+      { a: { times: 1 }, b: { times: 3 } },
+      { seed: 1, workers: 1, progress: false, measure: "size" },
+    ),
+  ] as const;
+  config.size = 5;
+  assert.deepEqual([(await swept).record().estimate, (await paired).differences[0].difference?.mean], [1, 2]);
+});
+
+test("a split by a label keeps a computed column", async () => {
+  const sized = simulation("sized", {}, (sim) => {
+    for (const group of [1, 2]) sim.record("size", group, { group });
+  });
+  const split = (await study(sized).run(FIVE)).withColumn("twice = 2 * size").by("group");
+  assert.deepEqual(
+    split.records({ metrics: "twice" }).map(({ estimate }) => estimate),
+    [2, 4],
+  );
+});
+
+test("a list that serves as a dictionary is restored, and a variable that may be two is named", async () => {
+  const seen = [] as unknown as Record<string, number>;
+  const policy = (isUp: boolean): (() => number) => {
+    let step = 0;
+    return isUp ? () => ++step : () => --step;
+  };
+  const policies = [policy(true), policy(false)];
+  const counting = simulation("counting", {}, () => {
+    seen.runs = (seen.runs ?? 0) + 1;
+    return { seen: seen.runs * policies[0]() };
+  });
+  const notes: string[] = [];
+  assert.equal(
+    (await study(counting).run({ ...FIVE, warn: (note) => notes.push(note) })).record().estimate,
+    1,
+  );
+  assert.match(String(notes), /has one step\d* in policies/);
 });

@@ -120,7 +120,9 @@ function noValues(column: Column, rows: readonly StudyRow[]): DomainError {
     ...[...column.metrics.values()].filter((reference) => !inputAt(rows[0], reference)).map(referenceText),
   ];
   const cause =
-    lacking === undefined ? "it is not a finite number" : `${lacking} has no single value or estimate`;
+    lacking === undefined
+      ? "it is not a finite number"
+      : `${lacking} has no single value or estimate; a metric needs a steady state, and a percentile enough operations`;
   return new DomainError(`${WHERE}: ${column.name} must have a value for at least 1 point, but ${cause}`);
 }
 
