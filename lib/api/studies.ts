@@ -29,8 +29,9 @@ export {
   type ScenarioSystem,
   scenario,
 } from "../scenario/scenario.ts";
-export { runOnce } from "../scenario/simulation/run-once.ts";
+export { runOnce, traceOnce } from "../scenario/simulation/run-once.ts";
 export type { LoggedEvent } from "../simulation/inspection/event-log.ts";
+export type { ProcessEvent } from "../simulation/processes/tracer.ts";
 export { loadStudyFile, type StudyFile } from "../study/backends/study-file.ts";
 export { balancerTheory } from "../study/comparison/balancer-theory.ts";
 export type {
@@ -141,7 +142,9 @@ export type { ProgressLine } from "../study/progress/progress-line.ts";
 export { type RepeatOptions, repeat } from "../study/repeat/repeat.ts";
 export type { RepeatRecord, RepeatUnit } from "../study/repeat/repeat-record.ts";
 export type { RepeatResult, RepeatRow, RepeatSelection } from "../study/repeat/repeat-result.ts";
+export type { EventOptions, EventRange, ProcessEvents } from "../study/replay/events.ts";
 export type { SampleOptions, SampleRecord } from "../study/replay/samples.ts";
+export type { Breakdown, BreakdownPart } from "../study/results/breakdowns.ts";
 export type { Measurement, MeasurementOptions } from "../study/results/measurements.ts";
 export type { RunFacts } from "../study/results/result-data.ts";
 export type { RowAttribution, StudyRow } from "../study/results/row.ts";

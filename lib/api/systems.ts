@@ -353,7 +353,7 @@ export {
 } from "../simulation/custom-metrics.ts";
 export type { Mutant, MutantClass } from "../simulation/mutant.ts";
 export { nearestNodes } from "../simulation/nearest-nodes.ts";
-export type { Channel, Resource, Signal, Task } from "../simulation/processes/handles.ts";
+export type { Channel, Resource, Signal, Stock, Task } from "../simulation/processes/handles.ts";
 export type { Sim } from "../simulation/processes/sim.ts";
 export type { Process } from "../simulation/processes/waits.ts";
 export type {

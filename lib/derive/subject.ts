@@ -66,7 +66,11 @@ export function subjectOf(
   { seed, pause }: Pick<Subject, "seed" | "pause">,
 ): Subject {
   const protocol = protocolNamed(system.protocol);
-  requireHandlers("derive", protocol, "write a formula, and compare it with a sweep");
+  requireHandlers(
+    "derive",
+    protocol,
+    "run it with attribution: true to see where its time goes, and write a formula",
+  );
   if (!hasClients(workload))
     throw new DomainError(
       `derive ${protocol.name}: the system must have clients that send requests, got none`,

@@ -12,6 +12,7 @@ import { amountIn, replaceLiterals } from "./literals.ts";
 import { defineModel } from "./model.ts";
 import { LITERAL } from "./model-point.ts";
 import type { AnyModel, ModelFunction, NumberInput, Quantity, SymbolRow } from "./model-types.ts";
+import { STATISTICS } from "./setting-statistics.ts";
 import { commentsOf, inAscii, statementsOf } from "./statement-list.ts";
 
 // biome-ignore lint/suspicious/noTsIgnore: the error occurs only in a project that has not installed mathjs
@@ -22,10 +23,15 @@ type MathNode = import("mathjs").MathNode;
 export interface Vocabulary {
   /** The dimension of each setting. */
   readonly settings: Readonly<Record<string, Dimension>>;
-  /** Returns the metric that a name such as `commitLatency.p99` refers to, if any. `isOwn` marks a user's metric. */
-  metric(
-    name: string,
-  ): { readonly reference: string; readonly dimension: Dimension; readonly isOwn?: boolean } | undefined;
+  /** Returns the metric that a name such as `commitLatency.p99` refers to, if any. `isOwn` marks a user's metric, and `isBare` one of unknown unit. */
+  metric(name: string):
+    | {
+        readonly reference: string;
+        readonly dimension: Dimension;
+        readonly isOwn?: boolean;
+        readonly isBare?: boolean;
+      }
+    | undefined;
   /** Returns the function of a name and a number of arguments, or throws a DomainError that lists the known ones. */
   functionNamed(where: string, name: string, count: number): ModelFunction;
   /** Returns one more way to make an unknown name known, for an error message. */
@@ -194,6 +200,7 @@ class Statements {
     const isRead =
       this.open.length > 0 || this.pending.some((one) => new RegExp(`=.*\\b${name}\\b`).test(one));
     if (metric?.isOwn && isRead) return undefined;
+    if (metric?.isBare) return { ...metric, dimension: unit as Dimension };
     const advice = metric?.isOwn ? `; processes can state a unit in the name, as in "${name} [s]"` : "";
     throw new DomainError(`${where} has the unit ${unit}, but ${name} has the unit ${wanted}${advice}`);
   }
@@ -247,8 +254,26 @@ class Statements {
       return name;
     }).replace(DOTTED, (name) => {
       if (this.targets.has(targetOf(name))) return targetOf(name);
-      throw new DomainError(`${where} uses ${name}, which no statement defines`);
+      return this.statisticInput(where, name);
     });
+  }
+
+  /** Declares an input for a statistic of a setting, such as `service.scv`, and returns its name. */
+  private statisticInput(where: string, name: string): string {
+    const { settings } = this.vocabulary;
+    const [stem, key] = name.split(/\.(.*)/);
+    if (!Object.hasOwn(settings, stem) || this.targets.has(stem))
+      throw new DomainError(`${where} uses ${name}, which no statement defines`);
+    if (!Object.hasOwn(STATISTICS, key))
+      throw unknownName(where, `statistic of ${stem}`, key, Object.keys(STATISTICS));
+    const { meaning, isPlain } = STATISTICS[key];
+    const described = this.described(
+      name,
+      `${meaning} of ${stem}`,
+      settingSymbol(stem, settings[stem], stem).tex,
+    );
+    this.inputs[`${stem}_${key}`] = { ...described, dimension: isPlain ? "one" : settings[stem] };
+    return `${stem}_${key}`;
   }
 
   /** Resolves the names in an expression: functions, settings, and quantities that a later statement defines. */
@@ -394,10 +419,22 @@ export function equationModel(
     outputs[last] = between[last];
     delete between[last];
   }
+  // A line that no other reads is a side result.
+  const used = new Set([...Object.values(rights), ...stable].join(" ").match(/\w+/g));
+  const sides = Object.entries(between).filter(([side]) => !used.has(side));
+  for (const [side] of sides) delete between[side];
   const title =
     name ?? `${unknowns.length > 0 ? "Fitted formula" : "Formula"}${id.replace(/\D+/, " ").trimEnd()}`;
   const equations = Object.entries(rights).map(([target, right]) => `${target} = ${right}`);
-  const parts = { inputs, between, outputs, functions, predicts, equations, stable };
+  const parts = {
+    inputs,
+    between,
+    outputs: { ...outputs, ...Object.fromEntries(sides) },
+    functions,
+    predicts,
+    equations,
+    stable,
+  };
   const model = defineModel({ id, title, cites: [], assumes: [], ...parts }) as unknown as AnyModel;
   return Object.assign(model, { text, unknowns, label: name }, writtenForms(read, model));
 }

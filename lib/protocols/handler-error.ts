@@ -1,6 +1,8 @@
 /** Annotates errors thrown by a user-defined protocol with the file, line, and handler. */
 import { type ErrorData, isRejection, show } from "../core/errors.ts";
 import { ProcessMistake } from "../simulation/processes/model.ts";
+import type { Site } from "../simulation/processes/tracer.ts";
+import { profileOf } from "../simulation/profile.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { fileOfFrame, STACK_FRAME } from "./defined-at.ts";
 
@@ -32,7 +34,7 @@ function locateError(
   protocol: AnyProtocol,
   error: Error,
   files: readonly string[],
-): { readonly place: string; readonly handler: string } {
+): { readonly place: string; readonly handler: string; readonly called: string } {
   let [place, called] = [protocol.name, ""];
   let found = false;
   for (const frame of (error.stack ?? "").split("\n")) {
@@ -52,7 +54,17 @@ function locateError(
     found = true;
     called = functionName;
   }
-  return { place, handler: handlerOf(protocol, called) };
+  return { place, handler: handlerOf(protocol, called), called };
+}
+
+/** Returns the innermost line of the user's code in the stack of a process, and the name of the process's function. */
+export function siteIn(protocol: AnyProtocol, { stack = "" }: Error, files: readonly string[]): Site {
+  const frames = stack.split(/\bScheduler\.(?:resume|drain)\b|\bWorld\./)[0].split("\n");
+  const own = frames
+    .map((frame) => locateError(protocol, { stack: frame } as Error, files))
+    .filter(({ place }) => place !== protocol.name);
+  const [, name = ""] = /^(?:\S*\.)?([A-Za-z_$][\w$]*)(?: \[|$)/.exec(own.at(-1)?.called ?? "") ?? [];
+  return { line: own[0]?.place ?? "", name: ["eval", "null"].includes(name) ? "" : name };
 }
 
 /** Maps a stack frame's function name to a handler, such as `Dispatcher.put [as h0]` to `messages.put`. */
@@ -68,7 +80,7 @@ export function thrownByHandler(protocol: AnyProtocol, thrown: unknown, files: r
   const error = thrown instanceof Error ? thrown : new Error(show(thrown));
   const { place, handler } = locateError(protocol, error, files);
   if (error instanceof ProcessMistake) return `${place}: ${error.message}`;
-  if (protocol.processes !== undefined) return `${place}: ${error.name}: ${error.message}`;
+  if (!profileOf(protocol).hasUserHandlers) return `${place}: ${error.name}: ${error.message}`;
   return `${place}: ${handler} must not throw, got ${error.name}: ${error.message}`;
 }
 

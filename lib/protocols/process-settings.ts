@@ -10,6 +10,7 @@ import {
 import { MACHINE_SETTINGS, RUN_SETTINGS, sharedRow } from "../core/settings/shared-settings.ts";
 import { dimensionOfText, parseQuantity, SI_UNIT } from "../core/units.ts";
 import { type ProcessFacts, ProcessMistake, type ProcessModel } from "../simulation/processes/model.ts";
+import { sharedValueKey } from "../simulation/profile.ts";
 import type { UsualSettings } from "../simulation/shared-settings.ts";
 
 type Values = Readonly<Record<string, unknown>>;
@@ -45,9 +46,6 @@ const COMMON_WORDS = [
 ];
 const NO_FLAGS = { countsNodes: false, isTimeout: false, zeroIsAutomatic: false } as const;
 const NO_MACHINES = { nodes: 1, cpuReceive: "0 s", cpuSend: "0 s", bandwidth: "none" } as const;
-
-/** The key under which a system's settings hold the value of a shared setting. */
-export const sharedValueKey = (key: string): string => `shared ${key}`;
 
 function parameterOf(where: string, meaning: string, given: SettingDefault): Parameter {
   const number = { meaning, ...NO_FLAGS };

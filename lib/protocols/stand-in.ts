@@ -18,7 +18,7 @@ const FIELDS = [
   "latencyTitle",
   "firstNodeTitle",
   "defaults",
-  "processes",
+  "profile",
 ] as const;
 
 export interface ProtocolDescription extends Partial<Pick<AnyProtocol, (typeof FIELDS)[number]>> {
@@ -47,14 +47,14 @@ export const missingCode = (where: string, name: string): UsageError =>
     `${where} needs the code of ${name}, which a saved result does not hold; define or import it first`,
   );
 
-export function standInFor({ measures, processes, ...fields }: ProtocolDescription): OwnProtocol {
+export function standInFor({ measures, profile, ...fields }: ProtocolDescription): OwnProtocol {
   const refuse = (): never => {
     throw missingCode("a simulation", fields.name);
   };
   const definition = {
     ...fields,
     ...{ isUserDefined: true, boot: refuse, request: refuse, messages: {} },
-    processes: processes && { ...processes, setup: refuse, settingsOf: refuse, declaredTexts: refuse },
+    profile: profile && { ...profile, declaredTexts: refuse },
     measures: mapValues(measures, ({ isShare, ...one }) => ({
       ...one,
       of: Object.assign(() => Number.NaN, { isShare }),

@@ -9,6 +9,7 @@ import type { NetworkSpec } from "../core/spec/system.ts";
 import type { Dimension } from "../core/units.ts";
 import { hasExtension } from "../core/words.ts";
 import { placesItself, spreadReplicas } from "../protocols/services/service-layout.ts";
+import { profileOf } from "../simulation/profile.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import type { UsedSetting } from "./setting-reader.ts";
 
@@ -67,12 +68,13 @@ export function withStatedPaths(
 }
 
 /** Gives the clients a timeout if a zone or a named service crashes, because their requests can then be lost. */
-export const faultDefaults = ({ deployment, processes }: AnyProtocol, faults: readonly string[]): Settings =>
-  (processes?.hasArrivals && faults.length > 0) ||
-  (deployment !== undefined &&
-    faults.some((fault) => /^\s*crash\b.*\s(?:zone=|node=(?!\d|(?:each|leader|random)\b))/.test(fault)))
+export const faultDefaults = (protocol: AnyProtocol, faults: readonly string[]): Settings =>
+  protocol.deployment !== undefined &&
+  faults.some((fault) => /^\s*crash\b.*\s(?:zone=|node=(?!\d|(?:each|leader|random)\b))/.test(fault))
     ? { timeout: "10 s" }
-    : {};
+    : faults.length > 0
+      ? profileOf(protocol).faultDefaults
+      : {};
 
 const hasDescription = ({ deployment }: AnyProtocol, own: Settings): boolean =>
   deployment !== undefined && (own.services ?? "") !== "";

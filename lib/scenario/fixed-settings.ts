@@ -5,6 +5,7 @@ import { calibrationOf } from "../core/spec/calibration.ts";
 import { longestRtt } from "../core/spec/longest-rtt.ts";
 import { type Dimension, formatTyped, parseQuantity, SI_UNIT } from "../core/units.ts";
 import { hasFlag } from "../protocols/declarations.ts";
+import { profileOf } from "../simulation/profile.ts";
 import type { FixedSetting } from "../study/results/setup.ts";
 import type { SimulateInput } from "./input.ts";
 import type { UsedSetting } from "./setting-reader.ts";
@@ -29,10 +30,10 @@ const isDecisiveOwn = ({ key, name, text }: UsedSetting, inputs: readonly Simula
         Number.parseFloat(text) > 0,
   );
 
-/** Whether a simulation of processes declares a setting. It has few, and all of them matter. */
-const isDeclared = ({ key, name, text }: UsedSetting, { protocol: { processes } }: SimulateInput): boolean =>
-  processes !== undefined &&
-  (name === undefined ? processes.declared.includes(key) : key !== "warmUp" || Number.parseFloat(text) > 0);
+/** Whether a system's profile asks for a setting to be stated. A warm-up time of 0 is none. */
+const isDeclared = ({ key, name, text }: UsedSetting, { protocol }: SimulateInput): boolean =>
+  profileOf(protocol).decisive.includes(key) &&
+  (name === undefined || key !== "warmUp" || Number.parseFloat(text) > 0);
 
 /** Whether the network has sites that are at least a millisecond apart. */
 const isSpread = ({ system: { network } }: SimulateInput): boolean =>

@@ -10,6 +10,7 @@ import { withOrigin } from "../core/spec/origin.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import type { Product } from "../products/product.ts";
 import { buildSystem } from "../protocols/system.ts";
+import { profileOf } from "../simulation/profile.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { withNodeNumbers, withReplicas, withStatedPaths } from "./deployment.ts";
 import { readFaults } from "./fault-text.ts";
@@ -17,7 +18,7 @@ import { readLoad } from "./load.ts";
 import { readCpu, readDisk, readMachineOverrides, readNetwork } from "./machines.ts";
 import { nodesFor } from "./nodes.ts";
 import { readPrices } from "./prices.ts";
-import { withProcessFacts } from "./process-input.ts";
+import { withProcessFacts } from "./processes/input.ts";
 import type { UsedSetting } from "./setting-reader.ts";
 import { mergeSettings } from "./settings/merge.ts";
 import type { TableFile } from "./settings/own-files.ts";
@@ -86,10 +87,9 @@ export function readSimulateInput(
           ? []
           : readFaults(faults.map((fault) => withNodeNumbers(protocol, own, network, fault))),
       ...(leaderIn === undefined ? {} : { leaderIn }),
-      ...(protocol.processes ? {} : ownSettingTexts),
     },
     true,
-    protocol.processes && ownSettingTexts,
+    ownSettingTexts,
   );
   reader.notes.push(...tables.flatMap((table) => attachNotes(built, table)));
   const isDefault = built.disk !== null && !reader.has("fsync");
@@ -152,7 +152,7 @@ function ownSettings(protocol: AnyProtocol, system: SystemSpec, given: Settings)
     const asWritten = set && !isData(p);
     const text = asWritten
       ? given[key]
-      : (protocol.processes?.ownDefaults[key] ?? settingText(system.settings[key], p));
+      : (profileOf(protocol).ownDefaults[key] ?? settingText(system.settings[key], p));
     return { key, name: preferredName(protocol.parameters, key), text, default: !set };
   });
 }

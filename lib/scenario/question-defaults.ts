@@ -3,6 +3,7 @@ import { UsageError } from "../core/errors.ts";
 import { valueAt } from "../core/services/paths.ts";
 import { RUN_SETTINGS } from "../core/settings/shared-settings.ts";
 import { productIndex } from "../products/index.ts";
+import { profileOf } from "../simulation/profile.ts";
 import type { JobOptions } from "../study/planning/job-options.ts";
 import type { PointShape } from "../study/planning/points.ts";
 import type { StudyQuestion } from "../study/presets.ts";
@@ -33,9 +34,18 @@ export function questionDefaults(
   const { subject = {}, options } = question;
   const method = question.method === "perRequest" ? "derive" : question.method;
   const stated = Object.keys(settings);
+  const { sharedKeys, hasArrivals, declared } = profileOf(protocolOf(systems[0]));
+  // Without arrivals, the duration is part of the model.
+  const ofRun = stated.filter((key) => sharedKeys.includes(key) && (hasArrivals || key !== "duration"));
   const isShared = !("testbed" in protocolOf(systems[0]).parameters);
   const { file } = testbedOf(method, isShared ? { testbed: String(settings.testbed ?? "none") } : {});
-  if (method === "day") checkDay(Object.keys({ ...file?.settings, ...settings, ...subject }));
+  if (method === "day" && !hasArrivals)
+    throw new UsageError(`day: ${systems[0]} must call sim.arrivals, because a day is a load over time`);
+  if (method === "day")
+    checkDay([
+      ...Object.keys({ ...file?.settings, ...settings, ...subject }),
+      ...declared.filter((key) => key === "schedule"),
+    ]);
   if (method === "derive") refuseRunSettings(method, stated, "the derivation chooses its own runs");
   const input = read();
   if (
@@ -51,8 +61,8 @@ export function questionDefaults(
   for (const note of input.notes) (options as JobOptions | undefined)?.warn?.(note);
   const seed = input.seedChosen ? {} : { seed: input.seed };
   if (method === "size" || method === "day" || method === "derive") return seed;
-  if (method === "whereItHolds" || method === "crossover") return searchDefaults(method, stated, input);
-  const idle = RUN_LENGTH_SETTINGS.find((key) => stated.includes(key));
+  if (method === "whereItHolds" || method === "crossover") return searchDefaults(method, ofRun, input);
+  const idle = RUN_LENGTH_SETTINGS.find((key) => ofRun.includes(key));
   if (idle !== undefined)
     throw new UsageError(
       `${method}: ${idle} has no effect here; use the precision setting to control how long the comparison runs`,

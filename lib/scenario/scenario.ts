@@ -23,6 +23,7 @@ import { splitDesign, systemsOf } from "./designs.ts";
 import { fixedSettings, implementationNotes } from "./fixed-settings.ts";
 import { defaultParts } from "./idle-defaults.ts";
 import type { SimulateInput } from "./input.ts";
+import { isCountSetting } from "./processes/trials.ts";
 import { questionDefaults } from "./question-defaults.ts";
 import { withFewerRequests } from "./rare-requests.ts";
 import { withFits } from "./settings/calibration.ts";
@@ -154,6 +155,7 @@ export function scenario<Name extends string = string, Only extends string = str
         return sweepDefaults(described, inputAt, points, seed, measure);
       },
       whyNoModel,
+      isCount: (key) => register().some((name) => isCountSetting(name, key)),
       systems: register,
       with: (added, fits) => scenario(systems as never, withAdded(settings, added, fits) as never, faults),
       stated: (point) => statedAt(described, point),

@@ -3,7 +3,7 @@
 import { UsageError, unknownName } from "../core/errors.ts";
 import { preferredName, preferredNames, storedKey } from "../core/settings/preferred-names.ts";
 import { readSettings, type Settings, without } from "../core/settings/setting-texts.ts";
-import { SHARED_KEYS, sharedRow } from "../core/settings/shared-settings.ts";
+import { sharedRow } from "../core/settings/shared-settings.ts";
 import type { CalibrationOrigin } from "../core/spec/calibration.ts";
 import { withNotes } from "../core/spec/file-notes.ts";
 import { type ConfigAccount, withOrigin } from "../core/spec/origin.ts";
@@ -21,6 +21,7 @@ import {
   withCurrentNames,
 } from "../products/product.ts";
 import { protocolNamed } from "../protocols/index.ts";
+import { profileOf } from "../simulation/profile.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import type { PointShape } from "../study/planning/points.ts";
 import { isDescriptionFile, isPathOf, rejectBareCounts } from "./deployment.ts";
@@ -45,8 +46,8 @@ export function settingNames(name: string): string[] {
     product === undefined
       ? []
       : [...Object.keys(product.settings), ...omittedSettings(product), ...CONFIG_SETTINGS];
-  const { parameters, processes } = protocolOf(name);
-  return [...own, ...preferredNames(parameters), ...(processes?.sharedKeys ?? SHARED_KEYS)];
+  const protocol = protocolOf(name);
+  return [...own, ...preferredNames(protocol.parameters), ...profileOf(protocol).sharedKeys];
 }
 
 /** Returns the documented name of a setting that may be given under an older name. */
@@ -111,7 +112,7 @@ export function calibrated(
 ): { readonly settings: PointShape; readonly origin?: CalibrationOrigin } {
   const { [CALIBRATION]: given, ...others } = stated;
   if (given === undefined || CALIBRATION in protocolOf(name).parameters) return { settings: stated };
-  const { values, origin } = fittedCosts(stated, name, (key) => hasSetting(name, key));
+  const { values, origin } = fittedCosts(stated, name, (key) => hasSetting(name, key), dimensionsOf([name]));
   return { settings: { ...others, ...values }, origin };
 }
 

@@ -15,6 +15,7 @@ import type { Capacity } from "./capacity.ts";
 import type { Conditional } from "./conditions.ts";
 import type { Context, MessageShape, Operation } from "./context.ts";
 import type { ProcessModel } from "./processes/model.ts";
+import type { SystemProfile } from "./profile.ts";
 import type {
   Answers,
   ClientContract,
@@ -117,6 +118,8 @@ interface Generated {
   readonly isUserDefined?: true;
   /** Set by `simulation`. The timed engine then runs these processes. */
   readonly processes?: ProcessModel;
+  /** Absent if it is the usual one of a protocol. Read it with `profileOf`. */
+  readonly profile?: SystemProfile;
 }
 
 /** A protocol with its type parameters erased, as stored by the engine and the protocol index. */

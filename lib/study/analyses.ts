@@ -4,7 +4,9 @@
  */
 
 import { isFields, mapValues } from "../core/collections/records.ts";
-import { checkNames, show, UsageError } from "../core/errors.ts";
+import { withMean } from "../core/distributions/scaled.ts";
+import type { Distribution } from "../core/distributions.ts";
+import { checkNames, DomainError, show, UsageError } from "../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { canonicalJson } from "../core/spec/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
@@ -20,7 +22,7 @@ import type { GridFactor, PointShape } from "./planning/points.ts";
 import type { StudyPresets, StudyQuestion } from "./presets.ts";
 import { resultOriginOf, withResultOrigin, withSource } from "./results/origin.ts";
 import { type FixedSetting, setupNotes } from "./results/setup.ts";
-import { dimensionOf, type UncertainRange } from "./sensitivity/ranges.ts";
+import { dimensionOf, lawsAround, type UncertainRange } from "./sensitivity/ranges.ts";
 import type { SensitivityOptions } from "./sensitivity/sensitivity.ts";
 import { lastOf, parseRange, type Range } from "./sizing/candidates.ts";
 import type { SizingSource } from "./sizing/decide.ts";
@@ -62,7 +64,13 @@ export class StudyAnalyses {
     return this.runWithPresets(
       { method: "sensitivity", subject: ranges, options },
       {},
-      (all: SensitivityOptions) => {
+      (given: SensitivityOptions) => {
+        const laws =
+          this.presets === undefined ? {} : lawsAround(ranges, given.at, (name) => this.study.unitOf(name));
+        const all = {
+          ...given,
+          ...(given.at && { at: { ...given.at, ...mapValues(laws, ({ mean }) => mean) } }),
+        };
         const units = Object.entries(this.presets === undefined ? {} : { ...all.at, ...ranges }).flatMap(
           ([name, range]) =>
             [all.at?.[name], range]
@@ -71,7 +79,7 @@ export class StudyAnalyses {
               .slice(0, 1)
               .map((unit) => [name, unit]),
         );
-        return findSensitivity(this.sourceWith(Object.fromEntries(units)), ranges, all);
+        return findSensitivity(this.sourceWith(Object.fromEntries(units), laws), ranges, all);
       },
     );
   }
@@ -241,14 +249,26 @@ export class StudyAnalyses {
     return withSource(await run(options as Options), presets.source({ ...question, unprintable }));
   }
 
-  /** Returns a view of the study that uses the units parsed from range strings such as "10 ms:1 s". */
-  private sourceWith(units: Subject<Dimension>): SizingSource {
-    const { study } = this;
+  /**
+   * Returns a view of the study that uses the units parsed from range strings such as "10 ms:1 s".
+   *
+   * @param laws the settings whose values are the means of distributions with these shapes
+   */
+  private sourceWith(units: Subject<Dimension>, laws: Subject<Distribution> = {}): SizingSource {
+    const { study, presets } = this;
+    const settingsAt = (point: PointShape): PointShape => {
+      // Searches learn from this error that a setting takes whole steps.
+      for (const [name, value] of Object.entries(point))
+        if (typeof value === "number" && !Number.isInteger(value) && presets?.isCount?.(name))
+          throw new DomainError(`${name} must be an integer, got ${value}`);
+      const scaled = mapValues(laws, (law, name) => JSON.stringify(withMean(law, Number(point[name])).spec));
+      return this.withUnits({ ...point, ...scaled }, units);
+    };
     return {
       compared: study.compared,
       unitOf: (name) => units[name] ?? study.unitOf(name),
-      systemAt: (point) => study.systemAt(this.withUnits(point, units)),
-      workloadAt: (point) => study.workloadAt(this.withUnits(point, units)),
+      systemAt: (point) => study.systemAt(settingsAt(point)),
+      workloadAt: (point) => study.workloadAt(settingsAt(point)),
     };
   }
 

@@ -1,5 +1,7 @@
 /** Implements `Study.calibrate`: runs one point with different costs until it meets a measured value. */
 
+import { withMean } from "../core/distributions/scaled.ts";
+import type { Distribution } from "../core/distributions.ts";
 import { checkNames, DomainError, show, UsageError } from "../core/errors.ts";
 import { type NumberParameter, readNumber } from "../core/settings/numbers.ts";
 import { RUN_SETTINGS } from "../core/settings/shared-settings.ts";
@@ -8,7 +10,7 @@ import { canonicalJson } from "../core/spec/system.ts";
 import { type Dimension, formatQuantity } from "../core/units.ts";
 import { listed } from "../core/words.ts";
 import { rejectIdleSettings } from "../protocols/idle-settings.ts";
-import { type Case, numericSetting, settingAt } from "./comparison/bound-inputs.ts";
+import { type Case, lawAt, numericSetting, settingAt } from "./comparison/bound-inputs.ts";
 import { metricInfo, readMetric, referenceText, statisticTitle } from "./metrics/metrics.ts";
 import type { RunOptions } from "./planning/options.ts";
 import { readSelector } from "./planning/point-selector.ts";
@@ -116,6 +118,8 @@ class Fit {
   private readonly target: number;
   private readonly dimension: Dimension;
   private readonly domain: NumberParameter;
+  /** The costs that vary, with their stated distributions. */
+  private readonly laws: readonly (readonly [string, Distribution])[];
   private readonly points: readonly PointShape[];
 
   constructor(variant: Variant, [costs, given, at]: CalibrationRequest) {
@@ -139,6 +143,10 @@ class Fit {
       throw new UsageError(
         `${WHERE}: the throughput equals the rate that you set; fit the capacity, or set users`,
       );
+    this.laws = this.costs.flatMap((name) => {
+      const law = lawAt(measured, name);
+      return law && law.variance > 0 ? [[name, law] as const] : [];
+    });
     const own = settingAt(measured, this.costs[0], this.domain.dimension) ?? 0;
     this.first = own > 0 && own < 1e29 ? own : TYPICAL[this.domain.dimension];
     const [one, other] = [1, 2].map((factor) =>
@@ -155,11 +163,21 @@ class Fit {
   trial(value: number): Calibration {
     const { costs, metric, target, points } = this;
     const settings = Object.fromEntries(costs.map((name) => [name, value]));
-    return { settings, metric, target, simulated: target, points };
+    const distributions = Object.fromEntries(
+      this.laws.map(([name, law]) => [name, withMean(law, value).spec]),
+    );
+    return {
+      settings,
+      ...(this.laws.length > 0 && { distributions }),
+      metric,
+      target,
+      simulated: target,
+      points,
+    };
   }
 
   text(value: number): string {
-    return `${this.costs.join(" = ")} = ${formatQuantity(value, this.domain.dimension, 12)}`;
+    return `${this.costs.join(" = ")} = ${formatQuantity(value, this.domain.dimension, 12)}${this.laws.length > 0 ? " on average" : ""}`;
   }
 
   /** Returns the nearest value that a search may try. */
@@ -177,13 +195,13 @@ class Fit {
   }
 
   errorIn(row: StudyRow): number {
-    return Math.log(this.resultIn(row) / this.target);
+    return Math.log(Math.max(0, this.resultIn(row)) / this.target);
   }
 
   /** Describes the trial that came closest. */
   closest(value: number, row: StudyRow): string {
     const { limitedBy, reason } = row;
-    return Number.isFinite(this.errorIn(row))
+    return Number.isFinite(this.resultIn(row)) && this.resultIn(row) !== 0
       ? `the closest is ${quantityText(this.resultIn(row), this.dimension)}, with ${this.text(value)}${limitedBy ? `, limited by ${limitedBy}` : ""}`
       : `no trial has an estimate: ${reason ?? "the runs are too short for it"}`;
   }

@@ -76,6 +76,8 @@ export interface StudyPresets {
   stated?(point: PointShape): PointShape;
   /** Returns the same scenario with further fixed settings and fitted costs, which replace its own. */
   with?(settings: PointShape, fits?: readonly Calibration[]): StudyDefinition<PointShape>;
+  /** Whether trial runs show that a setting takes only whole numbers. */
+  isCount?(name: string): boolean;
   /** Whether building a point's workload measures the system's capacity. */
   needsCapacities?(point: PointShape): boolean;
   /** Says why no default model predicts a metric at a point. */

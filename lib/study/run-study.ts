@@ -1,5 +1,7 @@
 import { UsageError } from "../core/errors.ts";
 import type { Calibration } from "../core/spec/calibration.ts";
+import { ownProtocols } from "../protocols/registry.ts";
+import { profileOf, withOwnLengths } from "../simulation/profile.ts";
 import type { Variant } from "./calibrate-study.ts";
 import { compareSpec } from "./comparison/compare-spec.ts";
 import { type CompareOptions, type CompareSpec, withMeasured } from "./comparison/comparison.ts";
@@ -147,6 +149,17 @@ function withMetrics<P extends PointShape>(open: OpenStudy<P>, options: RunOptio
   return compared.every((spec, i) => spec === study.compared[i]) ? open : open.copy({ compared });
 }
 
+/** Gives a study of a built system the run lengths that the system declares. A scenario supplies its own. */
+function withLengths<P extends PointShape>(
+  { study, definition }: OpenStudy<P>,
+  options: RunOptions,
+): RunOptions {
+  const mayDeclare =
+    !definition.presets && ownProtocols().some(({ protocol }) => profileOf(protocol).declared.length > 0);
+  const [point] = mayDeclare ? study.points() : [];
+  return point ? withOwnLengths(options, study.systemAt(point)) : options;
+}
+
 /** Implements `Study.runWith`. Each step of the preparation returns a copy of the study. */
 export async function runStudy<P extends PointShape>(
   open: OpenStudy<P>,
@@ -160,6 +173,6 @@ export async function runStudy<P extends PointShape>(
   const fitted = open.parts.toFit?.length ? await calibrated(chosen.open, chosen.options) : chosen.open;
   const preset = await withDefaults(fitted, chosen.options);
   const sweep = new SweepRun(withMetrics(preset.open, preset.options));
-  const result = await sweep.run(preset.options, given, onPlanned);
+  const result = await sweep.run(withLengths(preset.open, preset.options), given, onPlanned);
   return withSource(result, preset.source?.());
 }

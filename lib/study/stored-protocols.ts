@@ -46,7 +46,7 @@ function inferredDescription(name: string, stored: StoredSystems): ProtocolDescr
     .filter(([key]) => typeof rows[0].system.settings[key] === "number")
     .map(([key, dimension]) => [key, { dimension, meaning: key }]);
   const measures = keysIn(rows, "measures")
-    .filter((key) => !rows[0].quantities && metricInfo(key) === undefined)
+    .filter((key) => !rows.some(({ quantities }) => quantities?.[key]) && metricInfo(key) === undefined)
     .map((key) => {
       const isObserved = rows.some((row) => row.measures[key]?.quantiles.p50);
       return [key, { dimension: dimensionOfSiUnit(stored.units[key]), title: key, meaning: key, isObserved }];

@@ -9,7 +9,7 @@ import type { ComparableModel, CompareOptions } from "./comparison/comparison.ts
 import { type Calibrations, savable } from "./export/calibration-file.ts";
 import { type ExportedFiles, type ExportOptions, exportResult } from "./export/result-export.ts";
 import { resultJson } from "./export/result-json.ts";
-import { type MeasureReference, type MetricName, referenceText } from "./metrics/metrics.ts";
+import { type MeasureReference, type MetricName, metricIn, referenceText } from "./metrics/metrics.ts";
 import { type PointSelector, readSelector } from "./planning/point-selector.ts";
 import { type PointShape, pointKey } from "./planning/points.ts";
 import { warmUpText } from "./planning/run-lengths.ts";
@@ -29,6 +29,7 @@ import { studyPlot } from "./plots/main-figure.ts";
 import { type CdfPlotOptions, cdfPlot } from "./plots/replayed-plots.ts";
 import { type SplitOption, splitFor } from "./plots/split-rows.ts";
 import {
+  againstMetric,
   type LatencyThroughputOptions,
   latencyThroughputPlot,
   scalingPlot,
@@ -39,8 +40,11 @@ import { studySource } from "./plots/study-source.ts";
 import type { AnyPoint, PlotOptions, SweepPlotOptions } from "./plots/sweep-options.ts";
 import { type TimelinePlotOptions, timelinePlot } from "./plots/timeline-plot.ts";
 import { BaseResult, type Result } from "./presentation/common.ts";
+import { type EventOptions, type ProcessEvents, resultEvents } from "./replay/events.ts";
+import { breakdownAt } from "./replay/row-breakdown.ts";
 import { type SampleOptions, type SampleRecord, sampleRecords } from "./replay/samples.ts";
 import { viewsAsRun } from "./results/as-run.ts";
+import { timesIn } from "./results/breakdowns.ts";
 import { withFitted } from "./results/calibration.ts";
 import { measuredScope } from "./results/measurement-columns.ts";
 import {
@@ -380,9 +384,22 @@ export class StudyResult<P extends PointShape = PointShape>
     return (await import("./where-it-holds/gap.ts")).explainGap(this, options as GapOptions);
   }
 
+  /** Replays one run of processes, and returns what each waited for and held, as rows. Their `plot()` draws a timeline. */
+  events(options: EventOptions<P> = {}): ProcessEvents {
+    return resultEvents(this, options as never);
+  }
+
   /** Returns the latency breakdown of one point. Requires running the study with `attribution: true`. */
   attribution(point: Partial<P>): RowAttribution {
-    const { attribution } = this.at(point);
+    const row = this.at(point) as StudyRow;
+    const { attribution, breakdowns } = row;
+    if (breakdowns)
+      return {
+        parts: timesIn(breakdownAt("attribution", this, row)) as never,
+        model: {},
+        untraced: 0,
+        sumError: 0,
+      };
     if (attribution !== null) return attribution;
     throw new UsageError("study: attribution needs a study run with attribution: true, got one without it");
   }
@@ -405,6 +422,8 @@ export class StudyResult<P extends PointShape = PointShape>
     if (label !== undefined) return this.by(label).plot(options);
     if (this.rows.length === 0 && this.measurements.length > 0)
       return unsimulatedPlot(this, options as SweepPlotOptions);
+    if (x !== undefined && isNew(x) && this.rows.some(({ quantities }) => quantities?.[metricIn(x)]))
+      return againstMetric("plot", studySource(this), x, options as SweepPlotOptions);
     return studyPlot(...splitFor<SweepPlotOptions>(this, options));
   }
 

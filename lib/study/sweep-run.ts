@@ -190,8 +190,7 @@ export class SweepRun<P extends PointShape> {
     measurements: Measurement[],
   ): StudyResult<P> {
     const { parts, definition } = this;
-    const why =
-      parts.hasDefaultModels && !simulated[0]?.quantities ? definition.presets?.whyNoModel : undefined;
+    const why = parts.hasDefaultModels ? definition.presets?.whyNoModel : undefined;
     const { rows, compared, ...ofModels } = finishComparison(simulated, parts.compared, facts.measures, why);
     const notes = [...(facts.notes ?? []), ...ofModels.notes];
     const study = compared === parts.compared ? this.study : this.copy({ compared }).study;

@@ -39,6 +39,7 @@ const RESULT_CLASSES = new Set([
   "ElectionResult",
   "PointResult",
   "Replay",
+  "Sim",
   "Study",
   "StudyResult",
 ]);

@@ -67,6 +67,10 @@ export function scaledBy(of: Distribution, factor: number): Distribution {
   return of instanceof Exponential ? new Exponential(of.mean * factor) : new Scaled(of, factor);
 }
 
+/** Returns a distribution of the same shape with another mean. */
+export const withMean = (of: Distribution, mean: number): Distribution =>
+  mean > 0 ? scaledBy(of, mean / of.mean) : new Deterministic(mean);
+
 /** Validates the factor and returns the scaled distribution. */
 export function readScale(where: string, of: Distribution, given: unknown, text = false): Distribution {
   const factor = readNumber(where, "factor", given, { dimension: "one", above: 0 }, text);

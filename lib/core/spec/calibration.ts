@@ -1,4 +1,5 @@
 /** Costs that were fitted to measurements, as plain data that a system carries in its origin. */
+import type { DistributionSpec } from "../distributions.ts";
 import { digestOf, originOf } from "./origin.ts";
 import { canonicalJson, type SystemSpec, type WorkloadSpec } from "./system.ts";
 
@@ -6,6 +7,8 @@ import { canonicalJson, type SystemSpec, type WorkloadSpec } from "./system.ts";
 export interface Calibration {
   /** The fitted value of each cost. */
   readonly settings: Readonly<Record<string, number>>;
+  /** The costs that vary. Each keeps its shape, and has the fitted value as its mean. Absent in older files. */
+  readonly distributions?: Readonly<Record<string, DistributionSpec>>;
   readonly metric: string;
   readonly target: number;
   /** The metric with the fitted costs. */

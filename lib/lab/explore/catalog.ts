@@ -11,12 +11,13 @@ import { protocolIndex } from "../../protocols/index.ts";
 import { defaultModels } from "../../scenario/default-models.ts";
 import type { SimulateInput } from "../../scenario/input.ts";
 import { readSystem } from "../../scenario/systems.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import type { ComparableModel } from "../../study/comparison/comparison.ts";
 import { stabilityLimit } from "../../study/comparison/operational-laws.ts";
 import { shippedModel } from "../../study/comparison/protocol-formulas.ts";
 import { metricTitle } from "../../study/metrics/metrics.ts";
 import { defaultMetricsWithoutWorkload } from "../../study/sweep/default-metrics.ts";
-import { productKnobs, protocolKnobs, sharedKnobs } from "./derived-knobs.ts";
+import { productKnobs, protocolKnobs, sharedKnobs, usersKnob } from "./derived-knobs.ts";
 import { capitalized, choiceKnob, type ExploredModel, type ExploredSystem, type Knob } from "./knobs.ts";
 import { PRESETS, type Preset } from "./presets.ts";
 
@@ -77,12 +78,21 @@ function appliesUnderLoad(
   });
 }
 
-/** Returns the drop-down list of metrics for a system without clients, or nothing if it has no metrics. */
-function metricKnob({ protocol: { name, measures = {} }, workload }: SimulateInput): Knob[] {
-  const [first] = hasClients(workload) ? [] : defaultMetricsWithoutWorkload(name);
+/** Returns the drop-down list of metrics for a system whose main one is not the latency. */
+function metricKnob({ protocol, workload }: SimulateInput): Knob[] {
+  const { name, measures = {} } = protocol;
+  const [first] =
+    hasClients(workload) && profileOf(protocol).main === undefined ? [] : defaultMetricsWithoutWorkload(name);
   if (first === undefined) return [];
   const titles = Object.entries(measures).map(([key, { title }]) => [key, capitalized(title)]);
-  return [choiceKnob("shows", "Metric", first.measure, Object.fromEntries(titles))];
+  return [
+    choiceKnob(
+      "shows",
+      "Metric",
+      first.measure,
+      Object.fromEntries(hasClients(workload) ? [...titles, ["mean", "Response time"]] : titles),
+    ),
+  ];
 }
 
 /** Puts a preset's controls first, and folds the others. A preset without controls changes nothing. */
@@ -104,30 +114,36 @@ export function describeSystem(id: string): ExploredSystem {
   const input = readSystem("explore", scenario, []);
   const { protocol, workload } = input;
   const product = productIndex.get(scenario);
-  const axis = hasClients(workload) && workload.arrivals.process !== "closed" ? "rate" : "nodes";
+  const { hasNodes, main, decisive } = profileOf(protocol);
   const own = (product === undefined ? protocolKnobs(protocol) : productKnobs(product)).filter(
     ({ name }) => !RESERVED.includes(name),
   );
+  const users = decisive.includes("users") ? usersKnob(workload) : [];
+  const numeric = [...users, ...own].filter(({ choices, shape }) => !choices && !shape);
+  const other = hasNodes ? undefined : (numeric.find(({ name }) => name !== "warmUp") ?? numeric[0]);
+  const axis =
+    hasClients(workload) && workload.arrivals.process !== "closed" ? "rate" : (other?.name ?? "nodes");
   const derived = [
     ...metricKnob(input),
+    ...users,
     ...sharedKnobs(input).filter(({ name }) => axis === "rate" || name !== "place"),
     ...own.map((knob, i): Knob => (i < MAX_UNFOLDED ? knob : { ...knob, folded: true })),
   ];
-  const title = product?.title ?? (protocol.processes ? protocol.name : protocol.title.replace(/:.*/, ""));
+  const title = product?.title ?? protocol.title.replace(/:.*/, "");
   const measure = metricTitle("commitLatency", [protocol.name]);
   const { main: _, hasMore: __, ...stated } = preset ?? {};
   return {
     id,
     title,
     topic: product === undefined ? "Protocols and systems" : "Products",
-    question: `${capitalized(title)}: ${axis === "rate" ? `how does ${measure} grow with the load?` : "what changes with the number of nodes?"}`,
+    question: `${capitalized(title)}: ${axis === "rate" ? `how does ${main ? metricTitle(main, [protocol.name]) : measure} grow with the load?` : `what changes with ${axis === "nodes" ? "the number of nodes" : axis}?`}`,
     scenario,
     fixed: {},
     knobs: preset === undefined ? derived : withPreset(derived, preset),
     axis,
     measure,
     model: axis === "rate" ? defaultModel(input) : null,
-    crashes: axis === "rate" && protocol.durable !== undefined ? { what: "node", node: 0 } : null,
+    crashes: axis === "rate" && hasNodes && protocol.durable !== undefined ? { what: "node", node: 0 } : null,
     ...stated,
   };
 }

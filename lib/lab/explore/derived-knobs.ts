@@ -5,8 +5,10 @@ import { SHARED_SETTINGS } from "../../core/settings/shared-settings.ts";
 import { type Dimension, parseQuantity } from "../../core/units.ts";
 import type { Product, ProductSetting } from "../../products/product.ts";
 import type { SimulateInput } from "../../scenario/input.ts";
+import { isCountSetting } from "../../scenario/processes/trials.ts";
 import { TESTBEDS } from "../../scenario/settings/presets.ts";
 import { valueText } from "../../scenario/value-text.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { capitalized, choiceKnob, type Knob, LOCATIONS, type Values } from "./knobs.ts";
 
@@ -57,7 +59,7 @@ const labeled = (choices: readonly string[]): Record<string, string> =>
 export function sharedKnobs({ used, protocol, system }: SimulateInput): Knob[] {
   const knobs = Object.entries(SHARED_SLIDERS).flatMap(([key, slider]): Knob[] => {
     const name = key as keyof typeof SHARED_SLIDERS;
-    const start = used.find((one) => one.key === name)?.text;
+    const start = used.find((one) => one.key === name && profileOf(protocol).sharedKeys.includes(name))?.text;
     if (start === undefined || (name === "fsync" && protocol.recordBytes === undefined)) return [];
     const { dimension = "one", meaning } = SHARED_SETTINGS[name];
     const value = start === "none" ? 0 : quantityIn(start, dimension);
@@ -148,10 +150,25 @@ const described = (knob: Knob | null, { meaning }: { readonly meaning: string })
   knob === null ? [] : [{ ...knob, meaning, optional: true }];
 
 /** Returns a control for each of a protocol's own settings. */
-export const protocolKnobs = ({ parameters }: AnyProtocol): Knob[] =>
-  Object.entries(parameters).flatMap(([key, p]) =>
-    described(parameterKnob(preferredName(parameters, key), p), p),
-  );
+export const protocolKnobs = (protocol: AnyProtocol): Knob[] =>
+  Object.entries(protocol.parameters).flatMap(([key, given]) => {
+    const p = isCountSetting(protocol.name, key)
+      ? { ...given, integer: true, min: Math.min(1, Number(given.default)) }
+      : given;
+    const [knob, shape] = [
+      parameterKnob(preferredName(protocol.parameters, key), p),
+      profileOf(protocol).ownDefaults[key],
+    ];
+    return described(knob && { ...knob, ...(shape && { shape }) }, p);
+  });
+
+/** Returns the slider for the users of a closed loop. */
+export function usersKnob({ arrivals }: SimulateInput["workload"]): Knob[] {
+  const p = { dimension: "one", integer: true, min: 1, meaning: SHARED_SETTINGS.users.meaning } as const;
+  return "clients" in arrivals
+    ? described(numberKnob("users", p, arrivals.clients, String(arrivals.clients)), p)
+    : [];
+}
 
 /** Returns a control for each of a product's settings, under the product's own names. */
 export const productKnobs = ({ settings }: Product): Knob[] =>

@@ -2,6 +2,7 @@
 
 import type { Cell, Notebook } from "../../notebook/notebook-file.ts";
 import type { CrashRun } from "../messages.ts";
+import { axisName, sliderPoint } from "./axis.ts";
 import { type Knob, placement, TOLERANCE } from "./knobs.ts";
 import { settingsOf } from "./settings.ts";
 import { stormRun } from "./storm.ts";
@@ -35,8 +36,11 @@ function parameters({ system, values, seed, crash }: ExploreState): string {
   ];
   // Drop-down choices are hard-coded in the study instead of becoming notebook parameters. The node count is
   // hard-coded too if it is swept, or if nodes are spread over regions.
-  const isParameter = ({ name, choices }: Knob): boolean =>
-    used.includes(name) && choices === undefined && name !== system.axis && !(isSpread && name === "nodes");
+  const isParameter = ({ name, choices, shape }: Knob): boolean =>
+    used.includes(name) &&
+    (choices ?? shape) === undefined &&
+    name !== system.axis &&
+    !(isSpread && name === "nodes");
   const line = ({ name, dimension }: Knob): string =>
     `let ${variableOf(name)} = ${dimension === "one" ? Number(values[name]) : JSON.stringify(values[name])};`;
   const lines = [...system.knobs.filter(isParameter).map(line), `let seed = ${seed};`];
@@ -64,7 +68,7 @@ function comparisonCode(state: ExploreState): string {
   const input = ([key, name]: readonly [string, string]): string => {
     const knob = system.knobs.find((one) => one.name === name);
     if (knob === undefined) return field(key, name);
-    if (knob.choices !== undefined) return field(key, JSON.stringify(values[name]));
+    if (knob.choices ?? knob.shape) return field(key, JSON.stringify(values[name]));
     if (values[name] === knob.off) return field(key, "0");
     return field(key, name === "nodes" && placement(values) !== null ? values[name] : variableOf(name));
   };
@@ -87,7 +91,7 @@ export function studyCode(state: ExploreState, steps: readonly number[]): string
   const measure = metricOf(state.values);
   const precise = measure === "commitLatency" ? "" : `, measure: "${measure}"`;
   return `const described = scenario(${file === undefined ? `"${scenario}"` : "protocol"}, ${settingsCode(state)}${injected});
-const system = study(described).systemAt({${axis === "nodes" ? ` nodes: ${state.values["nodes"]} ` : ""}});
+const system = study(described).systemAt({${axis === "rate" ? "" : ` ${axis}: ${sliderPoint(state.system, state.values)[axis]} `}});
 const result = await study({ ...described, title: ${JSON.stringify(question)} })
   .sweep({ ${axis}: [${steps.join(", ")}] })${comparisonCode(state)}
   .run({ seed, precision: ${TOLERANCE / 2}${precise} });
@@ -110,7 +114,7 @@ function pictureCode(state: ExploreState): string {
       : metric === "commitLatency"
         ? ""
         : ` y: "${metric}",`;
-  const title = `The ${measureOf(state)} at each ${axis === "rate" ? "request rate" : "node count"}`;
+  const title = `The ${measureOf(state)} at each ${axisName(state.system)}`;
   return `result.plot({ x: "${axis}",${shown} title: ${JSON.stringify(title)} })`;
 }
 

@@ -3,6 +3,7 @@ import { seriesFigure } from "../../charts/figures/series.ts";
 import { svgWithTips } from "../../charts/svg/svg.ts";
 import { mergeWarnings, warningMessages } from "../../study/diagnosis/warning-text.ts";
 import type { ExploredPoint } from "../messages.ts";
+import { axisKnob, stepText } from "./axis.ts";
 import { valueLabel } from "./knobs.ts";
 import type { Curve } from "./study.ts";
 import { type ExploreState, measureOf, statedKnobs, variantsOf } from "./table.ts";
@@ -26,8 +27,10 @@ const LOG_RATIO = 20;
 /** Returns the title, the settings, and the warnings of a chart that is saved as a file. */
 function captionsOf({ system, values, seed }: ExploreState, points: readonly ExploredPoint[]): object {
   const settings = statedKnobs(system, values).map((knob) => valueLabel(knob, values[knob.name]));
-  const unit = system.axis === "rate" ? "/s" : " nodes";
-  const labeled = points.map(({ x, warnings = [] }) => ({ label: `${x}${unit}`, warnings }));
+  const labeled = points.map(({ x, warnings = [] }) => ({
+    label: system.axis === "rate" ? `${x}/s` : stepText(system, x),
+    warnings,
+  }));
   return {
     title: system.question,
     subtitle: [...settings, `seed ${seed}`, "drawn by Protolab"].join("; "),
@@ -66,8 +69,8 @@ export function exploreFigure(
       ...(titled ? captionsOf(state, points) : { title: false }),
       // Without a predicted limit, the simulated rates grow geometrically.
       x:
-        axis === "nodes"
-          ? { name: axis }
+        axis !== "rate"
+          ? { name: axis, dimension: axisKnob(state.system)?.dimension ?? "one" }
           : { name: axis, dimension: "rate", scale: limits.has(Number.POSITIVE_INFINITY) ? "log" : "linear" },
       y: {
         name: measureOf(state),

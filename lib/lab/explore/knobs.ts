@@ -27,6 +27,8 @@ export interface Knob {
   readonly moves?: Readonly<Record<string, Values>>;
   /** True for integers. */
   readonly whole?: true;
+  /** The distribution whose mean the slider sets, if the setting varies. */
+  readonly shape?: string;
   /** The value at the left end of a logarithmic slider that turns the setting off, such as "0 s" or "none". */
   readonly off?: string;
   /** True if `start` is the scenario's default. The setting is then passed on only once it has changed. */
@@ -43,6 +45,8 @@ export interface ExploredModel {
   readonly id: string;
   /** The output that predicts the mean latency. */
   readonly output: string;
+  /** The only metric that it predicts, if the system has a list of own ones. */
+  readonly metric?: string;
   /**
    * For each input, the slider that supplies its value, or `rate`. Null if the model reads its inputs from the
    * system.
@@ -64,8 +68,8 @@ export interface ListedSystem {
   readonly title: string;
   /** The heading under which the system is listed. */
   readonly topic: string;
-  /** The setting on the x-axis. Systems without an arrival rate are drawn against their node count. */
-  readonly axis: "rate" | "nodes";
+  /** The setting on the x-axis. Systems without an arrival rate are drawn against their node count, or an own setting. */
+  readonly axis: string;
 }
 
 export interface ExploredSystem extends ListedSystem {

@@ -80,7 +80,10 @@ function modelFor(
     );
   const { model } = chosen;
   const inputs = model.fromSystem === undefined ? inputsByName(path, model, system) : null;
-  return { ...chosen, stated: { id: model.id, output: latencyOutput(model) as string, inputs } };
+  const output = latencyOutput(model) as string;
+  const own = system.knobs.find(({ name }) => name === "shows")?.choices;
+  const metric = own && { metric: output in own ? output : "commitLatency" };
+  return { ...chosen, stated: { id: model.id, output, inputs, ...metric } };
 }
 
 /**
@@ -98,6 +101,12 @@ export function addOwnSystem(given: ProtocolFile, folder: string): OwnSystem {
   const system: ExploredSystem = {
     ...derived,
     topic: OWN_TOPIC,
+    // As in a table, the model states the question.
+    knobs: derived.knobs.map((knob) =>
+      knob.name === "shows" && chosen?.stated.metric
+        ? { ...knob, start: chosen.stated.metric.replace("commitLatency", "mean") }
+        : knob,
+    ),
     model: chosen?.stated ?? null,
     file: {
       path: path.startsWith("../") ? path : `./${path}`,

@@ -1,5 +1,5 @@
 /** Simulates the points of Explore's main chart, one at a time. */
-import { metricInfo } from "../../study/metrics/metrics.ts";
+import { metricInfo, readMetric } from "../../study/metrics/metrics.ts";
 import type { RunOptions } from "../../study/planning/options.ts";
 import type { Answer, ExploredPoint } from "../messages.ts";
 import { TOLERANCE } from "./knobs.ts";
@@ -23,9 +23,9 @@ async function pointAt(
   const run: RunOptions = { ...explored.run, histories: false, progress: false, workers: 1, signal };
   const [row] = (await explored.study([x]).run(isPreview ? { ...run, ...PREVIEW_OPTIONS } : run)).rows;
   if (signal.aborted || row === undefined) return null;
-  const [name, quantile] = explored.measure.split(".");
+  const { measure: name, statistic } = readMetric("explore", explored.measure);
   const estimate = row.measures[name];
-  const value = quantile === undefined ? estimate : estimate?.quantiles[quantile];
+  const value = statistic === "mean" ? estimate : estimate?.quantiles[statistic];
   const hasValue = value != null && Number.isFinite(value.mean);
   const compared = explored.hasModel
     ? row.comparisons.find(({ measure }) => measure === explored.measure)

@@ -2,6 +2,11 @@
  * Converts slider values to the arguments of `scenario`. Both the Explore page and its generated notebooks
  * use this conversion.
  */
+
+import { withMean } from "../../core/distributions/scaled.ts";
+import { toDistribution } from "../../core/distributions.ts";
+import { parseQuantity } from "../../core/units.ts";
+import { plainValue } from "../../scenario/settings/structured-values.ts";
 import type { PointShape } from "../../study/planning/points.ts";
 import {
   DISK_SCV,
@@ -17,6 +22,12 @@ import { statedKnobs } from "./table.ts";
 /** Whether the disk write time varies around the slider's value, which it does in the presets without a testbed. */
 export const hasVaryingDisk = ({ knobs }: ExploredSystem, values: Values): boolean =>
   testbedOf(values) === undefined && knobs.some(({ name, optional }) => name === "fsync" && !optional);
+
+/** Writes the distribution that has a slider's shape, and its value as the mean. */
+function shapedText({ name, shape = "", dimension }: Knob, values: Values): unknown {
+  const law = withMean(toDistribution(name, shape, dimension), parseQuantity(name, values[name], dimension));
+  return plainValue("explore", name, law, dimension);
+}
 
 /**
  * Returns the scenario settings for the given slider values.
@@ -40,7 +51,10 @@ export function settingsOf(
   const stated = system.knobs
     .filter((knob) => moved.includes(knob) || unmoved.includes(knob.name))
     .filter(isSetting)
-    .map(({ name, choices }) => [keyOf(name), choices === undefined ? textOf(name) : values[name]]);
+    .map((knob) => [
+      keyOf(knob.name),
+      knob.shape ? shapedText(knob, values) : knob.choices ? values[knob.name] : textOf(knob.name),
+    ]);
   const regions = Object.entries(place ?? {}).map((pair) => pair.join("="));
   return {
     ...(place === null ? {} : { rttMatrix: REGIONS_TABLE, place: regions.join(), within: textOf("rtt") }),

@@ -1,4 +1,7 @@
 /** Finds the smallest system that meets a latency target. */
+
+import { findProtocol } from "../../protocols/index.ts";
+import { mainTimeOf } from "../../simulation/profile.ts";
 import type { PointShape } from "../../study/planning/points.ts";
 import type { SizingAnswer } from "../../study/sizing/result.ts";
 import { findSmallest } from "../../study/sizing/smallest.ts";
@@ -35,7 +38,7 @@ export function findSmallestSize(state: ExploreState, signal: AbortSignal): Prom
     sizingStudy as never,
     { [name]: sizesOf(knob) },
     {
-      meet: `responseTime${need.isTail ? ".p99" : ""} <= ${need.limit}`,
+      meet: `${(values["shows"] !== "mean" && mainTimeOf(findProtocol(system.scenario))) || "responseTime"}${need.isTail ? ".p99" : ""} <= ${need.limit}`,
       ...(need.survives && component !== undefined ? { survive: `1 ${component}` } : {}),
       seed,
       signal,

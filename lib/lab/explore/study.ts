@@ -5,9 +5,12 @@
 import { DomainError, REJECTIONS, succeeds } from "../../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { coarsely } from "../../models/consensus/quorums/atoms.ts";
+import { findProtocol } from "../../protocols/index.ts";
 import { atOnce } from "../../runs/yielding.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import type { PointShape } from "../../study/planning/points.ts";
 import { type Study, study } from "../../study/study.ts";
+import { axisKnob, sliderPoint, stepsAround } from "./axis.ts";
 import { TOLERANCE } from "./knobs.ts";
 import { smoothCurve } from "./smooth-curve.ts";
 import { type Comparison, type ModeledSystem, modeledSystem } from "./systems.ts";
@@ -50,13 +53,17 @@ export class Explored {
   readonly #saturation: number = Number.POSITIVE_INFINITY;
   readonly #seed: number;
   readonly #minNodes: number;
-  readonly #axis: "rate" | "nodes";
+  readonly #axis: string;
+  /** The values to simulate, if the axis is an own setting. */
+  readonly #ownSteps: number[] | undefined;
 
   constructor({ system, values, seed }: ExploreState) {
     this.#modeled = modeledSystem(system, values);
     this.system = this.#modeled.system;
     this.#axis = system.axis;
-    const point = system.axis === "nodes" ? { nodes: Number(values["nodes"]) } : {};
+    const point = sliderPoint(system, values);
+    const knob = profileOf(findProtocol(this.system.protocol)).hasNodes ? undefined : axisKnob(system);
+    this.#ownSteps = knob && stepsAround(knob, Number(point[knob.name]));
     this.workload = study(this.#modeled.described).workloadAt(point);
     this.#seed = seed;
     this.#minNodes = system.minNodes ?? MIN_NODES;
@@ -98,6 +105,7 @@ export class Explored {
   steps(limit = this.limit()): number[] {
     if (Number.isFinite(limit)) return ratesUpTo(limit);
     if (this.#axis === "rate") return RATE_FACTORS.map((factor) => rounded(factor * this.usualRate));
+    if (this.#ownSteps) return [...this.#ownSteps];
     const nodes = this.system.network.placement.length;
     const factors = nodes >= 4 * MIN_NODES ? [0.125, 0.25, 0.5, 1] : [1, 1.5, 2, 3];
     const counts = factors.map((factor) =>

@@ -5,6 +5,7 @@ import { scenario } from "../../scenario/scenario.ts";
 import type { ComparableModel, CompareOptions } from "../../study/comparison/comparison.ts";
 import type { PointShape } from "../../study/planning/points.ts";
 import { type StudyDefinition, study } from "../../study/study.ts";
+import { sliderPoint } from "./axis.ts";
 import { modelOf } from "./catalog.ts";
 import {
   type ExploredModel,
@@ -47,7 +48,7 @@ export function outputMap(
 ): Readonly<Record<string, string>> | null {
   if (values["shows"] === "p99") return { [metricOf(values)]: "commitLatencyQuantile" };
   if (metricOf(values) === "clientLatency") return { clientLatency: "clientLatency" };
-  return output === "commitLatency" ? null : { commitLatency: output };
+  return output === metricOf(values) ? null : { [metricOf(values)]: output };
 }
 
 function comparisonOf(explored: ExploredSystem, stated: ExploredModel, values: Values): Comparison {
@@ -80,13 +81,13 @@ function comparisonOf(explored: ExploredSystem, stated: ExploredModel, values: V
 /** Returns the system that the sliders describe, and how it is compared with its model. */
 export function modeledSystem(explored: ExploredSystem, values: Values): ModeledSystem {
   const described = scenario(explored.scenario, settingsOf(explored, values), explored.faults);
-  const system = study(described).systemAt(
-    explored.axis === "nodes" ? { nodes: Number(values["nodes"]) } : {},
-  );
+  const system = study(described).systemAt(sliderPoint(explored, values));
   const isQueue = ["mmc", "balancer"].includes(explored.id);
   const { model } = explored;
   const isModeled =
-    model !== null && (metricOf(values) !== "clientLatency" || "clientLatency" in modelOf(explored).outputs);
+    model !== null &&
+    (model.metric ?? metricOf(values)) === metricOf(values) &&
+    (metricOf(values) !== "clientLatency" || "clientLatency" in modelOf(explored).outputs);
   return {
     described,
     system,

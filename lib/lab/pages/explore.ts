@@ -4,6 +4,7 @@
  */
 
 import { messageOf } from "../../core/errors.ts";
+import { axisName } from "../explore/axis.ts";
 import type { ListedSystem } from "../explore/knobs.ts";
 import { testbedOf } from "../explore/knobs.ts";
 import { hasVaryingDisk } from "../explore/settings.ts";
@@ -289,8 +290,8 @@ function showMessages(rate: number, variant: number): void {
   useTool({ ask: "messages", id: curve.id, state: shown, rate, width: widthOf(messages) });
 }
 
-const axisName = system.axis === "rate" ? "request rate" : "node count";
-const chartLabel = (): string => `Chart of ${measureOf(state)} against ${axisName}. ${status.textContent}`;
+const chartLabel = (): string =>
+  `Chart of ${measureOf(state)} against ${axisName(system)}. ${status.textContent}`;
 /** Whether the system has several nodes, which exchange messages. */
 const hasMessages = system.scenario !== "station";
 

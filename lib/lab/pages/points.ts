@@ -1,6 +1,7 @@
 /** Presents the simulated points as a summary sentence and a table. The table also serves screen readers. */
 import { formatQuantity } from "../../core/units.ts";
 import { mergeWarnings, warningSentences } from "../../study/diagnosis/warning-text.ts";
+import { stepText } from "../explore/axis.ts";
 import { TOLERANCE } from "../explore/knobs.ts";
 import { type ExploreState, measureOf, variantsOf } from "../explore/table.ts";
 import type { ExploredPoint } from "../messages.ts";
@@ -11,7 +12,7 @@ export const rateText = (rate: number): string => `${rate.toLocaleString("en")}/
 /** Returns the name of a point, such as "2,000/s", "Random, 900/s", or "5 nodes". */
 function pointName(state: ExploreState, { variant, x }: ExploredPoint): string {
   const { label } = variantsOf(state)[variant];
-  const at = state.system.axis === "rate" ? rateText(x) : `${x} nodes`;
+  const at = state.system.axis === "rate" ? rateText(x) : stepText(state.system, x);
   return label === "" ? at : `${label}, ${at}`;
 }
 

@@ -16,6 +16,7 @@ import { codePath } from "../../files/package-paths.ts";
 import type { CodePlaces } from "../../protocols/handler-error.ts";
 import { protocolIndex, protocolNamed } from "../../protocols/index.ts";
 import { type OwnProtocol, ownProtocol } from "../../protocols/registry.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { enableSourceMaps } from "../builtin.ts";
 import { Inspector } from "./closures.ts";
@@ -254,9 +255,7 @@ export function unseededWarnings(name: string): Warning[] {
   const uses = unseededUses.get(name) ?? [];
   if (uses.length === 0) return [];
   const finding = `${name} uses ${listed(uses)}, so the same seed may give different results`;
-  const [random, time] = ownProtocol(name)?.protocol.processes
-    ? ["sim.random", "sim.now"]
-    : ["context.random", "context.localTime()"];
+  const { random, time } = profileOf(ownProtocol(name)?.protocol).words;
   const message = `${finding}; use ${random} for random numbers and ${time} for the time`;
   return [{ kind: "assumption", code: "unseeded", message, finding }];
 }

@@ -1,9 +1,13 @@
 /** Reads the setting `calibration`, and resolves it to the fitted costs. */
+
+import { mapValues } from "../../core/collections/records.ts";
 import { DataError, orElse } from "../../core/errors.ts";
 import { readFormat } from "../../core/file-format.ts";
 import type { Calibration, CalibrationOrigin } from "../../core/spec/calibration.ts";
+import type { Dimension } from "../../core/units.ts";
 import type { PointShape } from "../../study/planning/points.ts";
 import { fileExists, fileText } from "../files.ts";
+import { plainValue } from "./structured-values.ts";
 
 export const CALIBRATION = "calibration";
 
@@ -49,9 +53,16 @@ export function fittedCosts(
   stated: PointShape,
   name: string,
   has: (key: string) => boolean,
+  units: Readonly<Record<string, Dimension>> = {},
 ): { readonly values: PointShape; readonly origin: CalibrationOrigin } {
   const fits = readCalibration(stated[CALIBRATION]);
-  const all: PointShape = Object.assign({}, ...fits.map(({ settings }) => settings));
+  const all: PointShape = Object.assign(
+    {},
+    ...fits.map(({ settings, distributions = {} }) => ({
+      ...settings,
+      ...mapValues(distributions, (spec, key) => plainValue(CALIBRATION, key, spec, units[key])),
+    })),
+  );
   const costs = Object.keys(all).filter((key) => has(key) && !(key in stated));
   const notes = [
     ...fits.map(({ text, metric, target }) => text ?? `Fitted to a ${metric} of ${target}`),

@@ -14,14 +14,10 @@
 import { checkNames, UsageError, unknownName } from "../../core/errors.ts";
 import { preferredName, preferredNames, withStoredKeys } from "../../core/settings/preferred-names.ts";
 import { only, type Settings, without } from "../../core/settings/setting-texts.ts";
-import {
-  MACHINE_SETTINGS,
-  SHARED_KEYS,
-  sharedKeysWhere,
-  sharedRow,
-} from "../../core/settings/shared-settings.ts";
+import { MACHINE_SETTINGS, SHARED_KEYS, sharedRow } from "../../core/settings/shared-settings.ts";
 import { hasExtension } from "../../core/words.ts";
 import { type Product, simulationSettings, skipsDisk } from "../../products/product.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { sharedSettingsOf } from "../../simulation/shared-settings.ts";
 import { faultDefaults, splitPaths, withDescription } from "../deployment.ts";
@@ -56,11 +52,12 @@ export function mergeSettings(
   faults: readonly string[],
   product?: Product,
 ): MergedSettings {
-  const { parameters, processes } = protocol;
-  const shadowed: string[] = sharedKeysWhere((row) => row.shadowable || processes).filter(
-    (key) => key in parameters,
-  );
-  if (processes) checkSettingNames(where, protocol, given);
+  const { parameters } = protocol;
+  const profile = profileOf(protocol);
+  const shadowed = profile.shadowable.filter((key) => key in parameters);
+  // These names mean only the system's own settings, so their usual defaults still describe the machines.
+  const foreign = SHARED_KEYS.filter((key) => !profile.sharedKeys.includes(key));
+  checkSettingNames(where, protocol, only(given, foreign));
   const user = withDeclared(protocol, without(given, shadowed), given);
   const { testbed, file } = testbedOf(where, user);
   const inFile = fileSettings(protocol, user, file);
@@ -86,15 +83,19 @@ export function mergeSettings(
     ...faultDefaults(protocol, faults),
     ...detectionDefaults(protocol, faults, shared),
   };
-  const usual = processes ? defaults : without(defaults, shadowed);
+  const usual = { ...without(defaults, shadowed), ...only(defaults, foreign) };
   const reader = new SettingReader(where, without(usual, replacedBy(shared)), shared, {
     replaced: without({ ...usual, ...file?.settings }, Object.keys(shared)),
     skipsDisk: product !== undefined && skipsDisk(product, counted),
     ...(file && { file: file.path, inFile: without(inFile, Object.keys(user)) }),
   });
-  const ownDefaults =
-    processes?.ownDefaults ??
-    only(defaults, [...shadowed, ...Object.keys(parameters).filter((key) => !sharedRow(key))]);
+  const ownDefaults = {
+    ...only(without(defaults, foreign), [
+      ...shadowed,
+      ...Object.keys(parameters).filter((key) => !sharedRow(key)),
+    ]),
+    ...profile.ownDefaults,
+  };
   return { reader, stated, own, ownDefaults, paths, tables, hasTestbed: testbed !== undefined };
 }
 
@@ -110,11 +111,13 @@ export function testbedOf(
   throw unknownName(where, "testbed", name, [...Object.keys(TESTBEDS), "FILE.json"]);
 }
 
-/** Adds the shared settings that a simulation of processes declares, unless the user's settings or testbed replace them. */
-function withDeclared({ processes }: AnyProtocol, user: Settings, given: Settings): Settings {
-  if (processes === undefined) return user;
+/** Adds the shared settings that a system declares, unless the user's settings or testbed replace them. */
+function withDeclared(protocol: AnyProtocol, user: Settings, given: Settings): Settings {
   const machines = "testbed" in user ? Object.keys(MACHINE_SETTINGS).filter((key) => key !== "nodes") : [];
-  return { ...without(processes.declaredTexts(given), [...replacedBy(user), ...machines]), ...user };
+  return {
+    ...without(profileOf(protocol).declaredTexts(given), [...replacedBy(user), ...machines]),
+    ...user,
+  };
 }
 
 /** Lists the settings that these ones cancel. */
@@ -165,7 +168,7 @@ function defaultsOf(protocol: AnyProtocol, implied: Settings, stated: Settings):
     ...Object.fromEntries(texts),
     ...without(implied, [
       ...(usual.clients === "none" ? ["clients"] : []),
-      ...(protocol.processes ? ["payload"] : []),
+      ...profileOf(protocol).fixedDefaults,
       ...Object.keys(protocol.parameters),
     ]),
   };
@@ -181,18 +184,12 @@ const detectionDefaults = (
     ? { measure: "failureDetectedAfterCrash" }
     : {};
 
-function checkSettingNames(
-  where: string,
-  { name, parameters, processes }: AnyProtocol,
-  settings: Settings,
-): void {
-  if (!processes && settings.reads !== undefined && /^[\d.+-]/.test(settings.reads))
+function checkSettingNames(where: string, protocol: AnyProtocol, settings: Settings): void {
+  const [{ name, parameters }, { sharedKeys }] = [protocol, profileOf(protocol)];
+  if (sharedKeys.includes("readShare") && settings.reads !== undefined && /^[\d.+-]/.test(settings.reads))
     throw new UsageError(
       `${where}: the reads setting selects the protocol's read mode, got reads=${settings.reads}; use readShare for the fraction of reads`,
     );
   const names = Object.keys(settings).map((key) => preferredName(parameters, key));
-  checkNames(`${where} ${name}`, "setting", names, [
-    ...preferredNames(parameters),
-    ...(processes?.sharedKeys ?? SHARED_KEYS),
-  ]);
+  checkNames(`${where} ${name}`, "setting", names, [...preferredNames(parameters), ...sharedKeys]);
 }

@@ -2,9 +2,11 @@
 
 import type { Settings } from "../../core/settings/setting-texts.ts";
 import { fittedNotes } from "../../core/spec/calibration.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { readGroupMetric } from "../../simulation/request-groups.ts";
 import type { ShownMetric, SimulateOutcome } from "../../study/experiments/single-system.ts";
+import { learnedPart } from "../../study/metrics/learned-metrics.ts";
 import { readMetric, SCALAR_NAMES } from "../../study/metrics/metrics.ts";
 import { faultNotes } from "../../study/results/fault-text.ts";
 import { setupNotes } from "../../study/results/setup.ts";
@@ -32,8 +34,9 @@ export function briefMetrics(
     ({ name, estimate, dimension }) =>
       !needed.some((one) => one.name === name) &&
       !(SCALAR_NAMES as string[]).includes(name) &&
-      // Processes have their own quantities, and may have a thousand parts of each.
-      (protocol.processes === undefined || name in protocol.processes.quantities) &&
+      // A quantity may have a thousand parts.
+      learnedPart(name) === undefined &&
+      profileOf(protocol).quantities[name]?.kind !== "peak" &&
       (readGroupMetric(name) ?? readRecoveryMetric(name)) === undefined &&
       !(dimension === "time" && estimate.mean === first.estimate.mean),
   );

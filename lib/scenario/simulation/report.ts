@@ -9,6 +9,7 @@ import { columns, significant } from "../../core/terminal-text.ts";
 import { type Dimension, formatQuantity, SI_UNIT } from "../../core/units.ts";
 import { configurationsOf } from "../../protocols/given-settings.ts";
 import { endpointOfMeasure, isServiceUtilization, NEAR_SATURATION } from "../../simulation/deployment.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import { readGroupMetric } from "../../simulation/request-groups.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { billingSentence } from "../../study/costs/run-cost.ts";
@@ -143,7 +144,7 @@ export function simulateText(input: SimulateInput, outcome: SimulateOutcome): st
     ...(originOf(input.system, "settings").notes ?? []).filter((note) => !input.notes.includes(note)),
     ...answerLines(input, outcome, outcome.measures),
     ...(input.decidesOnce ? [] : utilizationLines(first)),
-    ...(protocol.processes?.hasNodes === false
+    ...(!profileOf(protocol).hasNodes
       ? []
       : [`messages ${operations === 0 ? "" : "per operation "}by kind, first run: ${kindText(first)}`]),
     `all ${audits} self-checks passed`,
@@ -169,7 +170,7 @@ function runText(
     : counted;
   const length =
     operations === 0
-      ? protocol.processes
+      ? !profileOf(protocol).hasArrivals
         ? processLengthText(horizon)
         : `without clients, each ${end}`
       : `of ${duration === undefined ? "" : `${formatQuantity(duration, "time", 3)} and about `}${operations} requests${replications > 1 ? " each" : ""}${dropped}`;

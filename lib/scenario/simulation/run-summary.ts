@@ -6,7 +6,10 @@ import type { RunResult } from "../../simulation/timed/run.ts";
 import { rowTable } from "../../study/rows/row-table.ts";
 import type { TextTable } from "../../study/tables/text-table.ts";
 
-function summaryOf({ seconds, operations, messages, history, own, utilisation }: RunResult): TextTable {
+function summaryOf(
+  { seconds, operations, messages, history, own, utilisation, stuck, findings = {} }: RunResult,
+  hasNodes: boolean,
+): TextTable {
   const nodes = utilisation.cpu.map((cpu, node) => ({
     node,
     "CPU [%]": 100 * cpu,
@@ -20,23 +23,29 @@ function summaryOf({ seconds, operations, messages, history, own, utilisation }:
   const served = history.filter(({ measured, outcome }) => measured && outcome === "ok");
   const latency = average(served.map(({ invoked, completed }) => completed - invoked));
   const notes = [
-    `One run of ${formatQuantity(seconds, "time")} with ${messages.sent} messages: ${ok} of ${issued} requests succeeded${open}`,
+    `One run of ${formatQuantity(seconds, "time")}${hasNodes ? ` with ${messages.sent} messages` : ""}: ${ok} of ${issued} requests succeeded${open}`,
     ...(served.length > 0
       ? [`mean client latency of ${served.length} measured requests: ${formatQuantity(latency, "time")}`]
       : []),
-    ...(metrics.length > 0
+    ...(metrics.length > 0 && hasNodes
       ? [`own: ${metrics.map(([name, value]) => `${name} = ${Number(value.toPrecision(4))}`).join(", ")}`]
       : []),
+    ...[stuck ?? [], Object.values(findings)]
+      .flat()
+      .map((text) => `Warning: ${text}; traceOnce shows the events`),
     `history has ${history.length} requests, and Object.keys(run) lists all fields`,
   ];
-  return rowTable(nodes, { notes });
+  return rowTable(
+    hasNodes || metrics.length === 0 ? nodes : metrics.map(([quantity, value]) => ({ quantity, value })),
+    { notes },
+  );
 }
 
 /** Makes a run display its summary. It otherwise remains a plain object. */
-export function withSummary(run: RunResult): RunResult {
-  const text = (): string => summaryOf(run).toString();
+export function withSummary(run: RunResult, hasNodes = true): RunResult {
+  const text = (): string => summaryOf(run, hasNodes).toString();
   return Object.defineProperties(run, {
     [inspect.custom]: { value: text },
-    [RICH_DISPLAY]: { value: () => ({ "text/html": summaryOf(run).html(), "text/plain": text() }) },
+    [RICH_DISPLAY]: { value: () => ({ "text/html": summaryOf(run, hasNodes).html(), "text/plain": text() }) },
   });
 }

@@ -2,6 +2,8 @@
  * Detects messages that change after they are sent. Drivers pass messages by reference, so such a change reaches
  * other nodes without using the network.
  */
+
+import { profileOf } from "../profile.ts";
 import type { AnyProtocol, MessageShape } from "../protocol.ts";
 
 /** Name under which `check` reports a changed message. */
@@ -81,8 +83,5 @@ export class MessageGuard {
 }
 
 /** Returns a guard for a run of a user's protocol. Built-in protocols get none. */
-export const guardFor = (
-  { isUserDefined, processes }: AnyProtocol,
-  watched?: "all" | "sample",
-): MessageGuard | null =>
-  isUserDefined && processes === undefined && watched !== undefined ? new MessageGuard(watched) : null;
+export const guardFor = (protocol: AnyProtocol, watched?: "all" | "sample"): MessageGuard | null =>
+  profileOf(protocol).hasUserHandlers && watched !== undefined ? new MessageGuard(watched) : null;

@@ -1,7 +1,8 @@
 /** Optional top layer of the timed engine, which runs processes. */
 
-import { DomainError } from "../../core/errors.ts";
-import type { NodeId } from "../protocol.ts";
+import { DomainError, UsageError } from "../../core/errors.ts";
+import type { NodeId, Operation } from "../protocol.ts";
+import type { Clients } from "../timed/clients/clients.ts";
 import type { Cores } from "../timed/cores.ts";
 import type { TimedEngine } from "../timed/engine.ts";
 import * as slotColumns from "../timed/event-slots.ts";
@@ -9,7 +10,9 @@ import type { Due } from "../timed/timers.ts";
 import { ProcessMistake, type ProcessModel } from "./model.ts";
 import { ASYNC_ADVICE, NO_NODE } from "./scheduler.ts";
 import { Sim } from "./sim.ts";
-import type { Process } from "./waits.ts";
+import { leakIn, stuckIn } from "./stuck.ts";
+import { type TraceOptions, Tracer } from "./tracer.ts";
+import { type Process, sites } from "./waits.ts";
 import { type ProcessReport, Window } from "./window.ts";
 import { type Envelope, World } from "./world.ts";
 
@@ -22,6 +25,8 @@ const MAX_UNBOUNDED_EVENTS = 5e6;
 export interface WithProcesses {
   readonly world: World;
   readonly window: Window;
+  /** Starts a trace. */
+  watchProcesses(options: TraceOptions): void;
   report(): ProcessReport;
 }
 
@@ -40,6 +45,15 @@ const withEvents = (Base: Engine) =>
 
     inJob(node: NodeId, due: Due): void {
       this.queue.push(Math.max(this.now, this.clock), this.slots.take(TIMER, node, -1, due, 0, 0));
+    }
+
+    isMeasured({ id }: Operation): boolean {
+      return (this.clients as Clients).isMeasured(id);
+    }
+
+    reachedAt(operation: Operation): number {
+      const clients = this.clients as Clients;
+      return clients.isOpen(operation) ? clients.reachedBy(operation, this.clock) : Number.NaN;
     }
 
     holdCore(seconds: number, due: Due): void {
@@ -106,13 +120,31 @@ const withWindow = (Base: ReturnType<typeof withEvents>) =>
   class extends Base implements WithProcesses {
     readonly window = new Window(this, this.protocol, this.clients);
 
+    constructor(...[protocol, system, clients, streams, options]: ConstructorParameters<Engine>) {
+      const attribution = options.tracer !== null;
+      // A process resumes at the true end of its computation, which needs an event.
+      const queuedCpu = protocol.processes?.hasNodes;
+      super(protocol, system, clients, streams, Object.assign(options, { tracer: null, queuedCpu }));
+      if (attribution) this.watchProcesses({ attribution });
+    }
+
+    watchProcesses(options: TraceOptions): void {
+      this.world.scheduler.tracer = new Tracer(this.world, options);
+    }
+
     protected override boot(): void {
       const { world, clients, options, window } = this;
       const duration = clients === null ? options.maxSeconds : clients.duration;
+      if (clients === null && world.model.hasArrivals)
+        throw new UsageError(
+          `${this.protocol.name} calls sim.arrivals, so it needs a workload, such as workload.poisson(100)`,
+        );
       super.boot();
       if (clients === null)
         options.maxSeconds = window.schedule(Number(this.settings.warmUp ?? 0), options.maxSeconds);
       else window.follow(clients);
+      world.isOpenEnded = clients !== null || Number.isFinite(duration);
+      sites.areWanted = world.scheduler.tracer?.locate !== undefined;
       const sim = new Sim(
         world,
         world.model.settingsOf(this.settings, Number.isFinite(duration) ? duration : null),
@@ -155,10 +187,26 @@ const withWindow = (Base: ReturnType<typeof withEvents>) =>
       // Timeouts that were withdrawn do not lengthen a run.
       if (clients === null) this.now = window.hasLasted ? window.horizon : world.scheduler.lastActive;
       this.clock = this.now;
+      world.countLasting();
       const report = window.report();
       const isOver = this.queue.size === 0 && this.nextArrival === Number.POSITIVE_INFINITY;
-      const stuck = world.stuck(isOver, clients?.isCut === true);
-      return { ...report, holds: { ...world.holds }, ...(stuck && { stuck }) };
+      const { scripts, count, findings, tracer } = world.scheduler;
+      // The user's code may have caught this error.
+      if (world.unplanned !== null) throw world.unplanned;
+      scripts.check(count === 0 ? this.now : this.now / 2);
+      const breakdown = tracer?.finish(clients?.measuredSent ?? 0);
+      const stuck = stuckIn(world, isOver, clients?.isCut === true);
+      const leak = stuck === undefined && leakIn(world);
+      if (leak) findings.set("leaked-slot", leak);
+      const isUnknown = clients !== null && !world.model.canFail && !world.hasFailures;
+      return {
+        ...report,
+        holds: { ...world.holds },
+        ...(stuck && { stuck }),
+        ...(findings.size > 0 && { findings: Object.fromEntries(findings) }),
+        ...(isUnknown && Object.keys(world.setbacks).length > 0 && { setbacks: world.setbacks }),
+        ...(breakdown && { breakdown }),
+      };
     }
   };
 

@@ -21,11 +21,11 @@ import {
 /** One label that splits a quantity, such as `{ client: 3 }`. */
 export type Label = Readonly<Record<string, LabelValue>>;
 
-/** The running sum and weight of each quantity, by name. */
+/** The running sum and weight of each quantity, by name. A level has its maximum in place of a weight. */
 export type Totals = ReadonlyMap<string, readonly [sum: number, weight: number]>;
 
 /** Largest number of parts of one quantity. Each part of a sample has its own histogram. */
-const MAX_PARTS = 1000;
+export const MAX_PARTS = 1000;
 const NAME = /^([A-Za-z](?:[\w -]*\w)?)(?: ?\[(.*)\])?$/;
 const RESERVED: readonly string[] = [...GENERAL_NAMES, RESPONSE_TIME.name, "capacity"];
 
@@ -53,9 +53,17 @@ export class Quantity {
   factor = 1;
   sum = 0;
   count = 0;
-  /** A level's current value and the time of its last change. */
+  /** What the measured requests added outside the measured time, minus what other requests added within it. */
+  readonly correction: [sum: number, count: number] = [0, 0];
+  /** A level's last value, its rise per second since then, and the time of that value. */
   value = 0;
+  slope = 0;
   private since = 0;
+  /** A level's highest value in the current period. */
+  peak = Number.NEGATIVE_INFINITY;
+  /** Number of queues that add up to this level, and the number of crashes of their node before they were made. */
+  members = 0;
+  epoch = 0;
   /** A result, or the function that computes it. */
   final: number | boolean | (() => number | boolean) = Number.NaN;
   /** The parts by label. A level or a result without a label has the part "". */
@@ -66,15 +74,40 @@ export class Quantity {
     this.info = info;
   }
 
-  set(value: number, now: number): void {
-    this.sum += this.value * (now - this.since);
+  /** @param single the value of the member that has changed */
+  set(value: number, now: number, single = value): void {
+    if (this.peak < 0 && now > this.since) this.peak = Math.max(this.peak, this.value);
+    this.sum = this.area(now);
     this.value = value;
     this.since = now;
+    if (single > this.peak) this.peak = single;
+  }
+
+  valueAt(now: number): number {
+    return this.value + this.slope * (now - this.since);
   }
 
   /** Returns the integral of a level up to `now`. */
   area(now: number): number {
-    return this.sum + this.value * (now - this.since);
+    const seconds = now - this.since;
+    return this.sum + (this.value + (this.slope * seconds) / 2) * seconds;
+  }
+
+  /** Adds a member, and returns its epoch. The queues of a node that has restarted replace its earlier ones. */
+  join(epoch: number, now: number): number {
+    if (epoch > this.epoch && this.info.part !== undefined) {
+      this.set(0, now);
+      [this.members, this.slope, this.epoch] = [0, 0, epoch];
+    }
+    this.members++;
+    return this.epoch;
+  }
+
+  /** Number of values that a level or a result is the mean of. */
+  get size(): number {
+    let size = 0;
+    for (const part of this.parts.values()) size += part.size;
+    return Math.max(1, size, this.members);
   }
 
   part(given: Label | undefined): Quantity {
@@ -89,6 +122,8 @@ export class Quantity {
       throw new ProcessMistake(
         `${this.name} must have <= ${MAX_PARTS} values of its label ${label}; group them`,
       );
+    // Further queues share one part, so that they leave nothing behind.
+    if (this.parts.size >= MAX_PARTS && given !== undefined) return this.part(undefined);
     const info = value === undefined ? this.info : { ...this.info, part: { of: this.name, label, value } };
     const part = new Quantity(`${this.name}(${key})`, info);
     this.parts.set(key, part);
@@ -153,11 +188,32 @@ export class Quantities {
     return quantity;
   }
 
-  /** Adds a sample, or an amount to a count. */
-  add(quantity: Quantity, value: number): void {
+  /**
+   * Adds a sample, or an amount to a count.
+   *
+   * @param counts whether it is measured
+   */
+  add(quantity: Quantity, value: number, counts: boolean): void {
     quantity.sum += value;
     quantity.count++;
-    if (this.isMeasuring === true && quantity.info.kind === "sample") this.observe?.(quantity.name, value);
+    if (counts !== this.isMeasuring) {
+      quantity.correction[0] += counts ? value : -value;
+      quantity.correction[1] += counts ? 1 : -1;
+    }
+    if (counts === true && quantity.info.kind === "sample") this.observe?.(quantity.name, value);
+  }
+
+  /** Measures a sample of the measured time that was added as unmeasured. */
+  readmit(quantity: Quantity, value: number): void {
+    quantity.correction[0] += value;
+    quantity.correction[1]++;
+    if (quantity.info.kind === "sample") this.observe?.(quantity.name, value);
+  }
+
+  /** Starts a new period for the maximum of each level. */
+  restartPeaks(now: number): void {
+    for (const whole of this.byName.values())
+      for (const part of whole.parts.values()) part.peak = part.valueAt(now) / part.size;
   }
 
   ratio(text: string, part: string, whole: string): void {
@@ -176,14 +232,19 @@ export class Quantities {
     const totals = new Map<string, readonly [number, number]>();
     for (const whole of this.byName.values()) {
       const { kind } = whole.info;
-      let all = 0;
+      let [all, highest] = [0, Number.NEGATIVE_INFINITY];
       for (const part of whole.parts.values()) {
         const result = kind === "result" && isEnd ? resultOf(whole, part) : Number.NaN;
         const sum = kind === "level" ? part.area(now) : kind === "result" ? result : part.sum;
-        totals.set(part.name, [sum, part.count]);
+        const weight = kind === "level" ? Math.max(part.peak, part.valueAt(now) / part.size) : part.count;
+        totals.set(part.name, [sum, weight]);
         all += sum;
+        highest = Math.max(highest, weight);
       }
-      totals.set(whole.name, [kind === "level" || kind === "result" ? all : whole.sum, whole.count]);
+      totals.set(
+        whole.name,
+        kind === "level" || kind === "result" ? [all, highest] : [whole.sum, whole.count],
+      );
     }
     return totals;
   }
@@ -192,8 +253,15 @@ export class Quantities {
    * Computes every quantity over the period between two readings. A level or a result is the mean of its parts.
    *
    * @param showsRates whether tables show the rate of a count, in place of its total
+   * @param isWindow whether this is the measured window, whose samples and ratios follow the measured requests
    */
-  between(before: Totals, after: Totals, seconds: number, showsRates: boolean): QuantityValues {
+  between(
+    before: Totals,
+    after: Totals,
+    seconds: number,
+    showsRates: boolean,
+    isWindow = false,
+  ): QuantityValues {
     const values: QuantityValues = {
       own: {},
       tallies: {},
@@ -202,6 +270,8 @@ export class Quantities {
     };
     const rise = (name: string, at: 0 | 1 = 0): number =>
       (after.get(name)?.[at] ?? 0) - (before.get(name)?.[at] ?? 0);
+    const added = (one: Quantity | undefined, at: 0 | 1 = 0): number =>
+      one === undefined ? 0 : rise(one.name, at) + (isWindow ? one.correction[at] : 0);
     const put = (name: string, info: QuantityInfo, sum: number, among: number): void => {
       values.own[name] = among > 0 ? sum / among : Number.NaN;
       values.quantities[name] = info;
@@ -210,11 +280,20 @@ export class Quantities {
     };
     for (const name of Object.keys(this.known)) values.own[name] = Number.NaN;
     for (const whole of this.byName.values())
-      for (const { name, info, parts } of [whole, ...whole.labeled]) {
-        const size = Math.max(1, parts.size);
+      for (const one of [whole, ...whole.labeled]) {
+        const { name, info, size } = one;
         if (info.kind === "result") put(name, info, after.get(name)?.[0] ?? Number.NaN, size);
-        else if (info.kind === "level") put(name, info, rise(name), size * seconds);
-        else if (info.kind !== "count") put(name, info, rise(name), rise(name, 1));
+        else if (info.kind === "level") {
+          put(name, info, rise(name), size * seconds);
+          const of = `${whole.name}.max`;
+          if (!info.isAutomatic || (one === whole && !name.endsWith(".utilization")))
+            put(
+              of + name.slice(whole.name.length),
+              partOf(of, peakOf(info), info),
+              after.get(name)?.[1] ?? 0,
+              1,
+            );
+        } else if (info.kind !== "count") put(name, info, added(one), added(one, 1));
         else {
           const [of, rate] = [`${whole.name}.rate`, rateOf(info, this.hasRounds)];
           const amount = rise(name) * (rate.dimension === "bandwidth" ? 8 : 1);
@@ -230,11 +309,37 @@ export class Quantities {
     for (const [name, counts] of this.ratios) {
       const [top, bottom] = counts.map((one) => this.countNamed(name, one));
       const { info } = this.byName.get(name) as Quantity;
-      put(name, info, rise(top.name), rise(bottom.name));
+      put(name, info, added(top), added(bottom));
       for (const [key, part] of top.parts.size > 0 ? bottom.parts : [])
-        put(`${name}(${key})`, partOf(name, info, part.info), rise(`${top.name}(${key})`), rise(part.name));
+        put(`${name}(${key})`, partOf(name, info, part.info), added(top.parts.get(key)), added(part));
     }
     return values;
+  }
+
+  /** Returns the running sum and weight of each whole quantity that has them, as the counters of a protocol. */
+  counters(now: number): Record<string, number> {
+    const totals = this.totals(now);
+    const sumOf = (name: string): number => totals.get(name)?.[0] ?? 0;
+    const rows = [...this.byName.values()].flatMap(
+      ({ name, info, count, size }): [string, number, number][] => {
+        const [part, whole] = this.ratios.get(name) ?? [name];
+        if (info.kind === "level") return [[name, sumOf(name) / size, now]];
+        if (info.kind === "ratio") return [[name, sumOf(part), whole === undefined ? count : sumOf(whole)]];
+        const rate = sumOf(name) * (rateOf(info, this.hasRounds).dimension === "bandwidth" ? 8 : 1);
+        return info.kind === "count"
+          ? [
+              [name, sumOf(name), 1],
+              [`${name}.rate`, rate, now],
+            ]
+          : [];
+      },
+    );
+    return Object.fromEntries(
+      rows.flatMap(([name, sum, weight]) => [
+        [`sum ${name}`, sum],
+        [`weight ${name}`, weight],
+      ]),
+    );
   }
 
   private countNamed(ratio: string, name: string): Quantity {
@@ -265,6 +370,14 @@ export const rateOf = ({ dimension }: QuantityInfo, hasRounds: boolean): Quantit
       : dimension === "time"
         ? "one"
         : "rate",
+});
+
+/** Describes the maximum of a level. */
+export const peakOf = ({ dimension, isAutomatic }: QuantityInfo): QuantityInfo => ({
+  kind: "peak",
+  dimension,
+  isMinor: true,
+  ...(isAutomatic && { isAutomatic }),
 });
 
 /** Gives a derived quantity the label of the part that it comes from. */

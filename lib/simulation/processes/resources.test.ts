@@ -59,6 +59,7 @@ test("a resource reports its utilization, queue, waits, and rejections", () => {
   });
   assert.deepEqual(own, {
     "pool.waiting": 2 / 10,
+    "pool.waiting.max": 1,
     "pool.utilization": 9 / 20,
     "pool.wait": 2 / 3,
     "pool.rejected": 1 / 4,

@@ -1,25 +1,16 @@
-/** Resources and channels: the two places where processes queue. */
-
+/** A number of slots with one queue, such as a pool of servers or a lock. */
 import { checkNames, show } from "../../core/errors.ts";
-import type { ResourceState } from "../capacity.ts";
-import type { Due } from "../timed/timers.ts";
-import type { Amount, Draws } from "./draws.ts";
+import type { Amount } from "./draws.ts";
+import { Grant } from "./grant.ts";
 import { addHold, type Holds, kindOf } from "./holds.ts";
-import { ProcessMistake, type QuantityInfo } from "./model.ts";
-import { type Label, type Quantities, type Quantity, readQuantityName } from "./quantities.ts";
-import type { Scheduler, Task } from "./scheduler.ts";
-import { Action, type Awaitable, type Process, remove, type Waiter, type Work } from "./waits.ts";
-
-/** The parts of a run that queues use. */
-export interface QueueHost {
-  readonly scheduler: Scheduler;
-  readonly quantities: Quantities;
-  readonly random: Draws;
-  /** The holds of the resources whose queues have no limit, by their kind. */
-  readonly holds: Record<string, Holds>;
-  /** Draws a duration in seconds, and validates it. */
-  seconds(method: string, amount: Amount): number;
-}
+import { comparePriorities, Line, type Priority } from "./line.ts";
+import { ProcessMistake } from "./model.ts";
+import { checkCount, LEVEL, Monitored, type QueueHost, WAIT } from "./monitored.ts";
+import type { Label, Quantity } from "./quantities.ts";
+import type { Step } from "./scheduler.ts";
+import { Script } from "./script.ts";
+import { firstUnreleased, type Task } from "./task.ts";
+import { type Awaitable, type Process, Sleep, type Work } from "./waits.ts";
 
 /** A request in a resource's queue. */
 export interface Queued<Job> {
@@ -32,133 +23,63 @@ export interface Queued<Job> {
 export interface ResourceOptions<Job> {
   /** The most requests that may wait. Further ones are rejected. Unlimited by default. */
   readonly limit?: number;
-  /** The order of service among jobs of equal `priority`. A lower priority goes first. Defaults to `fifo`. */
+  /**
+   * The order of service among jobs of equal `priority`, of which the lower goes first: `fifo` (the default), `lifo`,
+   * or `random`. With `shared`, all jobs run at once, and share the slots equally.
+   */
   readonly order?: string;
   /** Returns the position at which a request joins the queue, in place of the order. 0 is the front. */
   readonly enqueue?: (job: Job, queue: readonly Queued<Job>[]) => number;
   /** Returns the position of the request to serve next. Defaults to 0. */
   readonly dequeue?: (queue: readonly Queued<Job>[]) => number;
+  /** Returns the number of slots that a job needs at once. Defaults to 1. */
+  readonly amount?: (job: Job) => number;
+  /**
+   * Lets a job take the slots of one with a higher `priority` number. That one will later `resume` (also `true`) or
+   * `restart`, or its process gets an `interrupt`.
+   */
+  readonly preempt?: boolean | string;
   /** Tells apart resources of one name. Defaults to `node` on a node, and otherwise to `index`. */
   readonly label?: Label;
 }
 
-const ORDERS = ["fifo", "lifo", "random"];
-const LEVEL: QuantityInfo = { kind: "level", dimension: "one", isAutomatic: true };
-const MINOR: QuantityInfo = { ...LEVEL, isMinor: true };
+const OPTIONS = ["limit", "order", "enqueue", "dequeue", "amount", "preempt", "label"];
+const ORDERS = ["fifo", "lifo", "random", "shared"];
 
-function checkCount(where: string, value: number): number {
-  if (value >= 0 && (Number.isInteger(value) || value === Number.POSITIVE_INFINITY)) return value;
-  throw new ProcessMistake(`${where} must be an integer >= 0, got ${show(value)}`);
-}
+const priorityOf = ({ job }: Grant): Priority => (job as { priority?: Priority } | undefined)?.priority ?? 0;
+export const byPriority = (a: Grant, b: Grant): number => comparePriorities(priorityOf(a), priorityOf(b));
 
-/** Reports the length of a queue, and the time for which it is busy. */
-export abstract class Monitored {
-  readonly name: string;
-  protected readonly host: QueueHost;
-  protected readonly length: Quantity;
-  protected readonly load: Quantity;
-
-  constructor(host: QueueHost, name: string, label: Label | undefined) {
-    this.host = host;
-    this.name = readQuantityName(name).name;
-    const isChannel = this instanceof Channel;
-    const lengths = host.quantities.declare(`${name}.waiting`, isChannel ? LEVEL : MINOR);
-    const node = host.scheduler.current?.node ?? -1;
-    const own = label ?? (node >= 0 ? { node } : { index: lengths.parts.size });
-    this.length = lengths.part(own);
-    this.load = host.quantities.declare(`${name}.utilization`, isChannel ? MINOR : LEVEL).part(own);
-  }
-
-  abstract get waiting(): number;
-
-  stateAt(now: number): ResourceState {
-    return { name: `queue "${this.name}"`, waiting: this.waiting, busy: this.load.area(now) };
-  }
-}
-
-/** A request for a slot. With a duration, it also holds the slot for that long. */
-class Request<Job> extends Action<boolean> implements Queued<Job>, Due {
-  readonly job: Job;
-  since = 0;
-  private readonly resource: Resource<Job>;
-  readonly seconds: number | null;
-  private task: Task | null = null;
-  private isServed = false;
-
-  constructor(host: QueueHost, resource: Resource<Job>, job: Job, seconds: number | null) {
-    super(host.scheduler, seconds === null ? "acquire" : "use");
-    this.resource = resource;
-    this.job = job;
-    this.seconds = seconds;
-  }
-
-  get what(): string {
-    return `a slot of ${this.resource.name}`;
-  }
-
-  override isStalledSince(time: number): boolean {
-    return !this.isServed && this.resource.lastGrant <= time;
-  }
-
-  begin(waiter: Waiter, task: Task): void {
-    this.waiter = waiter;
-    this.task = task;
-    this.since = this.scheduler.now;
-    this.isServed = false;
-    this.resource.join(this);
-  }
-
-  grant(): void {
-    if (this.seconds !== null) {
-      this.isServed = true;
-      this.scheduler.after(this.seconds, this);
-      return;
-    }
-    const task = this.task as Task;
-    task.held ??= [];
-    task.held.push(this.resource);
-    this.wake(true);
-  }
-
-  fire(): void {
-    if (this.waiter === null) return;
-    this.resource.free();
-    this.wake(true);
-  }
-
-  override withdraw(): void {
-    if (this.waiter === null) return;
-    this.waiter = null;
-    if (this.isServed) this.resource.free();
-    else this.resource.leave(this);
-  }
-}
-
-const priorityOf = (job: unknown): number => (job as { priority?: number } | undefined)?.priority ?? 0;
-
-/** A number of slots with one queue, such as a pool of servers or a lock. */
 export class Resource<Job = unknown> extends Monitored {
-  /** Number of slots in use. */
-  busy = 0;
   lastGrant = 0;
-  private size: number;
-  private readonly requests: Request<Job>[] = [];
-  private readonly options: ResourceOptions<Job>;
+  /** Whether a process has released a slot that it did not own. */
+  hasHandovers = false;
+  protected used = 0;
+  protected size: number;
+  protected readonly requests = new Line<Grant>();
+  protected readonly options: ResourceOptions<Job>;
   private readonly wait: Quantity;
   private readonly rejected: Quantity | null;
   private readonly holds: Holds | null = null;
-  private lastWait = 0;
+  /** The ends of the list of holders. */
+  private oldest: Grant | null = null;
+  private newest: Grant | null = null;
+  /** The acquired slots whose owners have ended or passed something on, in that order. */
+  private loose: Set<Grant> | null = null;
 
   constructor(host: QueueHost, name: string, slots: number, options: ResourceOptions<Job>) {
-    super(host, name, options.label);
+    super(host, name, options.label, "utilization");
     const where = `resource ${name}`;
-    checkNames(where, "option", Object.keys(options), ["limit", "order", "enqueue", "dequeue", "label"]);
+    checkNames(where, "option", Object.keys(options), OPTIONS);
     checkNames(where, "order", [options.order ?? "fifo"], ORDERS);
     checkCount(`the limit of ${name}`, options.limit ?? 0);
+    if (options.amount !== undefined && typeof options.amount !== "function")
+      throw new ProcessMistake(
+        `amount of ${name} must be a function, such as (job) => job.size, got ${show(options.amount)}`,
+      );
     this.size = checkCount(`the slots of ${name}`, slots);
     this.options = options;
     const { quantities } = host;
-    this.wait = quantities.declare(`${name}.wait`, { ...MINOR, kind: "sample", dimension: "time" });
+    this.wait = quantities.declare(`${name}.wait`, WAIT);
     this.rejected =
       options.limit === undefined
         ? null
@@ -170,6 +91,11 @@ export class Resource<Job = unknown> extends Monitored {
     this.holds.peers++;
   }
 
+  /** Number of slots in use. */
+  get busy(): number {
+    return this.used;
+  }
+
   /** Number of requests in the queue, without those in service. */
   get waiting(): number {
     return this.requests.length;
@@ -177,7 +103,7 @@ export class Resource<Job = unknown> extends Monitored {
 
   /** The waiting requests, from the front. */
   get queue(): readonly Queued<Job>[] {
-    return this.requests;
+    return this.requests.array;
   }
 
   /** Number of slots. It may be changed during a run. Slots that are in use are not taken away. */
@@ -190,79 +116,208 @@ export class Resource<Job = unknown> extends Monitored {
     this.serve();
   }
 
+  /** Lists the grants that hold slots, oldest first. */
+  get holders(): Grant[] {
+    const holders: Grant[] = [];
+    for (let grant = this.oldest; grant !== null; grant = grant.newer) holders.push(grant);
+    return holders;
+  }
+
+  /** Says why the resource must know the length of each job, if it must. */
+  protected get whyTimed(): string | null {
+    return null;
+  }
+
   /**
-   * Waits for a slot, and holds it for a time or until a process ends. Gives false if the queue was full.
+   * Waits for a slot, and holds it for a time or until some work ends. Gives false if the queue was full.
    *
    * @param job any value, for the order of the queue. It may have a `priority`.
    */
   use(work: Amount | Work<unknown>, job?: Job): Awaitable<boolean> {
     const { host } = this;
     if (typeof work !== "function" && (typeof work !== "object" || "sample" in Object(work)))
-      return new Request(host, this, job as Job, host.seconds("use", work as Amount));
-    return this.during(host.scheduler.processOf("use", work as Work<unknown>), job);
+      return this.request("use", job, host.seconds("use", work as Amount));
+    const step = host.scheduler.stepOf("use", work as Work<unknown>);
+    if (this.whyTimed !== null) return this.request("use", job, step instanceof Sleep ? step.seconds : null);
+    return new Script(host.scheduler, step, () => this.during(step, job));
   }
 
-  private *during(process: Process<unknown>, job: Job | undefined): Process<boolean> {
-    if (!(yield* this.acquire(job))) return false;
-    yield* process;
-    this.release();
-    return true;
+  private *during(step: Step, job: Job | undefined): Process<boolean> {
+    const grant = this.request("use", job, null);
+    try {
+      if (!(yield* grant)) return false;
+      yield* step;
+      // The work may have released the slot, and acquired another.
+      if (grant.state === "released")
+        this.releaseGrant(
+          this.grantIn(grant.owner, (one) => one.owner === grant.owner && one.since >= grant.grantedAt),
+        );
+      return true;
+    } finally {
+      this.releaseGrant(grant);
+    }
   }
 
   /** Waits for a slot, which `release` must return. Gives false if the queue was full. */
   acquire(job?: Job): Awaitable<boolean> {
-    return new Request(this.host, this, job as Job, null);
+    return this.request("acquire", job, null);
   }
 
-  release(): void {
-    if (this.busy === 0) throw new ProcessMistake(`${this.name} was released, but no slot is in use`);
-    remove<unknown>(this.host.scheduler.current?.held ?? [], this);
-    // With several slots, the latest grant may be another request's.
-    if (this.size === 1) this.noteHold(this.host.scheduler.now - this.lastGrant);
-    this.free();
+  private request(method: string, job: Job | undefined, seconds: number | null): Grant {
+    const { amount: amountOf } = this.options;
+    if (seconds === null && this.whyTimed !== null) throw new ProcessMistake(`${this.name} ${this.whyTimed}`);
+    if (job !== undefined) this.noteIgnored(job);
+    const amount =
+      amountOf === undefined || job === undefined
+        ? 1
+        : checkCount(`the amount of a job of ${this.name}`, amountOf(job));
+    return new Grant(this as Resource, method, job, seconds, amount);
   }
 
-  private noteHold(seconds: number): void {
+  /** Jobs are the user's own objects, so their fields mean nothing without an option. */
+  private noteIgnored(job: Job): void {
+    const { amount, preempt, enqueue, dequeue } = this.options;
+    const fields = job as { readonly amount?: unknown; readonly preempt?: unknown } | null;
+    const note = (what: string, option: string): unknown =>
+      this.host.scheduler.findings.set(
+        "ignored-job",
+        `${this.name} ignores ${what}; to honor it, give the resource the option ${option}`,
+      );
+    if (preempt === undefined && fields?.preempt === true) note("a job's field preempt", "preempt: true");
+    if (amount ?? enqueue ?? dequeue ?? this.size === 1) return;
+    if (typeof job === "number") note("a number as a job, which takes 1 slot", "amount: (job) => job");
+    else if (Number.isInteger(fields?.amount) && Number(fields?.amount) <= this.size)
+      note("a job's field amount", "amount: (job) => job.amount");
+  }
+
+  /**
+   * Returns an acquired slot: one of this process, or else of the process that spawned it or passed something on.
+   *
+   * @param job the value that was passed to `acquire`, if the choice matters
+   */
+  release(job?: Job): void {
+    const task = this.host.scheduler.current;
+    const grant =
+      (job === undefined ? undefined : this.grantFor(task, (one) => one.job === job)) ??
+      this.grantFor(task, () => true);
+    if (grant === undefined)
+      throw new ProcessMistake(
+        `${this.name} was released, but no slot is in use${this.used > 0 ? " through acquire" : ""}`,
+      );
+    this.hasHandovers ||= grant.owner !== task;
+    this.releaseGrant(grant);
+  }
+
+  private grantIn(task: Task | null, fits: (grant: Grant) => boolean): Grant | undefined {
+    let found: Grant | undefined;
+    for (
+      let grant = firstUnreleased(task?.grants ?? null);
+      grant !== null;
+      grant = firstUnreleased(grant.earlier)
+    ) {
+      if (found !== undefined && grant.owner !== task) break;
+      if (grant.resource !== this || !fits(grant)) continue;
+      if (grant.state === "held") return grant;
+      found ??= grant;
+    }
+    return found;
+  }
+
+  private grantFor(task: Task | null, fits: (grant: Grant) => boolean): Grant | undefined {
+    const own = this.grantIn(task, fits);
+    if (own !== undefined) return own;
+    for (const grant of this.loose ?? []) if (fits(grant)) return grant;
+    for (let grant = this.oldest; grant !== null; grant = grant.newer)
+      if (grant.method === "acquire" && fits(grant)) return grant;
+    return undefined;
+  }
+
+  private releaseGrant(grant: Grant | undefined): void {
+    if (grant === undefined) return;
+    if (this.size === 1 && grant.state === "held")
+      this.noteHold(grant, this.host.scheduler.now - grant.grantedAt);
+    this.end(grant, "released");
+  }
+
+  /** Lets any process release a grant. Returns false if that was already so. */
+  loosen(grant: Grant): boolean {
+    if (grant.method !== "acquire" || grant.state !== "held") return true;
+    this.loose ??= new Set();
+    this.host.lenders.add(this as Resource);
+    return this.loose.size < this.loose.add(grant).size;
+  }
+
+  tighten(grant: Grant): void {
+    if (this.loose?.delete(grant) && this.loose.size === 0) this.host.lenders.delete(this as Resource);
+  }
+
+  private noteHold(grant: Grant, seconds: number): void {
     if (this.holds === null || !this.host.quantities.isMeasuring) return;
     this.holds.slots = this.size;
-    addHold(this.holds, seconds, this.lastWait);
+    addHold(this.holds, seconds, grant.grantedAt - grant.since);
   }
 
-  free(): void {
-    if (this.busy > 0) this.busy--;
+  protected noteWait(grant: Grant, seconds: number): void {
+    this.host.add(this.wait, seconds, grant.owner);
+  }
+
+  /** Takes a grant out of the queue, or frees its slots. Only the first call has that effect. */
+  end(grant: Grant, state: "released" | "revoked"): void {
+    const before = grant.state;
+    if (before === "released") return;
+    grant.state = state;
+    if (state === "released" && grant.seconds === null) {
+      this.tighten(grant);
+      grant.earlier = firstUnreleased(grant.earlier);
+    }
+    if (before === "held") this.vacate(grant);
+    else if (before === "queued") this.requests.remove(grant);
+    else return;
+    this.host.scheduler.tracer?.moves(grant, null);
     this.serve();
   }
 
-  join(request: Request<Job>): void {
-    const { requests, rejected } = this;
-    const isFree = this.busy < this.size;
-    const isFull = !isFree && requests.length >= (this.options.limit ?? Number.POSITIVE_INFINITY);
-    if (rejected !== null) this.host.quantities.add(rejected, Number(isFull));
-    if (isFull) request.wake(false);
-    else if (isFree) this.grant(request);
-    else {
-      const at = this.positionOf(request.job);
-      if (at === requests.length) requests.push(request);
-      else requests.splice(at, 0, request);
-    }
-    this.report();
+  join(grant: Grant): void {
+    const { requests } = this;
+    const fits = this.used + grant.amount <= this.size;
+    const isFree = fits && (requests.length === 0 || this.positionOf(grant) === 0);
+    if (!this.admits(grant, isFree)) return;
+    if (isFree) this.grant(grant);
+    else this.enqueue(grant, this.positionOf(grant));
+    if (fits && !isFree) this.serve();
+    else this.update();
   }
 
-  leave(request: Request<Job>): void {
-    remove(this.requests, request);
-    this.report();
+  /** Rejects a request if the queue is full. */
+  protected admits(grant: Grant, isFree: boolean): boolean {
+    const { rejected, host } = this;
+    if (rejected === null) return true;
+    const isFull = !isFree && this.waiting >= (this.options.limit as number);
+    host.add(rejected, Number(isFull), grant.owner);
+    if (!isFull) return true;
+    grant.state = "released";
+    host.setback(`rejections by ${this.name}`, grant.owner);
+    host.scheduler.tracer?.moves(grant, "rejected");
+    grant.wake(false);
+    this.update();
+    return false;
   }
 
-  private positionOf(job: Job): number {
+  protected enqueue(grant: Grant, position: number): void {
+    grant.state = "queued";
+    this.requests.insert(position, grant);
+    this.host.scheduler.tracer?.moves(grant, "queue");
+  }
+
+  private positionOf(grant: Grant): number {
     const { requests } = this;
     const { enqueue, order = "fifo" } = this.options;
-    if (enqueue !== undefined) return this.checked("enqueue", enqueue(job, requests), requests.length);
-    const priority = priorityOf(job);
-    let end = requests.length;
-    while (end > 0 && priorityOf(requests[end - 1].job) > priority) end--;
+    if (enqueue !== undefined)
+      return this.checked("enqueue", enqueue(grant.job, requests.array), requests.length);
+    const isLast = requests.length === 0 || byPriority(requests.last, grant) <= 0;
+    const end = isLast ? requests.length : requests.countLeading((one) => byPriority(one, grant) <= 0);
     if (order === "fifo") return end;
-    let start = 0;
-    while (start < end && priorityOf(requests[start].job) < priority) start++;
+    const start = requests.countLeading((one) => byPriority(one, grant) < 0);
     // Joining at a random position is equivalent to serving in random order.
     return order === "lifo" ? start : start + this.host.random.integer(end - start + 1);
   }
@@ -274,127 +329,55 @@ export class Resource<Job = unknown> extends Monitored {
     );
   }
 
-  private serve(): void {
+  /** Grants slots for as long as the next request fits. A smaller one behind it does not overtake. */
+  protected serve(): void {
     const { requests } = this;
     const { dequeue } = this.options;
-    while (this.busy < this.size && requests.length > 0) {
-      const at = dequeue === undefined ? 0 : this.checked("dequeue", dequeue(requests), requests.length - 1);
-      this.grant((at === 0 ? requests.shift() : requests.splice(at, 1)[0]) as Request<Job>);
+    while (this.used < this.size && requests.length > 0) {
+      const at =
+        dequeue === undefined ? 0 : this.checked("dequeue", dequeue(requests.array), requests.length - 1);
+      if (this.used + (at === 0 ? requests.first : requests.array[at]).amount > this.size) break;
+      this.grant(requests.takeAt(at));
     }
-    this.report();
+    this.update();
   }
 
-  private grant(request: Request<Job>): void {
-    this.busy++;
-    this.lastGrant = this.host.scheduler.now;
-    this.lastWait = this.lastGrant - request.since;
-    this.host.quantities.add(this.wait, this.lastWait);
-    if (request.seconds !== null) this.noteHold(request.seconds);
-    request.grant();
-  }
-
-  private report(): void {
-    const { now } = this.host.scheduler;
-    const { busy, size, waiting } = this;
-    this.length.set(waiting, now);
-    this.load.set(busy < size ? busy / size : Number(busy + waiting > 0), now);
-  }
-}
-
-/** A process that waits to put or take an item. */
-class Transfer<Item, Value> extends Action<Value> {
-  readonly item: Item;
-  readonly what: string;
-  private readonly line: Transfer<Item, unknown>[];
-  private readonly settle: () => void;
-
-  constructor(
-    scheduler: Scheduler,
-    method: string,
-    what: string,
-    item: Item,
-    line: Transfer<Item, unknown>[],
-    settle: () => void,
-  ) {
-    super(scheduler, method);
-    this.what = what;
-    this.item = item;
-    this.line = line;
-    this.settle = settle;
-  }
-
-  override get isIdle(): boolean {
-    return this.method !== "put";
-  }
-
-  begin(waiter: Waiter): void {
-    this.waiter = waiter;
-    this.line.push(this);
-    this.settle();
-  }
-
-  override withdraw(): void {
-    this.waiter = null;
-    remove<unknown>(this.line, this);
-  }
-}
-
-/** A queue of items that processes pass to each other, in order. */
-export class Channel<Item> extends Monitored {
-  /** The items that wait to be taken. */
-  readonly items: Item[] = [];
-  private readonly limit: number;
-  private readonly putters: Transfer<Item, unknown>[] = [];
-  private readonly takers: Transfer<Item, unknown>[] = [];
-
-  constructor(host: QueueHost, name: string, options: Pick<ResourceOptions<never>, "limit" | "label">) {
-    super(host, name, options.label);
-    checkNames(`channel ${name}`, "option", Object.keys(options), ["limit", "label"]);
-    this.limit = checkCount(`the limit of ${name}`, options.limit ?? Number.POSITIVE_INFINITY);
-  }
-
-  /** Number of items in the channel, and of those that wait to enter it. */
-  get waiting(): number {
-    return this.items.length + this.putters.length;
-  }
-
-  /** Waits until the channel has space, and adds an item. */
-  put(item: Item): Awaitable<void> {
-    return new Transfer(this.host.scheduler, "put", `space in ${this.name}`, item, this.putters, this.settle);
-  }
-
-  /** Adds an item at once. Returns false, and drops the item, if the channel is full. */
-  offer(item: Item): boolean {
-    if (this.items.length >= this.limit && this.takers.length === 0) return false;
-    this.items.push(item);
-    this.settle();
-    return true;
-  }
-
-  /** Waits for an item, and gives it. */
-  take(): Awaitable<Item> {
-    const what = `an item of ${this.name}`;
-    return new Transfer(this.host.scheduler, "take", what, undefined as Item, this.takers, this.settle);
-  }
-
-  /** Removes up to `count` items at once, without waiting, and returns them. */
-  drain(count = Number.POSITIVE_INFINITY): Item[] {
-    const taken = this.items.splice(0, count);
-    this.settle();
-    return taken;
-  }
-
-  private readonly settle = (): void => {
-    const { items, putters, takers } = this;
-    for (;;) {
-      if (takers.length > 0 && items.length > 0) takers.shift()?.wake(items.shift());
-      else if (putters.length > 0 && (items.length < this.limit || takers.length > 0)) {
-        items.push(putters[0].item);
-        putters.shift()?.wake(undefined);
-      } else break;
+  protected grant(grant: Grant): void {
+    this.occupy(grant);
+    this.noteWait(grant, grant.grantedAt - grant.since);
+    if (grant.seconds !== null) {
+      this.noteHold(grant, grant.seconds);
+      this.host.scheduler.after(grant.seconds, grant);
+      return;
     }
-    const { now } = this.host.scheduler;
-    this.length.set(this.waiting, now);
-    this.load.set(Number(this.waiting > 0), now);
-  };
+    grant.owner.own(grant);
+    grant.wake(true);
+  }
+
+  protected occupy(grant: Grant): void {
+    const { scheduler } = this.host;
+    this.used += grant.amount;
+    this.lastGrant = grant.grantedAt = scheduler.now;
+    grant.state = "held";
+    grant.older = this.newest;
+    if (this.newest === null) this.oldest = grant;
+    else this.newest.newer = grant;
+    this.newest = grant;
+    scheduler.tracer?.moves(grant, "hold");
+  }
+
+  protected vacate(grant: Grant): void {
+    const { older, newer } = grant;
+    this.used -= grant.amount;
+    if (older === null) this.oldest = newer;
+    else older.newer = newer;
+    if (newer === null) this.newest = older;
+    else newer.older = older;
+    grant.older = grant.newer = null;
+  }
+
+  protected update(): void {
+    const { used, size } = this;
+    this.report(used < size ? used / size : Number(used + this.waiting > 0));
+  }
 }

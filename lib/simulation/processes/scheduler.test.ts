@@ -117,6 +117,9 @@ test("a process that waits forever is named with what it awaits, but an idle wor
       yield* sim.spawn(greedy());
     });
   });
-  assert.equal(stuck, "the process greedy waits forever for a slot of lock");
+  assert.equal(
+    stuck,
+    "there is a deadlock: the process greedy waits forever for a slot of lock; the process greedy took it, and waits for a slot of lock",
+  );
   assert.equal(runProcesses((sim) => void sim.spawn(sim.channel("jobs").take())).stuck, undefined);
 });

@@ -1,9 +1,12 @@
 /** Runs processes. Each runs until it yields a wait, and joins the queue of ready processes when that wait ends. */
 
-import { LimitError, show } from "../../core/errors.ts";
+import { isRejection, LimitError, show } from "../../core/errors.ts";
 import type { Due } from "../timed/timers.ts";
-import { ProcessMistake } from "./model.ts";
-import { type Action, Alarm, type Process, remove, Signal, Wait, type Waiter, type Work } from "./waits.ts";
+import { type FindingCode, ProcessMistake } from "./model.ts";
+import { Script, UnstartedScripts } from "./script.ts";
+import { Task } from "./task.ts";
+import type { Tracer } from "./tracer.ts";
+import { type Action, type Process, remove, Thrown, Wait, type Work } from "./waits.ts";
 
 /** The part of the timed engine that the scheduler uses. */
 export interface EventSource {
@@ -22,65 +25,6 @@ const MAX_STEPS_AT_ONCE = 250_000;
 /** Limit on live processes, which take about 1.5 GB. */
 const MAX_PROCESSES = 2e6;
 
-/** A process that has been started. `yield*` waits for its end, and gives its return value. */
-export class Task<Value = unknown> extends Signal<Value> implements Waiter {
-  readonly node: number;
-  readonly generator: Process<unknown>;
-  private readonly scheduler: Scheduler;
-  /** The current wait, and the time of the last step. */
-  wait: Wait<unknown> | null = null;
-  since = Number.NaN;
-  stepsAtOnce = 0;
-  /** The value of the wait that has just ended. */
-  input: unknown = undefined;
-  isCanceled = false;
-  /** Receives the end of an arrival's process. */
-  onEnd: (() => void) | null = null;
-  /** The resources of which it holds a slot. */
-  held: { free(): void }[] | null = null;
-  /** Its neighbors in the list of live processes. */
-  older: Task | null = null;
-  newer: Task | null = null;
-  private alarm: Alarm | null = null;
-
-  constructor(scheduler: Scheduler, process: Process<unknown>, node: number) {
-    super();
-    this.scheduler = scheduler;
-    this.generator = process;
-    this.node = node;
-  }
-
-  override get what(): string {
-    return "another process";
-  }
-
-  get isDone(): boolean {
-    return this.isFired;
-  }
-
-  wake(value: unknown): void {
-    this.wait = null;
-    this.input = value;
-    this.scheduler.makeReady(this);
-  }
-
-  /** Makes the process wait for its alarm, and returns that. */
-  sleep(): Alarm {
-    this.alarm ??= new Alarm();
-    this.wait = this.alarm;
-    return this.alarm;
-  }
-
-  /** Ends the process at its current wait. Its `finally` blocks run, and the slots that it holds are released. */
-  cancel(): void {
-    if (this.isFired || this.isCanceled) return;
-    const { wait } = this;
-    this.isCanceled = true;
-    wait?.withdraw(this);
-    if (wait !== null) this.wake(undefined);
-  }
-}
-
 const isProcess = (work: unknown): work is Process<unknown> =>
   typeof (work as Process | undefined)?.next === "function" && Symbol.iterator in (work as object);
 
@@ -89,6 +33,12 @@ export const ASYNC_ADVICE = "must not be async; write function* for async functi
 function* waitingFor(wait: Wait<unknown>): Process<unknown> {
   return yield* wait;
 }
+
+/** What work consists of, once any function has been called. */
+export type Step<Value = unknown> = Wait<Value> | Process<Value>;
+
+export const processFor = <Value>(step: Step<Value>): Process<Value> =>
+  step instanceof Wait ? (waitingFor(step) as Process<Value>) : step;
 
 export class Scheduler {
   readonly source: EventSource;
@@ -101,6 +51,12 @@ export class Scheduler {
   /** Number of times that the running step has read the clock. */
   clockReads = 0;
   count = 0;
+  tracer: Tracer | null = null;
+  /** What the run did that may not be what the user meant. */
+  readonly findings = new Map<FindingCode, string>();
+  readonly scripts = new UnstartedScripts();
+  /** The processes that threw during this event, and that nothing has awaited yet. */
+  readonly unhandled: Task[] = [];
   private newest: Task | null = null;
   private readonly ready: (Task | null)[] = [];
   private readyCount = 0;
@@ -124,7 +80,7 @@ export class Scheduler {
   }
 
   /** Records that a wait is in use. */
-  claim<Value>(wait: Wait<Value>): Wait<Value> {
+  claim<Given extends Wait<unknown>>(wait: Given): Given {
     const { unclaimed } = this;
     if (unclaimed.length > 0 && unclaimed[unclaimed.length - 1] === (wait as unknown)) unclaimed.pop();
     else remove<unknown>(unclaimed, wait);
@@ -140,8 +96,12 @@ export class Scheduler {
 
   /** Returns the generator of any kind of work. */
   processOf<Value>(method: string, work: Work<Value>): Process<Value> {
+    return processFor(this.stepOf(method, work));
+  }
+
+  stepOf<Value>(method: string, work: Work<Value>): Step<Value> {
     const made: unknown = typeof work === "function" ? work() : work;
-    if (made instanceof Wait) return waitingFor(this.claim(made)) as Process<Value>;
+    if (made instanceof Wait) return made instanceof Script ? made.claimed() : this.claim(made);
     if (isProcess(made)) return made as Process<Value>;
     if (made instanceof Promise) made.catch(() => {});
     if (made instanceof Promise || Symbol.asyncIterator in Object(made))
@@ -149,9 +109,14 @@ export class Scheduler {
     throw new ProcessMistake(`${method} needs a process, such as function* () { … }, got ${show(made)}`);
   }
 
-  /** Starts a process once the running one waits. By default, it runs on the same node as that one. */
-  spawn<Value>(process: Process<Value>, node = this.current?.node ?? NO_NODE): Task<Value> {
-    const task = new Task<Value>(this, process, node);
+  /** Starts a process once the running one waits. By default, that one is its parent, and gives it its node. */
+  spawn<Value>(process: Process<Value>, parent = this.current, node = parent?.node ?? NO_NODE): Task<Value> {
+    const task = new Task<Value>(this, process, node, parent);
+    this.tracer?.spawned(task, parent);
+    return this.start(task);
+  }
+
+  start<Value>(task: Task<Value>): Task<Value> {
     task.older = this.newest;
     if (this.newest !== null) this.newest.newer = task;
     this.newest = task;
@@ -184,6 +149,7 @@ export class Scheduler {
     }
     this.readyCount = 0;
     this.current = null;
+    if (this.unhandled.length > 0) throw this.unhandled[0].thrown?.error;
   }
 
   private step(task: Task): void {
@@ -199,20 +165,42 @@ export class Scheduler {
       this.kill(task);
       return;
     }
-    const next = task.generator.next(task.input);
+    const next = this.resume(task);
+    if (next === null) return;
     const wait = next.done === true ? null : this.waitOf(task, next.value);
     if (this.unclaimed.length > 0) throw this.located(task, this.forgottenYield());
     if (wait === null) this.end(task, next.value);
-    else if (task.isCanceled) this.kill(task);
-    else {
+    else if (task.isCanceled) {
+      wait.abandon();
+      this.kill(task);
+    } else {
       task.wait = wait;
+      this.tracer?.waits(task, wait);
       wait.begin(task, task);
+      if (task.interrupts !== null) task.deliverInterrupt();
+    }
+  }
+
+  /** Runs a process up to its next wait. Returns null if it threw, which ends it. */
+  private resume(task: Task): IteratorResult<unknown> | null {
+    const { generator, input } = task;
+    task.isWoken = false;
+    this.tracer?.resumes(task);
+    try {
+      return input instanceof Thrown ? generator.throw(input.error) : generator.next(input);
+    } catch (error) {
+      if (error instanceof ProcessMistake || isRejection(error)) throw error;
+      this.unclaimed.length = 0;
+      if (!task.isAwaited) this.unhandled.push(task);
+      task.releaseSlots();
+      this.end(task, new Thrown(error));
+      return null;
     }
   }
 
   /** Reads a yielded value. A plain `yield` works like `yield*`. */
   private waitOf(task: Task, value: unknown): Wait<unknown> {
-    if (value instanceof Wait) return this.claim(value);
+    if (value instanceof Wait) return this.claim(value).unused();
     if (isProcess(value)) return this.spawn(value);
     const example = typeof value === "number" ? value : 1;
     const message = `a process must wait as in yield* sim.sleep(${example}), got yield ${show(value)}`;
@@ -229,18 +217,27 @@ export class Scheduler {
     return mistake;
   }
 
+  /** Cancels a process that stands in for a plain wait. If it is waiting, its slot is free at once, as that wait's would be. */
+  cancelNow(task: Task): void {
+    const { current } = this;
+    if (task.wait === null || task === current) task.cancel();
+    else this.kill(task);
+    this.current = current;
+  }
+
   /** Ends a process now, runs its `finally` blocks up to their first wait, and releases its slots. */
   kill(task: Task): void {
     this.current = task;
-    task.wait?.withdraw(task);
-    task.wait = null;
+    task.isCanceled = true;
+    task.stopWaiting();
     const { done } = task.generator.return(undefined);
     if (!done)
       throw this.located(
         task,
         new ProcessMistake("a canceled process must not wait in finally; spawn that work"),
       );
-    for (const resource of task.held?.splice(0) ?? []) resource.free();
+    if (task.isWoken) task.ended?.withdraw(task);
+    task.releaseSlots();
     this.end(task, undefined);
   }
 
@@ -251,8 +248,8 @@ export class Scheduler {
     else this.newest = older;
     task.older = task.newer = null;
     this.count--;
-    task.onEnd?.();
-    task.fire(value);
+    this.tracer?.ends(task);
+    task.finish(value);
   }
 }
 

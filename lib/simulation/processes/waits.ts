@@ -1,7 +1,8 @@
 /** The things that a process can wait for with `yield*`. */
 import type { Due } from "../timed/timers.ts";
 import { ProcessMistake } from "./model.ts";
-import type { Scheduler, Task } from "./scheduler.ts";
+import type { Scheduler } from "./scheduler.ts";
+import type { Task } from "./task.ts";
 
 /** A running generator function. It waits with `yield*`, and may return a value. */
 // biome-ignore lint/suspicious/noExplicitAny: only `any` accepts generators whose next value is inferred, and those that declare it
@@ -17,13 +18,59 @@ export interface Waiter {
   wake(value: unknown): void;
 }
 
+/** The value of a wait that ends with an exception. */
+export class Thrown {
+  readonly error: unknown;
+
+  constructor(error: unknown) {
+    this.error = error;
+  }
+}
+
+/** While a run is traced, `last` has the stack of the latest `yield*`. */
+export const sites = { areWanted: false, last: undefined as Error | undefined };
+
 /** Something other than a process to wait for. */
 export abstract class Wait<Value> {
+  /** The call that made it, such as `sleep`. */
+  abstract get method(): string;
   /** Completes the sentence "the process waits for …". */
   abstract get what(): string;
   /** Starts waiting on behalf of `task`. Wakes the waiter once, perhaps at once. */
   abstract begin(waiter: Waiter, task: Task): void;
+  /** Stops waiting. If the wait has ended, but its process will never see that, it returns what it took. */
   abstract withdraw(waiter: Waiter): void;
+
+  /** Returns the wait to begin: this one, or a copy if this one can serve only once. */
+  unused(): Wait<Value> {
+    return this;
+  }
+
+  /** Holds back any parts that would start before the wait begins. */
+  postpone(): void {}
+
+  /** Gives up a wait that has not begun. */
+  abandon(): void {}
+
+  /** The name of the resource, channel, stock, or signal. */
+  get place(): string {
+    return "";
+  }
+
+  /** Whether it consists only of calls, without a generator, a task, or a quorum. */
+  get isPlain(): boolean {
+    return true;
+  }
+
+  /** Whether its work goes on after a timeout. */
+  get runsOn(): boolean {
+    return false;
+  }
+
+  /** Whether it ends with a slot, an item, or an amount in hand. */
+  get takes(): boolean {
+    return false;
+  }
 
   /** Whether waiting forever is normal, as for a worker that has no items left. */
   get isIdle(): boolean {
@@ -35,7 +82,8 @@ export abstract class Wait<Value> {
     return true;
   }
 
-  [Symbol.iterator](): Iterator<Wait<unknown>, Value, unknown> {
+  [Symbol.iterator](): Iterator<unknown, Value, unknown> {
+    if (sites.areWanted) sites.last = new Error();
     suspension.pending = this;
     return suspension;
   }
@@ -62,8 +110,8 @@ class Suspension {
   }
 
   /** Only an error that is created here has the process's frames in its stack. */
-  throw(error: Error): never {
-    throw new ProcessMistake(error.message);
+  throw(error: unknown): never {
+    throw error instanceof ProcessMistake ? new ProcessMistake(error.message) : error;
   }
 }
 
@@ -72,7 +120,6 @@ const suspension = new Suspension();
 /** A wait that does nothing until a process yields it. The scheduler reports one that is never yielded. */
 export abstract class Action<Value> extends Wait<Value> {
   protected readonly scheduler: Scheduler;
-  /** The method that made it, such as `sleep`. */
   readonly method: string;
   protected waiter: Waiter | null = null;
 
@@ -83,7 +130,7 @@ export abstract class Action<Value> extends Wait<Value> {
     scheduler.expect(this);
   }
 
-  withdraw(): void {
+  withdraw(_waiter: Waiter): void {
     this.waiter = null;
   }
 
@@ -98,6 +145,10 @@ export abstract class Action<Value> extends Wait<Value> {
 /** The end of a sleep. A process keeps one for all of its sleeps, so that they leave no long-lived garbage. */
 export class Alarm extends Wait<void> implements Due {
   private waiter: Waiter | null = null;
+
+  get method(): string {
+    return "sleep";
+  }
 
   get what(): string {
     return "the end of its sleep";
@@ -126,9 +177,15 @@ export class Alarm extends Wait<void> implements Due {
   }
 }
 
+const RESTARTED =
+  "a sleep that lost a race was used again, and started anew; for a deadline, write sim.spawn(sim.sleep(…)) once, and for an idle timeout, call sim.sleep(…) each time";
+
 export class Sleep extends Action<void> {
-  private readonly seconds: number;
+  readonly seconds: number;
   private alarm: Alarm | null = null;
+  /** The sleep that the user made, if this is a copy. */
+  private original: Sleep | null = null;
+  private hasLost = false;
 
   constructor(scheduler: Scheduler, seconds: number, method = "sleep") {
     super(scheduler, method);
@@ -147,7 +204,15 @@ export class Sleep extends Action<void> {
     return false;
   }
 
+  override unused(): Sleep {
+    if (this.alarm === null) return this;
+    const copy = this.scheduler.claim(new Sleep(this.scheduler, this.seconds, this.method));
+    copy.original = this;
+    return copy;
+  }
+
   begin(waiter: Waiter, task: Task): void {
+    if ((this.original ?? this).hasLost) this.scheduler.findings.set("restarted-sleep", RESTARTED);
     // A race may withdraw its sleep, whose event must not end a later one.
     this.alarm = waiter === task ? task.sleep() : new Alarm();
     this.alarm.begin(waiter);
@@ -157,17 +222,41 @@ export class Sleep extends Action<void> {
   override withdraw(): void {
     this.alarm?.withdraw();
   }
+
+  /** The timeout of `within` is no object of the user's, so it cannot be meant as a deadline. */
+  override abandon(): void {
+    (this.original ?? this).hasLost = this.method === "sleep";
+  }
 }
 
-/** An action that starts a function, which later calls `wake`. */
+/** Work for a machine or the network. It starts a function, which later calls `wake`. */
 export class Callback<Value> extends Action<Value> {
   readonly what: string;
-  private readonly start: (done: Waiter, task: Task) => void;
+  /** The time that the work takes without a queue, if that is known. */
+  seconds = Number.POSITIVE_INFINITY;
+  private readonly start: (done: Callback<Value>, task: Task) => void;
 
   constructor(scheduler: Scheduler, method: string, what: string, start: Callback<Value>["start"]) {
     super(scheduler, method);
     this.what = what;
     this.start = start;
+  }
+
+  override get runsOn(): boolean {
+    return true;
+  }
+
+  get isAwaited(): boolean {
+    return this.waiter !== null;
+  }
+
+  override unused(): Callback<Value> {
+    if (!this.isAwaited) return this;
+    const copy = this.scheduler.claim(
+      new Callback<Value>(this.scheduler, this.method, this.what, this.start),
+    );
+    copy.seconds = this.seconds;
+    return copy;
   }
 
   begin(waiter: Waiter, task: Task): void {
@@ -181,11 +270,25 @@ export class Signal<Value = void> extends Wait<Value> {
   isFired = false;
   value: Value | undefined = undefined;
   private waiters: Waiter[] | null = null;
+  protected readonly scheduler: Scheduler;
   private readonly name: string;
 
-  constructor(name = "") {
+  constructor(scheduler: Scheduler, name = "") {
     super();
+    this.scheduler = scheduler;
     this.name = name;
+  }
+
+  get method(): string {
+    return "signal";
+  }
+
+  override get place(): string {
+    return this.name;
+  }
+
+  get isAwaited(): boolean {
+    return this.waiters !== null && this.waiters.length > 0;
   }
 
   get what(): string {
@@ -195,9 +298,14 @@ export class Signal<Value = void> extends Wait<Value> {
   /** Wakes the processes that wait for the signal. Later calls do nothing. */
   fire(value: Value): void {
     if (this.isFired) return;
+    this.scheduler.current?.passOn();
+    this.value = value;
+    this.wakeAll(value);
+  }
+
+  protected wakeAll(value: unknown): void {
     const { waiters } = this;
     this.isFired = true;
-    this.value = value;
     this.waiters = null;
     if (waiters !== null) for (const waiter of waiters) waiter.wake(value);
   }
@@ -224,62 +332,4 @@ export function remove<Item>(list: Item[], item: Item): boolean {
 export interface Outcome<Value> {
   readonly index: number;
   readonly value: Value;
-}
-
-/** Waits until some of several waits have ended, and then withdraws the others. */
-export class Race<Value> extends Action<Value> {
-  private readonly waits: readonly Wait<unknown>[];
-  private readonly needed: number;
-  private readonly resultOf: (ended: Outcome<never>[]) => Value;
-  /** The waiter of each wait that has begun and not ended. */
-  private readonly open: (Waiter | undefined)[] = [];
-
-  constructor(
-    scheduler: Scheduler,
-    method: string,
-    waits: readonly Wait<unknown>[],
-    needed: number,
-    resultOf: Race<Value>["resultOf"],
-  ) {
-    super(scheduler, method);
-    this.waits = waits;
-    this.needed = needed;
-    this.resultOf = resultOf;
-  }
-
-  get what(): string {
-    return [...new Set(this.waits.filter((_, i) => this.open[i]).map(({ what }) => what))].join(" or ");
-  }
-
-  override get isIdle(): boolean {
-    return this.waits.every(({ isIdle }) => isIdle);
-  }
-
-  override isStalledSince(time: number): boolean {
-    return this.waits.every((wait, i) => !this.open[i] || wait.isStalledSince(time));
-  }
-
-  begin(waiter: Waiter, task: Task): void {
-    const ended: Outcome<never>[] = [];
-    this.waiter = waiter;
-    if (this.needed === 0) this.wake(this.resultOf(ended));
-    for (let index = 0; index < this.waits.length && this.waiter !== null; index++) {
-      const wake = (value: never): void => {
-        if (this.open[index] === undefined) return;
-        this.open[index] = undefined;
-        if (ended.push({ index, value }) < this.needed) return;
-        this.withdraw();
-        waiter.wake(this.resultOf(ended));
-      };
-      this.open[index] = { wake };
-      this.waits[index].begin(this.open[index] as Waiter, task);
-    }
-  }
-
-  override withdraw(): void {
-    this.waiter = null;
-    // Withdrawing one wait can free a slot for another, which must then be ignored.
-    for (const [index, waiter] of this.open.splice(0).entries())
-      if (waiter) this.waits[index].withdraw(waiter);
-  }
 }

@@ -5,7 +5,9 @@ import type { Clients } from "../timed/clients/clients.ts";
 import type { TimedEngine } from "../timed/engine.ts";
 import { type LoadProfile, type LoadSample, profileOf, SAMPLED_AT } from "../timed/load-watch.ts";
 import { readingsOf } from "../timed/readings.ts";
+import type { RunBreakdown } from "./critical-paths.ts";
 import type { Holds } from "./holds.ts";
+import type { FindingCode } from "./model.ts";
 import type { QuantityValues, Totals } from "./quantities.ts";
 import type { World } from "./world.ts";
 
@@ -17,6 +19,12 @@ export interface ProcessReport extends QuantityValues {
   readonly holds?: Readonly<Record<string, Holds>>;
   /** Describes a process that waits forever, or for most of the run. */
   readonly stuck?: string;
+  /** What the run did that may not be what the user meant. */
+  readonly findings?: Readonly<Partial<Record<FindingCode, string>>>;
+  /** The numbers of rejections and timeouts, if the model does not say which requests fail. */
+  readonly setbacks?: Readonly<Record<string, number>>;
+  /** Where the time went, if the run had the option `attribution`. */
+  readonly breakdown?: RunBreakdown;
   /** The queues of a run that has no arrivals, and has processes left at the end of its duration. */
   readonly load?: LoadProfile;
 }
@@ -83,6 +91,7 @@ export class Window {
 
   open(): void {
     this.first = this.mark();
+    this.engine.world.quantities.restartPeaks(this.first[0]);
     this.engine.world.quantities.isMeasuring = true;
   }
 
@@ -114,8 +123,14 @@ export class Window {
     if (SAMPLED_AT[count - 1] === 0.5) this.middle = this.mark();
   }
 
-  private between([from, before]: Mark, [to, after]: Mark): QuantityValues {
-    return this.engine.world.quantities.between(before, after, Math.max(0, to - from), this.showsRates);
+  private between([from, before]: Mark, [to, after]: Mark, isWhole = false): QuantityValues {
+    return this.engine.world.quantities.between(
+      before,
+      after,
+      Math.max(0, to - from),
+      this.showsRates,
+      isWhole,
+    );
   }
 
   report(): ProcessReport {
@@ -126,7 +141,7 @@ export class Window {
         `${this.protocol.name}: a run must outlast its warmUp, but ended at ${eventTime} s`,
       );
     const last = this.close();
-    const values = this.between(first, last);
+    const values = this.between(first, last, true);
     const middle =
       hasLasted || this.hasClients
         ? this.middle
@@ -134,7 +149,7 @@ export class Window {
     if (!middle) return values;
     const [early, late] = [this.between(first, middle), this.between(middle, last)];
     const changing = Object.keys(values.own).filter(
-      (name) => !["count", "result"].includes(values.quantities[name].kind),
+      (name) => !["count", "result", "peak"].includes(values.quantities[name].kind),
     );
     const drifts = Object.fromEntries(
       changing.map((name) => [name, [early.own[name], late.own[name]] as const]),

@@ -8,13 +8,17 @@ import type { Operation } from "../context.ts";
 import type { Observation } from "../observations.ts";
 import { MIN_POOL } from "../timed/load-watch.ts";
 import type { Due } from "../timed/timers.ts";
+import { Channel } from "./channel.ts";
 import { type Amount, Draws } from "./draws.ts";
 import { type Holds, kindOf } from "./holds.ts";
-import { ProcessMistake, type ProcessModel } from "./model.ts";
+import { type Ability, ProcessMistake, type ProcessModel } from "./model.ts";
+import type { Monitored, QueueHost } from "./monitored.ts";
 import { Quantities, type Quantity } from "./quantities.ts";
-import { Channel, type Monitored, type QueueHost } from "./resources.ts";
-import { type EventSource, NO_NODE, Scheduler, type Task } from "./scheduler.ts";
-import { type Process, Race, Signal, type Work } from "./waits.ts";
+import type { Resource } from "./resources.ts";
+import { type EventSource, NO_NODE, Scheduler } from "./scheduler.ts";
+import { type Arrival, Task } from "./task.ts";
+import type { TimeEvidence } from "./time-evidence.ts";
+import type { Process, Work } from "./waits.ts";
 
 /** A message that `sim.send` sent. */
 export interface Received<Body> {
@@ -36,6 +40,10 @@ export interface ProcessEngine extends EventSource {
   readonly random: RandomStream;
   send(to: number, message: Envelope): void;
   reply(operation: Operation, value: number): void;
+  refuse(operation: Operation, leader: null): void;
+  isMeasured(operation: Operation): boolean;
+  /** Returns when a request reached its node, or NaN if its client has given up. */
+  reachedAt(operation: Operation): number;
   /** Keeps the current core busy after this job, and then fires `due` on it. */
   holdCore(seconds: number, due: Due): void;
   /** Writes to the current node's disk, and delivers the message to that node once the write is durable. */
@@ -43,8 +51,11 @@ export interface ProcessEngine extends EventSource {
   stop(): void;
 }
 
-/** Fraction of a quantity's nonzero values that must be differences of clock readings for it to count as a time. */
-const MOSTLY = 0.9;
+const REMEDIES: Readonly<Record<Ability, string>> = {
+  hasNodes: 'call sim.uses("nodes") at the start of the simulation',
+  hasRounds: 'call sim.uses("rounds") at the start of the simulation',
+  hasArrivals: "call it at the start of every run",
+};
 
 export class World implements QueueHost {
   readonly engine: ProcessEngine;
@@ -60,9 +71,20 @@ export class World implements QueueHost {
   /** True while a crash ends a node's processes, whose `finally` blocks can then send nothing. */
   isCrashing = false;
   private readonly mailboxes = new Map<number, Channel<Received<unknown>>>();
-  /** In a probe: the clock readings, and how many values of each quantity were and were not differences of them. */
-  readonly readings: Set<number> | null;
-  private readonly votes = new Map<Quantity, [times: number, all: number]>();
+  readonly lenders = new Set<Resource>();
+  readonly crashes: number[] = [];
+  isOpenEnded = true;
+  /** The abilities that the run's calls have needed, and the error for one that the simulation was planned without. */
+  readonly needed = { hasNodes: false, hasArrivals: false, hasRounds: false };
+  unplanned: ProcessMistake | null = null;
+  /** Whether the run has called `sim.fail`, and the requests that it was called for. */
+  hasFailures = false;
+  private readonly failed = new WeakSet<Operation>();
+  readonly setbacks: Record<string, number> = {};
+  /** What the open requests of the warm-up have reported within the window. */
+  private readonly unmeasured = new Map<Arrival, [Quantity, number][]>();
+  /** Present in a trial run. */
+  evidence: TimeEvidence | null = null;
 
   constructor(engine: ProcessEngine, model: ProcessModel, observe: Observation | null) {
     this.engine = engine;
@@ -70,7 +92,51 @@ export class World implements QueueHost {
     this.scheduler = new Scheduler(engine);
     this.quantities = new Quantities(model, observe);
     this.random = new Draws(engine.random);
-    this.readings = model.isProbe && !model.hasRounds ? new Set([0]) : null;
+  }
+
+  /** Records that a call needs an ability. A trial run that lacks it is planned again. */
+  needs(ability: Ability, method: string): void {
+    this.needed[ability] = true;
+    if (this.model[ability]) return;
+    this.unplanned = new ProcessMistake(
+      `no trial run reached sim.${method}, so this run cannot use it; ${REMEDIES[ability]}`,
+    );
+    throw this.unplanned;
+  }
+
+  counts(task: Task | null): boolean {
+    const arrival = task === null ? null : task.arrival;
+    return arrival?.isOpen ? this.engine.isMeasured(arrival.operation) : this.quantities.isMeasuring;
+  }
+
+  add(quantity: Quantity, value: number, task: Task | null): void {
+    const counts = this.counts(task);
+    this.quantities.add(quantity, value, counts);
+    if (counts || !this.quantities.isMeasuring || !task?.arrival?.isEarly) return;
+    const samples = this.unmeasured.get(task.arrival) ?? [];
+    samples.push([quantity, value]);
+    this.unmeasured.set(task.arrival, samples);
+  }
+
+  /** A request that outlasts the whole window works for others, as the leader of a batch does. Its samples count by their time. */
+  countLasting(): void {
+    for (const samples of this.unmeasured.values())
+      for (const sample of samples) this.quantities.readmit(...sample);
+  }
+
+  fail(operation: Operation, own?: Arrival | null): void {
+    const isOpen = own?.operation === operation ? own.isOpen : this.engine.reachedAt(operation) >= 0;
+    if (!isOpen && !this.failed.has(operation))
+      this.scheduler.findings.set(
+        "late-failure",
+        "sim.fail had no effect on requests that had already ended, so they may count as served; make an arrival's process wait for its outcome, such as a signal",
+      );
+    this.hasFailures = true;
+    this.failed.add(operation);
+  }
+
+  setback(what: string, task: Task | null): void {
+    if (this.counts(task)) this.setbacks[what] = (this.setbacks[what] ?? 0) + 1;
   }
 
   seconds(method: string, amount: Amount): number {
@@ -83,6 +149,7 @@ export class World implements QueueHost {
   queuesAt(now: number): ResourceState[] {
     const states = this.queues.map((one) => one.stateAt(now));
     const kinds = groupBy([...new Set(states.map(({ name }) => name))], kindOf);
+    if ([...kinds.values()].every(({ length }) => length < MIN_POOL)) return states;
     return states.map((state) => {
       const kind = kindOf(state.name);
       return (kinds.get(kind)?.length ?? 0) < MIN_POOL ? state : { ...state, name: kind, label: state.name };
@@ -104,20 +171,39 @@ export class World implements QueueHost {
     const node = this.model.hasNodes ? entry : NO_NODE;
     if (onArrival === null) throw new ProcessMistake("sim.arrivals must be called at the start of every run");
     scheduler.node = node;
-    const task = scheduler.spawn(scheduler.processOf("arrivals", onArrival(request)), node);
-    // V8 allocates a function in the old generation, which is slow, if it is written straight into a property.
-    const onEnd = (): unknown => this.isCrashing || this.engine.reply(request, 0);
-    task.onEnd = onEnd;
+    const task = new Task(scheduler, null as never, node, null);
+    scheduler.tracer?.spawned(task, null);
+    task.arrival = { operation: request, isOpen: true, isEarly: !this.quantities.isMeasuring };
+    task.onEnd = this.answer;
+    // A plain function runs at once, and does so on behalf of its request.
+    scheduler.current = task;
+    task.generator = scheduler.processOf("arrivals", onArrival(request));
+    scheduler.start(task);
     scheduler.drain();
     scheduler.node = NO_NODE;
   }
+
+  private readonly answer = (task: Task): void => {
+    const { engine } = this;
+    const arrival = task.arrival as Arrival;
+    const { operation } = arrival;
+    const paths = this.scheduler.tracer?.paths;
+    const from = paths && engine.isMeasured(operation) ? engine.reachedAt(operation) : Number.NaN;
+    arrival.isOpen = false;
+    if (arrival.isEarly) this.unmeasured.delete(arrival);
+    if (this.isCrashing) return;
+    if (this.hasFailures && this.failed.has(operation)) engine.refuse(operation, null);
+    else {
+      engine.reply(operation, 0);
+      if (from >= 0) paths?.add("commitLatency", task, from);
+    }
+  };
 
   mailbox(node: number): Channel<Received<unknown>> {
     let mailbox = this.mailboxes.get(node);
     if (mailbox === undefined) {
       mailbox = new Channel(this, "mailbox", { label: { node } });
       this.mailboxes.set(node, mailbox);
-      this.queues.push(mailbox);
     }
     return mailbox;
   }
@@ -129,6 +215,7 @@ export class World implements QueueHost {
       (function* () {
         yield* scheduler.processOf("onNode", start(node));
       })(),
+      null,
       node,
     );
   }
@@ -141,66 +228,12 @@ export class World implements QueueHost {
     const { scheduler } = this;
     const own = (): Task[] => scheduler.tasks.filter((task) => task.node === node);
     this.isCrashing = true;
+    this.crashes[node] = (this.crashes[node] ?? 0) + 1;
     // A `finally` block may spawn another process.
     for (let tasks = own(); tasks.length > 0; tasks = own()) for (const task of tasks) scheduler.kill(task);
     this.isCrashing = false;
     this.mailboxes.get(node)?.drain();
     this.quantities.markKeptLevels(node);
     scheduler.drain();
-  }
-
-  /** In a probe, makes a quantity a time if its values, as the user gives them, are differences of clock readings. */
-  inferTime(quantity: Quantity, text: string, value: number): void {
-    const { readings, scheduler } = this;
-    if (readings === null || value === 0) return;
-    const hasUnit = text !== quantity.name;
-    // A whole number of milliseconds may equal a difference of readings by chance.
-    const isTime = readings.has(Math.fround(scheduler.now - value)) && !(hasUnit && Number.isInteger(value));
-    const [times, all] = this.votes.get(quantity) ?? [0, 0];
-    const votes: [number, number] = [times + Number(isTime), all + 1];
-    this.votes.set(quantity, votes);
-    if (!hasUnit)
-      quantity.info = { ...quantity.info, dimension: votes[0] >= MOSTLY * votes[1] ? "time" : "one" };
-  }
-
-  /** After a probe, rejects a quantity that gets seconds although its name has another unit of time. */
-  checkUnits(): void {
-    for (const [{ name, factor, info }, [times, all]] of this.votes)
-      if (factor !== 1 && info.dimension === "time" && times >= MOSTLY * all)
-        throw new ProcessMistake(
-          `${name} gets differences of sim.now, which are seconds, but its name has another unit; remove that unit`,
-        );
-  }
-
-  /**
-   * Describes a process that waits forever, or that has waited in line for half of the run. That ends the process.
-   *
-   * @param isOver whether no event is left
-   * @param isCut whether the run ended with arrivals in progress. They count only if their queue stands still.
-   */
-  stuck(isOver: boolean, isCut: boolean): string | undefined {
-    const { scheduler } = this;
-    const { now, isStopped } = scheduler;
-    const isStuck = ({ wait, since, onEnd }: Task): boolean => {
-      if (wait === null || (onEnd === null && wait.isIdle)) return false;
-      if (isOver || 2 * since >= now) return isOver;
-      if (onEnd !== null) return isCut && wait.isStalledSince(since);
-      return !(wait instanceof Signal || wait instanceof Race) && wait.isStalledSince(now);
-    };
-    const tasks = isStopped ? [] : scheduler.tasks.filter(isStuck);
-    const task = tasks.find(({ wait }) => !("generator" in Object(wait))) ?? tasks[0];
-    if (task === undefined) return undefined;
-    const what = task.wait?.what;
-    const isForever = isOver || task.onEnd !== null;
-    const { stack = "" } = scheduler.located(task, new ProcessMistake(""));
-    // The message and the wait's frame come first.
-    const [, name] = /^(?:.*\n){2}\s*at (?:\S*\.)?([A-Za-z_$][\w$]*) /.exec(stack) ?? [];
-    const who =
-      name === undefined || ["waitingFor", "during", "eval"].includes(name)
-        ? "a process"
-        : `the process ${name}`;
-    return isForever
-      ? `${who} waits forever for ${what}`
-      : `${who} waits for ${what} through the second half of the run, and no sample shows that wait`;
   }
 }

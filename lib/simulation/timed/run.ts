@@ -17,8 +17,8 @@ import type { EngineOptions, LongRun, RunWatch } from "../engine-options.ts";
 import { guardFor } from "../inspection/message-guard.ts";
 import type { Observation } from "../observations.ts";
 import { type WithProcesses, withProcesses } from "../processes/engine.ts";
-import type { Holds } from "../processes/holds.ts";
 import type { QuantityInfos } from "../processes/model.ts";
+import type { ProcessReport } from "../processes/window.ts";
 import { type AnyProtocol, forbidsWriteRetry } from "../protocol.ts";
 import { Recorder, type Window } from "../recorder.ts";
 import { checkRecoveryMetric } from "../recovery-metric-names.ts";
@@ -146,7 +146,8 @@ export type { Audit };
  * The result of one simulation run. Times are in virtual seconds, and utilizations are fractions of the
  * measured window.
  */
-export interface RunResult {
+export interface RunResult
+  extends Pick<ProcessReport, "drifts" | "holds" | "stuck" | "findings" | "setbacks" | "breakdown"> {
   readonly seconds: number;
   readonly events: number;
   readonly operations: {
@@ -207,12 +208,6 @@ export interface RunResult {
   readonly quantities?: QuantityInfos;
   /** Length of the period that those metrics cover. */
   readonly measuredSeconds?: number;
-  /** Each of those metrics in the first and in the second half of that period. */
-  readonly drifts?: Readonly<Record<string, readonly [number, number]>>;
-  /** How long processes held each kind of resource during that period. */
-  readonly holds?: Readonly<Record<string, Holds>>;
-  /** Describes a process that waits forever. */
-  readonly stuck?: string;
   /** Number of durations still open at the end of the run, for each `observed` metric. */
   readonly unfinished: Readonly<Record<string, number>>;
   /** Event counts behind the count-based metrics in `own`. Studies compute confidence intervals from them. */
@@ -273,10 +268,6 @@ export function simulateWith(
   const where = `simulate ${protocol.name}`;
   checkNames(where, "option", Object.keys(options), OPTIONS);
   if (options.record !== undefined) checkNestedKeys(where, "record", options.record, ["from", "to"]);
-  if (protocol.processes && options.attribution)
-    throw new UsageError(
-      `${where}: the latency of processes cannot be broken down; record its parts with sim.record`,
-    );
   if (workload !== null) checkLoad(where, protocol, system, workload);
   const streams = randomStreams(options.seed);
   const history = historyOf(options);
@@ -449,8 +440,7 @@ const engineOptionsOf = (
   maxSeconds: options.drive === undefined ? (options.maxSeconds ?? Number.POSITIVE_INFINITY) : 0,
   tracer,
   guard: guardFor(protocol, options.guard),
-  // A process resumes at the true end of its computation, which needs an event.
-  queuedCpu: protocol.processes?.hasNodes ?? options.queuedCpu ?? false,
+  queuedCpu: options.queuedCpu ?? false,
   long: options.long ?? null,
   watch: options.watch ?? null,
   observation: options.observation ?? null,

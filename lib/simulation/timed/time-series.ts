@@ -3,7 +3,8 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { CustomCounts } from "../custom-metrics.ts";
 import type { WithProcesses } from "../processes/engine.ts";
 import type { QuantityInfo } from "../processes/model.ts";
-import type { Totals } from "../processes/quantities.ts";
+import { Periods } from "../processes/periods.ts";
+import { profileOf } from "../profile.ts";
 import type { AnyProtocol } from "../protocol.ts";
 import type { TimedEngine } from "./engine.ts";
 import { OK } from "./history.ts";
@@ -34,7 +35,6 @@ export interface TimeGrid {
 
 /** The state of a run at the border between two intervals. */
 interface Border {
-  readonly totals: Totals | undefined;
   readonly readings: readonly Reading[];
   readonly down: readonly number[];
   /** The protocol's own metrics in the interval that ends here. */
@@ -61,12 +61,13 @@ function addNodeSeries(
   interval: number,
   series: TimeSeries,
 ): void {
+  const hasOwnQueues = Object.values(series.quantities).some(({ isAutomatic }) => isAutomatic);
   const keyOf = ({ node, name }: Reading): string => `${node} ${name}`;
   const byKey = borders.map(({ readings }) => new Map(readings.map((one) => [keyOf(one), one])));
   for (const [key, { node, name }] of new Map(byKey.flatMap((map) => [...map]))) {
     const isMachine = MACHINE_RESOURCES.includes(name);
     // Processes report their own queues.
-    if (engine.world !== undefined && !isMachine) continue;
+    if (hasOwnQueues && !isMachine) continue;
     const countsJobs = !isMachine || (name === "CPU" && engine.cores !== null);
     for (const suffix of ["utilization", "waiting"]) {
       const of = `${nameOf(name)}.${suffix}`;
@@ -85,21 +86,6 @@ function addNodeSeries(
   }
 }
 
-/** Adds the quantities of processes. */
-function addQuantities(
-  { world }: WithProcesses,
-  borders: readonly Border[],
-  interval: number,
-  series: TimeSeries,
-): void {
-  for (const [i, { values }] of series.slices.entries()) {
-    const [before, after] = [borders[i].totals, borders[i + 1].totals] as Totals[];
-    const { own, quantities } = world.quantities.between(before, after, interval, true);
-    Object.assign(values, own);
-    Object.assign(series.quantities, quantities);
-  }
-}
-
 /** Simulates a run from its start, without a warm-up. A run without clients keeps its last state once it has ended. */
 export function simulateSeries(
   protocol: AnyProtocol,
@@ -109,8 +95,9 @@ export function simulateSeries(
   { interval, count, wanted }: TimeGrid,
 ): TimeSeries {
   const slices = Array.from({ length: count }, (): TimeSlice => ({ values: {}, samples: {} }));
-  const borders: Border[] = [{ totals: new Map(), readings: [], down: [], own: undefined }];
+  const borders: Border[] = [{ readings: [], down: [], own: undefined }];
   let [engine, counts] = [undefined as unknown as Engine, undefined as CustomCounts | undefined];
+  let periods: Periods | undefined;
   const current = (): TimeSlice | undefined => slices[borders.length - 1];
   const keep = (name: string, value: number): void => {
     const samples = current()?.samples;
@@ -128,19 +115,19 @@ export function simulateSeries(
   const look = (): void => {
     const time = borders.length * interval;
     const down = engine.states.flatMap((_, node) => (engine.isNodeUp(node) ? [] : node));
-    const own = engine.world ? undefined : (counts ?? engine.own)?.measures(time);
+    const own = (counts ?? engine.own)?.measures(time);
     borders.push({
-      totals: engine.world?.quantities.totals(time),
       readings: readingsOf(engine, protocol, time),
       down,
       own,
     });
+    periods?.next(time);
     counts = engine.own?.from(time);
     if (borders.length > count) engine.stop();
   };
   const prepare = (made: Engine): void => {
     engine = made;
-    if (engine.world) engine.world.quantities.isMeasuring = true;
+    periods = engine.world && new Periods(engine.world.quantities);
     // These events precede all others at their times, so that an interval includes its start and not its end.
     for (let i = 1; i <= count; i++) engine.at(i * interval, { fire: look });
   };
@@ -154,7 +141,10 @@ export function simulateSeries(
   while (workload === null && borders.length <= count) look();
   const series: TimeSeries = { slices: slices.slice(0, borders.length - 1), quantities: {} };
   for (const [i, { values }] of series.slices.entries()) Object.assign(values, borders[i + 1].own);
-  if (engine.world) addQuantities(engine as Engine & WithProcesses, borders, interval, series);
-  if (engine.world?.model.hasNodes !== false) addNodeSeries(engine, borders, interval, series);
+  for (const [i, { own, quantities }] of periods?.values(interval).entries() ?? []) {
+    Object.assign(series.slices[i].values, own);
+    Object.assign(series.quantities, quantities);
+  }
+  if (profileOf(protocol).hasNodes) addNodeSeries(engine, borders, interval, series);
   return series;
 }

@@ -1,13 +1,15 @@
 /** Binds the inputs of a model to the settings of the simulated point, by name and dimension. */
-import { toDistribution } from "../../core/distributions.ts";
-import { DomainError } from "../../core/errors.ts";
+import { type Distribution, deterministic, toDistribution } from "../../core/distributions.ts";
+import { DomainError, orElse, REJECTIONS } from "../../core/errors.ts";
 import type { NumberParameter } from "../../core/settings/numbers.ts";
+import { lawOfSetting } from "../../core/settings/parameters.ts";
 import { storedKey } from "../../core/settings/preferred-names.ts";
 import { domainOf, type SharedKey, sharedRow } from "../../core/settings/shared-settings.ts";
 import { hasJitter } from "../../core/spec/one-way-delay.ts";
 import { SETTING_VALUES, settingTexts } from "../../core/spec/setting-values.ts";
 import { type Dimension, formatQuantity } from "../../core/units.ts";
 import type { InputTable, ModelInput } from "../../formula/model-types.ts";
+import { statisticIn } from "../../formula/setting-statistics.ts";
 import { hasFlag } from "../../protocols/declarations.ts";
 import { findProtocol } from "../../protocols/index.ts";
 import type { PointPlan } from "../planning/plan.ts";
@@ -55,6 +57,33 @@ export function numericSetting(protocol: string, name: string): NumberParameter 
   return sharedRow(name)?.dimension && domainOf(name as SharedKey);
 }
 
+/** Returns the distribution of a setting, or undefined if it may vary in a way that the setting does not state. */
+export function lawAt({ system, workload }: Case, name: string): Distribution | undefined {
+  const { parameters = {}, isUserDefined } = findProtocol(system.protocol) ?? {};
+  const [key, dimension] = [storedKey(parameters, name), numericSetting(system.protocol, name)?.dimension];
+  if (dimension === undefined) return undefined;
+  if (key in parameters)
+    return (
+      lawOfSetting(system.settings, key) ?? (isUserDefined && deterministic(Number(system.settings[key])))
+    );
+  const built = {
+    fsync: system.disk?.fsync,
+    payload: workload.payload,
+    think: Reflect.get(workload.arrivals, "think"),
+  }[name];
+  const law = orElse(REJECTIONS, undefined, () =>
+    toDistribution("", built ?? settingTexts(system)?.[name], dimension),
+  );
+  return name === "rtt" && law?.variance === 0 && hasJitter(system) ? undefined : law;
+}
+
+/** Returns a statistic of a setting's distribution, which a formula writes as `service.scv`. */
+function statisticAt(at: Case, name: string): number | undefined {
+  const [setting, statistic] = statisticIn(name) ?? [];
+  const law = setting && lawAt(at, setting);
+  return law && statistic ? statistic.of(law) : undefined;
+}
+
 /** Returns the value of a setting, or undefined if it has no single value of this dimension. */
 export function settingAt(
   { point, system, workload }: Case,
@@ -76,7 +105,7 @@ export function settingAt(
   // On a testbed, `nodes` omits the machines that hold no data, and `rtt` omits the links within a site.
   const isSetting = texts !== undefined && sharedRow(name) !== undefined;
   const stated = numberIn(texts?.[name] ?? (isSetting ? undefined : point[name]), dimension);
-  if (!Object.hasOwn(SETTING_VALUES, name)) return stated;
+  if (!Object.hasOwn(SETTING_VALUES, name)) return stated ?? statisticAt({ point, system, workload }, name);
   const [unit, read] = SETTING_VALUES[name];
   if (unit !== dimension) return undefined;
   return (name === "nodes" || name === "rtt" ? stated : undefined) ?? read(system, workload);
@@ -122,7 +151,7 @@ export function boundInputs(model: Bindable, at: Case, given: object | null): ob
   const ofModel =
     isShipped(model) || "isCall" in model ? asCall : "pass it in the inputs option of compareWith";
   throw new DomainError(
-    `${model.id}: no setting of ${at.system.protocol} gives a single value to ${missing.join(", ")}; ${"text" in model ? "set it, or write a number in its place" : ofModel}`,
+    `${model.id}: no setting of ${at.system.protocol} gives a single value to ${missing.join(", ")}; ${missing.includes("rate") && at.workload.arrivals.process === "closed" ? "for closed-loop users, pass closedLoop: true to compareWith" : "text" in model ? "set it, or write a number in its place" : ofModel}`,
   );
 }
 

@@ -114,6 +114,8 @@ export interface CompareOptions<P> {
    * < 1000`. Other points get no prediction from it. Defaults to all points.
    */
   readonly where?: PointSelector<P>;
+  /** Extends a formula of the response time at a `rate` to closed-loop users, as default models are extended. */
+  readonly closedLoop?: boolean;
 }
 
 /** A validated `compareWith` call: the model and its comparison options. */
@@ -124,6 +126,7 @@ export interface CompareSpec {
   readonly inputs: ((point: PointShape, system: SystemSpec, workload: WorkloadSpec) => object) | null;
   /** The only protocols with which the model is compared. Present only for a default model. */
   readonly protocols?: readonly string[];
+  readonly closedLoop?: true;
   /** True if the user gave no `map`, so that the study may add the metrics that it measures. */
   readonly mapsByName?: boolean;
   /** Returns the comparison for another metric. Present only for a function that predicts the study's main metric. */
@@ -216,14 +219,14 @@ export function predict(spec: CompareSpec, stated: Case, tolerated: readonly str
   const { model } = spec;
   const { point, system, workload } = plan;
   const declared =
-    spec.protocols?.includes(system.protocol) && solvesClosedLoop(spec, plan)
+    (spec.closedLoop ?? spec.protocols?.includes(system.protocol)) && solvesClosedLoop(spec, plan)
       ? withClosedLoops(model, solvesSharedBatches(spec, plan))
       : model;
   let names = Object.keys(model.inputs ?? {});
   let added: Feature | undefined;
   const ignoredAt = (busiest?: number): Feature[] =>
     hasInferredCoverage(spec)
-      ? unreadFeatures(names, system, workload)
+      ? unreadFeatures(spec.closedLoop ? [...names, "users", "think"] : names, system, workload)
       : unrepresented(declared, system, workload, busiest).filter((feature) => feature !== added);
   const notRepresented = ignoredAt();
   const empty = { model: model.id, outputs: null, unstable: null, inapplicable: null, notRepresented };
@@ -307,9 +310,11 @@ export function lacksClosedLoop(model: ComparableModel, { system, workload }: Ca
   }
 }
 
-/** Only a default model is extended to closed loops. A user who names a model wants its own numbers. */
-const solvesClosedLoop = ({ protocols, model }: CompareSpec, one: Case): boolean =>
-  protocols !== undefined && lacksClosedLoop(model, one);
+/** A default model is extended to closed loops. A user who names a model wants its own numbers, unless they ask. */
+const solvesClosedLoop = ({ protocols, model, closedLoop }: CompareSpec, one: Case): boolean =>
+  closedLoop
+    ? hasClients(one.workload) && one.workload.arrivals.process === "closed"
+    : protocols !== undefined && lacksClosedLoop(model, one);
 
 /** Returns NaN if the model stops applying before it saturates, or if it ignores the batches that would form. */
 function impliedCapacity(spec: CompareSpec, one: Case): number {
@@ -395,7 +400,7 @@ function quantileAt(spec: CompareSpec, one: Case, latency: string, probability: 
 /** Evaluates a model, and adds the compared metrics that follow from its outputs. */
 function answerOf(spec: CompareSpec, one: Case): Answer {
   const { model, map, protocols } = spec;
-  if (protocols === undefined && map.every(({ output }) => output in model.outputs))
+  if (protocols === undefined && !spec.closedLoop && map.every(({ output }) => output in model.outputs))
     return evaluated(spec, one);
   const { system, workload } = one;
   const { arrivals } = workload;

@@ -3,7 +3,7 @@ import { checkNames, show, UsageError, unknownName } from "../../core/errors.ts"
 import type { Dimension } from "../../core/units.ts";
 import { withoutMetric } from "../../formula/short-equations.ts";
 import { type Tolerance, verdict } from "../../statistics/verdict.ts";
-import { GENERAL_NAMES, readMetric } from "../metrics/metrics.ts";
+import { GENERAL_NAMES, isLatency, readMetric, referenceText } from "../metrics/metrics.ts";
 import { readSelector } from "../planning/point-selector.ts";
 import {
   type ComparableModel,
@@ -33,6 +33,7 @@ export function readCompare<P>(
     "map",
     "inputs",
     "where",
+    "closedLoop",
   ]);
   const { tolerance = DEFAULT_TOLERANCE } = options;
   checkTolerance(tolerance);
@@ -40,10 +41,17 @@ export function readCompare<P>(
     throw new UsageError(
       `${where}: the inputs option is required, because this model cannot derive its inputs from a system. Pass { inputs: (p) => ({ … }) }`,
     );
+  const map = readMap(where, model, tolerance, options.map);
+  const odd = map.find(({ reference }) => !isLatency(reference.measure) || reference.statistic !== "mean");
+  if (options.closedLoop && odd)
+    throw new UsageError(
+      `${where}: closedLoop needs the mean of the whole request, as in "responseTime = …", got ${referenceText(odd.reference)}`,
+    );
   return {
     model,
     tolerance,
-    map: readMap(where, model, tolerance, options.map),
+    map,
+    ...(options.closedLoop && { closedLoop: true }),
     mapsByName: options.map === undefined,
     inputs: (options.inputs as CompareSpec["inputs"]) ?? null,
     ...(options.where === undefined ? {} : { where: readSelector(`${where}: where`, options.where, unitOf) }),

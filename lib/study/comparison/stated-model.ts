@@ -8,7 +8,7 @@ import {
   isEquation,
   type Vocabulary,
 } from "../../formula/short-equations.ts";
-import { metricInfo, ownersOf, readMetric, referenceText } from "../metrics/metrics.ts";
+import { isBare, metricInfo, ownersOf, readMetric, referenceText } from "../metrics/metrics.ts";
 import type { ComparableModel } from "./comparison.ts";
 import { functionNamed } from "./formula-functions.ts";
 import { calledModel } from "./model-call.ts";
@@ -24,7 +24,12 @@ export function metricNamed(name: string): ReturnType<Vocabulary["metric"]> {
     const reference = readMetric("model", name);
     const owners = ownersOf(reference.measure);
     const { dimension } = metricInfo(reference.measure, owners.slice(-1));
-    return { reference: referenceText(reference), dimension, isOwn: owners.length > 0 };
+    return {
+      reference: referenceText(reference),
+      dimension,
+      isOwn: owners.length > 0,
+      isBare: isBare(reference.measure),
+    };
   } catch (error) {
     if (!name.includes(".") && (error instanceof UsageError || error instanceof DomainError))
       return undefined;

@@ -7,7 +7,7 @@ import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import { percent } from "../../core/words.ts";
 import { mergeWarnings, withCaveats } from "../diagnosis/warning-text.ts";
-import { type MeasureReference, referenceText, statisticTitle } from "../metrics/metrics.ts";
+import { type MeasureReference, metricInfo, referenceText, statisticTitle } from "../metrics/metrics.ts";
 import { type FigureWords, scaleOf } from "../plots/figure-text.ts";
 import type { Result } from "../presentation/common.ts";
 import { notesOf } from "../presentation/metric-table.ts";
@@ -115,7 +115,10 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
     this.metric =
       reference === null
         ? { name: "capacity", dimension: "rate" }
-        : { name: statisticTitle(reference, found.protocols), dimension: "time" };
+        : {
+            name: statisticTitle(reference, found.protocols),
+            dimension: metricInfo(reference.measure, found.protocols).dimension,
+          };
     this.sides = sides.map(({ name }, i) => ({ name, model: found.models[i] }));
     this.parameter = axis.name;
     this.measure = reference === null ? "capacity" : referenceText(reference);
@@ -151,13 +154,18 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
     return !this.found.models.includes(NO_MODEL);
   }
 
+  /** Only of a time and a capacity is it known which way is better. */
+  private get verb(): string {
+    return this.found.reference === null || this.metric.dimension === "time" ? "beats" : "is below";
+  }
+
   private at(value: number): string {
     return `${this.parameter} = ${quantityText(value, this.found.axis.dimension)}`;
   }
 
   private crossingText({ below, above, predicted, simulated, status }: Crossing): string {
     const { axis } = this.found;
-    const beats = `${above} beats ${below} in ${this.metric.name}`;
+    const beats = `${above} ${this.verb} ${below} in ${this.metric.name}`;
     const bracket = simulated && bracketText(simulated.low, simulated.high, axis.dimension);
     if (predicted === null)
       return `In simulation, ${beats} above a crossover at ${axis.name} ${bracket}${this.hasModels ? ", which the models do not predict" : ""}.`;
@@ -174,7 +182,8 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
     const range = `No crossover from ${this.at(axis.grid[0])} to ${quantityText(axis.grid[axis.grid.length - 1], axis.dimension)}`;
     const predicted = expected.find((one) => one !== null) ?? null;
     const simulated = duels.find(({ winner }) => winner !== null)?.winner ?? null;
-    const beats = (i: 0 | 1): string => `${sides[i].name} beats ${sides[1 - i].name} in ${this.metric.name}`;
+    const beats = (i: 0 | 1): string =>
+      `${sides[i].name} ${this.verb} ${sides[1 - i].name} in ${this.metric.name}`;
     const count = `${duels.filter(({ winner }) => winner !== null).length} of ${duels.length} simulated values`;
     if (!this.hasModels)
       return simulated === null
@@ -229,7 +238,7 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
       { heading: headed(axis.name, along) },
       ...this.sides.flatMap(({ name }) => [{ heading: `${name}, model` }, { heading: headed(name, unit) }]),
       { heading: headed("difference", unit) },
-      { heading: "better", align: "left" as const },
+      { heading: this.verb === "beats" ? "better" : "lower", align: "left" as const },
     ];
     const work = `${this.operations.toLocaleString("en-US")} operations simulated. Intervals have ${percent(level)} confidence.`;
     return new TextTable(columns, cells, rows, [work, ...notesOf(this)]);

@@ -7,11 +7,14 @@
 import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
+import { findProtocol } from "../../protocols/index.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import { valueIn } from "../difference/differences.ts";
-import { LATENCY_NAMES, type MeasureReference, readMetric } from "../metrics/metrics.ts";
+import { isLatency, type MeasureReference, metricIn, readMetric } from "../metrics/metrics.ts";
 import { withOperations } from "../planning/plan.ts";
 import type { PointShape } from "../planning/points.ts";
 import { factsSince, withResultOrigin } from "../results/origin.ts";
+import { mainMetricOf } from "../sweep/default-metrics.ts";
 import { type Fineness, LOADS, quantityText, type Span } from "../where-it-holds/axis.ts";
 import { FIRST_RATE, requireRate, simulatedCapacity } from "../where-it-holds/capacity.ts";
 import { searchLine } from "../where-it-holds/line-search.ts";
@@ -80,7 +83,6 @@ export function prepare(from: Subject, given: Span, options: CrossoverOptions): 
   checkOptions(WHERE, options, ["between", "models", "margin"]);
   const fineness = readFineness(WHERE, options, { grid: 5, refine: 32 });
   const margin = checkFraction(WHERE, "margin", options.margin ?? 0.1);
-  const reference = readComparedMetric(options.measure ?? "clientLatency", given.name);
   const sides = readSides(from, given.name, options.between);
   const { models: stated = {} } = options;
   checkModels(sides, stated);
@@ -94,6 +96,9 @@ export function prepare(from: Subject, given: Span, options: CrossoverOptions): 
     isAuto ? { ...given, values: [FIRST_RATE, 2 * FIRST_RATE] } : given,
     fineness,
   );
+  const systems = pointsAt(grid[0]).map((point) => from.systemAt(point));
+  const measure = options.measure ?? mainMetricOf(systems, from.workloadAt(pointsAt(grid[0])[0]));
+  const reference = readComparedMetric(measure, given.name, systems[0].protocol);
   checkWorkloads(from, sides, pointsAt(grid[0]), isAuto || reference === null);
   const models = sides.map((side, i) => {
     const own = grid.map((value) => pointsAt(value)[i]);
@@ -114,7 +119,12 @@ export async function findCrossover(
   const { fineness, margin, reference, sides, models, points } = prepare(from, given, options);
   const pointsAt = (value: number): PointShape[] => pointsOf(sides, given.name, value);
   const bases = sides.map(({ point }) => point);
-  const settings = settingsOf(options, reference ?? readMetric(WHERE, "clientLatency"), MIN_RUNS);
+  const settings = settingsOf(
+    options,
+    reference ?? readMetric(WHERE, "clientLatency"),
+    MIN_RUNS,
+    from.systemAt(points[0]),
+  );
   return withSimulator({ where: WHERE, from, points, settings, options }, async (on) => {
     const span = given.values.length === 0 ? await upToCapacity(on, from, given, bases) : given;
     const [axis, fine] = [fineness, MODEL_FINENESS].map((one) => axisAt(WHERE, from, bases, span, one));
@@ -185,12 +195,15 @@ export function isOpen(a: Duel, b: Duel): boolean {
 }
 
 /** Returns the latency to compare, or null for capacity. */
-function readComparedMetric(measure: string, searched: string): MeasureReference | null {
+function readComparedMetric(measure: string, searched: string, protocol: string): MeasureReference | null {
   if (measure === CAPACITY) {
     if (searched !== "rate") return null;
     throw new UsageError(`${WHERE}: capacity does not depend on rate; search another parameter`);
   }
-  if (typeof measure !== "string" || !(LATENCY_NAMES as string[]).includes(measure.split(".")[0]))
+  if (
+    typeof measure !== "string" ||
+    !(isLatency(metricIn(measure)) || metricIn(measure) in profileOf(findProtocol(protocol)).quantities)
+  )
     throw new UsageError(
       `${WHERE}: measure must be capacity or a latency, such as clientLatency or clientLatency.p99, got ${show(measure)}`,
     );
@@ -238,6 +251,7 @@ export async function checkMeaning(
   points: readonly PointShape[],
   { measure }: MeasureReference,
 ): Promise<Warning[]> {
+  if (!isLatency(measure)) return [];
   if (measure === "clientLatency" && !models.some(({ usesCommitLatency }) => usesCommitLatency)) return [];
   const latencies = await Promise.all(
     points.map(async (point) => {

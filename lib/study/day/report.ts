@@ -28,7 +28,9 @@ export function dayLines(protocol: string, result: DayAnswer): string[] {
     ...columns(cells),
     ...(notes.length === 0 ? [] : ["", ...notes]),
     "",
-    ...partLines(parts),
+    ...partLines(
+      parts.map((part) => (part.main ? { ...part, clientLatency: part.main, p99: part.main.p99 } : part)),
+    ),
     "Intervals are 99% prediction intervals for one full simulation of the day, starting with empty queues and caches.",
   ];
 }

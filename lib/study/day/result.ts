@@ -39,6 +39,8 @@ export interface DayPartAnswer {
   /** Mean arrival rate, in requests per second. */
   readonly rate: number;
   readonly clientLatency: Interval;
+  /** The mean and the p99 of the system's main quantity, if that is a time of its own. */
+  readonly main?: Interval & { readonly p99: number };
   readonly p99: number;
   /** Fraction of this part's requests that were rejected, failed, or got no reply. */
   readonly lostShare: number;
@@ -54,6 +56,8 @@ export interface DayPoint {
   readonly at: number;
   /** Mean client latency of successful requests, in seconds. Null if none succeeded. */
   readonly clientLatency: number | null;
+  /** The mean of the system's main quantity, if that is a time of its own. */
+  readonly main?: number | null;
   readonly lostShare: number;
 }
 
@@ -73,6 +77,8 @@ export interface DayData {
    * protocol's own metrics, and costs.
    */
   readonly measures: Readonly<Record<string, DayMeasure>>;
+  /** The name of the system's main quantity, unless that is the latency. */
+  readonly main?: string;
   readonly parts: readonly DayPartAnswer[];
   readonly timeline: readonly DayPoint[];
   /** Warnings about overloads, backlogs, lost requests, and runs that stopped early. */
@@ -114,13 +120,17 @@ export function boundedText(interval: Interval, unit: ColumnUnit): string {
   return intervalText(interval, unit);
 }
 
-function summaryOf({ requests, measures, warnings }: DayData): string {
-  const { clientLatency, "clientLatency.p99": p99, answeredShare, inTimeShare } = measures;
-  const time = ({ mean }: Interval): string => formatQuantity(mean, "time");
+function summaryOf({ requests, measures, warnings, main }: DayData): string {
+  const name = main ?? "clientLatency";
+  const { [name]: first, [`${name}.p99`]: p99, answeredShare, inTimeShare } = measures;
+  const text = ({ mean, dimension }: DayMeasure): string => formatQuantity(mean, dimension);
   const lost = 1 - answeredShare.mean;
   const findings = [
-    ...(clientLatency === undefined ? [] : [`mean latency ${time(clientLatency)}`, `p99 ${time(p99)}`]),
-    ...(inTimeShare === undefined ? [] : [`${percent(1 - inTimeShare.mean)} late or lost`]),
+    ...(first === undefined ? [] : [`${p99 ? "mean " : ""}${main ? first.title : "latency"} ${text(first)}`]),
+    ...(p99 === undefined ? [] : [`p99 ${text(p99)}`]),
+    ...(inTimeShare === undefined
+      ? []
+      : [`${percent(1 - inTimeShare.mean)} late or lost${main ? " by response time" : ""}`]),
     lost > 0 ? `${percent(lost)} lost` : "no lost requests observed",
   ];
   return [`${countText(requests)} requests: ${findings.join(", ")}.`, ...warningSentences(warnings, 4)].join(
@@ -145,20 +155,28 @@ function tableOf({ measures, warnings, billed, assumptions }: DayAnswer): TextTa
   return new TextTable(columns, cells, records, notes);
 }
 
-function plotOf({ timeline, warnings, runs, isFull, seed, requests }: DayData, options: FigureWords): Chart {
+function plotOf(
+  { timeline, warnings, runs, isFull, seed, requests, measures, main = "" }: DayData,
+  options: FigureWords,
+): Chart {
   const where = "simulateDay: plot";
   checkOptions(where, options, []);
   if (timeline.every(({ clientLatency }) => clientLatency === null))
     throw new DomainError(`${where}: there is no latency to plot, because no request succeeded`);
-  const rows = timeline.map(({ at, clientLatency: mean, lostShare }) => ({
+  const rows = timeline.map(({ at, clientLatency, main: mean = clientLatency, lostShare }) => ({
     point: { "time of day [h]": at / 3600 },
     estimate: () =>
       mean === null ? undefined : { mean, ...(lostShare > 0 && { note: `${percent(lostShare)} lost` }) },
   }));
-  const subject = `mean latency over a day of ${Math.round(requests).toLocaleString("en-US")} requests`;
+  const own = "main" in timeline[0] ? measures[main].title : undefined;
+  const subject = `mean ${own ?? "latency"} over a day of ${Math.round(requests).toLocaleString("en-US")} requests`;
   const sample = `Each point is the mean of ${runs} runs${isFull ? "" : " of a short sample at that time"}`;
   const notes = () => [{ code: "sample", text: sample, brief: sample }, ...notesOn("seed", [`Seed ${seed}`])];
-  const source = plainSource(rows, { latency: ["client latency", "time"] }, { subject, warnings, notes });
+  const source = plainSource(
+    rows,
+    { latency: [own ?? "client latency", "time"] },
+    { subject, warnings, notes },
+  );
   return sweepPlot(where, source, { ...options, x: "time of day [h]", xScale: "linear" });
 }
 

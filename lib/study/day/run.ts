@@ -68,7 +68,11 @@ export interface DayRun {
   readonly simulated: number;
 }
 
-const serializeTally = (tally: OpenTally): Tally => ({ ...tally, latencies: tally.latencies.toJSON() });
+const serializeTally = ({ samples, ...tally }: OpenTally): Tally => ({
+  ...tally,
+  latencies: tally.latencies.toJSON(),
+  ...(samples && { samples: samples.toJSON() }),
+});
 
 class DayRunner {
   readonly followed: readonly OpenTally[];

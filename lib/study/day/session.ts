@@ -5,6 +5,7 @@ import { LoadSchedule } from "../../core/spec/load-schedule.ts";
 import type { ScheduleSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { watchRun } from "../../runs/run-progress.ts";
 import type { Observation } from "../../simulation/observations.ts";
+import { mainTimeOf } from "../../simulation/profile.ts";
 import type { ArrivalProcess } from "../../simulation/timed/clients/arrivals.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import type { SteppedRun } from "../../simulation/timed/stepped-run.ts";
@@ -24,6 +25,8 @@ export interface Listener {
 
 /** A running simulation that the caller advances step by step. */
 export interface Session {
+  /** The system's main quantity, if that is a time of its own. */
+  readonly main?: string | undefined;
   readonly run: SteppedRun;
   /** Random stream for arrivals and for the choice of pieces. */
   readonly random: RandomStream;
@@ -83,7 +86,12 @@ export function withSessions<Value>(
         session?.listener?.ended(sentAt, latency, outcome),
       observation: (name, observed) => session?.listener?.observed(name, observed),
       drive(run) {
-        session = { run, random: randomStreams(runSeed).stream("day"), listener: null };
+        session = {
+          main: mainTimeOf(protocol),
+          run,
+          random: randomStreams(runSeed).stream("day"),
+          listener: null,
+        };
         value = use(session);
         past.now += run.now;
         past.issued += run.issued;

@@ -11,8 +11,10 @@ import { randomStreams } from "../../core/random/random.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
+import { findProtocol } from "../../protocols/index.ts";
 import { inThisThread } from "../../runs/executor.ts";
 import { seedOfRun } from "../../runs/seeds.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import { billingSentence, isAutoscaled } from "../costs/run-cost.ts";
 import { lostWorkOf } from "../diagnosis/metrics.ts";
 import { settingWarnings } from "../diagnosis/setup.ts";
@@ -27,15 +29,16 @@ import { factsSince, withResultOrigin } from "../results/origin.ts";
 import { NO_FAILURE, readFailures, type Scenario } from "../sizing/scenarios.ts";
 import { type Staged, stage } from "../sizing/staging.ts";
 import { DayEstimator } from "./estimates.ts";
-import { type Bias, meanLatency, measuresOf, withoutBiasedBounds } from "./measures.ts";
+import { type Bias, meanLatency, measuresOf, QUANTILES, withoutBiasedBounds } from "./measures.ts";
 import { type DayPiece, requestsOf } from "./parts.ts";
 import { type DayPlan, DEFAULT_RUNS, MIN_BUDGET, planDay } from "./plan.ts";
 import type { Probed } from "./probe.ts";
-import { buildDayResult, type DayAnswer, type DayPartAnswer, type DayPoint } from "./result.ts";
+import { buildDayResult, type DayAnswer, type DayData, type DayPartAnswer, type DayPoint } from "./result.ts";
 import type { DayRun, DayTask } from "./run.ts";
 import { type DayOptions, type DaySetup, setupOf } from "./setup.ts";
 import { sizeOfProbe, sizeOfRuns } from "./size.ts";
 import type { PieceTally } from "./stretch.ts";
+import { ofSamples } from "./stretch.ts";
 import { dayProbes, dayRuns } from "./task.ts";
 import { Layout } from "./totals.ts";
 import {
@@ -223,13 +226,39 @@ function taskOf(
   };
 }
 
-function resultOf(
+/** Puts the system's main quantity first. A time that is never negative also gets percentiles and a chart. */
+function resultOf(...[setup, plan, runs, ...others]: Parameters<typeof dataOf>): DayAnswer {
+  const data = dataOf(setup, plan, runs, ...others);
+  const { main = "" } = profileOf(findProtocol(setup.system.protocol));
+  const own = data.measures[main];
+  if (own === undefined) return buildDayResult(data);
+  const sampled = runs.map((run) => ({
+    ...run,
+    followed: run.followed.map(ofSamples),
+    sampled: run.sampled.map(ofSamples),
+  }));
+  const tallies = runs.flatMap((run) => [...run.followed, ...run.sampled]);
+  if (tallies.some((one) => one.hasNegative) || !tallies.some((one) => one.samples))
+    return buildDayResult({ ...data, main, measures: { [main]: own, ...data.measures } });
+  const { measures, timeline, parts } = dataOf(setup, plan, sampled, ...others);
+  const tails = Object.keys(QUANTILES).map((name) => [
+    `${main}.${name}`,
+    { ...measures[`clientLatency.${name}`], title: `${own.title}, ${name}` },
+  ]);
+  return buildDayResult({
+    ...{ ...data, main, measures: { [main]: own, ...Object.fromEntries(tails), ...data.measures } },
+    timeline: data.timeline.map((point, i) => ({ ...point, main: timeline[i].clientLatency })),
+    parts: data.parts.map((part, i) => ({ ...part, main: { ...parts[i].clientLatency, p99: parts[i].p99 } })),
+  });
+}
+
+function dataOf(
   setup: DaySetup,
   plan: DayPlan,
   runs: readonly DayRun[],
   simulated: number,
   idle: readonly Warning[],
-): DayAnswer {
+): DayData {
   const { system, day, pieces, within, expiry, lead, bottleneck, seed } = setup;
   const pieceLength = pieces[0].to;
   const tallies = runs.flatMap(({ followed, sampled }) => [...followed, ...sampled]);
@@ -262,7 +291,7 @@ function resultOf(
       lostShare: requests === 0 ? 0 : 1 - answered / requests,
     }),
   );
-  return buildDayResult({
+  return {
     requests: day.whole,
     length: day.length,
     simulated,
@@ -283,7 +312,7 @@ function resultOf(
     ],
     billed: billingSentence(system, measures["serversInUse"]?.mean),
     seed,
-  });
+  };
 }
 
 /** Sums each piece's tallies across runs, and returns them in chronological order. */

@@ -16,6 +16,8 @@ export interface PieceTally {
   inTime: number;
   /** Total latency of the successful requests, in seconds. */
   seconds: number;
+  /** The number and the sum of the samples of the main quantity. */
+  samples?: readonly [count: number, sum: number];
 }
 
 /**
@@ -25,6 +27,10 @@ export interface PieceTally {
 export interface Tally<Latencies = HistogramData> {
   readonly pieces: PieceTally[];
   readonly latencies: Latencies;
+  /** The samples of the system's main quantity, if that is a time of its own. */
+  samples?: Latencies | undefined;
+  /** Whether `samples` lacks some, because it cannot hold a negative time. */
+  hasNegative?: boolean;
   /**
    * Running totals, by key:
    * - `expected`: expected number of requests
@@ -89,6 +95,7 @@ export class Stretch {
       ended: (sentAt, latency, outcome) => this.record(sentAt, latency, outcome),
       observed: (name, value) => {
         if (this.current === null) return;
+        if (name === session.main) addSample(this.current, value);
         add(this.current.sums, `observed/${name}`, value);
         add(this.current.sums, `observations/${name}`, 1);
       },
@@ -182,6 +189,26 @@ export class Stretch {
     for (const [pair, bytes] of run.carried.entries()) add(sums, `carried/${pair}`, sign * bytes);
   }
 }
+
+function addSample(tally: OpenTally, value: number): void {
+  const piece = tally.pieces[tally.pieces.length - 1];
+  const [count, sum] = piece.samples ?? [0, 0];
+  piece.samples = [count + 1, sum + value];
+  tally.samples ??= new LatencyHistogram();
+  if (value >= 0) tally.samples.record(value);
+  else tally.hasNegative = true;
+}
+
+/** Returns a tally in which the samples of the main quantity stand in for the latencies. */
+export const ofSamples = <Given extends Tally>(tally: Given): Given => ({
+  ...tally,
+  latencies: tally.samples ?? new LatencyHistogram().toJSON(),
+  pieces: tally.pieces.map(({ samples: [answered, seconds] = [0, 0], ...piece }) => ({
+    ...piece,
+    answered,
+    seconds,
+  })),
+});
 
 function add(sums: Record<string, number>, key: string, value: number): void {
   sums[key] = (sums[key] ?? 0) + value;

@@ -7,7 +7,9 @@
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Warning } from "../../core/warning.ts";
 import { percent } from "../../core/words.ts";
+import { findProtocol } from "../../protocols/index.ts";
 import type { Demand } from "../../simulation/capacity.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { utilizationWarnings } from "../capacity/utilization-law.ts";
 import { hardwareWarnings } from "../costs/run-cost.ts";
@@ -134,6 +136,7 @@ export function diagnose(runs: Runs, limit: string | null = null): Diagnosis {
   const isMeasured =
     hasMeans(steadiness.state) && hasClients(runs.workload) && runs.operations >= MIN_STEADY_OPERATIONS;
   const trials = limit === null ? transportTrials(runs, steadiness.state === "unstable") : [];
+  const unbounded = unboundedQuantities(runs, steadiness.state);
   return {
     ...steadiness,
     ...(trials.length > 0 && { trials }),
@@ -141,7 +144,7 @@ export function diagnose(runs: Runs, limit: string | null = null): Diagnosis {
     ...(steadiness.state === "unstable" ? { isolated: isolatedMetrics(runs, resources) } : {}),
     ...(((isMeasured && missesEvents(runs)) || hidesStarvation(runs)) && { missesEvents: true as const }),
     ...(hidesStarvation(runs) && { hidesStarvation: true as const }),
-    ...(runs.summaries[0]?.quantities && { unbounded: unboundedQuantities(runs, steadiness.state) }),
+    ...(unbounded.length > 0 && { unbounded }),
     isAtCapacity: resources.some(neverRests),
     unfinished: metrics.unfinishedOf(runs),
     warnings: [
@@ -198,7 +201,9 @@ function stateOf(
   if (proven !== null && (!isOneOff || runs.summaries.length < 2 || limit !== null)) return unstable(proven);
   if (limit !== null) return { state: "limit", reason: limit };
   if (!hasClients(runs.workload))
-    return runs.summaries[0]?.quantities && busiest && isOverloaded(busiest, runs.level)
+    return !profileOf(findProtocol(runs.system.protocol)).hasArrivals &&
+      busiest &&
+      isOverloaded(busiest, runs.level)
       ? unstable(backlogText(busiest))
       : STEADY;
   const silence = silenceOf(runs.summaries, runs);
@@ -461,7 +466,7 @@ function runWarnings(
   // Requests from the warm-up are left to the warning about starvation.
   const lost = runs.summaries.reduce((sum, run) => sum + requestsIn(run) - run.ok, 0);
   if (state !== "no answers" && lost > NOTABLE_LOSS * counts.requests)
-    warnings.push(lossWarning(counts, runs.summaries[0].quantities !== undefined));
+    warnings.push(lossWarning(counts, profileOf(findProtocol(runs.system.protocol)).main !== undefined));
   return [
     ...warnings,
     ...metrics.lostWorkWarnings(runs),

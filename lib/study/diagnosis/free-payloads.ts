@@ -4,6 +4,7 @@ import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Warning } from "../../core/warning.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { probedProtocol } from "../../runs/code/protocol-code.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import type { Runs } from "./state.ts";
@@ -33,8 +34,10 @@ function largestMessage({ system, workload }: Runs, reads: number, payload: numb
 
 export function freePayloads(runs: Runs): Warning[] {
   const { system, workload, summaries } = runs;
-  const { isUserDefined, processes, clientMessages, name } = protocolNamed(system.protocol);
-  if (!isUserDefined || processes || !hasClients(workload) || workload.roles !== undefined) return [];
+  const protocol = protocolNamed(system.protocol);
+  const { clientMessages, name } = protocol;
+  if (!profileOf(protocol).hasUserHandlers || !hasClients(workload) || workload.roles !== undefined)
+    return [];
   const payload = Math.round(meanOf(workload.payload));
   const transmission = (8 * payload) / (system.network.egress ?? Number.POSITIVE_INFINITY);
   if (!(transmission > NOTABLE * summaries[0]?.latencies.clientLatency.moments.mean)) return [];

@@ -6,6 +6,7 @@ import { meanOf } from "../../core/distributions.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { findProtocol } from "../../protocols/index.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import { sharedSettingsOf } from "../../simulation/shared-settings.ts";
 
 /** A simulated system and its workload. */
@@ -39,7 +40,7 @@ export function freeResourceClauses(cases: readonly Case[]): string[] {
 
 function freeIn({ system, workload }: Case): readonly boolean[] {
   const { protocol, settings, cpu, network, machines = [] } = system;
-  if (findProtocol(protocol)?.processes?.hasNodes === false) return [false, false, false];
+  if (!profileOf(findProtocol(protocol)).hasNodes) return [false, false, false];
   const usual = sharedSettingsOf(findProtocol(protocol) ?? {}, settings);
   const isZero = (text: string | number | undefined): boolean => Number.parseFloat(String(text)) === 0;
   const costs = [cpu, ...machines.flatMap((one) => one.cpu ?? [])];

@@ -40,7 +40,7 @@ const metricsOf = ({ system }: Pick<Runs, "system">): [string, OwnMeasure][] =>
 
 /** Processes have checks of their own, because one growing quantity need not mean that the system is overloaded. */
 const observedOf = (runs: Runs): [string, OwnMeasure][] =>
-  runs.summaries[0]?.quantities ? [] : metricsOf(runs).filter(([, { isObserved }]) => isObserved);
+  metricsOf(runs).filter(([name, { isObserved }]) => isObserved && !runs.summaries[0]?.quantities?.[name]);
 
 const isRequested = ({ measures }: Runs, name: string): boolean =>
   measures.some(({ measure }) => measure === name);

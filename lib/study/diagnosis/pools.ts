@@ -9,6 +9,7 @@ import { changes } from "../../core/spec/features.ts";
 import { percent } from "../../core/words.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { STAY_KEY } from "../../protocols/process-protocol.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import { MIN_POOL } from "../../simulation/timed/load-watch.ts";
 import { intervalOf } from "../estimation/estimates.ts";
 import { UNSEEN_SHIFT } from "../estimation/short-runs.ts";
@@ -64,8 +65,8 @@ function hiddenQueues(runs: Runs, latency: number): Queue[] {
   // With fewer requests in flight, no pool qualifies below, so a protocol needs no probe.
   if (arrivals.process === "closed" || arrivals.rate * latency < 2 * MIN_POOL) return [];
   if (measuredResources(runs).some(mayLimit)) return [];
-  const { isUserDefined, processes } = protocolNamed(system.protocol);
-  const alone = isUserDefined && !processes ? loneLatency(runs) : Number(system.settings[STAY_KEY] ?? 0);
+  const { hasUserHandlers } = profileOf(protocolNamed(system.protocol));
+  const alone = hasUserHandlers ? loneLatency(runs) : Number(system.settings[STAY_KEY] ?? 0);
   const memory = (2 * arrivals.rate * latency) / alone;
   return [{ peers: arrivals.rate * alone, wait: latency - alone, deviation: 0, memory }].filter(
     ({ peers, wait }) => peers >= MIN_POOL && wait > alone,

@@ -1,16 +1,19 @@
 /** Warns of processes that wait forever, of results that runs did not reach, and of quantities that drift or grow. */
 
 import { groupBy } from "../../core/collections/records.ts";
+import { sum } from "../../core/math/sum.ts";
 import { changes } from "../../core/spec/features.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
+import { listed } from "../../core/words.ts";
 import { kindOf } from "../../simulation/processes/holds.ts";
 import type { QuantityInfo } from "../../simulation/processes/model.ts";
 import { MIN_POOL } from "../../simulation/timed/load-watch.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
 import { quantitiesOf } from "../estimation/quantity-runs.ts";
+import { requestsIn } from "../estimation/requests.ts";
 import { metricInfo } from "../metrics/metrics.ts";
 import { unfilledResource } from "./holds.ts";
 import { isOverloaded, measuredResources } from "./resources.ts";
@@ -27,6 +30,12 @@ export function processWarnings(runs: Runs): Warning[] {
       code: "stuck-process",
       message: `${inRuns(stuck.length)}, ${stuck[0]}`,
     });
+  const findings: Record<string, string> = Object.assign(
+    {},
+    ...summaries.map((run) => run.findings).reverse(),
+  );
+  for (const [code, message] of Object.entries(findings))
+    if (code !== "leaked-slot" || stuck.length === 0) warnings.push({ kind: "assumption", code, message });
   const named = new Set<string>();
   for (const [name, { kind, part }] of Object.entries(quantitiesOf(summaries))) {
     const [whole, missing] = [
@@ -40,23 +49,40 @@ export function processWarnings(runs: Runs): Warning[] {
     const finding = `${inRuns(missing)}, ${name} got no value, so it has no mean`;
     warnings.push({ kind: "unfinished", code: "missing-event", metrics: [whole], message: finding, finding });
   }
-  return [...warnings, ...meaningWarnings(runs), ...trendWarnings(runs)];
+  return [...warnings, ...keptLevels(runs), ...unknownOutcomes(runs), ...trendWarnings(runs)];
 }
 
-/** Warns of values that may not mean what their names suggest, because of a crash or a full queue. */
-function meaningWarnings({ summaries, workload }: Runs): Warning[] {
+/** Warns of a level that may not mean what its name suggests, because of a crash. */
+function keptLevels({ summaries }: Runs): Warning[] {
   return Object.entries(quantitiesOf(summaries)).flatMap(([name, { part }]): Warning[] => {
-    if (!part && summaries.some(({ quantities }) => quantities?.[name]?.outlivesCrash)) {
-      const finding = `${name} keeps its value while its node is down`;
-      const message = `${finding}; if a crash should clear it, set it to 0 in a finally block`;
-      return [{ kind: "assumption", code: "kept-level", metrics: [name], message, finding }];
-    }
-    if (!name.endsWith(".rejected") || !hasClients(workload) || !summaries.some(({ own }) => own[name] > 0))
-      return [];
-    const finding = `response time and throughput include the requests that ${name.split(".")[0]} rejected`;
-    const message = `${finding}; for the served ones, call sim.record and sim.count when use gives true`;
-    return [{ kind: "assumption", code: "counted-rejections", message, finding }];
+    if (part || !summaries.some(({ quantities }) => quantities?.[name]?.outlivesCrash)) return [];
+    const finding = `${name} keeps its value while its node is down`;
+    const message = `${finding}; if a crash should clear it, set it to 0 in a finally block`;
+    return [{ kind: "assumption", code: "kept-level", metrics: [name], message, finding }];
   });
+}
+
+/** Names the rejections and timeouts of a model that does not say which requests fail. */
+function unknownOutcomes({ summaries }: Runs): Warning[] {
+  const namesIn = (key: "setbacks" | "saturatedSetbacks"): string[] => [
+    ...new Set(summaries.flatMap((run) => Object.keys(run[key] ?? {}))),
+  ];
+  const requests = sum(summaries.map(requestsIn));
+  const counted = namesIn("setbacks")
+    .slice(0, 3)
+    .map(
+      (name) =>
+        `${Number(((100 * sum(summaries.map((run) => run.setbacks?.[name] ?? 0))) / requests).toPrecision(2))} ${name}`,
+    );
+  const warning = (code: string, events: readonly string[], when: string): Warning[] => {
+    const finding = `every request counts as served, despite ${listed(events)} ${when}`;
+    const message = `${finding}; call sim.fail() for a request that fails`;
+    return events.length === 0 ? [] : [{ kind: "assumption", code, message, finding }];
+  };
+  return [
+    ...warning("counted-rejections", counted, "per 100 requests"),
+    ...warning("counted-at-capacity", namesIn("saturatedSetbacks").slice(0, 3), "at the capacity"),
+  ];
 }
 
 /** Confidence level of the test for drift. It is high, because the test is repeated for every quantity and round. */
@@ -90,7 +116,7 @@ function halvesOf({ summaries }: Pick<Runs, "summaries">, name: string): Halves 
 }
 
 const canGrow = ({ kind, part }: QuantityInfo, name: string): boolean =>
-  kind === "sample" || (kind === "level" && !(part?.of ?? name).endsWith(".utilization"));
+  kind === "sample" || kind === "peak" || (kind === "level" && !(part?.of ?? name).endsWith(".utilization"));
 
 /** Lists the samples and levels that grow through the runs. It omits the members of a pool, of which some grow by chance. */
 function growingIn(runs: Runs): string[] {
@@ -164,7 +190,13 @@ function trendWarnings(runs: Runs): Warning[] {
     });
   // A study with arrivals lengthens its runs instead.
   if (hasClients(workload) || !isOpenEnded) return warnings;
+  // A total or a result describes the run as it is.
+  const metrics = Object.keys(infos).filter(
+    (name) => !["count", "result"].includes(infos[name].kind) && !infos[name].part,
+  );
   const finding = driftingQuantity(runs) ?? unfilledResource(runs);
   const message = `${finding}; for a steady state, set warmUp and a longer duration`;
-  return finding === null ? warnings : [...warnings, { kind: "short-run", code: "drift", message, finding }];
+  return finding === null
+    ? warnings
+    : [...warnings, { kind: "short-run", code: "drift", metrics, message, finding }];
 }

@@ -6,7 +6,13 @@ import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { computedMetric } from "../metrics/computed-metrics.ts";
-import { LATENCY_NAMES, type MeasureReference, metricInfo, SCALAR_NAMES } from "../metrics/metrics.ts";
+import {
+  isLatency,
+  LATENCY_NAMES,
+  type MeasureReference,
+  metricInfo,
+  SCALAR_NAMES,
+} from "../metrics/metrics.ts";
 
 /** A metric that an output shows. */
 export interface ShownStatistic extends MeasureReference {
@@ -44,7 +50,15 @@ const WARNINGS = byCode([
   [tail, ["no-stalls"]],
   [latency, ["few-busy-periods", "near-saturation"]],
   [throughput, ["straggler"]],
-  [(shown) => shown.measure === "commitLatency" || throughput(shown), ["counted-rejections"]],
+  [
+    (shown) =>
+      isLatency(shown.measure) ||
+      throughput(shown) ||
+      shown.measure === "failedShare" ||
+      readRecoveryMetric(shown.measure) !== undefined,
+    ["counted-rejections"],
+  ],
+  [capacity, ["counted-at-capacity"]],
   [delay, ["packet-loss", "inflated-delays", "lockstep", "uneven-users"]],
   [speed, ["free-payloads", "free-bytes", "paced", "slow-reads", "unequal-costs"]],
   [(shown) => speed(shown) && (shown.isClosed || !throughput(shown)), ["instant-disk"]],

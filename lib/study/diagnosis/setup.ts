@@ -12,8 +12,9 @@ import { listed, percent } from "../../core/words.ts";
 import { productWarnings } from "../../products/origin.ts";
 import { traitsOf } from "../../protocols/declarations.ts";
 import { idleSettings } from "../../protocols/idle-settings.ts";
-import { protocolNamed } from "../../protocols/index.ts";
+import { findProtocol, protocolNamed } from "../../protocols/index.ts";
 import { unseededWarnings } from "../../runs/code/protocol-code.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import { replySemanticsOf } from "../../simulation/protocol.ts";
 import { metricTitle } from "../metrics/metrics.ts";
 import { variationBetweenRuns } from "./batches.ts";
@@ -122,12 +123,10 @@ function changedMessages({ summaries }: Runs): Warning[] {
   return message === undefined ? [] : [{ kind: "assumption", code: "changed-message", message }];
 }
 
-function restartedVariables({ summaries: [first] }: Runs): Warning[] {
+function restartedVariables({ summaries: [first], system }: Runs): Warning[] {
   if (first?.restarted === undefined) return [];
   const finding = `every run starts from the same ${listed(first.restarted)}, so the runs may not be independent, and the confidence intervals too narrow`;
-  const [random, place] = first.quantities
-    ? ["sim.random", "inside the simulation"]
-    : ["context.random", "in the nodes"];
+  const { random, state: place } = profileOf(findProtocol(system.protocol)).words;
   return [
     {
       kind: "assumption",

@@ -81,7 +81,11 @@ export async function comparePaired(
 ): Promise<DesignComparison> {
   const started = new Date();
   const names = readNames(systems);
-  const difference = readDifference(WHERE, options, names.length - 1, ["workload"]);
+  const subject = options?.workload?.arrivals && {
+    systems: Object.values(systems),
+    workload: options.workload,
+  };
+  const difference = readDifference(WHERE, options, names.length - 1, ["workload"], subject);
   const { workload } = options;
   if (workload === null || typeof workload !== "object")
     throw new UsageError(

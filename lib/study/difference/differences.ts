@@ -6,7 +6,7 @@ import { type PairedInterval, pairedDifference, replicationInterval } from "../.
 import { Moments } from "../../statistics/moments.ts";
 import { widenedByParts } from "../../statistics/parts-spread.ts";
 import { quantileValues } from "../../statistics/quantile-values.ts";
-import { intervalOf, sampleOf } from "../estimation/estimates.ts";
+import { countsOf, intervalOf, isResult, sampleOf } from "../estimation/estimates.ts";
 import { openIn, requestsIn } from "../estimation/requests.ts";
 import { latencyValues, scalarValues } from "../estimation/run-values.ts";
 import type { RunSummary } from "../estimation/task.ts";
@@ -26,7 +26,7 @@ export function valueIn(summary: RunSummary, { measure, statistic }: MeasureRefe
   const p = quantileOfLabel(statistic);
   if (p !== undefined) {
     const sample = sampleOf(summary, measure);
-    return sample === undefined ? Number.NaN : BucketCounts.fromJSON(sample.histogram).quantile(p);
+    return sample === undefined ? Number.NaN : countsOf(sample).quantile(p);
   }
   if (isLatency(measure)) return summary.latencies[measure].moments.mean;
   if ((SHARE_NAMES as string[]).includes(measure)) {
@@ -68,10 +68,18 @@ export function differenceOf(
   reference: MeasureReference,
   level: number,
 ): PairedInterval | undefined {
+  const { measure, statistic } = reference;
+  const isUnpaired = ({ summaries }: PairedPoint): boolean =>
+    isResult(summaries, measure) || summaries.some((run) => sampleOf(run, measure)?.negative);
+  if (statistic !== "mean" && [a, b].some(isUnpaired)) return unpaired(a, b, reference, level);
   const [before, after] = [a, b].map(({ summaries }) => valuesOf(summaries, reference));
   if (![...before, ...after].every(Number.isFinite)) return undefined;
   const paired = pairedDifference(after, before, level);
-  if (isConstant(before) && isConstant(after)) return unpairedBounds(a, b, reference, paired);
+  if (isConstant(before) && isConstant(after)) {
+    // The paired interval has no width, although a rare event may only have failed to occur.
+    const { low, high } = unpaired(a, b, reference, level) ?? paired;
+    return widened(paired, low, high);
+  }
   const differences = after.map((value, i) => value - before[i]);
   if (differences.every((value) => value === 0)) return paired;
   const interval = withControlVariates(a, b, reference, differences, paired);
@@ -107,20 +115,18 @@ function withControlVariates(
   };
 }
 
-/**
- * Bounds a difference by combining the separate confidence intervals of the two points. This is used if the
- * metric has the same value in every run at each point, as when no run saw a rare event. The paired interval
- * would then have zero width.
- */
-function unpairedBounds(
+/** Bounds a difference by the separate confidence intervals of the two points. */
+function unpaired(
   a: PairedPoint,
   b: PairedPoint,
   reference: MeasureReference,
-  paired: PairedInterval,
-): PairedInterval {
-  const [one, other] = [a, b].map(({ summaries }) => intervalOf(summaries, reference, paired.level));
-  if (one === undefined || other === undefined) return paired;
-  return widened(paired, other.low - one.high, other.high - one.low);
+  level: number,
+): PairedInterval | undefined {
+  const [one, other] = [a, b].map(({ summaries }) => intervalOf(summaries, reference, level));
+  if (one === undefined || other === undefined) return undefined;
+  const [mean, low, high] = [other.mean - one.mean, other.low - one.high, other.high - one.low];
+  const halfWidth = one.halfWidth + other.halfWidth;
+  return { mean, low, high, halfWidth, level, n: one.n, varianceReduction: 0 };
 }
 
 const widened = (interval: PairedInterval, low: number, high: number): PairedInterval => ({

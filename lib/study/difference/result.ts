@@ -124,6 +124,8 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
     const qualifier = `(${statistic}, ${digits(100 * this.level)}% confidence)`;
     const { low, high } = difference;
     const [less, more] = dimension === "time" ? ["faster", "slower"] : ["lower", "higher"];
+    if (high === Infinity)
+      return `${difference.n} runs are too few to compare ${than} and ${design} ${qualifier}.`;
     if (low === 0 && high === 0) return `${than} and ${design} do not differ ${qualifier}.`;
     if (low <= 0 && high >= 0)
       return `No clear difference: ${design} is between ${spanText(-low, -low, dimension)} ${less} and ${spanText(high, high, dimension)} ${more} than ${than} ${qualifier}.`;
@@ -153,7 +155,7 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
         own === undefined ? state : text(own),
         ...(isLossy ? [percent(lost)] : []),
         difference === null ? "" : text(difference),
-        difference === null || !base ? "" : `${digits((100 * difference.mean) / base, 3)}%`,
+        difference === null || !base ? "" : `${digits((100 * difference.mean) / Math.abs(base), 3)}%`,
       ];
     });
     const columns = [

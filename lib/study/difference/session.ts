@@ -9,6 +9,7 @@ import { protocolCodes } from "../../runs/code/protocol-code.ts";
 import { runConcurrently } from "../../runs/concurrency.ts";
 import { inThisThread } from "../../runs/executor.ts";
 import { atOnce } from "../../runs/yielding.ts";
+import { withOwnLengths } from "../../simulation/profile.ts";
 import { simultaneousLevel } from "../../statistics/interval.ts";
 import { studyRuns as work } from "../estimation/single-run.ts";
 import type { RunSummary } from "../estimation/task.ts";
@@ -23,6 +24,7 @@ import type { PointShape } from "../planning/points.ts";
 import { forecast } from "../progress/forecast.ts";
 import { ProgressMeter, progressListener } from "../progress/progress.ts";
 import { stopSignal } from "../progress/stop-signal.ts";
+import { mainMetricOf, requireSamples } from "../sweep/default-metrics.ts";
 import { type PairedPoint, type PrecisionTargets, runPaired } from "./paired-run.ts";
 
 /** Options for estimating differences between simulated points. */
@@ -30,8 +32,8 @@ export interface DifferenceOptions extends JobOptions {
   /** Random seed, an integer from 0 to 2^53 − 1. The same seed gives the same result. */
   readonly seed: number;
   /**
-   * The metric or metrics to compare, such as `clientLatency` or `clientLatency.p99`. Defaults to the mean
-   * client latency.
+   * The metric or metrics to compare, such as `clientLatency` or `clientLatency.p99`. Defaults to the
+   * system's main quantity, or else to the mean client latency.
    */
   readonly measure?: string | readonly string[];
   /**
@@ -78,17 +80,20 @@ export interface Difference {
  * Validates the options and fills in defaults.
  * @param intervals number of confidence intervals per metric that must hold simultaneously
  * @param keys additional option names to accept
+ * @param subject gives the default metric and run lengths
  */
 export function readDifference(
   where: string,
   options: DifferenceOptions,
   intervals: number,
   keys: readonly string[] = [],
+  subject?: { readonly systems: readonly SystemSpec[]; readonly workload: WorkloadSpec },
 ): Difference {
   if (options === null || typeof options !== "object")
     throw new UsageError(`${where} needs options with a seed, got ${show(options)}`);
   checkKeys(where, "option", options, [...DIFFERENCE_KEYS, ...keys, ...JOB_KEYS]);
-  const { seed, measure = "clientLatency", precision = 0.1, level = 0.95, workers, operations } = options;
+  const usual = subject ? mainMetricOf(subject.systems, subject.workload) : "clientLatency";
+  const { seed, measure = usual, precision = 0.1, level = 0.95, workers, operations } = options;
   const stated = {
     seed,
     measure,
@@ -98,7 +103,11 @@ export function readDifference(
     ...(operations === undefined ? {} : { operations }),
     ...(options.duration === undefined ? {} : { duration: options.duration }),
   };
-  const plain = readRunOptions({ ...stated, minReplications: MIN_RUNS, commonRandomNumbers: true });
+  const plain = readRunOptions({
+    ...(subject ? withOwnLengths(stated, subject.systems[0]) : stated),
+    minReplications: MIN_RUNS,
+    commonRandomNumbers: true,
+  });
   const references = plain.measures ?? [];
   // Record operation histories only if a metric may need them, because checking a history takes as long as
   // the simulation itself.
@@ -151,6 +160,7 @@ export class Session {
     const plans = plansOf(from, points, difference);
     const protocols = protocolsOf(plans);
     refuseForeign(where, references, plans);
+    requireSamples(where, references, plans[0]);
     checkRecoveryMetrics(momentsAmong(references), plans);
     rejectRecoveryQuantiles(where, references);
     const { warn } = options;

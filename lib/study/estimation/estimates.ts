@@ -177,7 +177,7 @@ export function estimateOwn(
  */
 function withSamples(runs: readonly RunSummary[], name: string): readonly RunSummary[] {
   const sampled = runs.filter(({ observed }) => observed?.[name] !== undefined);
-  return sampled.length > 0 && (runs[0].isBatch || runs[0].quantities || readGroupMetric(name))
+  return sampled.length > 0 && (runs[0].isBatch || runs[0].quantities?.[name] || readGroupMetric(name))
     ? sampled
     : runs;
 }
@@ -261,8 +261,16 @@ function quantilesOfRuns(
   );
 }
 
+/** Returns a quantile of too few runs to bound it. Its half-width of 100% or more asks for more runs. */
+function unboundedQuantile(values: readonly number[], p: number, level: number): Interval {
+  const sorted = [...values].sort((a, b) => a - b);
+  const mean = sorted[Math.ceil(p * sorted.length) - 1];
+  const halfWidth = Math.max(Math.abs(mean), sorted[sorted.length - 1] - sorted[0]);
+  return { mean, low: -Infinity, high: Infinity, halfWidth, level, n: sorted.length };
+}
+
 /** Whether a quantity of processes is one number per run. */
-const isResult = ([first]: readonly RunSummary[], name: string): boolean =>
+export const isResult = ([first]: readonly RunSummary[], name: string): boolean =>
   first.quantities?.[name]?.kind === "result" && !first.quantities[name].isShare;
 
 /** Returns the recovery times of the runs in which the fault occurred, in ascending order. */
@@ -332,12 +340,10 @@ export function intervalOf(
   if (statistic !== "mean") {
     const p = Number((Number(statistic.slice(1)) / 100).toPrecision(12));
     if (isResult(summaries, measure)) {
-      const mean = ownInterval(summaries, measure, level);
       const values = summaries.map(({ own }) => own[measure]);
-      // With too few runs to bound the quantile, report a relative half-width of 100%.
       return (
-        mean &&
-        (quantilesOfRuns(values, [p], level)[statistic] ?? { ...mean, halfWidth: Math.abs(mean.mean) })
+        ownInterval(summaries, measure, level) &&
+        (quantilesOfRuns(values, [p], level)[statistic] ?? unboundedQuantile(values, p, level))
       );
     }
     const sampled = withSamples(summaries, measure);
@@ -350,6 +356,8 @@ export function intervalOf(
   const isLatency = (LATENCY_NAMES as string[]).includes(measure);
   if (!isLatency && !(SCALAR_NAMES as string[]).includes(measure))
     return ownInterval(summaries, measure, level);
+  if (isLatency && summaries.every(({ latencies }) => latencies[measure as LatencyName].moments.count === 0))
+    return undefined;
   const values = isLatency
     ? latencyValues(summaries, measure as LatencyName)
     : scalarValues(summaries, measure as ScalarName);

@@ -22,7 +22,7 @@ export function withQuantities(run: RunSummary, all: QuantityInfos): RunSummary 
   for (const [name, info] of missing) {
     const { kind, isShare = false } = info;
     const among = kind === "count" ? 1 : kind === "rate" ? (run.measuredSeconds ?? 0) : 0;
-    own[name] = among > 0 || (kind === "level" && run.measuredSeconds) ? 0 : Number.NaN;
+    own[name] = among > 0 || (["level", "peak"].includes(kind) && run.measuredSeconds) ? 0 : Number.NaN;
     if (isCounted(info) && kind !== "result") tallies[name] = { events: 0, among, isShare };
   }
   return { ...run, own, tallies, quantities: all };

@@ -19,6 +19,7 @@ import { changedVariables } from "../../runs/code/load-protocol.ts";
 import { simulateOneOfMany } from "../../runs/long-runs.ts";
 import { type Outcome, runSeeds, type Work } from "../../runs/task.ts";
 import { type Counts, combined, talliesOf } from "../../simulation/custom-metrics.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import { type AnyProtocol, isolationOf, replySemanticsOf } from "../../simulation/protocol.ts";
 import type { Batch } from "../../simulation/timed/batches.ts";
 import { OK } from "../../simulation/timed/history.ts";
@@ -33,6 +34,7 @@ import { Recorder } from "./recorder.ts";
 import { runDigest } from "./run-digest.ts";
 import { withTagFractions } from "./tag-fractions.ts";
 import type { Pilot, RunSummary, StudyTask, TaskResult } from "./task.ts";
+import { withLines } from "./traced-run.ts";
 
 /** Executes the runs of a task in order, stopping at the first one that hits a limit or fails. */
 export function runTask(task: StudyTask): TaskResult {
@@ -229,10 +231,7 @@ function runMeasured(task: StudyTask, seed: number, isFirst: boolean): RunSummar
   const restarted = isFirst && restartedVariables(protocol, task, seed, { digest, events: run.events });
   const whole = summaryOf(task, protocol, wholeOf(run), recorder, counted?.(), count === 0 ? seed : null);
   const hung =
-    run.isCut &&
-    protocol.isUserDefined &&
-    !protocol.processes &&
-    hungRequest(protocolOf(task), task, seed, run);
+    run.isCut && profileOf(protocol).hasUserHandlers && hungRequest(protocolOf(task), task, seed, run);
   const batches = run.batches?.map((batch, i): RunSummary => {
     const [from, to] = [atBorders[i], atBorders[i + 1]];
     const own = stretchOf(run, batch, parts[i]);
@@ -248,7 +247,8 @@ function runMeasured(task: StudyTask, seed: number, isFirst: boolean): RunSummar
     const eighths = batch.load?.byArrival.latency ?? null;
     return { ...summary, ...hung, ...restarted, seconds: run.seconds, eighths, isBatch: true };
   });
-  return { ...whole, ...hung, ...restarted, digest, ...(batches && { batches }) };
+  const located = isFirst && withLines(task, runOptions(task, seed), run);
+  return { ...whole, ...located, ...hung, ...restarted, digest, ...(batches && { batches }) };
 }
 
 /** The facts of a run that also describe each of its batches. */
@@ -266,6 +266,9 @@ type SharedFacts = Pick<
   | "drifts"
   | "holds"
   | "stuck"
+  | "findings"
+  | "setbacks"
+  | "breakdown"
   | "changedMessage"
   | "seen"
 >;
@@ -313,6 +316,7 @@ function summaryOf(
 ): RunSummary {
   const [ok, failed, unknown] = recorder.counts;
   const { traced, parts } = recorder;
+  const saturated = seed === null ? undefined : capacityOf(task, seed);
   return withTagFractions(task, {
     latencies: recorder.latencies,
     // Without clients, throughput is undefined rather than zero.
@@ -320,7 +324,7 @@ function summaryOf(
     ...recorder.observations,
     ...withOwn(measuresOf(protocol, run, counts), {
       ...costsOf(task.system, run),
-      ...(seed !== null && capacityOf(task, seed)),
+      ...(saturated && { capacity: saturated.capacity }),
     }),
     halves: recorder.inOrder.means,
     eighths: recorder.inOrder.parts(8),
@@ -334,6 +338,10 @@ function summaryOf(
     ...(run.drifts && { drifts: run.drifts }),
     ...(run.holds && { holds: run.holds }),
     ...(run.stuck && { stuck: run.stuck }),
+    ...(run.findings && { findings: run.findings }),
+    ...(run.breakdown && { breakdown: run.breakdown }),
+    ...(run.setbacks && { setbacks: run.setbacks }),
+    ...(saturated?.setbacks && { saturatedSetbacks: saturated.setbacks }),
     ...(run.changedMessage && { changedMessage: run.changedMessage }),
     ok,
     failed,
@@ -354,11 +362,13 @@ const withOwn = (
   more: RunResult["own"],
 ): Pick<RunResult, "own" | "tallies"> => ({ own: { ...own, ...more }, tallies });
 
-function capacityOf(task: StudyTask, seed: number): RunResult["own"] {
+function capacityOf(
+  task: StudyTask,
+  seed: number,
+): { capacity: number; setbacks: RunResult["setbacks"] } | undefined {
   const { saturated, system } = task;
-  return saturated
-    ? { capacity: capacityIn(saturated, runSaturated(protocolOf(task), system, saturated, seed)) }
-    : {};
+  const run = saturated && runSaturated(protocolOf(task), system, saturated, seed);
+  return run && { capacity: capacityIn(saturated, run), setbacks: run.setbacks };
 }
 
 /**

@@ -50,7 +50,12 @@ export interface LatencySample {
 
 /** The summary of one independent simulation run. */
 export interface RunSummary
-  extends Pick<RunResult, "quantities" | "measuredSeconds" | "drifts" | "holds" | "stuck"> {
+  extends Pick<
+    RunResult,
+    "quantities" | "measuredSeconds" | "drifts" | "holds" | "stuck" | "findings" | "setbacks" | "breakdown"
+  > {
+  /** The setbacks of the run that measured the capacity. */
+  readonly saturatedSetbacks?: RunResult["setbacks"];
   readonly latencies: Readonly<Record<LatencyName, LatencySample>>;
   readonly scalars: Readonly<Record<ScalarName, number>>;
   /** Protocol-specific metrics. A value is NaN if there was nothing to measure. */

@@ -7,9 +7,11 @@
  */
 
 import { hasClients } from "../../core/spec/no-clients.ts";
+import { findProtocol } from "../../protocols/index.ts";
 import type { ProtocolCode } from "../../runs/code/protocol-code.ts";
 import type { Executor } from "../../runs/executor.ts";
 import type { Work } from "../../runs/task.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { type PrecisionPlan, precisionPlan } from "../../statistics/sequential.ts";
 import { wantsCapacity } from "../capacity/saturation.ts";
@@ -313,7 +315,7 @@ function runsForTails(
 ): number {
   const isRecovery = momentsAmong(measures).some((moment) => plan.moments.includes(moment));
   // The results of processes may be small integers, on which a few runs can agree by chance.
-  const isOneOff = summaries[0].quantities !== undefined && !hasClients(plan.workload);
+  const isOneOff = !profileOf(findProtocol(plan.protocol)).hasArrivals;
   return Math.max(
     isOneOff ? Math.min(ONE_OFF_RUNS, runsForRecovery(summaries[0].events + 1), maxReplications) : 0,
     isRecovery ? Math.min(runsForRecovery(summaries[0].events), maxReplications) : 0,

@@ -1,7 +1,8 @@
 /** Submits the runs of a point in rounds, the short pilot runs that prepare them, and the trials that follow. */
 
+import { mapValues } from "../../core/collections/records.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
-import { mapLocations } from "../../protocols/handler-error.ts";
+import { type CodePlaces, mapLocations } from "../../protocols/handler-error.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { runRetrying } from "../../runs/executor.ts";
 import { type SeedPurpose, seedOfRun } from "../../runs/seeds.ts";
@@ -64,10 +65,10 @@ export async function runRound(
   for (const [i, outcome] of results.flat().entries()) {
     if (outcome.is === "limit") return outcome.message;
     if (outcome.is === "error") throw runError(outcome, plan, context, round.first + i, "replication");
-    summaries.push(outcome.value as RunSummary);
+    summaries.push(withSourceLines(outcome.value as RunSummary, context.codes.get(plan.protocol)));
   }
-  if (summaries[0]?.quantities) {
-    const all = quantitiesOf(summaries);
+  const all = quantitiesOf(summaries);
+  if (Object.keys(all).length > 0) {
     learnQuantities(protocolNamed(plan.protocol), all);
     for (const [i, run] of summaries.entries()) summaries[i] = withQuantities(run, all);
   }
@@ -248,3 +249,15 @@ export const operationsIn = ({ operations, duration }: PointPlan, runs: readonly
   duration === undefined || runs.length === 0
     ? operations
     : Math.round(runs.reduce((sum, run) => sum + requestsIn(run), 0) / runs.length);
+
+/** Rewrites the places in what a run found, from the copied code to the user's file or cell. */
+function withSourceLines(run: RunSummary, code: CodePlaces | undefined): RunSummary {
+  const { stuck, findings } = run;
+  if (code === undefined || !(stuck ?? findings)) return run;
+  const inSource = (message = ""): string => mapLocations({ name: "", message }, code);
+  return {
+    ...run,
+    ...(stuck && { stuck: inSource(stuck) }),
+    ...(findings && { findings: mapValues(findings, inSource) }),
+  };
+}

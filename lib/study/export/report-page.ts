@@ -14,6 +14,7 @@ import { parameterTitle, studyTitle } from "../plots/figure-text.ts";
 import { leadingMetric } from "../plots/main-figure.ts";
 import { varyingIn } from "../plots/source.ts";
 import { studyMetric } from "../plots/study-source.ts";
+import { isTraced } from "../results/breakdowns.ts";
 import type { ResultData } from "../results/result-data.ts";
 import { attributionTable } from "../tables/detail-tables.ts";
 import { studyTable } from "../tables/study-table.ts";
@@ -63,7 +64,7 @@ export function reportPage(result: ResultData, figures: Readonly<Record<string, 
     rows.length === 0
       ? "<p>No points finished.</p>"
       : `<div class="scroll">${studyTable(result, { first: MAX_ROWS }).html()}</div>${rows.length > MAX_ROWS ? `<p class="note">Showing the first ${MAX_ROWS} of ${rows.length} points. See rows.csv for all of them.</p>` : ""}`;
-  const traced = rows.some((row) => row.attribution !== null && hasMeans(row.state));
+  const traced = rows.some((row) => isTraced(row) && hasMeans(row.state));
   const stopped = facts.complete
     ? ""
     : `<p><b>Stopped early: ${rows.length} of ${facts.points} points finished.</b></p>`;

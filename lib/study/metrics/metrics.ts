@@ -20,7 +20,8 @@ import { ownProtocols } from "../../protocols/registry.ts";
 import type { MetricSuffixes } from "../../protocols/settings/names.ts";
 import type { OwnMeasure, TalliedMeasure } from "../../simulation/custom-metrics.ts";
 import { deploymentInfo, endpointLatency, endpointOfMeasure } from "../../simulation/deployment.ts";
-import { QUANTITY_SUFFIXES, type QuantityInfos } from "../../simulation/processes/model.ts";
+import { QUANTITY_SUFFIXES } from "../../simulation/processes/model.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import { readRecoveryMetric, recoveryMetricInfo, timeName } from "../../simulation/recovery-metric-names.ts";
 import { groupsOf, metricsOfGroup, readGroupMetric } from "../../simulation/request-groups.ts";
 import { roleInfo, roleLatencies, roleOfMeasure } from "../../simulation/role-names.ts";
@@ -227,18 +228,15 @@ export const ownMetricsOf = (protocol: string): string[] =>
 
 /** Lists the simulations of processes that report a metric, oldest first. */
 export const ownersOf = (measure: string): string[] =>
-  ownProtocols().flatMap(({ protocol: { name, processes } }) =>
-    processes && ownMeasure(name, measure).length > 0 ? name : [],
+  ownProtocols().flatMap(({ protocol }) =>
+    !profileOf(protocol).hasUserHandlers && ownMeasure(protocol.name, measure).length > 0
+      ? protocol.name
+      : [],
   );
 
-/** Lists the quantities of processes that results show by default, with the main one first. */
-export function shownQuantities(infos: QuantityInfos): string[] {
-  const wholes = Object.keys(infos).filter((name) => !infos[name].part && !infos[name].isMinor);
-  // Counts are mostly the ingredients of other quantities.
-  const rank = (name: string): number =>
-    infos[name].isAutomatic ? 2 : Number(["count", "rate"].includes(infos[name].kind));
-  return wholes.sort((a, b) => rank(a) - rank(b));
-}
+/** Whether a metric is a plain number of unknown unit, which a formula of any dimension may predict. */
+export const isBare = (measure: string): boolean =>
+  profileOf(findProtocol(ownersOf(measure).at(-1) ?? "")).quantities[measure]?.isBare === true;
 
 /** Lists the metrics of a deployment's endpoints and services. */
 export const deploymentMetrics = (system: SystemSpec | undefined): string[] =>
@@ -350,10 +348,9 @@ export function quantileOfLabel(label: string): number | undefined {
 /** Returns the metric's name in a reference such as `commitLatency.p99`. An endpoint's name may contain dots. */
 export function metricIn(reference: string): string {
   const from = reference.lastIndexOf(")") + 1;
-  const [, second] = reference.slice(from).split(".");
-  const first = reference.indexOf(".", from);
-  const dot = QUANTITY_SUFFIXES.some((one) => one === second) ? reference.indexOf(".", first + 1) : first;
-  return dot < 0 ? reference : reference.slice(0, dot);
+  const parts = reference.slice(from).split(".");
+  const end = parts.findIndex((part, i) => i > 0 && !QUANTITY_SUFFIXES.some((one) => one === part));
+  return end < 0 ? reference : reference.slice(0, from) + parts.slice(0, end).join(".");
 }
 
 /**
@@ -371,8 +368,9 @@ export function readMetric(where: string, text: unknown): MeasureReference {
   const [, endpoint, ofEndpoint] = /^(?!\w+\()(.*\S)\s+(mean|p[\d.]+)$/.exec(text) ?? [];
   if (endpoint !== undefined) return readMetric(where, `${endpointLatency(endpoint)}.${ofEndpoint}`);
   if (quantileOfLabel(text) !== undefined) return readMetric(where, `commitLatency.${text}`);
-  const written = metricIn(text);
   const names = metricNames();
+  // Only a level has a maximum.
+  const written = metricIn(names.includes(text) ? text : text.replace(/\.max$/, ""));
   const key = names.includes(written) ? written : storedKey(PROTOCOL_METRICS, written);
   const measure = written === RESPONSE_TIME.name ? "commitLatency" : key;
   const statistic = written === text ? "mean" : text.slice(written.length + 1);
@@ -382,7 +380,7 @@ export function readMetric(where: string, text: unknown): MeasureReference {
     undefined;
   if (!names.includes(measure) && moment === undefined && !isNamed) {
     // Listing all protocol-specific metrics would fill a page, so list only the closest match.
-    const own = Object.keys(ownProtocols().at(-1)?.protocol.processes?.quantities ?? {});
+    const own = Object.keys(profileOf(ownProtocols().at(-1)?.protocol).quantities);
     const known = [
       ...new Set([
         ...(own.length > 0 ? own : GENERAL_NAMES),

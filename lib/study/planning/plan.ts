@@ -15,6 +15,7 @@ import { givenOf } from "../../protocols/given-settings.ts";
 import { idleSettings } from "../../protocols/idle-settings.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { requireCalls } from "../../protocols/require-calls.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import { checkRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { momentsOf } from "../metrics/metrics.ts";
 import { checkBatches, settingsAt } from "./batches.ts";
@@ -115,7 +116,12 @@ export function* planPoints(
     requireCalls("study", protocol, system.settings, workload);
     const moments = requested.filter((moment) => recoveryMetricError(moment, system, workload) === null);
     const horizon = settings.horizon ?? settings.duration;
-    if (!hasClients(workload) && moments.length === 0 && horizon === undefined && !protocol.processes)
+    if (
+      !hasClients(workload) &&
+      moments.length === 0 &&
+      horizon === undefined &&
+      profileOf(protocol).hasArrivals
+    )
       requireEndCondition(name, requested, system, workload);
     rejectUnusedLengthOptions(settings, workload);
     if (protocol.answers === "decision") rejectLaterRequests(name, settings, workload);

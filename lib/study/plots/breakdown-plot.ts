@@ -10,6 +10,8 @@ import { replicationInterval } from "../../statistics/interval.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { LATENCY_NAMES } from "../metrics/metrics.ts";
 import { doubtsOf, Replayer } from "../replay/replayer.ts";
+import { breakdownAt } from "../replay/row-breakdown.ts";
+import { isTraced } from "../results/breakdowns.ts";
 import { predictedParts } from "../results/row.ts";
 import { withAllModels } from "../results/shown-models.ts";
 import { starNotes } from "./figure-notes.ts";
@@ -21,6 +23,7 @@ import {
   protocolTitle,
   valueLabel,
 } from "./figure-text.ts";
+import { groupsOfBreakdowns } from "./process-breakdown-plot.ts";
 import {
   labelsOf,
   measuredAt,
@@ -72,6 +75,7 @@ const MAX_COMPONENTS = 8;
 const SLIVER = 0.03;
 
 const OK = OUTCOMES.indexOf("ok");
+const BARS = "Bars show the simulated mean time on the critical path of a request";
 const MAX_BARS = 12;
 
 /** Charts the components of each point's client latency. It replays runs that were not traced. */
@@ -87,10 +91,10 @@ export function attributionPlot(source: PlotSource, options: AttributionPlotOpti
   const where = "study: attributionPlot";
   checkOptions(where, options, ["at", "model"]);
   const rows = source.rows.filter(
-    ({ study }) => study?.row.attribution || !hasMeans(study?.row.state ?? "steady"),
+    ({ study }) => (study && isTraced(study.row)) || !hasMeans(study?.row.state ?? "steady"),
   );
   const traced = studyRows(where, source, options.at).flatMap(({ study: { row } }) =>
-    hasMeans(row.state) ? (withAllModels(row).attribution ?? []) : [],
+    hasMeans(row.state) ? (withAllModels(row).attribution ?? (isTraced(row) ? { model: {} } : [])) : [],
   );
   if (traced.length === 0)
     throw new UsageError(`${where} needs a steady point from a study run with attribution: true, got none`);
@@ -111,6 +115,27 @@ function barsPlot(
   const labels = isNumbered
     ? rows.map(({ point }) => swept.map((name) => valueLabel(source, name, point[name])).join(", "))
     : labelsOf(source, rows);
+  const groupName = isNumbered ? swept.map(parameterTitle).join(", ") : "";
+  if (rows.some(({ study }) => study.row.quantities)) {
+    const all = rows.map(({ study }) => breakdownAt(where, study.result, study.row, options.runs));
+    const { quantity: name } = source.metric(where, all[0].metric);
+    const own = [BARS, `Error bars show the ${percentOf(source)}% confidence interval of the total`];
+    const shown = {
+      quantity: `breakdown of ${name}`,
+      rows,
+      notes: notesWith(own, selected, source.notes(selected, [])),
+    };
+    const groups = groupsOfBreakdowns(
+      all,
+      labels.map((label) => label || rows[0].study.row.system.protocol),
+    );
+    return attributionFigure({
+      ...textOf(source, options, shown),
+      y: { name, dimension: "time" },
+      groups,
+      ...(groupName && { groupName }),
+    });
+  }
   const stars = rows.map((row) => measuredAt(source, row).filter((one) => one.estimate("clientLatency")));
   const models = rows.map(({ study: { row } }) =>
     Object.entries(predictedParts((options.model ? withAllModels(row) : row).predictions)).find(
@@ -126,7 +151,7 @@ function barsPlot(
   const titles = models.flatMap((one, i) => (one ? modelTitle(rows[i].study.result, one[0]) : []));
   const notes = notesWith(
     [
-      "Bars show the simulated mean time on the critical path of a request",
+      BARS,
       ...doubtsOf(bars),
       ...(bars.some(({ halfWidth }) => halfWidth)
         ? [`Error bars show the ${percentOf(source)}% confidence interval of the total`]
@@ -143,7 +168,7 @@ function barsPlot(
   return breakdownFigure(
     textOf(source, options, { quantity: "latency breakdown", rows, notes }),
     bars,
-    isNumbered ? swept.map(parameterTitle).join(", ") : "",
+    groupName,
   );
 }
 

@@ -11,6 +11,7 @@ import { UsageError } from "../../core/errors.ts";
 import { asNote, type Note } from "../../core/warning.ts";
 import { stepsOf } from "../../statistics/compact-distribution.ts";
 import { hasMeans } from "../diagnosis/state.ts";
+import { isIncomplete, lostShare } from "../estimation/requests.ts";
 import { computedMetric } from "../metrics/computed-metrics.ts";
 import { hasQuantiles, isLatency, metricIn, quantileLabel, quantileOfLabel } from "../metrics/metrics.ts";
 import { doubtsOf, Replayer } from "../replay/replayer.ts";
@@ -70,8 +71,18 @@ const PROBABILITIES = [
   0.999,
 ];
 
-export function steadyRows(where: string, rows: readonly SimulatedRow[]): SimulatedRow[] {
-  const steady = rows.filter(({ study }) => hasMeans(study.row.state));
+/** Whether a point is unsettled while a few of its requests wait for a long job. The others still have a distribution. */
+const isHeldUp = ({ study: { row } }: SimulatedRow): boolean =>
+  row.state === "unsettled" &&
+  row.warnings.some(({ code }) => code === "stuck-process") &&
+  !isIncomplete(lostShare(row), { statistic: "mean" });
+
+export function steadyRows(
+  where: string,
+  rows: readonly SimulatedRow[],
+  isAlsoDrawn?: typeof isHeldUp,
+): SimulatedRow[] {
+  const steady = rows.filter((row) => hasMeans(row.study.row.state) || isAlsoDrawn?.(row));
   if (steady.length === 0) throw new UsageError(`${where} needs a steady point, got none`);
   return steady;
 }
@@ -114,8 +125,8 @@ export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart
   if (!hasQuantiles(key))
     throw new UsageError(`${where}: y must have a value for each request, like clientLatency, got ${key}`);
   const selected = studyRows(where, source, options.at);
-  const rows = steadyRows(where, selected).filter(
-    (row) => isLatency(metricBehind(row.study.row, key)) || row.estimate(key),
+  const rows = steadyRows(where, selected, isHeldUp).filter(
+    (row) => isLatency(metricBehind(row.study.row, key)) || row.estimate(key, true),
   );
   if (rows.length === 0)
     throw new UsageError(`${where}: ${key} must have a value for at least 1 point, got none`);
@@ -156,6 +167,7 @@ export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart
     [
       `Each curve has ${count} simulated ${kind ? items : "successful requests"}`,
       ...doubtsOf(curves),
+      ...(rows.some(isHeldUp) ? ["Requests that still waited at the end of a run are left out"] : []),
       ...starNotes(stars.flatMap(({ experiment }) => experiment ?? [])),
       ...modelNotes(
         modelLines,
@@ -164,7 +176,9 @@ export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart
       ),
     ],
     selected,
-    source.notes(selected, modeled),
+    source
+      .notes(selected, modeled)
+      .filter((note) => rows.length < selected.length || asNote(note).code !== "unsteady"),
   );
   const means = rows.flatMap((row) => row.estimate(key)?.mean ?? []);
   const [lowest, highest] = extent(endsOf(series));

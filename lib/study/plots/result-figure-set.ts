@@ -6,6 +6,7 @@ import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { isRejection } from "../../core/errors.ts";
 import { referenceText } from "../metrics/metrics.ts";
 import type { PointShape } from "../planning/points.ts";
+import { isTraced } from "../results/breakdowns.ts";
 import type { ResultData } from "../results/result-data.ts";
 import { simulatedAt } from "../tables/estimate-tables.ts";
 import { attributionPlot } from "./breakdown-plot.ts";
@@ -223,7 +224,7 @@ function comparisons(
 }
 
 function attributions(result: ResultData): Suggestion[] {
-  const traced = result.rows.filter((row) => row.attribution !== null);
+  const traced = result.rows.filter(isTraced);
   return traced.length > 0 && traced.length <= MAX_BARS
     ? [["attribution", () => attributionPlot(studySource(result), {})]]
     : [];

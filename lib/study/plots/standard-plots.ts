@@ -1,6 +1,7 @@
 /** The standard charts that need only the estimates of a study: latency against throughput, tail, scaling. */
 import type { Chart } from "../../charts/chart.ts";
 import { UsageError } from "../../core/errors.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import { hasQuantiles, metricIn, quantileLabel, quantileOfLabel } from "../metrics/metrics.ts";
 import type { StudyRow } from "../results/row.ts";
@@ -16,6 +17,7 @@ import {
 } from "./source.ts";
 import { OFFERED_RATE } from "./study-source.ts";
 import type { SweepPlotOptions } from "./sweep-options.ts";
+import { defaultX } from "./sweep-options.ts";
 import { sweepPlot } from "./sweep-plot.ts";
 
 /** Options of `latencyThroughputPlot`. */
@@ -66,6 +68,49 @@ function withClientCounts(source: PlotSource): PlotSource {
   return { ...source, rows: rows.map(counted), measured: measured.map(counted) };
 }
 
+/** Charts metrics against another one. Each line follows a swept setting, so it can bend back. */
+export function againstMetric(
+  where: string,
+  source: PlotSource,
+  metric: string,
+  options: SweepPlotOptions,
+  load?: string,
+): Chart {
+  const { key, title, dimension } = source.metric(where, metric);
+  const rows = studyRows(where, source, options.at);
+  const free = varyingIn(rows).filter(
+    (name) => isNumeric(rows, name) && ![options.series, options.panels].includes(name),
+  );
+  const x =
+    load ??
+    defaultX(
+      rows.map(({ point }) => ({ point: Object.fromEntries(free.map((name) => [name, point[name]])) })),
+    );
+  if (x === undefined)
+    throw new UsageError(`${where}: ${key} as x needs a sweep over a numeric setting, got none`);
+  return sweepPlot(
+    where,
+    source,
+    { y: source.mainMetric, along: "swept", ...options, x },
+    {
+      axis: { name: title, dimension },
+      simulated: (row) => row.estimate(key)?.mean,
+      predicted: (row, changes) => row.predict?.(key, changes),
+    },
+  );
+}
+
+/** Returns the rate of a system's only count, which is its throughput if it gets no requests. */
+function ownThroughput(where: string, { quantities = {} }: StudyRow): string {
+  const rates = Object.keys(quantities).filter(
+    (name) => quantities[name].kind === "rate" && !quantities[name].part,
+  );
+  if (rates.length === 1) return rates[0];
+  throw new UsageError(
+    `${where} needs requests or exactly one count, got ${rates.length} counts; choose the axis as in plot({ x: "${rates[0] ?? "done.rate"}" })`,
+  );
+}
+
 /** Charts latency against the achieved throughput, as the load rises. */
 export function latencyThroughputPlot(swept: PlotSource, given: LatencyThroughputOptions = {}): Chart {
   const where = "latencyThroughputPlot";
@@ -74,14 +119,21 @@ export function latencyThroughputPlot(swept: PlotSource, given: LatencyThroughpu
   const source = isFree && (load ?? "arrivals") === "arrivals" ? withClientCounts(swept) : swept;
   if ("x" in options)
     throw new UsageError(`${where}: the x axis is the throughput; name the swept parameter with "load"`);
-  const x = load ?? parameterBehind(studyRows(where, source, options.at), (row) => row.workload.arrivals);
+  const rows = studyRows(where, source, options.at);
+  if (!rows.some(({ study }) => hasClients(study.row.workload)))
+    return againstMetric(where, source, ownThroughput(where, rows[0].study.row), options, load);
+  const x = load ?? parameterBehind(rows, (row) => row.workload.arrivals);
   if (x === undefined)
     throw new UsageError(
       `${where} needs a sweep over the load, such as the rate or the number of clients, got none`,
     );
+  const shown = [options.y ?? mainLatency(source), "throughput"]
+    .flat()
+    .map((name) => source.metric(where, name));
+  const isUnknown = rows.some(({ warnings }) => warnings?.some(({ code }) => code === "counted-rejections"));
   return sweepPlot(
     where,
-    source,
+    isUnknown ? { ...source, about: shown } : source,
     {
       y: mainLatency(source),
       xScale: "linear",

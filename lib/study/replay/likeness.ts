@@ -32,7 +32,9 @@ export function likenessOf(row: StudyRow, repeated: readonly RunSummary[]): "sam
     ...latencies.map(
       (measure) => [measure, intervalOf(runs, { measure, statistic: "mean" }, LEVEL)] as const,
     ),
-    ...Object.entries(row.quantities || latencies.length === 0 ? estimateOwn(runs, [], LEVEL) : {}),
+    ...Object.entries(estimateOwn(runs, [], LEVEL)).filter(
+      ([name]) => name in quantities || latencies.length === 0,
+    ),
   ];
   const stored: Readonly<Record<string, Interval | null>> = {
     ...row.measures,

@@ -59,7 +59,7 @@ export class Replayer {
   private readonly result: ResultData;
   private readonly row: StudyRow;
   private readonly own: KeptProtocol | undefined;
-  private readonly task: StudyTask;
+  readonly task: StudyTask;
   private readonly confirmed = new Set<number>();
 
   /** @throws UsageError if the code is missing or not allowed; DomainError if a row without digests contradicts it */

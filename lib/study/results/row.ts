@@ -10,6 +10,7 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { measuresUnder } from "../../simulation/deployment.ts";
 import { observedNames } from "../../simulation/observations.ts";
 import type { QuantityInfos } from "../../simulation/processes/model.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import { readGroupMetric } from "../../simulation/request-groups.ts";
 import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
@@ -36,6 +37,7 @@ import { type ByMeasure, LATENCY_NAMES, SCALAR_NAMES, SHARE_NAMES } from "../met
 import type { RunSettings } from "../planning/options.ts";
 import { timesOf } from "../planning/plan.ts";
 import type { PointShape } from "../planning/points.ts";
+import { type Breakdown, breakdownsOf } from "./breakdowns.ts";
 import { withCapacity } from "./capacity-estimate.ts";
 import { type KeptRuns, keptRuns } from "./kept-runs.ts";
 import type { PartOf } from "./row-parts.ts";
@@ -109,6 +111,8 @@ export interface StudyRow<P = PointShape> extends RequestCounts {
   readonly predictions: readonly Prediction[];
   readonly comparisons: readonly Comparison[];
   readonly attribution: RowAttribution | null;
+  /** The same for each time that processes measure, by its metric. */
+  readonly breakdowns?: Readonly<Record<string, Breakdown>>;
   /** Whether client histories were checked for consistency. */
   readonly judged: boolean;
   /** The protocol's `sometimes` conditions that occurred in at least one run. */
@@ -145,7 +149,7 @@ function simulatedRow(
       : (estimateOwn(summaries, settings.quantiles, settings.level) as Estimates);
   const steady = hasMeans(state) && estimates !== null;
   const measures = measuresOf(estimates, steady, outcome, settings);
-  const quantities = protocolNamed(plan.protocol).processes && quantitiesOf(summaries);
+  const quantities = protocolNamed(plan.protocol).profile && quantitiesOf(summaries);
   const growing = unboundedAt(outcome).filter((name) => measures[name]);
   const requests = countRequests(outcome.wholes ?? summaries);
   const unserved = unservedShare(requests, plan.system);
@@ -192,6 +196,7 @@ function simulatedRow(
     judged: settings.histories,
     seen: [...new Set(summaries.flatMap((r) => r.seen))].sort((a, b) => (a < b ? -1 : 1)),
     ...(quantities && { quantities }),
+    ...breakdownsOf(summaries, settings.level),
     kept: keptRuns(outcome),
     system: plan.system,
     workload: plan.workload,
@@ -229,10 +234,14 @@ function observedTimes({ protocol, settings }: SystemSpec): string[] {
 /** Lists the own metrics that may grow with the length of a point's runs. */
 const unboundedAt = ({
   plan,
-  diagnosis: { state, isolated = [], unbounded },
-}: PointOutcome): readonly string[] =>
-  unbounded ??
-  (state === "unstable" ? observedTimes(plan.system).filter((name) => !isolated.includes(name)) : []);
+  summaries,
+  diagnosis: { state, isolated = [], unbounded = [] },
+}: PointOutcome): readonly string[] => [
+  ...unbounded,
+  ...(state === "unstable" ? observedTimes(plan.system) : []).filter(
+    (name) => !isolated.includes(name) && !summaries[0]?.quantities?.[name],
+  ),
+];
 
 /**
  * Applies the control variate adjustment to the mean latencies. Returns the same object if there is no
@@ -255,7 +264,7 @@ function measuresOf(
   const count = summaries.length;
   const all: Record<string, Estimate | null> = {};
   for (const name of LATENCY_NAMES) all[name] = (steady && (estimates as Estimates)[name]) || null;
-  const hasNodes = protocolNamed(plan.protocol).processes?.hasNodes ?? true;
+  const hasNodes = profileOf(protocolNamed(plan.protocol)).hasNodes;
   for (const name of hasNodes ? SCALAR_NAMES : (["throughput"] as const)) {
     all[name] = estimates?.[name] ?? null;
     if (all[name] !== null) continue;

@@ -2,6 +2,8 @@
 import { extent } from "simple-statistics";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { formatQuantity } from "../../core/units.ts";
+import { findProtocol } from "../../protocols/index.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { momentsOf } from "../metrics/metrics.ts";
 import type { RunSettings } from "../planning/options.ts";
@@ -27,7 +29,7 @@ export function runLengthText(
 ): string {
   if (rows.every((row) => !hasClients(row.workload))) {
     const [horizon, ...others] = new Set(settings.map((each) => each.horizon ?? each.duration));
-    if (rows[0]?.quantities) return processLengthText(horizon);
+    if (!profileOf(findProtocol(rows[0]?.system.protocol)).hasArrivals) return processLengthText(horizon);
     const endsEarly = rows.some((row) => timesAnEvent(row.system.protocol, Object.keys(row.measures)));
     return horizon === undefined || others.length > 0 || endsEarly
       ? "without clients, each lasting until the events being timed had occurred"

@@ -44,7 +44,7 @@ function recordNames(rows: readonly Row[]): string[] {
   const hidden = [
     ...["unit", "model", "fitted", "state"],
     ...(hasIntervals ? ["low", "high"] : []),
-    ...("run" in rows[0] ? ["estimate", "prediction", "error", "verdict"] : []),
+    ...("run" in rows[0] && "value" in rows[0] ? ["estimate", "prediction", "error", "verdict"] : []),
   ];
   const names = namesOf(rows).filter((name) => !hidden.includes(name));
   const own = names.slice(names.indexOf("metric") + 1).filter((name) => !RESULT_FIELDS.includes(name));

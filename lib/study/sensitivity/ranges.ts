@@ -1,5 +1,7 @@
 /** Parses the ranges of uncertain parameters, such as `[800, 1200]` or `"±20%"`. */
-import { DomainError, show, UsageError } from "../../core/errors.ts";
+
+import { type Distribution, toDistribution } from "../../core/distributions.ts";
+import { DomainError, orElse, REJECTIONS, show, UsageError } from "../../core/errors.ts";
 import { type Dimension, parseQuantity, SI_UNIT } from "../../core/units.ts";
 import type { PointShape, PointValue } from "../planning/points.ts";
 
@@ -165,4 +167,18 @@ function wholeIfNeeded(
   throw new DomainError(
     `${where}: ${name} must have at least two integers in its range, got ${show(given.from)} to ${show(given.to)}`,
   );
+}
+
+/** Returns the distributions among the base values that have a range such as "±20%". Such a range scales them. */
+export function lawsAround(
+  ranges: Readonly<Record<string, UncertainRange>>,
+  at: Readonly<Record<string, PointValue>> | undefined,
+  unitOf: (name: string) => Dimension,
+): Record<string, Distribution> {
+  const entries = Object.entries(at ?? {}).flatMap(([name, text]) =>
+    typeof ranges?.[name] === "string" && /[({]/.test(String(text))
+      ? orElse(REJECTIONS, [], () => [[name, toDistribution(name, String(text), unitOf(name))] as const])
+      : [],
+  );
+  return Object.fromEntries(entries);
 }

@@ -68,8 +68,8 @@ export async function findSensitivity(
   options: SensitivityOptions,
 ): Promise<SensitivityAnswer> {
   const started = new Date();
-  const difference = readDifference(WHERE, options, Object.keys(ranges ?? {}).length, KEYS);
-  const { references, level, settings } = difference;
+  // Invalid options are reported before the ranges are read.
+  readDifference(WHERE, options, 1, KEYS);
   const { at = {}, simulate = true, interactions = false } = options;
   for (const [name, value] of Object.entries({ simulate, interactions }))
     if (typeof value !== "boolean")
@@ -85,6 +85,9 @@ export async function findSensitivity(
     throw new DomainError(
       `${WHERE}: interactions can be simulated for at most ${MAX_SIMULATED_PARAMETERS} parameters, got ${parameters.length}`,
     );
+  const subject = { systems: [from.systemAt(centre)], workload: from.workloadAt(centre) };
+  const difference = readDifference(WHERE, options, parameters.length, KEYS, subject);
+  const { references, level, settings } = difference;
   const evaluator = await evaluatorOf(from, uncertain, difference, options);
   try {
     const points = pointsOf(uncertain);

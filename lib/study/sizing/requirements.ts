@@ -1,9 +1,12 @@
 /** Parses sizing targets (SLOs), such as `clientLatency.p99 <= 100 ms`. */
 import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { type Dimension, formatInline, parseQuantity } from "../../core/units.ts";
+import { findProtocol } from "../../protocols/index.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import {
   type MeasureReference,
   metricInfo,
+  quantileOfLabel,
   readMetric,
   referenceText,
   shownReference,
@@ -22,6 +25,8 @@ export interface Requirement {
   /** True if the limit is a maximum, and false if it is a minimum. */
   readonly isUpper: boolean;
   readonly limit: number;
+  /** Says which quantity a target without one is about, if the system's table shows another. */
+  readonly note?: string;
 }
 
 const EXAMPLE = '"clientLatency.p99 <= 100 ms"';
@@ -81,12 +86,25 @@ function requirement(
   isUpper: boolean,
   protocol: string,
 ): Requirement {
-  const reference = readMetric(where, name);
+  const { main, hasArrivals, quantities } = profileOf(findProtocol(protocol));
+  const isBare = main !== undefined && (quantileOfLabel(name) !== undefined || name === "mean");
+  const reference = readMetric(where, isBare ? `${hasArrivals ? "responseTime" : main}.${name}` : name);
   const { dimension } = metricInfo(reference.measure, [protocol]);
   const limit = parseQuantity(`${where}: ${name}`, given, dimension);
-  if (!(limit >= 0) || (isUpper && limit === 0 && dimension === "time"))
+  const hasSign = reference.measure in quantities && limit < 0;
+  if (!(limit >= 0 || hasSign) || (isUpper && limit === 0 && dimension === "time"))
     throw new DomainError(`${where}: ${name} must be > 0, got ${show(given)}`);
-  return { reference, dimension, isUpper, limit };
+  const found = { reference, dimension, isUpper, limit };
+  if (!isBare || !hasArrivals) return found;
+  const { kind, dimension: own } = quantities[main];
+  const example =
+    kind === "sample" && own === "time"
+      ? requirementText({ ...found, reference: { ...reference, measure: main } })
+      : `${main} <= …`;
+  return {
+    ...found,
+    note: `The ${name} is that of responseTime, the lifetime of a request's process. For ${main}, write "${example}".`,
+  };
 }
 
 /** Formats a target, such as `clientLatency.p99 <= 100 ms`. */

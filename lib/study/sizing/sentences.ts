@@ -2,6 +2,8 @@
 
 import { formatQuantity } from "../../core/units.ts";
 import { percent } from "../../core/words.ts";
+import { findProtocol } from "../../protocols/index.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import { percentSpan, spanText } from "../diagnosis/span-text.ts";
 import { metricTitle } from "../metrics/metrics.ts";
 import type { PointValue } from "../planning/points.ts";
@@ -71,7 +73,7 @@ function evidenceText(judgement: TargetVerdict, protocol: string, isLossy: boole
     return `${percentSpan(estimate.low, estimate.high)} of the requests lost, against a default limit of ${percent(limit)}`;
   const { measure, statistic } = reference;
   const name = metricTitle(measure, [protocol]);
-  const isMain = /Latency$/.test(measure);
+  const isMain = /Latency$/.test(measure) && profileOf(findProtocol(protocol)).main === undefined;
   const title = isMain ? statistic : statistic === "mean" ? name : `${name} ${statistic}`;
   const span = estimate && `${title} ${spanText(estimate.low, estimate.high, dimension)}`;
   if (late === undefined) return span ?? `too few samples to estimate the ${title}`;

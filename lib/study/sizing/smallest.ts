@@ -9,7 +9,7 @@
 import { checkKeys, DomainError, show, UsageError } from "../../core/errors.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
 import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
-import type { Dimension } from "../../core/units.ts";
+import type { Dimension, TimeInput } from "../../core/units.ts";
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { openBackend } from "../../runs/backends.ts";
@@ -34,6 +34,7 @@ import { forecast } from "../progress/forecast.ts";
 import { runCounter } from "../progress/progress.ts";
 import { stopSignal } from "../progress/stop-signal.ts";
 import { factsSince, withResultOrigin } from "../results/origin.ts";
+import { requireSamples } from "../sweep/default-metrics.ts";
 import { type Candidates, type Range, readCandidates } from "./candidates.ts";
 import { cheapestOf } from "./cheapest.ts";
 import { longScheduleOf, runDayTrial } from "./day-trial.ts";
@@ -90,9 +91,11 @@ export interface SizingOptions extends JobOptions {
    * to 1.
    */
   readonly effort?: number;
+  /** Simulated time of each run. Defaults to the duration of a simulation, and otherwise to an automatic length. */
+  readonly duration?: TimeInput;
 }
 
-const KEYS = ["meet", "survive", "during", "price", "highest", "seed", "confidence", "effort"];
+const KEYS = ["meet", "survive", "during", "price", "highest", "seed", "confidence", "effort", "duration"];
 
 /**
  * Finds the lowest value of a parameter that meets the targets, or the cheapest combination of several
@@ -117,7 +120,9 @@ export async function findSmallest(
   const { count, others } = splitParameters(where, sizesFleet ? [all[0], ...all.slice(1).map(largest)] : all);
   const stated = others.map((fixed) => problemOf(where, from, count, fixed, options));
   const long = options.during === undefined ? longScheduleOf(stated[0]) : null;
-  const problems = long?.isSampled ? stated.map((one) => ({ ...one, notes: [long.note] })) : stated;
+  const problems = long?.isSampled
+    ? stated.map((one) => ({ ...one, notes: [...(one.notes ?? []), long.note] }))
+    : stated;
   rejectUnusedParameters(where, from, all);
   const [{ points, requirements, confidence, failures }] = problems;
   // Reject settings that have no effect, but only if no failure is simulated. Some settings matter only
@@ -150,6 +155,7 @@ export async function findSmallest(
       // gets half of the allowed error probability.
       error: (1 - confidence) / 2,
       effort: options.effort ?? 1,
+      ...(options.duration !== undefined && { lengths: { duration: options.duration } }),
       services: new ServiceTimeControl(options.seed),
       executor,
       codes,
@@ -288,7 +294,13 @@ export function problemOf(
     .map(({ reference }) => reference)
     .filter(({ measure }) => deploymentInfo(measure));
   refuseForeign(where, named, [{ protocol: system.protocol, system, workload: from.workloadAt(points[0]) }]);
+  requireSamples(
+    where,
+    requirements.map(({ reference }) => reference),
+    { system, workload: from.workloadAt(points[0]) },
+  );
   return {
+    notes: [...new Set(requirements.flatMap(({ note }) => note ?? []))],
     from,
     name,
     points,

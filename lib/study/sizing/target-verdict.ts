@@ -10,13 +10,13 @@ import type { SystemSpec } from "../../core/spec/system.ts";
 import { endpointOfMeasure } from "../../simulation/deployment.ts";
 import { BucketCounts } from "../../statistics/bucket-counts.ts";
 import { controlledValues } from "../../statistics/control-variate.ts";
-import { countedInterval } from "../../statistics/counted.ts";
+import { countedInterval, shareOfRuns } from "../../statistics/counted.ts";
 import { criticalValue } from "../../statistics/critical-value.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
 import { cautiousInterval } from "../estimation/brief-runs.ts";
 import type { ControlVariates } from "../estimation/control-variates.ts";
-import { intervalOf } from "../estimation/estimates.ts";
+import { intervalOf, isResult } from "../estimation/estimates.ts";
 import { countRequests, requestsIn, unservedShare } from "../estimation/requests.ts";
 import type { LatencySample, RunSummary } from "../estimation/task.ts";
 import { isLatency, type LatencyName, quantileOfLabel } from "../metrics/metrics.ts";
@@ -89,6 +89,7 @@ export function checkTargets(evidence: Evidence, requirements: readonly Requirem
   const stated = requirements.map((requirement) => {
     const { measure, statistic } = requirement.reference;
     const p = quantileOfLabel(statistic);
+    if (p !== undefined && isResult(evidence.summaries, measure)) return checkRuns(evidence, requirement, p);
     return (isLatency(measure) || endpointOfMeasure(measure) !== undefined) && p !== undefined
       ? checkPercentile(evidence, requirement, p, allowsRejections(requirements))
       : checkInterval(requirement, estimateOf(evidence, requirement));
@@ -117,6 +118,22 @@ export function compare(
   const error = (limit > mean ? high - mean : mean - low) / criticalValue(level, n - 1);
   const doubt = error === 0 ? 0 : studentCdf(-Math.abs(mean - limit) / error, n - 1);
   return { isMet: isUpper ? mean <= limit : mean >= limit, doubt };
+}
+
+/** Checks a percentile of a value per run, by the fraction of runs above the limit. */
+function checkRuns(evidence: Evidence, requirement: Requirement, p: number): TargetVerdict {
+  const { reference, limit, isUpper } = requirement;
+  const values = evidence.summaries.map(({ own }) => own[reference.measure]);
+  const above = shareOfRuns(
+    values.map((value) => (isUpper ? !(value <= limit) : value >= limit)),
+    LEVEL,
+  ) as Interval;
+  const estimate = estimateOf(evidence, requirement);
+  return {
+    requirement,
+    estimate: Number.isFinite(estimate?.high) ? estimate : undefined,
+    ...compare(above, 1 - p, isUpper),
+  };
 }
 
 function checkPercentile(

@@ -2,6 +2,7 @@
  * Simulates one candidate system in one scenario until it is clear whether the candidate meets the targets.
  */
 
+import { DomainError } from "../../core/errors.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { NodeId, SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
@@ -9,6 +10,7 @@ import { protocolNamed } from "../../protocols/index.ts";
 import type { ProtocolCode } from "../../runs/code/protocol-code.ts";
 import type { Executor } from "../../runs/executor.ts";
 import { atOnce } from "../../runs/yielding.ts";
+import { profileOf, withOwnLengths } from "../../simulation/profile.ts";
 import { Moments } from "../../statistics/moments.ts";
 import { offeredLoad, overloadText, provenOverload } from "../diagnosis/demand.ts";
 import type { Bottleneck, Diagnosis } from "../diagnosis/diagnose.ts";
@@ -22,7 +24,7 @@ import { type RunSettings, readRunOptions } from "../planning/options.ts";
 import { type PointPlan, planPoints, withOperations } from "../planning/plan.ts";
 import type { PointShape } from "../planning/points.ts";
 import { defaultLengths } from "../planning/run-lengths.ts";
-import type { Requirement } from "./requirements.ts";
+import { type Requirement, requirementText } from "./requirements.ts";
 import type { Scenario } from "./scenarios.ts";
 import type { ServiceTimeControl } from "./service-control.ts";
 import { rateOf, type Staged, stage } from "./staging.ts";
@@ -76,6 +78,8 @@ export interface TrialContext {
   readonly effort: number;
   /** True for the headroom check, whose verdict does not decide the result. */
   readonly isAdvisory?: boolean;
+  /** The length of a run, if the caller states it. */
+  readonly lengths?: object;
   readonly services: ServiceTimeControl;
   readonly executor: Executor;
   readonly codes: ReadonlyMap<string, ProtocolCode>;
@@ -117,12 +121,27 @@ export async function runTrial(
 ): Promise<Trial> {
   const limits = context.requirements.flatMap(({ dimension, limit }) => (dimension === "time" ? limit : []));
   const staged = stage(scenario, from.systemAt(point), from.workloadAt(point), Math.max(0, ...limits));
+  refuseTooRare(staged.system, context);
   const effort = context.effort * HEADROOM_EFFORT;
   const headroomContext = { ...context, error: HEADROOM_ERROR, effort, isAdvisory: true };
   const measured =
     overloaded(staged) ??
     (await simulateScenario(point, staged, scenario.within, scenario.load === 1 ? context : headroomContext));
   return { point, scenario, added: staged.added, ...measured };
+}
+
+/** Refuses a target on a fraction of runs that even runs without one event could not confirm. */
+function refuseTooRare({ protocol }: SystemSpec, { requirements, effort, error }: TrialContext): void {
+  const { quantities } = profileOf(protocolNamed(protocol));
+  for (const requirement of requirements) {
+    const { kind, isShare } = quantities[requirement.reference.measure] ?? {};
+    const fraction = isShare ? requirement.limit : (quantileOfLabel(requirement.reference.statistic) ?? 0);
+    const runs = Math.ceil(Math.log(error) / Math.log(Math.max(fraction, 1 - fraction)));
+    if (kind === "result" && runs > MAX_RUNS * effort)
+      throw new DomainError(
+        `size: ${requirementText(requirement, [protocol])} needs ${runs} runs or more, because a run gives one value; set effort to ${Math.ceil(runs / MAX_RUNS)}, or record many values in each run`,
+      );
+  }
 }
 
 /** Names the services of a deployment that have no replica left when the nodes `down` have crashed. */
@@ -175,7 +194,8 @@ async function simulateScenario(
   within: number | null,
   context: TrialContext,
 ): Promise<Measured> {
-  const settings = settingsOf(context);
+  // A recovery deadline needs windows of its own.
+  const settings = settingsOf(context, within === null ? withOwnLengths(context.lengths ?? {}, system) : {});
   const moments = momentsAmong(context.requirements.map(({ reference }) => reference));
   const builder = { system: () => system, workload: () => workload };
   const [planned] = atOnce(planPoints([point], builder, settings, settings.quantiles, moments));
@@ -239,7 +259,8 @@ async function measure(plan: PointPlan, settings: RunSettings, context: TrialCon
       operations += count;
     },
     looked: () => {},
-    isSettled(soFar, hasSeenRare) {
+    isSettled(all, hasSeenRare) {
+      const soFar = aboutTargets(all, requirements);
       const { state, isImproving = false, isAtCapacity } = soFar.diagnosis;
       if (failureOf(soFar.diagnosis) !== null && state !== "unsettled") return true;
       const verdicts = checkAll(soFar);
@@ -259,9 +280,24 @@ async function measure(plan: PointPlan, settings: RunSettings, context: TrialCon
       return isWhole && doubt < error / MAX_INTERIM_CHECKS;
     },
   });
-  const summary = summaryOf(outcome, checkAll(outcome), isWhole);
+  const summary = summaryOf(aboutTargets(outcome, requirements), checkAll(outcome), isWhole);
   const targets = summary.judgements.map(({ requirement }) => requirement.reference);
-  return { ...summary, ...(targets.length > 0 && { warnings: warningsFor(outcome, targets) }), operations };
+  // Every sizing limits the failed requests.
+  const warnings = warningsFor(outcome, [...targets, { measure: "failedShare", statistic: "mean" }]);
+  return { ...summary, ...(targets.length > 0 && { warnings }), operations };
+}
+
+/** Without requests, a run is the whole question, so the growth of another quantity fails no target. */
+function aboutTargets<Outcome extends PointOutcome>(
+  outcome: Outcome,
+  requirements: readonly Requirement[],
+): Outcome {
+  if (profileOf(protocolNamed(outcome.plan.protocol)).hasArrivals) return outcome;
+  const warnings = warningsFor(
+    outcome,
+    requirements.map(({ reference }) => reference),
+  );
+  return { ...outcome, diagnosis: { ...outcome.diagnosis, warnings } };
 }
 
 /** Relative precision to which runs of two lengths must agree for an estimate to count as converged. */
@@ -358,10 +394,11 @@ export function combineVerdicts(judgements: readonly TargetVerdict[]): Verdict {
   };
 }
 
-function settingsOf({ seed, effort, requirements }: TrialContext): RunSettings {
+function settingsOf({ seed, effort, requirements }: TrialContext, lengths: object): RunSettings {
   const quantiles = requirements.flatMap(({ reference: { statistic } }) => quantileOfLabel(statistic) ?? []);
   const ofHistory = requirements.some(({ reference: { measure } }) => !/Latency$|throughput/.test(measure));
   return readRunOptions({
+    ...lengths,
     seed,
     quantiles: quantiles.length > 0 ? quantiles : [0.5],
     minReplications: MIN_RUNS,

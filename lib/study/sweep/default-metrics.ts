@@ -1,20 +1,23 @@
 /** Chooses a study's main metrics when the user names none. */
 
+import { UsageError } from "../../core/errors.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { findProtocol, protocolNamed } from "../../protocols/index.ts";
 import { ownProtocols } from "../../protocols/registry.ts";
 import { endpointOfMeasure } from "../../simulation/deployment.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import { roleLatencies } from "../../simulation/role-names.ts";
 import { placeOf } from "../../simulation/timed/clients/clients.ts";
 import type { CompareSpec } from "../comparison/comparison.ts";
 import {
   deploymentMetrics,
+  isLatency,
   type MeasureReference,
   momentsOf,
   ownMetricsOf,
   referenceText,
-  shownQuantities,
+  shownReference,
 } from "../metrics/metrics.ts";
 import type { PointBuilder } from "../planning/plan.ts";
 import type { PointShape } from "../planning/points.ts";
@@ -27,10 +30,8 @@ const CLIENT = { measure: "clientLatency", statistic: "mean" } as const;
  * condition, or else its first protocol-specific metric.
  */
 export function defaultMetricsWithoutWorkload(protocol: string): MeasureReference[] {
-  const { quantities } = findProtocol(protocol)?.processes ?? {};
-  const [first] = quantities
-    ? shownQuantities(quantities)
-    : [...momentsOf(protocol), ...ownMetricsOf(protocol)];
+  const first =
+    profileOf(findProtocol(protocol)).main ?? [...momentsOf(protocol), ...ownMetricsOf(protocol)][0];
   return first === undefined ? [] : [{ measure: first, statistic: "mean" }];
 }
 
@@ -39,14 +40,33 @@ export function mainQuantityOf<P>(study: {
   points(): P[];
   systemAt(point: P): SystemSpec;
 }): MeasureReference[] {
-  if (!ownProtocols().some(({ protocol }) => protocol.processes)) return [];
+  if (!ownProtocols().some(({ protocol }) => profileOf(protocol).main)) return [];
   const [point] = study.points();
-  const { quantities = {}, hasArrivals } =
-    (point && findProtocol(study.systemAt(point).protocol)?.processes) || {};
-  const [first] = shownQuantities(quantities);
-  return first === undefined || (hasArrivals && quantities[first].isAutomatic)
-    ? []
-    : [{ measure: first, statistic: "mean" }];
+  const { main } = profileOf(point && findProtocol(study.systemAt(point).protocol));
+  return main === undefined ? [] : [{ measure: main, statistic: "mean" }];
+}
+
+/** Returns the metric that an analysis of some systems is about by default, which is the first one in their table. */
+export function mainMetricOf(systems: readonly SystemSpec[], workload: WorkloadSpec): string {
+  const [first, ...others] = systems.map(({ protocol }) => profileOf(findProtocol(protocol)));
+  if (!hasClients(workload))
+    return defaultMetricsWithoutWorkload(systems[0].protocol)[0]?.measure ?? CLIENT.measure;
+  const { main } = first;
+  return main !== undefined && others.every(({ quantities }) => main in quantities) ? main : CLIENT.measure;
+}
+
+/** Rejects a metric of requests in an analysis of a system that gets none. */
+export function requireSamples(
+  where: string,
+  references: readonly MeasureReference[],
+  { system, workload }: { readonly system: SystemSpec; readonly workload: WorkloadSpec },
+): void {
+  const empty = references.find(({ measure }) => isLatency(measure) || measure === "throughput");
+  if (empty === undefined || hasClients(workload)) return;
+  const [own] = defaultMetricsWithoutWorkload(system.protocol);
+  throw new UsageError(
+    `${where}: ${system.protocol} gets no requests, so it has no ${shownReference(empty, [system.protocol])}${own ? `; name a quantity, such as ${own.measure}` : ""}`,
+  );
 }
 
 /**

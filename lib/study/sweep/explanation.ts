@@ -115,7 +115,7 @@ function circumstances({ spans, marks, messages, processes, from, to }: SpaceTim
 }
 
 export function explainRequest(protocol: AnyProtocol, rerun: Rerun, row: HistoryRow): Explanation {
-  requireHandlers("explain", protocol, "call console.log in a process, and use runOnce");
+  requireHandlers("explain", protocol, "result.events() shows what each process waited for");
   const { id, kind, call, key, invoked: from, completed, outcome } = row;
   const log = new EventLog({ request: id, key, from, to: completed });
   const shows = (one: object): boolean =>

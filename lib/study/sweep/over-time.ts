@@ -6,6 +6,7 @@ import { checkNumber } from "../../core/settings/parameters.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { parseQuantity, SI_UNIT, type TimeInput } from "../../core/units.ts";
 import type { QuantityInfo } from "../../simulation/processes/model.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import { simulateSeries, type TimeGrid, type TimeSeries } from "../../simulation/timed/time-series.ts";
 import { quantileRank } from "../../statistics/rank.ts";
 import { meanInterval } from "../estimation/estimates.ts";
@@ -26,6 +27,7 @@ import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { metricBehind } from "../results/row-parts.ts";
 import { plot, type RowPlotOptions } from "../rows/plot.ts";
+import { labelsOf } from "./split-by-label.ts";
 
 /** Options of `StudyResult.overTime`. */
 export interface OverTimeOptions<P = PointShape> {
@@ -33,10 +35,12 @@ export interface OverTimeOptions<P = PointShape> {
   readonly interval?: TimeInput;
   /** End of the last interval. Defaults to the end of the runs. */
   readonly until?: TimeInput;
-  /** A label that splits the metrics, such as `client`. The resources of nodes are always split by `node`. */
+  /** A label that splits the metrics, such as `client`. The resources of nodes are always split by `node`. `run` gives a series for each run. */
   readonly by?: string;
   /** Number of runs to replay at each point. Defaults to the point's runs, but from 5 to 20. */
   readonly runs?: number;
+  /** The index of the only run to replay, from 0. */
+  readonly run?: number;
   readonly where?: PointSelector<P>;
 }
 
@@ -55,7 +59,7 @@ export interface TimeRecord {
 }
 
 const WHERE = "overTime";
-const OPTIONS = ["interval", "until", "by", "runs", "where"] as const;
+const OPTIONS = ["interval", "until", "by", "runs", "run", "where"] as const;
 const [USUAL_RUNS, USUAL_INTERVALS, MAX_INTERVALS] = [20, 50, 10_000];
 /** More requests than any replay sends. */
 const ENDLESS = 2 ** 29;
@@ -64,9 +68,9 @@ const loadOf = ({ workload }: StudyRow): StudyRow["workload"] | null =>
   hasClients(workload) ? workload : null;
 
 /** Returns the stated duration, or else replays runs to find their end. With clients, the first run is enough. */
-function endOf(replayer: Replayer, row: StudyRow, runs: number): number {
+function endOf(replayer: Replayer, row: StudyRow, runs: readonly number[]): number {
   if (row.duration !== undefined) return row.duration;
-  const ends = Array.from({ length: hasClients(row.workload) ? 1 : runs }, (_, run) => {
+  const ends = (hasClients(row.workload) ? runs.slice(0, 1) : runs).map((run) => {
     const { seconds, load } = replayer.run(run);
     return load?.to ?? seconds;
   });
@@ -176,50 +180,74 @@ function timeRecords(
     .flat()
     .map((text) => readSeriesName(rows[0], text));
   const runsAt = ({ replications }: StudyRow): number =>
-    checkNumber(WHERE, "runs", options.runs ?? Math.min(USUAL_RUNS, Math.max(replications, MIN_RUNS)), {
-      dimension: "one",
-      integer: true,
-      min: 1,
-    });
+    checkNumber(
+      WHERE,
+      "runs",
+      options.runs ?? Math.min(isByRun ? MIN_RUNS : USUAL_RUNS, Math.max(replications, MIN_RUNS)),
+      {
+        dimension: "one",
+        integer: true,
+        min: 1,
+      },
+    );
+  const indexesAt = (row: StudyRow): number[] =>
+    options.run === undefined
+      ? Array.from({ length: runsAt(row) }, (_, run) => run)
+      : [
+          checkNumber(WHERE, "run", options.run, {
+            dimension: "one",
+            integer: true,
+            min: 0,
+            max: row.replications - 1,
+          }),
+        ];
+  const isByRun = options.by === "run" && !labelsOf(result).includes("run");
   const replayers = rows.map((row) => new Replayer(WHERE, { result, row }));
-  const hasRounds = replayers[0].protocol.processes?.hasRounds === true;
+  const { hasRounds } = profileOf(replayers[0].protocol);
   // With clients, a longer time costs more requests, so all points get the shortest. Other runs keep their last state.
   const end = (): number =>
     (hasClients(rows[0].workload) ? Math.min : Math.max)(
-      ...rows.map((row, i) => endOf(replayers[i], row, runsAt(row))),
+      ...rows.map((row, i) => endOf(replayers[i], row, indexesAt(row))),
     );
   const grid = { ...gridOf(options, end, hasRounds), wanted: references.map(({ measure }) => measure) };
   const records = rows.flatMap((row, point) => {
-    const indexes = Array.from({ length: runsAt(row) }, (_, run) => run);
+    const indexes = indexesAt(row);
     replayers[point].confirm(indexes);
     const runs = indexes.map((run) => replay(replayers[point], row, run, grid));
     return references.flatMap((reference) =>
-      partsOf(runs, metricBehind(row, reference.measure), options.by).flatMap(([name, info]) => {
-        const [metric, p] = [referenceText(reference), quantileOfLabel(reference.statistic)];
-        const unit = SI_UNIT[(info ?? metricInfo(name, [row.system.protocol])).dimension];
-        const label = info?.part && { [info.part.label]: info.part.value };
-        const isQueueOfNode = metric.endsWith(".waiting") && !row.quantities?.[metric];
-        const offset = hasRounds ? 0 : isQueueOfNode ? 1 : 0.5;
-        // A run that never reaches a label counts none of its events, and its level stays 0.
-        const unreported = info?.kind === "rate" || info?.kind === "level" ? 0 : Number.NaN;
-        const series = Array.from({ length: grid.count }, (_, i) => {
-          const values = runs.flatMap((run) =>
-            i < run.slices.length ? (valueIn(run, i, name, p) ?? unreported) : [],
-          );
-          const at = {
-            [hasRounds ? "round" : "time"]: Number(((i + offset) * grid.interval).toPrecision(12)),
-          };
-          return {
-            ...row.point,
-            ...label,
-            ...at,
-            metric,
-            unit,
-            ...estimateAt(values, result.facts.settings.level),
-          } as never;
-        });
-        return withRecordOrigin(series, result, row);
-      }),
+      partsOf(runs, metricBehind(row, reference.measure), isByRun ? undefined : options.by).flatMap(
+        ([name, info]) => {
+          const [metric, p] = [referenceText(reference), quantileOfLabel(reference.statistic)];
+          const unit = SI_UNIT[(info ?? metricInfo(name, [row.system.protocol])).dimension];
+          const label = info?.part && { [info.part.label]: info.part.value };
+          const isQueueOfNode = metric.endsWith(".waiting") && !row.quantities?.[metric];
+          const offset = hasRounds ? 0 : isQueueOfNode ? 1 : 0.5;
+          // A run that never reaches a label counts none of its events, and its level stays 0.
+          const unreported = info?.kind === "rate" || info?.kind === "level" ? 0 : Number.NaN;
+          const seriesOf = (own: readonly TimeSeries[], key = {}): TimeRecord[] =>
+            Array.from({ length: grid.count }, (_, i) => {
+              const values = own.flatMap((run) =>
+                i < run.slices.length ? (valueIn(run, i, name, p) ?? unreported) : [],
+              );
+              const at = {
+                [hasRounds ? "round" : "time"]: Number(((i + offset) * grid.interval).toPrecision(12)),
+              };
+              return {
+                ...row.point,
+                ...label,
+                ...key,
+                ...at,
+                metric,
+                unit,
+                ...estimateAt(values, result.facts.settings.level),
+              } as never;
+            });
+          const series = isByRun
+            ? runs.flatMap((run, i) => seriesOf([run], { run: indexes[i] }))
+            : seriesOf(runs);
+          return withRecordOrigin(series, result, row);
+        },
+      ),
     );
   });
   return { records, doubts: doubtsOf(replayers) };
@@ -240,22 +268,30 @@ export interface TimePlotOptions extends RowPlotOptions, Omit<OverTimeOptions, "
 /** Charts metrics over time. A label may be given as the series or the panels. */
 export function timePlot(
   result: ResultData,
-  { y, interval, until, runs, ...options }: TimePlotOptions,
+  { y, interval, until, runs, run, ...options }: TimePlotOptions,
 ): Chart {
   const isSwept = (name: string): boolean => name === "metric" || name in result.rows[0].point;
   const by = [options.series, options.panels].find((name) => name !== undefined && !isSwept(name));
   const where = Object.fromEntries(
     Object.entries(options.at ?? {}).filter(([name]) => name in result.rows[0].point),
   );
-  const given = Object.entries({ interval, until, runs, by, where }).filter(
+  const given = Object.entries({ interval, until, runs, run, by, where }).filter(
     ([, value]) => value !== undefined,
   );
   const { records, doubts } = timeRecords(result, y, Object.fromEntries(given));
-  const note = runs === 1 ? "One run" : "Means over the runs";
+  const note =
+    run !== undefined
+      ? `Run ${run}`
+      : by === "run"
+        ? "Single runs"
+        : runs === 1
+          ? "One run"
+          : "Means over the runs";
   return plot(records, {
     subtitle: [note, ...doubts].join(". "),
     xScale: "linear",
     yScale: "linear",
+    ...(by === "run" && { y: "estimate" }),
     ...options,
     x: "round" in records[0] ? "round" : "time",
   });

@@ -1,7 +1,8 @@
 /** Presents the values of a label of processes as points of a sweep. */
 import { checkNames, UsageError } from "../../core/errors.ts";
 import type { LabelValue } from "../../simulation/processes/model.ts";
-import { type MeasureReference, shownQuantities } from "../metrics/metrics.ts";
+import { shownQuantities } from "../../simulation/processes/model.ts";
+import type { MeasureReference } from "../metrics/metrics.ts";
 import { type PointShape, pointKey } from "../planning/points.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";

@@ -1,14 +1,9 @@
 /** Chooses the metrics that a study's table shows by default. */
 
+import { shownQuantities } from "../../simulation/processes/model.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { countedGroups, groupMetric, groupsOf } from "../../simulation/request-groups.ts";
-import {
-  LATENCY_NAMES,
-  type MeasureReference,
-  protocolsOf,
-  referenceText,
-  shownQuantities,
-} from "../metrics/metrics.ts";
+import { LATENCY_NAMES, type MeasureReference, protocolsOf, referenceText } from "../metrics/metrics.ts";
 import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";

@@ -4,8 +4,11 @@ import { formatQuantity } from "../../core/units.ts";
 import { PARTS } from "../../simulation/timed/tracer.ts";
 import { ignoredBy } from "../comparison/comparison.ts";
 import { hasMeans } from "../diagnosis/state.ts";
-import { metricInfo, protocolsOf, readMetric, shownReference } from "../metrics/metrics.ts";
+import { metricInfo, metricTitle, protocolsOf, readMetric, shownReference } from "../metrics/metrics.ts";
+import { breakdownAt } from "../replay/row-breakdown.ts";
+import type { BreakdownPart } from "../results/breakdowns.ts";
 import type { ResultData } from "../results/result-data.ts";
+import type { StudyRow } from "../results/row.ts";
 import {
   type Column,
   EMPTY,
@@ -72,8 +75,40 @@ export function comparisonTable(result: ResultData): TextTable {
   return withNotes(result, columns, records);
 }
 
+/** Builds a table with a line for each point and each place at which processes spend time. */
+function breakdownTable(result: ResultData, rows: readonly StudyRow[]): TextTable {
+  const all = rows.map((row) => breakdownAt("attributionTable", result, row));
+  const lines = all.flatMap(({ parts }, i) =>
+    Object.entries(parts).map(([place, part]) => ({ point: rows[i].point, place, ...part })),
+  );
+  const unit = columnUnit(
+    "time",
+    all.map(({ total }) => total.mean),
+  );
+  const column = (key: keyof BreakdownPart, own = unit): Column => ({
+    heading: headed(key, own),
+    cells: lines.map(({ [key]: value }) =>
+      value && value.mean > 1e-9 * own.factor ? plusMinus(value, own) : value ? "0" : EMPTY,
+    ),
+  });
+  const columns: Column[] = [
+    ...parameterColumns(result, lines),
+    { heading: "place", align: "left", cells: lines.map(({ place }) => place) },
+    ...[column("waiting"), column("service"), column("visits", { unit: "", factor: 1 }), column("demand")],
+  ];
+  const [{ metric }] = all;
+  const notes = [
+    `Waiting and service are on the deciding path, and add up to the mean ${metricTitle(metric, protocolsOf(rows))}`,
+    `Visits and demand, the time for which slots are held, are per ${rows[0].operations > 0 ? "request" : "sample"} and on any path`,
+    ...tableNotes(result),
+  ];
+  return new TextTable(columns, transposed(columns), lines, notes);
+}
+
 /** Builds a table with one column per latency component. Omits components that are zero at every point. */
 export function attributionTable(result: ResultData): TextTable {
+  const ofProcesses = result.rows.filter((row) => row.breakdowns && hasMeans(row.state));
+  if (ofProcesses.length > 0) return breakdownTable(result, ofProcesses);
   const rows = result.rows.filter((row) => row.attribution !== null && hasMeans(row.state));
   if (rows.length === 0)
     throw new UsageError(

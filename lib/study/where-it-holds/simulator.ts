@@ -1,12 +1,14 @@
 /** Simulates the points that a search picks, on one backend and with common random numbers. */
 import { checkKeys, show, UsageError } from "../../core/errors.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
 import { openBackend } from "../../runs/backends.ts";
 import { allowManyListeners } from "../../runs/builtin.ts";
 import { protocolCodes } from "../../runs/code/protocol-code.ts";
 import { inThisThread } from "../../runs/executor.ts";
 import { atOnce } from "../../runs/yielding.ts";
+import { withOwnLengths } from "../../simulation/profile.ts";
 import { type Diagnosis, diagnose } from "../diagnosis/diagnose.ts";
 import type { PairedSystems } from "../difference/session.ts";
 import { studyRuns as work } from "../estimation/single-run.ts";
@@ -22,6 +24,7 @@ import { minTotalOperations, ROUGH_SPEED } from "../planning/study-size.ts";
 import { forecast } from "../progress/forecast.ts";
 import { progressLine } from "../progress/progress-line.ts";
 import { stopSignal } from "../progress/stop-signal.ts";
+import { requireSamples } from "../sweep/default-metrics.ts";
 import type { Fineness, SearchRanges } from "./axis.ts";
 
 /** The options that `whereItHolds` and `crossover` share. */
@@ -79,11 +82,12 @@ export function settingsOf(
   options: SearchOptions,
   reference: MeasureReference,
   minRuns: number,
+  system: Pick<SystemSpec, "settings"> = { settings: {} },
 ): RunSettings {
   const { seed, level = 0.99, operations, warmUp, workers, maxRuns = MAX_RUNS } = options;
   const stated = Object.entries({ operations, warmUp, workers }).filter(([, value]) => value !== undefined);
   const settings = readRunOptions({
-    ...Object.fromEntries(stated),
+    ...withOwnLengths(Object.fromEntries(stated), system),
     seed,
     level,
     minRuns: maxRuns >= 5 ? Math.min(minRuns, maxRuns) : 5,
@@ -132,6 +136,7 @@ export async function withSimulator<T>(setup: Setup, search: (on: Simulator) => 
   };
   const plans = setup.points.map((point) => plan(point));
   refuseForeign(where, measures, plans);
+  for (const one of plans) requireSamples(where, measures, one);
   rejectIdleSettings(plans);
   const given = stopSignal(options.signal);
   given?.throwIfAborted();

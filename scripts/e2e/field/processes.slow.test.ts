@@ -125,7 +125,7 @@ test("a leaked slot and a result that some runs miss are named", async () => {
   const messages = (await study(leak).run({ ...SHORT, runs: 10 })).warnings
     .map(({ message }) => message)
     .join("\n");
-  assert.match(messages, /the process visitor waits forever for a slot of lock/);
+  assert.match(messages, /slot of lock is held by a process that has ended; the process visitor took one/);
   assert.match(messages, /in \d of 10 runs, lucky got no value/);
 });
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sized } from "../cases.fixture.ts";
-import { defineProtocol, type Operation, runOnce, scenario, simulation, study } from "../index.ts";
+import { sized } from "../../cases.fixture.ts";
+import { defineProtocol, type Operation, runOnce, scenario, simulation, study } from "../../index.ts";
 
 const quorum = simulation("quorum", { nodes: 3, rate: "100/s" }, (sim) =>
   sim.arrivals(function* () {

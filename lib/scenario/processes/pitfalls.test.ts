@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { runOnce, type Sim, scenario, simulation, study } from "../index.ts";
-import { slow } from "../slow.fixture.ts";
-import { runProcesses } from "./processes.fixture.ts";
+import { runOnce, type Sim, scenario, simulation, study } from "../../index.ts";
+import { slow } from "../../slow.fixture.ts";
+import { runProcesses } from "../processes.fixture.ts";
 
 const RUN = { seed: 1, runs: 5, workers: 1 } as const;
 
@@ -51,12 +51,14 @@ test("a level that outlives its node gets a warning, unless a finally block clea
 slow("the response time says that it includes rejected requests", async () => {
   const limited = simulation("limited", { rate: "50/s", limit: 0, operations: 300 }, (sim) => {
     const server = sim.resource("server", 1, { limit: sim.settings.limit });
+    const check = { isBroken: false } as { isBroken: boolean; fail(): void };
+    if (check.isBroken) check.fail();
     sim.arrivals(() => server.use(0.005));
   });
   const tableAt = async (limit: number) =>
     String((await study(scenario(limited, { limit })).run(RUN)).table());
-  assert.match(await tableAt(0), /include the requests that server rejected/);
-  assert.doesNotMatch(await tableAt(100), /include the requests/);
+  assert.match(await tableAt(0), /counts as served, despite \d+ rejections by server/);
+  assert.doesNotMatch(await tableAt(100), /counts as served/);
 });
 
 test("seconds under a name in milliseconds are rejected, and milliseconds are converted", () => {

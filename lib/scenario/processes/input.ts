@@ -1,14 +1,16 @@
 /** Completes the input of a simulation that consists of processes. */
-import { Memo } from "../core/collections/memo.ts";
-import { UsageError } from "../core/errors.ts";
-import { silently } from "../core/silently.ts";
-import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
-import { STAY_KEY } from "../protocols/process-protocol.ts";
-import { sharedValue, sharedValueKey } from "../protocols/process-settings.ts";
-import { probedProtocol } from "../runs/code/protocol-code.ts";
-import type { AnyProtocol } from "../simulation/protocol.ts";
-import { simulateRun } from "../simulation/timed/run.ts";
-import type { SimulateInput } from "./input.ts";
+import { Memo } from "../../core/collections/memo.ts";
+import { UsageError } from "../../core/errors.ts";
+import { silently } from "../../core/silently.ts";
+import { digestOf } from "../../core/spec/origin.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { STAY_KEY } from "../../protocols/process-protocol.ts";
+import { sharedValue } from "../../protocols/process-settings.ts";
+import { currentCode, probedProtocol } from "../../runs/code/protocol-code.ts";
+import { LENGTH_KEYS, sharedValueKey } from "../../simulation/profile.ts";
+import type { AnyProtocol } from "../../simulation/protocol.ts";
+import { simulateRun } from "../../simulation/timed/run.ts";
+import type { SimulateInput } from "../input.ts";
 
 const LONE_USER = {
   process: "closed",
@@ -18,6 +20,15 @@ const LONE_USER = {
 const PROBE = { seed: 1, operations: 20, maxEvents: 5e4, history: "off" } as const;
 
 const stays = new WeakMap<AnyProtocol, Memo<number>>();
+
+let lastCode: readonly [text: string, digest: number] = ["", 0];
+
+/** Tells apart the values that a simulation's variables have had. */
+function digestOfCode(name: string): number {
+  const text = currentCode(name) ?? "";
+  if (text !== lastCode[0]) lastCode = [text, digestOf(text)];
+  return lastCode[1];
+}
 
 /** Measures how long an arrival takes without others, so that runs can be made long enough to outlast it. */
 function stayOf(system: SystemSpec, workload: WorkloadSpec): number {
@@ -47,13 +58,15 @@ export function withProcessFacts(input: SimulateInput): SimulateInput {
       `${name}: faults need processes on nodes; start some with sim.eachNode or sim.onNode`,
     );
   const used = input.used.filter((one) => one.name !== undefined || processes.sharedKeys.includes(one.key));
-  const values = used.flatMap(({ key, text }) =>
-    processes.declared.includes(key) ? [[sharedValueKey(key), sharedValue(key, text)]] : [],
+  const values = used.flatMap(({ key, name, text, default: isDefault }) =>
+    processes.declared.includes(key) || (LENGTH_KEYS.includes(key) && name === undefined && !isDefault)
+      ? [[sharedValueKey(key), sharedValue(key, text)]]
+      : [],
   );
   const stated = { ...system, settings: { ...system.settings, ...Object.fromEntries(values) } };
   if (!processes.hasArrivals || processes.isProbe) return { ...input, used, system: stated };
   const known = stays.get(protocol) ?? new Memo<number>(1024);
   stays.set(protocol, known);
-  const stay = known.get(JSON.stringify(stated), () => stayOf(stated, workload));
+  const stay = known.get(JSON.stringify([stated, digestOfCode(name)]), () => stayOf(stated, workload));
   return { ...input, used, system: { ...stated, settings: { ...stated.settings, [STAY_KEY]: stay } } };
 }
