@@ -71,6 +71,7 @@ const PLAIN =
 const REPLAYED: Readonly<Record<string, View>> = {
   overTime: (result) => result.overTime(undefined, { where: FIRST, runs: 2 }),
   samples: (result) => result.samples(undefined, { where: FIRST }),
+  events: (result) => result.events({ where: FIRST, limit: 50 }),
   point: (result) => result.point(FIRST).replay().trace,
   timelinePlot: (result) => result.timelinePlot({ at: FIRST }).data,
   breakdownPlot: (result) => result.breakdownPlot({ at: FIRST }).data,
@@ -207,7 +208,7 @@ for (let seed = 0; seed < sized(4, 40); seed++) {
       .withMeasurements([1, 3].map((step) => ({ rate: 20, step, [metric]: 0.005 })));
     const chosen = {
       ...options,
-      attribution: isProtocol && !isCopied,
+      attribution: !isCopied,
       commonRandomNumbers: pick.of([true, false]),
     };
     // A second result shows that no view depends on having been called in time.
