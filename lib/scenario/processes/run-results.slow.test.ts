@@ -58,3 +58,19 @@ test("negative values keep their sign in a calibration, a difference, and a day"
   assert.ok(Math.abs(measures.lateness.mean + 7) < 0.1);
   assert.equal(measures["lateness.p99"], undefined);
 });
+
+test("a capacity may limit a level, in its own unit", async () => {
+  const hall = simulation("hall", { rate: "1/s" }, (sim) => {
+    let open = 0;
+    sim.arrivals(function* () {
+      sim.level("open", ++open);
+      yield* sim.sleep(0.1);
+      sim.level("open", --open);
+    });
+  });
+  const swept = await study(scenario(hall))
+    .sweep({ rate: [30, 50] })
+    .run({ ...QUIET, runs: 5, operations: 1000 });
+  const [{ target, simulated }] = swept.capacity({ measure: "open", mean: 4 });
+  assert.deepEqual([target, simulated.meets, simulated.misses], ["mean of open <= 4", 30, 50]);
+});

@@ -18,7 +18,10 @@ import { isIncomplete, unservedShare } from "../estimation/requests.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
 import {
   hasQuantiles,
+  isBare,
   LATENCY_NAMES,
+  metricInfo,
+  ownMetricsOf,
   protocolsOf,
   quantileLabel,
   quantileOfLabel,
@@ -43,7 +46,7 @@ export interface KneeRequest<P = PointShape> {
   /** The swept parameter to search along. Defaults to `rate`, or else `load`. */
   readonly along?: keyof P & string;
   /**
-   * The latency metric. Defaults to the study's main metric if that has quantiles, and otherwise to
+   * A latency, or a metric of the system's own. Defaults to the study's main metric if that has quantiles, and otherwise to
    * `commitLatency`.
    */
   readonly measure?: string;
@@ -150,7 +153,9 @@ function readTarget(where: string, result: ResultData, request: KneeRequest): Ta
   const main = result.mainMeasure.measure;
   const fallback = hasQuantiles(main) ? main : "commitLatency";
   const { measure: name } = readMetric(where, request.measure ?? fallback);
-  if (!hasQuantiles(name)) throw unknownName(where, "latency", name, LATENCY_NAMES);
+  const protocols = protocolsOf(result.rows);
+  const isOwn = protocols.flatMap(ownMetricsOf).includes(name);
+  if (!hasQuantiles(name) && !isOwn) throw unknownName(where, "latency", name, LATENCY_NAMES);
   const targets = Object.keys(request).filter((key) => key !== "along" && key !== "measure");
   const stray = targets.filter((key) => key !== "mean" && quantileOfLabel(key) === undefined);
   checkNames(where, "option", stray, ["along", "measure", "mean", "p50", "p99"]);
@@ -158,16 +163,20 @@ function readTarget(where: string, result: ResultData, request: KneeRequest): Ta
     throw new UsageError(`${where} needs exactly one target such as { p99: ms(200) }, got ${targets.length}`);
   const [key] = targets;
   const statistic = key === "mean" ? key : quantileLabel(quantileOfLabel(key) as number);
-  const limit = parseQuantity(`${where}: ${key}`, request[key], "time");
-  if (!(limit > 0)) throw new DomainError(`${where}: ${key} must be > 0 s, got ${limit}`);
-  const reference = { measure: name, statistic };
+  // A plain number takes the unit that the target states.
+  const dimension =
+    isBare(name) && Number.isNaN(Number(request[key])) ? "time" : metricInfo(name, protocols).dimension;
+  const limit = parseQuantity(`${where}: ${key}`, request[key], dimension);
+  if (!(limit > 0))
+    throw new DomainError(`${where}: ${key} must be > 0${dimension === "time" ? " s" : ""}, got ${limit}`);
+  const reference = readMetric(where, referenceText({ measure: name, statistic }));
   const known = result.rows.some((row) => simulatedAt(row as StudyRow, reference) !== undefined);
   if (!known && result.rows.some((row) => row.state === "steady"))
     throw new UsageError(
       `${where}: ${referenceText(reference)} was not measured; run the study with quantiles: [${quantileOfLabel(statistic)}]`,
     );
-  const shown = shownReference({ measure: name, statistic: "mean" }, protocolsOf(result.rows));
-  return { reference, limit, text: `${statistic} of ${shown} <= ${formatQuantity(limit, "time")}` };
+  const shown = shownReference({ measure: name, statistic: "mean" }, protocols);
+  return { reference, limit, text: `${statistic} of ${shown} <= ${formatQuantity(limit, dimension)}` };
 }
 
 /** Groups rows that differ only in `parameter`, and sorts each group by it. */
