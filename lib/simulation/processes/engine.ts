@@ -32,14 +32,10 @@ export interface WithProcesses {
 
 type Engine = typeof TimedEngine;
 
-/** Adds the events that resume processes, on their own or in a node's CPU. */
-const withEvents = (Base: Engine) =>
+/** Lets a process compute on a core of its node. */
+const withHeldCores = (Base: Engine) =>
   class extends Base {
-    readonly world: World = new World(
-      this,
-      this.protocol.processes as ProcessModel,
-      this.options.observation,
-    );
+    declare readonly world: World;
     /** The work for which the current job keeps its core. */
     private held: { readonly seconds: number; readonly due: Due } | null = null;
 
@@ -47,35 +43,9 @@ const withEvents = (Base: Engine) =>
       this.queue.push(Math.max(this.now, this.clock), this.slots.take(TIMER, node, -1, due, 0, 0));
     }
 
-    isMeasured({ id }: Operation): boolean {
-      return (this.clients as Clients).isMeasured(id);
-    }
-
-    reachedAt(operation: Operation): number {
-      const clients = this.clients as Clients;
-      return clients.isOpen(operation) ? clients.reachedBy(operation, this.clock) : Number.NaN;
-    }
-
     holdCore(seconds: number, due: Due): void {
       if (this.held === null) this.held = { seconds, due };
       else this.inJob(this.self, { fire: () => this.holdCore(seconds, due) });
-    }
-
-    persistThen(bytes: number, message: Envelope): void {
-      this.persist({ bytes });
-      this.send(this.self, message);
-      // Other processes of this job do not wait for the write.
-      this.holding = null;
-    }
-
-    protected override fireDue(due: Due): void {
-      this.clock = this.now;
-      this.self = 0;
-      this.world.handle(NO_NODE, due);
-    }
-
-    protected override fireValued(due: object, node: NodeId): void {
-      this.world.handle(node, due as Due);
     }
 
     protected override leaveCore(node: NodeId): void {
@@ -106,6 +76,42 @@ const withEvents = (Base: Engine) =>
       this.finish(node);
       this.latest = Math.max(this.latest, this.clock);
       this.leaveCore(node);
+    }
+  };
+
+/** Adds the events that resume processes. */
+const withEvents = (Base: ReturnType<typeof withHeldCores>) =>
+  class extends Base {
+    override readonly world: World = new World(
+      this,
+      this.protocol.processes as ProcessModel,
+      this.options.observation,
+    );
+
+    isMeasured({ id }: Operation): boolean {
+      return (this.clients as Clients).isMeasured(id);
+    }
+
+    reachedAt(operation: Operation): number {
+      const clients = this.clients as Clients;
+      return clients.isOpen(operation) ? clients.reachedBy(operation, this.clock) : Number.NaN;
+    }
+
+    persistThen(bytes: number, message: Envelope): void {
+      this.persist({ bytes });
+      this.send(this.self, message);
+      // Other processes of this job do not wait for the write.
+      this.holding = null;
+    }
+
+    protected override fireDue(due: Due): void {
+      this.clock = this.now;
+      this.self = 0;
+      this.world.handle(NO_NODE, due);
+    }
+
+    protected override fireValued(due: object, node: NodeId): void {
+      this.world.handle(node, due as Due);
     }
 
     protected override onCrash(node: NodeId): void {
@@ -143,12 +149,7 @@ const withWindow = (Base: ReturnType<typeof withEvents>) =>
       if (clients === null)
         options.maxSeconds = window.schedule(Number(this.settings.warmUp ?? 0), options.maxSeconds);
       else window.follow(clients);
-      world.isOpenEnded = clients !== null || Number.isFinite(duration);
-      sites.areWanted = world.scheduler.tracer?.locate !== undefined;
-      const sim = new Sim(
-        world,
-        world.model.settingsOf(this.settings, Number.isFinite(duration) ? duration : null),
-      );
+      const sim = simOf(world, clients, this.settings, duration);
       this.self = 0;
       this.clock = 0;
       world.handle(NO_NODE, { fire: () => start(sim, world.model.setup(sim as never)) });
@@ -190,25 +191,40 @@ const withWindow = (Base: ReturnType<typeof withEvents>) =>
       world.countLasting();
       const report = window.report();
       const isOver = this.queue.size === 0 && this.nextArrival === Number.POSITIVE_INFINITY;
-      const { scripts, count, findings, tracer } = world.scheduler;
-      // The user's code may have caught this error.
-      if (world.unplanned !== null) throw world.unplanned;
-      scripts.check(count === 0 ? this.now : this.now / 2);
-      const breakdown = tracer?.finish(clients?.measuredSent ?? 0);
-      const stuck = stuckIn(world, isOver, clients?.isCut === true);
-      const leak = stuck === undefined && leakIn(world);
-      if (leak) findings.set("leaked-slot", leak);
-      const isUnknown = clients !== null && !world.model.canFail && !world.hasFailures;
-      return {
-        ...report,
-        holds: { ...world.holds },
-        ...(stuck && { stuck }),
-        ...(findings.size > 0 && { findings: Object.fromEntries(findings) }),
-        ...(isUnknown && Object.keys(world.setbacks).length > 0 && { setbacks: world.setbacks }),
-        ...(breakdown && { breakdown }),
-      };
+      return { ...report, ...findingsOf(world, clients, this.now, isOver) };
     }
   };
+
+function simOf(
+  world: World,
+  clients: Clients | null,
+  settings: TimedEngine["settings"],
+  duration: number | null,
+): Sim<object> {
+  world.isOpenEnded = clients !== null || Number.isFinite(duration);
+  sites.areWanted = world.scheduler.tracer?.locate !== undefined;
+  return new Sim(world, world.model.settingsOf(settings, Number.isFinite(duration) ? duration : null));
+}
+
+/** Returns what the processes left behind at the end of a run. */
+function findingsOf(world: World, clients: Clients | null, now: number, isOver: boolean) {
+  const { scripts, count, findings, tracer } = world.scheduler;
+  // The user's code may have caught this error.
+  if (world.unplanned !== null) throw world.unplanned;
+  scripts.check(count === 0 ? now : now / 2);
+  const breakdown = tracer?.finish(clients?.measuredSent ?? 0);
+  const stuck = stuckIn(world, isOver, clients?.isCut === true);
+  const leak = stuck === undefined && leakIn(world);
+  if (leak) findings.set("leaked-slot", leak);
+  const isUnknown = clients !== null && !world.model.canFail && !world.hasFailures;
+  return {
+    holds: { ...world.holds },
+    ...(stuck && { stuck }),
+    ...(findings.size > 0 && { findings: Object.fromEntries(findings) }),
+    ...(isUnknown && Object.keys(world.setbacks).length > 0 && { setbacks: world.setbacks }),
+    ...(breakdown && { breakdown }),
+  };
+}
 
 /** Uses the value that a setup returns: its own process, or its results. */
 function start(sim: Sim<object>, returned: unknown): void {
@@ -227,7 +243,7 @@ const layered = new Map<Engine, Engine>();
 
 /** Returns the engine class that also runs processes. */
 export function withProcesses(Base: Engine): Engine {
-  const Layered = layered.get(Base) ?? withWindow(withEvents(Base));
+  const Layered = layered.get(Base) ?? withWindow(withEvents(withHeldCores(Base)));
   layered.set(Base, Layered);
   return Layered;
 }

@@ -139,12 +139,7 @@ export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart
   const curves = rows.map(({ study }) => curveOf(where, study, key, options.runs));
   const series = rows.map((row, i) => {
     const name = labels[i] || protocolTitle(row.study.row.system.protocol);
-    const measured = measuredAt(source, row).flatMap((one) =>
-      percentilesOf(one, key).map((label) => ({
-        x: one.estimate(`${key}.${label}`)?.mean as number,
-        p: quantileOfLabel(label) as number,
-      })),
-    );
+    const measured = measuredPercentiles(measuredAt(source, row), key);
     return {
       name,
       ...curves[i].drawn,
@@ -240,3 +235,11 @@ function predictedCdf(row: PlotRow, key: string): Pick<CdfSeries, "model" | "per
   });
   return points.length > PROBABILITIES.length / 2 ? { model: points } : { percentiles: points };
 }
+
+const measuredPercentiles = (rows: ReturnType<typeof measuredAt>, key: string): { x: number; p: number }[] =>
+  rows.flatMap((one) =>
+    percentilesOf(one, key).map((label) => ({
+      x: one.estimate(`${key}.${label}`)?.mean as number,
+      p: quantileOfLabel(label) as number,
+    })),
+  );

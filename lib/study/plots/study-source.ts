@@ -339,17 +339,9 @@ export function studyNotes(
   const used = origins.flatMap((origin) =>
     metrics.flatMap((metric) => {
       const model = predictorOf(origin, metric)?.spec.model;
-      return model
-        ? [
-            {
-              model,
-              row: origin.row,
-              ignored: omissionsAbout(ignoredBy(origin.row.predictions.find((p) => p.model === model.id)), [
-                referenceOf(metric),
-              ]),
-            },
-          ]
-        : [];
+      if (!model) return [];
+      const all = ignoredBy(origin.row.predictions.find((p) => p.model === model.id));
+      return { model, row: origin.row, ignored: omissionsAbout(all, [referenceOf(metric)]) };
     }),
   );
   const limits = omissionsText(used);

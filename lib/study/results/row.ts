@@ -153,8 +153,6 @@ function simulatedRow(
   const growing = unboundedAt(outcome).filter((name) => measures[name]);
   const requests = countRequests(outcome.wholes ?? summaries);
   const unserved = unservedShare(requests, plan.system);
-  const sum = (name: "ok" | "failed" | "unknown"): number =>
-    summaries.reduce((total, r) => total + r[name], 0);
   const judged = compareAll(compared, predictions, { state, estimates, unserved });
   return {
     point: plan.point,
@@ -188,7 +186,7 @@ function simulatedRow(
     ...lengthsOf(outcome),
     precisionReached: outcome.precisionReached,
     ...(diagnosis.missesEvents && { missesEvents: true }),
-    ended: { ok: sum("ok"), failed: sum("failed"), unknown: sum("unknown") },
+    ended: endedIn(outcome),
     ...requests,
     predictions,
     comparisons: judged.map((one) => withDoubts(one, diagnosis)),
@@ -315,4 +313,10 @@ export function predictedParts(predictions: readonly Prediction[]): RowAttributi
         : [[id, Object.fromEntries(terms.map((part) => [part, outputs?.[part]]))]];
     }),
   ) as RowAttribution["model"];
+}
+
+function endedIn({ summaries }: PointOutcome): StudyRow["ended"] {
+  const sum = (name: "ok" | "failed" | "unknown"): number =>
+    summaries.reduce((total, r) => total + r[name], 0);
+  return { ok: sum("ok"), failed: sum("failed"), unknown: sum("unknown") };
 }

@@ -120,9 +120,7 @@ export async function findSmallest(
   const { count, others } = splitParameters(where, sizesFleet ? [all[0], ...all.slice(1).map(largest)] : all);
   const stated = others.map((fixed) => problemOf(where, from, count, fixed, options));
   const long = options.during === undefined ? longScheduleOf(stated[0]) : null;
-  const problems = long?.isSampled
-    ? stated.map((one) => ({ ...one, notes: [...(one.notes ?? []), long.note] }))
-    : stated;
+  const problems = long?.isSampled ? stated.map((one) => withNote(one, long.note)) : stated;
   rejectUnusedParameters(where, from, all);
   const [{ points, requirements, confidence, failures }] = problems;
   // Reject settings that have no effect, but only if no failure is simulated. Some settings matter only
@@ -335,3 +333,8 @@ function* casesOf(
     for (const point of [points[0], points[points.length - 1]])
       yield { system: from.systemAt(point), workload: from.workloadAt(point) };
 }
+
+const withNote = (problem: SizingProblem, note: string): SizingProblem => ({
+  ...problem,
+  notes: [...(problem.notes ?? []), note],
+});

@@ -179,29 +179,8 @@ function timeRecords(
   const references = [metrics ?? referenceText(result.mainMeasure)]
     .flat()
     .map((text) => readSeriesName(rows[0], text));
-  const runsAt = ({ replications }: StudyRow): number =>
-    checkNumber(
-      WHERE,
-      "runs",
-      options.runs ?? Math.min(isByRun ? MIN_RUNS : USUAL_RUNS, Math.max(replications, MIN_RUNS)),
-      {
-        dimension: "one",
-        integer: true,
-        min: 1,
-      },
-    );
-  const indexesAt = (row: StudyRow): number[] =>
-    options.run === undefined
-      ? Array.from({ length: runsAt(row) }, (_, run) => run)
-      : [
-          checkNumber(WHERE, "run", options.run, {
-            dimension: "one",
-            integer: true,
-            min: 0,
-            max: row.replications - 1,
-          }),
-        ];
   const isByRun = options.by === "run" && !labelsOf(result).includes("run");
+  const indexesAt = (row: StudyRow): number[] => runsToShow(row, options, isByRun ? MIN_RUNS : USUAL_RUNS);
   const replayers = rows.map((row) => new Replayer(WHERE, { result, row }));
   const { hasRounds } = profileOf(replayers[0].protocol);
   // With clients, a longer time costs more requests, so all points get the shortest. Other runs keep their last state.
@@ -295,4 +274,16 @@ export function timePlot(
     ...options,
     x: "round" in records[0] ? "round" : "time",
   });
+}
+
+/** Returns the indexes of the runs that the options choose, or of the first `usual` runs. */
+function runsToShow(
+  { replications }: StudyRow,
+  { run, runs }: OverTimeOptions<never>,
+  usual: number,
+): number[] {
+  const whole = { dimension: "one", integer: true } as const;
+  if (run !== undefined) return [checkNumber(WHERE, "run", run, { ...whole, min: 0, max: replications - 1 })];
+  const count = runs ?? Math.min(usual, Math.max(replications, MIN_RUNS));
+  return Array.from({ length: checkNumber(WHERE, "runs", count, { ...whole, min: 1 }) }, (_, i) => i);
 }

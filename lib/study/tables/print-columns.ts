@@ -178,11 +178,7 @@ export function metricBlock(context: PrintContext, reference: MeasureReference):
   // One unit for all statistics lets a reader compare a mean with a percentile.
   const statistics = context.references.filter(({ measure }) => measure === reference.measure);
   const unit = unitOfMeasure(result, lines, statistics);
-  const scaled = ({ mean, low, high }: PrintValue): PrintValue => ({
-    mean: mean / unit.factor,
-    low: low === null ? null : low / unit.factor,
-    high: high === null ? null : high / unit.factor,
-  });
+  const scaled = (value: PrintValue): PrintValue => dividedBy(value, unit.factor);
   const models = modelColumns(context, metric);
   const predicted = lines.flatMap((line) =>
     applying(line, metric).flatMap(({ prediction }) => prediction ?? []),
@@ -237,3 +233,9 @@ export function metricBlock(context: PrintContext, reference: MeasureReference):
   ];
   return { name, heading: withUnit(name, unit), columns, notes, uncertainty: uncertaintyOf(all) };
 }
+
+const dividedBy = ({ mean, low, high }: PrintValue, factor: number): PrintValue => ({
+  mean: mean / factor,
+  low: low === null ? null : low / factor,
+  high: high === null ? null : high / factor,
+});
