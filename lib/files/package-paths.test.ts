@@ -37,6 +37,6 @@ test("every file that a module locates by name exists, except the pages that onl
   );
   assert.deepEqual(
     named.filter((path) => !existsSync(path)),
-    ["lib/lab/pages.json"],
+    ["lib/lab/pages.json.gz"],
   );
 });

@@ -89,7 +89,7 @@ export async function buildPackage(folder = join(ROOT, "build")): Promise<void> 
   const program = await bundleProgram(folder, "js");
   writeFileSync(join(folder, "program.cjs"), program.text);
   const { pages, inputs } = await makePages();
-  writeFileSync(join(folder, "lib", "lab", "pages.json"), JSON.stringify(pages));
+  writeFileSync(join(folder, "lib", "lab", "pages.json.gz"), gzipSync(JSON.stringify(pages)));
   const plotly = dirname(createRequire(import.meta.url).resolve("plotly.js/package.json"));
   bundledFiles.push(...program.packaged, ...inputs, plotly);
   writeFileSync(join(folder, "THIRD-PARTY-NOTICES.txt"), `${licenseNotices(bundledFiles)}\n`);
