@@ -1,11 +1,18 @@
-/** Replaces the analyses that Explore never runs, so that its worker stays small. */
+/** Replaces the analyses and charts that Explore never uses, so that its worker stays small. */
 import { UsageError } from "../../core/errors.ts";
 
-const unavailable = async (): Promise<never> => {
+const unavailable = (): never => {
   throw new UsageError("this analysis is not available in Explore; run it in a notebook");
 };
 
 export {
+  unavailable as attributionPlot,
+  unavailable as breakdownPlot,
+  unavailable as cdfPlot,
+  unavailable as timelinePlot,
+  unavailable as unsimulatedPlot,
+  unavailable as overTime,
+  unavailable as timePlot,
   unavailable as deriveFrom,
   unavailable as explainGap,
   unavailable as findCrossover,

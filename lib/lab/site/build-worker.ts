@@ -18,18 +18,28 @@ export interface OwnSystem {
   readonly models: readonly unknown[];
 }
 
+/** The analyses and charts in `lib/study` that Explore never uses. */
+const UNUSED = [
+  "crossover/crossover",
+  "derive-study",
+  "place-study",
+  "plots/breakdown-plot",
+  "plots/replayed-plots",
+  "plots/timeline-plot",
+  "rows/unsimulated-plot",
+  "sensitivity/sensitivity",
+  "sweep/over-time",
+  "where-it-holds/gap",
+  "where-it-holds/holds",
+];
+
 /** The modules that Explore's page and worker replace. */
 export const REPLACED: Readonly<Record<string, string>> = {
   "lab/explore/catalog": "lab/explore/page-catalog",
   "scenario/files": "lab/explore/page-files",
   "formula/mathjs": "lab/explore/page-mathjs",
   "products/config/readers": "lab/explore/page-readers",
-  "study/derive-study": "lab/explore/page-analyses",
-  "study/place-study": "lab/explore/page-analyses",
-  "study/sensitivity/sensitivity": "lab/explore/page-analyses",
-  "study/where-it-holds/holds": "lab/explore/page-analyses",
-  "study/crossover/crossover": "lab/explore/page-analyses",
-  "study/where-it-holds/gap": "lab/explore/page-analyses",
+  ...Object.fromEntries(UNUSED.map((name) => [`study/${name}`, "lab/explore/page-analyses"])),
 };
 
 const PREPARED = "formula/prepared-formulas";
