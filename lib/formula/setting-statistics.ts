@@ -18,7 +18,7 @@ export const STATISTICS: Readonly<Record<string, Statistic>> = {
 };
 
 /** Splits the name of such an input. */
-export function statisticIn(name: string): readonly [setting: string, Statistic] | undefined {
+export function statisticIn(name: string): readonly [setting: string, statistic: Statistic] | undefined {
   const [, setting, key = ""] = /^(.+)_(\w+)$/.exec(name) ?? [];
   return Object.hasOwn(STATISTICS, key) ? [setting, STATISTICS[key]] : undefined;
 }

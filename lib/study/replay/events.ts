@@ -47,7 +47,7 @@ export type ProcessEvents = ProcessEvent[] & {
 
 export const RANGE_KEYS: readonly string[] = ["from", "to", "limit"];
 const [MAX_EVENTS, MAX_LANES, MAX_SHOWN] = [1e6, 30, 60];
-const FORMS: Readonly<Record<string, readonly [LaneBar["form"], words: string]>> = {
+const FORMS: Readonly<Record<string, readonly [form: LaneBar["form"], words: string]>> = {
   hold: ["thick", "holds"],
   queue: ["medium", "waits for"],
   take: ["medium", "waits for"],
