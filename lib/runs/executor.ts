@@ -125,7 +125,7 @@ export async function runRetrying<Given extends Task, Value>(
   task: Given,
   signal?: AbortSignal,
 ): Promise<Outcomes<Value>> {
-  // A worker cannot tell where the code in a task came from.
+  // A worker does not know the origin of a task's code.
   refuseLockedCode(task);
   try {
     return await executor.run(work, task, signal);

@@ -39,7 +39,7 @@ export interface DayPartAnswer {
   /** Mean arrival rate, in requests per second. */
   readonly rate: number;
   readonly clientLatency: Interval;
-  /** The mean and the p99 of the system's main quantity, if that is a time of its own. */
+  /** The mean and the p99 of the system's main quantity, if it is a user-recorded time. */
   readonly main?: Interval & { readonly p99: number };
   readonly p99: number;
   /** Fraction of this part's requests that were rejected, failed, or got no reply. */
@@ -56,7 +56,7 @@ export interface DayPoint {
   readonly at: number;
   /** Mean client latency of successful requests, in seconds. Null if none succeeded. */
   readonly clientLatency: number | null;
-  /** The mean of the system's main quantity, if that is a time of its own. */
+  /** The mean of the system's main quantity, if it is a user-recorded time. */
   readonly main?: number | null;
   readonly lostShare: number;
 }

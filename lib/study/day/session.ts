@@ -25,7 +25,7 @@ export interface Listener {
 
 /** A running simulation that the caller advances step by step. */
 export interface Session {
-  /** The system's main quantity, if that is a time of its own. */
+  /** The system's main quantity, if it is a user-recorded time. */
   readonly main?: string | undefined;
   readonly run: SteppedRun;
   /** Random stream for arrivals and for the choice of pieces. */

@@ -27,7 +27,7 @@ export interface PieceTally {
 export interface Tally<Latencies = HistogramData> {
   readonly pieces: PieceTally[];
   readonly latencies: Latencies;
-  /** The samples of the system's main quantity, if that is a time of its own. */
+  /** The samples of the system's main quantity, if it is a user-recorded time. */
   samples?: Latencies | undefined;
   /** Whether `samples` lacks some, because it cannot hold a negative time. */
   hasNegative?: boolean;
