@@ -25,8 +25,17 @@ const MAX_STEPS_AT_ONCE = 250_000;
 /** Limit on live processes, which take about 1.5 GB. */
 const MAX_PROCESSES = 2e6;
 
+/**
+ * The prototype of all generators. Every run makes new generator functions, and each gives its generators a new hidden
+ * class. Reading a generator's properties would therefore make V8 compile the event loop again in every run.
+ */
+const GENERATOR: Process<unknown> = Object.getPrototypeOf(waitingFor).prototype;
+const isGenerator = (work: unknown): boolean =>
+  Object.prototype.isPrototypeOf.call(GENERATOR, work as object);
+
 const isProcess = (work: unknown): work is Process<unknown> =>
-  typeof (work as Process | undefined)?.next === "function" && Symbol.iterator in (work as object);
+  isGenerator(work) ||
+  (typeof (work as Process | undefined)?.next === "function" && Symbol.iterator in (work as object));
 
 export const ASYNC_ADVICE = "must not be async; write function* for async function, and yield* for await";
 
@@ -187,7 +196,8 @@ export class Scheduler {
     task.isWoken = false;
     this.tracer?.resumes(task);
     try {
-      return input instanceof Thrown ? generator.throw(input.error) : generator.next(input);
+      if (input instanceof Thrown) return generator.throw(input.error);
+      return isGenerator(generator) ? GENERATOR.next.call(generator, input) : generator.next(input);
     } catch (error) {
       if (error instanceof ProcessMistake || isRejection(error)) throw error;
       this.unclaimed.length = 0;

@@ -76,7 +76,7 @@ function blockedText(scheduler: Scheduler, task: Task, isOver: boolean): string 
   const isDead = isOver || chain.every((one) => causesOf(one) !== null);
   const leaked = queued.map((one) => one.resource.holders.filter(isLeaked)).find(({ length }) => length > 0);
   if (amount > resource.slots)
-    return `${nameOf(scheduler, task)} waits ${isOver ? "forever" : "in vain"} for ${what}, which has ${resource.slots}`;
+    return `${nameOf(scheduler, task)} ${isOver ? "waits forever" : "still waits"} for ${what}, which has ${resource.slots}`;
   if (
     holder === undefined ||
     !(isDead || 2 * holder.grantedAt < scheduler.now || first.isStalledSince(first.since))
