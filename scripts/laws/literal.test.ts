@@ -177,3 +177,43 @@ test("rows of several files are drawn in one unit, or are refused", (t) => {
   }
   assert.ok(drawn > cases(300) / 10);
 });
+
+test("rows made in code are drawn alike before and after a file with some of their values is read", (t) => {
+  const folder = scratchFolder(t);
+  t.mock.method(console, "error", () => {});
+  for (let seed = 0; seed < cases(200); seed++) {
+    const pick = choices(seed);
+    const [y, path, unit] = [`delay${seed}`, join(folder, `${seed}.csv`), pick.of(["ms", "us", "kB"])];
+    const values = pick.shuffled([5, 10, 20]);
+    // The file has the same values in other rows, or the same rows with another column.
+    const [shift, more] = pick.of([
+      [1, ""],
+      [2, ",1"],
+      [0, ",1"],
+    ] as const);
+    const options = { x: "n", y, ...pick.of([{}, { yUnit: unit }, { yLabel: "Wait (s)" }]) };
+    const draw = (): string =>
+      JSON.stringify(
+        plot(
+          values.map((value, n) => ({ n, [y]: value })),
+          options,
+        ),
+      );
+    const before = draw();
+    const lines = values.map((_, n) => `${n},${values[(n + shift) % 3]} ${unit}${more}`);
+    writeFileSync(path, [`n,${y}${more && ",run"}`, ...lines].join("\n"));
+    readRows(path);
+    assert.equal(draw(), before);
+  }
+});
+
+test("values that have left their file's rows get a warning before they are read in SI units", (t) => {
+  const path = join(scratchFolder(t), "parts.csv");
+  const { mock } = t.mock.method(console, "error", () => {});
+  writeFileSync(path, "n,lag,host\n1,5 ms,a\n2,7 ms,a");
+  const rows = readRows(path).map(({ n, lag }) => ({ n, lag }));
+  plot(rows, { x: "n", y: "lag" });
+  assert.equal(mock.callCount(), 0);
+  plot(rows, { x: "n", y: "lag", yUnit: "ms" });
+  assert.match(String(mock.calls[0]?.arguments), /name the column "lag \(ms\)"/);
+});

@@ -26,6 +26,16 @@ export class Origin {
   /** The first value of each column. Most columns of records have no other. */
   private readonly first = new Map<string, unknown>();
   private readonly others = new Map<string, Set<unknown>>();
+  /** The cells of each row of a file, as text. */
+  readonly lines = new Set<string>();
+
+  lineOf(row: Fields): string {
+    return JSON.stringify(this.names.map((name) => row[name]));
+  }
+
+  get names(): string[] {
+    return [...this.first.keys()];
+  }
 
   add(row: Fields): void {
     for (const name in row)
@@ -114,7 +124,7 @@ export function withRecordOrigin<Records extends readonly object[]>(
   return records;
 }
 
-/** States the units of some rows, and returns the rows. Those of a file are also known in their copies. */
+/** States the units of some rows, and returns the rows. Those of a file are also known in copies that keep every cell. */
 export function withMeanings<Rows extends readonly Fields[]>(
   rows: Rows,
   columns: ReadonlyMap<string, Meaning>,
@@ -124,6 +134,7 @@ export function withMeanings<Rows extends readonly Fields[]>(
   if (file !== undefined) remember(files, file, origin);
   for (const row of rows) {
     origin.add(row);
+    if (file !== undefined) origin.lines.add(origin.lineOf(row));
     origins.set(row, origin);
   }
   return rows;
@@ -137,13 +148,13 @@ function originOfCopy(copy: Fields): Origin | undefined {
   const marks = valueMarks(copy);
   const ofResults = [...("metric" in copy ? results : [])].flatMap(([{ rows }, byMark]) => {
     const atPoint = byMark.get(pointMark(rows[0], copy));
-    const isAlike = atPoint?.changesIn(copy).every((name) => NUMBERS.includes(name));
+    // A user's own row may name the same metric and point, but it has no state and no run.
+    const isAlike =
+      ("state" in copy || "run" in copy || atPoint?.gaveAll(copy)) &&
+      atPoint?.changesIn(copy).every((name) => NUMBERS.includes(name));
     return [...marks.flatMap((mark) => byMark.get(mark) ?? []), ...(isAlike ? [atPoint as Origin] : [])];
   });
-  const ofFiles = [...files.values()].filter((origin) => {
-    const shared = Object.keys(copy).filter((name) => origin.has(name)).length;
-    return shared - origin.changesIn(copy).length >= Math.min(2, origin.columns?.size ?? 0);
-  });
+  const ofFiles = [...files.values()].filter((origin) => origin.lines.has(origin.lineOf(copy)));
   const all = [...ofFiles, ...ofResults].sort((a, b) => b.changesIn(copy).length - a.changesIn(copy).length);
   const best = all.at(-1);
   // Equal numbers in files with different units could have come from either.
@@ -179,7 +190,17 @@ export function unitConflicts(
   );
 }
 
-/** Returns the origin of a row, or of a copy that still has some of its values. */
+/** Advises on a column that is about to be read in SI units, if a file had its values in another unit. */
+export function unitHints(rows: readonly Fields[], name: string): string[] {
+  return [...files].flatMap(([path, origin]) => {
+    const { factor = 1, text } = { ...origin.meaningOf(name).unit };
+    return factor !== 1 && rows.some((row) => origin.gave(name, row[name]))
+      ? `${name} is read in SI units; if its values are in ${text}, as in ${path}, name the column "${name} (${text})"`
+      : [];
+  });
+}
+
+/** Returns the origin of a row, or of a copy. */
 export function originOf(row: Fields): Origin | undefined {
   if (!origins.has(row)) origins.set(row, originOfCopy(row));
   return origins.get(row);

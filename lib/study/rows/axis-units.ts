@@ -3,7 +3,7 @@ import { mapValues } from "../../core/collections/records.ts";
 import { show, UsageError } from "../../core/errors.ts";
 import { type Dimension, dimensionOfText, parseQuantity, SI_UNIT } from "../../core/units.ts";
 import { converted, unitInLabel, type WrittenUnit, writtenUnit } from "../../input/tables/written-unit.ts";
-import type { Meaning } from "../results/record-origin.ts";
+import { type Meaning, unitHints } from "../results/record-origin.ts";
 import { estimateIn, type Row } from "./columns.ts";
 import { meaningAt, meaningOf } from "./meanings.ts";
 import { releasedDimension } from "./released-conversion.ts";
@@ -90,6 +90,8 @@ export function readAxis(rows: readonly Row[], names: readonly string[], request
   const plain = names.filter(
     (name) => stated[name].dimension === undefined && request.dimension === undefined,
   );
+  for (const hint of plain.flatMap((name) => unitHints(rows, name).slice(-1)))
+    console.error(`plot: Warning: ${hint}`);
   return {
     cells: [],
     meanings: mapValues(stated, (meaning, name) =>
