@@ -1,6 +1,8 @@
 /** Preset for Apache Kafka, using the setting names of its brokers, producers, and consumers. */
+
 import { DomainError } from "../core/errors.ts";
 import { longestRtt } from "../core/spec/longest-rtt.ts";
+import { windowOf } from "../core/spec/tcp.ts";
 import { sizeLimit } from "./limits.ts";
 import type { Assignments, Omission, Product, ProductQuestion, ProductSetting } from "./product.ts";
 import { fixedPhase, freeBytes, hasFault, hasRestart, instantDisk, mayLose } from "./shared.ts";
@@ -203,10 +205,12 @@ const notSimulated: readonly Omission[] = [
       Number(system.settings.inFlight) > 1,
   },
   {
-    what: "TCP windows",
+    what: "TCP windows on the ideal transport",
     effect:
-      "a real connection carries at most one socket buffer per round trip, so long links may saturate earlier",
-    when: ({ system }) => longestRtt(system.network, "nodes") >= LONG_RTT,
+      "a real connection carries at most one socket buffer per round trip, so long links may saturate earlier; set transport=tcp",
+    when: ({ system }) =>
+      windowOf(system.network) === Number.POSITIVE_INFINITY &&
+      longestRtt(system.network, "nodes") >= LONG_RTT,
   },
   {
     what: "fetching from followers",

@@ -50,7 +50,7 @@ import {
   watch,
   watchInterval,
 } from "./controller.ts";
-import { consumerDemand, consumerOutage } from "./demands.ts";
+import { consumerDemand, consumerOutage, producerDemand } from "./demands.ts";
 import { onCommit, onJoined } from "./group.ts";
 import { newOutbox, onMissing, onProduced, request, resend, sendBatches } from "./producer.ts";
 import { logRules } from "./rules.ts";
@@ -340,7 +340,10 @@ export const log: Handlers = {
   derive,
   arrange: alternateZones,
   check,
-  demands: consumerDemand,
+  demands: (settings, load, system) => [
+    ...consumerDemand(settings, load),
+    ...producerDemand(settings, load, system),
+  ],
   outage: consumerOutage,
   durable: {
     empty: () => new Map(),
