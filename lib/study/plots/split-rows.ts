@@ -17,12 +17,14 @@ function splitRow(row: StudyRow): StudyRow[] {
     // The ranges of single runs are those of all requests.
     const { runRanges: _, ...shared } = row;
     const metrics = Object.fromEntries(LATENCY_NAMES.map((name) => [name, groupMetric(name, label)]));
+    const drifting: Partial<StudyRow["measures"]> = row.transient ?? {};
+    const [commitLatency, clientLatency] = [drifting[metrics.commitLatency], drifting[metrics.clientLatency]];
     return {
       ...shared,
       partOf: { point: row.point, metrics },
       point: { ...row.point, ...values },
       measures: { ...row.measures, ...Object.fromEntries(latencies) },
-      transient: null,
+      transient: commitLatency && clientLatency ? { commitLatency, clientLatency } : null,
     };
   });
 }

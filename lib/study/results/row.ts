@@ -79,7 +79,7 @@ export interface StudyRow<P = PointShape> extends RequestCounts {
    */
   readonly measures: ByMeasure<Estimate | null>;
   /**
-   * Latency estimates for a point that has no steady state. If the point is unstable, the estimates also
+   * Latency estimates for a point that has no steady state, also by group. If it is unstable, they also
    * include the durations that the protocol itself measures. All of these values depend on the run length.
    * Null if the point is steady or has too few successful requests.
    */
@@ -170,6 +170,7 @@ function simulatedRow(
         : {
             commitLatency: estimates.commitLatency,
             clientLatency: estimates.clientLatency,
+            ...Object.fromEntries(Object.entries(estimates).filter(([name]) => readGroupMetric(name))),
             ...Object.fromEntries(growing.map((name) => [name, measures[name]])),
           },
     replications: (outcome.wholes ?? summaries).length,
