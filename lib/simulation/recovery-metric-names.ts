@@ -45,7 +45,9 @@ const NAME = new RegExp(`^([a-z][A-Za-z0-9]*?)(Never)?After(${Object.keys(FAULTS
 /** Built-in recovery conditions for protocols with a leader. */
 const LEADER_CONDITIONS = ["leaderElected", "leaderServes"] as const;
 /** Built-in recovery conditions for runs with clients. */
-const CLIENT_CONDITIONS = ["someoneServed", "everyoneServed", "recovered"] as const;
+const CLIENT_CONDITIONS: readonly string[] = ["someoneServed", "everyoneServed", "recovered"];
+
+export const isClientCondition = (name: string): boolean => CLIENT_CONDITIONS.includes(name);
 
 /** Parses a metric name such as `replicasAgreeAfterPartitionEnd`. Returns undefined for other metrics. */
 export function readRecoveryMetric(name: string): RecoveryMetricName | undefined {
@@ -111,7 +113,7 @@ export function checkRecoveryMetric(
   const moment = readRecoveryMetric(name);
   if (moment === undefined) throw new UsageError(`${where}: ${name} must be the name of a recovery metric`);
   const { until, fault, ends } = moment;
-  if (!hasClients && (CLIENT_CONDITIONS as readonly string[]).includes(until))
+  if (!hasClients && isClientCondition(until))
     throw new UsageError(`${where}: ${name} needs a workload, but the run has no clients`);
   const known = recoveryConditionsOf(protocol);
   if (!known.includes(until) && !Object.hasOwn(protocol.sometimes, until))

@@ -17,7 +17,7 @@ import type { Clients } from "../clients/clients.ts";
 import type { Cores } from "../cores.ts";
 import type { Disk } from "../disk.ts";
 import * as slotColumns from "../event-slots.ts";
-import { OK } from "../history.ts";
+import { OK, UNKNOWN } from "../history.ts";
 import { BandwidthChanges } from "../network/bandwidth-changes.ts";
 import { isNodeEvent } from "../node-events.ts";
 import type { FaultSpan } from "./fault-log.ts";
@@ -41,7 +41,9 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
   private readonly nemesis: Nemesis;
   private readonly faults: RandomStream;
   private readonly clientLinks: ClientLinks;
-  private readonly retries: Retries;
+  readonly retries: Retries;
+  /** Whether another node can take over a node's clients. */
+  private readonly isReplicated: boolean;
   /** Nodes whose process was killed while the machine stayed up, so that peers see closed connections. */
   private readonly closing = new Set<NodeId>();
   /** Arrival times of the last message sent: none if it was lost, and two if it was duplicated. */
@@ -63,6 +65,8 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
     this.faults = streams.stream("faults");
     this.nemesis = new Nemesis(system.faults ?? [], placement.length, this.faults, this);
     this.clientLinks = new ClientLinks(clients, placement);
+    const copies = protocol.traits?.(this.settings, placement.length).copies ?? 1;
+    this.isReplicated = protocol.entry === "leader" || copies > 1;
     this.retries = new Retries(clients, placement.length, options.retry ?? Number.POSITIVE_INFINITY);
   }
 
@@ -138,6 +142,7 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
 
   noteEnd(span: FaultSpan): void {
     span.to = this.now;
+    this.retries.faultEnded(this.now);
   }
 
   /** Notifies the peers that a node's process was killed. They find out after one network delay. */
@@ -199,9 +204,13 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
       this.queue.push((this.cores as Cores).ends[slot], slot); // The process was paused during the job.
     } else if (isNodeEvent(type) && this.now < this.pausedUntil[to]) {
       this.queue.push(this.pausedUntil[to], slot);
-    } else if (type === REFUSAL && ints[slot * INTS + FROM] < 0 && this.retries.on) {
+    } else if (
+      type === REFUSAL &&
+      ints[slot * INTS + FROM] < 0 &&
+      this.retries.awaitsLeader(this.slots.body[slot] as Operation)
+    ) {
       this.slots.body[slot] = null;
-      this.slots.release(slot); // No leader is known yet. The client resends when its retry timeout expires.
+      this.slots.release(slot);
     } else {
       super.handle(slot);
     }
@@ -330,7 +339,7 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
 
   protected override sendRequest(operation: Operation, time: number): void {
     const { retries } = this;
-    const node = retries.choose(operation, time);
+    const node = retries.choose(operation, time, this.isUp);
     const attempt = retries.recordAttempt(operation, node, time);
     super.sendRequest(operation, time, node);
     if (retries.on)
@@ -355,7 +364,9 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
     commitLatency: number,
     trace: number,
   ): void {
-    if (outcome === OK) this.retries.answered(operation);
+    if (outcome === OK) this.retries.answered(operation, time);
+    else if (outcome === UNKNOWN && this.isReplicated)
+      this.retries.timedOut(operation, (place, node) => this.isCutNow(this.nodes + place, node));
     super.endOperation(operation, time, outcome, value, commitLatency, trace);
   }
 

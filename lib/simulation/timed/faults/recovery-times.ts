@@ -4,15 +4,20 @@
  *
  * Each metric starts at the first fault of the kind that the metric names. From then on, the metric's
  * recovery condition is evaluated on the live nodes after every handler, until the condition holds. At other
- * times the overhead is negligible. A condition that already holds at the fault gives 0 s.
+ * times the overhead is negligible. A condition that already holds at the fault gives 0 s. Conditions on
+ * requests are evaluated once, after the run.
  */
 import type { NodeId } from "../../../core/spec/system.ts";
 import { aroundHandlers } from "../../around-handlers.ts";
 import type { AnyProtocol } from "../../protocol.ts";
-import { type RecoveryMetricName, readRecoveryMetric } from "../../recovery-metric-names.ts";
+import {
+  isClientCondition,
+  type RecoveryMetricName,
+  readRecoveryMetric,
+} from "../../recovery-metric-names.ts";
 import type { Clients } from "../clients/clients.ts";
-import { OK } from "../history.ts";
 import { FaultEngine } from "./fault-engine.ts";
+import { type EndedRequest, firstSuccess, outageEnd, recordRequests } from "./outage-end.ts";
 import { Recovery } from "./recovery.ts";
 
 /** Given the current time, returns when the condition was met, or Infinity if it has not been. */
@@ -25,6 +30,8 @@ interface PendingCondition {
   readonly until: Until;
 }
 
+type Metric = RecoveryMetricName & { readonly name: string };
+
 /** Measures the recovery metrics of one run. */
 export class RecoveryTimes {
   /**
@@ -34,7 +41,12 @@ export class RecoveryTimes {
   readonly times: Record<string, number> = {};
   private readonly protocol: AnyProtocol;
   /** Metrics whose fault has not occurred yet. */
-  private notStarted: readonly (RecoveryMetricName & { readonly name: string })[];
+  private notStarted: readonly Metric[];
+  /** The started metrics whose condition is on requests. */
+  private readonly ofClients: (Metric & { readonly begun: number })[] = [];
+  private requests: readonly (readonly EndedRequest[])[] = [];
+  /** The starts and ends of all faults so far. */
+  private readonly changes: { readonly fault: Metric["fault"]; readonly time: number }[] = [];
   private awaited: readonly PendingCondition[] = [];
   /**
    * Time of the earliest state change that the recovery conditions have not been evaluated for. Only changes
@@ -76,6 +88,11 @@ export class RecoveryTimes {
     this.onLast = onLast;
     if (clients !== null && this.notStarted.some(({ until }) => until === "recovered"))
       this.recovery = new Recovery(clients);
+    if (
+      clients !== null &&
+      this.notStarted.some(({ until }) => until === "someoneServed" || until === "everyoneServed")
+    )
+      this.requests = recordRequests(clients);
     const [note, noteEnd] = [engine.note.bind(engine), engine.noteEnd.bind(engine)];
     engine.note = (spec, node) => {
       this.onFault(spec.fault, false);
@@ -95,12 +112,24 @@ export class RecoveryTimes {
   /** Finalizes the metrics at the end of the run. */
   end(): void {
     this.catchUp();
-    for (const { name, begun } of this.awaited)
-      if (readRecoveryMetric(name)?.until === "recovered")
-        this.times[name] = Math.max(
-          0,
-          (this.recovery as Recovery).at((this.engine as FaultEngine).end) - begun,
-        );
+    for (const { begun, ...metric } of this.ofClients)
+      this.times[metric.name] = Math.max(0, this.servedAt(metric, begun) - begun);
+  }
+
+  /** Returns the time at which a condition on requests was met. */
+  private servedAt({ until, fault }: Metric, begun: number): number {
+    if (until === "recovered") return (this.recovery as Recovery).at((this.engine as FaultEngine).end);
+    if (until === "someoneServed")
+      return firstSuccess(this.requests.flat().filter(({ sent }) => sent >= begun));
+    const clients = this.clients as Clients;
+    const facts = {
+      begun,
+      healthyUntil: this.changes.find((one) => one.fault === fault)?.time ?? begun,
+      changes: this.changes.map(({ time }) => time),
+      pending: [...clients.openSince()],
+      hasRetries: (this.engine as FaultEngine).retries.on,
+    };
+    return Math.max(...clients.source.activePlaces.map((place) => outageEnd(this.requests[place], facts)));
   }
 
   /** Handles the start or end of a fault. Its effects are checked just before the next handler runs. */
@@ -108,12 +137,16 @@ export class RecoveryTimes {
     this.catchUp();
     const begun = (this.engine as FaultEngine).eventTime;
     this.recovery?.onFault(this.protocol.name, begun);
+    if (this.requests.length > 0) this.changes.push({ fault, time: begun });
     const isDue = (one: RecoveryMetricName): boolean => one.fault === fault && one.ends === ends;
     const due = this.notStarted.filter(isDue);
     this.notStarted = this.notStarted.filter((one) => !isDue(one));
-    for (const { name } of due) this.times[name] = Number.POSITIVE_INFINITY;
-    const more = due.map(({ name, until }) => ({ name, begun, until: this.untilOf(until, begun) }));
-    this.awaited = [...this.awaited, ...more];
+    for (const metric of due) {
+      const { name, until } = metric;
+      this.times[name] = Number.POSITIVE_INFINITY;
+      if (isClientCondition(until)) this.ofClients.push({ begun, ...metric });
+      else this.awaited = [...this.awaited, { name, begun, until: this.untilOf(until, begun) }];
+    }
     this.markChanged();
   }
 
@@ -147,10 +180,6 @@ export class RecoveryTimes {
     if (name === "leaderElected") return (now) => leaderSince(engine, begun, now);
     if (name === "leaderServes")
       return (now) => Math.max(leaderSince(engine, begun, now), engine.log.leaders.at(-1)?.serves ?? now);
-    if (name === "someoneServed" || name === "everyoneServed")
-      return servedSince(this.clients as Clients, begun, name === "everyoneServed");
-    // The `end` method computes the "recovered" metric after the run.
-    if (name === "recovered") return () => Number.POSITIVE_INFINITY;
     const { moments = {}, sometimes } = this.protocol;
     const holds = Object.hasOwn(moments, name) ? moments[name](engine.up) : sometimes[name];
     return (now) => (holds(engine.up) ? now : Number.POSITIVE_INFINITY);
@@ -178,20 +207,4 @@ function reachesMajority(engine: FaultEngine, node: NodeId): boolean {
     )
       reached++;
   return 2 * reached > engine.nodes;
-}
-
-/**
- * Tracks the first success at each client location among the requests issued after the fault. The result is
- * the earliest of these times or, if `all` is true, the latest.
- */
-function servedSince(clients: Clients, begun: number, all: boolean): Until {
-  const first = new Map(clients.source.activePlaces.map((place) => [place, Number.POSITIVE_INFINITY]));
-  const end = clients.end.bind(clients);
-  clients.end = (operation, time, outcome, value, commitLatency) => {
-    const place = clients.placeOf(operation);
-    const invokedAt = clients.invoked[operation.handle];
-    end(operation, time, outcome, value, commitLatency);
-    if (outcome === OK && invokedAt >= begun) first.set(place, Math.min(time, first.get(place) ?? time));
-  };
-  return () => (all ? Math.max(...first.values()) : Math.min(...first.values()));
 }

@@ -1,0 +1,38 @@
+/** Tests the end of an outage on sequences with one request per second and a fault at 100 s. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { type OutageFacts, outageEnd } from "./outage-end.ts";
+
+function endOf(fails: (sent: number) => boolean, times: Partial<OutageFacts> = {}, length = 300): number {
+  const requests = Array.from({ length }, (_, sent) => ({ sent, ended: sent + 0.5, isOk: !fails(sent) }));
+  return outageEnd(requests.reverse(), {
+    healthyUntil: 100,
+    begun: 100,
+    changes: [100],
+    pending: [],
+    hasRetries: false,
+    ...times,
+  });
+}
+
+const total = (sent: number): boolean => sent >= 100 && sent < 110;
+const partial = (sent: number): boolean => sent > 100 && sent <= 140 && sent % 4 === 0;
+
+test("an outage ends with the first success after its last failure", () => {
+  assert.deepEqual([endOf(() => false), endOf(total), endOf(partial)], [100.5, 110.5, 141.5]);
+});
+
+test("a few successes at the end of a run, or beside a pending request, do not end a partial outage", () => {
+  assert.deepEqual([endOf(partial, {}, 144), endOf(partial, { pending: [143.5] })], [Infinity, Infinity]);
+});
+
+test("the usual failures, and a stray one, do not prolong an outage", () => {
+  const usual = endOf((sent) => total(sent) || sent % 10 === 9);
+  const stray = endOf((sent) => total(sent) || sent === 1990, {}, 2000);
+  assert.deepEqual([usual, stray], [110.5, 110.5]);
+});
+
+test("a later fault counts only if it begins during the outage", () => {
+  const after = endOf((sent) => total(sent) || sent >= 200, { changes: [100, 200.2] });
+  assert.deepEqual([after, endOf(partial, { changes: [100, 123] })], [110.5, 141.5]);
+});

@@ -1,0 +1,107 @@
+/**
+ * Finds the time at which requests stop failing or hanging after a fault, for metrics such as `everyoneServedAfterPause`.
+ *
+ * The first success is not enough: with one of four servers down, most requests succeed throughout the outage. Nor is
+ * the last failure, because transactions abort without a fault, and a later fault has failures of its own. So an
+ * outage ends where the failures, in send order, exceed the tolerated ones by the most.
+ */
+import type { Clients } from "../clients/clients.ts";
+import { OK } from "../history.ts";
+
+/** A request that has ended. Times are in seconds. */
+export interface EndedRequest {
+  readonly sent: number;
+  readonly ended: number;
+  readonly isOk: boolean;
+}
+
+/** The facts of a run that delimit an outage. Times are in seconds. */
+export interface OutageFacts {
+  /** The start of the fault. Requests that ended earlier show the usual failures and latencies. */
+  readonly healthyUntil: number;
+  /** The time from which requests count. */
+  readonly begun: number;
+  /** The starts and ends of all faults, in order. */
+  readonly changes: readonly number[];
+  /** The send times of the requests that were still in flight at the end of the run. */
+  readonly pending: readonly number[];
+  /** True if clients retry. Their probes of a dead node are slow, but do not show an outage. */
+  readonly hasRetries: boolean;
+}
+
+/** Fraction of the requests that may fail outside an outage, even if none failed before the fault. */
+const STRAY_FAILURES = 0.001;
+/** Mean gaps between failures that must follow the last one. A lasting outage has such a gap with a probability of 1%. */
+const QUIET_GAPS = 5;
+
+/** A request hangs if it takes over this many seconds, and over this multiple of the longest latency before the fault. */
+const HANG = { seconds: 1, factor: 10 };
+
+/** Records the requests of each client location as they end. */
+export function recordRequests(clients: Clients): EndedRequest[][] {
+  const byPlace = clients.places.map((): EndedRequest[] => []);
+  const end = clients.end.bind(clients);
+  clients.end = (operation, ended, outcome, value, commitLatency) => {
+    const sent = clients.invoked[operation.handle];
+    byPlace[clients.placeOf(operation)].push({ sent, ended, isOk: outcome === OK });
+    end(operation, ended, outcome, value, commitLatency);
+  };
+  return byPlace;
+}
+
+/** Returns the time of the first successful reply, or Infinity. */
+export const firstSuccess = (requests: readonly EndedRequest[]): number =>
+  requests.reduce((first, { ended, isOk }) => (isOk ? Math.min(first, ended) : first), Infinity);
+
+/** Returns the time of the first success after the outage of one location, or Infinity if the run shows no end. */
+export function outageEnd(all: readonly EndedRequest[], facts: OutageFacts): number {
+  const before = all.filter(({ ended }) => ended < facts.healthyUntil);
+  const served = before.filter(({ isOk }) => isOk);
+  const usual = (before.length - served.length) / Math.max(1, before.length);
+  const longest = served.reduce((most, { sent, ended }) => Math.max(most, ended - sent), 0);
+  const limit =
+    facts.hasRetries || served.length === 0 ? Infinity : Math.max(HANG.seconds, HANG.factor * longest);
+  const requests = all.filter(({ sent }) => sent >= facts.begun).sort((a, b) => a.sent - b.sent);
+  const length = outageLength(
+    requests,
+    ({ sent, ended, isOk }) => !isOk || ended - sent > limit,
+    STRAY_FAILURES + Math.min(2 * usual, (1 + usual) / 2),
+    // A later fault also hits the requests that are in flight when it begins.
+    {
+      ...facts,
+      changes: facts.changes.filter((time) => time > facts.begun).map((time) => time - 2 * longest),
+    },
+  );
+  return firstSuccess(requests.slice(length));
+}
+
+/**
+ * Returns the number of requests, in send order, that an outage spans. It spans all if the run shows no end.
+ *
+ * @param tolerated the fraction of the requests that may fail outside an outage
+ */
+function outageLength(
+  requests: readonly EndedRequest[],
+  fails: (request: EndedRequest) => boolean,
+  tolerated: number,
+  { begun, changes, pending }: OutageFacts,
+): number {
+  let [failures, change] = [0, 0];
+  let outage = { length: 0, failures: 0, excess: 0 };
+  const isOverAt = (index: number): boolean =>
+    (index - outage.length) * outage.failures >= QUIET_GAPS * (outage.length - outage.failures);
+  for (const [i, request] of requests.entries()) {
+    for (; change < changes.length && request.sent >= changes[change]; change++)
+      if (i > outage.length && isOverAt(i)) return outage.length;
+    if (fails(request)) failures++;
+    const excess = failures - tolerated * (i + 1);
+    if (excess > outage.excess) outage = { length: i + 1, failures, excess };
+  }
+  // A pending request may yet fail, so the successes that overtook it prove nothing.
+  const lastFailure = requests[outage.length - 1]?.sent ?? begun;
+  const known = pending.reduce(
+    (first, sent) => (sent > lastFailure ? Math.min(first, sent) : first),
+    Infinity,
+  );
+  return isOverAt(requests.filter(({ sent }) => sent < known).length) ? outage.length : requests.length;
+}
