@@ -71,9 +71,10 @@ export const etcd: Product = {
     ...sizeLimit("max-request-bytes", { default: "1572864", source: FLAGS }),
   },
   // ReadIndex since etcd 3.1 (etcd-io/etcd#6212). The server always sets raft.Config.CheckQuorum.
-  behavior: { reads: "readIndex", checkQuorum: "true" },
+  behavior: { reads: "readIndex", checkQuorum: "true", durableReplies: "true" },
   simulated: [
     "writes through Raft, with batching and a disk write on each member",
+    "replies that wait for the disks of the leader and of the client's member",
     "linearizable reads with ReadIndex",
     "elections in ticks, with PreVote and CheckQuorum",
   ],

@@ -71,6 +71,7 @@ export const HINTS: Table<Table<string>> = {
   raft: {
     ...LEADER_BATCHES,
     clockDriftBound: "reads=lease; clockDriftBound=0.9",
+    durableReplies: "fsync=exponential(mean=5 ms)",
     sessions: "retry=2 ms; keys=1; rtt=3 ms; rate=1000 1/s",
   },
   "multi-paxos": LEADER_BATCHES,

@@ -21,7 +21,14 @@ const PLAIN: SystemSpec = {
 const EVERYTHING: SystemSpec = {
   machines: [{ nodes: [1] }],
   protocol: "raft",
-  settings: { headerBytes: 64, batchMax: 8, batchDelay: 0.001, pipeline: 2, heartbeatInterval: 0.1 },
+  settings: {
+    headerBytes: 64,
+    batchMax: 8,
+    batchDelay: 0.001,
+    pipeline: 2,
+    heartbeatInterval: 0.1,
+    durableReplies: true,
+  },
   network: networks.fromMatrix({
     sites: ["A", "B"],
     rtt: [
@@ -181,6 +188,7 @@ test("unrepresented reports ignored and never-represented features, and rejects 
     "stalls",
     "unequal machines",
     "one fsync per record",
+    "replies that wait for the local disk",
   ]);
   assert.throws(() => unrepresented({ id: "m", ignores: ["disks" as never] }, PLAIN, workload.poisson(1)), {
     name: "UsageError",

@@ -46,7 +46,7 @@ function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
   requireThat(
     WHERE,
     protocol !== "calvin" || new Set(cluster.clients.map(({ replica }) => replica)).size === servers,
-    "clients must use every server",
+    'clients must use every server (set clients="every node")',
   );
   return {
     ...cluster,

@@ -103,6 +103,17 @@ const raftConditions: ConditionsOf<typeof raft> = {
           : "forwarding carries no request, because all clients are at the leader; set clients",
     },
   ],
+  // Without a disk, a follower's reply can still wait for the entry.
+  durableReplies: [
+    rejecting(peers),
+    rejecting(
+      anyOf(
+        disk,
+        faults,
+        given("forwarding=true", (s: SettingsOf<typeof raft>) => s.forwarding),
+      ),
+    ),
+  ],
   unsafe: [raftNeedsUnsafe],
 };
 

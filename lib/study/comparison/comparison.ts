@@ -43,6 +43,7 @@ import {
   followerCapacity,
   type OnHardware,
   sparesQuorum,
+  waitsForOtherDisk,
 } from "./unequal-machines.ts";
 
 /** Relative error within which a model agrees with the simulation, unless the user states a tolerance. */
@@ -220,7 +221,7 @@ export function predict(spec: CompareSpec, stated: Case, tolerated: readonly str
   const { point, system, workload } = plan;
   const declared =
     (spec.closedLoop ?? spec.protocols?.includes(system.protocol)) && solvesClosedLoop(spec, plan)
-      ? withClosedLoops(model, solvesSharedBatches(spec, plan))
+      ? withClosedLoops(model, workload.arrivals, solvesSharedBatches(spec, plan))
       : model;
   let names = Object.keys(model.inputs ?? {});
   let added: Feature | undefined;
@@ -369,7 +370,7 @@ function onUnequalMachines(spec: CompareSpec, one: Case, tolerated: readonly str
     return found.stable ? found.outputs : null;
   };
   const { capacity } = withImpliedMetrics(model);
-  const isSpared = sparesQuorum(one.system);
+  const isSpared = sparesQuorum(one.system) && !waitsForOtherDisk(one.system, one.workload);
   const limit =
     isSpared && "followerUtilisation" in model.outputs ? followerCapacity(one.system, on) : undefined;
   if (limit !== undefined) {

@@ -10,7 +10,14 @@ import { findProtocol } from "../../protocols/index.ts";
  * Settings that need no separate warning, because each model already declares whether it covers the
  * corresponding feature, such as "batching".
  */
-const FEATURE_SETTINGS = ["headerBytes", "batchMax", "batchDelay", "pipeline", "heartbeatInterval"];
+const FEATURE_SETTINGS = [
+  "headerBytes",
+  "batchMax",
+  "batchDelay",
+  "pipeline",
+  "heartbeatInterval",
+  "durableReplies",
+];
 
 /** Returns the name under which the user set a protocol's setting, which may be a product's own. */
 export const typedName = (system: SystemSpec, setting: string): string =>

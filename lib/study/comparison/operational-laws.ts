@@ -50,6 +50,20 @@ export function usersAt(clients: readonly ClientSpec[], users: number): { at: st
   return all.filter((site) => site.users > 0);
 }
 
+/** Returns the latency of a lone user at a location. */
+function idleLatency(open: OpenModel, at: string): number {
+  try {
+    return latencyOf(open(IDLE_RATE, [{ at, share: 1 }]));
+  } catch (error) {
+    if (!(error instanceof DomainError)) throw error;
+    // If the model also rejects the stated clients, this throws the true reason.
+    open(IDLE_RATE);
+    throw new DomainError(
+      "the model has no latency for a single closed-loop user; set a rate instead of users",
+    );
+  }
+}
+
 /**
  * Predicts the mean latencies, the throughput, and the utilizations of a closed loop.
  *
@@ -67,7 +81,7 @@ export function closedLoopOf(
 ): Metrics {
   const sites = usersAt(clients, users).map((site) => ({
     ...site,
-    cycle: meanOf(think) + latencyOf(open(IDLE_RATE, [{ at: site.at, share: 1 }])),
+    cycle: meanOf(think) + idleLatency(open, site.at),
   }));
   if (!sites.every(({ cycle }) => cycle > 0 && Number.isFinite(cycle)))
     throw new DomainError("a closed loop needs a model of the latency");
@@ -106,15 +120,22 @@ export function closedLoopOf(
   return found;
 }
 
-/** Declares that a model covers closed loops, as it does once `closedLoopOf` has extended it. */
+/**
+ * Declares that a model covers closed loops, as it does once `closedLoopOf` has extended it. That function lets several
+ * users queue as if they arrived at random. With constant costs, replies space them out, and they queue far less.
+ */
 export const withClosedLoops = (
   { id, outputs = {}, covers = [] }: Declaring,
-  sharesBatches = false,
+  arrivals: ArrivalSpec,
+  sharesBatches: boolean,
 ): Declaring => ({
   id,
   outputs,
   covers: [
-    ...covers,
+    ...covers.filter(
+      (feature) =>
+        feature !== "requests timed by replies" || ("clients" in arrivals && arrivals.clients === 1),
+    ),
     "non-Poisson arrivals",
     ...(sharesBatches ? (["users who share a batch"] as const) : []),
   ],

@@ -1,8 +1,10 @@
 /** Judges a model of equal machines on a system in which some nodes have other hardware. */
+
 import { deterministic } from "../../core/distributions.ts";
 import { withEqualMachines } from "../../core/spec/equal-machines.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
-import { majority, type SystemSpec } from "../../core/spec/system.ts";
+import { majority, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
+import { placeOf } from "../../simulation/timed/clients/places.ts";
 import { IDLE_RATE, type Metrics } from "./operational-laws.ts";
 
 /** Evaluates the model for other hardware, at the point's load or without load. Returns null if it is unstable. */
@@ -27,6 +29,13 @@ export function sparesQuorum({ machines = [], settings, network }: SystemSpec): 
   return (
     initialLeader !== undefined && !special.has(Number(initialLeader)) && voters - special.size >= needed
   );
+}
+
+/** Whether some replies wait for an overridden disk, whatever the quorum. */
+export function waitsForOtherDisk(system: SystemSpec, { clients }: WorkloadSpec): boolean {
+  if (system.settings.durableReplies !== true) return false;
+  const special = (system.machines ?? []).flatMap(({ nodes, disk }) => (disk === undefined ? [] : nodes));
+  return clients.some(({ at }) => special.includes(placeOf(system, at, "leader").target));
 }
 
 /**

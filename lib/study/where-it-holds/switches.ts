@@ -154,6 +154,7 @@ const SWITCHES: Readonly<Partial<Record<Feature | "faults", Switch>>> = {
   "disk bandwidth": ofSystem("diskBandwidth=none", ({ disk }) => ({
     disk: disk && { ...disk, bandwidth: null },
   })),
+  "replies that wait for the local disk": ofSetting("durableReplies", false),
   "one fsync per record": ofSystem("groupCommit=true", ({ disk }) => ({
     disk: disk && { ...disk, groupCommit: true },
   })),

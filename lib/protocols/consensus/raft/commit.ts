@@ -42,7 +42,8 @@ function advanceCommit(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   const { matchIndex } = lead;
   const before = node.commit;
   let commit = before;
-  const end = ctx.settings.syncCommit ? matchIndex[node.id] + 1 : node.log.end;
+  const { syncCommit, durableReplies } = ctx.settings;
+  const end = syncCommit || durableReplies ? matchIndex[node.id] + 1 : node.log.end;
   for (let index = before + 1; index < end; index++) {
     if (!ctx.rules.isQuorum(node.config, nodesAtLeast(matchIndex, index), ctx)) break;
     if (ctx.rules.mayCommit(node, index)) commit = index;
@@ -169,7 +170,10 @@ export function handleAppend(node: RaftNode, m: AppendEntries, from: NodeId, ctx
     return;
   }
   const changed = ctx.rules.takeEntries(node, m);
-  if (changed > 0) refreshConfiguration(node, changed);
+  if (changed > 0) {
+    refreshConfiguration(node, changed);
+    node.stored = Math.min(node.stored, changed - 1);
+  }
   const match = ctx.rules.acknowledged(node, m);
   const writes = applyUpTo(node, Math.min(ctx.rules.commitOfFollower(node, m), lastIndex(node)), ctx);
   if (m.held >= node.log.first) dropUpTo(node, m.held);
@@ -183,6 +187,8 @@ export function handleAppend(node: RaftNode, m: AppendEntries, from: NodeId, ctx
     appendReply(node, true, match, m.previousIndex),
     ctx,
   );
+  if (ctx.settings.durableReplies && match > node.stored)
+    ctx.send(node.id, { kind: "stored", term: node.term, match });
   ctx.execute?.(writes);
 }
 

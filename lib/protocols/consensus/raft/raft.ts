@@ -47,7 +47,7 @@ import {
   handleVoteReply,
   handleVoteRequest,
 } from "./election.ts";
-import { noteForwarded } from "./forwarding.ts";
+import { noteForwarded, passReply, releaseReplies } from "./forwarding.ts";
 import { always, moments, revision, sometimes } from "./invariants.ts";
 import { abortTransfer, commands, nodesOf } from "./membership.ts";
 import * as reads from "./reads.ts";
@@ -158,10 +158,12 @@ function handleHeartbeatTimer(node: RaftNode, ctx: Ctx): void {
   ctx.setTimer("heartbeat", Math.min(next, renewal));
 }
 
-/** Counts the leader's own copy toward the quorum once its disk write has completed. */
+/** Handles the end of the node's own disk write. A leader's copy now counts toward the quorum. */
 function handleStored(node: RaftNode, m: MessageOf<"stored">, _from: NodeId, ctx: Ctx): void {
   const { lead } = node;
-  if (lead !== null && m.term === node.term) updateMatchIndex(node, lead, node.id, m.match, ctx);
+  if (m.term !== node.term) return;
+  if (ctx.settings.durableReplies) releaseReplies(node, m.match, ctx);
+  if (lead !== null) updateMatchIndex(node, lead, node.id, m.match, ctx);
 }
 
 /** Handles the leader's request to confirm its leadership, which it sends for ReadIndex reads and leases. */
@@ -220,6 +222,8 @@ function newNode(ctx: Ctx, config: Configuration): RaftNode {
     heardAt: Number.NEGATIVE_INFINITY,
     phase: settings.tick === 0 ? 0 : ctx.random.uniform(),
     waiting: [],
+    stored: 0,
+    heldReplies: [],
     batching: newBatching(),
     happened: 0,
     timesLed: 0,
@@ -332,7 +336,7 @@ export const raft: Protocol<typeof parameters, RaftNode, RaftMessage, RaftDurabl
       compact(node, ctx);
     },
     forward: handleForward,
-    forwardReply: (_node, m, _from, ctx) => ctx.reply(m.operation, m.value, 0, m.answer),
+    forwardReply: (node, m, _from, ctx) => passReply(node, m, ctx),
     timeoutNow: (node, m, _from, ctx) => handleTimeoutNow(node, m.term, ctx),
     requestBatch(node, { operations }, from, ctx) {
       if (node.lead === null) return;
@@ -340,6 +344,11 @@ export const raft: Protocol<typeof parameters, RaftNode, RaftMessage, RaftDurabl
       submitBatch(node, operations, ctx);
     },
     ...replyHandlers,
+    replyBatch(node, m, from, ctx) {
+      // A batch of replies names no log index, so it waits for all pending writes.
+      if (ctx.settings.durableReplies) ctx.barrier();
+      replyHandlers.replyBatch(node, m, from, ctx);
+    },
   },
   commands,
   bytes(m, settings) {

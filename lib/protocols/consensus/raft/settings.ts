@@ -109,6 +109,13 @@ export const parameters = {
       "clients use their nearest node, which forwards requests to the leader over its own link and passes replies back; otherwise, clients connect to the leader",
     source: `${THESIS}, §6.2`,
   },
+  durableReplies: {
+    kind: "boolean",
+    default: false,
+    meaning:
+      "the leader commits an entry, and a follower passes on its reply, only after its own disk write; otherwise, any quorum of disks suffices",
+    source: "measured on etcd 3.4.16 with one slow disk",
+  },
   snapshotAfter: {
     dimension: "one",
     integer: true,

@@ -104,6 +104,15 @@ export interface Commit {
   readonly valueBytes: number;
 }
 
+export interface ForwardReply {
+  readonly kind: "forwardReply";
+  readonly operation: Operation;
+  readonly value: number;
+  readonly answer: Plain | undefined;
+  /** The log index that the follower must have stored before it replies, or 0 without `durableReplies`. */
+  readonly after: number;
+}
+
 export type RaftMessage =
   | AppendEntries
   | Commit
@@ -112,7 +121,7 @@ export type RaftMessage =
   | Vote
   | InstallSnapshot
   | BatchMessage
-  /** Sent by the leader to itself. Arrives once its entries through `match` are durable. */
+  /** Sent by a node to itself. Arrives once its entries through `match` are durable. */
   | { readonly kind: "stored"; readonly term: number; readonly match: number }
   /** Sent by a node to itself, to take a snapshot and compact the log. */
   | { readonly kind: "compact" }
@@ -121,12 +130,7 @@ export type RaftMessage =
   | { readonly kind: "confirmed"; readonly term: number; readonly round: number }
   /** A client's request that a follower passes to the leader, and the leader's reply to it. */
   | { readonly kind: "forward"; readonly operation: Operation }
-  | {
-      readonly kind: "forwardReply";
-      readonly operation: Operation;
-      readonly value: number;
-      readonly answer: Plain | undefined;
-    }
+  | ForwardReply
   /** Makes the target of a leadership transfer start an election immediately (thesis §3.10). */
   | { readonly kind: "timeoutNow"; readonly term: number };
 
@@ -244,6 +248,9 @@ export interface RaftNode {
   readonly phase: number;
   /** Client operations that are on hold until a leader is known or a leadership transfer ends. */
   readonly waiting: Operation[];
+  /** With `durableReplies`, the last log index on this node's disk, and the replies that wait for a later one. */
+  stored: number;
+  readonly heldReplies: ForwardReply[];
   /** Events that have occurred since the node booted, as bit flags such as `TRUNCATED`. */
   happened: number;
   /** Number of elections won since the node booted. */
