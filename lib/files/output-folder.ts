@@ -9,9 +9,9 @@ import { basename, dirname, join } from "node:path";
 import { groupBy } from "../core/collections/records.ts";
 import { listed } from "../core/words.ts";
 import { atPath, tempPathFor } from "./atomic-file.ts";
+import { copyDurably, isTaken } from "./copy.ts";
 import {
   type Author,
-  asOutput,
   attempt,
   checksumOf,
   readWritten,
@@ -31,19 +31,6 @@ export interface StagedFile {
   readonly name: string;
   /** Its present path, which `put` updates. */
   path: string;
-}
-
-/** Whether anything has this path, including a broken link. */
-export const isTaken = (path: string): boolean => attempt(() => fs.lstatSync(path)) !== undefined;
-
-/** Copies a file or a link to a free path, and flushes it, because the original is about to go. */
-function copyDurably(from: string, to: string): void {
-  fs.cpSync(from, to, { force: false, errorOnExist: true, preserveTimestamps: true });
-  attempt(() => {
-    const file = fs.openSync(asOutput(to), "r");
-    attempt(() => fs.fsyncSync(file));
-    fs.closeSync(file);
-  });
 }
 
 /** Moves a staged file into the directory of its destination, from where a rename is atomic. */

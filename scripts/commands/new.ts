@@ -1,7 +1,8 @@
 /** `protolab new FOLDER`: creates a starter project with a protocol, its model, studies, and a paper. */
-import { cpSync, existsSync, readdirSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { DataError } from "../../lib/core/errors.ts";
+import { copyTree } from "../../lib/files/copy.ts";
 import { codePath } from "../../lib/files/package-paths.ts";
 import { quoted } from "../../lib/scenario/source.ts";
 import { checkOutputFolder, makeFolder } from "./output-paths.ts";
@@ -22,7 +23,7 @@ export async function newProject(terminal: Terminal, folder: string): Promise<nu
       throw new DataError(`${folder}: must be a new or empty folder, but it contains ${first}`);
   }
   makeFolder(folder);
-  cpSync(PROJECT, folder, { recursive: true });
+  copyTree(PROJECT, folder);
   const path = (file: string): string => quoted(join(folder, file));
   terminal.out(
     `${folder}: ${readdirSync(folder).join(", ")}\n\n` +

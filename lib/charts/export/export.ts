@@ -6,7 +6,8 @@
 
 import { checkKeys, DomainError, show, unknownName } from "../../core/errors.ts";
 import { listed } from "../../core/words.ts";
-import { FileSaver, isTaken } from "../../files/output-folder.ts";
+import { isTaken } from "../../files/copy.ts";
+import { FileSaver } from "../../files/output-folder.ts";
 import { type Drawing, isAsBuilt, isDrawing } from "../drawing.ts";
 import type { Figure } from "../figure.ts";
 import { DEFAULT_WIDTH } from "../page-width.ts";

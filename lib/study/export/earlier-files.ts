@@ -1,7 +1,8 @@
 /** Decides what becomes of the files that earlier exports left in a folder. */
 import { readdirSync, rmdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { FIGURES, isTaken, type OutputFolder } from "../../files/output-folder.ts";
+import { isTaken } from "../../files/copy.ts";
+import { FIGURES, type OutputFolder } from "../../files/output-folder.ts";
 import { type Author, attempt, checksumOf, readWritten } from "../../files/written-files.ts";
 
 /** The file that records, among other things, whether a folder's result is complete. */
