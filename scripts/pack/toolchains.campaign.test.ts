@@ -1,7 +1,7 @@
 /**
  * Builds the template's paper with other package managers and Node versions, and with LaTeX.
  *
- * `npx` fetches the package managers. `PROTOLAB_NODE_22` and `PROTOLAB_NODE_24` name the `bin` folders of those
+ * `npx` fetches the package managers. `PROTOLAB_NODE_22`, `_24`, and `_26` name the `bin` folders of those
  * Node versions, and `pdflatex` must be on the PATH. A test that lacks its program is skipped.
  */
 import assert from "node:assert/strict";
@@ -27,6 +27,7 @@ interface Toolchain {
 const TOOLCHAINS: readonly Toolchain[] = [
   { manager: "npm@10", node: 22, type: "commonjs" },
   { manager: "npm@12", node: 24, type: "commonjs" },
+  { manager: "npm@11", node: 26, type: "commonjs" },
   { manager: "pnpm@10", type: "module" },
   { manager: "pnpm@12", node: 24, type: "module" },
   { manager: "yarn@1", type: "commonjs" },
@@ -61,6 +62,7 @@ for (const { manager, node, type } of TOOLCHAINS) {
       ...(name === "pnpm" ? ["--ignore-scripts"] : []),
     );
     output(PROTOLAB, "new", "mine");
+    assert.match(output(PROTOLAB, "sweep", "mine/store-study.ts"), /agrees/);
     assert.match(output(PROTOLAB, ...NOTEBOOK), /holds: the model/);
     const { status, stdout, stderr } = run(TSX, "mine/build.mts");
     assert.equal(status, 0, stderr + stdout);

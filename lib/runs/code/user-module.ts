@@ -1,6 +1,6 @@
 /** Imports a user's TypeScript or JavaScript file from any folder. */
 import { existsSync, statSync } from "node:fs";
-import { register } from "node:module";
+import nodeModule from "node:module";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { DataError, show } from "../../core/errors.ts";
@@ -15,6 +15,8 @@ import { modulePath } from "../../files/package-paths.ts";
  *   package.
  * - The user's file gets the copy of the library that is already loaded: the one in the single-file bundle
  *   (`running`), or else the separate modules.
+ *
+ * They are source text, because older versions of Node run them in a thread of their own.
  */
 const HOOKS = `
   import { readFileSync } from "node:fs";
@@ -22,11 +24,22 @@ const HOOKS = `
   export const initialize = (data) => { ({ entryPoint, running } = data); };
   const isLibrary = (url) => url === entryPoint || url === new URL("entry.js", entryPoint).href;
   const imports = (url) => !url.includes("/node_modules/") && /^(import|export)\\b/m.test(readFileSync(new URL(url), "utf8"));
-  export async function resolve(specifier, context, next) {
-    const found = await next(specifier, context).catch((error) => {
-      if (specifier === "protolab") return next(entryPoint, context);
-      throw error;
-    });
+  const orLibrary = (error, specifier, context, next) => {
+    if (specifier === "protolab") return next(entryPoint, context);
+    throw error;
+  };
+  export const resolve = (specifier, context, next) =>
+    next(specifier, context).catch((error) => orLibrary(error, specifier, context, next)).then(adjusted);
+  export function resolveSync(specifier, context, next) {
+    // Synchronous hooks also see each call of require, which needs no help.
+    if (![...context.conditions].includes("import")) return next(specifier, context);
+    try {
+      return adjusted(next(specifier, context));
+    } catch (error) {
+      return adjusted(orLibrary(error, specifier, context, next));
+    }
+  }
+  function adjusted(found) {
     // Strip the marker with which tsx would load this file's imports as CommonJS.
     const url = found.url.replace(/(%3F|[?])tsx-commonjs.*/, "");
     if (isLibrary(url)) return { url: running ?? entryPoint, format: "module", shortCircuit: true };
@@ -36,13 +49,27 @@ const HOOKS = `
   }`;
 let hooks: Promise<void> | undefined;
 
+/**
+ * Whether to use `module.registerHooks`, the successor of `module.register`. These are the versions of Node from which
+ * tsx uses it. Both must use the same kind, or our hooks would not see the results of tsx's.
+ */
+function hasSyncHooks(): boolean {
+  const { node } = process.versions;
+  const first = { "22": "22.22.3", "24": "24.11.1" }[node.split(".")[0]] ?? "25.1.0";
+  return node.localeCompare(first, "en", { numeric: true }) >= 0;
+}
+
 async function registerHooks(): Promise<void> {
   const entryPoint = pathToFileURL(modulePath("lib/index")).href;
   const running = await runningLibrary();
   // When Protolab runs from source, a TypeScript loader is already registered. Otherwise, register a loader
   // for the user's file.
   if (entryPoint.endsWith(".js") || running !== undefined) (await import("tsx/esm/api")).register();
-  register(`data:text/javascript,${encodeURIComponent(HOOKS)}`, { data: { entryPoint, running } });
+  const [url, data] = [`data:text/javascript,${encodeURIComponent(HOOKS)}`, { entryPoint, running }];
+  if (!hasSyncHooks()) return nodeModule.register(url, { data });
+  const { initialize, resolveSync } = await import(url);
+  initialize(data);
+  (nodeModule as unknown as { registerHooks(hooks: object): void }).registerHooks({ resolve: resolveSync });
 }
 
 /**
