@@ -8,17 +8,18 @@
  */
 
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
+import { copyTree } from "../../lib/files/copy.ts";
 import { INCLUDED_FILES, includedPath } from "../../lib/files/package-file.ts";
 import { codePath } from "../../lib/files/package-paths.ts";
 import { makePages } from "../../lib/lab/site/build-pages.ts";
 import { licenseNotices } from "../../lib/lab/site/license-notices.ts";
 import { WORK_MODULES } from "../../lib/runs/code/work-modules.ts";
-import { bundle } from "../../lib/runs/code/worker-bundle.ts";
 import { writeFormulas } from "./formulas.ts";
+import { writeWorkers } from "./workers.ts";
 
 const ROOT = codePath();
 const { bundleProgram } = createRequire(import.meta.url)("../../lib/runs/code/program.cjs") as {
@@ -28,7 +29,7 @@ const { bundleProgram } = createRequire(import.meta.url)("../../lib/runs/code/pr
   ): Promise<{ readonly text: string; readonly packaged: readonly string[] }>;
 };
 
-/** Worker-thread modules. Each is bundled into one file, which makes the thread start and simulate faster. */
+/** The modules that worker threads load. */
 const BUNDLED = WORK_MODULES.map((module) => `${module}.ts`);
 /** Other modules that are loaded by path instead of being imported. */
 const LOADED = [
@@ -69,23 +70,19 @@ export async function buildPackage(folder = join(ROOT, "build")): Promise<void> 
   const types = join(folder, "lib", "index.d.ts");
   writeFileSync(types, `/// <reference types="node" />\n${readFileSync(types, "utf8")}`);
   writeFormulas(folder);
-  for (const path of COPIED) cpSync(join(ROOT, path), join(folder, path), { recursive: true });
+  for (const path of COPIED) copyTree(join(ROOT, path), join(folder, path));
   const bundledFiles: string[] = [];
   for (const [name, files] of Object.entries(INCLUDED_FILES))
     for (const specifier of files.map((file) => `${name}/${file}`)) {
       // Join the path, because a package's `exports` may hide its license files.
       const source = join(ROOT, "node_modules", specifier);
-      cpSync(source, join(folder, includedPath(specifier)));
+      copyTree(source, join(folder, includedPath(specifier)));
       bundledFiles.push(source);
     }
   // With a manifest, cells can import the included mathjs by its name.
   const mathjs = { main: "lib/browser/math.cjs", types: "types/index.d.ts" };
   writeFileSync(join(folder, includedPath("mathjs/package.json")), JSON.stringify(mathjs));
-  for (const source of BUNDLED) {
-    const { contents, inputs } = bundle(join(ROOT, source));
-    writeFileSync(join(folder, source.replace(/ts$/, "cjs")), contents);
-    bundledFiles.push(...inputs);
-  }
+  bundledFiles.push(...writeWorkers(folder));
   const program = await bundleProgram(folder, "js");
   writeFileSync(join(folder, "program.cjs"), program.text);
   const { pages, inputs } = await makePages();
@@ -94,7 +91,7 @@ export async function buildPackage(folder = join(ROOT, "build")): Promise<void> 
   bundledFiles.push(...program.packaged, ...inputs, plotly);
   writeFileSync(join(folder, "THIRD-PARTY-NOTICES.txt"), `${licenseNotices(bundledFiles)}\n`);
   mkdirSync(join(folder, "plotly", "dist"), { recursive: true });
-  cpSync(join(plotly, "LICENSE"), join(folder, "plotly", "LICENSE"));
+  copyTree(join(plotly, "LICENSE"), join(folder, "plotly", "LICENSE"));
   for (const file of PLOTLY)
     writeFileSync(
       join(folder, "plotly", "dist", `${file}.gz`),

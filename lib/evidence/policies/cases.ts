@@ -7,8 +7,8 @@
  * times of mean 1, Poisson arrivals, and no network delay. Times are in mean service times.
  */
 import { models } from "../../models/index.ts";
-import type { balancer } from "../../protocols/builders.ts";
 import { placements } from "../../protocols/sharding/placements.ts";
+import { controlInterval, KEYS, type Settings } from "./setups.ts";
 import { idleQueueTime, twoQueueTime } from "./two-queues.ts";
 
 export const SIZES = [2, 10, 100] as const;
@@ -25,7 +25,6 @@ export const LOADS = [
 ] as const;
 
 export type Load = (typeof LOADS)[number];
-type Settings = Omit<Parameters<typeof balancer>[0], "network">;
 
 /**
  * The theoretical mean response time, as a value or a pair of bounds. If theory gives no number, the policy
@@ -38,9 +37,6 @@ export type Theory =
 
 export interface PolicyCase {
   readonly policy: NonNullable<Settings["policy"]>;
-  settings?(servers: number, rho: number): Settings;
-  /** Number of keys in the workload. Defaults to 1. */
-  readonly keys?: number;
   /**
    * True if the servers' queues evolve independently, so that each converges as slowly as an M/M/1 queue.
    * When n queues share load, they converge n times faster. They then need fewer than half as many runs for
@@ -54,18 +50,6 @@ export interface PolicyCase {
   period?(rho: number): number;
   theory(servers: number, rho: number): Theory;
 }
-
-const KEYS = 1_000_000;
-/** How often each server reports its queue length under `least-loaded`, in mean service times. */
-const REPORT_INTERVAL = 1;
-/**
- * Scale of the adaptive controller's interval, which is CONTROL / (1 − ρ) mean service times.
- *
- * The controller smooths its measured rates with a weight of 0.3, so their variance is 0.3/1.7 divided by the
- * interval. This noise raises latency by the variance times ρ²/(1 − ρ)². The increase is 0.1% at ρ = 0.5 and
- * 2% at ρ = 0.95.
- */
-const CONTROL = 150;
 
 const formula = (what: string, time: number, note?: string): Theory => ({
   kind: "formula",
@@ -143,31 +127,15 @@ export const POLICIES: readonly PolicyCase[] = [
   { policy: "random", independent: true, theory: (_servers, rho) => formula("M/M/1", one(rho)) },
   { policy: "round-robin", independent: true, theory: roundRobinTheory },
   { policy: "weighted-round-robin", independent: true, theory: roundRobinTheory },
-  { policy: "hash-affinity", keys: KEYS, independent: true, theory: hashAffinityTheory },
+  { policy: "hash-affinity", independent: true, theory: hashAffinityTheory },
   { policy: "least-connections", independent: false, theory: shortest },
   { policy: "shortest-queue", independent: false, theory: shortest },
   { policy: "d-choices", independent: false, theory: twoChoicesTheory },
   { policy: "idle-queue", independent: false, theory: idleQueueTheory },
-  {
-    policy: "least-loaded",
-    settings: () => ({ reportInterval: REPORT_INTERVAL }),
-    independent: false,
-    theory: onlyOrders,
-  },
+  { policy: "least-loaded", independent: false, theory: onlyOrders },
   { policy: "peak-ewma", independent: false, theory: onlyOrders },
-  {
-    policy: "static-split",
-    settings: (servers, rho) => ({ plannedRate: servers * rho }),
-    independent: true,
-    theory: split,
-  },
-  {
-    policy: "controller",
-    settings: (_servers, rho) => ({ controlInterval: CONTROL / (1 - rho) }),
-    period: (rho) => CONTROL / (1 - rho),
-    independent: true,
-    theory: split,
-  },
+  { policy: "static-split", independent: true, theory: split },
+  { policy: "controller", period: controlInterval, independent: true, theory: split },
 ];
 
 /**

@@ -12,7 +12,8 @@ import { asCallWorker, type CallTask } from "../../runs/call-task.ts";
 import type { Work } from "../../runs/task.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 
-import { POLICIES, type PolicyCase } from "./cases.ts";
+import type { PolicyCase } from "./cases.ts";
+import { setupOf } from "./setups.ts";
 
 export interface PolicyRun {
   readonly policy: PolicyCase["policy"];
@@ -37,12 +38,12 @@ export interface PolicyResult {
 /** Simulates one run. Arrivals and service times depend only on the seed, not on the policy. */
 export function runPolicy(task: PolicyRun): PolicyResult {
   const { policy, servers, rho } = task;
-  const { settings, keys = 1 } = POLICIES.find((one) => one.policy === policy) as PolicyCase;
+  const { keys = 1, ...settings } = setupOf(policy, servers, rho);
   const system = balancer({
     network: networks.lan({ nodes: servers + 1, rtt: 0 }),
     serviceTime: 1,
     policy,
-    ...settings?.(servers, rho),
+    ...settings,
   });
   return task.messages ? byMessages(task, system, keys) : byQueues(task, system, keys);
 }

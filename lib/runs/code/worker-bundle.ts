@@ -1,6 +1,6 @@
 /**
  * Bundles a worker module into one JavaScript file. Bundles are cached until their sources change, and the
- * built package ships with them.
+ * built package ships with one for all modules (`scripts/pack/workers.ts`).
  *
  * A thread that loads about 60 TypeScript files uses 0.1 s of CPU time before its first task. A bundle loads
  * in a quarter of that. Simulations also run an eighth faster, because imports become plain variables instead
@@ -42,8 +42,8 @@ const DAY = 86_400_000;
 const bundlePaths = new Map<string, string | null>();
 
 /**
- * Returns the bundle of a worker module, building it if the cache is stale. In the built package, the bundle
- * is the `.cjs` file next to the module.
+ * Returns the bundle of a worker module, building it if the cache is stale. In the built package, it
+ * is the `.cjs` file next to the module, which loads the shared bundle.
  *
  * @param folder the cache directory
  * @returns the path of a CommonJS file, or null if it cannot be built (esbuild is missing or the directory is
@@ -73,8 +73,12 @@ export function workerBundle(source: string, folder = FOLDER): string | null {
  */
 export function bundleName(source: string): string | null {
   const bundle = workerBundle(source);
-  return bundle === null ? null : nameOf(readFileSync(bundle));
+  if (bundle === null) return null;
+  return source.endsWith(".js") ? readFileSync(versionPath(bundle), "utf8") : nameOf(readFileSync(bundle));
 }
+
+/** Returns the file in which the built package stores the name of a module's bundle. */
+export const versionPath = (bundle: string): string => `${bundle}.version`;
 
 /**
  * Loads a module's bundle into this thread, so that benchmarks measure the same code that workers run.
@@ -90,7 +94,7 @@ export function bundledCode<Code>(where: string, source: string): Code {
 }
 
 const hashOf = (content: Uint8Array): string => createHash("sha256").update(content).digest("hex");
-const nameOf = (bundle: Uint8Array): string => `worker-${hashOf(bundle).slice(0, 16)}`;
+export const nameOf = (bundle: Uint8Array): string => `worker-${hashOf(bundle).slice(0, 16)}`;
 const manifestPath = (source: string, folder: string): string =>
   join(folder, `${basename(source)}-${hashOf(Buffer.from(source)).slice(0, 8)}.json`);
 
@@ -124,20 +128,23 @@ export function isUnchangedSince(source: string, time: number, folder = FOLDER):
 /**
  * Bundles a TypeScript module and its imports into one CommonJS file.
  *
+ * @param contents the module's code, if it has no file
  * @returns the bundle's contents and the paths of its sources
  * @throws DataError if the code cannot be bundled, for example because it uses `import.meta`
  */
-export function bundle(source: string): { readonly contents: Uint8Array; readonly inputs: string[] } {
+export function bundle(
+  source: string,
+  contents?: string,
+): { readonly contents: Uint8Array; readonly inputs: string[] } {
   const { outputFiles, warnings, metafile } = loadEsbuild().buildSync({
-    entryPoints: [source],
+    ...(contents === undefined ? { entryPoints: [source] } : { stdin: { contents, resolveDir: ROOT } }),
     absWorkingDir: ROOT,
     bundle: true,
     format: "cjs",
     platform: "node",
     // Always target the oldest supported Node, so that the bundle's hash is the same on every machine.
     target: "node20.19",
-    // Minify to keep the package small. The package ships one bundle per worker module, and a quarter of each
-    // bundle would otherwise be whitespace and comments.
+    // A quarter of a bundle would otherwise be whitespace and comments.
     minifyWhitespace: true,
     lineLimit: 200,
     metafile: true,
