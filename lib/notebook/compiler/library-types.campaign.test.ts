@@ -1,4 +1,4 @@
-/** Checks that the stripped library that cells see has the same types as the full sources. */
+/** Checks that the library that cells see, stripped and loaded on demand, has the same types as the full sources. */
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,6 +7,7 @@ import { after, test } from "node:test";
 import type ts from "typescript";
 import { codePath } from "../../files/package-paths.ts";
 import { loadCompiler } from "../../runs/code/compiler.ts";
+import { LazyModules } from "./lazy-modules.ts";
 import { typesOfLibrary } from "./library-types.ts";
 
 const compiler = loadCompiler();
@@ -14,7 +15,7 @@ const folder = mkdtempSync(join(tmpdir(), "protolab-types-"));
 after(() => rmSync(folder, { recursive: true }));
 
 /** Describes the type of each library export, including the types of its members. */
-function exportsOf(readFile: (path: string) => string | undefined): Map<string, string> {
+function exportsOf(readFile: (path: string) => string | undefined, isLazy = false): Map<string, string> {
   const entry = codePath("lib/index.ts");
   const options: ts.CompilerOptions = {
     module: compiler.ModuleKind.ESNext,
@@ -28,9 +29,14 @@ function exportsOf(readFile: (path: string) => string | undefined): Map<string, 
   const host = compiler.createCompilerHost(options);
   host.getSourceFile = (path, version) => {
     const text = readFile(path);
-    return text === undefined ? undefined : compiler.createSourceFile(path, text, version);
+    return text === undefined
+      ? undefined
+      : Object.assign(compiler.createSourceFile(path, text, version), { version: "1" });
   };
-  const program = compiler.createProgram([entry], options, host);
+  const lazy = new LazyModules({ ...compiler, sys: { ...compiler.sys, readFile } }, options);
+  const program = isLazy
+    ? lazy.createProgram([entry], host, undefined).getProgram()
+    : compiler.createProgram([entry], options, host);
   const checker = program.getTypeChecker();
   const source = program.getSourceFile(entry) as ts.SourceFile;
   const write = (type: ts.Type): string =>
@@ -63,7 +69,7 @@ test("every export of the library has the same type as in its sources", () => {
     existsSync(path) ? readFileSync(path, "utf8") : undefined;
   const file = join(folder, "types.json");
   const typesOf = typesOfLibrary(() => compiler, file);
-  const [whole, slim] = [exportsOf(read), exportsOf((path) => typesOf(path, () => read(path)))];
+  const [whole, slim] = [exportsOf(read), exportsOf((path) => typesOf(path, () => read(path)), true)];
   assert.ok(whole.size > 100);
   assert.deepEqual([...slim.keys()], [...whole.keys()]);
   const different = [...whole].filter(([name, type]) => slim.get(name) !== type);

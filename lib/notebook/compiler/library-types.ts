@@ -10,10 +10,10 @@ import { cachePath, codePath } from "../../files/package-paths.ts";
 import { moduleTypes } from "./module-types.ts";
 
 const LIBRARY = codePath("lib/").replaceAll("\\", "/");
-const FILE = cachePath("types.json");
+const FILE = cachePath("module-types.json");
 
-/** Type-only source text, keyed by the hash of the original source. */
-type TypeCache = Record<string, string>;
+/** The hash of each source and its type-only text, keyed by its path in `lib`. */
+type TypeCache = Record<string, readonly [hash: string, types: string]>;
 
 const hashOf = (text: string): string => createHash("sha256").update(text).digest("base64url");
 
@@ -28,21 +28,21 @@ export function typesOfLibrary(
   file = FILE,
 ): (path: string, read: () => string | undefined) => string | undefined {
   let cache: TypeCache | undefined;
-  const used: TypeCache = {};
   let saving = false;
   const save = (): void => {
     saving = false;
-    // Save only the entries that this kernel used, which evicts stale ones.
-    writeCache(file, used);
+    writeCache(file, cache ?? {});
   };
   return (path, read) => {
     const text = read();
     if (text === undefined || !path.startsWith(LIBRARY) || !/(?<!\.d)\.ts$/.test(path)) return text;
     const hash = hashOf(text);
     cache ??= readCache(file);
-    const types = cache[hash] ?? moduleTypes(compiler(), path, text);
-    used[hash] = types;
-    if (!(hash in cache) && !saving) {
+    const name = path.slice(LIBRARY.length);
+    if (cache[name]?.[0] === hash) return cache[name][1];
+    const types = moduleTypes(compiler(), path, text);
+    cache[name] = [hash, types];
+    if (!saving) {
       saving = true;
       setImmediate(save);
     }

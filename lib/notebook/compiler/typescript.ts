@@ -4,8 +4,8 @@
  * First, it checks and emits only the notebook's own code. By default, tslab also checks and emits every
  * source file that a cell imports, which for "protolab" is the whole library and takes many seconds. Node loads
  * the library and the user's files instead, and `checkUnderKernelCompiler` checks the library. Their types
- * are still read, so an incorrect call in a cell is still an error. In a source checkout, the compiler sees
- * only each library module's exported types (`library-types.ts`).
+ * are read as needed (`lazy-modules.ts`), so an incorrect call in a cell is still an error. In a source
+ * checkout, the compiler sees only each library module's exported types (`library-types.ts`).
  *
  * Second, it resolves this installation's packages from any folder. A notebook outside any project can still
  * import "protolab" and use the types in `@types/node`. An installed package also offers its copy of mathjs.
@@ -21,6 +21,7 @@ import { compilerPath, loadCompiler, readCompiler, tslabRequire } from "../../ru
 import { KERNEL_LAUNCHER } from "../kernel/client.ts";
 import { insertInterruptChecks, LOOP_PREFIX } from "../kernel/stop.ts";
 import { isUserFile } from "./imported-files.ts";
+import { LazyModules } from "./lazy-modules.ts";
 import { installPolyfills, modernBuiltinTypes } from "./library.ts";
 import { typesOfLibrary } from "./library-types.ts";
 import { sharingVariables } from "./variables.ts";
@@ -34,6 +35,7 @@ interface Builder {
 }
 type AfterProgramCreate = (builder: Builder) => void;
 interface WatchHost {
+  createProgram: ts.CreateProgram<ts.EmitAndSemanticDiagnosticsBuilderProgram>;
   afterProgramCreate?: AfterProgramCreate;
 }
 
@@ -90,14 +92,15 @@ function installLazyCompiler(change: (original: PatchedApi) => PatchedApi): void
 function patchCompiler(original: PatchedApi, folder: string, packages: readonly string[]): PatchedApi {
   const require = tslabRequire();
   const changes: PatchedApi = {
-    createWatchCompilerHost: (files, options, ...rest) =>
-      withCellsOnly(
-        original.createWatchCompilerHost(
-          files,
-          { ...options, allowImportingTsExtensions: true, ...(skipsTypes && WITHOUT_TYPES) },
-          ...rest,
-        ),
-      ),
+    createWatchCompilerHost: (files, given, ...rest) => {
+      const options = { ...given, allowImportingTsExtensions: true, ...(skipsTypes && WITHOUT_TYPES) };
+      const host = original.createWatchCompilerHost(files, options, ...rest);
+      const modules = new LazyModules(loadKernelTypeScript(), options);
+      lazyModules = modules;
+      host.createProgram = (roots, _, from, before) =>
+        modules.createProgram(roots ?? files, from as ts.CompilerHost, before);
+      return withCellsOnly(host);
+    },
     getPreEmitDiagnosticsOfFiles: (...given) =>
       skipsTypes ? [] : original.getPreEmitDiagnosticsOfFiles(...given),
     getDefaultTypeRoots: (from, host) => [
@@ -214,6 +217,7 @@ export function forgetChangedInputs(): boolean {
   return hasChanged;
 }
 
+let lazyModules: LazyModules | undefined;
 let latest: Builder | undefined;
 
 /**
@@ -228,7 +232,9 @@ export function sourcesOfCell(): readonly string[] | undefined {
     .filter(({ fileName }) => !/\/__(?:tslab|prev)__(?:\.d)?\.ts$/.test(fileName));
   const isOwn = (file: ts.SourceFile): boolean =>
     !file.isDeclarationFile && !program.isSourceFileFromExternalLibrary(file);
-  return files.some(isOwn) ? undefined : files.map(({ fileName }) => fileName);
+  return files.some(isOwn)
+    ? undefined
+    : [...files.map(({ fileName }) => fileName), ...(lazyModules?.paths ?? [])];
 }
 
 /** The syntax tree and the types of a compiled cell. */
