@@ -9,6 +9,9 @@ type Habits = Readonly<Record<string, string>>;
 
 export const RUN_A_STUDY = 'await study(scenario("raft")).sweep({ nodes: [3, 5] }).run()';
 const HELP = "Press Shift+Tab on a name for its documentation, or Tab after a dot for its members.";
+const SLIDER =
+  'For a slider, write "let nodes = 5; // 3 to 9" in a cell. In the workbench, choose More, Mark as parameters, and Open as app.';
+const NEW_COLUMN = "assign withcolumn withcolumns addcolumn mutate";
 const PLOTLY = "End the cell with ({ data, layout }) to display a Plotly figure. It needs no import.";
 
 /** Advice for a library, by its name or its usual alias. */
@@ -20,6 +23,7 @@ export const LIBRARIES: Habits = {
   "np numpy scipy":
     'Use arrays and Math, or import * as math from "mathjs". Protolab exports linspace and logspace.',
   "math mathjs sympy": 'Add: import * as math from "mathjs"',
+  "ipywidgets streamlit": SLIDER,
   "plotly px go": PLOTLY,
   "simpy env":
     'Use simulation("name", { rate: "10/s" }, (sim) => { … }) from "protolab". Its guide has a table for SimPy users.',
@@ -37,6 +41,7 @@ export const GLOBALS: Habits = {
   "str int float": "Use String(value), Number(value), or Math.trunc(value).",
   "list array dict": "Write [1, 2] for an array, [...values] to copy one, and { key: value } for an object.",
   "zip enumerate": "Use array.map((value, i) => [value, other[i]]).",
+  "interact interactive slider intslider floatslider widget widgets": SLIDER,
   "zeros ones": "Use Array(5).fill(0).",
   "simulate sim": `Use ${RUN_A_STUDY}, and import both names from "protolab".`,
   "table tabulate totable":
@@ -59,7 +64,9 @@ export const MEMBERS: Habits = {
   "groupby agg valuecounts": "Use Object.groupBy(ROWS, (row) => row.nodes).",
   "pivot pivottable unstack": 'Use RESULT.table({ across: "nodes" }).',
   "sortvalues sortby sorted": "Use ROWS.toSorted((a, b) => a.estimate - b.estimate).",
-  "apply assign rename drop": "Use ROWS.map((row) => ({ ...row, ms: 1000 * row.estimate })).",
+  [NEW_COLUMN]:
+    'Use RESULT.withColumn("perNode = commitLatency / nodes"), or ROWS.map((row) => ({ ...row, ms: 1000 * row.estimate })).',
+  "apply rename drop": "Use ROWS.map((row) => ({ ...row, ms: 1000 * row.estimate })).",
   "iterrows itertuples items": "Use for (const row of ROWS) { … }.",
   "topandas todataframe toframe todict tolist tonumpy dataframe df data values":
     "Use ROWS, an array of plain objects.",
@@ -105,6 +112,9 @@ export const OWN_ROWS: Habits = {
   "groupby agg":
     'Use Object.groupBy(ROWS, (row) => row["…"]), and pass a column of each group to mean from "mathjs". plot(ROWS, { x, y }) averages by itself.',
   "loc query where dropna": "Use ROWS.filter((row) => row.nodes > 3).",
+  [NEW_COLUMN]: "Use ROWS.map((row) => ({ ...row, twice: 2 * row.rate })).",
+  "save export table totable latex tolatex markdown tomarkdown":
+    'Use dataTable(ROWS) from "protolab", which has latex(), markdown(), and save("table.tex").',
   "tocsv writecsv toexcel": 'Use await dataTable(ROWS).save("table.csv"), with dataTable from "protolab".',
   "hist histogram boxplot kde ecdf":
     'Use cdfFigure({ x: { name: "…" }, series: [{ name: "…", samples }] }) from "protolab".',
@@ -119,6 +129,9 @@ export const PLOT_ARGUMENTS = {
   computed:
     'Add the column first: plot(rows.map((row) => ({ ...row, twice: 2 * row.rate })), { y: "twice" }).',
 } as const;
+
+export const FAULTS_ARGUMENT =
+  'Faults are the third argument: scenario("raft", { nodes: 5 }, ["crash node=leader at=1s"]).';
 
 export const OWN_COLUMN =
   'Use ROWS.map((row) => row["…"]) for a column, and pass it to mean, std, min, or max from "mathjs".';

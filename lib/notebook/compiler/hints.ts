@@ -11,6 +11,7 @@ import { LATENCY_NAMES, metricNames } from "../../study/metrics/metrics.ts";
 import { callIn } from "./example-call.ts";
 import {
   ALGEBRA,
+  FAULTS_ARGUMENT,
   filledIn,
   GLOBALS,
   habitIn,
@@ -171,6 +172,8 @@ export class CellHints {
         return this.#about(at.parent.expression, SELECTION);
     }
     if (!CODES.argument.includes(code) || call === undefined) return undefined;
+    if (/^faults?$/.test(name) && has(this.#cell.checker.getTypeAtLocation(call), "settingTypes"))
+      return FAULTS_ARGUMENT;
     const advice = this.#unknownOptions(parent);
     return call.expression.getText() === "plot" && call.arguments.length > 0
       ? (advice?.replaceAll("RESULT.plot(", () => `plot(${shortText(call.arguments[0])}, `) ??
@@ -254,6 +257,8 @@ export class CellHints {
       return metricNames().includes(name)
         ? `Use ${text}.estimate. To select the metric, use RESULT.records({ metrics: "${name}" }).`
         : `The type of a copied record omits the fixed settings. If ${name} is one, write ${text}["${name}"].`;
+    if (has(type, "point", "measures") && !hasSuggestion)
+      return `Use RESULT.records(${metricNames().includes(name) ? `{ metrics: "${name}" }` : ""}), whose rows have the settings, estimate, low, and high.`;
     if (has(type, "scenario", "study")) return this.#equivalent(name);
     const algebra = has(type, "latex", "derivative") ? habitIn(ALGEBRA, name) : undefined;
     if (algebra !== undefined) return algebra.replaceAll("MODEL", () => text);
@@ -277,6 +282,8 @@ export class CellHints {
     if (name === "save" && has(type, "data", "layout"))
       return `Use await plot(${text}).save("figure.pdf"), after import { plot } from "protolab"`;
     if (name === "save" && isResult(type)) return this.#about(owner, habitIn(MEMBERS, "dump") as string);
+    if (name === "save" && has(type, "flatMap") && !isRows(type))
+      return this.#about(owner, habitIn(OWN_ROWS, name) as string);
     const isOwnList = has(type, "flatMap") && !isTabular(type);
     if (isOwnList && (habit?.includes("RESULT") || habitIn(OWN_ROWS, name)))
       return this.#about(owner, habitIn(OWN_ROWS, name) ?? OWN_COLUMN);
