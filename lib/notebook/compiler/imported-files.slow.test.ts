@@ -89,3 +89,32 @@ test("a cell that assigns a name and then throws marks its readers, unlike one t
   await run("r", 'let r = 2; throw new Error("x");');
   assert.equal(notice, marked(reader));
 });
+
+test("data that a module read while loading marks every importer, and is read again", async () => {
+  writeFileSync(join(project, "cost.txt"), "1");
+  const reader =
+    'import { readFileSync } from "node:fs"; export const cost = readFileSync("cost.txt", "utf8");';
+  writeFileSync(join(topic, "costs.ts"), reader);
+  writeFileSync(join(topic, "prices.ts"), 'export { cost as price } from "./costs.ts";');
+  const [direct, indirect] = [
+    'import { cost } from "./costs"; cost',
+    'import { price } from "./prices"; price',
+  ];
+  const cells = [await run("cost", direct, ["reader"]), await run("price", indirect)];
+  writeFileSync(join(project, "cost.txt"), "7");
+  await run("other", "1");
+  assert.equal(notice, marked(...cells));
+  await run("price", indirect);
+  assert.deepEqual([value, notice], ["7", marked(cells[0])]);
+  await run("cost", direct);
+  assert.deepEqual([value, notice], ["7", ""]);
+});
+
+test("a file that changes while its reader runs marks that cell, unless the cell wrote it", async () => {
+  const read = 'require("fs").readFileSync("cost.txt");';
+  const edit = 'require("child_process").execSync("echo 8 > cost.txt");';
+  const reply = await run("long", read + edit, ["reader", "cost", "price"]);
+  assert.equal(notice, marked(reply));
+  await run("long", `${read} require("fs").writeFileSync("cost.txt", "9");`);
+  assert.equal(notice, "");
+});

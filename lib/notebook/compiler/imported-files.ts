@@ -1,8 +1,10 @@
 /**
- * Resolves and loads the user's files that cells import, and reloads them after an edit.
+ * Resolves and loads the user's files that cells import, and reloads them after an edit to them or to the data that
+ * they read while loading.
  *
  * Node loads them through tsx, so they behave as in a script, and stack traces point to their sources.
  */
+import { AsyncLocalStorage } from "node:async_hooks";
 import { createRequire } from "node:module";
 import { isAbsolute, join, relative, sep } from "node:path";
 import { codePath } from "../../files/package-paths.ts";
@@ -41,7 +43,12 @@ interface LoadedFile {
   readonly module: NodeJS.Module;
   /** The file's fingerprint when it was loaded. */
   readonly state: string;
+  /** The data files that were read during the import that loaded it. */
+  readonly data: DataStates;
 }
+
+/** The fingerprint that each data file had when it was read, keyed by path. */
+type DataStates = Map<string, string>;
 
 /** The user's files that one kernel has loaded. */
 export class ImportedFiles {
@@ -50,6 +57,7 @@ export class ImportedFiles {
   readonly #cache = createRequire(import.meta.url).cache;
   /** The most recently loaded version of each file, keyed by path. */
   readonly #loaded = new Map<string, LoadedFile>();
+  readonly #loading = new AsyncLocalStorage<DataStates>();
 
   /** @param root the kernel's working directory, from which tslab resolves imports */
   constructor(root: string, notebookFolder: string) {
@@ -69,7 +77,7 @@ export class ImportedFiles {
 
   /**
    * Wraps the cells' `require`. For each import, calls `onImport` with the path and fingerprint of the
-   * imported file and of each user file that it imports in turn.
+   * imported file, of each user file that it imports in turn, and of the data that they read while loading.
    */
   track(require: NodeJS.Require, onImport: (path: string, state: string) => void): NodeJS.Require {
     const load = (specifier: string): unknown => {
@@ -79,30 +87,44 @@ export class ImportedFiles {
       if (file === undefined || !isUserFile(file)) return require(specifier);
       this.#evictEdited();
       const before = new Set(Object.keys(this.#cache));
+      const data: DataStates = new Map();
       try {
-        return require(file);
+        return this.#loading.run(data, () => require(file));
       } finally {
         // If the imported file throws, the files that it imported stay loaded, and one of those files may
         // have caused the error.
         const added = Object.keys(this.#cache).filter((path) => !before.has(path) && isUserFile(path));
-        for (const path of added) this.#remember(path);
+        for (const path of added) this.#remember(path, data);
         const module = this.#cache[file];
         for (const path of module === undefined ? [file, ...added] : filesBehind(module))
-          onImport(path, this.#loaded.get(path)?.state ?? fileState(path));
+          for (const input of this.#inputsOf(path)) onImport(...input);
       }
     };
     return new Proxy(require, { apply: (_, __, [specifier]) => load(specifier) });
   }
 
-  #remember(path: string): void {
+  /** Records that a data file is about to be read or looked for, if the loading of a module caused that. */
+  noteRead(path: string): void {
+    this.#loading.getStore()?.set(path, fileState(path));
+  }
+
+  /** Returns the paths and fingerprints of a module and its data, as they were loaded. */
+  #inputsOf(path: string): [string, string][] {
+    const { state = fileState(path), data = [] } = this.#loaded.get(path) ?? {};
+    return [[path, state], ...data];
+  }
+
+  #remember(path: string, data: DataStates): void {
     const [module, state] = [this.#cache[path], fileState(path)];
-    if (module !== undefined && state !== "none") this.#loaded.set(path, { module, state });
+    if (module !== undefined && state !== "none") this.#loaded.set(path, { module, state, data });
   }
 
   /** Removes each edited file from Node's module cache, along with every file that imports an edited file. */
   #evictEdited(): void {
     const loaded = [...this.#loaded];
-    const edited = new Set(loaded.flatMap(([path, { state }]) => (fileState(path) === state ? [] : [path])));
+    const isEdited = (path: string): boolean =>
+      this.#inputsOf(path).some(([input, state]) => fileState(input) !== state);
+    const edited = new Set([...this.#loaded.keys()].filter(isEdited));
     for (const [path, { module }] of loaded) {
       if (![...filesBehind(module)].some((file) => edited.has(file))) continue;
       delete this.#cache[path];

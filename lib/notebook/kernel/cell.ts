@@ -12,6 +12,7 @@ import { shareVariables } from "../compiler/variables.ts";
 import { asMimeBundle, type MimeBundle } from "../mime.ts";
 import { withPlotlyPage } from "../report/figures.ts";
 import { type CellFailure, describeThrown, HINT, readableStack } from "./cell-failure.ts";
+import { CellInputs } from "./cell-inputs.ts";
 import { type CellContext, CellStreams } from "./cell-streams.ts";
 import { SHARED } from "./control.ts";
 import { enclosingCall, namesInResult } from "./enclosing-call.ts";
@@ -19,7 +20,7 @@ import type { WireContent } from "./jupyter-wire.ts";
 import { inEquations, modelHelp } from "./model-help.ts";
 import { charactersBefore, unitsBefore } from "./positions.ts";
 import { documentedAt, withinQuotes } from "./quoted-names.ts";
-import { besideNotebook, fileState, statesOf, watchReads } from "./read-files.ts";
+import { besideNotebook, watchReads } from "./read-files.ts";
 import { Interrupted, interruptHelpers, type OwningCell, stopControl } from "./stop.ts";
 
 type Converter = import("tslab/dist/converter.js").Converter;
@@ -28,10 +29,7 @@ type Executor = import("tslab/dist/executor.js").Executor;
 /** Per-cell state that async callbacks can still reach after the cell has finished. */
 interface StartedCell extends OwningCell {
   readonly context: CellContext;
-  /** Paths of the files that the cell has read. */
-  readonly files: Set<string>;
-  /** The fingerprint of each file that the cell has imported, as it was loaded. */
-  readonly imports: Map<string, string>;
+  readonly inputs: CellInputs;
 }
 
 const NO_CELL: Compilation = {
@@ -55,11 +53,8 @@ export class CellRunner {
   #context: CellContext | undefined;
   readonly #owningCell = new AsyncLocalStorage<StartedCell>();
   readonly #folder: string;
-  /** The files that the last cell looked for, whether or not it read them. */
-  readonly #sought = new Set<string>();
   readonly #notebookFolder: string;
-  #files = new Set<string>();
-  #imports = new Map<string, string>();
+  #inputs = new CellInputs();
   readonly #shared: Int32Array;
   #stop: AbortController | undefined;
   /** Type declarations accumulated from earlier cells. */
@@ -96,12 +91,19 @@ export class CellRunner {
     shareVariables();
     Object.assign(cellScope(), interruptHelpers(this.#owningCell, shared), {
       require: imported.track(cellScope().require, (path, state) =>
-        this.#owningCell.getStore()?.imports.set(path, state),
+        this.#owningCell.getStore()?.inputs.imported.set(path, state),
       ),
     });
     watchReads(
-      (path) => this.#owningCell.getStore()?.files.add(path),
-      (path) => this.#sought.add(path),
+      (path) => {
+        imported.noteRead(path);
+        this.#owningCell.getStore()?.inputs.noteRead(path);
+      },
+      (path) => {
+        imported.noteRead(path);
+        this.#inputs.sought.add(path);
+      },
+      (path) => this.#inputs.written.add(path),
     );
   }
 
@@ -112,8 +114,7 @@ export class CellRunner {
 
   /** Returns a fingerprint of each file that the last cell read or imported. */
   filesRead(): Readonly<Record<string, string>> {
-    const stateOf = (path: string): string => this.#imports.get(path) ?? fileState(path);
-    return statesOf([...this.#files, ...this.#imports.keys()], this.#folder, stateOf);
+    return this.#inputs.states(this.#folder);
   }
 
   /**
@@ -171,10 +172,8 @@ export class CellRunner {
     const { cells = [] } = cellScope();
     cellScope().running = { id: context.id, code };
     // Evict the previous cell's JSON imports, so that they are read from disk again.
-    for (const file of this.#files) delete cellScope().require.cache[file];
-    this.#files = new Set();
-    this.#sought.clear();
-    this.#imports = new Map();
+    for (const file of this.#inputs.read.keys()) delete cellScope().require.cache[file];
+    this.#inputs = new CellInputs();
     let earlier: readonly unknown[] = [];
     let ok = false;
     try {
@@ -186,7 +185,7 @@ export class CellRunner {
       if ([...cells, ran].some((one) => one.code.includes("scenario(")))
         warnOfTextComparisons(code, (_, isOfPoint) => isOfPoint);
       earlier = cell.disposables.map((name) => cellScope().exports[name]);
-      const started = { context, signal: stop.signal, files: this.#files, imports: this.#imports };
+      const started = { context, signal: stop.signal, inputs: this.#inputs };
       ok = await this.#owningCell.run(started, () => this.#execute(stop.signal));
       await this.#pending;
     } catch (error) {
@@ -383,7 +382,11 @@ export class CellRunner {
       return { ename: "Interrupted", evalue: "the cell was interrupted", traceback: ["Interrupted"] };
     const thrown = this.#problems.find((problem) => "thrown" in problem);
     if (thrown !== undefined && "thrown" in thrown) {
-      const paths = besideNotebook([...this.#files, ...this.#sought], this.#folder, this.#notebookFolder);
+      const paths = besideNotebook(
+        [...this.#inputs.read.keys(), ...this.#inputs.sought],
+        this.#folder,
+        this.#notebookFolder,
+      );
       return withHints(describeThrown(thrown.thrown), { hints: [...paths, ...(this.#compiled.hints ?? [])] });
     }
     const messages = this.#problems.filter((problem): problem is Diagnostic => "message" in problem);

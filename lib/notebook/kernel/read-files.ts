@@ -24,28 +24,44 @@ const onlyWrites = (flags: unknown): boolean => typeof flags === "string" && /^[
 
 type OnFile = (path: string) => void;
 
-/** Calls `onRead` with the absolute path of each input file that is read from now on, and `onSeek` if it is only looked for. */
-export function watchReads(onRead: OnFile, onSeek: OnFile): void {
+/** The position of the written file among the arguments of each function that writes one. */
+const WRITERS = { writeFile: 0, appendFile: 0, createWriteStream: 0, rename: 1, copyFile: 1 } as const;
+
+/**
+ * Reports the absolute path of each input file that is used from now on.
+ *
+ * @param onSeek called if the file is only looked for
+ */
+export function watchReads(onRead: OnFile, onSeek: OnFile, onWrite: OnFile = () => {}): void {
   const note = (path: unknown, onFile: OnFile): void => {
     if (typeof path !== "string" && !(path instanceof URL)) return;
     const file = resolve(path instanceof URL ? fileURLToPath(path) : path);
     if (!IGNORED_PATHS.test(file)) onFile(file);
   };
-  const watch = (owner: object, ...names: readonly string[]): void => {
-    const functions = owner as Record<string, Open>;
-    for (const name of names) {
-      const original = functions[name]!;
-      const watched: Open = (path, ...rest) => {
-        if (!name.startsWith("open") || !onlyWrites(rest[0]))
-          note(path, name === "existsSync" ? onSeek : onRead);
-        return Reflect.apply(original, owner, [path, ...rest]);
+  const watch = (name: string, onCall: Open): void => {
+    for (const [owner, key] of [
+      [fs, name],
+      [fs, `${name}Sync`],
+      [fs.promises, name],
+    ] as const) {
+      const functions = owner as unknown as Record<string, Open | undefined>;
+      const original = functions[key];
+      if (original === undefined) continue;
+      const watched: Open = (...given) => {
+        onCall(...given);
+        return Reflect.apply(original, owner, given);
       };
       // A bound function hides its source, so a protocol's copy treats it as the native function of this name.
-      functions[name] = Object.defineProperty(watched.bind(owner), "name", { value: name });
+      functions[key] = Object.defineProperty(watched.bind(owner), "name", { value: key });
     }
   };
-  watch(fs, "readFileSync", "readFile", "openSync", "open", "createReadStream", "existsSync");
-  watch(fs.promises, "readFile", "open");
+  for (const name of ["readFile", "createReadStream"]) watch(name, (path) => note(path, onRead));
+  watch("existsSync", (path) => note(path, onSeek));
+  watch("open", (path, flags) => {
+    if (!onlyWrites(flags)) note(path, onRead);
+    if (typeof flags === "string" && /[wa+]/.test(flags)) note(path, onWrite);
+  });
+  for (const [name, at] of Object.entries(WRITERS)) watch(name, (...given) => note(given[at], onWrite));
   // Deno lacks this function, so a named import of it would keep the whole library from loading.
   nodeModule.syncBuiltinESMExports?.();
 }
@@ -68,7 +84,10 @@ export function fileState(path: string): string {
     // Reading a pipe or device might never finish.
     if (!found.isFile()) return "none";
     if (size > MAX_HASHED_BYTES) return `${size} ${Math.round(mtimeMs)}`;
-    return createHash("sha256").update(fs.readFileSync(path)).digest("hex").slice(0, 12);
+    return createHash("sha256")
+      .update(fs.readFileSync(Buffer.from(path)))
+      .digest("hex")
+      .slice(0, 12);
   } catch {
     return "none";
   }

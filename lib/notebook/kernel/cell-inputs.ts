@@ -1,0 +1,29 @@
+/** Records the files on which one run of a cell depends. */
+import { fileState, statesOf } from "./read-files.ts";
+
+export class CellInputs {
+  /**
+   * The fingerprint of each data file when the cell first read it. An edit during a long simulation thus leaves the
+   * cell out of date.
+   */
+  readonly read = new Map<string, string>();
+  /** The fingerprint of each imported file and of its data, as they were loaded. */
+  readonly imported = new Map<string, string>();
+  /** The files that the cell wrote. Its own changes must not outdate it, or Auto-run would never end. */
+  readonly written = new Set<string>();
+  /** The files that the cell looked for, whether or not it read them. */
+  readonly sought = new Set<string>();
+
+  noteRead(path: string): void {
+    if ((this.read.get(path) ?? "none") === "none") this.read.set(path, fileState(path));
+  }
+
+  /** Returns the fingerprints of the inputs that exist, keyed by their paths from `folder`. */
+  states(folder: string): Readonly<Record<string, string>> {
+    const used = new Map([...this.read, ...this.imported]);
+    return statesOf(used.keys(), folder, (path) => {
+      const now = fileState(path);
+      return now === "none" || this.written.has(path) ? now : (used.get(path) ?? now);
+    });
+  }
+}
