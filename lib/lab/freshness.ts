@@ -43,7 +43,9 @@ export class Freshness {
   readonly #parts = new Map<string, { readonly parts: readonly CellPart[]; readonly names: CellNames }>();
   /** The paths of the files that each cell read, keyed by cell id. */
   readonly #inputs = new Map<string, readonly string[]>();
-  /** The current fingerprint of each input file, keyed by path. */
+  /** The current fingerprint of each watched file. It outranks the one that a cell saw, which may be older. */
+  readonly #watched = new Map<string, string>();
+  /** The fingerprint of each input file when a cell last read it, keyed by path. */
   readonly #files = new Map<string, string>();
   /** For each variable in the kernel, the versions of the cells that defined and mutated it. */
   readonly #kernelVariables = new Map<string, readonly number[]>();
@@ -98,7 +100,9 @@ export class Freshness {
 
   #filesOf(id: string): FileStates {
     const paths = this.#inputs.get(id) ?? [];
-    return Object.fromEntries(paths.map((path) => [path, this.#files.get(path) ?? ""]));
+    return Object.fromEntries(
+      paths.map((path) => [path, this.#watched.get(path) ?? this.#files.get(path) ?? ""]),
+    );
   }
 
   /**
@@ -127,7 +131,7 @@ export class Freshness {
 
   /** Records the new fingerprints of changed files. */
   filesChanged(files: FileStates): void {
-    for (const [path, state] of Object.entries(files)) this.#files.set(path, state);
+    for (const [path, state] of Object.entries(files)) this.#watched.set(path, state);
   }
 
   /** Records that a new kernel has started, with no variables. */

@@ -261,6 +261,8 @@ export interface WrittenCell {
   readonly source: string;
   /** Whether the outputs predate a change to this cell or its dependencies. */
   readonly outOfDate?: boolean;
+  /** Defaults to the tags that the cell has in the file. */
+  readonly tags?: readonly string[];
 }
 
 /** A code cell of a notebook app. */
@@ -312,7 +314,9 @@ export type NotebookEvent =
     }
   /** A tab has pressed Stop or Restart, which cancels the cells that any tab has queued. */
   | { readonly stopped: true }
-  /** Input files have changed. */
+  /** The notebook has a new path. */
+  | { readonly renamed: string }
+  /** The current fingerprints of input files. */
   | { readonly files: FileStates }
   | { readonly cell: string; readonly is: "running" }
   | { readonly cell: string; readonly is: "shown"; readonly html: string }

@@ -3,31 +3,16 @@
  * course, so CI leaves it out. `PROTOLAB_LESSONS=1,13` selects lessons by number.
  */
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { join } from "node:path";
-import { after, before, describe, type TestContext, test } from "node:test";
+import { after, before, describe, test } from "node:test";
 import type { Browser } from "playwright-core";
 import { COURSE } from "../../lib/lab/server/notebook-topics.ts";
 import { LONG, launchBrowser, skip, textOf } from "../e2e/lab.fixture.ts";
-import { environment, tarball, userProject } from "./user-project.fixture.ts";
+import { startWorkbench, tarball, userProject } from "./user-project.fixture.ts";
 
 /** The timeout for running a cell and the cells that it needs, in milliseconds. */
 const SLOWEST = 10 * 60_000;
 const chosen = process.env["PROTOLAB_LESSONS"]?.split(",").map(Number) ?? COURSE.map((_, i) => i + 1);
 const { folder, output } = userProject("reader");
-
-/** Starts the installed workbench for one test, so that its kernel ends with the test. Returns the login URL. */
-async function startWorkbench(t: TestContext): Promise<string> {
-  const command = join("node_modules", "protolab", "scripts", "protolab.mjs");
-  const child = spawn(process.execPath, [command, "lab", "--no-open"], { cwd: folder, env: environment });
-  const exited = once(child, "exit");
-  t.after(() => {
-    child.kill("SIGINT");
-    return exited;
-  });
-  return /http:\S+/.exec(String(await once(child.stdout, "data")))?.[0] ?? "";
-}
 
 describe("the first edit of a lesson", { skip }, () => {
   let browser: Browser;
@@ -42,7 +27,7 @@ describe("the first edit of a lesson", { skip }, () => {
       const page = await browser.newPage();
       t.after(() => page.close());
       page.setDefaultTimeout(LONG);
-      await page.goto(await startWorkbench(t));
+      await page.goto(await startWorkbench(t, folder));
       await page.click(`.questions a:text-matches("^${lesson}[.] ")`);
       const cell = page.locator(".cell.code:has(.outputs > *)").last();
       assert.equal(await cell.locator(".count").textContent(), "saved");

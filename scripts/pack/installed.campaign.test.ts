@@ -1,7 +1,6 @@
 /** Tests the package as users get it: packed, installed into an empty folder, and run from there. */
 
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { before, test } from "node:test";
@@ -11,9 +10,13 @@ import { sized } from "../../lib/cases.fixture.ts";
 import { startScript } from "../../lib/lab/explore/worker.fixture.ts";
 import { type CellOutput, stockKernel } from "../../lib/notebook/kernel/stock-kernel.fixture.ts";
 import { joined, readNotebook } from "../../lib/notebook/notebook-file.ts";
+import { WORK_MODULES } from "../../lib/runs/code/work-modules.ts";
+import { codeOf } from "../../lib/runs/threads.ts";
 import { deprecatedImports } from "../conventions/deprecated-imports.fixture.ts";
+import { skip } from "../e2e/lab.fixture.ts";
 import { printedBy, RERUN } from "../e2e/notebook-outputs.fixture.ts";
-import { environment, tarball, userProject } from "./user-project.fixture.ts";
+import { fromBlankPageToApp } from "./own-notebook.fixture.ts";
+import { startWorkbench, tarball, userProject } from "./user-project.fixture.ts";
 
 const { folder: app, run, output } = userProject("app");
 
@@ -187,21 +190,13 @@ test("the worker command names the extra packages that Redis needs", () => {
 });
 
 test("the workbench serves its pages and lists the bundled notebooks", async (t) => {
-  const command = join("node_modules", "protolab", "scripts", "protolab.mjs");
-  const child = spawn(process.execPath, [command, "lab", "--no-open"], { cwd: app, env: environment });
-  t.after(() => child.kill());
-  const said = await new Promise<string>((resolve) =>
-    child.stdout.once("data", (text) => resolve(`${text}`)),
-  );
-  const address = /http:\S+/.exec(said)?.[0] ?? "";
+  const address = await startWorkbench(t, app);
   const cookie = (await fetch(address)).headers.get("set-cookie")?.split(";")[0] ?? "";
   const served = async (path: string): Promise<string> =>
     (await fetch(new URL(path, address), { headers: { cookie } })).text();
   assert.match(await served("/explore-worker.js"), /leaderCommitLatency/);
   assert.match(await served("/manual/gallery.html"), /<img src="data:image\/svg\+xml/);
   assert.match(await served("/api/notebooks"), /"path":"start-here\.ipynb","shipped":true/);
-  child.kill("SIGINT");
-  assert.equal(await new Promise((resolve) => child.on("exit", resolve)), 130);
 });
 
 test("a study in plain Node runs on two threads and saves its charts", () => {
@@ -282,4 +277,22 @@ test("a new project runs without changes", () => {
   const again = run("npx", "--no-install", "protolab", "new", "mine");
   assert.equal(again.status, 1);
   assert.match(again.stderr, /^protolab: mine: must be a new or empty folder, but it contains README\.md\n$/);
+});
+
+test("a new notebook gets a name and a slider, and its app saves a figure", { skip }, (t) =>
+  fromBlankPageToApp(t, app),
+);
+
+test("worker modules share one bundle, and have the code versions of the checkout", () => {
+  const build = join(app, "node_modules", "protolab", "build");
+  for (const module of WORK_MODULES)
+    assert.ok(readFileSync(join(build, `${module}.cjs`)).length < 1000, module);
+  assert.doesNotMatch(
+    readFileSync(join(build, "workers.cjs"), "utf8"),
+    /lib\/models\/index/,
+    "threads need no models",
+  );
+  const script = `for (const module of ${JSON.stringify(WORK_MODULES)}) require("protolab/build/" + module + ".cjs");
+    console.log(require("protolab/build/lib/runs/threads.js").codeOf({ module: "${WORK_MODULES[0]}" }));`;
+  assert.equal(output("node", "-e", script).trim(), codeOf({ module: WORK_MODULES[0], where: "test" }));
 });

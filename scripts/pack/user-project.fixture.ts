@@ -1,7 +1,8 @@
 /** Creates projects outside the checkout and installs the packed Protolab in them, as a user would. */
 import assert from "node:assert/strict";
-import { execFileSync, type SpawnSyncReturns, spawnSync } from "node:child_process";
+import { execFileSync, type SpawnSyncReturns, spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
+import { once } from "node:events";
 import {
   existsSync,
   mkdirSync,
@@ -14,7 +15,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
-import { after } from "node:test";
+import { after, type TestContext } from "node:test";
 import { setTimeout } from "node:timers/promises";
 
 /** This process's environment without the variables that npm and the test runner add. */
@@ -52,6 +53,7 @@ export function userProject(name: string, programs?: string): UserProject {
   const output: UserProject["output"] = (program, ...words) => {
     const { status, stdout, stderr, error } = run(program, ...words);
     assert.equal(status, 0, `${program} ${words.join(" ")}: ${error ?? ""}${stderr}${stdout}`);
+    assert.doesNotMatch(program.endsWith("protolab") ? stderr : "", /^\(node:\d+\) /m, "Node must not warn");
     return stdout;
   };
   return { folder, run, output };
@@ -107,4 +109,16 @@ export async function tarball(): Promise<string> {
   } finally {
     rmSync(lock);
   }
+}
+
+/** Starts the installed workbench for one test, so that its kernel ends with the test. Returns the login URL. */
+export async function startWorkbench(t: TestContext, folder: string): Promise<string> {
+  const command = join("node_modules", "protolab", "scripts", "protolab.mjs");
+  const child = spawn(process.execPath, [command, "lab", "--no-open"], { cwd: folder, env: environment });
+  const exited = once(child, "exit");
+  t.after(async () => {
+    child.kill("SIGINT");
+    assert.deepEqual(await exited, [130, null]);
+  });
+  return /http:\S+/.exec(String(await once(child.stdout, "data")))?.[0] ?? "";
 }

@@ -24,7 +24,7 @@ export function sliderPoint(system: ExploredSystem, values: Values): PointShape 
     : { [knob.name]: numberOf(system, { ...knob, domain: {} }, values[knob.name]) };
 }
 
-/** Returns some values of an own setting around that of its slider. A fraction stays at most 1. */
+/** Returns some values of a user's setting around that of its slider. A fraction stays at most 1. */
 export function stepsAround({ whole, dimension }: Knob, value: number): number[] {
   const factors = dimension === "one" && value < 1 ? [0.25, 0.5, 0.75, 1] : [0.5, 1, 1.5, 2, 3];
   return [

@@ -68,7 +68,7 @@ export interface ListedSystem {
   readonly title: string;
   /** The heading under which the system is listed. */
   readonly topic: string;
-  /** The setting on the x-axis. Systems without an arrival rate are drawn against their node count, or an own setting. */
+  /** The setting on the x-axis. Systems without an arrival rate are drawn against their node count, or a user's setting. */
   readonly axis: string;
 }
 

@@ -54,7 +54,7 @@ export class Explored {
   readonly #seed: number;
   readonly #minNodes: number;
   readonly #axis: string;
-  /** The values to simulate, if the axis is an own setting. */
+  /** The values to simulate, if the axis is a user's setting. */
   readonly #ownSteps: number[] | undefined;
 
   constructor({ system, values, seed }: ExploreState) {

@@ -7,10 +7,13 @@ import { messageOf } from "../../core/errors.ts";
 import { declaredIn, withValue } from "../cell-parameters.ts";
 import { Freshness, holdsSummary, withSummary } from "../freshness.ts";
 import type { AppCell, AppData } from "../messages.ts";
+import { EXAMPLE_PARAMETER } from "./cell-roles.ts";
 import { kernelRunner, type RunnerListener, workerRunner } from "./cell-runners.ts";
+import { offerDownloads } from "./chart-downloads.ts";
 import { DebouncedTask } from "./debounced-task.ts";
 import { element, keyboardScrollable } from "./dom.ts";
 import { isPublished } from "./hosting.ts";
+import { notebookPath, urlOf } from "./notebook-path.ts";
 import { parameterRows } from "./parameter-rows.ts";
 import { mayRun } from "./trust.ts";
 
@@ -18,7 +21,6 @@ import { mayRun } from "./trust.ts";
 const DEBOUNCE_MS = 250;
 
 const data = JSON.parse(document.getElementById("notebook")?.textContent ?? "") as AppData;
-const path = new URLSearchParams(location.search).get("path") ?? "";
 const original = data.cells.find(({ isParameters }) => isParameters)?.source ?? "";
 const freshness = new Freshness(data.cells.filter(({ hasRun }) => hasRun));
 freshness.filesChanged(data.files);
@@ -64,10 +66,20 @@ const listener: RunnerListener = {
   started(ran) {
     freshness.kernelStarted();
     for (const one of ran) freshness.ran(cells, one);
+    if (ran.length > 0) refresh();
+  },
+  filesChanged(files) {
+    const before = freshness.outOfDate(cells).size;
+    freshness.filesChanged(files);
+    if (freshness.outOfDate(cells).size !== before) refresh();
+  },
+  renamed() {
+    const link = element("a", { href: urlOf("/notebook") }, `Edit ${notebookPath()}`);
+    document.querySelector("header nav")?.replaceChildren(link);
   },
   lost: complain,
 };
-const runner = isPublished ? workerRunner(changedValues, listener) : kernelRunner(path, listener);
+const runner = isPublished ? workerRunner(changedValues, listener) : kernelRunner(listener);
 
 /** Marks the results that are out of date. */
 function markOutOfDate(): void {
@@ -79,8 +91,14 @@ function markOutOfDate(): void {
     section?.classList.toggle("old", isOld);
     if (note == null) continue;
     note.hidden = !isOld;
-    note.textContent = "Out of date: this cell failed, or ran with different parameter values.";
+    note.textContent = "Out of date: this cell failed, or ran with other parameter values or files.";
   }
+}
+
+/** Marks the results that are out of date, and recomputes them. */
+function refresh(): void {
+  markOutOfDate();
+  if (unrun.size > 0 || freshness.outOfDate(cells).size > 0) recompute.schedule();
 }
 
 /**
@@ -111,6 +129,7 @@ async function run(cell: AppCell): Promise<boolean> {
   const outputs = section?.querySelector(".outputs");
   if (outputs != null && !holdsSummary(cell)) outputs.innerHTML = latest.get(cell.id) ?? "";
   for (const { id } of cells.filter(holdsSummary)) showSummary(id);
+  offerDownloads(article, complain);
   markOutOfDate();
   if (ran.ok !== false) return true;
   status.textContent = "Stopped because a cell failed.";
@@ -124,7 +143,7 @@ async function run(cell: AppCell): Promise<boolean> {
 
 async function compute(): Promise<void> {
   complain("");
-  if (!isPublished && !(await mayRun(path, notice))) return;
+  if (!isPublished && !(await mayRun(notice))) return;
   const ids = freshness.toRun(cells, new Set([...freshness.outOfDate(cells), ...unrun]));
   for (const id of ids) {
     status.textContent = "Computing…";
@@ -144,7 +163,7 @@ function showChangedValues(): void {
   const changed = declaredIn(original).filter(({ name }) => Object.hasOwn(now, name));
   const values = changed.map(({ name, value }) => `${name} = ${value}`).join(", ");
   writtenFor.textContent = `The text describes the results for ${values}. Tables, charts, and findings use the current values.`;
-  writtenFor.hidden = changed.length === 0;
+  writtenFor.hidden = changed.length === 0 || article.querySelector("section.text") === null;
   const state = changed.map(({ name }) => `${name}=${encodeURIComponent(now[name])}`).join("&");
   history.replaceState(null, "", `${location.pathname}${location.search}${state === "" ? "" : `#${state}`}`);
 }
@@ -176,12 +195,20 @@ const reset = (): void => {
   fill();
 };
 form.onsubmit = (event) => event.preventDefault();
+const hasParameters = declaredIn(original).length > 0;
+const howToAdd = element(
+  "p",
+  { class: "note" },
+  "This app has no sliders yet. In the notebook, write a cell such as ",
+  element("code", {}, EXAMPLE_PARAMETER),
+  " and choose More, then Mark as parameters.",
+);
 form.append(
-  rows,
+  hasParameters || isPublished ? rows : howToAdd,
   element(
     "div",
     { class: "actions" },
-    ...(original === "" ? [] : [button("Reset to defaults", reset)]),
+    ...(hasParameters ? [button("Reset to defaults", reset)] : []),
     element("label", { class: "switch", for: "show-code" }, showCode, "Show code"),
   ),
 );
@@ -189,6 +216,6 @@ article.prepend(status, notice, writtenFor);
 for (const container of document.querySelectorAll<HTMLElement>(".outputs, pre.code"))
   keyboardScrollable(container);
 if (parametersFromUrl() !== original) change(parametersFromUrl());
-else if (unrun.size > 0 || freshness.outOfDate(cells).size > 0) recompute.schedule();
+else refresh();
 fill();
-markOutOfDate();
+offerDownloads(article, complain);

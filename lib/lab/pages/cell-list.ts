@@ -55,6 +55,18 @@ export class CellList {
     for (const one of this.cells) one.isSelected = one === cell;
   }
 
+  get selected(): Cell | undefined {
+    return this.cells[this.#selectedIndex];
+  }
+
+  /** Moves a tag to the selected cell, or removes it from there. Deleted cells lose it too, because they can return. */
+  toggleTag(tag: string): void {
+    for (const cell of new Set([...this.cells, ...this.#undoStack.flat()]))
+      cell.setTag(tag, cell === this.selected && !cell.tags.includes(tag));
+    this.selected?.box.scrollIntoView({ block: "nearest" });
+    this.#changed();
+  }
+
   /** Inserts a cell after the selected one, or before it if `before` is true. */
   add(cell: Cell, before = false): void {
     const at = this.cells.length === 0 || before ? this.#selectedIndex : this.#selectedIndex + 1;

@@ -1,5 +1,5 @@
 /** The two backends that run the cells of a notebook app: a web worker, and the workbench's kernel. */
-import type { CellReply, CellRequest, NotebookEvent, RanCode, WrittenCode } from "../messages.ts";
+import type { CellReply, CellRequest, FileStates, NotebookEvent, RanCode, WrittenCode } from "../messages.ts";
 import { Connection } from "./connection.ts";
 import { newWorker } from "./hosting.ts";
 
@@ -8,6 +8,8 @@ export interface RunnerListener {
   shown(cell: string, html: string): void;
   /** Called when the runner starts or reconnects. Only the variables of the cells in `ran` still exist. */
   started(ran: readonly RanCode[]): void;
+  filesChanged(files: FileStates): void;
+  renamed(): void;
   lost(why: string): void;
 }
 
@@ -73,7 +75,7 @@ export function workerRunner(changed: () => Record<string, string>, listener: Ru
 }
 
 /** Returns a runner that executes cells in the notebook's kernel. */
-export function kernelRunner(path: string, listener: RunnerListener): CellRunner {
+export function kernelRunner(listener: RunnerListener): CellRunner {
   let isStopped = false;
   let ran: RanCode | undefined;
   const handleEvent = (event: NotebookEvent): void => {
@@ -81,13 +83,13 @@ export function kernelRunner(path: string, listener: RunnerListener): CellRunner
       if (event.kernel !== "ready" || event.ran !== undefined) listener.started(event.ran ?? []);
       if (event.kernel === "ended" && event.why !== undefined)
         listener.lost(`Kernel not running: ${event.why}`);
-    } else if (!("cell" in event)) return;
+    } else if ("files" in event) listener.filesChanged(event.files);
+    else if ("renamed" in event) listener.renamed();
+    else if (!("cell" in event)) return;
     else if (event.is === "shown") listener.shown(event.cell, event.html);
     else if (event.is === "finished") ran = event.ran;
   };
-  const connection = new Connection(path, handleEvent, () =>
-    listener.lost("The workbench is not responding."),
-  );
+  const connection = new Connection(handleEvent, () => listener.lost("The workbench is not responding."));
   connection.open();
   return {
     run: async ({ id, source }) => {

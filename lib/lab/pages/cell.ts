@@ -2,6 +2,7 @@
 
 import type { EditorView } from "@codemirror/view";
 import type { CellView, WrittenCode } from "../messages.ts";
+import { roleLabel } from "./cell-roles.ts";
 import type { Connection } from "./connection.ts";
 import { element, keyboardScrollable } from "./dom.ts";
 import { makeEditor } from "./editor.ts";
@@ -25,13 +26,14 @@ export class Cell {
   readonly id: string;
   readonly type: CellView["type"];
   readonly box: HTMLElement;
-  readonly tags: readonly string[];
+  tags: readonly string[];
   source: string;
   readonly #owner: CellOwner;
   readonly #count = element("span", { class: "count" });
   readonly #editorContainer = element("div", { class: "source" });
   readonly #outputs = keyboardScrollable(element("div", { class: "outputs" }));
   readonly #outOfDateNote = element("p", { class: "old-note", hidden: true });
+  readonly #role = element("p", { class: "role" });
   readonly #form = element("div");
   #fields: ParameterForm | null = null;
   #number: number | null = null;
@@ -52,6 +54,7 @@ export class Cell {
       element(
         "div",
         { class: "body" },
+        this.#role,
         this.#form,
         this.#editorContainer,
         this.#outOfDateNote,
@@ -111,16 +114,26 @@ export class Cell {
     return this.#editor;
   }
 
+  setTag(tag: string, isSet: boolean): void {
+    if (this.tags.includes(tag) === isSet) return;
+    this.tags = isSet ? [...this.tags, tag] : this.tags.filter((other) => other !== tag);
+    this.#drawForm();
+  }
+
   /**
-   * Updates the form of the parameters cell. If the parameter names are unchanged, the existing input fields
+   * Updates the label, and the form of the parameters cell. If the parameter names are unchanged, the existing input fields
    * are reused, so that the focused field keeps its focus.
    */
   #drawForm(): void {
-    if (!this.tags.includes("parameters") || this.#fields?.update() === true) return;
-    this.#fields = parameterForm(
-      () => this.source,
-      (code) => this.write(code),
-    );
+    this.#role.textContent = roleLabel(this);
+    const hasForm = this.tags.includes("parameters");
+    if (hasForm && this.#fields?.update() === true) return;
+    this.#fields = hasForm
+      ? parameterForm(
+          () => this.source,
+          (code) => this.write(code),
+        )
+      : null;
     this.#form.replaceChildren(...(this.#fields === null ? [] : [this.#fields.box]));
   }
 

@@ -1,6 +1,8 @@
 /** The page's WebSocket connection to its notebook's kernel. */
+
 import type { NotebookEvent } from "../messages.ts";
 import { ServerError } from "./dom.ts";
+import { followRename, urlOf } from "./notebook-path.ts";
 
 interface PendingRequest {
   readonly resolve: (answer: never) => void;
@@ -11,7 +13,6 @@ interface PendingRequest {
 const RECONNECT_DELAY_MS = 2000;
 
 export class Connection {
-  readonly #address: string;
   readonly #onEvent: (event: NotebookEvent) => void;
   readonly #onDisconnect: () => void;
   readonly #waiting = new Map<number, PendingRequest>();
@@ -21,15 +22,14 @@ export class Connection {
   #next = 0;
 
   /** @param onDisconnect called when the connection closes or cannot be opened */
-  constructor(path: string, onEvent: (event: NotebookEvent) => void, onDisconnect: () => void) {
-    this.#address = `ws://${location.host}/api/live?path=${encodeURIComponent(path)}`;
+  constructor(onEvent: (event: NotebookEvent) => void, onDisconnect: () => void) {
     this.#onEvent = onEvent;
     this.#onDisconnect = onDisconnect;
   }
 
   /** Connects, which also starts the kernel. Reconnects automatically whenever the socket closes. */
   open(): void {
-    const socket = new WebSocket(this.#address);
+    const socket = new WebSocket(`ws://${location.host}${urlOf("/api/live")}`);
     this.#socket = socket;
     socket.onopen = () => {
       for (const text of this.#unsent.splice(0)) socket.send(text);
@@ -46,7 +46,9 @@ export class Connection {
 
   #handleMessage(message: object): void {
     if (!("id" in message)) {
-      this.#onEvent(message as NotebookEvent);
+      const event = message as NotebookEvent;
+      if ("renamed" in event) followRename(event.renamed);
+      this.#onEvent(event);
       return;
     }
     const { id, answer, error } = message as { id: number; answer?: never; error?: string };

@@ -1,5 +1,7 @@
 /** Keeps unsaved notebook edits in the browser's local storage. */
+
 import type { WrittenCell } from "../messages.ts";
+import { storageKey } from "./notebook-path.ts";
 
 export interface Draft {
   /** The hash of the file that the edits are based on. */
@@ -8,25 +10,24 @@ export interface Draft {
 }
 
 const DEBOUNCE_MS = 400;
-const storageKey = (path: string): string => `draft ${path}`;
 let timer = 0;
 let write = (): void => {};
 
-export function keepDraft(path: string, draft: () => Draft): void {
+export function keepDraft(draft: () => Draft): void {
   clearTimeout(timer);
-  write = () => localStorage.setItem(storageKey(path), JSON.stringify(draft()));
+  write = () => localStorage.setItem(storageKey("draft"), JSON.stringify(draft()));
   timer = window.setTimeout(write, DEBOUNCE_MS);
 }
 
-export function dropDraft(path: string): void {
+export function dropDraft(): void {
   clearTimeout(timer);
   write = () => {};
-  localStorage.removeItem(storageKey(path));
+  localStorage.removeItem(storageKey("draft"));
 }
 
 addEventListener("pagehide", () => write());
 
-export function readDraft(path: string): Draft | undefined {
-  const text = localStorage.getItem(storageKey(path));
+export function readDraft(): Draft | undefined {
+  const text = localStorage.getItem(storageKey("draft"));
   return text === null ? undefined : (JSON.parse(text) as Draft);
 }

@@ -93,7 +93,8 @@ async function complete(
       above: above(),
     })
     .catch(() => null);
-  if (!reply?.matches?.length || context.aborted) return null;
+  // A list that opens after the editor has lost the focus would never close.
+  if (!reply?.matches?.length || context.aborted || context.view?.hasFocus === false) return null;
   const options = reply.matches.map((name) => ({ label: name }));
   return { from: reply.cursor_start, to: reply.cursor_end, options, validFor: /^[\w$]*$/ };
 }

@@ -10,16 +10,16 @@ import type { CellView, NotebookEvent, OpenedNotebook, WrittenCode } from "../me
 import { RunQueue } from "../run-queue.ts";
 import { Cell, type CellOwner } from "./cell.ts";
 import { CellList } from "./cell-list.ts";
+import { roleButtons } from "./cell-roles.ts";
 import { Connection } from "./connection.ts";
 import { DebouncedTask } from "./debounced-task.ts";
 import { element, fetchJson, ServerError } from "./dom.ts";
 import { type Draft, dropDraft, keepDraft, readDraft } from "./draft.ts";
 import { navigationBar } from "./hosting.ts";
+import { NotebookName } from "./notebook-name.ts";
+import { notebookPath, storageKey, urlOf } from "./notebook-path.ts";
 import { followLink } from "./open-notebook.ts";
 import { mayRun, trust } from "./trust.ts";
-
-const path = new URLSearchParams(location.search).get("path") ?? "";
-const apiUrl = (endpoint: string): string => `/api/${endpoint}?path=${encodeURIComponent(path)}`;
 
 /** The notice that holds only until the next run. */
 const NEEDS_FAILED = "Your cell did not run, because it needs a cell that failed.";
@@ -29,20 +29,25 @@ const saveStatus = element("span", { role: "status", class: "state" });
 const kernel = element("span", { class: "kernel" }, "Starting kernel…");
 const notice = element("div", { class: "notice", role: "alert", hidden: true });
 const container = element("div", { class: "cells" });
+const file = new NotebookName();
 
 let seen: string | null = "";
 let freshness = new Freshness([]);
 let isKernelReady = false;
+let isCompilerPrepared = false;
 const queue = new RunQueue(execute);
 
-const connection = new Connection(path, handleEvent, () => {
+const connection = new Connection(handleEvent, () => {
   isKernelReady = false;
   kernel.textContent = "The workbench is not responding. Your changes are kept in this browser.";
 });
 
 const owner: CellOwner = {
   connection,
-  changed: () => changed(),
+  changed: () => {
+    prepareCompiler();
+    changed();
+  },
   selected: (cell) => list.select(cell),
   run: (cell, then) => {
     void run(cell);
@@ -54,6 +59,17 @@ const owner: CellOwner = {
   above: (cell) => codeOf(list.cells.slice(0, list.cells.indexOf(cell))),
 };
 const list = new CellList(container, () => changed());
+
+/**
+ * Makes the kernel load its compiler and the common types while the user types. This waits for an edit, because
+ * unchanged cells are usually cached and need no compiler.
+ */
+function prepareCompiler(): void {
+  if (isCompilerPrepared) return;
+  isCompilerPrepared = true;
+  const code = 'import { scenario, study } from "protolab"; (await study(scenario("raft")).run()).';
+  connection.request({ ask: "complete", code, cursor: code.length, above: [] }).catch(() => {});
+}
 
 function make(type: CellView["type"]): Cell {
   const id = crypto.randomUUID().slice(0, 8);
@@ -67,7 +83,7 @@ const codeOf = (cells: readonly Cell[]): readonly WrittenCode[] =>
     .map(({ id, source }) => ({ id, source }));
 
 const written = (): Draft["cells"] =>
-  list.cells.map(({ id, type, source, outOfDate }) => ({ id, type, source, outOfDate }));
+  list.cells.map(({ id, type, source, tags, outOfDate }) => ({ id, type, source, tags, outOfDate }));
 
 /** Marks the cells that are out of date or show saved outputs, and offers to run the former. */
 function markCells(): void {
@@ -82,7 +98,7 @@ function markCells(): void {
 
 function markUnsaved(): void {
   saveStatus.textContent = "Not saved";
-  keepDraft(path, () => ({ seen, cells: written() }));
+  keepDraft(() => ({ seen, cells: written() }));
 }
 
 function changed(): void {
@@ -99,6 +115,7 @@ function handleKernelEvent(event: Extract<NotebookEvent, { readonly kernel: stri
     ended: `Kernel not running: ${event.why ?? "not started yet"}. Running a cell starts a new kernel with no variables.`,
   };
   kernel.textContent = words[event.kernel];
+  if (event.kernel === "starting") isCompilerPrepared = false;
   isKernelReady = event.kernel === "ready";
   if (event.kernel !== "ready" || event.ran !== undefined) freshness.kernelStarted();
   for (const ran of event.ran ?? []) freshness.ran(codeOf(list.cells), ran);
@@ -110,6 +127,7 @@ function handleEvent(event: NotebookEvent): void {
   if ("kernel" in event) handleKernelEvent(event);
   else if ("files" in event) handleFilesEvent(event);
   else if ("stopped" in event) queue.stop();
+  else if ("renamed" in event) file.show();
   else handleCellEvent(event);
   if (isKernelReady)
     kernel.textContent = list.cells.some(({ isRunning }) => isRunning) ? "Kernel busy" : "Kernel ready";
@@ -157,7 +175,7 @@ async function runCells(
   plan: (code: readonly WrittenCode[]) => { ids: readonly string[]; during?: string; done?: string },
 ): Promise<Cell | undefined> {
   try {
-    if (!(await mayRun(path, notice))) return undefined;
+    if (!(await mayRun(notice))) return undefined;
     let done = "";
     const outcome = await queue.add(() => {
       const planned = plan(codeOf(list.cells));
@@ -213,10 +231,10 @@ const autoRun = new DebouncedTask(async () => {
   if (list.cells.some(({ outOfDate }) => outOfDate)) await runOutOfDate();
 }, 800);
 const isAutomatic = element("input", { type: "checkbox", id: "automatic" });
-isAutomatic.checked = localStorage.getItem(`automatic ${path}`) !== null;
+isAutomatic.checked = localStorage.getItem(storageKey("automatic")) !== null;
 isAutomatic.addEventListener("change", () => {
-  if (!isAutomatic.checked) return localStorage.removeItem(`automatic ${path}`);
-  localStorage.setItem(`automatic ${path}`, "yes");
+  if (!isAutomatic.checked) return localStorage.removeItem(storageKey("automatic"));
+  localStorage.setItem(storageKey("automatic"), "yes");
   autoRun.schedule();
 });
 
@@ -242,7 +260,7 @@ const complain = (error: unknown): void => showNotice(messageOf(error));
 async function save(): Promise<boolean> {
   const cells = written();
   try {
-    ({ seen } = await fetchJson<{ seen: string }>("PUT", apiUrl("notebook"), { cells, seen }));
+    ({ seen } = await fetchJson<{ seen: string }>("PUT", urlOf("/api/notebook"), { cells, seen }));
   } catch (error) {
     const overwrite = (): void => {
       seen = null;
@@ -258,7 +276,7 @@ async function save(): Promise<boolean> {
     return false;
   }
   saveStatus.textContent = "Saved";
-  dropDraft(path);
+  dropDraft();
   return true;
 }
 
@@ -282,7 +300,7 @@ async function inNewTab(page: () => Promise<string>): Promise<void> {
 }
 
 async function report(): Promise<string> {
-  const { path: page } = await fetchJson<{ path: string }>("POST", apiUrl("report"));
+  const { path: page } = await fetchJson<{ path: string }>("POST", urlOf("/api/report"));
   status.textContent = `Report saved to ${page}`;
   return `/report?path=${encodeURIComponent(page)}`;
 }
@@ -303,14 +321,14 @@ const restart = (): void => void connection.request({ ask: "restart" }).catch(co
  * @param discardDraft whether to discard the draft instead of applying it
  */
 async function load(discardDraft = false): Promise<void> {
-  const draft = discardDraft ? undefined : readDraft(path);
-  const opened = await fetchJson<OpenedNotebook>("GET", apiUrl("notebook")).catch((error) => {
+  const draft = discardDraft ? undefined : readDraft();
+  const opened = await fetchJson<OpenedNotebook>("GET", urlOf("/api/notebook")).catch((error) => {
     // Show the draft even if the file has been deleted.
     if (draft === undefined || !(error instanceof ServerError && error.status === 404)) throw error;
-    return { path, seen: "", isShipped: false, cells: [], files: {} };
+    return { seen: "", isShipped: false, cells: [], files: {} };
   });
-  if (discardDraft) dropDraft(path);
-  if (opened.isShipped) trust(path);
+  if (discardDraft) dropDraft();
+  if (opened.isShipped) trust();
   const read = new Map(opened.cells.map((cell) => [cell.id, cell]));
   const blank = { html: "", count: null, tags: [] };
   const cells = draft?.cells.map((cell) => ({ ...blank, ...read.get(cell.id), ...cell })) ?? opened.cells;
@@ -349,7 +367,7 @@ field.addEventListener("keydown", (event) => {
 const button = (name: string, act: () => void, kind = ""): HTMLElement =>
   element("button", { type: "button", class: kind, on: { click: act } }, name);
 
-document.title = `${path.split("/").at(-1)} · Protolab`;
+const roles = element("div", { class: "roles" });
 const update = button("Run out-of-date cells", () => void runOutOfDate().then(reveal));
 const menu = element(
   "div",
@@ -357,14 +375,16 @@ const menu = element(
   button("+ Code", () => list.add(make("code"))),
   button("+ Text", () => list.add(make("markdown"))),
   button("Undo", () => list.undo()),
+  roles,
   button("Restart", restart),
   button("Report", () => void inNewTab(report)),
-  button("Open as app", () => void inNewTab(async () => `/app?path=${encodeURIComponent(path)}`)),
+  button("Open as app", () => void inNewTab(async () => urlOf("/app"))),
   element("label", { class: "switch", for: "automatic" }, isAutomatic, "Auto-run"),
   field,
 );
 for (const item of menu.querySelectorAll("button")) item.popoverTargetElement = menu;
 const more = button("More", () => {
+  roles.replaceChildren(...roleButtons(list.selected, (tag) => list.toggleTag(tag)));
   const { bottom, right } = more.getBoundingClientRect();
   menu.style.inset = `${bottom + 4}px auto auto ${right}px`;
 });
@@ -390,10 +410,9 @@ container.addEventListener("click", (event) => {
   link.href = href.replace(/^(?:\.\.\/)+docs\/(.*)\.md\b/, "/manual/$1.html");
   if (!link.pathname.endsWith(".ipynb")) return;
   event.preventDefault();
-  followLink(path, href).catch(complain);
+  followLink(notebookPath(), href).catch(complain);
 });
-const file = element("p", { class: "file" }, path);
-const main = element("main", {}, bar, element("div", { class: "notebook" }, file, container));
+const main = element("main", {}, bar, element("div", { class: "notebook" }, file.box, container));
 document.body.append(navigationBar("notebook"), main);
 list.listen({ run: owner.run, save: owner.save, make });
 // Connecting starts the kernel, so connect only if the notebook has loaded.

@@ -2,13 +2,13 @@
  * Confirms with the user before a notebook first runs in this browser, because cells have the user's full
  * permissions.
  */
-import { element } from "./dom.ts";
 
-const storageKey = (path: string): string => `trusted ${path}`;
+import { element } from "./dom.ts";
+import { notebookPath, storageKey } from "./notebook-path.ts";
 
 /** Marks a notebook as trusted in this browser. */
-export function trust(path: string): void {
-  localStorage.setItem(storageKey(path), "yes");
+export function trust(path = notebookPath()): void {
+  localStorage.setItem(storageKey("trusted", path), "yes");
 }
 
 /**
@@ -16,11 +16,11 @@ export function trust(path: string): void {
  *
  * @param container the element in which to show the prompt
  */
-export function mayRun(path: string, container: HTMLElement): Promise<boolean> {
-  if (localStorage.getItem(storageKey(path)) !== null) return Promise.resolve(true);
+export function mayRun(container: HTMLElement): Promise<boolean> {
+  if (localStorage.getItem(storageKey("trusted")) !== null) return Promise.resolve(true);
   return new Promise((resolve) => {
     const choose = (yes: boolean) => () => {
-      if (yes) trust(path);
+      if (yes) trust();
       container.hidden = true;
       resolve(yes);
     };

@@ -71,6 +71,28 @@ export class Folder {
   }
 }
 
+/** The longest name of a notebook, in bytes. File systems allow 255, and a save appends a temporary ending. */
+const MAX_NAME_BYTES = 200;
+
+/**
+ * Returns the file name for a name that a user typed, with or without its ending.
+ *
+ * @throws HttpError unless the name is valid on Linux, macOS, and Windows
+ */
+export function notebookFileName(given: unknown): string {
+  const name = typeof given === "string" ? given.trim().replace(/\.ipynb$/i, "") : "";
+  const reject = (rule: string): never => {
+    throw new HttpError(400, `the name must not ${rule}`);
+  };
+  const [forbidden] = /[\\/:*?"<>|\p{Cc}]/u.exec(name) ?? [];
+  if (name === "") reject("be empty");
+  if (forbidden !== undefined) reject(`contain ${JSON.stringify(forbidden)}`);
+  if (name.startsWith(".")) reject("start with a dot");
+  if (/^(?:con|prn|aux|nul|com\d|lpt\d)(?:\.|$)/i.test(name)) reject(`be ${name}, which Windows reserves`);
+  if (Buffer.byteLength(name) > MAX_NAME_BYTES) reject(`be longer than ${MAX_NAME_BYTES} bytes`);
+  return `${name}.ipynb`;
+}
+
 /** Lists all notebooks under a directory, in breadth-first order. */
 export function notebooksIn(root: string): string[] {
   const found: string[] = [];

@@ -1,7 +1,7 @@
 /**
  * The server-side state of an open notebook: its kernel, its outputs, and its file.
  *
- * Outputs stay on the server and are sent to browser pages as HTML. Pages send back only cell ids and
+ * Outputs stay on the server and are sent to browser pages as HTML. Pages send back only cell ids, tags, and
  * sources, so saving from a page cannot drop outputs in formats that the page does not support. An unchanged
  * notebook is never rewritten.
  */
@@ -17,6 +17,7 @@ import { charactersBefore, unitsBefore } from "../../notebook/kernel/positions.t
 import {
   type Cell,
   type CodeCell,
+  joined,
   type Notebook,
   notebookText,
   readNotebook,
@@ -35,6 +36,8 @@ interface Execution {
   readonly outputs: CellOutputs;
   count: number | null;
   files: FileStates;
+  /** The code that ran, until a page saves the outputs together with their marks. */
+  unsavedCode: string | undefined;
 }
 
 /** Minimum time between output updates of a running cell, in milliseconds. */
@@ -52,7 +55,8 @@ const MAX_INTERRUPTS = 6;
 const MAX_HISTORY = 1000;
 
 export class LiveNotebook {
-  readonly file: string;
+  /** The path of the notebook. A rename keeps its folder, in which the kernel started. */
+  file: string;
   readonly #emit: (event: NotebookEvent) => void;
   readonly #collector = new OutputCollector();
   /** Maps the id of each execute request to its cell id. */
@@ -89,6 +93,12 @@ export class LiveNotebook {
     return { kernel: this.#state, ran: this.#history };
   }
 
+  /** The event that tells a newly connected page the current state of the files that this kernel has read. */
+  get fileStates(): NotebookEvent {
+    const paths = new Set(this.#history.flatMap(({ files = {} }) => Object.keys(files)));
+    return { files: this.#inputs.watch([...paths]) };
+  }
+
   /** Returns the current fingerprints of input files, and starts notifying pages when they change. */
   watchFiles(paths: readonly string[]): FileStates {
     return this.#inputs.watch(paths);
@@ -106,7 +116,15 @@ export class LiveNotebook {
     const seen = this.#fileHash();
     const notebook = readNotebook(this.file);
     for (const cell of notebook.cells) this.#knownCells.set(cell.id, cell);
-    return { notebook: { ...notebook, cells: notebook.cells.map((cell) => this.#withOutputs(cell)) }, seen };
+    // An app's slider or a discarded edit leaves outputs of code that the file does not have.
+    let ranOtherCode = false;
+    const cells = notebook.cells.map((cell) => {
+      const [shown, code] = [this.#withOutputs(cell), this.#executions.get(cell.id)?.unsavedCode];
+      if (code === undefined || shown.cell_type !== "code") return shown;
+      ranOtherCode ||= code !== joined(cell.source);
+      return ranOtherCode ? withMark(shown, true) : shown;
+    });
+    return { notebook: { ...notebook, cells }, seen };
   }
 
   /**
@@ -135,6 +153,7 @@ export class LiveNotebook {
       throw new DataError(`${basename(this.file)} cannot be written (${reasonOf(error)})`);
     }
     for (const cell of after.cells) this.#knownCells.set(cell.id, cell);
+    for (const execution of this.#executions.values()) execution.unsavedCode = undefined;
     return this.#fileHash();
   }
 
@@ -143,9 +162,10 @@ export class LiveNotebook {
     return createHash("sha256").update(readFileSync(this.file)).digest("hex").slice(0, 16);
   }
 
-  #cell({ id, type, source, outOfDate = false }: WrittenCell): Cell {
+  #cell({ id, type, source, tags, outOfDate = false }: WrittenCell): Cell {
     const known = this.#knownCells.get(id);
-    const base = known?.cell_type === type ? known : { cell_type: type, id, metadata: known?.metadata ?? {} };
+    const metadata = withTags(known?.metadata ?? {}, tags);
+    const base = { ...(known?.cell_type === type ? known : { cell_type: type, id }), metadata };
     if (type !== "code") return { ...base, cell_type: type, source } as Cell;
     const blank = { execution_count: null, outputs: [] };
     const written = { ...blank, ...base, cell_type: type, source } as CodeCell;
@@ -222,7 +242,7 @@ export class LiveNotebook {
       const reply = await kernel.execute(
         code,
         (request) => {
-          execution = { outputs: this.#collector.open(request), count: null, files: {} };
+          execution = { outputs: this.#collector.open(request), count: null, files: {}, unsavedCode: code };
           this.#executions.set(cell, execution);
           this.#cellOf.set(request, cell);
           this.#current = cell;
@@ -231,7 +251,8 @@ export class LiveNotebook {
       );
       const files = (reply["files"] ?? {}) as FileStates;
       ran = { ...ran, ok: reply["status"] === "ok", files };
-      this.#inputs.watch(Object.keys(files));
+      const paths = Object.keys(files);
+      if (paths.length > 0) this.#emit({ files: this.#inputs.watch(paths) });
       this.#history = [...this.#history, ran].slice(-MAX_HISTORY);
       const count = reply["execution_count"];
       if (execution !== undefined && typeof count === "number") Object.assign(execution, { count, files });
@@ -347,4 +368,13 @@ export class LiveNotebook {
     this.#kernel = undefined;
     await kernel?.shutdown();
   }
+}
+
+/** Returns a cell's metadata with the given tags. Metadata whose tags are the same stays as it was written. */
+function withTags(metadata: Cell["metadata"], tags: readonly string[] | undefined): Cell["metadata"] {
+  const { tags: before = [], ...rest } = metadata;
+  if (tags === undefined || JSON.stringify(tags) === JSON.stringify(before)) return metadata;
+  if (!Array.isArray(tags) || tags.some((tag) => typeof tag !== "string"))
+    throw new HttpError(400, "tags must be a list of strings");
+  return tags.length === 0 ? rest : { ...rest, tags };
 }

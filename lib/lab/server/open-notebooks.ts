@@ -9,7 +9,10 @@ import { dirname } from "node:path";
 import type { Duplex } from "node:stream";
 import { type WebSocket, WebSocketServer } from "ws";
 import { messageOf } from "../../core/errors.ts";
+import { renameIfFree } from "../../files/copy.ts";
+import { reasonOf } from "../../runs/file-error.ts";
 import type { NotebookEvent, WrittenCode } from "../messages.ts";
+import { HttpError } from "./http-error.ts";
 import { LiveNotebook } from "./live-notebook.ts";
 import { textHtml } from "./notebook-view.ts";
 
@@ -60,6 +63,32 @@ export class OpenNotebooks {
     return open;
   }
 
+  /**
+   * Renames a notebook within its folder. Its kernel, unsaved outputs, and tabs follow it.
+   *
+   * @param name the new path as pages use it
+   * @throws HttpError if the name is taken, or the file cannot be renamed
+   */
+  rename(from: string, to: string, name: string): void {
+    if (from === to) return;
+    // A tab can still save a notebook whose file was deleted.
+    const former = this.#open.get(to);
+    let isRenamed: boolean;
+    try {
+      isRenamed = !former?.sockets.size && renameIfFree(from, to);
+    } catch (error) {
+      throw new HttpError(400, `${name} cannot be written (${reasonOf(error)})`);
+    }
+    if (!isRenamed) throw new HttpError(409, `${name} is taken, so choose another name`);
+    clearTimeout(former?.end);
+    void former?.live.end();
+    const open = this.#openOf(from);
+    this.#open.delete(from);
+    this.#open.set(to, open);
+    open.live.file = to;
+    for (const socket of open.sockets) socket.send(JSON.stringify({ renamed: name } satisfies NotebookEvent));
+  }
+
   /** Accepts the WebSocket of a page that has passed the access checks. */
   connect(file: string, request: IncomingMessage, stream: Duplex, head: Buffer): void {
     this.#upgrades.handleUpgrade(request, stream, head, (socket) => this.#join(file, socket));
@@ -74,10 +103,11 @@ export class OpenNotebooks {
     socket.on("error", () => socket.terminate());
     socket.on("close", () => {
       open.sockets.delete(socket);
-      if (open.sockets.size === 0) this.#scheduleShutdown(file, open);
+      if (open.sockets.size === 0) this.#scheduleShutdown(open);
     });
     open.sockets.add(socket);
     socket.send(JSON.stringify(open.live.kernelState));
+    socket.send(JSON.stringify(open.live.fileStates));
     // `start` has already reported any failure to the pages.
     open.live.start().catch(() => {});
   }
@@ -93,11 +123,11 @@ export class OpenNotebooks {
     }
   }
 
-  #scheduleShutdown(file: string, open: Open): void {
+  #scheduleShutdown(open: Open): void {
     clearTimeout(open.end);
     open.end = setTimeout(() => {
-      if (open.live.isRunning) return this.#scheduleShutdown(file, open);
-      this.#open.delete(file);
+      if (open.live.isRunning) return this.#scheduleShutdown(open);
+      this.#open.delete(open.live.file);
       void open.live.end();
     }, IDLE_TIMEOUT_MS).unref();
   }

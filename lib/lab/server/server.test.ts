@@ -290,3 +290,30 @@ test("each new notebook gets its own file, and opens", async () => {
   assert.notEqual(first, second);
   assert.match((await ask(`/api/notebook?path=${second}`)).text, /import { scenario, study }/);
 });
+
+test("a rename keeps the notebook's folder, and rejects a taken or unusable name", async () => {
+  for (const name of ["old", "taken"]) writeNotebook(join(folder, "sub", `${name}.ipynb`), notebook);
+  const rename = (name: unknown): Promise<Reply> =>
+    ask("/api/rename?path=sub/old.ipynb", { method: "POST", body: { name } });
+  assert.equal((await rename("taken")).status, 409);
+  for (const name of [" ", 5, "../up", "why?", ".hidden", "NUL", "é".repeat(101)])
+    assert.match((await rename(name)).text, /^{"error":"the name must not /, String(name));
+  assert.equal((await rename("old")).status, 200);
+  assert.deepEqual(JSON.parse((await rename(" étude 1.ipynb")).text), { path: "sub/étude 1.ipynb" });
+  assert.equal(readFileSync(join(folder, "sub", "étude 1.ipynb"), "utf8"), notebookText(notebook));
+  assert.equal((await rename("again")).status, 404);
+});
+
+test("a save sets and clears tags, and keeps them if it names none", async () => {
+  const path = "/api/notebook?path=tagged.ipynb";
+  const saved = async (tags: unknown): Promise<unknown> => {
+    await ask(path, {
+      method: "PUT",
+      body: { seen: null, cells: [{ id: "a", type: "code", source: "", tags }] },
+    });
+    return JSON.parse((await ask(path)).text).cells[0].tags;
+  };
+  for (const tags of [["parameters"], undefined, "invalid"])
+    assert.deepEqual(await saved(tags), ["parameters"]);
+  assert.deepEqual(await saved([]), []);
+});

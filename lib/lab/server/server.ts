@@ -25,7 +25,7 @@ import { manualFiles } from "../manual/manual.ts";
 import type { ExploredStudy, OpenedNotebook, WrittenCell } from "../messages.ts";
 import type { Pages } from "../site/pages.ts";
 import { systemScripts } from "../site/system-scripts.ts";
-import { Folder } from "./folder.ts";
+import { Folder, notebookFileName } from "./folder.ts";
 import { Guard, securityHeaders } from "./guard.ts";
 import { HttpError } from "./http-error.ts";
 import { isShipped, listNotebooks, shippedNotebook } from "./notebook-list.ts";
@@ -246,6 +246,8 @@ class Routes {
         return json(this.#save(path, await bodyOf(request)));
       case "POST /api/explored":
         return json(await this.#explored(await bodyOf(request)));
+      case "POST /api/rename":
+        return json(this.#rename(path, await bodyOf(request)));
       case "POST /api/new":
         return json(await this.#create());
       case "GET /plotly.js":
@@ -303,6 +305,13 @@ class Routes {
   #save(path: string | null, body: unknown): object {
     const { cells, seen } = body as { readonly cells: readonly WrittenCell[]; readonly seen: string | null };
     return { seen: this.#notebooks.of(this.#folder.file(path, ".ipynb")).save(cells, seen) };
+  }
+
+  #rename(path: string | null, body: unknown): object {
+    const from = notebookIn(this.#folder, path);
+    const to = join(dirname(from), notebookFileName((body as { readonly name?: unknown } | null)?.name));
+    this.#notebooks.rename(from, to, this.#folder.nameOf(to));
+    return { path: this.#folder.nameOf(to) };
   }
 
   /** Saves a state of Explore as a new notebook in the folder. */
