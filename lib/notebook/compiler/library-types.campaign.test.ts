@@ -40,7 +40,11 @@ function exportsOf(readFile: (path: string) => string | undefined, isLazy = fals
   const checker = program.getTypeChecker();
   const source = program.getSourceFile(entry) as ts.SourceFile;
   const write = (type: ts.Type): string =>
-    checker.typeToString(type, source, compiler.TypeFormatFlags.NoTruncation);
+    checker.typeToString(
+      type,
+      undefined,
+      compiler.TypeFormatFlags.NoTruncation | compiler.TypeFormatFlags.UseFullyQualifiedType,
+    );
   // Declarations omit the types of private members, which no notebook can use.
   const isPrivate = ({ name, valueDeclaration }: ts.Symbol): boolean =>
     name.startsWith("#") ||
@@ -58,7 +62,9 @@ function exportsOf(readFile: (path: string) => string | undefined, isLazy = fals
       .filter((member) => !isPrivate(member))
       .map((member) => `${member.name}: ${write(checker.getTypeOfSymbolAtLocation(member, source))}`);
     // Drop the IDs of symbol keys such as `Symbol.iterator`, which depend on the order of type checking.
-    return [write(type), ...members].join("\n").replace(/@\d+/g, "");
+    const text = [write(type), ...members].join("\n").replace(/@\d+/g, "");
+    // If mathjs is loaded from the start, the compiler calls it by its global name.
+    return text.replace(/import\("[^"]*\/mathjs\/types\/index"\)/g, "math");
   };
   const exported = checker.getExportsOfModule(checker.getSymbolAtLocation(source) as ts.Symbol);
   return new Map(exported.map((symbol) => [symbol.name, describe(symbol)]));
