@@ -118,3 +118,14 @@ test("a file that changes while its reader runs marks that cell, unless the cell
   await run("long", `${read} require("fs").writeFileSync("cost.txt", "9");`);
   assert.equal(notice, "");
 });
+
+test("a rarely used module of Node has its types once a cell or a file imports it", async () => {
+  writeFileSync(join(topic, "debug.ts"), 'export { url } from "inspector";');
+  await run("zlib", 'import { gzipSync } from "node:zlib"; const packed = gzipSync("a");');
+  for (const code of ["packed", '(await import("./debug")).url()', '(await import("node:test")).mock'])
+    assert.match(
+      String((await run("rare", `const wrong: number = ${code};`))["evalue"]),
+      /not assignable/,
+      code,
+    );
+});

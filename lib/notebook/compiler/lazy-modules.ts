@@ -10,12 +10,13 @@
  */
 import type ts from "typescript";
 import { codePath } from "../../files/package-paths.ts";
+import { NodeTypes } from "./node-types.ts";
 
 const LIBRARY = codePath("lib/").replaceAll("\\", "/");
 
-/** Node's types import `undici-types`, whose 37 files matter only to a cell that calls `fetch`. */
+/** Every program has the types of `fetch` and of Plotly, but few cells use them. */
 const hasLazyImports = (path: string): boolean =>
-  path.startsWith(LIBRARY) || path.includes("/node_modules/undici-types/");
+  path.startsWith(LIBRARY) || /\/node_modules\/(?:undici-types|@types\/plotly\.js)\//.test(path);
 
 type Compiler = typeof ts & { bindSourceFile(file: ts.SourceFile, options: ts.CompilerOptions): void };
 type Builder = ts.EmitAndSemanticDiagnosticsBuilderProgram;
@@ -27,11 +28,19 @@ export class LazyModules {
   /** The targets of the imports that the checker has followed. The value is undefined until a file is loaded here. */
   readonly #files = new Map<string, ts.SourceFile | undefined>();
   readonly #deferred = new WeakSet<ts.SourceFile>();
+  /** Without it, each import would parse the nearest `package.json` again. */
+  readonly #resolutions: ts.ModuleResolutionCache;
+  readonly #nodeTypes = new NodeTypes();
   #program: ts.Program | undefined;
 
   constructor(compiler: typeof ts, options: ts.CompilerOptions) {
     this.#ts = compiler as Compiler;
     this.#options = options;
+    this.#resolutions = compiler.createModuleResolutionCache(
+      compiler.sys.getCurrentDirectory(),
+      (path) => path,
+      options,
+    );
   }
 
   /** The paths of the modules that were needed so far. */
@@ -41,16 +50,25 @@ export class LazyModules {
 
   /** Replaces the `createProgram` of a watch host. */
   createProgram(rootNames: readonly string[], host: ts.CompilerHost, before: Builder | undefined): Builder {
-    const deferring: ts.CompilerHost = Object.create(host);
+    const deferring = this.#nodeTypes.watching(host);
     deferring.getSourceFile = (...given) => {
       const file = host.getSourceFile(...given);
-      if (file !== undefined && hasLazyImports(file.fileName)) this.#deferImports(file);
+      if (file === undefined) return undefined;
+      this.#nodeTypes.withhold(file);
+      if (hasLazyImports(file.fileName)) this.#deferImports(file);
       return file;
     };
-    const program = this.#ts.createProgram(rootNames, this.#options, deferring, this.#program);
+    const { needed } = this.#nodeTypes;
+    const program = this.#ts.createProgram(
+      [...rootNames, ...needed],
+      this.#options,
+      deferring,
+      this.#program,
+    );
     const { getSourceFile } = program;
     program.getSourceFile = (path) => getSourceFile(path) ?? this.#load(path);
     this.#program = program;
+    if (this.#nodeTypes.needed.length > needed.length) return this.createProgram(rootNames, host, before);
     return this.#ts.createEmitAndSemanticDiagnosticsBuilderProgram(program, host, before);
   }
 
@@ -74,7 +92,8 @@ export class LazyModules {
     const resolved = new Map<string, ts.ResolvedModuleWithFailedLookupLocations>();
     const get = (name: string): ts.ResolvedModuleWithFailedLookupLocations => {
       const found =
-        resolved.get(name) ?? this.#ts.resolveModuleName(name, file.fileName, this.#options, this.#ts.sys);
+        resolved.get(name) ??
+        this.#ts.resolveModuleName(name, file.fileName, this.#options, this.#ts.sys, this.#resolutions);
       resolved.set(name, found);
       const path = found.resolvedModule?.resolvedFileName;
       if (path !== undefined && !this.#files.has(path)) this.#files.set(path, undefined);
