@@ -289,7 +289,7 @@ test("worker modules share one bundle, and have the code versions of the checkou
     assert.ok(readFileSync(join(build, `${module}.cjs`)).length < 1000, module);
   assert.doesNotMatch(
     readFileSync(join(build, "workers.cjs"), "utf8"),
-    /lib\/models\/index/,
+    /\bdefineModel\(/,
     "threads need no models",
   );
   const script = `for (const module of ${JSON.stringify(WORK_MODULES)}) require("protolab/build/" + module + ".cjs");

@@ -13,13 +13,13 @@ const SHARED = "workers.cjs";
  * @returns the paths of the bundled sources
  */
 export function writeWorkers(folder: string): string[] {
-  // Each part is a function, so a thread evaluates only the modules that it needs.
-  const parts = WORK_MODULES.map((module) => `exports["${module}"] = () => require("./${module}.ts");`);
+  // Parts that load on first use would make simulations about a tenth slower.
+  const parts = WORK_MODULES.map((module) => `export * as "${module}" from "./${module}.ts";`);
   const { contents, inputs } = bundle(SHARED, parts.join("\n"));
   writeFileSync(join(folder, SHARED), contents);
   for (const module of WORK_MODULES) {
     const [entry, shared] = [join(folder, `${module}.cjs`), posix.relative(posix.dirname(module), SHARED)];
-    writeFileSync(entry, `module.exports = require("${shared}")["${module}"]();\n`);
+    writeFileSync(entry, `module.exports = require("${shared}")["${module}"];\n`);
     // A checkout computes the same version, so the two can share journals and remote workers.
     writeFileSync(versionPath(entry), nameOf(bundle(modulePath(module)).contents));
   }
