@@ -36,3 +36,37 @@ test("a later fault counts only if it begins during the outage", () => {
   const after = endOf((sent) => total(sent) || sent >= 200, { changes: [100, 200.2] });
   assert.deepEqual([after, endOf(partial, { changes: [100, 123] })], [110.5, 141.5]);
 });
+
+test("a few lucky requests before a second fault do not end the outage", () => {
+  const early = (sent: number): boolean => sent === 100 || partial(sent);
+  assert.deepEqual(
+    [partial, early].map((fails) => endOf(fails, { changes: [100, 103] })),
+    [141.5, 141.5],
+  );
+});
+
+test("one success among many failures ends no outage, neither before another fault nor at the end of a run", () => {
+  const mostly = (sent: number): boolean => sent >= 100 && sent <= 180 && sent % 10 !== 9;
+  assert.deepEqual([endOf(mostly, { changes: [100, 151] }), endOf(mostly, {}, 150)], [181.5, Infinity]);
+});
+
+test("a slow request hangs only if later ones overtake it, so a backlog that drains in order is no outage", () => {
+  const endWith = (endOf: (sent: number) => number): number => {
+    const requests = Array.from({ length: 200 }, (_, sent) => ({ sent, ended: endOf(sent), isOk: true }));
+    return outageEnd(requests, {
+      healthyUntil: 100,
+      begun: 100,
+      changes: [],
+      pending: [],
+      hasRetries: false,
+    });
+  };
+  assert.equal(
+    endWith((sent) => sent + (sent < 100 ? 0.5 : 20)),
+    120,
+  );
+  assert.equal(
+    endWith((sent) => sent + (partial(sent) ? 20 : 0.5)),
+    141.5,
+  );
+});

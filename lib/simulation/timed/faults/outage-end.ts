@@ -33,8 +33,10 @@ export interface OutageFacts {
 const STRAY_FAILURES = 0.001;
 /** Mean gaps between failures that must follow the last one. A lasting outage has such a gap with a probability of 1%. */
 const QUIET_GAPS = 5;
+/** The fraction of failures that the successes before another fault must rule out, if no request has failed yet. */
+const FEW_FAILURES = 0.1;
 
-/** A request hangs if it takes over this many seconds, and over this multiple of the longest latency before the fault. */
+/** A request hangs if it is overtaken by this many seconds, and by this multiple of the longest latency before the fault. */
 const HANG = { seconds: 1, factor: 10 };
 
 /** Records the requests of each client location as they end. */
@@ -62,9 +64,16 @@ export function outageEnd(all: readonly EndedRequest[], facts: OutageFacts): num
   const limit =
     facts.hasRetries || served.length === 0 ? Infinity : Math.max(HANG.seconds, HANG.factor * longest);
   const requests = all.filter(({ sent }) => sent >= facts.begun).sort((a, b) => a.sent - b.sent);
+  // A backlog that drains in order serves everyone, so a request hangs only while later ones overtake it.
+  const hanging = new Set<EndedRequest>();
+  let earliest = Infinity;
+  for (const request of requests.filter(({ isOk }) => isOk).reverse()) {
+    earliest = Math.min(earliest, request.ended);
+    if (request.ended - earliest > limit) hanging.add(request);
+  }
   const length = outageLength(
     requests,
-    ({ sent, ended, isOk }) => !isOk || ended - sent > limit,
+    (request) => !request.isOk || hanging.has(request),
     STRAY_FAILURES + Math.min(2 * usual, (1 + usual) / 2),
     // A later fault also hits the requests that are in flight when it begins.
     {
@@ -88,11 +97,12 @@ function outageLength(
 ): number {
   let [failures, change] = [0, 0];
   let outage = { length: 0, failures: 0, excess: 0 };
-  const isOverAt = (index: number): boolean =>
-    (index - outage.length) * outage.failures >= QUIET_GAPS * (outage.length - outage.failures);
+  // This is the negative logarithm of the probability that the outage would have let so many requests pass.
+  const quietAt = (index: number): number =>
+    (outage.length - index) * Math.log(1 - Math.max(outage.failures, FEW_FAILURES) / (outage.length + 1));
   for (const [i, request] of requests.entries()) {
     for (; change < changes.length && request.sent >= changes[change]; change++)
-      if (i > outage.length && isOverAt(i)) return outage.length;
+      if (quietAt(i) >= 2 * QUIET_GAPS) return outage.length;
     if (fails(request)) failures++;
     const excess = failures - tolerated * (i + 1);
     if (excess > outage.excess) outage = { length: i + 1, failures, excess };
@@ -103,5 +113,7 @@ function outageLength(
     (first, sent) => (sent > lastFailure ? Math.min(first, sent) : first),
     Infinity,
   );
-  return isOverAt(requests.filter(({ sent }) => sent < known).length) ? outage.length : requests.length;
+  const isOver =
+    outage.failures === 0 || quietAt(requests.filter(({ sent }) => sent < known).length) >= QUIET_GAPS;
+  return isOver ? outage.length : requests.length;
 }
