@@ -62,6 +62,12 @@ export interface ResourceState {
    * node reported through `context.work` and `context.served`.
    */
   readonly busy?: number;
+  /** Seconds of work for which added workers made room, in the unit of `busy`. Negative if workers were removed. */
+  readonly extra?: number;
+  /** Number of jobs that have joined the queue, including those that did not wait. */
+  readonly arrived?: number;
+  /** True if a full queue rejects jobs. */
+  readonly isBounded?: boolean;
   /** True if batches grow with the load, in which case 100% utilization does not imply overload. */
   readonly batches?: boolean;
   /**

@@ -62,6 +62,7 @@ export class Channel<Item> extends Monitored implements Store {
       this.host.setback(`rejections by ${this.name}`, current);
       return false;
     }
+    this.arrived++;
     this.add(item, current);
     this.settle();
     return true;
@@ -75,12 +76,14 @@ export class Channel<Item> extends Monitored implements Store {
   /** Removes up to `count` items at once, without waiting, and returns them. */
   drain(count = Number.POSITIVE_INFINITY): Item[] {
     const { current } = this.host.scheduler;
+    this.batches = count > this.line.length;
     const taken = Array.from({ length: Math.min(count, this.line.length) }, () => this.remove(0, current));
     this.settle();
     return taken;
   }
 
   join(transfer: Transfer): void {
+    if (transfer.line === this.putters) this.arrived++;
     transfer.line.push(transfer);
     this.settle();
   }

@@ -6,6 +6,7 @@ import type { Clients } from "../timed/clients/clients.ts";
 import type { Cores } from "../timed/cores.ts";
 import type { TimedEngine } from "../timed/engine.ts";
 import * as slotColumns from "../timed/event-slots.ts";
+import type { SlowWait } from "../timed/long-waits.ts";
 import type { Due } from "../timed/timers.ts";
 import { ProcessMistake, type ProcessModel } from "./model.ts";
 import { ASYNC_ADVICE, NO_NODE } from "./scheduler.ts";
@@ -25,6 +26,7 @@ const MAX_UNBOUNDED_EVENTS = 5e6;
 export interface WithProcesses {
   readonly world: World;
   readonly window: Window;
+  readonly slowWait: SlowWait | undefined;
   /** Starts a trace. */
   watchProcesses(options: TraceOptions): void;
   report(): ProcessReport;
@@ -87,6 +89,11 @@ const withEvents = (Base: ReturnType<typeof withHeldCores>) =>
       this.protocol.processes as ProcessModel,
       this.options.observation,
     );
+
+    get slowWait(): SlowWait | undefined {
+      const { maxSeconds } = this.options;
+      return this.world.scheduler.longWaits.slowest(this.clients === null ? maxSeconds : this.now);
+    }
 
     isMeasured({ id }: Operation): boolean {
       return (this.clients as Clients).isMeasured(id);
@@ -153,6 +160,7 @@ const withWindow = (Base: ReturnType<typeof withEvents>) =>
       this.self = 0;
       this.clock = 0;
       world.handle(NO_NODE, { fire: () => start(sim, world.model.setup(sim as never)) });
+      if (clients === null) window.countInitial();
     }
 
     protected override fireDue(due: Due): void {

@@ -73,6 +73,7 @@ export class Grant extends Action<boolean> implements Queued<never>, Due {
 
   override withdraw(waiter: Waiter): void {
     this.waiter = null;
+    this.scheduler.longWaits.withdraw(this, this.scheduler.now);
     // A `finally` block may release a slot that its process was still waiting for.
     const mayBeReleased = waiter === this.owner && this.state === "queued" && this.seconds === null;
     if (mayBeReleased) this.owner.own(this);

@@ -59,12 +59,14 @@ export class ProcessMistake extends Error {}
 /** The facts that a simulation's calls show. */
 export type Ability = "hasNodes" | "hasArrivals" | "hasRounds";
 
-export type FindingCode =
-  | "restarted-sleep"
-  | "restarted-wait"
-  | "late-failure"
-  | "ignored-job"
-  | "leaked-slot";
+export const FINDING_CODES = [
+  "restarted-sleep",
+  "restarted-wait",
+  "late-failure",
+  "ignored-job",
+  "leaked-slot",
+] as const;
+export type FindingCode = (typeof FINDING_CODES)[number];
 
 /** Lists the quantities of processes that results show by default, with the main one first. */
 export function shownQuantities(infos: QuantityInfos): string[] {

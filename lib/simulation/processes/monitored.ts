@@ -4,7 +4,7 @@ import type { ResourceState } from "../capacity.ts";
 import type { Amount, Draws } from "./draws.ts";
 import type { Holds } from "./holds.ts";
 import { ProcessMistake, type QuantityInfo } from "./model.ts";
-import { type Label, MAX_PARTS, type Quantities, type Quantity, readQuantityName } from "./quantities.ts";
+import { type Label, MAX_PARTS, type Quantities, Quantity, readQuantityName } from "./quantities.ts";
 import type { Resource } from "./resources.ts";
 import type { Scheduler } from "./scheduler.ts";
 import type { Task } from "./task.ts";
@@ -69,6 +69,14 @@ export class Gauge {
     this.value = value;
   }
 
+  /** Changes the weight that time has in the mean of the level. */
+  reweigh(change: number, now: number): void {
+    for (const one of [this.whole, this.part]) {
+      one.extra ??= new Quantity(`${one.name}+`, MINOR);
+      one.extra.set(one.extra.value + change, now);
+    }
+  }
+
   /** Sets a value that then rises by `slope` per second. */
   slide(value: number, slope: number, now: number): void {
     const { part } = this;
@@ -85,12 +93,17 @@ export abstract class Monitored {
   readonly host: QueueHost;
   private readonly length: Gauge;
   private readonly load: Gauge;
+  protected arrived = 0;
+  /** Whether many jobs leave at once, so that a queue which is never empty may still have room. */
+  protected batches = false;
   private title = "";
   private isListed = false;
   /** The busy fraction, the time of its last change, and its integral up to that time. */
   private fraction = 0;
   private since = 0;
   private busyTime = 0;
+  /** The available capacity as a fraction of the first one, minus 1. Null until it changes. */
+  private extra: Quantity | null = null;
 
   /** @param shown the quantity that tables show */
   constructor(host: QueueHost, name: string, label: Label | undefined, shown: "waiting" | "utilization") {
@@ -128,8 +141,26 @@ export abstract class Monitored {
     this.since = now;
   }
 
+  protected get isResized(): boolean {
+    return this.extra !== null;
+  }
+
+  protected setAvailable(fraction: number): void {
+    const { now } = this.host.scheduler;
+    this.extra ??= new Quantity("", MINOR);
+    this.load.reweigh(fraction - 1 - this.extra.value, now);
+    this.extra.set(fraction - 1, now);
+  }
+
   stateAt(now: number): ResourceState {
     const busy = this.busyTime + this.fraction * (now - this.since);
-    return { name: this.title, waiting: this.waiting, busy };
+    return {
+      name: this.title,
+      waiting: this.waiting,
+      arrived: this.arrived,
+      batches: this.batches,
+      busy,
+      ...(this.extra && { extra: this.extra.area(now) }),
+    };
   }
 }

@@ -64,6 +64,8 @@ export class Quantity {
   /** Number of queues that add up to this level, and the number of crashes of their node before they were made. */
   members = 0;
   epoch = 0;
+  /** For a utilization, the capacity that has been added since the start, which is negative if it was removed. */
+  extra: Quantity | null = null;
   /** A result, or the function that computes it. */
   final: number | boolean | (() => number | boolean) = Number.NaN;
   /** The parts by label. A level or a result without a label has the part "". */
@@ -241,6 +243,8 @@ export class Quantities {
         all += sum;
         highest = Math.max(highest, weight);
       }
+      for (const { extra } of whole.extra ? [whole, ...whole.parts.values()] : [])
+        if (extra) totals.set(extra.name, [extra.area(now), 0]);
       totals.set(
         whole.name,
         kind === "level" || kind === "result" ? [all, highest] : [whole.sum, whole.count],
@@ -284,7 +288,7 @@ export class Quantities {
         const { name, info, size } = one;
         if (info.kind === "result") put(name, info, after.get(name)?.[0] ?? Number.NaN, size);
         else if (info.kind === "level") {
-          put(name, info, rise(name), size * seconds);
+          put(name, info, rise(name), size * seconds + rise(`${name}+`));
           const of = `${whole.name}.max`;
           if (!info.isAutomatic || (one === whole && !name.endsWith(".utilization")))
             put(
@@ -323,7 +327,7 @@ export class Quantities {
     const rows = [...this.byName.values()].flatMap(
       ({ name, info, count, size }): [string, number, number][] => {
         const [part, whole] = this.ratios.get(name) ?? [name];
-        if (info.kind === "level") return [[name, sumOf(name) / size, now]];
+        if (info.kind === "level") return [[name, sumOf(name) / size, now + sumOf(`${name}+`) / size]];
         if (info.kind === "ratio") return [[name, sumOf(part), whole === undefined ? count : sumOf(whole)]];
         const rate = sumOf(name) * (rateOf(info, this.hasRounds).dimension === "bandwidth" ? 8 : 1);
         return info.kind === "count"

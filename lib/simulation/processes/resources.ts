@@ -1,5 +1,6 @@
 /** A number of slots with one queue, such as a pool of servers or a lock. */
 import { checkNames, show } from "../../core/errors.ts";
+import type { ResourceState } from "../capacity.ts";
 import type { Amount } from "./draws.ts";
 import { Grant } from "./grant.ts";
 import { addHold, type Holds, kindOf } from "./holds.ts";
@@ -55,6 +56,8 @@ export class Resource<Job = unknown> extends Monitored {
   hasHandovers = false;
   protected used = 0;
   protected size: number;
+  /** The first number of slots, in which the work and the available slots are measured. */
+  private readonly unit: number;
   protected readonly requests = new Line<Grant>();
   protected readonly options: ResourceOptions<Job>;
   private readonly wait: Quantity;
@@ -77,6 +80,8 @@ export class Resource<Job = unknown> extends Monitored {
         `amount of ${name} must be a function, such as (job) => job.size, got ${show(options.amount)}`,
       );
     this.size = checkCount(`the slots of ${name}`, slots);
+    this.unit = Math.max(1, slots);
+    if (slots === 0) this.setAvailable(0);
     this.options = options;
     const { quantities } = host;
     this.wait = quantities.declare(`${name}.wait`, WAIT);
@@ -291,6 +296,7 @@ export class Resource<Job = unknown> extends Monitored {
   /** Rejects a request if the queue is full. */
   protected admits(grant: Grant, isFree: boolean): boolean {
     const { rejected, host } = this;
+    this.arrived++;
     if (rejected === null) return true;
     const isFull = !isFree && this.waiting >= (this.options.limit as number);
     host.add(rejected, Number(isFull), grant.owner);
@@ -347,7 +353,7 @@ export class Resource<Job = unknown> extends Monitored {
     this.noteWait(grant, grant.grantedAt - grant.since);
     if (grant.seconds !== null) {
       this.noteHold(grant, grant.seconds);
-      this.host.scheduler.after(grant.seconds, grant);
+      this.host.scheduler.afterWait(grant.seconds, grant, grant.owner);
       return;
     }
     grant.owner.own(grant);
@@ -378,6 +384,19 @@ export class Resource<Job = unknown> extends Monitored {
 
   protected update(): void {
     const { used, size } = this;
-    this.report(used < size ? used / size : Number(used + this.waiting > 0));
+    if (this.isResized || size !== this.unit) this.reportResized();
+    else this.report(Math.min(1, used / size));
+  }
+
+  /** Slots that are in use stay available until they are released. Unlimited ones count as idle. */
+  private reportResized(): void {
+    const { busy: used, size, unit } = this;
+    const scale = Number.isFinite(unit) ? unit : Math.max(1, size);
+    this.setAvailable(Number.isFinite(size) ? Math.max(used, size) / scale : 1);
+    this.report(Number.isFinite(size) ? used / scale : 0);
+  }
+
+  override stateAt(now: number): ResourceState {
+    return { ...super.stateAt(now), ...(Number.isFinite(this.options.limit) && { isBounded: true }) };
   }
 }

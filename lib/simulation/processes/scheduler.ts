@@ -1,6 +1,7 @@
 /** Runs processes. Each runs until it yields a wait, and joins the queue of ready processes when that wait ends. */
 
 import { isRejection, LimitError, show } from "../../core/errors.ts";
+import { LongWaits } from "../timed/long-waits.ts";
 import type { Due } from "../timed/timers.ts";
 import { type FindingCode, ProcessMistake } from "./model.ts";
 import { Script, UnstartedScripts } from "./script.ts";
@@ -64,6 +65,7 @@ export class Scheduler {
   /** What the run did that may not be what the user meant. */
   readonly findings = new Map<FindingCode, string>();
   readonly scripts = new UnstartedScripts();
+  readonly longWaits = new LongWaits();
   /** The processes that threw during this event, and that nothing has awaited yet. */
   readonly unhandled: Task[] = [];
   private newest: Task | null = null;
@@ -82,6 +84,22 @@ export class Scheduler {
 
   after(seconds: number, due: Due): void {
     if (seconds < Number.POSITIVE_INFINITY) this.source.at(this.source.reached + seconds, due);
+  }
+
+  /** Like `after`, for a wait of a process. A run awaits its requests, so it watches the waits of other processes. */
+  afterWait(seconds: number, wait: Wait<unknown> & Due, task: Task): void {
+    this.after(seconds, wait);
+    if (task.onEnd === null && this.longWaits.isLong(seconds, this.source.reached))
+      this.watch(seconds, wait, task);
+  }
+
+  private watch(seconds: number, wait: Wait<unknown>, owner: Task): void {
+    const mayBeIdle = wait.isIdle && owner.wait?.takes === true;
+    const isBare = wait.isIdle && Object.getPrototypeOf(owner.generator) === waitingFor.prototype;
+    // A deadline for which nothing waits any longer changes nothing.
+    const isVoid = (): boolean => isBare && !owner.isAwaited;
+    const what = wait.isIdle ? "a sleep" : `a job at ${wait.place}`;
+    this.longWaits.add(wait, { what, owner, from: this.now, seconds, mayBeIdle, isVoid });
   }
 
   expect(action: Action<unknown>): void {

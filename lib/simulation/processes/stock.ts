@@ -96,6 +96,7 @@ export class Stock extends Monitored implements Store {
   }
 
   join(transfer: Transfer): void {
+    if (transfer.line === this.takers) this.arrived++;
     transfer.line.push(transfer);
     this.settle();
   }

@@ -100,10 +100,11 @@ function blockedText(scheduler: Scheduler, task: Task, isOver: boolean): string 
  */
 export function stuckIn({ scheduler }: World, isOver: boolean, isCut: boolean): string | undefined {
   const { now, isStopped } = scheduler;
+  const isBlocked = (wait: Wait<unknown>): boolean => wait instanceof Grant && wait.isStalledSince(now / 2);
   const isStuck = ({ wait, since, onEnd }: Task): boolean => {
     if (wait === null || (onEnd === null && wait.isIdle)) return false;
     if (isOver || 2 * since >= now) return isOver;
-    if (onEnd !== null) return isCut && wait.isStalledSince(since);
+    if (onEnd !== null) return isBlocked(wait) || (isCut && wait.isStalledSince(since));
     return !(wait instanceof Signal || wait instanceof Race) && wait.isStalledSince(now);
   };
   const tasks = isStopped ? [] : scheduler.tasks.filter(isStuck);

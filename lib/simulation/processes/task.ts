@@ -105,6 +105,7 @@ export class Task<Value = unknown> extends Signal<Value> implements Waiter {
     this.wait = null;
     // The event of a withdrawn sleep must not end a later one.
     this.alarm = null;
+    this.scheduler.longWaits.withdraw(wait, this.scheduler.now);
     wait.withdraw(this);
     return true;
   }

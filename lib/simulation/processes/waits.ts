@@ -216,11 +216,12 @@ export class Sleep extends Action<void> {
     // A race may withdraw its sleep, whose event must not end a later one.
     this.alarm = waiter === task ? task.sleep() : new Alarm();
     this.alarm.begin(waiter);
-    this.scheduler.after(this.seconds, this.alarm);
+    this.scheduler.afterWait(this.seconds, this.alarm, task);
   }
 
   override withdraw(): void {
     this.alarm?.withdraw();
+    this.scheduler.longWaits.withdraw(this.alarm, this.scheduler.now);
   }
 
   /** The timeout of `within` is no object of the user's, so it cannot be meant as a deadline. */

@@ -1,5 +1,6 @@
 /** The measured part of a run of processes: from the end of its warm-up to the end of its duration. */
 import { DomainError } from "../../core/errors.ts";
+import { sum } from "../../core/math/sum.ts";
 import type { AnyProtocol } from "../protocol.ts";
 import type { Clients } from "../timed/clients/clients.ts";
 import type { TimedEngine } from "../timed/engine.ts";
@@ -9,6 +10,7 @@ import type { RunBreakdown } from "./critical-paths.ts";
 import type { Holds } from "./holds.ts";
 import type { FindingCode } from "./model.ts";
 import type { QuantityValues, Totals } from "./quantities.ts";
+import type { Task } from "./task.ts";
 import type { World } from "./world.ts";
 
 /** The findings of a run of processes. */
@@ -49,6 +51,10 @@ export class Window {
   /** Without arrivals or a duration: the latest marks, one of which will be near the middle. */
   private readonly marks: Mark[] = [];
   nextMark = Number.POSITIVE_INFINITY;
+  /** Numbers of workers, and of processes or items, after the setup. */
+  private workers = 0;
+  private initial = 0;
+  private atMiddle: readonly Task[] = [];
   private readonly samples: LoadSample[] = [];
 
   constructor(engine: Window["engine"], protocol: AnyProtocol, clients: Clients | null) {
@@ -89,6 +95,13 @@ export class Window {
     };
   }
 
+  /** Counts what the setup has made. A process that begins by waiting for an item is a worker, and no user. */
+  countInitial(): void {
+    const { scheduler, queues } = this.engine.world;
+    this.workers = scheduler.tasks.filter(({ wait }) => wait?.isIdle && wait.takes).length;
+    this.initial = Math.max(scheduler.count, sum(queues.map(({ waiting }) => waiting)));
+  }
+
   open(): void {
     this.first = this.mark();
     this.engine.world.quantities.restartPeaks(this.first[0]);
@@ -120,7 +133,9 @@ export class Window {
       readings: readingsOf(this.engine, this.protocol, time),
       open: {},
     });
-    if (SAMPLED_AT[count - 1] === 0.5) this.middle = this.mark();
+    if (SAMPLED_AT[count - 1] !== 0.5) return;
+    this.middle = this.mark();
+    if (!this.hasClients) this.atMiddle = this.engine.world.scheduler.tasks;
   }
 
   private between([from, before]: Mark, [to, after]: Mark, isWhole = false): QuantityValues {
@@ -157,10 +172,16 @@ export class Window {
     if (hasLasted) this.sample();
     const isSampled =
       hasLasted && this.engine.world.scheduler.count > 0 && samples.length === SAMPLED_AT.length;
+    const users =
+      Math.max(
+        this.initial,
+        this.atMiddle.filter(({ isDone, since, wait }) => !isDone && (since > middle[0] || wait?.isIdle))
+          .length,
+      ) - this.workers;
     return {
       ...values,
       drifts,
-      ...(isSampled && { load: profileOf(samples, { latency: [], lost: [] }, () => null) }),
+      ...(isSampled && { load: { ...profileOf(samples, { latency: [], lost: [] }, () => null), users } }),
     };
   }
 }

@@ -76,7 +76,7 @@ function capacityAudit(engine: TimedEngine, protocol: AnyProtocol, { faults = []
   // A protocol measures the busy time of its own resources with the node's clock. A clock fault can make that
   // clock run fast, so skip those resources if the run has a clock fault.
   const readings = faults.some(({ fault }) => fault === "clock") ? [] : readingsOf(engine, protocol, end);
-  const busiest = readings.reduce((most, { busy }) => Math.max(most, busy), 0);
+  const busiest = readings.reduce((most, { busy, extra = 0 }) => Math.max(most, busy - extra), 0);
   const right = availableSeconds(engine);
   return { law: "work done <= capacity", left: busiest, right, holds: busiest <= right * (1 + 1e-9) };
 }

@@ -41,6 +41,12 @@ export interface ResourceUse {
   /** Fraction of the second half of the run during which the resource was busy. */
   readonly utilization: number;
   readonly backlog: Backlog;
+  /** The backlog when the first measured request was sent. Absent from older journals. */
+  readonly initial?: number;
+  /** Number of jobs that arrived during the measured time. Absent unless the resource counts them. */
+  readonly arrived?: number;
+  /** See `ResourceState.isBounded`. */
+  readonly isBounded?: boolean;
   readonly batches: boolean;
   /** See `ResourceState.layers`. */
   readonly layers?: number;
@@ -72,6 +78,8 @@ export interface LoadProfile {
   readonly resources: readonly ResourceUse[];
   /** For each `observed` metric, the backlog of time measurements that have started but not finished. */
   readonly open: Readonly<Record<string, Backlog>>;
+  /** Without arrivals, the number of jobs at the start, or of processes that last, as the users of a closed loop do. */
+  readonly users?: number;
   /** The utilization of the busiest serial resource of each scope. Absent if the protocol has none. */
   readonly serial?: Readonly<Record<SerialScope, number>>;
 }
@@ -125,11 +133,14 @@ export function profileOf(
   for (const [index, reading] of middle.readings.entries()) {
     const [start, later, end] = [atFirst(reading, index), atLate(reading, index), atLast(reading, index)];
     if (later === undefined || end === undefined || (end.busy === 0 && end.waiting === 0)) continue;
-    const { name, node, label, batches = false, layers = 0 } = reading;
+    const { name, node, label, isBounded, batches = false, layers = 0 } = reading;
     const role = label === undefined ? roleOf(node) : null;
     const key = `${name}/${role}`;
     const peers = utilizations.get(key) ?? [];
-    peers.push((end.busy - (start?.busy ?? 0)) / (last.time - first.time));
+    peers.push(
+      (end.busy - (start?.busy ?? 0)) / (last.time - first.time + (end.extra ?? 0) - (start?.extra ?? 0)) ||
+        0,
+    );
     utilizations.set(key, peers);
     const worked = reading.busy - (start?.busy ?? 0);
     // Busy time cannot tell saturated machines apart, so the one with the largest backlog is the busiest.
@@ -137,12 +148,27 @@ export function profileOf(
     const isSaturated = worked > 0 && worked >= ALWAYS_BUSY * elapsed && MACHINE_RESOURCES.includes(name);
     const early = isSaturated ? elapsed + reading.waiting : worked;
     if (early <= (busiest.get(key)?.early ?? Number.NEGATIVE_INFINITY)) continue;
-    const seconds = last.time - middle.time;
-    const utilization = seconds > 0 ? Math.min(1, Math.max(0, (end.busy - reading.busy) / seconds)) : 0;
+    const seconds = last.time - middle.time + (end.extra ?? 0) - (reading.extra ?? 0);
+    const utilization =
+      seconds > 1e-12 * last.time
+        ? Math.min(1, Math.max(0, (end.busy - reading.busy) / seconds))
+        : Number(end.waiting > 0 && "extra" in end);
     const backlog = [reading.waiting, later.waiting, end.waiting] as const;
     busiest.set(key, {
       early,
-      use: { name, role, node, utilization, backlog, batches, layers, ...(label && { label }) },
+      use: {
+        name,
+        role,
+        node,
+        utilization,
+        backlog,
+        initial: start?.waiting ?? 0,
+        batches,
+        layers,
+        ...(label && { label }),
+        ...(end.arrived && { arrived: end.arrived - (start?.arrived ?? 0) }),
+        ...(isBounded && { isBounded }),
+      },
     });
   }
   const resources = [...busiest]

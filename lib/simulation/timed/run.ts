@@ -16,7 +16,7 @@ import type { Tally } from "../custom-metrics.ts";
 import type { EngineOptions, LongRun, RunWatch } from "../engine-options.ts";
 import { guardFor } from "../inspection/message-guard.ts";
 import type { Observation } from "../observations.ts";
-import { type WithProcesses, withProcesses } from "../processes/engine.ts";
+import type { WithProcesses } from "../processes/engine.ts";
 import type { QuantityInfos } from "../processes/model.ts";
 import type { ProcessReport } from "../processes/window.ts";
 import { type AnyProtocol, forbidsWriteRetry } from "../protocol.ts";
@@ -27,19 +27,17 @@ import { TimeUntilWatch } from "../time-until.ts";
 import { type Audit, auditsOf } from "./audits.ts";
 import { type Batch, watchBatches } from "./batches.ts";
 import { Clients, type Completion } from "./clients/clients.ts";
-import { withSerialUse } from "./clients/serial-engine.ts";
 import type { Unserved } from "./clients/unserved.ts";
-import { queuesCommands } from "./command-queue.ts";
-import { TimedEngine } from "./engine.ts";
+import type { TimedEngine } from "./engine.ts";
 import { CHECK_INTERVAL } from "./engine-base.ts";
-import { withCommandQueues } from "./engine-execution.ts";
-import { withRemoteClients } from "./engine-remote-clients.ts";
+import { engineFor } from "./engine-layers.ts";
 import { type Deviants, deviantsOf } from "./faults/byzantine-nodes.ts";
 import { CHECK_INTERVAL_WITH_FAULTS, FaultEngine } from "./faults/fault-engine.ts";
 import type { FaultMark, FaultSpan, LeaderSpan } from "./faults/fault-log.ts";
 import { RecoveryTimes } from "./faults/recovery-times.ts";
 import { HistoryRecorder, type HistoryRow, type HistorySink } from "./history.ts";
 import type { LoadProfile } from "./load-watch.ts";
+import type { SlowWait } from "./long-waits.ts";
 import { SteppedRun } from "./stepped-run.ts";
 import { Tracer } from "./tracer.ts";
 
@@ -148,6 +146,8 @@ export type { Audit };
  */
 export interface RunResult
   extends Pick<ProcessReport, "drifts" | "holds" | "stuck" | "findings" | "setbacks" | "breakdown"> {
+  /** Absent unless a user's code has a timer that is long compared with the run. */
+  readonly slowWait?: SlowWait;
   readonly seconds: number;
   readonly events: number;
   readonly operations: {
@@ -315,6 +315,8 @@ export function simulateWith(
     throw error;
   }
   if (clients !== null) options.drive?.(new SteppedRun(engine, protocol, clients));
+  // The report may end a process.
+  const { slowWait } = engine;
   const report = engine.report?.();
   afterFaults.end();
   history?.flush();
@@ -326,20 +328,14 @@ export function simulateWith(
   }
   const result = resultOf(protocol, engine, clients, history, audits, tracer);
   const own = { ...(report ?? result).own, ...moments.times, ...afterFaults.times };
-  return { ...result, trace: trace(), ...measuredLoad(result.throughput), ...report, own };
-}
-
-/** Returns the engine with the layers that a system needs. */
-function engineFor(
-  protocol: AnyProtocol,
-  system: SystemSpec,
-  faulty: boolean,
-): typeof FaultEngine | typeof TimedEngine {
-  const Plain = faulty ? FaultEngine : TimedEngine;
-  if (protocol.processes !== undefined) return withProcesses(Plain as typeof TimedEngine);
-  const Base = protocol.isSerial ? withSerialUse(Plain) : Plain;
-  const WithClients = protocol.clientMessages ? withRemoteClients(Base) : Base;
-  return queuesCommands(system) ? withCommandQueues(WithClients) : WithClients;
+  return {
+    ...result,
+    trace: trace(),
+    ...measuredLoad(result.throughput),
+    ...report,
+    ...(slowWait && { slowWait }),
+    own,
+  };
 }
 
 /** Validates the lengths of a run, and collects what its clients need to measure it. */

@@ -269,6 +269,7 @@ type SharedFacts = Pick<
   | "findings"
   | "setbacks"
   | "breakdown"
+  | "slowWait"
   | "changedMessage"
   | "seen"
 >;
@@ -336,6 +337,7 @@ function summaryOf(
     cut: run.isCut,
     ...(run.quantities && { quantities: run.quantities, measuredSeconds: run.measuredSeconds ?? 0 }),
     ...(run.drifts && { drifts: run.drifts }),
+    ...(run.slowWait && { slowWait: run.slowWait }),
     ...(run.holds && { holds: run.holds }),
     ...(run.stuck && { stuck: run.stuck }),
     ...(run.findings && { findings: run.findings }),

@@ -52,7 +52,15 @@ export interface LatencySample {
 export interface RunSummary
   extends Pick<
     RunResult,
-    "quantities" | "measuredSeconds" | "drifts" | "holds" | "stuck" | "findings" | "setbacks" | "breakdown"
+    | "quantities"
+    | "measuredSeconds"
+    | "drifts"
+    | "holds"
+    | "stuck"
+    | "findings"
+    | "setbacks"
+    | "breakdown"
+    | "slowWait"
   > {
   /** The setbacks of the run that measured the capacity. */
   readonly saturatedSetbacks?: RunResult["setbacks"];
