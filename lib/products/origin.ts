@@ -4,6 +4,7 @@ import { type ConfigAccount, originOf, type ProductChange, withOrigin } from "..
 import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../core/spec/system.ts";
 import { parseQuantity } from "../core/units.ts";
 import type { Warning } from "../core/warning.ts";
+import { warningOf } from "../core/warning-codes.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { productIndex } from "./index.ts";
 import {
@@ -49,9 +50,7 @@ export function productWarnings(
     ...valueWarnings(product, stated, { system, workload, metrics }),
     ...omissionWarnings(product, stated, { system, workload, metrics }),
     ...unusedDisk(product, stated),
-    ...(config?.warnings ?? []).map(
-      (message): Warning => ({ kind: "assumption", code: "config-file", message }),
-    ),
+    ...(config?.warnings ?? []).map((message): Warning => warningOf("config-file", message)),
   ];
 }
 
@@ -64,9 +63,7 @@ function valueWarnings(
   const setting = lookupIn(product, given);
   return Object.entries(product.settings).flatMap(([name, { warning }]): Warning[] => {
     const text = warning?.(setting(name), { ...question, setting });
-    return text === undefined
-      ? []
-      : [{ kind: "assumption", code: "product-setting", message: `${product.name}: ${text}` }];
+    return text === undefined ? [] : [warningOf("product-setting", `${product.name}: ${text}`)];
   });
 }
 
@@ -82,16 +79,10 @@ function omissionWarnings(
       const reason = `the simulation leaves out ${what}; ${effect}`;
       const stated = settings.find((name) => Object.hasOwn(given, name));
       if (stated !== undefined)
-        return [
-          {
-            kind: "no-effect",
-            code: "idle-setting",
-            message: `${product.name}: ${stated} has no effect, because ${reason}`,
-          },
-        ];
+        return [warningOf("idle-setting", `${product.name}: ${stated} has no effect, because ${reason}`)];
       const applies = when?.({ ...question, setting }) ?? false;
       const message = `${product.name}: ${reason}`;
-      return applies ? [{ kind: "assumption", code, message, ...(finding && { finding }) }] : [];
+      return applies ? [warningOf(code, message, { ...(finding && { finding }) })] : [];
     },
   );
 }
@@ -112,7 +103,7 @@ function unusedDisk(product: Product, given: Assignments): Warning[] {
   const name = names.at(-1);
   const cause = name === undefined ? "" : ` with ${name}=${settingValue(product, given, name)}`;
   const message = `${product.name}: fsync has no effect, because requests do not wait for the disk${cause}`;
-  return [{ kind: "no-effect", code: "idle-setting", message }];
+  return [warningOf("idle-setting", message)];
 }
 
 /**

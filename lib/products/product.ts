@@ -6,6 +6,7 @@
 import { DomainError } from "../core/errors.ts";
 import { sharedKeysWhere } from "../core/settings/shared-settings.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
+import type { WarningCode } from "../core/warning-codes.ts";
 import type { Calibration } from "./calibration.ts";
 
 /** Settings by name, with string values as on the command line: `{ checkInterval: "2 s" }`. */
@@ -67,7 +68,7 @@ export interface Omission {
   /** A clause that says how this affects the results, or what to do instead. */
   readonly effect: string;
   /** The code of the warning. Defaults to `not-simulated`. */
-  readonly code?: string;
+  readonly code?: WarningCode;
   /** The warning as a caption states it, if the usual text for its code does not apply. */
   readonly finding?: string;
   /** The product's settings for this feature. They are accepted, with a warning. */

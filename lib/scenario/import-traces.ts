@@ -10,6 +10,7 @@ import { readGraph } from "../core/services/read-graph.ts";
 import { columns, significant } from "../core/terminal-text.ts";
 import { parseQuantity, type RateInput } from "../core/units.ts";
 import type { Warning } from "../core/warning.ts";
+import { warningOf } from "../core/warning-codes.ts";
 import { hasExtension, percent } from "../core/words.ts";
 import { saveFile } from "../files/output-folder.ts";
 import { descriptionText } from "../input/traces/describe.ts";
@@ -288,7 +289,7 @@ export async function importTraces(
     ...mismatch,
     ...importWarnings(traced, stated !== undefined),
     ...modelWarnings(graph, model, unmodeled),
-  ].map((message): Warning => ({ kind: "assumption", code: "trace-import", message }));
+  ].map((message): Warning => warningOf("trace-import", message));
   const result = new TraceImport(described([...lasting, ...mismatch]), {
     ...counts,
     formats: traced.formats,

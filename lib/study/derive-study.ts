@@ -6,6 +6,7 @@ import { checkNumber } from "../core/settings/parameters.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { formatQuantity } from "../core/units.ts";
 import type { Warning } from "../core/warning.ts";
+import { type WarningCode, warningOf } from "../core/warning-codes.ts";
 import { type Graphs, graphsOf } from "../derive/causal/graph.ts";
 import { kindsOf, lastingTargets } from "../derive/causal/machines.ts";
 import { causalDefinition, geographyFormula, isUneven, withoutSyncWait } from "../derive/causal/model.ts";
@@ -64,12 +65,10 @@ const UNLIMITED_RATE = 1e11;
 /** A setting without effect is no error here. It simply does not appear in the formulas. */
 const ANY_PART: readonly IdlePart[] = ["egress", "ingress", "disk", "payload"];
 
-const UNKNOWN_CAPACITY: Warning = {
-  kind: "assumption",
-  code: "unknown-capacity",
-  message:
-    "the capacity formula assumes identical, healthy nodes whose cores share all work, so it does not apply to yours",
-};
+const UNKNOWN_CAPACITY: Warning = warningOf(
+  "unknown-capacity",
+  "the capacity formula assumes identical, healthy nodes whose cores share all work, so it does not apply to yours",
+);
 
 /** Seconds after which clients give up on the requests that a permanent crash loses during the warm-up. */
 const CLIENT_TIMEOUT = 10;
@@ -150,11 +149,10 @@ export function warningsOf(
   const { commitLatency, simulated: seen, error, rate, utilization } = at;
   const time = (seconds: number): string => formatQuantity(seconds, "time");
   const warnings: Warning[] = [];
-  const assume = (code: string, message: string): number =>
-    warnings.push({ kind: "assumption", code, message });
+  const assume = (code: WarningCode, message: string): number => warnings.push(warningOf(code, message));
   if (utilization !== null && utilization >= 1) {
     const message = `the request rate is ${percent(utilization)} of the derived capacity`;
-    warnings.push({ kind: "overload", code: "above-capacity", fraction: utilization, message });
+    warnings.push(warningOf("above-capacity", message, { fraction: utilization }));
   }
   if (!validation.fits)
     assume(
@@ -321,9 +319,7 @@ export async function deriveFrom(
     const validation = validationOf(await validate(structure, equations));
     const parts = checkedModel(structure, equations, validation.text, causal, own);
     const warnings = [
-      ...[parts.geography?.miss ?? [], caveats]
-        .flat()
-        .map((message) => ({ kind: "assumption", code: "formula-caveat", message }) as const),
+      ...[parts.geography?.miss ?? [], caveats].flat().map((message) => warningOf("formula-caveat", message)),
       ...(breaksCapacity(system) ? [UNKNOWN_CAPACITY] : []),
       ...warningsOf(parts.at, validation, ignoredFeatures(parts.model, system, workload)),
       ...(own?.warnings ?? []),

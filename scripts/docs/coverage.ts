@@ -32,3 +32,41 @@ export const coverageTable = (): string => pivotCoverage("data/golden/coverage.c
 /** Tabulates confidence interval coverage for event counts, by metric and event frequency. */
 export const countedCoverageTable = (): string =>
   pivotCoverage("data/golden/coverage-counted.csv", "measure", "level");
+
+/** Tabulates the scores of the diagnosis by regime, with those of the last release in parentheses. */
+export function yardstickTable(): string {
+  const cells = readCells("data/golden/yardstick.csv");
+  const scoresOf = (version: string, regime: string): string[] => {
+    const rows = cells.filter((row) => row.version === version && [row.regime, "all"].includes(regime));
+    const total = (name: string): number => rows.reduce((sum, row) => sum + Number(row[name]), 0);
+    const share = (part: number, whole: string): string => `${((100 * part) / total(whole)).toFixed(1)}%`;
+    const count = (part: string, whole: string): string => `${total(part)}/${total(whole)}`;
+    return [
+      String(total("trusted")),
+      share(total("stable") - total("trusted"), "stable"),
+      ...["meanCovered", "p99Covered"].map((name) => share(total(name), "trusted")),
+      String(total("farOff")),
+      count("falseAlarms", "healthy"),
+      count("calledSteady", "overloaded"),
+      (total("events") / (total("stable") + total("overloaded")) / 1000).toFixed(0),
+    ];
+  };
+  const rows = [...new Set(cells.map((row) => row.regime)), "all"].map((regime) => {
+    const before = scoresOf("0.3.0", regime);
+    return [
+      regime,
+      ...scoresOf("current", regime).map((now, i) => (now === "0/0" ? "" : `${now} (${before[i]})`)),
+    ];
+  });
+  const head = [
+    "intervals",
+    "warned",
+    "mean covered",
+    "p99 covered",
+    "far off",
+    "false alarms",
+    "missed overloads",
+    "1,000 events",
+  ];
+  return table(["regime", ...head.map((title) => `>${title}`)], rows);
+}

@@ -16,7 +16,7 @@ import {
   reproducedTotals,
 } from "./accuracy.ts";
 import { commandList, commandSections } from "./commands.ts";
-import { countedCoverageTable, coverageTable } from "./coverage.ts";
+import { countedCoverageTable, coverageTable, yardstickTable } from "./coverage.ts";
 import { formulaFunctions } from "./formula-functions.ts";
 import { gallery } from "./gallery.ts";
 import { headlines } from "./headlines.ts";
@@ -30,6 +30,7 @@ import { productSections } from "./products.ts";
 import { protocolList, protocolSettings, resultKeys, simulateSettings } from "./protocols.ts";
 import { engineTable, missTable, speedTables, waitTable } from "./speed.ts";
 import { storyTable } from "./stories.ts";
+import { warningTables } from "./warnings.ts";
 
 const GENERATORS: Readonly<Record<string, () => string>> = {
   headlines,
@@ -58,6 +59,8 @@ const GENERATORS: Readonly<Record<string, () => string>> = {
   "default models with execution on lan": () => modelGrid("lan", true),
   "formula functions": formulaFunctions,
   coverage: coverageTable,
+  yardstick: yardstickTable,
+  warnings: warningTables,
   "counted coverage": countedCoverageTable,
   speeds: speedTables,
   waits: waitTable,

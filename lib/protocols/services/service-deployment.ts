@@ -10,6 +10,7 @@ import {
 import { readGraph } from "../../core/services/read-graph.ts";
 import type { NodeId } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { listed } from "../../core/words.ts";
 import type { Counts, OwnMeasure } from "../../simulation/custom-metrics.ts";
 import {
@@ -108,8 +109,6 @@ function outages(settings: ServicesSettings, down: readonly NodeId[]): string[] 
 
 const percent = (fraction: number): string => `${Math.round(100 * fraction)}%`;
 
-const assumption = (code: string, message: string): Warning => ({ kind: "assumption", code, message });
-
 /** Warns of the doubts that matter only under load. */
 function loadCaveats(graph: ServiceGraph, { demands, isStalled }: DeploymentLoad): (Warning | false)[] {
   const [busiest] = demands;
@@ -128,9 +127,9 @@ function loadCaveats(graph: ServiceGraph, { demands, isStalled }: DeploymentLoad
   const isUncertain = load * (1 - error) < 1 && load * error > NOTABLE_SAMPLING * (1 - load);
   const uncertain = `with ${traces} traces, the load on the ${resource} is uncertain by ±${percent(error)}, which the confidence intervals leave out`;
   return [
-    reentrant.length > 0 && assumption("worker-deadlock", deadlock),
-    ...overstated.map((message) => assumption("unknown-round-trip", message)),
-    isUncertain && { ...assumption("few-traces", uncertain), fraction: error },
+    reentrant.length > 0 && warningOf("worker-deadlock", deadlock),
+    ...overstated.map((message) => warningOf("unknown-round-trip", message)),
+    isUncertain && { ...warningOf("few-traces", uncertain), fraction: error },
   ];
 }
 
@@ -147,10 +146,10 @@ function caveats(settings: ServicesSettings, rate: number | null, load?: Deploym
   const noLimit = `${listed(unlimited)} ${has} no stated limit, so no load or number of replicas makes requests queue at ${it}; set workers or cores`;
   const guessed = `${listed(guesses)} ${guesses.length === 1 ? "is a guess" : "are guesses"}`;
   return [
-    unlimited.length > 0 && assumption("unlimited-service", noLimit),
-    guesses.length > 0 && assumption("guessed-input", guessed),
+    unlimited.length > 0 && warningOf("unlimited-service", noLimit),
+    guesses.length > 0 && warningOf("guessed-input", guessed),
     ...(load === undefined ? [] : loadCaveats(graph, load)),
-    ...graph.warnings.map((message) => assumption("trace-import", message)),
+    ...graph.warnings.map((message) => warningOf("trace-import", message)),
   ].filter((warning): warning is Warning => warning !== false);
 }
 

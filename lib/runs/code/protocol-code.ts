@@ -11,6 +11,7 @@ import { type FunctionCode, pairDelayOf } from "../../core/spec/pair-delays.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { ownCode } from "../../core/stored-code.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { listed } from "../../core/words.ts";
 import { codePath } from "../../files/package-paths.ts";
 import type { CodePlaces } from "../../protocols/handler-error.ts";
@@ -257,7 +258,7 @@ export function unseededWarnings(name: string): Warning[] {
   const finding = `${name} uses ${listed(uses)}, so the same seed may give different results`;
   const { random, time } = profileOf(ownProtocol(name)?.protocol).words;
   const message = `${finding}; use ${random} for random numbers and ${time} for the time`;
-  return [{ kind: "assumption", code: "unseeded", message, finding }];
+  return [warningOf("unseeded", message, { finding })];
 }
 
 /** Copies the user-defined protocols among `names`, and prints a note for each one that cannot be copied or seeded. */

@@ -25,7 +25,8 @@ export interface SaturatedRun {
   readonly maxSeconds: number;
   /**
    * A resource that limits the capacity although replies do not wait for it, such as the CPU of a slow follower.
-   * The run then stays below the capacity, and the utilization law extrapolates.
+   * If it counts its jobs, the run overloads it. Otherwise, the run stays below the capacity, and the utilization law
+   * extrapolates.
    */
   readonly background?: Pick<ResourceUse, "name" | "role">;
   /**
@@ -55,13 +56,18 @@ export const withoutStalls = ({ cpu: { stalls: _, ...cpu }, ...system }: SystemS
   cpu,
 });
 
+export interface SaturatedResult extends RunResult {
+  /** The mean latency, and the mean if each request is weighted by its latency. Users spend their time in such requests. */
+  readonly latency: { readonly mean: number; readonly decisive: number };
+}
+
 export function runSaturated(
   protocol: AnyProtocol,
   system: SystemSpec,
   run: SaturatedRun,
   seed: number,
   maxEvents = MAX_EVENTS,
-): RunResult {
+): SaturatedResult {
   const {
     workload,
     warmUp,
@@ -82,8 +88,15 @@ export function runSaturated(
     maxSeconds: maxSeconds + (idleUntil ?? 0),
   };
   const steady = recurs ? recurringSystem(system) : steadySystem(system);
-  const options = { seed, ...lengths, maxEvents, history: "off" } as const;
-  return simulateRun(protocol, stalled ? withoutStalls(steady) : steady, workload, options);
+  const sums = new Float64Array(3);
+  const completion = (_commit: number, latency: number): void => {
+    sums[0]++;
+    sums[1] += latency;
+    sums[2] += latency ** 2;
+  };
+  const options = { seed, ...lengths, maxEvents, completion, history: "off" } as const;
+  const result = simulateRun(protocol, stalled ? withoutStalls(steady) : steady, workload, options);
+  return { ...result, latency: { mean: sums[1] / sums[0], decisive: sums[2] / sums[1] } };
 }
 
 /** Returns the capacity that a run shows, in successful requests per second. */
@@ -91,7 +104,11 @@ export function capacityIn({ background, stalled }: SaturatedRun, { throughput, 
   const used = load?.resources.find(
     ({ name, role }) => name === background?.name && role === background.role,
   );
-  return (throughput * (1 - (stalled?.fraction ?? 0))) / (used?.utilization || 1);
+  // Of the jobs that arrive at an overloaded queue, the capacity is the part that leaves it.
+  const demand = used?.arrived
+    ? used.arrived / Math.max(1, used.arrived - used.backlog[2] + Number(used.initial))
+    : used?.utilization || 1;
+  return (throughput * (1 - (stalled?.fraction ?? 0))) / demand;
 }
 
 /**
@@ -112,15 +129,20 @@ export function overCycles(run: SaturatedRun, given: SystemSpec, rate: number): 
   return { ...run, warmUpUntil, operations, duration, maxSeconds, ...(recurs && { recurs }) };
 }
 
+/** Returns the jobs in one unit of a resource's backlog. A machine reports seconds of work, unless its CPU queues jobs. */
+export function jobsPerUnit(name: string, { cpu, machines = [] }: SystemSpec, rate: number): number {
+  const queuesJobs = [{ cpu }, ...machines].some((one) => (one.cpu?.cores ?? 1) > 1 || one.cpu?.stalls);
+  return (name === "CPU" ? !queuesJobs : MACHINE_RESOURCES.includes(name)) ? rate : 1;
+}
+
 /** Whether a resource's backlog grows beyond the work of the requests that are still in flight. */
 export function fallsBehind(
   { name, utilization, backlog: [middle, late, end] }: ResourceUse,
   { throughput }: RunResult,
   users: number,
-  { cpu, machines = [], network }: SystemSpec,
+  system: SystemSpec,
 ): boolean {
-  const queuesJobs = [{ cpu }, ...machines].some((one) => (one.cpu?.cores ?? 1) > 1 || one.cpu?.stalls);
-  const isInSeconds = name === "CPU" ? !queuesJobs : MACHINE_RESOURCES.includes(name);
-  const inFlight = isInSeconds ? users / throughput : users * network.placement.length;
+  const unit = jobsPerUnit(name, system, throughput);
+  const inFlight = unit === 1 ? users * system.network.placement.length : users / unit;
   return utilization > 0.99 && middle < late && late < end && end > 1.25 * middle && end > 1.5 * inFlight;
 }

@@ -16,15 +16,19 @@ import type { ResourceUse } from "../../simulation/timed/load-watch.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { protocolOf, type SystemTask } from "../estimation/protocol-run.ts";
+import type { ObservedCycle } from "../planning/observed-cycle.ts";
 import { startUpOf } from "../planning/run-lengths.ts";
+import { isGathering, requestsPerVisit } from "./flow-balance.ts";
 import {
   capacityIn,
   fallsBehind,
   overCycles,
   runSaturated,
+  type SaturatedResult,
   type SaturatedRun,
   withoutStalls,
 } from "./saturated-run.ts";
+import { omitting, overPeriods, slowEventIn } from "./slow-events.ts";
 import { capacityByUtilization } from "./utilization-law.ts";
 
 /** A run at the capacity, and what it found. */
@@ -38,6 +42,9 @@ export interface Saturation {
   readonly limit: ResourceUse | null;
   /** Present if the capacity follows from the utilization law, so that `run` need not reach it. */
   readonly isByLaw?: true;
+  /** Present if few requests visit the bottleneck, so that a single run is imprecise. */
+  readonly isRare?: true;
+  readonly slowWait?: RunResult["slowWait"];
 }
 
 interface Subject {
@@ -46,6 +53,9 @@ interface Subject {
   readonly workload: Omit<WorkloadSpec, "arrivals">;
   /** The phase of the protocol's cycle at which the runs start, in seconds. */
   readonly idleUntil?: number;
+  /** Factor by which the runs are lengthened, because few requests visit the bottleneck. */
+  readonly scale?: number;
+  readonly slow?: ObservedCycle;
 }
 
 const MAX_USERS = 2 ** 15;
@@ -63,6 +73,8 @@ const EVENT_GROWTH = 6;
 const MAX_EVENTS = 2e6;
 const MAX_OPERATIONS = 400_000;
 const MIN_OPERATIONS = 3000;
+/** Number of visits by each user after which their moving to the bottleneck adds under 1% to a run's throughput. */
+const SETTLED_ROUNDS = 100;
 /** Standard error of the capacity, relative to its mean, at which the runs end. */
 const STANDARD_ERROR = 0.004;
 const [MIN_RUNS, MAX_RUNS] = [5, 24];
@@ -120,7 +132,7 @@ function peakOverCycle(subject: Subject): Saturation {
   const { protocol, system } = subject;
   const early = peakOf(subject);
   const period = protocol.cycle?.(system.settings) ?? 0;
-  if (period === 0) return early;
+  if (period === 0) return early.slowWait ? overSlowWait(subject, early) : early;
   const isBrief = early.run.warmUp + early.run.operations < (early.capacity * period * (1 - LATE_PHASE)) / 2;
   const late = isBrief ? peakOf({ ...subject, idleUntil: LATE_PHASE * period }) : early;
   if (isBrief && late.capacity >= TIE * early.capacity) return early;
@@ -130,13 +142,29 @@ function peakOverCycle(subject: Subject): Saturation {
   return saturationIn({ run, result: runSaturated(protocol, system, run, 0) });
 }
 
+/** Searches again with runs that cover a slow event of the user's code. */
+function overSlowWait(subject: Subject, found: Saturation): Saturation {
+  const slow = slowEventIn(subject, found.run, found.capacity);
+  if (slow === undefined) return found;
+  const { run, slowWait, ...peak } = peakOf({ ...subject, slow });
+  // An event that waits in a growing queue comes less and less often.
+  const isDelayed = slow.isRegular && TIE * Number(slowWait?.period) > slow.period * (1 + 2 * slow.error);
+  return { ...peak, run: isDelayed ? omitting(run, slow) : run };
+}
+
+/** Repeats a trial over whole periods of the subject's slow event. */
+function covered({ protocol, system, slow }: Subject, trial: Trial): Trial {
+  const run = overPeriods(trial.run, slow, trial.result.throughput);
+  return { run, result: run.duration === undefined ? trial.result : runSaturated(protocol, system, run, 0) };
+}
+
 export const runCapacityTask = (task: CapacityTask): Outcomes<Saturation> => [
   outcomeOf(() => searchCapacity(task)),
 ];
 
 /** Plans a run with a number of requests in flight. `rate` is the best throughput so far, or 0. */
 function closedLoop(
-  { system, workload: mix, idleUntil }: Subject,
+  { system, workload: mix, idleUntil, scale = 1 }: Subject,
   users: number,
   rate: number,
 ): SaturatedRun {
@@ -145,14 +173,22 @@ function closedLoop(
     ...mix,
     arrivals: { process: "closed", clients: users, think, roams: true },
   };
-  const operations = users * Math.max(3, Math.min(100, Math.ceil(MIN_OPERATIONS / users)));
-  const warmUp = Math.ceil(Math.max(2 * users, operations / 4, startUpOf(system, workload).caches.warmUp));
-  const maxSeconds = rate === 0 ? FIRST_SECONDS : 60 + (10 * (warmUp + operations)) / rate;
+  const usual = users * Math.max(3, Math.min(100, Math.ceil(MIN_OPERATIONS / users)));
+  const factor = Math.min(scale, Math.ceil((2 * MAX_OPERATIONS) / usual));
+  const operations = factor * usual;
+  const warmUp = Math.ceil(
+    Math.max(2 * factor * users, operations / 4, startUpOf(system, workload).caches.warmUp),
+  );
+  const maxSeconds = rate === 0 ? scale * FIRST_SECONDS : 60 + (10 * (warmUp + operations)) / rate;
   return { workload, operations, warmUp, maxSeconds, ...(idleUntil && { idleUntil }) };
 }
 
 /** Returns the result of a run, or null if it collapses into retries and timeouts. */
-function attempt({ protocol, system }: Subject, run: SaturatedRun, before?: RunResult): RunResult | null {
+function attempt(
+  { protocol, system }: Subject,
+  run: SaturatedRun,
+  before?: RunResult,
+): SaturatedResult | null {
   if (before === undefined) return runSaturated(protocol, system, run, 0);
   const expected = ((run.warmUp + run.operations) * before.events) / before.operations.issued;
   return orElse([LimitError], null, () =>
@@ -172,37 +208,66 @@ const unlimited = ({ protocol }: Subject): DomainError =>
 /** A run of the search, with its result. */
 interface Trial {
   readonly run: SaturatedRun;
-  readonly result: RunResult;
+  readonly result: SaturatedResult;
 }
 
 const saturationIn = ({ run, result }: Trial): Saturation => ({
   run,
   capacity: result.throughput,
   limit: limitIn(result),
+  ...(result.slowWait && { slowWait: result.slowWait }),
 });
 
-/** Adds users until the throughput stops growing. */
+/** Returns the factor by which a run can be lengthened. */
+const roomOf = ({ run, result }: Trial): number =>
+  Math.min(MAX_OPERATIONS / run.operations, MAX_EVENTS / result.events);
+
+/** Runs a closed loop, and lengthens it while its users are still gathering at a queue. Returns null if it collapses. */
+function balanced(subject: Subject, users: number, best: Trial | undefined): Trial | null {
+  const { system, scale = 1 } = subject;
+  const run = closedLoop(subject, users, best?.result.throughput ?? 0);
+  const result = attempt(subject, run, best?.result);
+  if (result === null) return null;
+  const isLagging = result.load?.resources.some((resource) => fallsBehind(resource, result, users, system));
+  // The queue of a few users changes by chance. So does a long run's, which cannot raise its throughput by much.
+  const mayMislead =
+    users >= MIN_USERS && run.operations < SETTLED_ROUNDS * users * requestsPerVisit(result, system);
+  if (isLagging || !mayMislead || !isGathering(result, users, system)) return { run, result };
+  return roomOf({ run, result }) < 2 ? null : balanced({ ...subject, scale: 4 * scale }, users, best);
+}
+
+/** Adds users until the throughput stops growing. It starts again with longer runs if few requests prove to decide that. */
 function peakOf(subject: Subject): Saturation {
-  const { protocol, system } = subject;
+  const { protocol, system, scale = 1 } = subject;
   let best: Trial | undefined;
-  for (let users = 1; users <= MAX_USERS; users *= users < MANY_USERS ? 4 : 2) {
+  let users = 1;
+  for (; users <= MAX_USERS; users *= users < MANY_USERS ? 4 : 2) {
     const before = best?.result.throughput ?? 0;
-    const run = closedLoop(subject, users, before);
-    const result = attempt(subject, run, best?.result);
-    if (result === null) break;
+    const trial = balanced(subject, users, best);
+    if (trial === null) break;
+    const affordable = (roomOf(trial) * trial.run.operations) / MIN_OPERATIONS;
+    const wanted = Math.ceil(Math.min(requestsPerVisit(trial.result, system), affordable) / 2);
+    if (wanted > 2 * scale) return peakOf({ ...subject, scale: wanted });
+    const { run, result } = covered(subject, trial);
     const { throughput, load, operations } = result;
     if (best === undefined && operations.ok === 0)
       throw new DomainError(`${protocol.name}: the capacity is unknown, because no request succeeds`);
     if (best === undefined && throughput === 0) throw unlimited(subject);
     const lagging = load?.resources.find((resource) => fallsBehind(resource, result, users, system));
-    if (lagging !== undefined && throughput >= before) return belowLimit(subject, run, lagging, throughput);
+    const isPeak = throughput >= (scale > 1 ? COLLAPSE : TIE) * before;
+    const limited = isPeak && lagging && belowLimit(subject, trial.run, lagging, throughput);
+    if (limited) return limited;
     // The first runs are too short to win narrowly against a longer one whose bottleneck is always busy.
     const isFirstFull = users <= MIN_USERS && busiestIn(result) >= FULL && operations.failed === 0;
     const needed = isFirstFull ? 0.85 : best !== undefined && busiestIn(best.result) > 0.999 ? 1 : TIE;
     if (throughput >= needed * before) best = { run, result };
     if (users >= MIN_USERS ? throughput < GAIN * before : users > 4 && throughput < COLLAPSE * before) break;
+    if (scale > 1 && users >= MIN_USERS && busiestIn(result) > 0.999 && roomOf(trial) < 4) break;
   }
-  return withoutLockstep(subject, best as Trial);
+  // Users whose requests differ that much do not travel together.
+  return scale > 1 && users <= MAX_USERS
+    ? { ...saturationIn(best as Trial), isRare: true }
+    : withoutLockstep(subject, best as Trial);
 }
 
 /** Whether the latency of a run grows by less than 1% of the time that passes, and no further requests fail. */
@@ -241,24 +306,31 @@ function withoutLockstep(subject: Subject, closed: Trial): Saturation {
 }
 
 function openLoop(
-  { workload, idleUntil }: Subject,
+  { workload, idleUntil, slow }: Subject,
   rate: number,
   operations: number,
   closed: SaturatedRun,
 ): SaturatedRun {
   const warmUp = Math.max(closed.warmUp, Math.ceil(operations / 3));
   const maxSeconds = (1.5 * (warmUp + operations)) / rate;
-  return {
-    workload: { ...workload, arrivals: { process: "deterministic", rate } },
-    warmUp,
-    operations,
-    maxSeconds,
-    ...(idleUntil && { idleUntil }),
-  };
+  const even: WorkloadSpec = { ...workload, arrivals: { process: "deterministic", rate } };
+  return overPeriods(
+    { workload: even, warmUp, operations, maxSeconds, ...(idleUntil && { idleUntil }) },
+    slow,
+    rate,
+  );
 }
 
-/** Finds a rate at which a background resource is busy, but keeps up. */
-function belowLimit(subject: Subject, closed: SaturatedRun, limit: ResourceUse, tooHigh: number): Saturation {
+/** The load at which a background queue that counts its jobs is never idle, and hardly slows down the rest. */
+const OVERLOAD = 1.25;
+
+/** Finds the rate at which a background resource shows its capacity. Returns null if it keeps up after all. */
+function belowLimit(
+  subject: Subject,
+  closed: SaturatedRun,
+  limit: ResourceUse,
+  tooHigh: number,
+): Saturation | null {
   const { protocol, system } = subject;
   const operations = Math.max(MIN_OPERATIONS, closed.operations);
   for (let rate = tooHigh / 2, step = 0; ; step++) {
@@ -268,9 +340,18 @@ function belowLimit(subject: Subject, closed: SaturatedRun, limit: ResourceUse, 
     };
     const result = runSaturated(protocol, system, run, 0);
     const capacity = capacityIn(run, result);
-    const utilization = result.throughput / capacity;
-    if (Math.abs(utilization - BUSY) < 0.07 || step === MAX_RUNS) return { run, capacity, limit };
-    rate = utilization > BUSY ? rate / 3 : BUSY * capacity;
+    const demand = result.throughput / capacity;
+    const next = limit.arrived
+      ? Math.min(OVERLOAD * capacity, TIE * tooHigh)
+      : demand > BUSY
+        ? rate / 3
+        : BUSY * capacity;
+    const isFound = Math.abs(limit.arrived ? next / rate - 1 : demand - BUSY) < 0.07;
+    // A buffer that is flushed from time to time only seems to grow.
+    if (isFound && limit.arrived && demand < GAIN) return null;
+    if (isFound || step === MAX_RUNS)
+      return { ...saturationIn({ run, result }), capacity, limit, ...(subject.scale && { isRare: true }) };
+    rate = next;
   }
 }
 
@@ -292,9 +373,8 @@ function refined(subject: Subject, found: Saturation): Saturation {
     values.push(capacityIn(found.run, result));
     events += result.events;
   } while (
-    values.length < MAX_RUNS &&
-    events < MAX_EVENTS &&
-    errorOf([found.capacity, ...values]) > target()
+    (found.isRare && values.length < MIN_RUNS) ||
+    (values.length < MAX_RUNS && events < MAX_EVENTS && errorOf([found.capacity, ...values]) > target())
   );
   const bias = errorOf([found.capacity, ...values]) ** 2 * (values.length + 1);
   const { operations } = found.run;

@@ -7,6 +7,7 @@ import type { Feature } from "../../core/spec/features.ts";
 import { isActive } from "../../core/spec/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { protocolIndex } from "../../protocols/index.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { fallsBehind, runSaturated, type SaturatedRun } from "./saturated-run.ts";
@@ -96,5 +97,5 @@ export function utilizationWarnings({ load }: WorkloadSpec, utilization: Interva
   if (utilization.low - slack <= load.fraction && load.fraction <= utilization.high + slack) return [];
   const [stated, seen] = [load.fraction, utilization.mean].map((fraction) => Math.round(100 * fraction));
   const message = `at a load of ${stated}%, the busiest resource is ${seen}% busy, so the capacity behind load is inexact; find it with measure=capacity, and set a rate`;
-  return [{ kind: "assumption", code: "inexact-load", message }];
+  return [warningOf("inexact-load", message)];
 }

@@ -143,6 +143,8 @@ export interface Prediction {
   readonly outputs: Readonly<Record<string, number>> | null;
   /** Why the model has no steady state, or null. */
   readonly unstable: string | null;
+  /** The capacity of a model that is unstable at the point's rate. Absent unless that metric is compared. */
+  readonly capacity?: number;
   /** Why the model does not apply, or null. */
   readonly inapplicable: string | null;
   /** Features that the system uses but the model ignores. */
@@ -216,6 +218,19 @@ export function inputsOf(spec: CompareSpec, one: Case): object | undefined {
  * @throws UsageError if an input has an unknown name
  */
 export function predict(spec: CompareSpec, stated: Case, tolerated: readonly string[] = []): Prediction {
+  const found = predictAt(spec, stated, tolerated);
+  const map = spec.map.filter(({ reference }) => reference.measure === "capacity");
+  if (found.unstable === null || map.length === 0) return found;
+  // A capacity does not depend on the rate.
+  const workload: WorkloadSpec = { ...stated.workload, arrivals: { process: "poisson", rate: IDLE_RATE } };
+  const point = { ...stated.point, ...("rate" in stated.point && { rate: IDLE_RATE }) };
+  const capacity = predictAt({ ...spec, map }, { ...stated, point, workload }, tolerated).outputs?.[
+    map[0].output
+  ];
+  return capacity === undefined ? found : { ...found, capacity };
+}
+
+function predictAt(spec: CompareSpec, stated: Case, tolerated: readonly string[]): Prediction {
   const plan = seenBy(spec, stated);
   const { model } = spec;
   const { point, system, workload } = plan;

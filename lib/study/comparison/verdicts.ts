@@ -1,5 +1,9 @@
 /** Compares the predictions at a point with its runs. */
+
+import { hasClients } from "../../core/spec/no-clients.ts";
+import type { WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
+import { declared } from "../../core/warning-codes.ts";
 import { relativeError, type Verdict, verdict } from "../../statistics/verdict.ts";
 import { hasMeans, type LoadState } from "../diagnosis/state.ts";
 import { type Estimates, pickEstimate } from "../estimation/estimates.ts";
@@ -13,7 +17,14 @@ export interface Simulated {
   readonly estimates: Estimates | null;
   /** Fraction of requests that were not served. */
   readonly unserved: number;
+  readonly workload?: WorkloadSpec;
 }
+
+/** Users cannot overload a system. If they outrun one of its queues, the runs only lack a steady state. */
+export const judgedState = ({ state, workload }: Pick<Simulated, "state" | "workload">): LoadState =>
+  state === "unstable" && workload?.arrivals.process === "closed" && hasClients(workload)
+    ? "unsettled"
+    : state;
 
 /**
  * Returns the verdict on each metric that a model predicts at one point.
@@ -24,18 +35,24 @@ export interface Simulated {
 export function compare(
   spec: CompareSpec,
   prediction: Prediction,
-  { state, estimates, unserved }: Simulated,
+  { estimates, unserved, ...point }: Simulated,
 ): Comparison[] {
   return spec.map.map(({ reference, output, tolerance }) => {
-    const { unstable, notRepresented } = prediction;
+    const isCapacity = reference.measure === "capacity";
+    const state = isCapacity ? "steady" : judgedState(point);
+    const { notRepresented } = prediction;
+    const unstable = isCapacity ? null : prediction.unstable;
     const base = { model: spec.model.id, measure: referenceText(reference), unstable, notRepresented };
     if (prediction.inapplicable !== null) return { ...base, prediction: null, error: null, verdict: null };
-    if (prediction.outputs === null)
+    if (prediction.outputs === null && !isCapacity)
       return { ...base, prediction: null, error: null, verdict: unstableVerdict(state) };
-    const predicted = prediction.outputs[output];
+    const predicted = prediction.outputs?.[output] ?? prediction.capacity;
     if (predicted === undefined) return { ...base, prediction: null, error: null, verdict: null };
     const simulated = pickEstimate(estimates, reference);
-    if (!hasMeans(state) || simulated === undefined)
+    // An overloaded point still shows its throughput and its utilizations.
+    const isShown =
+      hasMeans(state) || (state === "unstable" && (SCALAR_NAMES as string[]).includes(reference.measure));
+    if (!isShown || simulated === undefined)
       return { ...base, prediction: predicted, error: null, verdict: steadyVerdict(state) };
     if ((LATENCY_NAMES as string[]).includes(reference.measure) && isIncomplete(unserved, reference))
       return { ...base, prediction: predicted, error: null, verdict: "differs" };
@@ -81,6 +98,9 @@ function steadyVerdict(state: LoadState): Verdict {
   return state === "unstable" ? "differs" : "undecided";
 }
 
+const isAbout = ({ metrics }: Warning, measure: string): boolean =>
+  metrics?.some((name) => `${measure}.`.startsWith(`${name}.`)) ?? true;
+
 /**
  * Whether a warning about the length of the runs can explain why a model differs. Missed busy periods only lower the
  * waits, so they explain neither a prediction below the runs nor a difference in a rate or a count of messages. A
@@ -91,11 +111,12 @@ export function mayBeTooShort(
   warnings: readonly Warning[],
 ): boolean {
   const mayBeTooLow = (error === null || error < 0) && !(SCALAR_NAMES as string[]).includes(measure);
-  return warnings.some(({ kind, code, metrics }) =>
-    code === "growing-quantity"
-      ? mayBeTooLow && metrics?.some((name) => measure === name || measure.startsWith(`${name}.`))
-      : kind === "short-run" && (mayBeTooLow || code !== "few-busy-periods"),
-  );
+  return warnings.some((warning) => {
+    const { doubts } = declared(warning);
+    return doubts === "lower"
+      ? mayBeTooLow && isAbout(warning, measure)
+      : doubts === "differs" || (doubts === "all" && isAbout(warning, measure));
+  });
 }
 
 /** Withdraws a verdict if the runs missed events or are not independent. Runs that may be too short for a steady state refute no model. */
@@ -106,7 +127,15 @@ export function withDoubts(
     warnings,
   }: { readonly missesEvents?: boolean | undefined; readonly warnings: readonly Warning[] },
 ): Comparison {
+  // The capacity has its own runs.
+  if (one.measure === "capacity")
+    return one.verdict &&
+      warnings.some(({ kind, metrics }) => kind === "short-run" && metrics?.includes("capacity"))
+      ? { ...one, verdict: "undecided" }
+      : one;
   const isTooShort = one.verdict === "differs" && mayBeTooShort(one, warnings);
-  const isInvalid = missesEvents || warnings.some(({ code }) => code === "restarted-state");
+  const isInvalid =
+    missesEvents ||
+    warnings.some((warning) => declared(warning).doubts === "all" && isAbout(warning, one.measure));
   return isTooShort || (isInvalid && one.verdict !== null) ? { ...one, verdict: "undecided" } : one;
 }

@@ -3,6 +3,7 @@
 import { HOURS_A_MONTH, type PriceSpec } from "../../core/spec/prices.ts";
 import type { NodeId, SystemSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { counted, listed } from "../../core/words.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { serviceReplicas } from "../../simulation/deployment.ts";
@@ -143,5 +144,5 @@ export function hardwareWarnings({ prices, protocol, settings }: SystemSpec): Wa
   const hardware = prices === undefined ? null : (protocolNamed(protocol).hardware?.(settings) ?? null);
   if (hardware === null) return [];
   const message = `each server is simulated as ${hardware}, regardless of the machine type that is priced`;
-  return [{ kind: "assumption", code: "priced-hardware", message }];
+  return [warningOf("priced-hardware", message)];
 }

@@ -7,6 +7,7 @@
 import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { findProtocol } from "../../protocols/index.ts";
 import { profileOf } from "../../simulation/profile.ts";
 import { valueIn } from "../difference/differences.ts";
@@ -275,5 +276,5 @@ export async function checkMeaning(
   if (measure === "clientLatency" || !(Math.abs(a.gap - b.gap) > SAME_LATENCY * Math.min(a.client, b.client)))
     return [];
   const message = `commit latency does not mean the same on both sides: clients wait ${gapText(0)} longer with ${sides[0].name}, and ${gapText(1)} longer with ${sides[1].name}; compare clientLatency instead`;
-  return [{ kind: "assumption", code: "unequal-latencies", message }];
+  return [warningOf("unequal-latencies", message)];
 }

@@ -16,7 +16,7 @@ import { inThisThread } from "../../runs/executor.ts";
 import { seedOfRun } from "../../runs/seeds.ts";
 import { profileOf } from "../../simulation/profile.ts";
 import { billingSentence, isAutoscaled } from "../costs/run-cost.ts";
-import { lostWorkOf } from "../diagnosis/metrics.ts";
+import { lostWorkOf } from "../diagnosis/lost-work.ts";
 import { settingWarnings } from "../diagnosis/setup.ts";
 import { runJob } from "../execution/job.ts";
 import { isPermanent } from "../planning/fault-cycles.ts";

@@ -4,8 +4,9 @@ import type { LoadSchedule } from "../../core/spec/load-schedule.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { percent } from "../../core/words.ts";
-import { startOf } from "../diagnosis/lasting-faults.ts";
+import { startOf } from "../planning/fault-cycles.ts";
 import type { DayPiece } from "./parts.ts";
 import type { Cut, DayRun } from "./run.ts";
 import { type BacklogPeriod, MAX_BACKLOG, type PieceTally } from "./stretch.ts";
@@ -74,7 +75,7 @@ export function capacityWarnings(
   const main = longest(periods);
   const when = `for ${durationText(lengthOf(main))} starting at ${clockText(main.from)}${otherPeriodsText(periods)}`;
   const message = `the ${resource} is overloaded ${when}; demand peaks at ${percent(fraction)} of its capacity`;
-  return [{ kind: "overload", code: "overloaded-period", fraction, message }];
+  return [warningOf("overloaded-period", message, { fraction })];
 }
 
 /**
@@ -103,7 +104,7 @@ export function backlogWarnings(runs: readonly DayRun[], dayLength: number): War
       : ` (this is the longest of ${backlogs.length} backlogs, which last ${durationText(totalLength(backlogs))} in total)`;
   const some = affected.length === runs.length ? "" : `in ${affected.length} of ${runs.length} runs, `;
   const message = `${some}a backlog of up to ${size} requests starts at ${clockText(main.from)} and ${end}${more}`;
-  return [{ kind: "overload", code: "backlog", message }];
+  return [warningOf("backlog", message)];
 }
 
 /**
@@ -125,17 +126,12 @@ export function lossWarnings(day: Totals, simulated: readonly PieceTally[], piec
     ];
     const peak = `losses peak at ${percent(lost(worst))} around ${clockText(worst.index * pieceLength)}`;
     const message = `${causes.join(" and ")} (${peak}); latencies include only successful requests`;
-    warnings.push({
-      kind: "losses",
-      code: "lost-in-day",
-      fraction: (rejected + timedOut) / requests,
-      message,
-    });
+    warnings.push(warningOf("lost-in-day", message, { fraction: (rejected + timedOut) / requests }));
   }
   if (simulated.some((piece) => piece.answered + piece.rejected + piece.timedOut < piece.requests)) {
     const fraction = (requests - answered - rejected - timedOut) / requests;
     const message = `${percent(fraction)} of the requests never finish and are counted as lost`;
-    warnings.push({ kind: "unfinished", code: "unfinished-requests", fraction, message });
+    warnings.push(warningOf("unfinished-requests", message, { fraction }));
   }
   return warnings;
 }
@@ -165,21 +161,22 @@ export function cutWarnings(runs: readonly DayRun[], pieceLength: number): Warni
       `the time slice sampled at ${at} had a backlog that was only partly simulated, ${UNDERESTIMATE_NOTE}; increase "effort"`,
     );
   }
-  return messages.map((message) => ({ kind: "short-run", code: "cut-short", message }));
+  return messages.map((message) => warningOf("cut-short", message));
 }
 
 export function expiryWarning(expiry: number, lead: number): Warning {
   const [expires, simulated] = [expiry, lead].map((time) => formatQuantity(time, "time"));
   const message = `cached entries expire after ${expires}, but the warm-up before each sample is only ${simulated}, so hit rates and latencies are unreliable; increase "effort" or "before"`;
-  return { kind: "short-run", code: "short-warm-up", message };
+  return warningOf("short-warm-up", message);
 }
 
 /** Returns a warning for each fault that starts after the day has ended. `length` is in seconds. */
 export const lateFaultWarnings = ({ faults = [] }: SystemSpec, length: number): Warning[] =>
   faults
     .filter((fault) => startOf(fault) >= length)
-    .map(({ fault }) => ({
-      kind: "no-effect",
-      code: "missed-fault",
-      message: `the ${fault} fault has no effect, because it begins after the schedule has ended`,
-    }));
+    .map(({ fault }) =>
+      warningOf(
+        "missed-fault",
+        `the ${fault} fault has no effect, because it begins after the schedule has ended`,
+      ),
+    );

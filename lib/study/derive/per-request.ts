@@ -2,6 +2,7 @@
 
 import { isRejection } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { type Count, ZERO } from "../../derive/counts.ts";
 import { limitsOf, mixed } from "../../derive/equations.ts";
 import { valuesAt } from "../../derive/evaluation.ts";
@@ -194,10 +195,8 @@ export async function perRequestOf(subject: Subject): Promise<PerRequest> {
     subject.workload.arrivals.rate >= (capacity?.simulated.mean ?? Number.NaN);
   const overload = "the rate exceeds the capacity, so the simulated counts are too low";
   const warnings: Warning[] = [
-    ...(isOverloaded ? [{ kind: "overload", code: "above-capacity", message: overload } as const] : []),
-    ...[...obstacles, ...missesIn(rows)].map(
-      (message): Warning => ({ kind: "assumption", code: "formula-caveat", message }),
-    ),
+    ...(isOverloaded ? [warningOf("above-capacity", overload)] : []),
+    ...[...obstacles, ...missesIn(rows)].map((message): Warning => warningOf("formula-caveat", message)),
   ];
   const { title } = subject;
   const sent = rows.filter(({ quantity }) => quantity.startsWith("messages"));

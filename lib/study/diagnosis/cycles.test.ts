@@ -5,9 +5,14 @@ import type { FaultSpec } from "../../core/spec/fault-types.ts";
 import { fault } from "../../core/spec/faults.ts";
 import { cpu } from "../../core/spec/machines.ts";
 import { workload } from "../../core/spec/workloads.ts";
-import { coversCycles, unrepresentedCycles } from "./cycles.ts";
+import * as cycles from "./cycles.ts";
+import { evidenceOf } from "./evidence.ts";
+import { findings } from "./rules.fixture.ts";
 import { endsAt, RECOVERY, run, runs, SCHEDULED, startsAt, stub, withFaults } from "./runs.fixture.ts";
 import type { Runs } from "./state.ts";
+
+const unrepresentedCycles = findings(...cycles.cycleRules);
+const coversCycles = (given: Runs): boolean => cycles.coversCycles(evidenceOf(given));
 
 const warningsOf = (one: FaultSpec, more: Partial<Runs> = {}) =>
   unrepresentedCycles(runs({}, { ...withFaults(one), ...more }));
@@ -53,7 +58,10 @@ test("stalls must occur as often as a memoryless fault", () => {
   const stalling = (every: number) =>
     stub({}, { cpu: cpu({ receive: 1e-6, stalls: { lasts: 0.1, every } }) });
   startsAt(60, (every) => unrepresentedCycles(runs({}, { system: stalling(every) })));
-  assert.equal(unrepresentedCycles(runs({}, { system: stalling(600) }))[0].code, "unseen-stalls");
+  assert.equal(
+    cycles.unrepresentedCycles(evidenceOf(runs({}, { system: stalling(600) })))[0].code,
+    "unseen-stalls",
+  );
 });
 
 test("a protocol's cycle and a repeating schedule must be measured whole, to within 15%", () => {

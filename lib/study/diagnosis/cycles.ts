@@ -7,23 +7,20 @@ import { sum } from "../../core/math/sum.ts";
 import { changes } from "../../core/spec/features.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { percent } from "../../core/words.ts";
 import type { LoadProfile } from "../../simulation/timed/load-watch.ts";
+import { MIN_TAIL_EVENTS } from "../estimation/rare-tails.ts";
 import { LATENCY_NAMES, momentsAmong } from "../metrics/metrics.ts";
 import { cyclesOf, secondsFor } from "../planning/cycles.ts";
 import type { Cycle } from "../planning/fault-cycles.ts";
-import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
-import { mayLimit, measuredResources } from "./resources.ts";
+import type { Evidence } from "./evidence.ts";
+import { STREAMS } from "./regime.ts";
+import type { Rule } from "./rule.ts";
 import type { Runs } from "./state.ts";
 
 /** Relative error in the time spent in a phase of a scheduled cycle above which a warning is given. */
 const NOTABLE = 0.15;
-/**
- * A random fault is adequately sampled only if it is expected to occur at least this many times, summed over
- * all runs.
- */
-const MIN_EXPECTED_FAULTS = 10;
-
 /** Fraction of a run's duration within which its last requests must end, if it has no backlog. */
 const DRAINED = 0.002;
 
@@ -34,98 +31,89 @@ const CODES = {
   stalls: "unseen-stalls",
   protocol: "partial-cycle",
   schedule: "partial-cycle",
+  wait: "slow-wait",
 } as const satisfies Record<Cycle["kind"], Warning["code"]>;
 
 function cycleText({ kind, name, period, lasts, first }: Cycle): string {
   const every = timeText(period);
-  if (kind === "protocol") return `the system's speed varies over a cycle of ${every}`;
-  if (kind === "schedule") return `the schedule repeats every ${every}`;
-  if (kind === "stalls") return `a node stalls about every ${every}`;
-  return `the ${name} fault recurs ${first === null ? "about " : ""}every ${every} and lasts about ${timeText(lasts)}`;
+  return {
+    protocol: `the system's speed varies over a cycle of ${every}`,
+    schedule: `the schedule repeats every ${every}`,
+    stalls: `a node stalls about every ${every}`,
+    fault: `the ${name} fault recurs ${first === null ? "about " : ""}every ${every} and lasts about ${timeText(lasts)}`,
+    wait: `${name} lasts about ${every}`,
+  }[kind];
 }
 
-/** Returns the mean time for which the runs measured, or NaN if none of them sent all its requests. */
-export function measuredSeconds({ duration, summaries }: Runs): number {
-  const loads = summaries.flatMap(({ load }) => load ?? []);
-  return duration ?? sum(loads.map(({ from, to }) => to - from)) / loads.length;
-}
+/** Returns the time for which each run or batch measured. */
+const secondsOf = ({ seconds, summaries, wholes = summaries }: Evidence): number =>
+  (seconds * wholes.length) / summaries.length;
 
-export function unrepresentedCycles(runs: Runs): Warning[] {
-  const { system, workload, measures, operations, summaries } = runs;
-  const loads = summaries.flatMap(({ load }) => load ?? []);
-  if (loads.length === 0 || operations < MIN_STEADY_OPERATIONS || momentsAmong(measures).length > 0)
-    return [];
-  const seconds = measuredSeconds(runs);
+export function unrepresentedCycles(e: Evidence): Warning[] {
+  const { system, workload, measures, operations, summaries } = e;
+  const [loads, seconds] = [summaries.flatMap(({ load }) => load ?? []), secondsOf(e)];
+  if (loads.length === 0 || momentsAmong(measures).length > 0) return [];
   // A changing load has no steady state, so its result describes the given schedule or trace alone.
   const cycles = cyclesOf(system, workload).filter(({ kind }) => kind === "schedule" || !changes(workload));
-  return cycles.flatMap((cycle): Warning[] => {
-    const { first, lasts, period } = cycle;
-    const isShort =
+  return cycles.flatMap((cycle) => {
+    const { first, lasts, period, kind } = cycle;
+    const short = `each run measures ${timeText(seconds)}, but ${cycleText(cycle)}`;
+    const [cause, length, needed] =
       first === null
-        ? isTooRare(cycle, seconds, loads.length)
-        : lasts === 0 && !isWhole(seconds / period, NOTABLE);
-    const cause = isShort
-      ? `each run measures ${timeText(seconds)}, but ${cycleText(cycle)}`
-      : first !== null && lasts > 0
-        ? misweighted(cycle, first, loads)
-        : null;
-    if (cause === null) return [];
-    const needed = first === null ? neededSeconds(cycle, loads.length) : period;
+        ? [isTooRare(cycle, seconds, loads.length) && short, "at least", neededSeconds(cycle, loads.length)]
+        : [
+            lasts > 0 ? misweighted(cycle, first, loads) : !isWhole(seconds / period, NOTABLE) && short,
+            "a multiple of",
+            period,
+          ];
     const requests = Number(((needed * operations) / seconds).toPrecision(2)).toLocaleString("en-US");
-    const advice = `set duration to ${first === null ? "at least" : "a multiple of"} ${timeText(needed)}, which takes about ${requests} requests per run`;
-    const message = `${cause}, so the results do not hold in the long run; ${advice}`;
+    const message = `${cause}, so the results do not hold in the long run; set duration to ${length} ${timeText(needed)}, which takes about ${requests} requests per run`;
     // An open loop keeps its throughput through a stall or a slow phase.
-    const onlyDelays = ["stalls", "protocol"].includes(cycle.kind) && workload.arrivals.process !== "closed";
-    return [
-      { kind: "short-run", code: CODES[cycle.kind], ...(onlyDelays && { metrics: LATENCY_NAMES }), message },
-    ];
+    const onlyDelays = ["stalls", "protocol"].includes(kind) && e.isOpen;
+    return cause ? warningOf(CODES[kind], message, onlyDelays ? { metrics: LATENCY_NAMES } : {}) : [];
   });
 }
 
-/** Warns that a measured capacity leaves out a cycle. */
-export const omittedCycleWarning = (cycle: Cycle): Warning => ({
-  kind: "short-run",
-  code: CODES[cycle.kind],
-  metrics: ["capacity"],
-  message: `the capacity may be too high: ${cycleText(cycle)}, and the runs at full load cannot cover that; measure the throughput with many users and a duration of ${timeText(secondsFor(cycle))}`,
-});
+export const cycleRules: readonly Rule[] = [CODES.fault, CODES.stalls, CODES.protocol].map((code) => ({
+  code,
+  regimes: STREAMS,
+  effect: "warn",
+  check: (e) => unrepresentedCycles(e).filter((one) => one.code === code),
+}));
 
-/** Whether the runs last whole cycles of the protocol, so that a drift within a cycle does not bias their mean. */
-export const coversCycles = (runs: Runs): boolean =>
-  cyclesOf(runs.system).some(
-    ({ kind, period }) => kind === "protocol" && isWhole(measuredSeconds(runs) / period, 0.02),
+/** Warns that a measured capacity leaves out a cycle. */
+export const omittedCycleWarning = (cycle: Cycle): Warning =>
+  warningOf(
+    CODES[cycle.kind],
+    `the capacity may be too high: ${cycleText(cycle)}, and the runs at full load cannot cover that; measure the throughput with many users and a duration of ${timeText(secondsFor(cycle))}`,
+    { metrics: ["capacity"] },
   );
 
-/**
- * Whether the phases of the protocol's own cycle explain why runs differ, because no queue is busy and nothing else
- * recurs. A run draws those phases only once, so longer runs would differ as much.
- */
-export const differsByPhases = (runs: Runs): boolean =>
-  coversCycles(runs) &&
-  cyclesOf(runs.system).length === 1 &&
-  !measuredResources(runs).some((one) => !one.batches && mayLimit(one));
+/** Whether the runs last whole cycles of the protocol, so that a drift within a cycle does not bias their mean. */
+export const coversCycles = (e: Evidence): boolean =>
+  cyclesOf(e.system).some(({ kind, period }) => kind === "protocol" && isWhole(secondsOf(e) / period, 0.02));
 
 /** Whether every run that was measured by time ended with no backlog to speak of. */
 export const hasDrained = ({ duration, summaries }: Runs): boolean =>
-  duration !== undefined &&
   summaries.every(
-    ({ cut, load, seconds }) => !cut && load && Number(seconds) - load.from < (1 + DRAINED) * duration,
+    ({ cut, load, seconds }) =>
+      !cut && Number(seconds) - Number(load?.from) < (1 + DRAINED) * Number(duration),
   );
 
 /** Returns how many periods of a repeating schedule the runs measured by time, or NaN if they did not. */
 export const periodsOf = ({ duration, workload: { arrivals } }: Runs): number =>
   arrivals.process === "schedule" && arrivals.every !== null ? Number(duration) / arrivals.every : Number.NaN;
 
-const isWhole = (count: number, tolerance: number): boolean =>
+export const isWhole = (count: number, tolerance: number): boolean =>
   Math.abs(count - Math.round(count)) < tolerance * count;
 
 const neededSeconds = (cycle: Cycle, runs: number): number =>
-  Math.max(secondsFor(cycle), (MIN_EXPECTED_FAULTS * cycle.period) / cycle.sources / runs);
+  Math.max(secondsFor(cycle), (MIN_TAIL_EVENTS * cycle.period) / cycle.sources / runs);
 
 function isTooRare(cycle: Cycle, seconds: number, runs: number): boolean {
   const { period, lasts, sources, isMemoryless } = cycle;
   return isMemoryless
-    ? seconds < 5 * lasts || (runs * seconds * sources) / period < MIN_EXPECTED_FAULTS
+    ? seconds < 5 * lasts || (runs * seconds * sources) / period < MIN_TAIL_EVENTS
     : seconds < secondsFor(cycle) / 2;
 }
 

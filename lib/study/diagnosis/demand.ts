@@ -6,7 +6,7 @@
  */
 
 import { distributionFrom, meanOf } from "../../core/distributions.ts";
-import { UsageError } from "../../core/errors.ts";
+import { orElse, UsageError } from "../../core/errors.ts";
 import { hottestShare } from "../../core/random/key-popularity.ts";
 import { changes } from "../../core/spec/features.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
@@ -19,7 +19,7 @@ import type { RunSummary } from "../estimation/task.ts";
 import { isPermanent, neverEnds } from "../planning/fault-cycles.ts";
 
 /** Allowance for rounding in products of rates and times. */
-const ROUNDING = 1e-9;
+export const ROUNDING = 1e-9;
 /**
  * Ratio of demand to capacity at which a system is too overloaded to simulate. A run would do nothing but
  * fill memory with waiting requests.
@@ -42,7 +42,7 @@ export function demandsOf(
   if (load === null) return [];
   const { demands, leastUtilisation } = protocolNamed(system.protocol);
   const { settings } = system;
-  const utilization = demands === undefined ? (leastUtilisation?.(settings, load) ?? 0) : 0;
+  const utilization = leastUtilisation?.(settings, load) ?? 0;
   const isConstant = Number(settings.serviceScv ?? 0) === 0;
   const own = demands?.(settings, load, system) ?? [{ resource: "busiest server", utilization, isConstant }];
   return [...own, ...entryCpu(system, load)]
@@ -75,15 +75,9 @@ export const overloadText = ({ resource, utilization }: Demand): string =>
 
 /** Returns a resource that is too overloaded to be worth simulating, or null. */
 export function floodOf(system: SystemSpec, workload: WorkloadSpec): Demand | null {
-  try {
-    const overload = provenOverload(system, workload);
-    return overload !== null && overload.utilization >= FLOOD_UTILIZATION ? overload : null;
-  } catch (error) {
-    // Ignore an invalid workload here. The run will throw the same error and also say at which point of the
-    // study it occurred.
-    if (error instanceof UsageError) return null;
-    throw error;
-  }
+  // The run reports an invalid workload, and says at which point of the study it occurred.
+  const overload = orElse([UsageError], null, () => provenOverload(system, workload));
+  return Number(overload?.utilization) >= FLOOD_UTILIZATION ? overload : null;
 }
 
 /** Describes an open-loop load with a constant mean rate. Returns null for any other load. */

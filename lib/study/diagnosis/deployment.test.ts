@@ -1,9 +1,20 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../core/spec/faults.ts";
-import { deploymentWarnings, isolatedMetrics } from "./deployment.ts";
+import { deploymentCaveats, isolatedMetrics, nearSaturation } from "./deployment.ts";
+import { findingsOf } from "./diagnose.ts";
+import { evidenceOf } from "./evidence.ts";
+import type { MeasuredResource } from "./resources.ts";
 import { CLOSED, deployment, pool, runs, SCHEDULED, stub } from "./runs.fixture.ts";
-import type { LoadState } from "./state.ts";
+import type { LoadState, Runs } from "./state.ts";
+
+function deploymentWarnings(given: Runs, cause: MeasuredResource | undefined, state: LoadState) {
+  const evidence = { ...evidenceOf(given), cause };
+  return [...findingsOf(nearSaturation, evidence, state), ...deploymentCaveats(evidence, state)];
+}
+const isolatedIn = (given: Runs, resources: MeasuredResource[]) =>
+  isolatedMetrics({ ...evidenceOf(given), resources });
+const TIME = { dimension: "time", title: "", meaning: "", of: () => 0, isObserved: true } as const;
 
 test("a deployment gets a warning above 90% utilization, unless it is overloaded or a closed loop", () => {
   const point = runs({}, { system: stub({ deployment: deployment() }) });
@@ -42,24 +53,27 @@ test("under a constant load without faults, a metric is isolated if it avoids ev
       isolated: (_, busy) => ["a", "b", "c", "d"].filter((role) => !busy.includes(role)),
     }),
   });
-  assert.deepEqual(
-    isolatedMetrics(runs({}, { system }), [pool(0.91, { role: "c" }), pool(0.9, { role: "d" })]),
-    ["b", "d"],
-  );
+  assert.deepEqual(isolatedIn(runs({}, { system }), [pool(0.91, { role: "c" }), pool(0.9, { role: "d" })]), [
+    "b",
+    "d",
+  ]);
   for (const more of [
     {},
     { system, ...SCHEDULED },
     { system: { ...system, faults: [fault.crash({ node: 1, at: 0 })] } },
   ])
-    assert.deepEqual(isolatedMetrics(runs({}, more), []), []);
+    assert.deepEqual(isolatedIn(runs({}, more), []), []);
 });
 
 test("a metric that is isolated only at this load must also stay level", () => {
   const system = stub({
-    deployment: deployment({ isolated: (_settings, _busy, load) => (load ? ["level", "rising"] : []) }),
+    deployment: deployment({
+      measures: () => ({ level: TIME, rising: TIME }),
+      isolated: (_settings, _busy, load) => (load ? ["level", "rising"] : []),
+    }),
   });
   assert.deepEqual(
-    isolatedMetrics(runs({ quarters: { level: [1, 1, 1, 1], rising: [1, 2, 3, 4] } }, { system }), []),
+    isolatedIn(runs({ quarters: { level: [1, 1, 1, 1], rising: [1, 2, 3, 4] } }, { system }), []),
     ["level"],
   );
 });

@@ -23,6 +23,7 @@ import {
   rising,
   runs,
   SCHEDULED,
+  sample,
   startsAt,
   stub,
   use,
@@ -41,6 +42,7 @@ const busy = (name: string, utilization: number, backlog: Backlog = [0, 0, 0]): 
   resources: [use(name, utilization, { backlog }), use("incoming link", 0.01)],
 });
 
+const FILLING = { values: [20], trend: copies(8, 20) };
 const LONGER = { canLengthen: true };
 const PAUSED = withFaults(fault.pause({ node: 1, at: 20, lasts: 1 }));
 const CRASHED = withFaults(fault.crash({ node: 1, at: 20 }));
@@ -93,7 +95,7 @@ test("each state has its own kind of warning", () => {
   assert.deepEqual(kindsOf({ cut: true, values: [20] }), ["short-run"]);
   assert.deepEqual(kindsOf({ unknown: 10_000 }), ["losses"]);
   assert.match(stateOf({ unknown: 10_000 }), /^no answers: no request succeeded/);
-  assert.deepEqual(kindsOf({ ok: 0, ...busy("pool", 1, GROWING) }, { workload: NO_CLIENTS }), []);
+  assert.deepEqual(kindsOf({ ok: 0, load: null, ...busy("pool", 1, GROWING) }, { workload: NO_CLIENTS }), []);
 });
 
 test("losses get a warning above 0.1%, and change the state above 1%", () => {
@@ -153,21 +155,21 @@ test("runs collapse if only some are silent, and those have a resource that is 9
 test("with a transient fault or a changing load, only sustained growth counts", () => {
   const jump = { trend: halves(1, 9) };
   for (const more of [PAUSED, SCHEDULED]) {
-    assert.deepEqual(stateOf({ ...jump, ...busy("pool", 1, [90, 90, 90]) }, more), "steady");
+    assert.deepEqual(stateOf({ ...jump, ...busy("pool", 1, [90, 50, 90]) }, more), "steady");
     assert.match(stateOf(rising(1), more), /^unstable: latency grows/);
     assert.match(stateOf(STARVED, more), /^unstable: only/);
     assert.match(stateOf({ unknown: 500, ...busy("CPU", 1) }, more), /^unstable: 5% .* timed out/);
     assert.match(stateOf({ unknown: 500 }, more), /^partly answered/);
   }
-  assert.match(stateOf(jump, withFaults(fault.crash({ node: 1, at: 0 }))), /^unstable: latency grows/);
+  assert.match(stateOf(jump, withFaults(fault.crash({ node: 1, at: 0 }))), /^unsettled: the latency drifts/);
 });
 
 test("after a lasting fault, the degraded system must sustain the load", () => {
   assert.match(
     stateOf({ ...rising(0.001), ...busy("CPU", 1, GROWING) }, CRASHED),
-    /^unstable: .* does not end/,
+    /^unstable: .* keeps growing/,
   );
-  assert.match(stateOf(busy("pool", 1, [90, 90, 90]), CRASHED), /^unsettled: .* keeps up/);
+  assert.match(stateOf(busy("pool", 1, [90, 50, 90]), CRASHED), /^unsettled: .* keeps up/);
   assert.match(stateOf(rising(1), CRASHED), /^unstable/);
   assert.deepEqual(stateOf(rising(0.001), CRASHED), "steady");
 });
@@ -180,11 +182,11 @@ test("timeouts show overload with a growing backlog, rising losses, or a saturat
   assert.ok(isOverload(busy("CPU", 1), bounded(0.899)));
   assert.ok(!isOverload(busy("CPU", 1), bounded(0.9)));
   assert.ok(!isOverload({ lost: halves(0.1, 0) }));
-  assert.ok(!isOverload(busy("CPU", 0.97)));
+  assert.ok(!isOverload(busy("CPU", 0.96)));
 });
 
 test("growth in a bounded queue gets longer runs first", () => {
-  assert.match(stateOf(rising(1), { ...bounded(0.9), ...LONGER }), /^unsettled: latency grows/);
+  assert.match(stateOf(rising(1), { ...bounded(0.9), ...LONGER }), /^unsettled/);
   assert.match(stateOf(rising(1), bounded(0.9)), /^unstable/);
   assert.match(stateOf(rising(1), { system: demanding(0.9), ...LONGER }), /^unstable/);
   assert.deepEqual(stateOf({}, { ...bounded(0.9), ...LONGER }), "steady");
@@ -192,11 +194,8 @@ test("growth in a bounded queue gets longer runs first", () => {
 
 test("a growing metric is an overload if a resource is saturated or the runs cannot be lengthened", () => {
   assert.match(stateOf(GROWING_WAIT, WAITS), /^unstable: the wait grows/);
-  assert.match(stateOf(GROWING_WAIT, { ...WAITS, ...LONGER }), /^unsettled: the wait grows/);
+  assert.match(stateOf(GROWING_WAIT, { ...WAITS, ...LONGER }), /^unsettled: the wait/);
   assert.match(stateOf({ ...GROWING_WAIT, ...busy("CPU", 1) }, { ...WAITS, ...LONGER }), /^unstable/);
-  const uneven = (parts: RunParts) => stateOf({ quarters: { wait: [1, 2, 2, 4] }, ...parts }, WAITS);
-  assert.match(uneven(busy("pool", 1)), /^unstable/);
-  assert.deepEqual([busy("CPU", 1), busy("pool", 0.99)].map(uneven), ["steady", "steady"]);
 });
 
 test("a backlog that clients do not notice gets one warning", () => {
@@ -221,7 +220,7 @@ test("each symptom alone rules out a steady state", () => {
   assert.match(stateOf({}, { system: heavy }), /^unstable: the mean wait is infinite/);
   assert.match(stateOf(STARVED), /^unstable: only/);
   assert.match(stateOf({ cut: true }), /^unsettled: .* still in flight/);
-  assert.match(stateOf(rising(0.001)), /^unsettled: latency drifts/);
+  assert.match(stateOf({ trend: halves(0.17, 0.23) }), /^unsettled: the latency drifts/);
   assert.match(stateOf([{ values: [1] }, { values: [2] }]), /^unsettled: .* correlated/);
   assert.match(
     stateOf({ quarters: { wait: [4, 3, 2, 1] }, own: { wait: 2.5 } }, WAITS),
@@ -235,7 +234,7 @@ test("each symptom alone rules out a steady state", () => {
 });
 
 test("a long queue near capacity is unsettled, unless the system drops work", () => {
-  const queued = busy("pool", 0.975, [90, 90, 90]);
+  const queued = busy("pool", 0.975, [90, 50, 90]);
   assert.match(stateOf({ ...queued, failed: 10 }), /^unsettled: the pool of node 0 is 97.5% busy/);
   assert.deepEqual(diagnose(runs(queued)).isImproving, false);
   assert.deepEqual(
@@ -245,36 +244,18 @@ test("a long queue near capacity is unsettled, unless the system drops work", ()
 });
 
 test("runs that look too short are lengthened, or else get a warning", () => {
-  for (const parts of [
-    { values: [20] },
-    { own: { wait: 50 }, unfinished: { wait: 1 } },
-    busy("pool", 0.98, [10, 11, 12]),
-    busy("pool", 1),
-  ]) {
+  for (const parts of [FILLING, { observed: { wait: sample([50]) }, unfinished: { wait: 1 } }]) {
     assert.match(stateOf(parts, { ...WAITS, ...LONGER }), /^unsettled/);
     assert.deepEqual([stateOf(parts, WAITS), kindsOf(parts, WAITS)[0]], ["steady", "short-run"]);
   }
   assert.deepEqual(
-    [{ operations: 10 }, { operations: 9 }, PAUSED].map((more) => kindsOf({ values: [20] }, more).length),
-    [1, 0, 0],
+    [{ operations: 10 }, { operations: 9 }].map((more) => kindsOf({ ...FILLING }, more).length),
+    [1, 0],
   );
-  assert.deepEqual(kindsOf({ values: [20], failed: 500 }), ["short-run", "losses"]);
+  assert.deepEqual(kindsOf({ ...FILLING, failed: 500 }), ["short-run", "losses"]);
   assert.deepEqual(kindsOf({}, { system: stub({ fills: () => [{ warmUp: 5000, cycle: 0 }] }) }), [
     "short-run",
   ]);
-});
-
-test("a worker that is never idle is suspect only with random arrivals and no dropped work", () => {
-  const full = busy("pool", 1);
-  for (const parts of [
-    busy("CPU", 1),
-    busy("pool", 0.99),
-    busy("pool", 0.9, [10, 11, 12]),
-    { ...full, failed: 1 },
-    { ...full, own: { wait: 1 } },
-  ])
-    assert.deepEqual(stateOf(parts, { ...LOSES_WORK, ...LONGER }), "steady");
-  assert.deepEqual(stateOf(full, { workload: workload.deterministic(100), ...LONGER }), "steady");
 });
 
 test("a trace that is served in full, mostly after its last arrival, is a batch and not an overload", () => {

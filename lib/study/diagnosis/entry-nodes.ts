@@ -4,13 +4,13 @@ import { Memo } from "../../core/collections/memo.ts";
 import { isActive } from "../../core/spec/features.ts";
 import { originOf } from "../../core/spec/origin.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
-import type { Warning } from "../../core/warning.ts";
 import { traitsOf } from "../../protocols/declarations.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { currentCode } from "../../runs/code/protocol-code.ts";
 import { type Probe, type Probed, probe } from "./probe.ts";
+import { ANY } from "./regime.ts";
 import { unsampledResources } from "./resources.ts";
-import type { Runs } from "./state.ts";
+import type { Rule } from "./rule.ts";
 
 /** Factor from which a change in the work per request could change a conclusion. */
 export const NOTABLE_CHANGE = 1.15;
@@ -76,22 +76,33 @@ export function spreadDemand({ system, workload }: Probed): number {
 /** Whether the default clients burden one node with work that clients at every node would spread. */
 export const wouldSpreadLoad = (probed: Probed): boolean => spreadDemand(probed) < 1 / NOTABLE_CHANGE;
 
-/** Warns if requests never compete for a lock or a key, only because they all enter at one node, which orders them. */
-export function hiddenContention(runs: Runs): Warning[] {
-  const { system, workload } = runs;
-  const { popularity, ...uniform } = workload;
-  const hasFewKeys =
-    !originOf(workload, "keys").isDefault && isActive("interfering commands", system, workload);
-  const unshared = { system, workload: { ...uniform, keys: Math.max(MANY_KEYS, uniform.keys) } };
-  if ((popularity || hasFewKeys) && traitsOf(system).hasKeyConflicts && wouldSpreadLoad(unshared)) {
+/** Requests never compete for a key or a lock, only because they all enter at one node, which orders them. */
+export const freeConflicts: Rule = {
+  code: "free-conflicts",
+  regimes: ANY,
+  effect: "warn",
+  check({ system, workload }) {
+    const { popularity, ...uniform } = workload;
+    const hasFewKeys =
+      !originOf(workload, "keys").isDefault && isActive("interfering commands", system, workload);
+    const unshared = { system, workload: { ...uniform, keys: Math.max(MANY_KEYS, uniform.keys) } };
     const message = `conflicts cost ${system.protocol} almost nothing while all clients use one node; set a testbed, or clients="every node"`;
-    return [{ kind: "assumption", code: "free-conflicts", message }];
-  }
-  const isAlone = workload.arrivals.process === "closed" && workload.arrivals.clients === 1;
-  if (isAlone || runs.summaries[0]?.load?.serial === undefined) return [];
-  const [lock] = unsampledResources(runs);
-  if (lock === undefined || lock.utilization.mean < CONTENDED) return [];
-  if (!(spreadRatio(runs, "longest") > NOTABLE_WAIT)) return [];
-  const message = `all requests wait their turn at one node, so they never compete for the ${lock.resource}; with clients="every node" they do, and some wait much longer`;
-  return [{ kind: "assumption", code: "free-conflicts", message }];
-}
+    return (
+      (popularity || hasFewKeys) && traitsOf(system).hasKeyConflicts && wouldSpreadLoad(unshared) && message
+    );
+  },
+};
+
+export const freeLock: Rule = {
+  ...freeConflicts,
+  check: (e) =>
+    e.users > 1 &&
+    e.summaries[0]?.load?.serial &&
+    unsampledResources(e)
+      .slice(0, 1)
+      .filter(({ utilization }) => utilization.mean >= CONTENDED && spreadRatio(e, "longest") > NOTABLE_WAIT)
+      .map(
+        ({ resource }) =>
+          `all requests wait their turn at one node, so they never compete for the ${resource}; with clients="every node" they do, and some wait much longer`,
+      ),
+};

@@ -5,6 +5,7 @@ import { hasClients } from "../../core/spec/no-clients.ts";
 import { originOf } from "../../core/spec/origin.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { traitsOf } from "../../protocols/declarations.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { type Answers, type AnyProtocol, replySemanticsOf } from "../../simulation/protocol.ts";
@@ -137,8 +138,8 @@ const GUARANTEES: readonly Guarantee[] = [
   {
     name: "durability",
     of(one) {
-      const { copies, isAsynchronous } = traitsOf(one.system);
-      if (copies === undefined || copies === 1 || one.workload.reads === 1) return undefined;
+      const { copies = 1, isAsynchronous } = traitsOf(one.system);
+      if (copies === 1 || one.workload.reads === 1) return undefined;
       return `writes are acknowledged ${isAsynchronous ? "before" : "after"} replication`;
     },
     remedy: () => "give each its own acknowledgment settings in a design",
@@ -193,10 +194,8 @@ function difference(
   };
   const message = `${statement(contenders)}; ${remedy(contenders, allowsTestbed)}`;
   const finding = statement(titled(contenders));
-  return [{ ...unfair("unequal-guarantees", message), finding }];
+  return [warningOf("unequal-guarantees", message, { finding })];
 }
-
-const unfair = (code: string, message: string): Warning => ({ kind: "unfair", code, message });
 
 /**
  * Returns the warnings of a comparison between systems, or between sizes of one system. A difference in a
@@ -217,7 +216,7 @@ export function fairnessWarnings(
     single.length === all.length &&
     new Set(single.map((one) => !traitsOf(one.system).isAsynchronous)).size > 1
   )
-    return [unfair("one-copy", ONE_COPY)];
+    return [warningOf("one-copy", ONE_COPY)];
   if (new Set(all.map((one) => `${one.name} ${nodesOf(one)}`)).size < 2) return [];
   const handicaps = HANDICAPS.flatMap(([affects, effect, settings]) => {
     // The testbed would replace a network of several sites.
@@ -228,7 +227,7 @@ export function fairnessWarnings(
     const affected = all.filter((one) => affects(one, all));
     if (affected.length === 0) return [];
     const finding = effect(namesOf(titled(affected)));
-    return { ...unfair("handicap", `by default, ${effect(namesOf(affected))}; set ${remedy}`), finding };
+    return warningOf("handicap", `by default, ${effect(namesOf(affected))}; set ${remedy}`, { finding });
   });
   const slow = points.flatMap(slowReads).slice(0, 1);
   const differences = GUARANTEES.flatMap((one) =>
@@ -240,9 +239,9 @@ export function fairnessWarnings(
   const unequal = `the systems differ in ${costs.join(", and in ")}; this can change their ranking by throughput, so state one value for all`;
   return [
     ...handicaps,
-    ...slow.map((message) => unfair("slow-reads", message)),
+    ...slow.map((message) => warningOf("slow-reads", message)),
     ...differences,
-    ...(costs.length > 0 ? [unfair("unequal-costs", unequal)] : []),
+    ...(costs.length > 0 ? [warningOf("unequal-costs", unequal)] : []),
   ];
 }
 

@@ -3,8 +3,8 @@ import { test } from "node:test";
 import { workload } from "../../core/spec/workloads.ts";
 import { raft } from "../../protocols/builders.ts";
 import { diagnose } from "./diagnose.ts";
+import { evidenceOf } from "./evidence.ts";
 import { stateByDemand } from "./measured-demand.ts";
-import { measuredResources } from "./resources.ts";
 import { endsAt, lan, PLAIN, type RunParts, runs, spread, startsAt, use } from "./runs.fixture.ts";
 import type { Runs, Steadiness } from "./state.ts";
 
@@ -20,7 +20,7 @@ const demanding = (demand: number, more: RunParts = {}): RunParts => ({
 
 function stateOf(each: RunParts | RunParts[], more: Partial<Runs> = {}): Steadiness | null {
   const all = runs(each, { ...OPEN, ...more });
-  return stateByDemand(all, measuredResources(all));
+  return stateByDemand(evidenceOf(all));
 }
 
 const within = (mean: number, halfWidth: number): RunParts[] =>
@@ -57,7 +57,7 @@ test("without an outlook on longer runs, only an overload is decided", () => {
   const { longest: _, ...search } = OPEN;
   const states = [0.995, 1.05].map((demand) => {
     const all = runs(demanding(demand), search);
-    return stateByDemand(all, measuredResources(all))?.state;
+    return stateByDemand(evidenceOf(all))?.state;
   });
   assert.deepEqual(states, [undefined, "unstable"]);
 });

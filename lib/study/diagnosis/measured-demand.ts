@@ -5,18 +5,16 @@
  */
 import { percent } from "../../core/words.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { Moments } from "../../statistics/moments.ts";
 import { hasFixedDemand } from "../capacity/utilization-law.ts";
 import type { RunSummary } from "../estimation/task.ts";
 import type { ScalarName } from "../metrics/metrics.ts";
-import { MIN_EFFECTIVE_SIZE } from "./latency.ts";
+import type { Evidence } from "./evidence.ts";
 import type { MeasuredResource } from "./resources.ts";
-import { type Runs, type Steadiness, unstable } from "./state.ts";
+import { MIN_EFFECTIVE_SIZE } from "./rules/settling.ts";
+import type { Steadiness } from "./state.ts";
 
 /** Demand from which an overload is certain, although the work includes the requests in flight at the end of a run. */
 const OVERLOADED = 1.01;
-/** Utilization below which a resource keeps up, even if replies that come in bursts suggest a higher demand. */
-const NEARLY_SATURATED = 0.97;
 /** Effective sample size at which runs cannot settle. It lies below the minimum, because its estimate is noisy. */
 const HOPELESS_SIZE = 0.8 * MIN_EFFECTIVE_SIZE;
 /** The utilizations that cover the same time as the throughput: at the leader, and at the busiest node. */
@@ -38,46 +36,36 @@ function utilizationsOf({ name, role }: MeasuredResource, summaries: readonly Ru
   );
 }
 
-const latencyIn = ({ summaries }: Runs): number =>
-  Moments.of(summaries.map(({ latencies }) => latencies.clientLatency.moments.mean)).mean;
-
 /**
  * Whether even the longest runs would have too small an effective sample size. With constant work, a queue forgets its
  * state after 1/(1 − ρ)² requests (see `relaxation.ts`). That matters only if its wait is a large part of the latency.
  */
-function staysCorrelated(runs: Runs, demand: number, rate: number): boolean {
-  const { precision, longest } = runs;
-  if (longest === undefined) return false;
+function staysCorrelated(
+  { precision, longest = Number.NaN, rate, latency }: Evidence,
+  demand: number,
+): boolean {
   const spare = Math.max(0, 1 - demand);
   const effectiveSize = (longest * spare ** 2) / 2;
   const wait = demand ** 2 / (2 * rate * spare);
-  return effectiveSize < HOPELESS_SIZE && wait / Math.sqrt(HOPELESS_SIZE) > precision * latencyIn(runs);
+  return effectiveSize < HOPELESS_SIZE && wait / Math.sqrt(HOPELESS_SIZE) > precision * latency.mean;
 }
 
-/**
- * Returns the state in which longer runs would end, for a point that has not settled. Returns null if they may settle it.
- *
- * @param resources in descending order of utilization
- */
-export function stateByDemand(runs: Runs, resources: readonly MeasuredResource[]): Steadiness | null {
-  const { system, workload, summaries, level, canLengthen } = runs;
-  const { arrivals } = workload;
-  const busiest = resources.find(({ batches }) => !batches);
-  if (!canLengthen || !busiest || arrivals.process !== "poisson" || !hasFixedDemand(system, workload))
-    return null;
+/** Returns the state in which longer runs would end, for a point that has not settled. Returns null if they may settle it. */
+export function stateByDemand(e: Evidence): Steadiness | null {
+  const { system, workload, summaries, level, rate } = e;
+  const busiest = e.resources.find(({ batches }) => !batches);
   // While a system is filling, its throughput lags behind its work.
-  const isFilled = arrivals.rate * latencyIn(runs) <= runs.warmUp / 2;
-  const hasReplies = summaries.every(({ scalars }) => scalars.throughput > 0);
-  if (!isFilled || !hasReplies || busiest.utilization.mean < NEARLY_SATURATED) return null;
+  const isFilled =
+    rate * e.latency.mean <= e.warmUp / 2 && summaries.every(({ scalars }) => scalars.throughput > 0);
+  if (!e.canLengthen || !busiest?.isFull || !isFilled) return null;
+  if (workload.arrivals.process !== "poisson" || !hasFixedDemand(system, workload)) return null;
   const { mean, low, high } = replicationInterval(
-    utilizationsOf(busiest, summaries).map(
-      (busy, i) => (busy * arrivals.rate) / summaries[i].scalars.throughput,
-    ),
+    utilizationsOf(busiest, summaries).map((busy, i) => (busy * rate) / summaries[i].scalars.throughput),
     level,
   );
   const cause = `demand on the ${busiest.resource} is ${percent(mean)} of its capacity`;
-  if (low >= OVERLOADED) return unstable(`${cause}, so the backlog grows without bound`);
-  if (high >= OVERLOADED || !staysCorrelated(runs, low, arrivals.rate)) return null;
+  if (low >= OVERLOADED) return { state: "unstable", reason: `${cause}, so the backlog grows without bound` };
+  if (high >= OVERLOADED || !staysCorrelated(e, low)) return null;
   const reason = `${cause}, which is too close for runs of an automatic length to settle; lower the rate, or set operations`;
   return { state: "unsettled", reason, isFinal: true };
 }

@@ -3,6 +3,7 @@ import { meanOf } from "../../core/distributions.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { counted, listed } from "../../core/words.ts";
 import { traitsOf } from "../../protocols/declarations.ts";
 import { protocolNamed } from "../../protocols/index.ts";
@@ -27,7 +28,7 @@ const RECEIVING = 0.01;
 /** The settings with which protocols divide their data. The warning only quotes them. */
 const SPREADING_SETTINGS = ["brokers", "servers", "partitions", "shards", "groups", "chains"];
 /** Change in the clients' mean round trip to the first node that matters: in seconds, and as a fraction. */
-const [NOTABLE_DISTANCE, NOTABLE_SHIFT] = [1e-3, 0.05];
+export const [NOTABLE_DISTANCE, NOTABLE_SHIFT] = [1e-3, 0.05];
 
 const nodesOf = ({ system }: Size): number => system.network.placement.length;
 const pointOf = ({ parameter, value }: Size): string => `${parameter}=${value}`;
@@ -73,13 +74,7 @@ function movedClients(small: Size, large: Size): Warning | undefined {
   if (added.length === 0 || !isNotable || large.workload.by?.includes("site")) return undefined;
   const finding = `more nodes also add clients (${added.join(", ")}), which changes the mean latency by itself`;
   const message = `${finding}; keep them fixed with clients="${known.join()}", or use by=site`;
-  return {
-    kind: "unfair",
-    code: "moved-clients",
-    metrics: ["clientLatency", "commitLatency"],
-    message,
-    finding,
-  };
+  return warningOf("moved-clients", message, { metrics: ["clientLatency", "commitLatency"], finding });
 }
 
 /** @param isExplained true if only the clients' location remains to be checked */
@@ -95,7 +90,7 @@ function unusedNodes(small: Size, large: Size, isExplained: boolean): Warning | 
     const message = `by default, ${finding}; set testbed=lan, or clients="every node"`;
     // Only a relief that grows with the size changes the trend.
     if (NOTABLE_CHANGE * spreadDemand(large) < (spreadDemand(small) || 1))
-      return { kind: "unfair", code: "handicap", message, finding };
+      return warningOf("handicap", message, { finding });
   }
   if (!isFlat || isExplained) return undefined;
   const { copies } = traitsOf(system);
@@ -104,7 +99,7 @@ function unusedNodes(small: Size, large: Size, isExplained: boolean): Warning | 
       ? ""
       : `, and it keeps ${copies === 1 ? "one copy" : `${copies} copies`} of each value`;
   const message = `the added nodes get no requests: ${name} uses ${counted(workingIn(system, run), "node")} with ${pointOf(large)}, no more than with ${pointOf(small)}${kept}${remedyOf(large)}`;
-  return { kind: "unfair", code: "unused-nodes", message };
+  return warningOf("unused-nodes", message);
 }
 
 function countedMasters({ name, parameter, value, system }: Size): Warning | undefined {
@@ -113,7 +108,7 @@ function countedMasters({ name, parameter, value, system }: Size): Warning | und
   const isCounted = masters > 0 && system.network.placement.length === nodes;
   if (!isCounted || traitsOf(system).copies !== nodes - masters) return undefined;
   const message = `nodes includes ${counted(masters, "master")} without data, so ${name} keeps the data on only ${counted(nodes - masters, "node")} at nodes=${nodes}; with a testbed, nodes counts the copies`;
-  return { kind: "unfair", code: "counted-masters", message };
+  return warningOf("counted-masters", message);
 }
 
 /**
@@ -124,9 +119,8 @@ function countedMasters({ name, parameter, value, system }: Size): Warning | und
  */
 export function sweptSizeWarnings(sizes: readonly Size[], isExplained: boolean, isAlone: boolean): Warning[] {
   const sorted = sizes.filter(({ workload }) => hasClients(workload)).sort((a, b) => nodesOf(a) - nodesOf(b));
-  if (sorted.length < 2) return [];
+  if (new Set(sorted.map(nodesOf)).size < 2) return [];
   const [small, large] = [sorted[0], sorted[sorted.length - 1]];
-  if (nodesOf(small) === nodesOf(large)) return [];
   const found =
     movedClients(small, large) ??
     (isExplained && !isAlone ? undefined : unusedNodes(small, large, isExplained)) ??

@@ -142,5 +142,5 @@ test("a negligible fault hides neither a cold cache nor a queue that is still fi
   assert.deepEqual(recurring.warnings, []);
   const single = await rowOf(scenario("services", () => cached, [pause]));
   const busy = await rowOf(scenario("station", { rate: 980 }, [`${pause} every=2s`]));
-  assert.deepEqual([single.warnings[0].code, busy.warnings[0].code], ["short-warm-up", "too-short"]);
+  assert.deepEqual([single.warnings[0].code, busy.warnings[0].code], ["short-warm-up", "unsettled"]);
 });

@@ -1,4 +1,7 @@
 /** Simulates a few requests without faults, to see what a system does for them. */
+
+import { Memo } from "../../core/collections/memo.ts";
+import { silently } from "../../core/silently.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { probedProtocol } from "../../runs/code/protocol-code.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
@@ -17,8 +20,8 @@ export interface Probed {
   readonly workload: WorkloadSpec;
 }
 
-/** A short run, with the longest time for which a request waited and the mean latency, both in seconds. */
-export type Probe = RunResult & { readonly longest: number; readonly latency: number };
+/** A short run, with the longest time for which a request waited, in seconds. */
+export type Probe = RunResult & { readonly longest: number };
 
 /** Returns undefined if the run fails. The study's own runs report any error. */
 export function probe(
@@ -26,24 +29,32 @@ export function probe(
   changes: Partial<WorkloadSpec> = {},
   operations = 200,
   warmUp = 0,
+  latencies: number[] = [],
 ): Probe | undefined {
-  let [longest, total, count] = [0, 0, 0];
-  const completion = (_commit: number, latency: number): void => {
-    longest = Math.max(longest, latency);
-    total += latency;
-    count++;
-  };
+  const completion = (_commit: number, latency: number): unknown => latencies.push(latency);
   const requests = { ...workload, arrivals: ARRIVALS, ...changes };
   try {
     const options = { ...OPTIONS, operations, warmUp, completion };
-    const run = simulateRun(probedProtocol(system), { ...system, faults: [] }, requests, options);
+    const run = silently(() =>
+      simulateRun(probedProtocol(system), { ...system, faults: [] }, requests, options),
+    );
     const unserved = (run.unserved ?? []).map(({ seconds }) => seconds);
-    return { ...run, longest: Math.max(longest, ...unserved), latency: total / Math.max(1, count) };
+    return { ...run, longest: Math.max(0, ...latencies, ...unserved) };
   } catch {
     return undefined;
   }
 }
 
-/** Returns the mean latency of a request that meets no other, in seconds, or 0 if none is answered. */
-export const loneLatency = (probed: Probed): number =>
-  probe(probed, { arrivals: { ...ARRIVALS, clients: 1 } })?.latency ?? 0;
+const alone = new WeakMap<SystemSpec, Memo<number[]>>();
+
+/** Returns the latencies of requests that meet no other, in seconds. They are fewer if the run reaches its limit. */
+export function loneTimes({ system, workload }: Probed, count = 200): number[] {
+  const known = alone.get(system) ?? new Memo<number[]>(2);
+  alone.set(system, known);
+  const arrivals = { ...ARRIVALS, clients: 1 };
+  return known.get(JSON.stringify([count, { ...workload, arrivals }]), () => {
+    const latencies: number[] = [];
+    probe({ system, workload }, { arrivals }, count, 0, latencies);
+    return latencies;
+  });
+}

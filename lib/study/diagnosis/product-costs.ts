@@ -3,6 +3,7 @@
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { hasLargeValues } from "../../core/spec/tcp.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { givenOf } from "../../protocols/given-settings.ts";
 import type { Runs } from "./state.ts";
 
@@ -20,5 +21,5 @@ export function productCostWarnings({ system, workload }: Pick<Runs, "system" | 
   if (cpu.stalls === undefined) codes.push("no-stalls");
   const isPaced = network.pacing === "bbr" && network.placement.length > 1;
   if (isPaced && product.preset.includes("pacing") && hasLargeValues(workload)) codes.push("paced");
-  return codes.map((code) => ({ kind: "assumption", code, message: `${product.name}: ${CAVEATS[code]}` }));
+  return codes.map((code) => warningOf(code, `${product.name}: ${CAVEATS[code]}`));
 }

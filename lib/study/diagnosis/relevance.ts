@@ -1,9 +1,10 @@
-/** Declares which metrics each warning and note concerns, so that it appears only beside them. */
+/** Decides which metrics each warning and note concerns, so that it appears only beside them. */
 
 import { QUANTILE_FEATURES } from "../../core/spec/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
+import { declared, type Scope } from "../../core/warning-codes.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { computedMetric } from "../metrics/computed-metrics.ts";
 import {
@@ -26,54 +27,35 @@ interface Point {
   readonly workload: WorkloadSpec;
 }
 
-type Scope = (shown: ShownStatistic) => boolean;
+const isTime = ({ dimension }: ShownStatistic): boolean => dimension === "time";
+const RATES: readonly string[] = [
+  "costPerMillion",
+  ...SCALAR_NAMES.filter((name) => name.includes("Utilisation")),
+];
 
-const latency: Scope = ({ dimension }) => dimension === "time";
-const tail: Scope = (shown) => latency(shown) && shown.statistic !== "mean";
-const meanLatency: Scope = (shown) => latency(shown) && shown.statistic === "mean";
-const throughput: Scope = ({ measure }) => measure === "throughput";
-const capacity: Scope = ({ measure }) => measure === "capacity";
-/** The metrics that change with the rate of requests, such as utilizations. */
-const rate: Scope = ({ measure }) =>
-  measure === "costPerMillion" ||
-  (measure !== "messagesPerOperation" && SCALAR_NAMES.some((one) => one === measure));
-const delay: Scope = (shown) => latency(shown) || (shown.isClosed && rate(shown));
-const speed: Scope = (shown) => latency(shown) || rate(shown) || capacity(shown);
-/** Everything that the runs at the point's own load measure. The capacity has runs of its own. */
-const atLoad: Scope = (shown) => !capacity(shown);
+const IS_IN: Readonly<Record<Scope, (shown: ShownStatistic) => boolean>> = {
+  tail: (shown) => isTime(shown) && shown.statistic !== "mean",
+  mean: (shown) => isTime(shown) && shown.statistic === "mean",
+  time: isTime,
+  recovery: ({ measure }) => readRecoveryMetric(measure) !== undefined,
+  throughput: ({ measure }) => measure === "throughput",
+  rates: ({ measure }) => RATES.includes(measure),
+  closed: ({ measure, isClosed }) => isClosed && ["throughput", ...RATES].includes(measure),
+  outcomes: ({ measure }) => isLatency(measure) || measure === "failedShare",
+  capacity: ({ measure }) => measure === "capacity",
+  load: ({ measure }) => measure !== "capacity",
+};
 
-const byCode = (scopes: readonly (readonly [Scope, readonly string[]])[]): ReadonlyMap<string, Scope> =>
-  new Map(scopes.flatMap(([scope, codes]) => codes.map((code) => [code, scope] as const)));
-
-/** The other warnings name their `metrics`, or concern every metric, as those on states and settings do. */
-const WARNINGS = byCode([
-  [tail, ["no-stalls"]],
-  [latency, ["few-busy-periods", "near-saturation"]],
-  [throughput, ["straggler"]],
-  [
-    (shown) =>
-      isLatency(shown.measure) ||
-      throughput(shown) ||
-      shown.measure === "failedShare" ||
-      readRecoveryMetric(shown.measure) !== undefined,
-    ["counted-rejections"],
-  ],
-  [capacity, ["counted-at-capacity"]],
-  [delay, ["packet-loss", "inflated-delays", "lockstep", "uneven-users"]],
-  [speed, ["free-payloads", "free-bytes", "paced", "slow-reads", "unequal-costs"]],
-  [(shown) => speed(shown) && (shown.isClosed || !throughput(shown)), ["instant-disk"]],
-  [atLoad, ["inexact-load", "too-short", "short-warm-up", "correlated-batches", "few-runs", "more-runs"]],
-  [atLoad, ["backlog", "growing-metric", "starved", "early-fault", "late-fault"]],
-]);
-
-const NOTES = byCode([
-  [meanLatency, ["control-variates", "uneven-users"]],
-  [latency, ["lost-requests"]],
-  [throughput, ["offered-rate"]],
-  [capacity, ["capacity"]],
-  [({ measure }) => readRecoveryMetric(measure) !== undefined, ["censored"]],
-  [atLoad, ["load"]],
-]);
+/** The other notes concern every metric. */
+const NOTES: Readonly<Record<string, Scope>> = {
+  "control-variates": "mean",
+  "uneven-users": "mean",
+  "lost-requests": "time",
+  "offered-rate": "throughput",
+  capacity: "capacity",
+  censored: "recovery",
+  load: "load",
+};
 
 /** Describes the metrics of an output whose points have these protocols and workloads. */
 export function shownStatistics(
@@ -98,18 +80,20 @@ const sourcesOf = (shown: ShownStatistic): ShownStatistic[] =>
   })) ?? [shown];
 
 /** Whether a warning concerns one of the metrics. A warning about a latency applies to every duration. */
-export function concerns({ code = "", metrics }: Warning, shown: readonly ShownStatistic[]): boolean {
+export function concerns(warning: Warning, shown: readonly ShownStatistic[]): boolean {
+  const [{ metrics }, { scope }] = [warning, declared(warning)];
   const isOfLatency = LATENCY_NAMES.some((name) => metrics?.includes(name));
-  const named: Scope = (one) => (metrics?.includes(one.measure) ?? true) || (isOfLatency && latency(one));
-  return shown.flatMap(sourcesOf).some(WARNINGS.get(code) ?? named);
+  const isNamed = (one: ShownStatistic): boolean =>
+    (metrics?.includes(one.measure) ?? true) || (isOfLatency && isTime(one));
+  return shown.flatMap(sourcesOf).some((one) => scope?.some((name) => IS_IN[name](one)) ?? isNamed(one));
 }
 
 /** Returns the warnings for a table or a sentence. They keep every loss at the point's load, which no number shows. */
 export const warningsAbout = (warnings: readonly Warning[], shown: readonly ShownStatistic[]): Warning[] =>
-  warnings.filter((one) => concerns(one, shown) || (one.kind === "losses" && shown.some(atLoad)));
+  warnings.filter((one) => concerns(one, shown) || (one.kind === "losses" && shown.some(IS_IN.load)));
 
 export const noteConcerns = (code: string, shown: readonly ShownStatistic[]): boolean =>
-  shown.flatMap(sourcesOf).some(NOTES.get(code) ?? (() => true));
+  shown.flatMap(sourcesOf).some(IS_IN[NOTES[code]] ?? (() => true));
 
 /** Returns the omissions of a model that concern some metrics. */
 export const omissionsAbout = (

@@ -17,8 +17,9 @@ import type { Interval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
 import type { LatencySample, RunSummary } from "../estimation/task.ts";
 import { SCALAR_NAMES } from "../metrics/metrics.ts";
-import type { MeasuredResource } from "./resources.ts";
+import { FULL, type MeasuredResource } from "./resources.ts";
 import type { Runs } from "./state.ts";
+import { trendOf } from "./trend.ts";
 
 type Check = (value: number) => unknown;
 
@@ -189,6 +190,7 @@ export const pool = (utilization: number, more: Partial<MeasuredResource> = {}):
   batches: false,
   layers: 0,
   isSoftware: true,
-  backlogs: [GROWING, GROWING],
+  ...{ isBounded: false, isOverloaded: false, isFull: utilization >= FULL, spread: 0, arrived: Infinity },
+  backlog: trendOf([GROWING, GROWING], 0.95),
   ...more,
 });

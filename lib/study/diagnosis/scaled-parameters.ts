@@ -1,6 +1,7 @@
 /** Detects swept parameters that tables would label with the wrong unit, as in `rtt: ms(p.rtt)`. */
 import { type Dimension, parseQuantity, SI_UNIT } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import type { PointPlan } from "../planning/plan.ts";
 
 /** The units other than the SI unit in which people sweep each dimension. */
@@ -19,8 +20,8 @@ const isClose = (a: number, b: number): boolean => Math.abs(a - b) <= 1e-9 * Mat
 function factorsIn(a: unknown, b: unknown, x: number, y: number): number[] {
   if (a === b) return [];
   if (typeof a === "number" && typeof b === "number") return isClose(a / x, b / y) ? [a / x] : [];
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return [];
-  return Object.entries(a).flatMap(([key, value]) =>
+  if (Object(a) !== a || Object(b) !== b) return [];
+  return Object.entries(a as object).flatMap(([key, value]) =>
     factorsIn(value, (b as Record<string, unknown>)[key], x, y),
   );
 }
@@ -57,7 +58,7 @@ export function scaledParameterWarnings(
     if (unit === undefined) return [];
     const si = SI_UNIT[unitOf(name)];
     const message = `${name} is shown as if its values were in ${si}, because of its name, but the study uses them as ${unit}; sweep values in ${si} without converting them, or give the study units: { ${name}: "one" }`;
-    return [{ kind: "assumption", code: "scaled-parameter", message }];
+    return [warningOf("scaled-parameter", message)];
   });
 }
 

@@ -5,13 +5,14 @@ import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { products } from "../../products/system.ts";
 import { saga } from "../../protocols/builders.ts";
+import { diagnose } from "./diagnose.ts";
 import { lan, PLAIN, runs, SCHEDULED, use, withFaults } from "./runs.fixture.ts";
-import { settingWarnings, setupWarnings } from "./setup.ts";
+import { settingWarnings } from "./setup.ts";
 import type { Runs } from "./state.ts";
 
 const textOf = (point: Runs): string =>
-  setupWarnings(point)
-    .map(({ kind, message }) => `${kind}: ${message}`)
+  diagnose(point)
+    .warnings.map(({ kind, message }) => `${kind}: ${message}`)
     .join("\n");
 const pause = (at: number) => withFaults(fault.pause({ node: 1, at, lasts: 1 }));
 
@@ -33,7 +34,7 @@ test("a setting that matters only under saturation has no effect once the runs r
     runs({}, SCHEDULED),
     runs({ resources: [use("CPU", 1), use("pool", 0.1)] }),
   ])
-    assert.deepEqual(textOf({ ...point, system }), "");
+    assert.doesNotMatch(textOf({ ...point, system }), /no-effect/);
   assert.deepEqual(settingWarnings(system, workload.poisson(100)), []);
 });
 

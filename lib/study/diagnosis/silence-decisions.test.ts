@@ -3,10 +3,14 @@ import { test } from "node:test";
 import type { FaultSpec } from "../../core/spec/fault-types.ts";
 import { fault } from "../../core/spec/faults.ts";
 import { workload } from "../../core/spec/workloads.ts";
+import { message } from "./rules.fixture.ts";
 import { lan, PLAIN, type RunParts, run, runs } from "./runs.fixture.ts";
-import { causes, endsOf, silenceOf } from "./silence.ts";
+import { causes, endsOf, silence as rule } from "./silence.ts";
 
-const silence = (each: RunParts[]) => silenceOf(each.map(run), runs());
+function silence(each: RunParts[]) {
+  const reason = message(rule)(runs([...each, {}]));
+  return reason === null ? null : { state: rule.effect, reason };
+}
 const causesOf = (nodes: number, ...faults: FaultSpec[]) => causes({ ...PLAIN, network: lan(nodes), faults });
 
 test("a run without a success shows unavailability, unless some resource is half busy", () => {

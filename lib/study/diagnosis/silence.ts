@@ -4,37 +4,29 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { RunSummary } from "../estimation/task.ts";
 import { isPermanent } from "../planning/fault-cycles.ts";
-import type { Steadiness } from "./state.ts";
+import { CLIENTS } from "./regime.ts";
+import { HALF_BUSY } from "./resources.ts";
+import type { Rule } from "./rule.ts";
 
-/** Utilization at or above which a lack of replies is attributed to overload rather than unavailability. */
-const BUSY = 0.5;
-
-/**
- * Returns the "no answers" state if some run had no successful request and no resource was busy. Otherwise,
- * returns null.
- */
-export function silenceOf(
-  summaries: readonly RunSummary[],
-  { system, workload }: { readonly system: SystemSpec; readonly workload: WorkloadSpec },
-): Steadiness | null {
-  const silent = summaries.findIndex((r) => r.ok === 0);
-  if (silent < 0) return null;
-  const busiest = Math.max(
-    ...summaries.flatMap(({ scalars }) => [
+/** Some run had no success, and no machine was busy enough for an overload to explain that. */
+export const silence: Rule = {
+  code: "no-answers",
+  regimes: CLIENTS,
+  effect: "no answers",
+  check({ summaries, system, workload }) {
+    const silent = summaries.findIndex(({ ok }) => ok === 0);
+    const machines = summaries.flatMap(({ scalars }) => [
       scalars.cpuUtilisationMax,
       scalars.egressUtilisationMax,
       scalars.diskUtilisationMax,
-    ]),
-  );
-  if (busiest >= BUSY) return null;
-  const ends = endsOf(summaries[silent], workload);
-  return {
-    state: "no answers",
-    reason: [`no request succeeded in run ${silent} (${ends})`, summaries[silent].hung ?? [], causes(system)]
-      .flat()
-      .join("; "),
-  };
-}
+    ]);
+    if (silent < 0 || Math.max(...machines) >= HALF_BUSY) return null;
+    const ends = endsOf(summaries[silent], workload);
+    return [`no request succeeded in run ${silent} (${ends})`, summaries[silent].hung, ...causes(system)]
+      .filter(Boolean)
+      .join("; ");
+  },
+};
 
 /** Describes the outcomes of a run's unsuccessful requests. */
 export function endsOf({ ok, failed, unknown }: RunSummary, { timeout }: WorkloadSpec): string {

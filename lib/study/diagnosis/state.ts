@@ -1,10 +1,7 @@
-/** The states that a diagnosis can assign to a point, and the inputs of the diagnosis. */
-import { changes } from "../../core/spec/features.ts";
-import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { RunSummary } from "../estimation/task.ts";
-import { type MeasureReference, momentsAmong } from "../metrics/metrics.ts";
-import { allRecur, isPermanent } from "../planning/fault-cycles.ts";
+import type { MeasureReference } from "../metrics/metrics.ts";
+import type { Covering } from "../planning/observed-cycle.ts";
 
 /**
  * The diagnosed state of a simulated point.
@@ -32,16 +29,10 @@ export interface Steadiness {
    */
   readonly isImproving?: boolean;
   /** True if longer runs of an automatic length would not settle the point either. */
-  readonly isFinal?: true;
+  readonly isFinal?: boolean;
+  /** The lengths that the next runs need, if the diagnosis knows them. */
+  readonly needs?: Covering | undefined;
 }
-
-export const unstable = (reason: string): Steadiness => ({ state: "unstable", reason });
-
-export const unsettled = (cause: string, isImproving = false): Steadiness => ({
-  state: "unsettled",
-  reason: `${cause}; measure more operations after a longer warm-up`,
-  isImproving,
-});
 
 /** The runs of one point, with the metrics and precision that were requested. */
 export interface Runs {
@@ -72,19 +63,5 @@ export interface Runs {
   readonly areMany?: boolean;
 }
 
-/** Whether there are clients, and they follow no schedule or trace. Those begin with an empty system on purpose. */
-export const hasConstantLoad = ({ workload }: Runs): boolean => hasClients(workload) && !changes(workload);
-
-/** Whether the load and the faults stay the same for the whole run, so that a steady state can exist. */
-export const isStationary = (runs: Runs): boolean =>
-  hasConstantLoad(runs) && (runs.system.faults ?? []).every(isPermanent);
-
-/** Whether the load stays the same and each fault is permanent or recurs, so that the runs estimate a long-run mean. */
-export const hasLongRun = (runs: Runs): boolean => hasConstantLoad(runs) && allRecur(runs.system);
-
-/** Whether a longer warm-up would swallow no fault that matters. A recovery time is that of the first fault. */
-export const mayWarmUpLonger = (runs: Runs): boolean =>
-  isStationary(runs) || (hasLongRun(runs) && momentsAmong(runs.measures).length === 0);
-
-/** Whether the load stays the same, but faults begin or end during the run. */
-export const isDisturbed = (runs: Runs): boolean => hasConstantLoad(runs) && !isStationary(runs);
+/** The fraction of the requested precision, or of a run, below which an effect does not matter. */
+export const NEGLIGIBLE = 0.2;

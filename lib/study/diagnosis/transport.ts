@@ -7,9 +7,9 @@
 
 import { meanOf } from "../../core/distributions.ts";
 import { changes, mayFillWindow } from "../../core/spec/features.ts";
-import { hasClients } from "../../core/spec/no-clients.ts";
 import { DEFAULT_WINDOW, INITIAL_WINDOW, windowOf } from "../../core/spec/tcp.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { percent } from "../../core/words.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { placeOf } from "../../simulation/timed/clients/clients.ts";
@@ -17,6 +17,8 @@ import { SITE_LINK } from "../../simulation/timed/load-watch.ts";
 import { saturationOf, wantsCapacity } from "../capacity/saturation.ts";
 import { NOTABLE, TRIAL_EVENTS, type Trials } from "../estimation/transport-trials.ts";
 import { LATENCY_NAMES } from "../metrics/metrics.ts";
+import { CLIENTS, COMPLETE } from "./regime.ts";
+import type { Rule } from "./rule.ts";
 import type { Runs } from "./state.ts";
 
 /** Utilization from which the headers of tiny messages can saturate a link. */
@@ -26,12 +28,12 @@ const MIN_TRIAL_OPERATIONS = 400;
 const NO_TIMEOUTS =
   "latencies under packetLoss are lower bounds, because a small message that no other one follows would wait about 200 ms for its retransmission";
 
-/** Returns the warnings that need no trials. */
-export function transportWarnings(runs: Runs): Warning[] {
-  if (omitsTimeouts(runs))
-    return [{ kind: "assumption", code: "packet-loss", metrics: LATENCY_NAMES, message: NO_TIMEOUTS }];
-  return runs.system.network.transport === "tcp" ? clientWindows(runs) : [];
-}
+export const packetLoss: Rule = {
+  code: "packet-loss",
+  regimes: COMPLETE,
+  effect: "warn",
+  check: (e) => omitsTimeouts(e) && { metrics: LATENCY_NAMES, message: NO_TIMEOUTS },
+};
 
 const omitsTimeouts = ({ system, workload }: Runs): boolean =>
   system.network.packetLoss !== undefined && meanOf(workload.payload) <= INITIAL_WINDOW;
@@ -41,7 +43,7 @@ export function transportTrials(runs: Runs, isOverloaded: boolean): Trials[] {
   const { system, workload } = runs;
   const { transport, order, placement } = system.network;
   if (transport !== undefined || order !== "stream" || placement.length < 2 || omitsTimeouts(runs)) return [];
-  if (!hasClients(workload) || changes(workload)) return [];
+  if (changes(workload)) return [];
   const operations = trialLength(runs);
   const own = operations === 0 ? [] : [{ workload, operations, isOverloaded }];
   if (isOverloaded) return own;
@@ -59,35 +61,40 @@ function capacityOverTcp({ system, workload }: Runs): Trials[] {
   return [{ workload: run.workload, operations: run.operations, isOverloaded: true, metrics: ["capacity"] }];
 }
 
-const isLink = (resource?: string): boolean =>
-  ["outgoing link", "incoming link", SITE_LINK].includes(resource ?? "");
+const isLink = (resource = ""): boolean => ["outgoing link", "incoming link", SITE_LINK].includes(resource);
 
 /** @param cause the part of TCP that changed the trials most */
 export function idealTransport({ isOverloaded, metrics }: Trials, cause: string): Warning {
   const message = `over TCP, the ${isOverloaded ? "capacity" : "latency"} would differ by more than ${percent(NOTABLE)}, because ${cause}; set transport=tcp, or transport=ideal to keep this network`;
-  return { kind: "assumption", code: "ideal-transport", message, ...(metrics && { metrics }) };
+  return warningOf("ideal-transport", message, { ...(metrics && { metrics }) });
 }
 
-/** Warns if a value exceeds the window on the way from a distant client, whose connection has no window here. */
-function clientWindows({ system, workload }: Runs): Warning[] {
-  const { network } = system;
-  if (!hasClients(workload) || meanOf(workload.payload) <= windowOf(network)) return [];
-  const isDistant = workload.clients.some(({ at }) => {
-    const { site, target } = placeOf(system, at, protocolNamed(system.protocol).entry);
-    return site !== network.placement[target];
-  });
-  const message =
-    "client latency is too low, because values exceed tcpWindow and the connections of clients have no window";
-  return isDistant
-    ? [{ kind: "assumption", code: "client-window", metrics: ["clientLatency"], message }]
-    : [];
-}
+/** A value exceeds the window on the way from a distant client, whose connection has no window here. */
+export const clientWindow: Rule = {
+  code: "client-window",
+  regimes: CLIENTS,
+  effect: "warn",
+  check({ system, workload }) {
+    const { network, protocol } = system;
+    const isDistant = ({ at }: { readonly at: string }): boolean => {
+      const { site, target } = placeOf(system, at, protocolNamed(protocol).entry);
+      return site !== network.placement[target];
+    };
+    const message =
+      "client latency is too low, because values exceed tcpWindow and the connections of clients have no window";
+    const isLarge = network.transport === "tcp" && meanOf(workload.payload) > windowOf(network);
+    return isLarge && workload.clients.some(isDistant) && { metrics: ["clientLatency"], message };
+  },
+};
 
 /** Returns the number of operations for a trial run, or 0 if the runs show that links hardly matter. */
 function trialLength({ system, workload, summaries: [run], operations, warmUp }: Runs): number {
   if (!run?.load) return 0;
   const { resources, byArrival } = run.load;
-  const busy = resources.find(({ name }) => isLink(name))?.utilization ?? 0;
+  const busy = Math.max(
+    0,
+    ...resources.filter(({ name }) => isLink(name)).map(({ utilization }) => utilization),
+  );
   const latency = byArrival.latency.reduce((sum, part) => sum + part, 0) / byArrival.latency.length;
   const inFlight = run.scalars.throughput * latency;
   if (!(inFlight > 0)) return 0;

@@ -3,7 +3,9 @@ import { executionTime } from "../../core/spec/setting-values.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { commitMessagesSetting } from "../../protocols/consensus/commit-messages.ts";
 import { fallsBehind } from "../capacity/saturated-run.ts";
+import { NOTABLE } from "../estimation/transport-trials.ts";
 import { PROBE_USERS, type Probed, probe } from "./probe.ts";
+import { HALF_BUSY } from "./resources.ts";
 
 interface Cost {
   readonly name: string;
@@ -38,12 +40,8 @@ const COSTS: readonly Cost[] = [
   },
 ];
 
-/** Utilization from which a capacity affects the results. */
-const BUSY = 0.5;
 /** Capacities within this factor count as a tie, because short runs cannot resolve less. */
 const LEAD = 1.03;
-/** A cost matters only if it changes the ratio of two capacities by this factor. */
-const SHIFT = 1.1;
 const MAX_USERS = 64;
 const OPERATIONS = 600;
 /** A follower that falls behind stands out only if it is busy from the start of the measurement. */
@@ -100,7 +98,7 @@ export function unequalCosts(
   // Designs of one protocol differ only where the user made them differ.
   if (unequal.length === 0 || systems.every(({ protocol }) => protocol === systems[0].protocol)) return [];
   const stated = contenders.map(capacityOf);
-  if (!showsCapacity && !stated.some(({ utilization }) => utilization >= BUSY)) return [];
+  if (!showsCapacity && !stated.some(({ utilization }) => utilization >= HALF_BUSY)) return [];
   return unequal.flatMap((cost) => {
     const equal = systems.map(equalizer(cost, systems));
     const fair = contenders.map((one, i) =>
@@ -109,7 +107,7 @@ export function unequalCosts(
     const pairs = contenders.flatMap((one, i) =>
       contenders.flatMap((other, j) => {
         const [before, after] = [stated, fair].map((all) => all[i].capacity / all[j].capacity);
-        const isDecided = before > SHIFT * after && before > 1 / LEAD && after < LEAD;
+        const isDecided = before > (1 + NOTABLE) * after && before > 1 / LEAD && after < LEAD;
         return isDecided && systems[i].protocol !== systems[j].protocol
           ? `${one.name} against ${other.name}`
           : [];

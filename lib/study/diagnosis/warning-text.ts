@@ -1,6 +1,7 @@
 /** Combines the warnings of several points or designs into a few lines. */
 
 import type { Warning } from "../../core/warning.ts";
+import { counted } from "../../core/words.ts";
 import type { PointShape } from "../planning/points.ts";
 import { isCaveat } from "./caveats.ts";
 
@@ -49,7 +50,7 @@ export function firstWarnings(warnings: readonly Warning[], most = 2): Warning[]
     const own = warnings.filter((warning) => warning.kind === kind);
     const more = own.length - most;
     if (more <= 0 || kind === "unfair") return own;
-    const message = `${own[most - 1].message} (and ${more} more ${more === 1 ? "warning" : "warnings"} of this kind)`;
+    const message = `${own[most - 1].message} (and ${counted(more, "more warning")} of this kind)`;
     return [...own.slice(0, most - 1), { ...own[most - 1], message }];
   });
 }

@@ -5,6 +5,8 @@
  * service times, and disk writes, so most of that noise cancels in the paired differences (A. M. Law,
  * Simulation Modeling and Analysis, 5th ed. 2015, §11.2).
  */
+
+import { hasClients } from "../../core/spec/no-clients.ts";
 import { seedOfRun } from "../../runs/seeds.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { precisionPlan } from "../../statistics/sequential.ts";
@@ -12,7 +14,7 @@ import { type Diagnosis, diagnose, UNDIAGNOSED } from "../diagnosis/diagnose.ts"
 import { hasMeans } from "../diagnosis/state.ts";
 import { ControlVariates, supportsControlVariates } from "../estimation/control-variates.ts";
 import type { RunSummary } from "../estimation/task.ts";
-import { LENGTHEN, LONGER_RUNS, type RunContext } from "../execution/point-run.ts";
+import { covered, LENGTHEN, LONGER_RUNS, type RunContext } from "../execution/point-run.ts";
 import { refuseIdle, runRound, runsOf, withMeasuredRate, withTrials } from "../execution/rounds.ts";
 import { costFactorOf } from "../planning/cycles.ts";
 import { hasFixedLength } from "../planning/options.ts";
@@ -65,27 +67,38 @@ export async function runPaired(
   const longest = (of: (plan: PointPlan) => number): number => Math.max(...plans.map(of));
   const operations = longest((plan) => plan.operations);
   const warmUp = longest((plan) => plan.warmUp ?? 0);
+  // A point that is measured by time keeps its own whole cycles.
+  let alike: PointPlan[] = plans.map((plan) => ({
+    ...plan,
+    warmUp,
+    ...(plan.duration === undefined && { operations }),
+  }));
   for (let longer = 0; ; longer++) {
-    const factor = LENGTHEN ** longer;
+    const factor = Math.max(...alike.map((plan) => plan.operations)) / operations;
     const cost = longest(({ system }) => costFactorOf(system, operations * factor));
-    const canLengthen = !hasFixedLength(context.settings) && longer < LONGER_RUNS && cost < LENGTHEN;
-    // A point that is measured by time keeps its own whole cycles.
-    const alike = plans.map((plan) =>
-      lengthened(
-        { ...plan, warmUp: warmUp * factor, ...(plan.duration === undefined && { operations }) },
-        factor,
-      ),
-    );
+    const canLengthen =
+      hasClients(plans[0].workload) &&
+      !hasFixedLength(context.settings) &&
+      longer < LONGER_RUNS &&
+      cost < LENGTHEN;
     const points = await runAtLength(alike, context, targetsOf, {
       factor: Math.max(factor, cost),
       canLengthen,
     });
-    if (points !== null) return Promise.all(points.map((point) => withTrials(point, context)));
+    if (!(canLengthen && points.some(isTooShort)))
+      return Promise.all(points.map((point) => withTrials(point, context)));
+    const areKnown = points.some(({ diagnosis }) => diagnosis.needs);
+    alike = points.map(({ plan, diagnosis: { needs } }) => {
+      if (areKnown) return needs ? covered(plan, needs, context.settings) : plan;
+      return lengthened({ ...plan, warmUp: Number(plan.warmUp) * LENGTHEN }, LENGTHEN);
+    });
   }
 }
 
+const isTooShort = ({ diagnosis: { state } }: PairedPoint): boolean => state === "unsettled";
+
 /**
- * Simulates the sweep points at a fixed run length. Returns null if the runs are too short for some point and
+ * Simulates the sweep points at a fixed run length. Stops early if the runs are too short for some point and
  * the caller is allowed to retry with longer runs.
  */
 async function runAtLength(
@@ -93,7 +106,7 @@ async function runAtLength(
   context: RunContext,
   targetsOf: PrecisionTargets,
   { factor, canLengthen }: { readonly factor: number; readonly canLengthen: boolean },
-): Promise<readonly PairedPoint[] | null> {
+): Promise<readonly PairedPoint[]> {
   const { level, minReplications, maxReplications } = context.settings;
   const stop = precisionPlan({
     // This relative precision has no effect, because the intervals that are checked against it are centered
@@ -116,7 +129,7 @@ async function runAtLength(
   for (let next = minReplications; ; ) {
     const open = points.filter(({ diagnosis: { state } }) => hasMeans(state) || state === "unsettled");
     await Promise.all(open.map((point) => extend(point, next, context, canLengthen)));
-    if (canLengthen && points.some(({ diagnosis: { state } }) => state === "unsettled")) return null;
+    if (canLengthen && points.some(isTooShort)) return points;
     const intervals = targetsOf(points).map(({ difference: { halfWidth, n }, targetHalfWidth }) => {
       const width = halfWidth / targetHalfWidth;
       return { mean: 0, low: -width, high: width, halfWidth: width, level, n };

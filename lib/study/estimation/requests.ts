@@ -5,6 +5,7 @@
 
 import type { SystemSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { percent } from "../../core/words.ts";
 import { findProtocol } from "../../protocols/index.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
@@ -88,13 +89,12 @@ export function sharesText({ requests, refused, unanswered }: RequestCounts, ofW
 }
 
 /** Returns the warning about requests that were rejected or got no reply. */
-export const lossWarning = (counts: RequestCounts, hasProcesses = false): Warning => ({
-  kind: "losses",
-  code: "lost-requests",
-  metrics: LATENCY_NAMES,
-  fraction: lostShare(counts),
-  message: `${sharesText(counts, " of the requests")}, so latencies${hasProcesses ? ", and any value that a request records at its end," : ""} describe only the successful requests`,
-});
+export const lossWarning = (counts: RequestCounts, hasProcesses = false): Warning =>
+  warningOf(
+    "lost-requests",
+    `${sharesText(counts, " of the requests")}, so latencies${hasProcesses ? ", and any value that a request records at its end," : ""} describe only the successful requests`,
+    { metrics: LATENCY_NAMES, fraction: lostShare(counts) },
+  );
 
 /**
  * Returns whether too many requests went unserved for a statistic to be meaningful. At most 1% of the

@@ -1,7 +1,7 @@
 /** Runs a point once or a few times, and treats the consecutive batches of those runs as independent runs. */
 import { hasFixedDemand } from "../capacity/utilization-law.ts";
-import { areCorrelated } from "../diagnosis/batches.ts";
 import { diagnose } from "../diagnosis/diagnose.ts";
+import { areCorrelated } from "../diagnosis/rules/batches.ts";
 import type { Runs } from "../diagnosis/state.ts";
 import { BRIEF_PRECISION_FACTOR } from "../estimation/brief-runs.ts";
 import { intervalOf } from "../estimation/estimates.ts";

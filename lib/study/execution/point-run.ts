@@ -16,9 +16,9 @@ import type { Interval } from "../../statistics/interval.ts";
 import { type PrecisionPlan, precisionPlan } from "../../statistics/sequential.ts";
 import { wantsCapacity } from "../capacity/saturation.ts";
 import { exceedsCapacity, floodOf, provenOverload } from "../diagnosis/demand.ts";
-import { type Diagnosis, diagnose } from "../diagnosis/diagnose.ts";
-import { heavyQueues, unseenHolds } from "../diagnosis/holds.ts";
-import { withMissedTails } from "../diagnosis/relaxation.ts";
+import { type Diagnosis, diagnose, diagnosisOf, findingsOf, withMissedTails } from "../diagnosis/diagnose.ts";
+import { evidenceOf } from "../diagnosis/evidence.ts";
+import { heavyQueues, unseenHolds } from "../diagnosis/rules/holds.ts";
 import { hasMeans, type Runs } from "../diagnosis/state.ts";
 import {
   BRIEF_PRECISION_FACTOR,
@@ -41,8 +41,9 @@ import {
 import type { Pilot, RunSummary, StudyTask } from "../estimation/task.ts";
 import { type MeasureReference, momentsAmong } from "../metrics/metrics.ts";
 import { LOCKED_DISKS, settingsAt } from "../planning/batches.ts";
-import { costFactorOf, cyclesOf } from "../planning/cycles.ts";
+import { CHEAP_REQUESTS, costFactorOf, cyclesOf } from "../planning/cycles.ts";
 import type { IdleMachines } from "../planning/idle-machines.ts";
+import type { Covering } from "../planning/observed-cycle.ts";
 import { hasFixedLength, MIN_RUNS, type RunSettings } from "../planning/options.ts";
 import { built, lengthened, type PointPlan } from "../planning/plan.ts";
 import { queuesOf } from "../planning/run-lengths.ts";
@@ -161,22 +162,42 @@ async function runAsPlanned(planned: PointPlan, context: RunContext): Promise<Po
       : await runBriefly(plan, context);
   if (early !== null) return early;
   let current = plan;
-  for (let longer = 0; ; longer++) {
+  for (let [longer, isCovering] = [0, false]; ; longer++) {
     const isCheap =
       costFactorOf(plan.system, current.operations) < LENGTHEN &&
       (!plan.batches || LENGTHEN_BATCHES * current.operations <= MAX_BATCHED_OPERATIONS);
-    const canLengthen = !hasFixedLength(settings) && longer < maxLengthenings(plan) && isCheap;
+    const canLengthen =
+      hasClients(plan.workload) &&
+      !hasFixedLength(settings) &&
+      longer < maxLengthenings(plan) + Number(isCovering) &&
+      isCheap;
+    const factor = Math.max(1, Math.floor(current.operations / plan.operations));
     const outcome = await (plan.batches
       ? runBatchesAtLength(current, context, longer > 0, canLengthen)
-      : runAtLength(current, context, LENGTHEN ** longer, canLengthen, begun.splice(0)));
-    if (outcome !== null) return outcome;
+      : runAtLength(current, context, factor, canLengthen, begun.splice(0)));
+    if ("plan" in outcome) return outcome;
     const warmUp =
       settings.warmUp === null && current.warmUp !== null
         ? longerWarmUp(current, current.warmUp)
         : plan.warmUp;
-    current = { ...lengthened(current, plan.batches ? LENGTHEN_BATCHES : LENGTHEN), warmUp };
+    // A slow event takes one more step, because the first only shows its period.
+    isCovering = Number(outcome.needs?.operations) <= CHEAP_REQUESTS;
+    current = outcome.needs
+      ? covered(current, outcome.needs, settings)
+      : { ...lengthened(current, plan.batches ? LENGTHEN_BATCHES : LENGTHEN), warmUp };
   }
 }
+
+/** Gives a plan the lengths that cover a slow event. A warm-up that the user has set stays. */
+export const covered = (
+  plan: PointPlan,
+  { warmUpUntil, ...lengths }: Covering,
+  settings: RunSettings,
+): PointPlan => ({
+  ...plan,
+  ...lengths,
+  ...(settings.warmUp === null && { warmUpUntil: Math.max(warmUpUntil, plan.warmUpUntil ?? 0) }),
+});
 
 /**
  * Like `runAtLength`, for a fixed number of runs with batches. A point that needed longer runs has rare episodes of
@@ -187,12 +208,12 @@ async function runBatchesAtLength(
   context: RunContext,
   isLengthened: boolean,
   canLengthen: boolean,
-): Promise<PointOutcome | null> {
+): Promise<PointOutcome | Diagnosis> {
   const outcome = await runInBatches(plan, context, context.settings.minReplications, canLengthen);
   const { state } = outcome.diagnosis;
   const isTooShort =
     state === "unsettled" || (state === "steady" && isLengthened && !outcome.precisionReached);
-  return isTooShort && canLengthen ? null : outcome;
+  return isTooShort && canLengthen ? outcome.diagnosis : outcome;
 }
 
 /**
@@ -349,7 +370,7 @@ export function outlookOf(
 }
 
 /**
- * Runs a point at a fixed run length. Returns null if the runs are too short and may be lengthened.
+ * Runs a point at a fixed run length. Returns only the diagnosis if the runs are too short and may be lengthened.
  *
  * @param replications the first runs of this length, if some are done already
  */
@@ -359,7 +380,7 @@ async function runAtLength(
   factor: number,
   canLengthen: boolean,
   summaries: RunSummary[],
-): Promise<PointOutcome | null> {
+): Promise<PointOutcome | Diagnosis> {
   const { settings, isSettled } = context;
   const { minReplications, maxReplications, level } = settings;
   const precision = isSettled === undefined ? settings.precision : UNREACHABLE_PRECISION;
@@ -385,19 +406,22 @@ async function runAtLength(
   for (let next = minReplications - summaries.length; ; ) {
     const round = { first: summaries.length, count: next, warmUp };
     const limit = await runRound(plan, context, round, summaries);
-    const runs = runsOf(plan, context, summaries, warmUp, canLengthen);
-    const diagnosis = diagnose({ ...runs, ...outlook }, limit);
+    const evidence = evidenceOf(
+      { ...runsOf(plan, context, summaries, warmUp, canLengthen), ...outlook },
+      limit,
+    );
+    const diagnosis = diagnosisOf(evidence);
     if (!hasMeans(diagnosis.state) && diagnosis.state !== "unsettled") return done(diagnosis, false);
     // Check for machine settings without effect only after ruling out overload. An overloaded node may never
     // get to send a message, which would make its link settings look unused.
     if (summaries.length === minReplications) await refuseIdle(plan, context, summaries);
     control?.update(summaries);
     if (summaries.length === minReplications) forTails = runsForTails(plan, context, summaries);
-    isHeavy ||= heavyQueues(runs).length > 0;
-    const isWhole = summaries.length >= forTails && (!isHeavy || unseenHolds(runs).length === 0);
+    isHeavy ||= heavyQueues(evidence).length > 0;
+    const isWhole = summaries.length >= forTails && findingsOf(unseenHolds, evidence).length === 0;
     if (isSettled?.({ ...done(diagnosis, true), canLengthen }, isWhole)) return done(diagnosis, true);
     if (diagnosis.state === "unsettled" && canLengthen)
-      return diagnosis.isFinal ? done(diagnosis, false) : null;
+      return diagnosis.isFinal ? done(diagnosis, false) : diagnosis;
     const affordable = isSettled === undefined ? affordableRuns(settings, summaries, warmUp) : most;
     const allowed = Math.min(most, Math.max(fewest, affordable));
     // With a heavy tail of unknown law, any earlier stop would favor the samples that lack its rare events.
@@ -418,7 +442,7 @@ async function runAtLength(
     const isReached = check.reached && isWhole;
     const isRough = !isReached && allowed < most && summaries.length >= allowed;
     if (check.done) {
-      const last = isWhole ? diagnosis : withMissedTails(diagnosis, runs);
+      const last = isWhole ? diagnosis : withMissedTails(diagnosis, evidence);
       return done(isRough ? asRough(last, summaries.length) : last, isReached);
     }
     // With control variates, check the precision again at `PILOT_RUNS` runs. From then on, the narrower

@@ -215,8 +215,9 @@ export async function withTrials<Point extends { readonly plan: PointPlan; reado
   point: Point,
   context: Pick<RunContext, "executor" | "work" | "codes" | "signal">,
 ): Promise<Point> {
-  const { trials, ...diagnosis } = point.diagnosis;
-  if (trials === undefined) return point;
+  const { diagnosis } = point;
+  const { trials = [] } = diagnosis;
+  if (trials.length === 0) return point;
   const { key, system, protocol } = point.plan;
   const code = context.codes.get(protocol)?.text;
   const work = { ...context.work, name: "runTrialsTask", run: runTrialsTask };
@@ -227,7 +228,10 @@ export async function withTrials<Point extends { readonly plan: PointPlan; reado
       return outcome.is === "done" && outcome.value !== null ? [idealTransport(one, outcome.value)] : [];
     }),
   );
-  return { ...point, diagnosis: { ...diagnosis, warnings: [...diagnosis.warnings, ...found.flat()] } };
+  return {
+    ...point,
+    diagnosis: { ...diagnosis, trials: [], warnings: [...diagnosis.warnings, ...found.flat()] },
+  };
 }
 
 /** Collects the facts that the diagnosis of a point needs. If it has batches, they count as its runs. */

@@ -3,6 +3,8 @@
  * but not the events that no request causes, such as those of a week of mining. The budget counts events and never
  * reads a clock, so a seed gives the same result on every machine.
  */
+
+import { warningOf } from "../../core/warning-codes.ts";
 import type { Diagnosis } from "../diagnosis/diagnose.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { requestsIn } from "../estimation/requests.ts";
@@ -37,6 +39,6 @@ export function asRough(diagnosis: Diagnosis, runs: number): Diagnosis {
   if (!hasMeans(diagnosis.state)) return diagnosis;
   const finding = `the result is rough, because it comes from only ${runs} expensive runs`;
   const message = `${finding}; set runs=${4 * runs} to halve its confidence intervals`;
-  const warning = { kind: "assumption", code: "rough-result", message, finding } as const;
+  const warning = warningOf("rough-result", message, { finding });
   return { ...diagnosis, warnings: [...diagnosis.warnings, warning] };
 }

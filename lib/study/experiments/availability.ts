@@ -12,6 +12,7 @@ import { NO_CLIENTS } from "../../core/spec/no-clients.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { parseQuantity, type TimeInput } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { checkSeed, seedOfRun } from "../../runs/seeds.ts";
 import { countedInterval } from "../../statistics/counted.ts";
@@ -99,7 +100,7 @@ export class AvailabilityResult extends BaseResult implements Result<Availabilit
       "no outage occurred, so there is only an upper bound on unavailability; simulate a longer span";
     const sawNone = this.rows.every(({ unavailability }) => unavailability <= 0);
     this.warnings = [
-      ...(sawNone ? [{ kind: "short-run", code: "no-outage", message } as const] : []),
+      ...(sawNone ? [warningOf("no-outage", message)] : []),
       ...settingWarnings(system, NO_CLIENTS),
     ];
   }

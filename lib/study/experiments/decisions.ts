@@ -6,6 +6,7 @@
 import { setImmediate as yieldToEventLoop } from "node:timers/promises";
 import { EventLimitError } from "../../core/errors.ts";
 import { formatQuantity, SI_UNIT } from "../../core/units.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { seedOfRun } from "../../runs/seeds.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { OK } from "../../simulation/timed/history.ts";
@@ -179,9 +180,7 @@ export async function runDecisions(
     reason,
     warnings: [
       ...(state === "partly answered" ? [lossWarning(requests)] : []),
-      ...(state === "no answers"
-        ? [{ kind: "losses", code: "no-answers", message: `${reason}` } as const]
-        : []),
+      ...(state === "no answers" ? [warningOf("no-answers", `${reason}`)] : []),
       ...settingWarnings(system, workload),
     ],
     ...NO_FINDINGS,

@@ -16,6 +16,7 @@ import { checkNames, DomainError, unknownName } from "../../core/errors.ts";
 import { checkNumber, type NumberParameter } from "../../core/settings/parameters.ts";
 import { fileNotes } from "../../core/spec/file-notes.ts";
 import { parseQuantity, type TimeInput } from "../../core/units.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import type { StorageSystem, StorageTotals } from "../../protocols/replication/storage-run.ts";
 import { valueIn } from "../../runs/task.ts";
 import { rateInterval, shareInterval } from "../../statistics/counted.ts";
@@ -270,7 +271,7 @@ function resultOf(
   ];
   const message =
     "no data was lost, so there is only an upper bound on the loss rate; use models.timeToDataLoss to estimate rare losses";
-  const warnings = hit.length === 0 ? [{ kind: "short-run", code: "no-data-loss", message } as const] : [];
+  const warnings = hit.length === 0 ? [warningOf("no-data-loss", message)] : [];
   const result = asResult(numbers, {
     rows,
     warnings,

@@ -3,6 +3,7 @@ import type { Chart } from "../../charts/chart.ts";
 import { dotsFigure } from "../../charts/figures/dots.ts";
 import { checkNames } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import type { Statistic } from "../../derive/causal/sampling.ts";
 import { intervalText, largestMiss, type SiteLatency, timeText } from "../derive/sites.ts";
 import { type FigureWords, WORD_KEYS, warned } from "../plots/figure-text.ts";
@@ -83,10 +84,7 @@ export class PlacementResult extends BaseResult implements Result<PlacementRow> 
       return `${row.system}: ${placementText(row)}. The simulated ${minimize} is ${seen(row.sites)}${later ?? ""}.`;
     });
     this.headline = [...caveats.map((text) => `Warning: ${text}.`), ...findings].join("\n");
-    this.warnings = [
-      ...caveats.map((message) => ({ kind: "assumption", code: "placement-caveat", message }) as const),
-      ...warnings,
-    ];
+    this.warnings = [...caveats.map((message) => warningOf("placement-caveat", message)), ...warnings];
   }
 
   /** The best placement of each system. */

@@ -6,6 +6,7 @@ import { changes } from "../../core/spec/features.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { hasJitter } from "../../core/spec/one-way-delay.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { isPermanent } from "./fault-cycles.ts";
 import { MIN_RUNS, MIN_STEADY_OPERATIONS, type RunSettings } from "./options.ts";
@@ -48,11 +49,10 @@ export const settingsAt = (
     ? { ...settings, minReplications: MIN_RUNS, maxReplications: MIN_RUNS }
     : settings;
 
-export const LOCKED_DISKS: Warning = {
-  kind: "assumption",
-  code: "more-runs",
-  message: `${MIN_RUNS} runs were needed, because busy disks with a constant fsync time keep their phases for a whole run; give fsync a distribution to allow fewer`,
-};
+export const LOCKED_DISKS: Warning = warningOf(
+  "more-runs",
+  `${MIN_RUNS} runs were needed, because busy disks with a constant fsync time keep their phases for a whole run; give fsync a distribution to allow fewer`,
+);
 
 /** Rejects batches that would not be alike, or that would be too short. */
 export function checkBatches(

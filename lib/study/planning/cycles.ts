@@ -18,7 +18,7 @@ export interface RunLengths {
 }
 
 /** Number of requests that a run may always take to cover its cycles. */
-const CHEAP_REQUESTS = 200_000;
+export const CHEAP_REQUESTS = 200_000;
 /** Upper limits for a small system: on the requests of a run, and on their product with the number of nodes. */
 const [MAX_REQUESTS, MAX_COST] = [2.5e6, 5e6];
 /** If a run spans this many periods, it does not matter that the last one is incomplete. */

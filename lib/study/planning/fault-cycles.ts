@@ -7,13 +7,15 @@ import type { SystemSpec } from "../../core/spec/system.ts";
 export const neverEnds = ({ when }: FaultSpec): boolean =>
   when.times === "scheduled" && when.lasts === null && when.until === null;
 
+export const startOf = ({ when }: FaultSpec): number => (when.times === "scheduled" ? when.at : 0);
+
 /** Returns whether a fault is active for the whole run. */
 export const isPermanent = (fault: FaultSpec): boolean =>
   neverEnds(fault) && fault.when.times === "scheduled" && fault.when.at === 0;
 
 /** Something that recurs while a system runs. Times are in seconds, and are means if it is random. */
 export interface Cycle {
-  readonly kind: "fault" | "stalls" | "protocol" | "schedule";
+  readonly kind: "fault" | "stalls" | "protocol" | "schedule" | "wait";
   readonly name: string;
   /** Time from one start to the next. */
   readonly period: number;

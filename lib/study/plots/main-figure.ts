@@ -4,6 +4,7 @@ import type { Chart } from "../../charts/chart.ts";
 import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { extent } from "../../charts/ticks.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { listed } from "../../core/words.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { predictedMetrics } from "../comparison/predicted-metrics.ts";
@@ -176,7 +177,7 @@ function wholeSweep(result: ResultData, parts: readonly PlotOptions[], given: Sw
   if (fitsPalette(rows, x)) return plot(result, { x, y, ...(quantiles && { quantiles }), ...given });
   const count = rowsAt(result, at).length;
   const message = `only ${count} of ${rows.length} points are shown; other values of ${listed(splitBy(rows, at).map(parameterTitle))} are left out`;
-  return plot(result, first, [{ kind: "assumption", code: "hidden-points", message }]);
+  return plot(result, first, [warningOf("hidden-points", message)]);
 }
 
 /** Lists the parameters of which `at` leaves out some values. */

@@ -2,6 +2,7 @@
 
 import { groupBy } from "../../core/collections/records.ts";
 import { type Note, notesOn, type Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { listed } from "../../core/words.ts";
 import { causeOf } from "../../formula/model-point.ts";
 import { withKnownCapacities } from "../capacity/saturation.ts";
@@ -161,8 +162,8 @@ export function studyMetric(where: string, name: string, rows: readonly StudyRow
 function rowWarnings({ complete, rows, facts }: ResultData, row: StudyRow): Warning[] {
   const stopped = complete ? [] : [`stopped after ${rows.length} of ${facts.points} points`];
   return [
-    ...stopped.map((message) => ({ kind: "short-run", code: "stopped", message }) as const),
-    ...unsafeNotes([row]).map((message) => ({ kind: "assumption", code: "unsafe", message }) as const),
+    ...stopped.map((message) => warningOf("stopped", message)),
+    ...unsafeNotes([row]).map((message) => warningOf("unsafe", message)),
     ...(hasMeans(row.state) ? (row.warnings ?? []) : []),
   ];
 }

@@ -3,7 +3,7 @@
 import { capacityRunOf, saturationOf } from "../capacity/saturation.ts";
 import { resolutionOf } from "../capacity/saturation-search.ts";
 import type { CompareSpec } from "../comparison/comparison.ts";
-import { compareAll } from "../comparison/verdicts.ts";
+import { compareAll, withDoubts } from "../comparison/verdicts.ts";
 import { omittedCycleWarning } from "../diagnosis/cycles.ts";
 import { nodeText } from "../diagnosis/demand.ts";
 import type { Estimates } from "../estimation/estimates.ts";
@@ -25,18 +25,17 @@ export function withCapacity(row: StudyRow, compared: readonly CompareSpec[]): S
   const judged = compareAll(compared, predictions, { state: "steady", estimates, unserved: 0 });
   const { limit } = saturation;
   const { omits } = capacityRunOf(system, workload);
+  const warnings = omits ? [...row.warnings, omittedCycleWarning(omits)] : row.warnings;
   return {
     ...row,
-    ...(omits && { warnings: [...row.warnings, omittedCycleWarning(omits)] }),
+    warnings,
     limitedBy:
       limit === null
         ? "the protocol's locks, windows, or timers"
         : (limit.label ?? `${limit.name} of ${nodeText(limit.node, limit.role)}`),
     measures: { ...measures, capacity },
     comparisons: row.comparisons.map((one, i) =>
-      one.measure !== "capacity" || one.unstable !== null
-        ? one
-        : { ...judged[i], ...(omits && judged[i].verdict && { verdict: "undecided" as const }) },
+      one.measure === "capacity" ? withDoubts(judged[i], { warnings }) : one,
     ),
   };
 }

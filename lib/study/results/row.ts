@@ -6,6 +6,7 @@
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { measuresUnder } from "../../simulation/deployment.ts";
 import { observedNames } from "../../simulation/observations.ts";
@@ -153,7 +154,7 @@ function simulatedRow(
   const growing = unboundedAt(outcome).filter((name) => measures[name]);
   const requests = countRequests(outcome.wholes ?? summaries);
   const unserved = unservedShare(requests, plan.system);
-  const judged = compareAll(compared, predictions, { state, estimates, unserved });
+  const judged = compareAll(compared, predictions, { state, estimates, unserved, workload: plan.workload });
   return {
     point: plan.point,
     key: plan.key,
@@ -215,7 +216,7 @@ const lengthsOf = ({
 
 const inputWarnings = (predictions: readonly Prediction[]): Warning[] =>
   predictions.flatMap(({ contradictions = [] }) =>
-    contradictions.map((message) => ({ kind: "assumption", code: "contradicted-input", message }) as const),
+    contradictions.map((message) => warningOf("contradicted-input", message)),
   );
 
 const rateAtLoad = ({ load, arrivals }: WorkloadSpec): Pick<StudyRow, "rate"> =>

@@ -6,6 +6,7 @@ import { DomainError } from "../../core/errors.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { NodeId, SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import type { ProtocolCode } from "../../runs/code/protocol-code.ts";
 import type { Executor } from "../../runs/executor.ts";
@@ -173,7 +174,7 @@ export function overloaded({ system, workload }: Staged): Measured | null {
     state: "unstable",
     failure,
     bottleneck: demand && { resource: demand.resource, utilization: null, demand: demand.utilization },
-    warnings: [{ kind: "overload", message: failure }],
+    warnings: [warningOf("unstable", failure)],
     lost: null,
     operations: 0,
     monthlyCost: null,

@@ -121,6 +121,7 @@ export function withLastModel(
   const judged = rows.map((row, i) => {
     const simulated = {
       state: row.state,
+      workload: row.workload,
       estimates: estimatesOf(row),
       unserved: unservedShare(row, row.system),
     };

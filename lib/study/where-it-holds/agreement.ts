@@ -5,7 +5,7 @@ import { percent } from "../../core/words.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { relativeError, type Tolerance, verdict } from "../../statistics/verdict.ts";
 import { type Prediction, predict } from "../comparison/comparison.ts";
-import { mayBeTooShort } from "../comparison/verdicts.ts";
+import { judgedState, mayBeTooShort } from "../comparison/verdicts.ts";
 import { overloadText, provenOverload } from "../diagnosis/demand.ts";
 import type { Bottleneck } from "../diagnosis/diagnose.ts";
 import { warningsFor } from "../diagnosis/relevance.ts";
@@ -141,7 +141,7 @@ export function findingOf(
   { diagnosis, summaries, control, plan }: PointOutcome,
   level: number,
 ): Finding {
-  const { state, isImproving } = diagnosis;
+  const [state, { isImproving }] = [judgedState({ ...diagnosis, ...plan }), diagnosis];
   const reason = diagnosis.reason ?? state;
   if (state === "unstable") return overloaded(prediction, reason);
   if (!hasMeans(state) && state !== "unsettled") return without("undecided", reason);

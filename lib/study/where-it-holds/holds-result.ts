@@ -6,6 +6,7 @@ import { seriesFigure } from "../../charts/figures/series.ts";
 import { DomainError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { percent } from "../../core/words.ts";
 import type { Tolerance } from "../../statistics/verdict.ts";
 import type { Bottleneck } from "../diagnosis/diagnose.ts";
@@ -315,5 +316,5 @@ function warningsOf({ axes, checked, lines }: Found, rows: readonly ValidityRow[
   if (open.length === 0) return mergeWarnings(sources);
   const count = open.length === 1 ? "1 point is" : `${open.length} points are`;
   const message = `${count} undecided, such as ${settingsText(axes, open[0].point)}: ${open[0].reason ?? "the confidence interval straddles the tolerance"}`;
-  return [{ kind: "short-run", code: "undecided-points", message }, ...mergeWarnings(sources)];
+  return [warningOf("undecided-points", message), ...mergeWarnings(sources)];
 }

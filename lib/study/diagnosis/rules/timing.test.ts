@@ -1,10 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../../core/spec/faults.ts";
-import { NO_CLIENTS } from "../../core/spec/no-clients.ts";
-import { earlyFaults, lateFaults, startOf, staysFaulty } from "./lasting-faults.ts";
-import { RECOVERY, runs, SCHEDULED, withFaults } from "./runs.fixture.ts";
-import type { Runs } from "./state.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { NO_CLIENTS } from "../../../core/spec/no-clients.ts";
+import { startOf } from "../../planning/fault-cycles.ts";
+import { evidenceOf } from "../evidence.ts";
+import { findings } from "../rules.fixture.ts";
+import { RECOVERY, runs, SCHEDULED, withFaults } from "../runs.fixture.ts";
+import type { Runs } from "../state.ts";
+import * as timing from "./timing.ts";
+
+const [earlyFaults, lateFaults] = [findings(timing.earlyFault), findings(timing.lateFault)];
+const staysFaulty = (given: Runs): boolean => evidenceOf(given).regime === "degraded";
 
 const crash = (at: number) => fault.crash({ node: 1, at });
 const pause = (at: number) => fault.pause({ node: 1, at, lasts: 2 });
@@ -27,22 +33,19 @@ test("lasting faults matter only in runs that measure a steady state", () => {
   assert.ok(isFaulty({ operations: 10 }));
 });
 
-test("a lasting fault is late if it begins after the middle of every run", () => {
-  assert.deepEqual(lateFaults(runs(uneven, withFaults(crash(80)))), []);
+test("a lasting fault is late if it begins in the second half of the runs", () => {
+  assert.deepEqual(lateFaults(runs(uneven, withFaults(crash(85)))), []);
   assert.match(
-    lateFaults(runs(uneven, withFaults(crash(5), crash(81))))[0].message,
-    /^the crash fault at 81 s/,
+    lateFaults(runs(uneven, withFaults(crash(5), crash(86))))[0].message,
+    /^the crash fault at 86 s/,
   );
 });
 
-test("a fault is early if it ends for good before any run measures", () => {
+test("a fault is early if it ends for good before the runs measure", () => {
   const early = withFaults(pause(7));
-  assert.match(
-    earlyFaults(runs(uneven, early))[0].message,
-    /at 7 s ends during the warm-up, which lasts 10 s/,
-  );
+  assert.match(earlyFaults(runs({}, early))[0].message, /at 7 s ends during the warm-up, which lasts 10 s/);
   for (const other of [pause(8), crash(1), fault.pause({ node: 1, at: 1, lasts: 1, every: 5 })])
-    assert.deepEqual(earlyFaults(runs(uneven, withFaults(other))), []);
+    assert.deepEqual(earlyFaults(runs({}, withFaults(other))), []);
   for (const more of [{ workload: NO_CLIENTS }, RECOVERY, { summaries: [] }])
     assert.deepEqual(earlyFaults(runs({}, { ...early, ...more })), []);
 });

@@ -1,10 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readSystem } from "../../scenario/systems.ts";
-import { areCorrelated, growthOverBatches, unsettledBatches } from "./batches.ts";
-import { CLOSED, run, runs, startsAt } from "./runs.fixture.ts";
-import { setupWarnings } from "./setup.ts";
-import type { Runs } from "./state.ts";
+import { readSystem } from "../../../scenario/systems.ts";
+import { findings, message } from "../rules.fixture.ts";
+import { CLOSED, run, runs, startsAt } from "../runs.fixture.ts";
+import type { Runs } from "../state.ts";
+import { areCorrelated, fewRuns, shortBatches } from "./batches.ts";
+import * as overload from "./overload.ts";
+import { drift } from "./settling.ts";
+
+const growthOverBatches = message(overload.growingLatency);
 
 /** Builds a run of 10,000 requests at 100/s, given the latency of each of its 80 parts. */
 function batched(latencyOf: (part: number) => number, more: Partial<Runs> = {}): Runs {
@@ -40,32 +44,21 @@ test("two neighbors in each run are enough to find a correlation", () => {
 
 test("latency that grows over the batches is an overload, except in a closed loop", () => {
   // The parts are 1.25 s apart.
-  startsAt(0.07, (slope) => growthOverBatches(batched((part) => 1 + slope * 1.25 * part)));
+  startsAt(0.014, (slope) => growthOverBatches(batched((part) => 1 + slope * 1.25 * part)));
   assert.equal(growthOverBatches(batched((part) => 1 + part, CLOSED)), null);
 });
 
-test("a drift leaves a run unsettled, and a correlation does if longer runs can follow and it matters", () => {
-  startsAt(0.05, (step) => unsettledBatches(batched((part) => (part < 40 ? 1 - step : 1 + step))));
-  const stateAt = (size: number, canLengthen: boolean) =>
-    unsettledBatches(batched(wave(0.95, size), { canLengthen }))?.state;
-  assert.deepEqual(
-    [stateAt(0.1, true), stateAt(0.1, false), stateAt(0.001, true)],
-    ["unsettled", undefined, undefined],
-  );
-});
-
-test("a first batch far from the others still belongs to the warm-up", () => {
-  const withSpike = (at: number) => (size: number) =>
-    unsettledBatches(batched((part) => (part === at ? 1 + 8 * size : 1)));
-  startsAt(0.05, withSpike(0));
-  assert.equal(withSpike(40)(1), null);
+test("a drift leaves a run unsettled, and a correlation calls for longer runs if it matters", () => {
+  startsAt(0.05, (step) => message(drift)(batched((part) => (part < 40 ? 1 + step : 1 - step))));
+  const matters = (size: number): boolean => findings(shortBatches)(batched(wave(0.95, size))).length > 0;
+  assert.deepEqual([0.1, 0.001].map(matters), [true, false]);
 });
 
 test("batches get a warning only in systems whose coverage is unknown", () => {
   const warns = (name: string, isBatched: boolean, ...settings: string[]): boolean => {
     const { system, workload } = readSystem("x", name, settings);
     const given = isBatched ? batched(() => 1, { system, workload }) : runs({}, { system, workload });
-    return setupWarnings(given).some(({ code }) => code === "few-runs");
+    return findings(fewRuns)(given).length > 0;
   };
   assert.deepEqual(
     [

@@ -1,8 +1,8 @@
 /** Tests what a study of one run, or of short runs, reports. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
-import { study } from "../study.ts";
+import { type ScenarioSettings, scenario } from "../../../scenario/scenario.ts";
+import { study } from "../../study.ts";
 
 const oneRun = (name: string, settings: ScenarioSettings, seed: number) =>
   study(scenario(name, { runs: 1, ...settings })).run({ seed, workers: 1, progress: false });

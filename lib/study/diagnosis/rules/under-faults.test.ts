@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../../core/spec/faults.ts";
-import { NO_CLIENTS } from "../../core/spec/no-clients.ts";
-import type { SystemSpec } from "../../core/spec/system.ts";
-import { readSystem } from "../../scenario/systems.ts";
-import { coveringCycles } from "../planning/cycles.ts";
-import { readRunOptions } from "../planning/options.ts";
-import { plannedLengths } from "../planning/run-lengths.ts";
-import { diagnose } from "./diagnose.ts";
-import { fewRelaxations } from "./relaxation.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { NO_CLIENTS } from "../../../core/spec/no-clients.ts";
+import type { SystemSpec } from "../../../core/spec/system.ts";
+import { readSystem } from "../../../scenario/systems.ts";
+import { coveringCycles } from "../../planning/cycles.ts";
+import { readRunOptions } from "../../planning/options.ts";
+import { plannedLengths } from "../../planning/run-lengths.ts";
+import { diagnose } from "../diagnose.ts";
+import { findings, message } from "../rules.fixture.ts";
 import {
   copies,
   endsAt,
@@ -22,18 +22,28 @@ import {
   startsAt,
   stub,
   use,
-} from "./runs.fixture.ts";
-import type { Runs } from "./state.ts";
-import { tooShortUnderFaults, trendOf } from "./under-faults.ts";
+} from "../runs.fixture.ts";
+import type { Runs } from "../state.ts";
+import * as relaxation from "./relaxation.ts";
+import * as settling from "./settling.ts";
+
+const fewRelaxations = findings(relaxation.fewBusyPeriods);
 
 const ONCE = [fault.pause({ node: 0, at: 1, lasts: 1 })];
 const RECURRING = [fault.pause({ node: 0, at: 1, lasts: 1, every: 10 })];
 const paused = (system: SystemSpec = PLAIN, faults = RECURRING): { system: SystemSpec } => ({
   system: { ...system, faults },
 });
-const reasonOf = (given: Runs): string | undefined => tooShortUnderFaults(given)?.reason?.split(";")[0];
+const reasonOf = (given: Runs): string | undefined =>
+  message(settling.longDurations, relaxation.coldQueue, settling.driftUnderFaults)(given) ?? undefined;
 
-const trend = (...parts: number[][]) => trendOf("x", parts, { level: 0.95, precision: 0.05 });
+const trend = (...parts: number[][]) =>
+  findings(settling.driftUnderFaults)(
+    runs(
+      parts.map((one) => ({ trend: one.map((ms) => ms / 1000) })),
+      paused(),
+    ),
+  )[0] ?? null;
 const twice = (means: number[]) => trend(means, means);
 const line = (step: number): number[] => Array.from({ length: 8 }, (_, at) => 10 + step * (at - 3.5));
 
@@ -41,7 +51,7 @@ test("a trend counts once it moves the second half by the precision", () => {
   // The second half lies two steps from the mean of 10.
   startsAt(0.25, (step) => twice(line(step)));
   startsAt(0.25, (step) => twice(line(-step)));
-  assert.match(String(twice(line(1))?.reason), /^x rises .* at least 20%/);
+  assert.match(twice(line(1)).message, /from 8 ms .* to 12 ms/);
   assert.deepEqual([twice(line(1))?.isImproving, twice(line(-1))?.isImproving], [false, true]);
 });
 
@@ -58,7 +68,7 @@ test("a spike, a step, a sawtooth, or a recovery is no trend", () => {
     [1, 9, 7, 5, 3, 2, 1, 1],
   ])
     assert.equal(twice(means), null, String(means));
-  assert.ok(twice([1, 2, 30, 4, 5, 6, 7, 8]));
+  assert.ok(twice([1, 2, 9, 4, 5, 6, 7, 8]));
 });
 
 test("a trend gets longer runs if the faults recur, and otherwise a warning", () => {
@@ -95,28 +105,30 @@ test("the trend of a requested metric counts only if the faults recur", () => {
         { ...paused(observing(), faults), measures: [{ measure, statistic: "mean" }] },
       ),
     );
-  assert.match(String(found(RECURRING, "wait")), /^the wait falls .* at least 20%/);
+  assert.match(String(found(RECURRING, "wait")), /^the wait drifts from 12 s/);
   assert.deepEqual([found(ONCE, "wait"), found(RECURRING, "throughput")], [undefined, undefined]);
 });
 
 const station = (load: number, parts: RunParts = {}, more: Partial<Runs> = {}): Runs => {
   const settings = ["serviceTime=1ms", "serviceScv=1", `rate=${1000 * load}/s`];
   const { system, workload } = readSystem("x", "station", settings);
-  const each = { values: [0.001], resources: [use("CPU", load)], ...parts };
+  const { warmUp = 1000, operations = 10_000 } = more;
+  const profile = { from: warmUp / (1000 * load), to: (warmUp + operations) / (1000 * load) };
+  const each = { profile, values: [0.001], resources: [use("CPU", load)], ...parts };
   return runs(copies(5, each), { ...paused(system), workload, ...more });
 };
 
 test("a queue's empty start may lower the latency by a fifth of the precision", () => {
-  // At 90%, the relaxation time is 200 requests. Without a warm-up, n requests lack 100/n of the wait,
+  // At 90%, the relaxation time is 162 requests. Without a warm-up, n requests lack 81/n of the wait,
   // which is 9 ms of the latency of 10 ms.
-  endsAt(9000, (operations) => reasonOf(station(0.9, {}, { warmUp: 0, operations })));
-  endsAt(200 * Math.log(4.5), (warmUp) => reasonOf(station(0.9, {}, { warmUp, operations: 2000 })));
-  assert.match(String(reasonOf(station(0.98))), /utilization of 98% starts empty, .* of 20000 requests/);
+  endsAt(7290, (operations) => reasonOf(station(0.9, {}, { warmUp: 0, operations })));
+  endsAt(162 * Math.log(3.645), (warmUp) => reasonOf(station(0.9, {}, { warmUp, operations: 2000 })));
+  assert.match(String(reasonOf(station(0.98))), /utilization of 98% starts empty, .* of 19000 requests/);
 });
 
 test("each of four queues gets a quarter of the warm-up", () => {
   const { system, workload } = readSystem("x", "balancer", ["servers=4", "serviceTime=1ms", "rate=3920/s"]);
-  assert.match(String(reasonOf(station(0.98, {}, { ...paused(system), workload }))), / of 79000 requests/);
+  assert.match(String(reasonOf(station(0.98, {}, { ...paused(system), workload }))), / of 76000 requests/);
 });
 
 test("a queue's empty start does not matter beside a slow fault, except to a median", () => {
@@ -136,26 +148,6 @@ test("runs with faults must span 400 relaxation times together", () => {
     return fewRelaxations({ ...short, summaries: copies(count, short.summaries[0]) }).length > 0;
   };
   assert.deepEqual([79, 81].map(warns), [true, false]);
-});
-
-test("an own protocol's runs are too short if their medians differ by a third, and not only their means", () => {
-  const found = (...values: number[][]): string | undefined =>
-    reasonOf(
-      runs(
-        values.map((one) => ({ values: one })),
-        paused(),
-      ),
-    );
-  const differing = (variance: number) =>
-    found(...[-1, 1].map((sign) => [0.2 + 0.2 * sign * Math.sqrt(variance / 2)]));
-  assert.deepEqual([0.098, 0.102].map(differing).map(Boolean), [false, true]);
-  assert.equal(found([0.2, 0.2, 0.2], [0.2, 0.2, 5]), undefined);
-  assert.equal(
-    reasonOf(
-      station(0.1, {}, { summaries: runs([{ values: [1] }, { values: [5] }]).summaries, warmUp: 1e4 }),
-    ),
-    undefined,
-  );
 });
 
 test("requests that only a fault holds up do not count as in flight", () => {

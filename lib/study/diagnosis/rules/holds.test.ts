@@ -1,10 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { workload } from "../../core/spec/workloads.ts";
-import type { Holds } from "../../simulation/processes/holds.ts";
-import { heavyQueues, heavyTailOf, unfilledResource, unseenHolds } from "./holds.ts";
-import { CLOSED, endsAt, PLAIN, runs, spread, startsAt } from "./runs.fixture.ts";
-import type { Runs } from "./state.ts";
+import { workload } from "../../../core/spec/workloads.ts";
+import type { Holds } from "../../../simulation/processes/holds.ts";
+import { evidenceOf } from "../evidence.ts";
+import { findings } from "../rules.fixture.ts";
+import { CLOSED, endsAt, runs, spread } from "../runs.fixture.ts";
+import type { Runs } from "../state.ts";
+import { heavyQueues, heavyTailOf, unseenHolds } from "./holds.ts";
+
+const heavyIn = (given: Runs) => heavyQueues(evidenceOf(given));
+const unseenIn = findings(unseenHolds);
 
 const near = (value: unknown, exact: number): void =>
   assert.ok(Math.abs(Number(value) / exact - 1) < 1e-9, `${value} is not ${exact}`);
@@ -61,16 +66,16 @@ test("each run adds ten holds to the tail, up to 200", () => {
 const UNSEEN = (5 * 10 ** 2.8) / 10_000;
 
 test("unseen holds add their part of the Pollaczek-Khinchine wait, if the other slots cannot keep up", () => {
-  const added = (more: Partial<Holds>): number | undefined => heavyQueues(held(2.5, more))[0]?.added;
+  const added = (more: Partial<Holds>): number | undefined => heavyIn(held(2.5, more))[0]?.added;
   near(added({}), (0.5 * UNSEEN) / (2 * 0.5));
   near(added({ peers: 2 }), (0.25 * UNSEEN) / (2 * 0.75));
   near(added({ slots: 2, held: 15_000 }), (0.5 * UNSEEN) / (2 * 3 * 0.5));
   assert.equal(added({ slots: 2 }), undefined);
-  endsAt(9900, (seconds) => added({ held: seconds }) !== undefined);
+  endsAt(9700, (seconds) => added({ held: seconds }) !== undefined);
 });
 
 test("a heavy tail matters only for a mean of an open loop, and only from a fifth of the precision", () => {
-  const matters = (point: Partial<Runs>): boolean => heavyQueues(held(2.5, {}, point)).length > 0;
+  const matters = (point: Partial<Runs>): boolean => heavyIn(held(2.5, {}, point)).length > 0;
   endsAt((5 * (UNSEEN / 2)) / 2, (precision) => matters({ precision }));
   assert.equal(matters(CLOSED), false);
   assert.equal(matters({ measures: [{ measure: "clientLatency", statistic: "p99" }] }), false);
@@ -79,24 +84,8 @@ test("a heavy tail matters only for a mean of an open loop, and only from a fift
 });
 
 test("the warning needs an interval that is too narrow for the unseen holds, and names an infinite wait", () => {
-  endsAt(UNSEEN, (halfWidth) => unseenHolds(held(2.5, {}, {}, spread(1, halfWidth))).length > 0);
-  assert.match(
-    unseenHolds(held(2.5))[0].message,
-    /"s" .* shape about 2\.5\), so the mean wait may be higher/,
-  );
-  endsAt(2.8 / (1 - 1 / Math.sqrt(50)), (shape) => unseenHolds(held(shape)).length > 0);
-  assert.match(unseenHolds(held(1.9))[0].message, /may be infinite/);
-});
-
-test("an empty start matters if it lowers the mean wait by half of the precision and of the half-width", () => {
-  // At 50% load, a queue with a wait of 99 s forgets its start in 396 s, so a run of 10,000 s lacks 1.9602 s.
-  const isLow = (point: Partial<Runs>, waits = [99, 99]): boolean =>
-    unfilledResource(held(9, {}, point, waits)) !== null;
-  endsAt(0.039204, (precision) => isLow({ precision }));
-  endsAt(3.9204, (halfWidth) => isLow({ precision: 0.01 }, spread(99, halfWidth)));
-  const after = (warmUp: number): Partial<Runs> => ({
-    precision: 0.039204 / Math.E,
-    system: { ...PLAIN, settings: { warmUp } },
-  });
-  startsAt(396, (warmUp) => !isLow(after(warmUp)));
+  endsAt(UNSEEN, (halfWidth) => unseenIn(held(2.5, {}, {}, spread(1, halfWidth))).length > 0);
+  assert.match(unseenIn(held(2.5))[0].message, /"s" .* shape about 2\.5\), so the mean wait may be higher/);
+  endsAt(2.8 / (1 - 1 / Math.sqrt(50)), (shape) => unseenIn(held(shape)).length > 0);
+  assert.match(unseenIn(held(1.9))[0].message, /may be infinite/);
 });

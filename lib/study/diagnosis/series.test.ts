@@ -2,17 +2,21 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { NO_CLIENTS } from "../../core/spec/no-clients.ts";
 import type { Backlog } from "../../simulation/timed/load-watch.ts";
-import {
-  growingMetric,
-  lostWorkWarnings,
-  outlastingMetric,
-  staysLevel,
-  unfinishedOf,
-  unfinishedWarnings,
-  unsettledMetric,
-} from "./metrics.ts";
-import { copies, endsAt, observing, type RunParts, runs, sample, spread, startsAt } from "./runs.fixture.ts";
+import { diagnose } from "./diagnose.ts";
+import * as losses from "./rules/losses.ts";
+import * as overload from "./rules/overload.ts";
+import * as settling from "./rules/settling.ts";
+import { findings, message } from "./rules.fixture.ts";
+import { copies, observing, type RunParts, runs, sample, spread, startsAt } from "./runs.fixture.ts";
 import type { Runs } from "./state.ts";
+
+const growingMetric = message(overload.growingMetric);
+const outlastingMetric = message(settling.longDurations);
+const lostWorkWarnings = findings(losses.lostWork);
+const unsettledMetric = (given: Runs) => findings(settling.drift)(given)[0] ?? null;
+const unfinishedOf = (given: Runs) => diagnose(given).unfinished;
+const unfinishedWarnings = (given: Runs, isSteady: boolean) =>
+  findings(losses.unfinishedMeasurements)(given, isSteady ? "steady" : "unstable");
 
 const system = observing();
 const waits = (each: RunParts | RunParts[], more: Partial<Runs> = {}): Runs =>
@@ -24,19 +28,16 @@ const waits = (each: RunParts | RunParts[], more: Partial<Runs> = {}): Runs =>
 const quarters = (...wait: number[]): RunParts => ({ quarters: { wait }, own: { wait: 10 } });
 const open = (...wait: Backlog): RunParts => ({ profile: { open: { wait } } });
 
-test("a metric grows if it rises evenly by 20% from the second quarter to the last", () => {
-  startsAt(12, (last) => growingMetric(waits(quarters(1, 10, 11, last))));
-  assert.match(String(growingMetric(waits(quarters(1, 2, 3, 4)))), /from 1 s in the first quarter to 4 s/);
+test("a metric grows if it rises evenly by a quarter from the first half to the second", () => {
+  startsAt(14, (last) => growingMetric(waits(quarters(9.5, 10.5, 11, last))));
+  assert.match(
+    String(growingMetric(waits(quarters(1, 2, 3, 4)))),
+    /from 1.5 s in the first half of a run to 3.5 s/,
+  );
   assert.deepEqual(
     growingMetric(waits(quarters(1, 2, 3, 4), { system: observing({ isObserved: false }) })),
     null,
   );
-});
-
-test("at a saturated worker, a significant rise need not be even", () => {
-  const uneven = (last: number) => waits(spread(last, 1).map((one) => quarters(1, 10, 9, one)));
-  startsAt(13, (last) => growingMetric(uneven(last), true));
-  assert.deepEqual(growingMetric(uneven(20)), null);
 });
 
 test("if measurements are in progress, their number must grow with the metric", () => {
@@ -45,22 +46,6 @@ test("if measurements are in progress, their number must grow with the metric", 
   assert.ok(growth(open(50, 51, 52), open(50, 51, 52)));
   assert.ok(growth(open(5, 5, 0), open(5, 5, 0)));
   assert.deepEqual(growth(open(5, 5, 5), open(5, 5, 0)), null);
-});
-
-test("without a trend in every run, growth takes 100 unfinished measurements in each", () => {
-  assert.match(String(growingMetric(waits(open(50, 75, 100)))), /unfinished measurements of the wait/);
-  assert.deepEqual(growingMetric(waits([open(50, 75, 100), open(49, 74, 99)])), null);
-  assert.deepEqual(growingMetric(waits(open(200, 200, 200))), null);
-  assert.deepEqual(growingMetric(waits([...copies(2, quarters(1, 2, 3, 4)), {}])), null);
-});
-
-test("a metric stays level without a rise of 20% or a significant drift", () => {
-  endsAt(12, (last) => staysLevel(waits(quarters(11, 10, 8, last)), "wait"));
-  // The drift's lower bound is (third - 1 + 11 - 8 - 10) / 4, and the limit is 0.5.
-  endsAt(10, (third) => staysLevel(waits(spread(third, 1).map((one) => quarters(8, 10, one, 11))), "wait"));
-  assert.ok(staysLevel(waits(quarters(10, 10, 10, 12)), "wait"));
-  assert.ok(!staysLevel(waits({}), "wait"));
-  assert.ok(!staysLevel(waits([quarters(1, 1, 1, 1)]), "wait"));
 });
 
 test("a requested metric is unsettled if it clearly drifts by more than the precision", () => {
@@ -75,20 +60,22 @@ test("a requested metric is unsettled if it clearly drifts by more than the prec
   startsAt(0.6, (fall) => drift(-fall));
   startsAt(0.6, (by) => drift(by, -10));
   assert.deepEqual([drift(0.8)?.isImproving, drift(-0.8)?.isImproving], [false, true]);
-  assert.match(String(drift(2)?.reason), /drifts by 20% of its mean/);
+  assert.match(drift(2).message, /drifts from 8 s .* to 12 s/);
   assert.deepEqual(drift(2, 10, { measures: [{ measure: "throughput", statistic: "mean" }] }), null);
   assert.deepEqual(unsettledMetric(waits({ ...quarters(0, 0, 0, 0), own: { wait: 0 } })), null);
 });
 
 test("a requested duration outlasts the runs if it is unfinished and over a fifth of their length", () => {
-  const lasting = (wait: number): RunParts => ({ own: { wait }, unfinished: { wait: 1 } });
+  const lasting = (wait: number): RunParts => ({
+    observed: { wait: sample([wait]) },
+    unfinished: { wait: 1 },
+  });
   startsAt(20, (wait) => outlastingMetric(waits([lasting(wait), { load: null }])));
   for (const fine of [
     waits(lasting(20)),
     waits({ own: { wait: 50 } }),
     waits({ ...lasting(50), load: null }),
     waits(lasting(50), { measures: [] }),
-    waits(lasting(50), { system: observing({ dimension: "one" }) }),
   ])
     assert.deepEqual(outlastingMetric(fine), null);
 });
@@ -114,8 +101,6 @@ test("over 1% of unfinished measurements get a warning, after an allowance in a 
   assert.deepEqual(fewest(false), 11);
   // Ten measurements per second of 0.5 s each leave 5 in progress. The allowance is twice that, plus 1.
   assert.deepEqual(fewest(true), 22);
-  assert.deepEqual(fewest(true, { load: null, seconds: 50 }), 32);
-  assert.deepEqual([fewest(true, { own: {} }), fewest(true, { load: null, seconds: 0 })], [12, 12]);
   assert.match(unfinishedWarnings(of1000(200), true)[0].message, /^20% of the measurements/);
   assert.deepEqual(unfinishedWarnings({ ...of1000(200), workload: NO_CLIENTS }, true), []);
 });

@@ -1,16 +1,15 @@
 /** Warns if the messages of a user's protocol do not pay for the values that they would have to carry. */
-import { deterministic, meanOf } from "../../core/distributions.ts";
-import { hasClients } from "../../core/spec/no-clients.ts";
-import type { Warning } from "../../core/warning.ts";
-import { protocolNamed } from "../../protocols/index.ts";
-import { probedProtocol } from "../../runs/code/protocol-code.ts";
-import { profileOf } from "../../simulation/profile.ts";
-import type { AnyProtocol } from "../../simulation/protocol.ts";
-import { simulateRun } from "../../simulation/timed/run.ts";
-import type { Runs } from "./state.ts";
+import { deterministic, meanOf } from "../../../core/distributions.ts";
+import { protocolNamed } from "../../../protocols/index.ts";
+import { probedProtocol } from "../../../runs/code/protocol-code.ts";
+import { profileOf } from "../../../simulation/profile.ts";
+import type { AnyProtocol } from "../../../simulation/protocol.ts";
+import { simulateRun } from "../../../simulation/timed/run.ts";
+import { NOTABLE } from "../../estimation/transport-trials.ts";
+import { CLIENTS } from "../regime.ts";
+import type { Found, Rule } from "../rule.ts";
+import type { Runs } from "../state.ts";
 
-/** A payload matters if its transmission would take this fraction of the latency. */
-const NOTABLE = 0.1;
 const PROBE = { seed: 1, operations: 5, maxEvents: 2e4, history: "off" } as const;
 
 /** Returns the size of the largest message of a few requests, or NaN if they send none or fail. */
@@ -32,12 +31,13 @@ function largestMessage({ system, workload }: Runs, reads: number, payload: numb
   return sizes.length === 0 ? Number.NaN : Math.max(...sizes);
 }
 
-export function freePayloads(runs: Runs): Warning[] {
+export const freePayloads: Rule = { code: "free-payloads", regimes: CLIENTS, effect: "warn", check };
+
+function check(runs: Runs): Found {
   const { system, workload, summaries } = runs;
   const protocol = protocolNamed(system.protocol);
   const { clientMessages, name } = protocol;
-  if (!profileOf(protocol).hasUserHandlers || !hasClients(workload) || workload.roles !== undefined)
-    return [];
+  if (!profileOf(protocol).hasUserHandlers || workload.roles !== undefined) return [];
   const payload = Math.round(meanOf(workload.payload));
   const transmission = (8 * payload) / (system.network.egress ?? Number.POSITIVE_INFINITY);
   if (!(transmission > NOTABLE * summaries[0]?.latencies.clientLatency.moments.mean)) return [];
@@ -49,5 +49,5 @@ export function freePayloads(runs: Runs): Warning[] {
     ...(workload.reads > 0 && clientMessages !== undefined && isFree(1) ? ["reads"] : []),
   ];
   const message = `no message of ${name} grows with the payload of ${kinds.join(" or ")}, so those values travel for free; count operation.bytes in the field bytes`;
-  return kinds.length === 0 ? [] : [{ kind: "assumption", code: "free-payloads", message }];
+  return kinds.length > 0 && message;
 }

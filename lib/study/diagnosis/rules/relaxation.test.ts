@@ -1,11 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../../core/spec/faults.ts";
-import { readSystem } from "../../scenario/systems.ts";
-import { unsettledBatches } from "./batches.ts";
-import { fewRelaxations, withMissedTails } from "./relaxation.ts";
-import { copies, run, runs, SCHEDULED, use } from "./runs.fixture.ts";
-import type { Runs } from "./state.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { readSystem } from "../../../scenario/systems.ts";
+import { diagnose, UNDIAGNOSED, withMissedTails } from "../diagnose.ts";
+import { evidenceOf } from "../evidence.ts";
+import { findings } from "../rules.fixture.ts";
+import { copies, run, runs, SCHEDULED, use } from "../runs.fixture.ts";
+import type { Runs } from "../state.ts";
+import * as relaxation from "./relaxation.ts";
+
+const fewRelaxations = findings(relaxation.fewBusyPeriods, relaxation.rareWork);
 
 /** Builds one run with batches, whose latencies show no trouble at all. */
 function oneRun(words: string, busy: number, ok: number): Runs {
@@ -22,7 +26,7 @@ test("a run must span 400 relaxation times, even if it measured a low utilizatio
   const busy = "station serviceTime=1ms serviceScv=1 rate=950/s";
   assert.deepEqual([warns(busy, 0.9, 319_000), warns(busy, 0.9, 321_000)], [true, false]);
   assert.match(fewRelaxations(oneRun(busy, 0.95, 25_000))[0].message, /about 320000 operations/);
-  assert.equal(unsettledBatches({ ...oneRun(busy, 0.95, 25_000), canLengthen: true })?.state, "unsettled");
+  assert.equal(diagnose({ ...oneRun(busy, 0.95, 25_000), canLengthen: true }).state, "unsettled");
 });
 
 test("a heavy tail needs a run that meets its rare requests", () => {
@@ -58,7 +62,7 @@ test("the advice exceeds the length that was too short, unless no length would d
   assert.equal(adviceOf(independent(lighter, 0.72, 2000)), "measure about 2100 operations");
   const full = MM1.replace("800", "1000");
   assert.equal(adviceOf(independent(full, 1, 1000)), "lower the rate");
-  assert.equal(adviceOf(oneRun(full, 1, 1000)), "leave out runs");
+  assert.equal(adviceOf(oneRun(full, 1, 1000)), "lower the rate");
 });
 
 test("independent runs must together meet the rare requests of a heavy tail", () => {
@@ -118,17 +122,14 @@ test("faults and schedules do not hide a power law, and a schedule adds no warni
 });
 
 test("runs of an automatic length get that warning once, and only if they have a mean", () => {
-  const automatic = { ...pareto(2.2), canLengthen: true };
-  const warned = withMissedTails(
-    { state: "steady", reason: null, warnings: fewRelaxations(automatic) },
-    automatic,
-  );
+  const automatic = evidenceOf({ ...pareto(2.2), canLengthen: true });
+  const warned = withMissedTails(UNDIAGNOSED, automatic);
   assert.deepEqual(
     warned.warnings.map(({ code }) => code),
     ["few-busy-periods"],
   );
-  assert.equal(withMissedTails(warned, automatic), warned);
-  assert.deepEqual(withMissedTails({ state: "unsettled", reason: "", warnings: [] }, automatic).warnings, []);
+  assert.deepEqual(withMissedTails(warned, automatic), warned);
+  assert.deepEqual(withMissedTails({ ...UNDIAGNOSED, state: "unsettled" }, automatic).warnings, []);
 });
 
 test("a queue that is never idle has the utilization of its pool", () => {

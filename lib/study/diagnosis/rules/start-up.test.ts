@@ -1,8 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../../core/spec/faults.ts";
-import { runs, stub } from "./runs.fixture.ts";
-import { missesEvents, shortWarmUp } from "./start-up.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { diagnose } from "../diagnose.ts";
+import { runs, stub } from "../runs.fixture.ts";
+import type { Runs } from "../state.ts";
+
+const missesEvents = (given: Runs) => diagnose(given).missesEvents;
+const shortWarmUp = (given: Runs) =>
+  diagnose(given).warnings.find(({ code }) => code === "short-warm-up") ?? null;
 
 function warningOf(warmUp: number, requestsToFill: number, secondsToSettle: number): string | null {
   const system = stub({
@@ -32,5 +37,5 @@ test("at most a fifth of a run may lie in the protocol's first cycle", () => {
   assert.equal(warningAt(25), null);
   assert.match(String(warningAt(100 / 3)?.message), /within the first cycle of 33.*; set duration/);
   const once = stub({ cycle: () => 100 / 3 }, { faults: [fault.crash({ node: 1, at: 50 })] });
-  assert.match(String(shortWarmUp(runs({}, { system: once }))?.message), /; set warmUp to 3400$/);
+  assert.match(String(shortWarmUp(runs({}, { system: once }))?.message), /; set warmUp to 3400,/);
 });

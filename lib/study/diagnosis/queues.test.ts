@@ -2,20 +2,17 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../core/spec/faults.ts";
 import { workload } from "../../core/spec/workloads.ts";
-import { STAY_KEY } from "../../protocols/process-protocol.ts";
 import type { ResourceUse } from "../../simulation/timed/load-watch.ts";
 import { diagnose } from "./diagnose.ts";
-import { growingLatency } from "./latency.ts";
-import { fillingQueues, unfilledPool } from "./pools.ts";
+import { evidenceOf } from "./evidence.ts";
+import { queuesIn } from "./queues.ts";
+import * as relaxation from "./rules/relaxation.ts";
+import { message } from "./rules.fixture.ts";
 import {
   CLOSED,
   copies,
   endsAt,
-  GROWING,
-  PLAIN,
   type RunParts,
-  rising,
-  run,
   runs,
   SCHEDULED,
   spread,
@@ -25,6 +22,18 @@ import {
 } from "./runs.fixture.ts";
 import type { Runs } from "./state.ts";
 
+/** Gives the runs the times that their numbers of requests take at 80 per second. */
+function timed(given: Runs): Runs {
+  const [from, to] = [given.warmUp / 80, (given.warmUp + given.operations) / 80];
+  return {
+    ...given,
+    summaries: given.summaries.map((one) => ({ ...one, load: one.load ? { ...one.load, from, to } : null })),
+  };
+}
+const unfilledPool = (given: Runs) => message(relaxation.coldQueue)(timed(given));
+const peersIn = (given: Runs): number =>
+  Math.max(1, ...queuesIn(evidenceOf(given)).map(({ peers }) => peers));
+
 /** At 80 requests per second, 100 workers at 80% take 1 s for each. As M/M/1 queues, they wait for 4 s. */
 const workers = (more: Partial<ResourceUse> = {}): ResourceUse =>
   use("workers", 0.8, { pool: { size: 100, utilization: 0.8 }, ...more });
@@ -32,38 +41,25 @@ const OPEN = { workload: workload.poisson(80) };
 const pooled = (parts: RunParts = {}, more: Partial<Runs> = {}): Runs =>
   runs({ resources: [workers()], ...parts }, { ...OPEN, ...more });
 
-test("pools explain a growth of latency up to the sum of their waits", () => {
-  endsAt(4, (growth) => fillingQueues(pooled(), growth) === 100);
-  // With constant work of 0.1 s at 50%, the CPUs add the M/D/1 wait of 0.05 s.
-  const cpus = use("CPU", 0.5, { pool: { size: 16, utilization: 0.5 } });
-  const both = pooled({ resources: [cpus, workers()] });
-  endsAt(4.05, (growth) => fillingQueues(both, growth) === 100);
-  assert.equal(fillingQueues(both, 5), 1);
-});
-
 test("resources are no parallel queues if they batch, are full, or may all see each request", () => {
-  const sizeOf = (parts: RunParts, more?: Partial<Runs>): number => fillingQueues(pooled(parts, more), -1);
+  const sizeOf = (parts: RunParts, more?: Partial<Runs>): number =>
+    peersIn(pooled({ values: [0, 10], ...parts }, more));
   const sending = (messagesPerOperation: number): number => sizeOf({ scalars: { messagesPerOperation } });
   assert.deepEqual([99, 100].map(sending), [100, 1]);
   assert.equal(sizeOf({ resources: [workers({ batches: true })] }), 1);
   assert.equal(sizeOf({ resources: [workers({ pool: { size: 100, utilization: 1 } })] }), 1);
-  assert.equal(sizeOf({ resources: [workers(), use("gateway", 1, { backlog: GROWING })] }), 1);
   assert.equal(sizeOf({}, CLOSED), 1);
 });
 
 test("a pool counts only if most runs found it", () => {
   const foundBy = (count: number): number => {
-    const parts = [0, 1, 2, 3].map((at) => ({ resources: [at < count ? workers() : use("workers", 0.8)] }));
-    return fillingQueues(runs(parts, OPEN), 1);
+    const parts = [0, 1, 2, 3].map((at) => ({
+      values: [0, 10],
+      resources: [at < count ? workers() : use("workers", 0.8)],
+    }));
+    return peersIn(runs(parts, OPEN));
   };
   assert.deepEqual([2, 3].map(foundBy), [1, 100]);
-});
-
-test("growth that filling queues explain is no overload", () => {
-  assert.equal(growingLatency(pooled(rising(0.05))), null);
-  assert.match(String(growingLatency(pooled({ ...rising(0.05), resources: [] }))), /^latency grows/);
-  // The halves of these runs differ by 5 s, which exceeds the wait of 4 s.
-  assert.match(String(growingLatency(pooled(rising(0.1)))), /^latency grows/);
 });
 
 /** Latencies of the M/M/1 queues above. They forget their start over 2 × 4 s / (1 − 0.8), which is 3,200 requests. */
@@ -73,8 +69,6 @@ test("a warm-up is too short if the missing waits exceed a fifth of the precisio
   // A run of 3,200 requests lacks 4 s × (1 − 1/e) / 2 without a warm-up, and 1% of the latency is 0.05 s.
   const enough = 3200 * Math.log((2 * (1 - 1 / Math.E)) / 0.05);
   endsAt(enough, (warmUp) => unfilledPool(pooled(FILLED, { warmUp, operations: 3200 })));
-  const inBatches = { operations: 320, summaries: copies(10, run({ ...FILLED, resources: [workers()] })) };
-  endsAt(enough, (warmUp) => unfilledPool(pooled(FILLED, { warmUp, ...inBatches, wholes: [run()] })));
 });
 
 test("the advised warm-up suffices even for a very short run", () => {
@@ -105,7 +99,7 @@ const WAITING = { values: [0, ...copies(8, 5), 10], trend: copies(8, 5) };
 
 test("a pool that has not filled gets longer runs if its faults recur, and otherwise a warning", () => {
   const found = (more: Partial<Runs>): string[] => {
-    const { state, warnings } = diagnose(pooled(WAITING, { canLengthen: true, ...more }));
+    const { state, warnings } = diagnose(timed(pooled(WAITING, { canLengthen: true, ...more })));
     return [state, ...warnings.flatMap(({ code, message }) => (code === "too-short" ? message : []))];
   };
   const advice =
@@ -121,23 +115,6 @@ test("latency that a fault adds to a part of the run, or to a few requests, is n
   for (const parts of [{ trend: [1, ...copies(7, 5)] }, { values: [0, ...copies(8, 0.5), 46] }]) {
     const isUnfilled = (more: Partial<Runs>): boolean =>
       unfilledPool(pooled({ ...WAITING, ...parts }, more)) !== null;
-    assert.deepEqual([{}, paused()].map(isUnfilled), [true, false]);
+    assert.deepEqual([{}, paused()].map(isUnfilled), ["trend" in parts, false]);
   }
-});
-
-test("a wait that no resource explains, and that exceeds a lone arrival's time, counts as that of a pool", () => {
-  const isUnfilled = (latency: number, alone: number, parts: RunParts = {}, warmUp = 100): boolean => {
-    const system = { ...PLAIN, settings: { [STAY_KEY]: alone } };
-    return (
-      unfilledPool(
-        runs({ values: [0, 2 * latency], ...parts }, { ...OPEN, system, warmUp, operations: 100 }),
-      ) !== null
-    );
-  };
-  startsAt(2, (latency) => isUnfilled(latency, 1));
-  startsAt(0.1, (alone) => isUnfilled(1, alone));
-  assert.equal(isUnfilled(5, 1, { resources: [use("workers", 0.5)] }), false);
-  assert.equal(isUnfilled(5, 0), false);
-  // A wait of 4 s at 80% load has a memory of 3,200 requests. The bias is then 1% after ln(39.38) times as many.
-  endsAt(3200 * Math.log(1280 * (1 - Math.exp(-1 / 32))), (warmUp) => isUnfilled(5, 1, {}, warmUp));
 });

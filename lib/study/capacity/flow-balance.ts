@@ -1,0 +1,40 @@
+/**
+ * Decides whether a closed loop has run long enough to show a capacity. If a fraction p of the requests visits the
+ * bottleneck, each user needs about 1/p requests to get there. Until then, a run shows the speed of the other stages.
+ */
+import { longestRtt } from "../../core/spec/longest-rtt.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
+import { jobsPerUnit, type SaturatedResult } from "./saturated-run.ts";
+
+/** Ratio of the decisive latency to the mean, and to the longest round trip, that no rare visit is needed to explain. */
+const USUAL_RATIO = 4;
+/** Fraction of the users that may move to a queue during a run. */
+const FEW_USERS = 0.2;
+
+/** Estimates the number of requests for each one that visits a slow stage. It is 1 if most of them do. */
+export function requestsPerVisit(
+  { latency: { mean, decisive }, load, measured }: SaturatedResult,
+  system: SystemSpec,
+): number {
+  const byLatency = decisive > USUAL_RATIO * longestRtt(system.network, "sites") ? decisive / mean : 1;
+  // No latency shows the work that a request leaves to the background.
+  const busy = (load?.resources ?? []).filter(({ utilization }) => USUAL_RATIO * utilization > 1);
+  const most = Math.max(
+    byLatency,
+    ...busy.map(({ arrived, pool }) => measured / (arrived || measured) / (pool?.size ?? 1)),
+  );
+  return most > USUAL_RATIO ? most : 1;
+}
+
+/** Whether more work entered a resource that never rests than left it. */
+export const isGathering = (
+  { load, throughput }: SaturatedResult,
+  users: number,
+  system: SystemSpec,
+): boolean =>
+  (load?.resources ?? []).some(
+    ({ name, utilization, initial = 0, backlog: [middle, late, end] }) =>
+      utilization > 0.99 &&
+      middle > initial &&
+      (Math.min(late, end) - initial) * jobsPerUnit(name, system, throughput) > FEW_USERS * users,
+  );

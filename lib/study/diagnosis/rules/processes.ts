@@ -1,0 +1,167 @@
+/** The rules on processes that wait forever, on results that runs did not reach, and on quantities that drift or grow. */
+import { groupBy } from "../../../core/collections/records.ts";
+import { sum } from "../../../core/math/sum.ts";
+import { listed } from "../../../core/words.ts";
+import { FINDING_CODES } from "../../../simulation/processes/model.ts";
+import { replicationInterval } from "../../../statistics/interval.ts";
+import { isPermanent } from "../../planning/fault-cycles.ts";
+import { isWhole } from "../cycles.ts";
+import type { Evidence } from "../evidence.ts";
+import { ANY, CLIENTS, LOADED, LOOPS } from "../regime.ts";
+import { advising, type Rule } from "../rule.ts";
+import { type Reported, trendText } from "../series.ts";
+import { hasMeans, type LoadState, NEGLIGIBLE } from "../state.ts";
+import { drifts, GROWTH, grows } from "../trend.ts";
+
+/** Confidence level of the test for drift. It is high, because the test is repeated for every quantity and round. */
+const DRIFT_LEVEL = 0.999;
+const WARNS = { regimes: ANY, effect: "warn" } as const;
+
+export const stuckProcess: Rule = {
+  ...WARNS,
+  code: "stuck-process",
+  check({ summaries }) {
+    const stuck = summaries.filter((run) => run.stuck);
+    return stuck.slice(0, 1).map((run) => `in ${stuck.length} of ${summaries.length} runs, ${run.stuck}`);
+  },
+};
+
+/** A leak that has stopped a process is already named as its cause. */
+export const pitfalls: readonly Rule[] = FINDING_CODES.map((code) => ({
+  ...WARNS,
+  code,
+  check: ({ summaries }) =>
+    !summaries.some(({ stuck }) => stuck && code === "leaked-slot") &&
+    summaries.map(({ findings }) => findings?.[code]).find(Boolean),
+}));
+
+export const missingValue: Rule = {
+  ...WARNS,
+  code: "missing-event",
+  check({ reported, summaries }) {
+    const missingIn = ({ name }: Reported): number =>
+      summaries.filter(({ own }) => Number.isNaN(own[name])).length;
+    const needed = reported.filter((one) =>
+      one.kind === "result" ? missingIn(one) > 0 : one.isRequested && missingIn(one) === summaries.length,
+    );
+    return [...groupBy(needed, ({ part, name }) => part?.of ?? name)].map(([whole, [one]]) => {
+      const finding = `in ${missingIn(one)} of ${summaries.length} runs, ${one.name} got no value, so it has no mean`;
+      return { metrics: [whole], message: finding, finding };
+    });
+  },
+};
+
+export const keptLevel: Rule = {
+  ...WARNS,
+  code: "kept-level",
+  check: ({ reported, summaries }) =>
+    reported
+      .filter(
+        ({ name, part }) => !part && summaries.some(({ quantities }) => quantities?.[name]?.outlivesCrash),
+      )
+      .map(({ name }) =>
+        advising(
+          `${name} keeps its value while its node is down`,
+          "if a crash should clear it, set it to 0 in a finally block",
+          { metrics: [name] },
+        ),
+      ),
+};
+
+/** Names the rejections and timeouts of a model that does not say which requests fail. */
+const unknownOutcomes = (
+  code: Rule["code"],
+  key: "setbacks" | "saturatedSetbacks",
+  when: string,
+  counted: (percentage: number) => string,
+): Rule => ({
+  code,
+  regimes: CLIENTS,
+  effect: "warn",
+  check({ summaries, counts }) {
+    const events = [
+      ...groupBy(
+        summaries.flatMap((run) => Object.entries({ ...run[key] })),
+        ([name]) => name,
+      ),
+    ]
+      .slice(0, 3)
+      .map(([name, all]) => counted((100 * sum(all.map(([, count]) => count))) / counts.requests) + name);
+    return (
+      events.length > 0 &&
+      advising(
+        `every request counts as served, despite ${listed(events)} ${when}`,
+        "call sim.fail() for a request that fails",
+      )
+    );
+  },
+});
+export const countedRejections = unknownOutcomes(
+  "counted-rejections",
+  "setbacks",
+  "per 100 requests",
+  (count) => `${Number(count.toPrecision(2))} `,
+);
+export const countedAtCapacity = unknownOutcomes(
+  "counted-at-capacity",
+  "saturatedSetbacks",
+  "at the capacity",
+  () => "",
+);
+
+const isGrowing = (one: Reported): boolean => one.canGrow && !one.isOfPool && grows(one);
+
+export const growingQuantity: Rule = {
+  code: "growing-quantity",
+  regimes: [...LOADED, ...LOOPS, "ending"],
+  effect: "warn",
+  check: ({ reported, overloaded, regime, slow, visits }) =>
+    // The halves may have unequal numbers of pauses.
+    (slow?.isRegular && 2 * visits < 1 ? [] : reported)
+      .filter((one) => overloaded === undefined && !one.part && isGrowing(one))
+      // In a run that ends by itself, samples such as the times of completion grow by nature.
+      .filter(({ kind, isAutomatic }) => regime !== "ending" || (kind === "level" && !isAutomatic))
+      .map((one) => {
+        const finding = trendText(one, "grows");
+        const message = `${finding}, so it has no steady mean in runs of this length; overTime shows its course`;
+        return { metrics: [one.name], message, finding };
+      }),
+};
+
+/** Growth that longer runs did not end has its own warning. */
+export const driftingQuantity: Rule = {
+  code: "too-short",
+  regimes: ["constant", "recurring", ...LOOPS],
+  effect: "lengthen",
+  check: ({ reported, canLengthen, precision, system: { faults = [] }, slow, seconds }) =>
+    // The halves are alike only if each has whole periods.
+    faults.every(isPermanent) &&
+    (!slow?.isRegular || isWhole(seconds / slow.period / 2, NEGLIGIBLE * precision)) &&
+    reported
+      .filter(
+        (one) =>
+          (!one.isAutomatic || one.name.endsWith(".level")) && !one.part && (canLengthen || !isGrowing(one)),
+      )
+      .filter((one) =>
+        drifts(
+          { ...one, change: replicationInterval(one.changes, DRIFT_LEVEL) },
+          NEGLIGIBLE * precision * Math.abs(one.second),
+        ),
+      )
+      .map((one) => trendText(one, "moves")),
+};
+
+/**
+ * Lists the quantities whose values depend on a run length that the study chose. Under overload, a quantity keeps its
+ * value only if it stays level, as for a class of jobs with priority. A time over all jobs never does, because it omits
+ * those that still wait.
+ */
+export function unboundedQuantities({ reported, regime, duration }: Evidence, state: LoadState): string[] {
+  const staysLevel = ({ part, dimension, first, second, isKnown }: Reported): boolean =>
+    isKnown && (part !== undefined || dimension !== "time") && second <= (1 + GROWTH) * first;
+  const unbounded =
+    hasMeans(state) || state === "unsettled"
+      ? reported.filter((one) => regime === "constant" && !duration && isGrowing(one))
+      : reported.filter((one) => one.canGrow && !staysLevel(one));
+  return unbounded.map(({ name }) => name);
+}

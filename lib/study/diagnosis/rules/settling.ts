@@ -1,0 +1,176 @@
+/** The rules that find runs which are too short to show a steady state. */
+import { average } from "../../../core/math/sum.ts";
+import { formatQuantity } from "../../../core/units.ts";
+import { percent } from "../../../core/words.ts";
+import { Moments } from "../../../statistics/moments.ts";
+import { coversCycles, hasDrained, periodsOf } from "../cycles.ts";
+import type { Evidence } from "../evidence.ts";
+import { FAULTY, LOADED, LOOPS } from "../regime.ts";
+import { FULL, mayLimit } from "../resources.ts";
+import type { Finding, Rule } from "../rule.ts";
+import { type Series, trendText } from "../series.ts";
+import { NEGLIGIBLE } from "../state.ts";
+import { drifts, GROWTH, grows } from "../trend.ts";
+import { criticalRise, lossesDrift } from "./overload.ts";
+
+/** Smallest fraction of the runs that counts as nearly all. */
+const NEARLY_ALL = 0.8;
+/**
+ * Minimum number of independent samples that would be as precise as a run. A queue's mean comes from a few long busy
+ * periods, and with only a dozen of them, the variance between runs is often underestimated.
+ */
+export const MIN_EFFECTIVE_SIZE = 10;
+/** That minimum while runs can grow. If there are many, more of them cost less than longer ones. */
+const TARGET_SIZE = 100;
+const TARGET_OF_MANY = 25;
+/** At capacity, a backlog after n random arrivals varies by at least 0.6 √n. Below this times √n, something holds it level. */
+const LEVEL_SPREAD = 0.1;
+
+const UNSETTLED = { code: "unsettled", effect: "unsettled" } as const;
+const TOO_SHORT = { code: "too-short", effect: "lengthen" } as const;
+
+export const firstPeriod: Rule = {
+  ...UNSETTLED,
+  regimes: ["changing"],
+  check: (e) =>
+    periodsOf(e) < 2 &&
+    !hasDrained(e) &&
+    (e.canLengthen || grows(e.latency, criticalRise(e))) &&
+    "a backlog remains after the schedule's first period, which cannot show whether it keeps growing",
+};
+
+export const cutShort: Rule = {
+  ...UNSETTLED,
+  regimes: ["constant"],
+  check({ summaries, system: { faults = [], cpu }, workload }) {
+    // If even the earliest requests never ended, they were lost to a fault, and longer runs would not help.
+    const cut = summaries.filter(({ cut, load }) => cut && !(faults.length > 0 && load?.byArrival.lost[0]));
+    const remedy = cpu.stalls && !workload.retry ? "if stalls cause failovers, set retry; otherwise, " : "";
+    const usual = `in ${cut.length} of ${summaries.length} runs, some requests were still in flight long after the last one had arrived; ${remedy}measure more operations`;
+    return cut.map(({ hung = usual }) => ({ message: hung, advice: "" }));
+  },
+};
+
+/** Lists the latency, unless it follows a cycle of the protocol, and the requested metrics. */
+const watched = (e: Evidence): Series[] => [
+  ...(coversCycles(e) ? [] : [e.latency]),
+  ...e.observed.filter(({ isRequested }) => isRequested && e.mayWarmUpLonger),
+];
+/** Returns the change at which the second half differs from the whole by the precision. */
+const bandOf = ({ precision }: Evidence, { first, second }: Series): number =>
+  precision * Math.abs(first + second);
+const drifting = (one: Series): Finding => ({
+  message: trendText(one, "drifts"),
+  isImproving: one.change.mean < 0,
+});
+
+export const drift: Rule = {
+  ...UNSETTLED,
+  regimes: ["constant"],
+  check: (e) => [
+    ...watched(e)
+      .filter((one) => drifts(one, bandOf(e, one)))
+      .map(drifting),
+    lossesDrift(e) && {
+      message: `the fraction of lost requests drifts by ${percent(e.losses.change.mean)}`,
+      isImproving: e.losses.change.mean < 0,
+    },
+  ],
+};
+
+/** A fault changes values on purpose, so only a drift through most of the run counts, unless a backlog is draining. */
+export const driftUnderFaults: Rule = {
+  ...TOO_SHORT,
+  regimes: FAULTY,
+  check: (e) =>
+    watched(e)
+      .filter((one) => {
+        const { means, sustained, change, swing } = one;
+        // A sawtooth ends where it began.
+        const moves = [sustained, Number(means.at(-1)) - means[0]].map(
+          (move) => move * Math.sign(change.mean),
+        );
+        return drifts(one, bandOf(e, one)) && Math.min(...moves) > Math.max(bandOf(e, one), GROWTH * swing);
+      })
+      .filter(
+        ({ means }) => means[0] <= Math.max(2 * Number(means.at(-1)), NEGLIGIBLE * e.precision * e.seconds),
+      )
+      .map(drifting),
+};
+
+/** The effective sample size is the variance of one request's time, divided by that of a run's mean. */
+export const fewIndependent: Rule = {
+  ...UNSETTLED,
+  regimes: ["constant"],
+  check(e) {
+    // A run draws the phases of a protocol's cycle only once, so longer runs would differ as much.
+    const differsByPhases =
+      coversCycles(e) && !e.system.cpu.stalls && !e.resources.some((one) => !one.batches && mayLimit(one));
+    const target = e.areMany ? TARGET_OF_MANY : TARGET_SIZE;
+    const least = e.canLengthen && !differsByPhases ? target : MIN_EFFECTIVE_SIZE;
+    return e.times
+      .filter(({ samples }) => samples.length === e.summaries.length)
+      .map(({ samples, mean }) => {
+        const { variance } = Moments.of(samples.map((one) => one.mean));
+        const size = 1 + average(samples.map(({ m2, count }) => m2 / count)) / variance;
+        const isTooSmall = size < least && variance > (e.precision * mean) ** 2;
+        return (
+          isTooSmall &&
+          `latencies are so correlated that a run has an effective sample size of only ${Number(size.toPrecision(2))}`
+        );
+      });
+  },
+};
+
+/** At 100% utilization, the backlog after n requests is of the order √n, so one of that size may still be growing. */
+export const nearCapacity: Rule = {
+  ...UNSETTLED,
+  regimes: ["constant", "recurring", "degraded", ...LOOPS],
+  check: ({ resources, isOpen, sheds, rate, seconds, end, visits }) =>
+    (isOpen && !sheds ? resources.filter(mayLimit) : []).map((one) => {
+      const { resource, utilization, backlog, spread, arrived } = one;
+      const scale = Math.sqrt(end * Math.min(rate * visits || Infinity, arrived / seconds));
+      const isLong = Math.min(backlog.second / GROWTH, spread / LEVEL_SPREAD) > scale;
+      const message = `the ${resource} is ${percent(utilization.mean)} busy, and the runs are too short to show whether it keeps up`;
+      return !one.isOverloaded && !one.batches && utilization.high >= FULL && isLong && message;
+    }),
+};
+
+/** A rise need not be significant, because failing to prove an overload does not rule one out. */
+export const suspectedGrowth: Rule = {
+  ...UNSETTLED,
+  regimes: [...LOADED, ...LOOPS],
+  check(e) {
+    const { changes, change, isEven } = e.latency;
+    const rising = changes.filter((one) => one > 0).length;
+    const isSuspect = e.isOpen && rising >= NEARLY_ALL * changes.length && change.mean > criticalRise(e) / 2;
+    const message = `latency rises in ${rising} of ${changes.length} runs, which are too short to show whether it levels off`;
+    return isSuspect && (isEven || e.regime === "constant") && { message, isFinal: !e.mayWarmUpLonger };
+  },
+};
+
+/** Durations that outlast the warm-up leave the system filling, and those of the background are missing at the end. */
+export const longDurations: Rule = {
+  ...TOO_SHORT,
+  regimes: [...LOADED, ...LOOPS],
+  check({ latency, observed, reported, isOpen, rate, from, seconds, precision, warmUp, system }) {
+    // A mean lacks about that fraction of the run for which the slow samples are missing.
+    const outlasts = ({ decisive, mean, change }: Series): boolean =>
+      (decisive - mean - from) / seconds > Math.max(NEGLIGIBLE * precision, change.halfWidth / (4 * mean));
+    // The fastest part of a run has the least of a fault.
+    const usual = Math.min(latency.mean, ...latency.means);
+    const long = [
+      ...observed.filter((one) => one.isRequested && one.pending > 0 && one.mean > NEGLIGIBLE * seconds),
+      ...reported.filter((one) => one.isElapsed && !system.faults?.length && outlasts(one)),
+    ];
+    return [
+      isOpen &&
+        usual > Math.max(from, 2 * precision * seconds) &&
+        `about ${Math.round(rate * latency.mean)} requests are in flight at a time, more than the warm-up of ${warmUp || Math.round(rate * from)}`,
+      ...long.map(
+        ({ title }) =>
+          `the runs last ${formatQuantity(seconds, "time", 2)} after a warm-up of ${formatQuantity(from, "time", 2)}, which is too short to measure the ${title}`,
+      ),
+    ];
+  },
+};
