@@ -1,6 +1,7 @@
 /** The index of built-in protocols. */
 import { unknownName } from "../core/errors.ts";
 import { type AnyProtocol, erased } from "../simulation/protocol.ts";
+import { shippedTimers } from "../simulation/timed/long-waits.ts";
 import { blockStore } from "./applications/block-store/block-store.ts";
 import { jobScheduler } from "./applications/job-scheduler/job-scheduler.ts";
 import { log } from "./applications/log/log.ts";
@@ -110,6 +111,7 @@ const all: readonly AnyProtocol[] = [
 
 /** All built-in protocols, by name. */
 export const protocolIndex: ReadonlyMap<string, AnyProtocol> = new Map(all.map((p) => [p.name, p]));
+for (const { timers } of all) for (const handler of Object.values(timers)) shippedTimers.add(handler);
 
 /** Returns the built-in or user-defined protocol called `name`, or undefined if there is none. */
 export const findProtocol = (name: string): AnyProtocol | undefined =>

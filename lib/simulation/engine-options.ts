@@ -25,6 +25,8 @@ export type RunWatch = (events: number, now: number, issued: number, inFlight: n
 
 /** Limits and instrumentation for one run. */
 export interface EngineOptions {
+  /** The protocol's timer handlers, before any observer wrapped them. */
+  readonly timers?: Readonly<Record<string, object>>;
   readonly maxEvents: number;
   /** Limit on virtual time. The engine lowers it to stop the run immediately. */
   maxSeconds: number;

@@ -197,9 +197,8 @@ const withWindow = (Base: ReturnType<typeof withEvents>) =>
       if (clients === null) this.now = window.hasLasted ? window.horizon : world.scheduler.lastActive;
       this.clock = this.now;
       world.countLasting();
-      const report = window.report();
       const isOver = this.queue.size === 0 && this.nextArrival === Number.POSITIVE_INFINITY;
-      return { ...report, ...findingsOf(world, clients, this.now, isOver) };
+      return { ...window.report(), ...findingsOf(world, clients, this.now, isOver) };
     }
   };
 

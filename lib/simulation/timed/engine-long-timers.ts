@@ -1,6 +1,8 @@
 /** Optional top layer of the timed engine, which watches the timers of a user's handlers. */
+
+import { readTimerName } from "../protocol.ts";
 import type { TimedEngine } from "./engine.ts";
-import { LongWaits } from "./long-waits.ts";
+import { LongWaits, shippedTimers } from "./long-waits.ts";
 
 type Engine = typeof TimedEngine;
 
@@ -11,6 +13,10 @@ const watching = (Base: Engine): Engine =>
     private readonly booted = new Set<string>();
     /** The timers that were restarted or cleared before their end, as timeouts are. */
     private readonly timeouts = new Set<string>();
+
+    private readonly isShipped = this.timers.names.map((name) =>
+      shippedTimers.has((this.options.timers ?? this.protocol.timers)[readTimerName(name)[0]]),
+    );
 
     override setTimer(name: string, delay: number, kind?: "adaptive"): void {
       super.setTimer(name, delay, kind);
@@ -35,6 +41,7 @@ const watching = (Base: Engine): Engine =>
     /** Ends a timer's wait. Returns its key, or null if it is not watched. */
     private withdrawn(name: string): number | string | null {
       const index = this.timers.index(this.self, name);
+      if (this.isShipped[this.timers.nameOf(index)]) return null;
       const key = index >= 0 ? index : this.booted.has(name) ? `${this.self} ${name}` : null;
       if (key !== null && this.longWaits.withdraw(key, this.clock)) this.timeouts.add(name);
       return key;

@@ -38,6 +38,9 @@ const MANY_OWNERS = 10;
 /** Fractions of the longest wait from which another is of the same kind, and from which it repeats that wait. */
 const [SIMILAR, REPEATED] = [0.125, 0.5];
 
+/** The timer handlers of the shipped protocols, which declare their cycles. A user's variant that inherits one is judged alike. */
+export const shippedTimers = new WeakSet<object>();
+
 export class LongWaits {
   private entries: Entry[] = [];
   private shortest = 0;

@@ -322,10 +322,7 @@ export function simulateWith(
   history?.flush();
   options.atEnd?.(clients?.openRows() ?? []);
   const audits = auditsOf(engine, protocol, system, clients);
-  const broken = audits.find((audit) => !audit.holds);
-  if (broken !== undefined) {
-    throw new DomainError(`${where}: audit ${broken.law} must hold, got ${broken.left} and ${broken.right}`);
-  }
+  requireAudits(where, audits);
   const result = resultOf(protocol, engine, clients, history, audits, tracer);
   const own = { ...(report ?? result).own, ...moments.times, ...afterFaults.times };
   return {
@@ -336,6 +333,12 @@ export function simulateWith(
     ...(slowWait && { slowWait }),
     own,
   };
+}
+
+function requireAudits(where: string, audits: readonly Audit[]): void {
+  const broken = audits.find((audit) => !audit.holds);
+  if (broken !== undefined)
+    throw new DomainError(`${where}: audit ${broken.law} must hold, got ${broken.left} and ${broken.right}`);
 }
 
 /** Validates the lengths of a run, and collects what its clients need to measure it. */
@@ -435,6 +438,7 @@ const engineOptionsOf = (
   maxEvents: options.maxEvents ?? 1e9,
   maxSeconds: options.drive === undefined ? (options.maxSeconds ?? Number.POSITIVE_INFINITY) : 0,
   tracer,
+  timers: protocol.timers,
   guard: guardFor(protocol, options.guard),
   queuedCpu: options.queuedCpu ?? false,
   long: options.long ?? null,

@@ -83,7 +83,7 @@ function flowOf({ summaries, wholes = summaries, workload, duration }: Runs, lat
     string,
     number
   >;
-  const rate = offered > 0 && clients === 0 ? offered : served / seconds;
+  const rate = offered > 0 && clients === 0 ? offered : served / (seconds || Number.NaN);
   // The lasting processes of a loop are its users if they account for all that waits. Each may wait for many jobs.
   const lasting = Math.max(clients, ...loads.map(({ users = 0 }) => users));
   const backlogs = loads.flatMap(({ resources }) => resources.flatMap(({ backlog }) => backlog));

@@ -114,3 +114,11 @@ test("lost work is averaged over all runs, and reported as a count or a percenta
   assert.match(lost(0.5, true)[0].message, /wait: 25%/);
   assert.deepEqual([lost(0, false), lost(6, false, false)], [[], []]);
 });
+
+test("without a trend in every run, growth takes 100 unfinished measurements", () => {
+  assert.match(String(growingMetric(waits(open(50, 75, 100)))), /unfinished measurements of the wait/);
+  assert.deepEqual(
+    [open(49, 74, 99), open(200, 200, 200)].map((one) => growingMetric(waits(one))),
+    [null, null],
+  );
+});

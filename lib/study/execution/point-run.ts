@@ -406,10 +406,8 @@ async function runAtLength(
   for (let next = minReplications - summaries.length; ; ) {
     const round = { first: summaries.length, count: next, warmUp };
     const limit = await runRound(plan, context, round, summaries);
-    const evidence = evidenceOf(
-      { ...runsOf(plan, context, summaries, warmUp, canLengthen), ...outlook },
-      limit,
-    );
+    const runs = runsOf(plan, context, summaries, warmUp, canLengthen);
+    const evidence = evidenceOf({ ...runs, ...outlook }, limit);
     const diagnosis = diagnosisOf(evidence);
     if (!hasMeans(diagnosis.state) && diagnosis.state !== "unsettled") return done(diagnosis, false);
     // Check for machine settings without effect only after ruling out overload. An overloaded node may never

@@ -103,7 +103,10 @@ test("without arrivals, a growing queue is overload, and an endless run asks for
     result.rows.map(({ state }) => state),
     ["steady", "unstable"],
   );
-  assert.match(result.rows[1].reason ?? "", /queue "server" is saturated, and its backlog keeps growing/);
+  assert.match(
+    result.rows[1].reason ?? "",
+    /^latency grows .* the bottleneck is the queue "server", 100% busy/,
+  );
   await assert.rejects(study(loop).run(ONE_THREAD), /give the settings a duration/);
 });
 

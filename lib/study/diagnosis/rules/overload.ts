@@ -160,11 +160,14 @@ export const growthOverSchedule: Rule = {
   },
 };
 
-/** A metric that times an activity grows only if the unfinished activities pile up too. */
+/** A metric that times an activity grows only if the unfinished activities pile up too. With few values, those alone decide. */
 const growingMetrics = ({ observed }: Evidence): string[] =>
-  observed
-    .filter((one) => grows(one) && (one.open.second === 0 || grows(one.open, 0)))
-    .map((one) => trendText(one, "grows through the run,"));
+  observed.flatMap((one) => {
+    const { title, open } = one;
+    if (grows(one) && (open.second === 0 || grows(open, 0))) return trendText(one, "grows through the run,");
+    const pilesUp = !one.isKnown && 2 * open.second >= FILLED && grows(open);
+    return pilesUp ? `the number of unfinished measurements of the ${title} keeps growing` : [];
+  });
 
 export const growingMetric: Rule = {
   ...UNSTABLE,
