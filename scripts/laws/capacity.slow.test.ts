@@ -64,7 +64,9 @@ for (const visit of sized([0.1, 0.4], [0.01, 0.03, 0.1, 0.2, 0.4, 0.7, 1]))
       const found = await study(at(100)).run({ ...QUIET, seed, operations: 100, measure: "capacity" });
       const capacity = found.record({}, "capacity").estimate;
       assert.ok(Math.abs(capacity / 1000 - 1) < 0.05, `${capacity} for ${JSON.stringify(shape)}`);
-      const lengths = { operations: Math.round(3000 / visit), warmUp: Math.round(600 / visit) };
+      // At 90%, an M/M/1 queue needs about 400 visits for each independent sample.
+      const operations = Math.round(Math.max(3000 / visit, sized(0, 25_000)));
+      const lengths = { operations, warmUp: Math.round(operations / 5) };
       const stateAt = async (load: number): Promise<string> =>
         (await study(at(load * capacity)).run({ ...QUIET, seed, ...lengths })).rows[0].state;
       assert.deepEqual([await stateAt(0.9), await stateAt(1.1)], ["steady", "unstable"]);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ResourceUse } from "../../simulation/timed/load-watch.ts";
 import { endsAt, lan, PLAIN, startsAt, use } from "../diagnosis/runs.fixture.ts";
-import { isGathering, requestsPerVisit } from "./flow-balance.ts";
+import { isGathering, luckOf, requestsPerVisit } from "./flow-balance.ts";
 import { capacityIn, type SaturatedResult, type SaturatedRun } from "./saturated-run.ts";
 
 const result = (resources: ResourceUse[], decisive = 2): SaturatedResult =>
@@ -32,5 +32,12 @@ test("the capacity of an overloaded queue in the background is the part of the r
   assert.equal(
     capacityIn(run, result([use("db", 1, { arrived: 500, initial: 20, backlog: [70, 95, 120] })])),
     80,
+  );
+});
+
+test("a run with equal latencies owes nothing to chance, and one with 100 visits up to 30%", () => {
+  assert.deepEqual(
+    [2, 62].map((decisive) => luckOf(result([], decisive)).toFixed(3)),
+    ["0.000", "0.300"],
   );
 });

@@ -38,3 +38,7 @@ export const isGathering = (
       middle > initial &&
       (Math.min(late, end) - initial) * jobsPerUnit(name, system, throughput) > FEW_USERS * users,
   );
+
+/** Returns the fraction by which chance may have raised a run's throughput, which is three standard errors. */
+export const luckOf = ({ latency: { mean, decisive }, measured }: SaturatedResult): number =>
+  3 * Math.sqrt((decisive / mean - 1) / measured) || 0;

@@ -18,7 +18,7 @@ import { replicationInterval } from "../../statistics/interval.ts";
 import { protocolOf, type SystemTask } from "../estimation/protocol-run.ts";
 import type { ObservedCycle } from "../planning/observed-cycle.ts";
 import { startUpOf } from "../planning/run-lengths.ts";
-import { isGathering, requestsPerVisit } from "./flow-balance.ts";
+import { isGathering, luckOf, requestsPerVisit } from "./flow-balance.ts";
 import {
   capacityIn,
   fallsBehind,
@@ -260,7 +260,10 @@ function peakOf(subject: Subject): Saturation {
     // The first runs are too short to win narrowly against a longer one whose bottleneck is always busy.
     const isFirstFull = users <= MIN_USERS && busiestIn(result) >= FULL && operations.failed === 0;
     const needed = isFirstFull ? 0.85 : best !== undefined && busiestIn(best.result) > 0.999 ? 1 : TIE;
-    if (throughput >= needed * before) best = { run, result };
+    // With rare visits, or a queue that no run samples, only the noise of such a run shows that it was lucky.
+    const mayBeLucky = users <= MIN_USERS && operations.failed === 0 && (scale > 1 || protocol.isUserDefined);
+    const luck = best && mayBeLucky ? luckOf(best.result) : 0;
+    if (throughput >= Math.min(needed, 1 - luck) * before) best = { run, result };
     if (users >= MIN_USERS ? throughput < GAIN * before : users > 4 && throughput < COLLAPSE * before) break;
     if (scale > 1 && users >= MIN_USERS && busiestIn(result) > 0.999 && roomOf(trial) < 4) break;
   }
