@@ -16,6 +16,8 @@ export interface SlowWait {
   readonly mayBeIdle: boolean;
   /** If so, the longest of the other waits. */
   readonly otherwise?: SlowWait | undefined;
+  /** If so, whether no wait of its length was withdrawn. It then acts like a sleep. */
+  readonly runsOut?: boolean;
 }
 
 interface Entry {
@@ -79,7 +81,9 @@ export class LongWaits {
     const all = this.longestFirst();
     const [sure, idle] = [false, true].map((mayBeIdle) => all.filter((one) => one.mayBeIdle === mayBeIdle));
     const [first, second] = [slowestOf(sure, now), slowestOf(idle, now)];
-    return second && !(second.longest < Number(first?.longest)) ? { ...second, otherwise: first } : first;
+    if (!second || second.longest < Number(first?.longest)) return first;
+    const runsOut = this.entries.every((one) => one.seconds !== second.longest || all.includes(one));
+    return { ...second, otherwise: first, runsOut };
   }
 }
 

@@ -115,6 +115,28 @@ test("idle workers, withdrawn timeouts, and deadlines that nobody awaits change 
   }
 });
 
+test("runs cover the work that follows a long timeout", async () => {
+  const flushes = simulation("flushes", { rate: "100/s" }, (sim) => {
+    const [disk, force] = [sim.resource("disk"), sim.channel("force")];
+    sim.spawn(function* () {
+      for (;;) {
+        yield* sim.within(590, force.take());
+        yield* disk.use(10);
+      }
+    });
+    sim.arrivals(() => disk.use(0.001));
+  });
+  const [{ measures }] = (await study(flushes).run(RUN)).rows;
+  // A vacation of 10 s in 600 s adds to the response time of M/D/1 at a load of 10%.
+  assertCovers(measures.clientLatency, 0.00106 + 10 ** 2 / (2 * 600 * 0.9));
+});
+
+test("runs outlast the timeouts that follow a late crash", async () => {
+  const system = scenario("raft", { timeout: "2 s" }, ["crash node=leader at=5s"]);
+  const [{ measures }] = (await study(system).run(RUN)).rows;
+  assert.equal(measures.everyoneServedAfterCrash?.mean.toFixed(1), "2.0");
+});
+
 test("a queue that its requests leave is steady, and a deadlock is named", async () => {
   const desk = simulation("impatient", { rate: "5/s", hangs: false }, (sim) => {
     const server = sim.resource("server");

@@ -49,7 +49,7 @@ test("runs measure a multiple of four periods, within a budget that is smaller f
     [6000, 6500].map((rate) => canAfford(covering(cycle, 1, rate))),
     [true, false],
   );
-  const idle = (seconds: number) =>
-    cycleOf([0, 0], { mayBeIdle: true, seconds, otherwise: { ...WAIT, seconds: 20 } })?.period;
-  assert.deepEqual([idle(49), idle(51)], [49, 20]);
+  const idle = (seconds: number, runsOut = false) =>
+    cycleOf([0, 0], { mayBeIdle: true, runsOut, seconds, otherwise: { ...WAIT, seconds: 20 } })?.period;
+  assert.deepEqual([idle(49), idle(51), idle(374, true), idle(376, true)], [49, 20, 374, 20]);
 });

@@ -22,15 +22,16 @@ const MAX_REQUESTS = 1.5e6;
 
 /**
  * Returns nothing if the wait is over for good, or if its period is below `shortest`. Most timeouts start no work,
- * so one counts only if cheap runs at this `rate` cover it.
+ * so one counts only if runs at this `rate` cover it within its budget.
  */
 export function observedCycle(
   runs: readonly (SlowWait | undefined)[],
   shortest: number,
   rate: number,
 ): ObservedCycle | undefined {
+  const budgetOf = ({ runsOut }: SlowWait): number => (runsOut ? MAX_REQUESTS : CHEAP_REQUESTS);
   const waits = runs
-    .map((one) => (one?.mayBeIdle && PERIODS * rate * one.seconds > CHEAP_REQUESTS ? one.otherwise : one))
+    .map((one) => (one?.mayBeIdle && PERIODS * rate * one.seconds > budgetOf(one) ? one.otherwise : one))
     .filter((one): one is SlowWait => one !== undefined);
   const periods = waits.map(({ period }) => period);
   const error = Math.sqrt(average(periods.map((one) => (one / average(periods) - 1) ** 2)));

@@ -8,8 +8,8 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
-import { coveringCycles, cyclesOf, isAffordable, type RunLengths } from "./cycles.ts";
-import { allRecur, isPermanent } from "./fault-cycles.ts";
+import { CHEAP_REQUESTS, coveringCycles, cyclesOf, isAffordable, type RunLengths } from "./cycles.ts";
+import { allRecur, isPermanent, neverEnds, startOf } from "./fault-cycles.ts";
 import { BATCHES, batchesOf, MIN_STEADY_OPERATIONS, type RunSettings, type WarmUp } from "./options.ts";
 import type { PointPlan } from "./plan.ts";
 import { pointText } from "./point-function.ts";
@@ -59,7 +59,7 @@ function lengthsAt(
   if (!isTimed && operations === null)
     return batchesOf(settings) > 1
       ? batchedLengths(system, workload, quantiles, batchesOf(settings), rate)
-      : defaultLengths(system, workload, quantiles, least, rate);
+      : pastTimeouts(defaultLengths(system, workload, quantiles, least, rate), plan, rate);
   const stated = isTimed
     ? longer(timedLengths(plan, duration, rate), { ...startUp, operations: 0 })
     : {
@@ -75,6 +75,19 @@ function lengthsAt(
   );
   const { warmUpUntil } = coveringCycles(stated, system, rate, cycles);
   return countedWarmUp({ ...stated, ...(warmUpUntil && { warmUpUntil }) }, workload);
+}
+
+/** Extends a run to two timeouts after its last crash or other lasting fault, because clients move only after one. */
+function pastTimeouts(lengths: RunLengths, { system, workload }: Planned, rate: number | null): RunLengths {
+  const { timeout } = workload;
+  if (!rate || !timeout || lengths.duration || changes(workload)) return lengths;
+  const needed = (system.faults ?? [])
+    .filter((fault) => neverEnds(fault) && !isPermanent(fault))
+    .map((fault) => rate * startOf(fault) - lengths.warmUp)
+    .filter((before) => before < lengths.operations)
+    .map((before) => before + 2 * rate * timeout)
+    .filter((operations) => operations <= CHEAP_REQUESTS);
+  return longer(lengths, { warmUp: 0, operations: Math.max(...needed) });
 }
 
 /** Converts the time that a warm-up must last to a number of requests, if the rate is known. */

@@ -33,7 +33,7 @@ import { labelsOf } from "./split-by-label.ts";
 export interface OverTimeOptions<P = PointShape> {
   /** Length of each interval. By default, about 50 of them cover a run. */
   readonly interval?: TimeInput;
-  /** End of the last interval. Defaults to the end of the runs. */
+  /** End of the last interval. Defaults to the runs' `duration`, or else to their end. */
   readonly until?: TimeInput;
   /** A label that splits the metrics, such as `client`. The resources of nodes are always split by `node`. `run` gives a series for each run. */
   readonly by?: string;
