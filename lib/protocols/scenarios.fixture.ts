@@ -2,7 +2,12 @@
 import { DataError, messageOf } from "../core/errors.ts";
 import { networks } from "../core/spec/networks.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
-import { parseScript, runScript, type Script, type ScriptResult } from "../simulation/untimed/script.ts";
+import {
+  parseScript,
+  runScript,
+  type Script,
+  type ScriptResult,
+} from "../simulation/untimed/script.fixture.ts";
 import type { HistoryJudge } from "../simulation/untimed/walk.ts";
 import { protocolNamed } from "./index.ts";
 import { mutantNamed } from "./mutants.ts";

@@ -8,7 +8,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { codePath } from "../files/package-paths.ts";
 import { walkJudge } from "../fuzzing/campaign.ts";
-import { expectUnchanged } from "../simulation/untimed/script.ts";
+import { expectUnchanged } from "../simulation/untimed/script.fixture.ts";
 import { mutantIndex } from "./mutants.ts";
 import { runScenario } from "./scenarios.fixture.ts";
 

@@ -10,7 +10,7 @@ import { onlyPart } from "../protocols/parts/only-part.fixture.ts";
 import { buildSystem } from "../protocols/system.ts";
 import type { AnyProtocol } from "./protocol.ts";
 import { simulateRun } from "./timed/run.ts";
-import { parseScript, runScript } from "./untimed/script.ts";
+import { parseScript, runScript } from "./untimed/script.fixture.ts";
 import { WalkWorld } from "./untimed/walk-world.ts";
 
 /** Returns ABD, which writes to disk only on request, wrapped to log the disk state passed to each boot. */

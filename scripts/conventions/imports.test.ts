@@ -321,11 +321,7 @@ test("every protocol has a builder, and every mutants file is in the mutants ind
   };
   assert.deepEqual(imported("builders"), imported("index"));
   const bugs = files.map(({ path }) => path).filter((path) => path.endsWith(".mutants.ts"));
-  // The balancer's mutants are slow rather than incorrect, so a separate test compares their latencies.
-  assert.deepEqual(
-    imported("mutants"),
-    bugs.filter((path) => !path.endsWith("/balancer.mutants.ts")).sort(byName),
-  );
+  assert.deepEqual(imported("mutants"), bugs.sort(byName));
 });
 
 const byName = (a: string, b: string): number => (a < b ? -1 : 1);

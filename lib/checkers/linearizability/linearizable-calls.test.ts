@@ -7,8 +7,8 @@ import type { Plain, Semantics } from "../../semantics/semantics.ts";
 import { slow } from "../../slow.fixture.ts";
 import { verdictOf } from "./brute-force.fixture.ts";
 import { CALL_RULES, type CallRules } from "./call-rules.ts";
-import { CALL_MUTANTS } from "./call-search.mutants.ts";
 import { type CalledOperation, searchCalls } from "./call-search.ts";
+import { CALL_MUTANTS } from "./call-search-mutants.fixture.ts";
 import { linearizableCalls } from "./linearizable-calls.ts";
 import { describeWitness } from "./witness.ts";
 

@@ -14,9 +14,9 @@ import {
   wildHistory,
 } from "../random-history.fixture.ts";
 import { bruteForceLinearizable, verdictOf } from "./brute-force.fixture.ts";
-import { RULE_MUTANTS } from "./linearizable.mutants.ts";
 import { checkLinearizableWithRules, linearizable } from "./linearizable.ts";
 import { linearizableCalls } from "./linearizable-calls.ts";
+import { RULE_MUTANTS } from "./linearizable-mutants.fixture.ts";
 import { REGISTER_RULES } from "./register-rules.ts";
 
 const METHODS = ["auto", "search"] as const;

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { campaignSystem } from "../../fuzzing/campaign.ts";
 import { protocolNamed } from "../../protocols/index.ts";
-import { explore } from "./exhaustive.ts";
+import { explore } from "./exhaustive.fixture.ts";
 import type { WalkAction } from "./walk-action.ts";
 
 const write = (node: number): WalkAction => ({ verb: "write", node, key: 0, client: node });

@@ -8,7 +8,7 @@ import { campaignSystem } from "../../fuzzing/campaign.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { mutantNamed } from "../../protocols/mutants.ts";
 import { type AnyProtocol, erased, type Protocol } from "../protocol.ts";
-import { type Bounds, type Explored, explore } from "./exhaustive.ts";
+import { type Bounds, type Explored, explore } from "./exhaustive.fixture.ts";
 import type { WalkAction } from "./walk-action.ts";
 
 type Parcel = { readonly kind: "parcel"; readonly bit: number };

@@ -5,7 +5,7 @@
  * never, and a pending write can complete or be lost in a crash. This reaches interleavings that timed runs
  * practically never produce. It is also fast, because there is no event queue or cost model.
  *
- * This file implements the actions. `walk.ts` picks them at random, and `script.ts` reads them from a script.
+ * This file implements the actions. `walk.ts` picks them at random, and tests read them from scripts.
  */
 import { DomainError, UsageError, unknownName } from "../../core/errors.ts";
 import { RandomStream } from "../../core/random/random.ts";

@@ -77,7 +77,7 @@ const looped = simulation("looped", { duration: "1 s" }, (sim) => {
   });
 });
 
-test("short runs of an own arrival loop advise a warm-up, and do not refute M/M/1", async () => {
+test("short runs of a user's arrival loop advise a warm-up, and do not refute M/M/1", async () => {
   const [row] = (
     await study(looped)
       .compareWith("response = 20 ms")

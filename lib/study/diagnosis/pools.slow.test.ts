@@ -23,7 +23,7 @@ const SYSTEMS = {
     balancing: "random",
     rate: 160_000,
   }),
-  "the nodes of an own protocol": scenario(alone, {
+  "the nodes of a user's protocol": scenario(alone, {
     rtt: 0,
     bandwidth: "none",
     nodes: 200,

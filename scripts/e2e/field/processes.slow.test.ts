@@ -19,7 +19,7 @@ test("queues of processes are within 5% of their exact results", async () => {
   }
 });
 
-test("a formula predicts an own quantity, an overload names its queue, and no output mentions nodes", async () => {
+test("a formula predicts a user's quantity, an overload names its queue, and no output mentions nodes", async () => {
   const erlang = formula(
     "Erlang C",
     "a = rate * service; response = service + erlangC(servers, a) * service / (servers - a); a < servers",

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { models } from "../../../models/index.ts";
-import { balancerMutants } from "../../../protocols/balancing/balancer.mutants.ts";
+import { balancerMutants } from "../../../protocols/balancing/balancer-mutants.fixture.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import type { AnyProtocol } from "../../../simulation/protocol.ts";
 import { verdict } from "../../../statistics/verdict.ts";

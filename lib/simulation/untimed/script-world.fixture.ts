@@ -1,7 +1,7 @@
 /** Runs script steps in the untimed world and reports the changes that each one causes. */
 import type { Plain } from "../../semantics/semantics.ts";
 import type { AnyProtocol, Operation } from "../protocol.ts";
-import type { ScriptStep } from "./script.ts";
+import type { ScriptStep } from "./script.fixture.ts";
 import type { HistoryJudge } from "./walk.ts";
 import { perform } from "./walk-action.ts";
 import { type Violation, WalkWorld } from "./walk-world.ts";

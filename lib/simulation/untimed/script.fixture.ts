@@ -15,7 +15,7 @@
  */
 import { DataError, UsageError, unknownName } from "../../core/errors.ts";
 import { type AnyProtocol, readTimerName, timersOf } from "../protocol.ts";
-import { ScriptWorld } from "./script-world.ts";
+import { ScriptWorld } from "./script-world.fixture.ts";
 import type { HistoryJudge } from "./walk.ts";
 import { parseAction, type WalkAction } from "./walk-action.ts";
 import type { Violation, WalkWorld } from "./walk-world.ts";
