@@ -95,7 +95,7 @@ function slowReads(contenders: readonly Contender[]): string[] {
       reads?.kind === "choice" &&
       reads.choices.includes("lease") &&
       one.system.settings.reads === reads.default;
-    return isDefault && reads.default !== "lease" && one.workload.reads > 0;
+    return isDefault && one.workload.reads > 0;
   });
   // Forwarding a read takes at most two messages, and a quorum takes more.
   const isLocal = (run?: RunResult): boolean =>
@@ -234,8 +234,7 @@ export function fairnessWarnings(
     points.flatMap((at) => difference(one, at, allowsTestbed)).slice(0, 1),
   );
   let costs: string[] = [];
-  for (const at of all.length > 0 ? points : [])
-    if (costs.length === 0) costs = unequalCosts(at, showsCapacity);
+  for (const at of points) if (costs.length === 0) costs = unequalCosts(at, showsCapacity);
   const unequal = `the systems differ in ${costs.join(", and in ")}; this can change their ranking by throughput, so state one value for all`;
   return [
     ...handicaps,

@@ -61,10 +61,13 @@ function capacityOf(one: Probed): { readonly capacity: number; readonly utilizat
     OPERATIONS,
     WARM_UP,
   );
-  const resources = run?.load?.resources ?? [];
-  const lags = run && resources.some((use) => fallsBehind(use, run, probed || PROBE_USERS, one.system));
-  const busiest = lags ? Number.NaN : (resources.find(({ batches }) => !batches)?.utilization ?? Number.NaN);
-  const capacity = (run?.throughput ?? Number.NaN) / busiest;
+  if (
+    !run?.load ||
+    run.load.resources.some((use) => fallsBehind(use, run, probed || PROBE_USERS, one.system))
+  )
+    return { capacity: Number.NaN, utilization: Number.NaN };
+  const busiest = Number(run.load.resources.find(({ batches }) => !batches)?.utilization);
+  const capacity = run.throughput / busiest;
   return {
     capacity,
     utilization: "rate" in arrivals ? arrivals.rate / capacity : (busiest * users) / probed,
