@@ -23,7 +23,7 @@ const JUDGMENTS: readonly (readonly [loads: number[], name: string, holds: (row:
 
 for (const [loads, name, holds] of JUDGMENTS)
   test(`at a load of ${loads.join(" or ")}, a queue is ${name}, however it is written`, async () => {
-    for (let seed = 0; seed < sized(6, 60); seed++) {
+    for (const seed of sized([0, 1, 2, 3, 4, 11, 41], [...Array(60).keys()])) {
       const pick = choices(seed);
       const queues = atLoad(
         { ...SHAPES[seed % SHAPES.length], work: pick.of([1e-4, 0.01, 30]) },
@@ -110,7 +110,7 @@ const restarted = defineProtocol({
 });
 
 test("a recurring pause has its share of the time and no warning, however its timer is written", async () => {
-  const options = { seed: 1, runs: 5, workers: 1, progress: false };
+  const options = { seed: 1, runs: sized(5, 15), workers: 1, progress: false };
   const assertNear = ({ measures, warnings, key }: StudyRow, name: string, exact: number): void => {
     const { mean = 0, halfWidth = 0 } = { ...measures[name] };
     assert.ok(Math.abs(mean - exact) < Math.max(halfWidth, 0.05 * exact), `${key}: ${mean} is not ${exact}`);

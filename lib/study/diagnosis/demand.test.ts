@@ -23,9 +23,10 @@ import {
 } from "../../protocols/builders.ts";
 import { services } from "../../protocols/services/describe-services.ts";
 import { closeWorkers } from "../../runs/threads.ts";
+import { readSystem } from "../../scenario/systems.ts";
 import { slow } from "../../slow.fixture.ts";
 import { study } from "../study.ts";
-import { floodOf, provenOverload } from "./demand.ts";
+import { demandsOf, floodOf, provenOverload } from "./demand.ts";
 
 after(closeWorkers);
 
@@ -157,4 +158,12 @@ test("a load of 1000 times the capacity is reported as unstable without a run", 
   });
   assert.deepEqual([rows[0].state, rows[0].replications], ["unstable", 0]);
   assert.match(rows[0].reason ?? "", /is at least 1000000% of its capacity/);
+});
+
+test("a producer's request stays in flight during the broker's fsync", () => {
+  const [none, short, long] = ["none", "10ms", "20ms"].map((time) => {
+    const { system, workload: load } = readSystem("test", "log", [`fsync=${time}`]);
+    return Number(demandsOf(system, load).find(({ isEstimate }) => isEstimate)?.utilization);
+  });
+  assert.equal(((long - none) / (short - none)).toFixed(6), "2.000000");
 });

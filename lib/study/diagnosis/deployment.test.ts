@@ -5,7 +5,7 @@ import { deploymentCaveats, isolatedMetrics, nearSaturation } from "./deployment
 import { findingsOf } from "./diagnose.ts";
 import { evidenceOf } from "./evidence.ts";
 import type { MeasuredResource } from "./resources.ts";
-import { CLOSED, deployment, pool, runs, SCHEDULED, stub } from "./runs.fixture.ts";
+import { CLOSED, deployment, endsAt, pool, runs, SCHEDULED, stub } from "./runs.fixture.ts";
 import type { LoadState, Runs } from "./state.ts";
 
 function deploymentWarnings(given: Runs, cause: MeasuredResource | undefined, state: LoadState) {
@@ -75,5 +75,9 @@ test("a metric that is isolated only at this load must also stay level", () => {
   assert.deepEqual(
     isolatedIn(runs({ quarters: { level: [1, 1, 1, 1], rising: [1, 2, 3, 4] } }, { system }), []),
     ["level"],
+  );
+  endsAt(11, (late) => isolatedIn(runs({ quarters: { level: [10, 10, late, late] } }, { system }), []));
+  endsAt(12.5, (late) =>
+    isolatedIn(runs({ quarters: { level: [10, 10, late, late] } }, { system, precision: 0.2 }), []),
   );
 });

@@ -213,3 +213,9 @@ test("a link at 150% is unstable, even in short runs", async () => {
       JSON.stringify(more),
     );
 });
+
+test("the verdict on the throughput of an overloaded point judges that throughput", async () => {
+  const system = scenario("station", { serviceTime: "1 ms", rate: 1200 });
+  const [{ state, comparisons }] = (await study(system).compareWith("throughput = 1000/s").run(RUN)).rows;
+  assert.deepEqual([state, comparisons[0].verdict], ["unstable", "agrees"]);
+});

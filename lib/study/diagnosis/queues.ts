@@ -15,7 +15,7 @@ import { type Delay, delaysOf } from "../estimation/rare-tails.ts";
 import { queuesOf } from "../planning/run-lengths.ts";
 import type { Evidence } from "./evidence.ts";
 import { loneTimes } from "./probe.ts";
-import { FULL, type MeasuredResource, mayLimit } from "./resources.ts";
+import { BUSY, FULL, type MeasuredResource, mayLimit } from "./resources.ts";
 
 /** Times are in seconds. */
 export interface Queue {
@@ -66,7 +66,7 @@ const awaited = ({ resources }: Evidence): MeasuredResource[] =>
   resources.filter((one) => !one.batches && !one.isOverloaded);
 
 /** Whether queues are unbounded, and move. A bounded one forgets its state sooner. */
-const hasFreeQueues = ({ isOpen, sheds, summaries }: Evidence): boolean =>
+export const hasFreeQueues = ({ isOpen, sheds, summaries }: Evidence): boolean =>
   isOpen && !sheds && !summaries.some(({ stuck }) => stuck);
 
 export function busiestQueue(e: Evidence): DeclaredQueue[] {
@@ -84,12 +84,17 @@ export function busiestQueue(e: Evidence): DeclaredQueue[] {
     : [];
 }
 
-/** Returns the latency without faults and rare delays: at most that of the runs' fastest part, and of M/M/1 queues with their median. */
-function usualLatency({ summaries, level, latency: { mean, means }, regime }: Evidence): number {
+/**
+ * Returns the latency without faults and rare delays: at most that of the runs' fastest part, and of M/M/1 queues with their median.
+ *
+ * @param visits the fraction of the requests that queue
+ */
+function usualLatency({ summaries, level, latency: { mean, means }, regime }: Evidence, visits = 1): number {
+  const statistic = `p${Math.floor(100 - 50 * visits)}`;
   const { mean: median = mean } = {
-    ...intervalOf(summaries, { measure: "clientLatency", statistic: "p50" }, level),
+    ...intervalOf(summaries, { measure: "clientLatency", statistic }, level),
   };
-  return Math.min(mean, median / Math.LN2, ...(regime === "constant" ? [] : means));
+  return Math.min(mean, (visits * median) / Math.LN2, ...(regime === "constant" ? [] : means));
 }
 
 /** Lists many like queues. With as many messages as resources, as in a broadcast, each may see every request instead. */
@@ -109,15 +114,23 @@ function pools(e: Evidence): Queue[] {
 function hiddenQueues(e: Evidence): Queue[] {
   if (protocolIndex.has(e.system.protocol) || e.rate * e.latency.mean < 2 || e.resources.some(mayLimit))
     return [];
-  const [alone, usual] = [average(loneTimes(e)), usualLatency(e)];
+  const times = loneTimes(e);
+  const alone = average(times);
+  // If a fraction of the requests do exponential work and the others none, the first two moments give that fraction.
+  const visits = Math.min(1, ...[(2 * alone ** 2) / average(times.map((one) => one ** 2))].filter(Boolean));
+  const usual = usualLatency(e, visits);
   const queue = {
     peers: e.rate * alone,
     busy: 1 - alone / usual,
-    wait: usual - alone,
-    latency: e.latency.mean,
+    wait: (usual - alone) / visits,
+    latency: e.latency.mean / visits,
   };
   return [queue].filter(({ peers, busy }) => 2 * Math.min(peers, busy) > 1);
 }
+
+/** Whether a queue in the user's variables makes the latency at least ten times that of a lone request. */
+export const hidesBusyQueue = (e: Evidence): boolean =>
+  e.regime === "constant" && hiddenQueues(e).some(({ busy }) => busy >= BUSY);
 
 /** One kind of resource of processes, over all runs. */
 export interface HeldQueue extends Queue {

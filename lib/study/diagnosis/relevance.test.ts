@@ -30,6 +30,7 @@ test("a warning concerns the metrics of its code or its own list, and otherwise 
   assert.deepEqual(of(warning("inflated-delays")), METRICS.slice(0, 2));
   assert.deepEqual(of(warning("inflated-delays"), CLOSED), METRICS.slice(0, 3));
   assert.deepEqual(of(warning("other", { metrics: ["capacity"] })), ["capacity"]);
+  assert.deepEqual(of(warning("counted-rejections")), METRICS.slice(0, 3));
   assert.deepEqual(of(warning("idle-setting")), METRICS);
 });
 

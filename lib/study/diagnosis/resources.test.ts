@@ -115,3 +115,11 @@ test("a resource that may be full is undecided if it ends with √n / 4 requests
   startsAt(0.97, (busy) => ending("pool", 1, {}, busy)(50));
   assert.equal(ending("pool", 1, CLOSED)(50), null);
 });
+
+test("after a long warm-up, a backlog needs only half the growth of a linear one", () => {
+  const profile = { from: 450, to: 550 };
+  startsAt(0.05, (gain) => {
+    const resources = [use("pool", 1, { backlog: [1000, 1000 + 500 * gain, 1000 + 1000 * gain] })];
+    return evidenceOf(runs({ resources, profile })).overloaded;
+  });
+});

@@ -37,6 +37,7 @@ test("a spike, a step, a sawtooth, and a rise that ends are no growth", () => {
   ])
     assert.equal(grows(twice(...means), 0), false, String(means));
   assert.ok(grows(twice(1, 2, 9, 4, 5, 6, 7, 8)));
+  assert.ok(grows(twice(1, 2, 3, 4, 5, 6, 7, 7)));
   assert.ok(grows(twice(1, 1, 1, 1, 2, 3, 4, 5)));
 });
 

@@ -62,7 +62,7 @@ test("batches get a warning only in systems whose coverage is unknown", () => {
   };
   assert.deepEqual(
     [
-      warns("dynamo-store", true),
+      warns("dynamo-store", true, "nodes=2", "replicas=2"),
       warns("dynamo-store", false),
       warns("raft", true),
       warns("dynamo-store", true, "nodes=1", "replicas=1", "read=1", "write=1"),

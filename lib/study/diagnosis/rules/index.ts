@@ -42,6 +42,7 @@ export const RULES: readonly Rule[] = [
   settling.fewIndependent,
   settling.nearCapacity,
   settling.suspectedGrowth,
+  settling.hiddenNearCapacity,
   overload.unnoticedBacklog,
   overload.disturbedMetric,
   processes.growingQuantity,

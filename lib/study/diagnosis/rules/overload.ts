@@ -9,6 +9,7 @@ import { queuesOf } from "../../planning/run-lengths.ts";
 import { hasDrained, periodsOf } from "../cycles.ts";
 import { overloadText } from "../demand.ts";
 import type { Evidence } from "../evidence.ts";
+import { hidesBusyQueue } from "../queues.ts";
 import { ANY, FAULTY, LOADED, LOOPS, STREAMS } from "../regime.ts";
 import { BUSY, backlogText, busiestOf, causeText, measuredResources } from "../resources.ts";
 import type { Rule } from "../rule.ts";
@@ -134,11 +135,13 @@ export const growingLatency: Rule = {
     const peers = Math.max(queuesOf(e.system), e.cause?.pool?.size ?? 1);
     const isLinear = latency.change.mean >= (SLOWER_GROWTH * excess * seconds) / (seconds + 2 * from);
     const isClear = e.overloaded !== undefined || (isLinear && served >= FILLED * (peers - 1));
+    // Runs that were cut order their requests by completion, which makes the rise uneven if only some of them queue.
+    const isEven = latency.isEven || (e.summaries.every(({ cut }) => cut) && hidesBusyQueue(e));
     return (
       e.isOpen &&
       isClear &&
       !mayEnd(e) &&
-      grows(latency, OVERLOAD * criticalRise(e) * Math.sqrt(visits)) &&
+      grows({ ...latency, isEven }, OVERLOAD * criticalRise(e) * Math.sqrt(visits)) &&
       because(e, slopeText(e))
     );
   },

@@ -5,6 +5,7 @@ import { percent } from "../../../core/words.ts";
 import { Moments } from "../../../statistics/moments.ts";
 import { coversCycles, hasDrained, periodsOf } from "../cycles.ts";
 import type { Evidence } from "../evidence.ts";
+import { hasFreeQueues, hidesBusyQueue } from "../queues.ts";
 import { FAULTY, LOADED, LOOPS } from "../regime.ts";
 import { FULL, mayLimit } from "../resources.ts";
 import type { Finding, Rule } from "../rule.ts";
@@ -64,10 +65,17 @@ const drifting = (one: Series): Finding => ({
   isImproving: one.change.mean < 0,
 });
 
+/** Work that a crash held up arrives late, so its times rise and then fall, and the halves can look alike. */
+const draining = (e: Evidence): Finding[] =>
+  e.observed
+    .filter((one) => one.isRequested && -one.late.high > bandOf(e, one))
+    .map(({ title }) => ({ message: `the ${title} is still falling when the runs end`, isImproving: true }));
+
 export const drift: Rule = {
   ...UNSETTLED,
   regimes: ["constant"],
   check: (e) => [
+    ...draining(e),
     ...watched(e)
       .filter((one) => drifts(one, bandOf(e, one)))
       .map(drifting),
@@ -134,6 +142,20 @@ export const nearCapacity: Rule = {
       const message = `the ${resource} is ${percent(utilization.mean)} busy, and the runs are too short to show whether it keeps up`;
       return !one.isOverloaded && !one.batches && utilization.high >= FULL && isLong && message;
     }),
+};
+
+/** The same test for a queue in the user's variables, whose backlog follows from Little's law. */
+export const hiddenNearCapacity: Rule = {
+  ...UNSETTLED,
+  regimes: ["constant"],
+  check(e) {
+    const { latency, rate, end, visits } = e;
+    const spread = Moments.of(latency.changes).standardDeviation;
+    const isLong =
+      rate * Math.min(latency.second / GROWTH, spread / LEVEL_SPREAD) > Math.sqrt(end * rate * visits);
+    const message = "requests wait in a long queue, and the runs are too short to show whether it levels off";
+    return isLong && hasFreeQueues(e) && hidesBusyQueue(e) && message;
+  },
 };
 
 /** A rise need not be significant, because failing to prove an overload does not rule one out. */

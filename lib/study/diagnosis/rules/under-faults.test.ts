@@ -8,6 +8,7 @@ import { coveringCycles } from "../../planning/cycles.ts";
 import { readRunOptions } from "../../planning/options.ts";
 import { plannedLengths } from "../../planning/run-lengths.ts";
 import { diagnose } from "../diagnose.ts";
+import { evidenceOf } from "../evidence.ts";
 import { findings, message } from "../rules.fixture.ts";
 import {
   copies,
@@ -24,6 +25,8 @@ import {
   use,
 } from "../runs.fixture.ts";
 import type { Runs } from "../state.ts";
+import { trendOf } from "../trend.ts";
+import { growingQuantity } from "./processes.ts";
 import * as relaxation from "./relaxation.ts";
 import * as settling from "./settling.ts";
 
@@ -191,4 +194,24 @@ test("the warm-up lasts until the last recurring fault is about to begin, unless
     coveringCycles({ warmUp: 0, operations: 10 }, { ...PLAIN, faults }, 100).warmUpUntil;
   // That is a quarter of the gap of 8 s before its start.
   assert.deepEqual([untilOf(...RECURRING, late), untilOf(...ONCE, late)], [48, undefined]);
+});
+
+test("a metric that still falls at the end is improving, even if its halves are alike", () => {
+  const asked = { system: observing(), measures: [{ measure: "wait", statistic: "mean" }] };
+  const found = (fall: number) =>
+    findings(settling.drift)(runs({ quarters: { wait: [1, 19, 10 + fall / 2, 10 - fall / 2] } }, asked));
+  startsAt(1, (fall) => found(fall)[0]?.isImproving);
+});
+
+test("a quantity that a few regular pauses decide does not count as growing", () => {
+  const e = evidenceOf(runs());
+  const rising = {
+    ...e.latency,
+    ...trendOf(copies(2, [1, 2, 3, 4]), 0.95),
+    kind: "sample",
+    canGrow: true,
+    isOfPool: false,
+  } as const;
+  const slow = { what: "", longest: 60, period: 60, error: 0, mayBeIdle: false, isRegular: true };
+  startsAt(0.5, (visits) => growingQuantity.check({ ...e, reported: [rising], slow, visits }, "steady"));
 });
