@@ -14,7 +14,7 @@
 import { parser } from "@lezer/javascript";
 import { type CellNames, type CellPart, type Effect, joinedNames } from "./dependencies.ts";
 
-const typescript = parser.configure({ dialect: "ts" });
+export const typescript = parser.configure({ dialect: "ts" });
 type Node = ReturnType<typeof typescript.parse>["topNode"];
 
 /** Syntax nodes that introduce a scope. */

@@ -21,3 +21,12 @@ test("finds each let declaration, and changes only the value of the named one", 
   );
   assert.equal(withValue(CODE, "fixed", "4"), CODE);
 });
+
+test("a value ends at a comment or a semicolon, unless that is in a string", () => {
+  const code = 'let a = 5 // five\nlet b = "x://y;z" // it\'s text\nlet c = 1 / 2 ;';
+  assert.deepEqual(
+    declaredIn(code).map(({ value }) => value),
+    ["5", '"x://y;z"', "1 / 2"],
+  );
+  assert.equal(withValue(code, "a", "7"), code.replace("5", "7"));
+});

@@ -1,7 +1,12 @@
 /** Reads and edits the `let` declarations in the cell tagged `parameters`. */
 
+/** Matches one piece of a value: a string, or a character that starts no comment and ends no statement. */
+const PIECE = /"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`[^`\n]*`|(?!\/\/)[^;\n"'`]/.source;
 /** Matches a line such as `let nodes = 5; // cluster size`, and captures its name, value, and comment. */
-const DECLARATION = /^([ \t]*let\s+([\w$]+)(?:\s*:[^=\n]+)?\s*=\s*)([^;\n]+)(;?[ \t]*(?:\/\/[ \t]*(.*))?)$/gm;
+const DECLARATION = new RegExp(
+  String.raw`^([ \t]*let\s+([\w$]+)(?:\s*:[^=\n]+)?\s*=\s*)((?:${PIECE})+?)([ \t]*;?[ \t]*(?://[ \t]*(.*))?)$`,
+  "gm",
+);
 
 export interface Declared {
   readonly name: string;

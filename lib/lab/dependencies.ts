@@ -98,6 +98,23 @@ export function writersByName(
   return found;
 }
 
+/** The functions that register a system. Later cells can name the system and its settings in strings. */
+const REGISTERING = ["simulation", "defineProtocol", "extendProtocol"];
+/** The functions that look such names up. */
+const LOOKING_UP = ["formula", "scenario"];
+
+/** Returns the indexes of the cells above that a cell depends on, each with the name that links them. */
+export function suppliersOf(above: readonly CellNames[], names: CellNames): (readonly [number, string])[] {
+  const writers = [...writersByName(above, names)].flatMap(([name, all]) =>
+    all.map((at) => [at, name] as const),
+  );
+  if (!LOOKING_UP.some((name) => names.reads.has(name))) return writers;
+  const systems = above.flatMap(({ reads }, at) =>
+    REGISTERING.filter((name) => reads.has(name)).map((name) => [at, name] as const),
+  );
+  return [...writers, ...systems];
+}
+
 /** Returns the sorted indexes of the earlier statements that a statement depends on. */
 export const dependencies = (above: readonly CellNames[], names: CellNames): number[] =>
-  [...new Set([...writersByName(above, names).values()].flat())].sort((a, b) => a - b);
+  [...new Set(suppliersOf(above, names).map(([at]) => at))].sort((a, b) => a - b);

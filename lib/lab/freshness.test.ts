@@ -286,3 +286,9 @@ test("calling a function that mutates a list outdates its readers, and a rerun r
   assert.deepEqual(known.toRun(cells), ["c2"]);
   assert.deepEqual(known.toRun(cells, new Set(["c1"])), ["c0", "c1"]);
 });
+
+test("a system that is used by its name outdates its studies", () => {
+  const cells = (n: number) =>
+    notebook(`let n = ${n}`, 'simulation("mine", {}, () => n)', 'scenario("mine")', "1");
+  assert.deepEqual([...opened(cells(3)).outOfDate(cells(7))], ["c0", "c1", "c2"]);
+});

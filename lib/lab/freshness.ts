@@ -13,6 +13,7 @@ import {
   dependencies,
   inOrder,
   joinedNames,
+  suppliersOf,
   withEffects,
   writersByName,
 } from "./dependencies.ts";
@@ -28,11 +29,6 @@ interface CellVersion {
   readonly version: number;
   readonly parts: readonly Version[];
 }
-
-/** The functions that register a system. Later cells can name the system and its settings in strings. */
-const REGISTERING = ["simulation", "defineProtocol", "extendProtocol"];
-/** The functions that look such names up. */
-const LOOKING_UP = ["formula", "scenario"];
 
 export class Freshness {
   /** Assigns a unique number to each version key. */
@@ -231,18 +227,6 @@ export class Freshness {
     }
     return missing;
   }
-}
-
-/** Returns the indexes of the cells above that a cell depends on, each with the name that links them. */
-function suppliersOf(above: readonly CellNames[], names: CellNames): (readonly [number, string])[] {
-  const writers = [...writersByName(above, names)].flatMap(([name, all]) =>
-    all.map((at) => [at, name] as const),
-  );
-  if (!LOOKING_UP.some((name) => names.reads.has(name))) return writers;
-  const systems = above.flatMap(({ reads }, at) =>
-    REGISTERING.filter((name) => reads.has(name)).map((name) => [at, name] as const),
-  );
-  return [...writers, ...systems];
 }
 
 const withVersion = ({ parts }: CellVersion, version: number): CellVersion => ({

@@ -1,5 +1,5 @@
 /** Infers a slider for a notebook parameter from its declaration. */
-import { type Dimension, formatQuantity, parseQuantity } from "../core/units.ts";
+import { type Dimension, dimensionOfText, formatQuantity, parseQuantity, SI_UNIT } from "../core/units.ts";
 import type { Declared } from "./cell-parameters.ts";
 import type { Knob } from "./explore/knobs.ts";
 
@@ -17,10 +17,12 @@ const UNIT_FUNCTIONS: Readonly<Record<string, readonly [Dimension, number]>> = {
   Gbps: ["bandwidth", 1e9],
   perSecond: ["rate", 1],
 };
-const NUMBER = String.raw`(?:\d[\d_]*\.?\d*|\.\d+)(?:e[+-]?\d+)?`;
+const NUMBER = String.raw`-?(?:\d{1,3}(?:,\d{3})+|\d[\d_]*(?:\.\d+)?|\.\d+)(?:e[+-]?\d+)?`;
 const QUANTITY = new RegExp(`^(?:(\\w+)\\()?(${NUMBER})\\)?$`, "i");
+const WITH_UNIT = `(${NUMBER}) ?([a-zµ%/]*)`;
+const QUOTED = new RegExp(`^["']${WITH_UNIT}["']$`, "i");
 /** Matches a range such as `3 to 9` in a parameter's comment, which sets the slider's limits. */
-const RANGE = new RegExp(`(${NUMBER} ?[a-z%/]*) to (${NUMBER} ?[a-z%/]*)`, "i");
+const RANGE = new RegExp(`${WITH_UNIT} to ${WITH_UNIT}`, "i");
 /** Integers below this limit get a linear slider with a step of 1. */
 const LINEAR_LIMIT = 100;
 /**
@@ -47,54 +49,87 @@ export function labelOf(name: string): string {
   return words[0].toUpperCase() + words.slice(1);
 }
 
-function rangeOf(
-  meaning: string,
-  value: number,
-  dimension: Dimension,
-  whole: boolean,
-): readonly [number, number] {
-  const match = RANGE.exec(meaning);
-  if (match !== null) {
-    // The unit may appear only on the upper limit, as in `1 to 20 ms`.
-    const unit = /[a-z%/]+$/i.exec(match[2])?.[0] ?? "";
-    const from = /[a-z%/]$/i.test(match[1]) ? match[1] : `${match[1]} ${unit}`;
-    try {
-      const ends = [from, match[2]].map((text) => parseQuantity("range", text.trim(), dimension));
-      if (ends[0] < ends[1] && (whole || ends[0] > 0)) return [ends[0], ends[1]];
-    } catch {
-      // The parameter's comment does not give a valid range, so use the default range.
-    }
-  }
-  if (whole) return [value === 0 ? 0 : 1, Math.max(10, 3 * value)];
+type Range = readonly [min: number, max: number];
+
+/** A parameter's value as its code writes it. */
+interface Written {
+  readonly digits: string;
+  readonly dimension: Dimension;
+  /** The size of its unit in SI. */
+  readonly size: number;
+  /** Writes another number in the same unit. */
+  readonly code: (number: number) => string;
+}
+
+const numberOf = (digits: string): number => Number(digits.replace(/[_,]/g, ""));
+const rounded = (value: number): number => Number(value.toPrecision(12));
+
+/** Returns the size of a unit in SI, or NaN if the word is no unit. */
+function sizeOf(unit: string): number {
+  const dimension = unit === "" ? undefined : dimensionOfText(`1 ${unit}`);
+  return dimension === undefined ? Number.NaN : parseQuantity("unit", `1 ${unit}`, dimension);
+}
+
+/** Reads `5`, `ms(5)`, or `"5 ms"`. */
+function readValue(value: string): Written | null {
+  const [, quoted, unit = ""] = QUOTED.exec(value) ?? [];
+  const ofText = dimensionOfText(`1 ${unit}`);
+  if (unit !== "" && ofText !== undefined)
+    return {
+      digits: quoted,
+      dimension: ofText,
+      size: sizeOf(unit),
+      code: (number) => value.replace(quoted, String(number)),
+    };
+  const [, call, digits] = QUANTITY.exec(value) ?? [];
+  if (digits === undefined || (call !== undefined && !Object.hasOwn(UNIT_FUNCTIONS, call))) return null;
+  const [dimension, size] = call === undefined ? (["one", 1] as const) : UNIT_FUNCTIONS[call];
+  return { digits, dimension, size, code: (number) => value.replace(digits, String(number)) };
+}
+
+/**
+ * Returns the range that a comment states. Beside a plain number, `1 to 20 ms` may describe seconds or milliseconds, so the
+ * reading that contains the value applies.
+ */
+function statedRange(meaning: string, { digits, size }: Written): Range | undefined {
+  const [, from, fromUnit, to, unit] = RANGE.exec(meaning) ?? [];
+  if (from === undefined) return undefined;
+  const value = rounded(numberOf(digits) * size);
+  const readings = [
+    [sizeOf(fromUnit || unit), sizeOf(unit)],
+    [size, size],
+  ]
+    .map(([low, high]): Range => [rounded(numberOf(from) * low), rounded(numberOf(to) * high)])
+    .filter(([min, max]) => min < max);
+  return readings.find(([min, max]) => min <= value && value <= max) ?? readings[0];
+}
+
+function defaultRange(value: number, dimension: Dimension, whole: boolean): Range {
+  if (whole) return [Math.min(1, value), Math.max(10, 3 * value)];
   // A dimensionless value of at most 1 is probably a fraction, so cap the slider at 1.
   return [value / RANGE_FACTOR, dimension === "one" && value <= 1 ? 1 : value * RANGE_FACTOR];
 }
 
-/**
- * Returns the slider for a parameter whose value is a positive quantity or the integer 0. Returns null for
- * any other parameter.
- */
+/** Returns the slider for a number or a quantity. Unless it is an integer or has a stated range, it must be positive. */
 export function parameterKnob({ name, value, meaning }: Declared): ParameterKnob | null {
-  const [, call, digits] = QUANTITY.exec(value) ?? [];
-  if (digits === undefined || (call !== undefined && UNIT_FUNCTIONS[call] === undefined)) return null;
-  const [dimension, size] = call === undefined ? (["one", 1] as const) : UNIT_FUNCTIONS[call];
-  const number = Number(digits.replaceAll("_", ""));
-  const whole = call === undefined && /^\d+$/.test(digits) && number < LINEAR_LIMIT;
-  if (number === 0 && !whole) return null;
-  const [min, max] = rangeOf(meaning, number * size, dimension, whole);
-  const knob: Knob = {
-    name,
-    dimension,
-    min,
-    max,
-    start: "",
-    ...(whole ? { whole } : {}),
-    label: meaning === "" ? labelOf(name) : `${labelOf(name)} (${meaning})`,
+  const written = readValue(value);
+  if (written === null) return null;
+  const { digits, dimension, size } = written;
+  const [number, stated] = [rounded(numberOf(digits) * size), statedRange(meaning, written)];
+  const whole =
+    /^-?[\d_]+$/.test(value) &&
+    (stated === undefined ? number < LINEAR_LIMIT : stated.every(Number.isInteger) && stated[1] > 1);
+  if (number <= 0 && !whole && stated === undefined) return null;
+  const [min, max] = stated ?? defaultRange(number, dimension, whole);
+  const label = meaning === "" ? labelOf(name) : `${labelOf(name)} (${meaning})`;
+  return {
+    knob: { name, dimension, min, max, start: "", label, ...(whole && { whole }) },
+    text:
+      dimension === "one"
+        ? String(number)
+        : number === 0
+          ? `0 ${SI_UNIT[dimension]}`
+          : formatQuantity(number, dimension),
+    code: (text) => written.code(rounded(parseQuantity(name, text, dimension) / size)),
   };
-  const text = dimension === "one" ? String(number) : formatQuantity(number * size, dimension);
-  const code = (written: string): string => {
-    const given = Number((parseQuantity(name, written, dimension) / size).toPrecision(12));
-    return call === undefined ? String(given) : `${call}(${given})`;
-  };
-  return { knob, text, code };
 }

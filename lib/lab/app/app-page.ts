@@ -16,6 +16,7 @@ import { MarkdownRenderer } from "../../notebook/report/markdown.ts";
 import { OutputRenderer } from "../../notebook/report/outputs.ts";
 import type { AppCell, AppData } from "../messages.ts";
 import { figureHtml } from "./figure-html.ts";
+import { skippedCells } from "./skipped-cells.ts";
 
 export interface AppOptions {
   /** The shell command that opens the notebook in the workbench. */
@@ -24,19 +25,30 @@ export interface AppOptions {
   readonly after?: string;
 }
 
-/** Matches cells that write files. Apps skip them, so that moving a slider never writes to disk. */
-const WRITES_FILES = /\.(?:export|save)\(|\b(?:exportFigures|writeFile\w*)\(/;
-
-/** Returns the code cells that an app runs. Skips blank cells and cells that write files. */
-export const codeCells = ({ cells }: Notebook): AppCell[] =>
+const allCodeCells = ({ cells }: Notebook): AppCell[] =>
   cells.flatMap((cell): AppCell[] => {
     const source = joined(cell.source);
-    if (cell.cell_type !== "code" || source.trim() === "" || WRITES_FILES.test(source)) return [];
+    if (cell.cell_type !== "code" || source.trim() === "") return [];
     const { id, metadata, outputs, execution_count } = cell;
     const isParameters = metadata.tags?.includes("parameters") === true;
     const hasRun = outputs.length > 0 || execution_count !== null;
     return [{ id, source, isParameters, hasRun, outOfDate: isOutOfDate(cell), files: filesOf(cell) }];
   });
+
+/** Returns the code cells that an app runs. */
+export function codeCells(notebook: Notebook): AppCell[] {
+  const all = allCodeCells(notebook);
+  const skipped = skippedCells(all);
+  return all.filter(({ id }) => !skipped.has(id));
+}
+
+const NOTES = {
+  writes: '<p class="note">A cell that writes files is skipped here. Open the notebook to run it.</p>',
+  reads:
+    '<p class="old-note" data-skipped>The next result reads files. Those that a skipped cell writes do not follow the sliders.</p>',
+  needs: (name: string): string =>
+    `<p class="old-note">This result does not follow the sliders, because <code>${escapeHtml(name)}</code> depends on a cell that writes files. In the notebook, move the line that writes them to a separate cell.</p>`,
+};
 
 function outputsHtml(outputs: readonly Output[], renderer: OutputRenderer): string {
   return outputs
@@ -52,13 +64,18 @@ function outputsHtml(outputs: readonly Output[], renderer: OutputRenderer): stri
 export function appBody(notebook: Notebook, folder: string, { command, after = "" }: AppOptions): string {
   const markdown = new MarkdownRenderer(folder, "text");
   const outputs = new OutputRenderer(markdown, "still");
-  const sections = notebook.cells.map((cell) => {
+  const skipped = skippedCells(allCodeCells(notebook));
+  const sections = notebook.cells.map((cell, i) => {
     if (cell.cell_type === "markdown") return `<section class="text">${markdown.render(cell)}</section>`;
     const source = joined(cell.source);
     if (cell.cell_type !== "code" || source.trim() === "") return "";
-    if (WRITES_FILES.test(source))
-      return '<p class="note">A cell that writes files is skipped here. Open the notebook to run it.</p>';
-    return `<section class="result" data-cell="${escapeHtml(cell.id)}">
+    const name = skipped.get(cell.id);
+    if (name === null) return NOTES.writes;
+    if (name !== undefined)
+      return `<section class="result old" data-skipped>${NOTES.needs(name)}<div class="outputs">${outputsHtml(cell.outputs, outputs)}</div></section>`;
+    const mayLag =
+      Object.keys(filesOf(cell)).length > 0 && notebook.cells.slice(0, i).some(({ id }) => skipped.has(id));
+    return `${mayLag ? NOTES.reads : ""}<section class="result" data-cell="${escapeHtml(cell.id)}">
 <pre class="code" hidden><code>${highlight(source)}</code></pre>
 <p class="old-note" hidden></p>
 <div class="outputs">${outputsHtml(cell.outputs, outputs)}</div>

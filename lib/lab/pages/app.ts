@@ -6,7 +6,7 @@
 import { messageOf } from "../../core/errors.ts";
 import { declaredIn, withValue } from "../cell-parameters.ts";
 import { Freshness, holdsSummary, withSummary } from "../freshness.ts";
-import type { AppCell, AppData } from "../messages.ts";
+import type { AppCell, AppData, RanCode } from "../messages.ts";
 import { EXAMPLE_PARAMETER } from "./cell-roles.ts";
 import { kernelRunner, type RunnerListener, workerRunner } from "./cell-runners.ts";
 import { offerDownloads } from "./chart-downloads.ts";
@@ -15,6 +15,7 @@ import { element, keyboardScrollable } from "./dom.ts";
 import { isPublished } from "./hosting.ts";
 import { notebookPath, urlOf } from "./notebook-path.ts";
 import { parameterRows } from "./parameter-rows.ts";
+import { drawPlotlyFigures } from "./plotly.ts";
 import { mayRun } from "./trust.ts";
 
 /** How long a slider must be still before cells are rerun, in milliseconds. */
@@ -68,6 +69,11 @@ const listener: RunnerListener = {
     for (const one of ran) freshness.ran(cells, one);
     if (ran.length > 0) refresh();
   },
+  ranElsewhere(ran) {
+    // Recomputing now would change the variables in the middle of that tab's run.
+    showRun(ran);
+    status.textContent = verdict();
+  },
   filesChanged(files) {
     const before = freshness.outOfDate(cells).size;
     freshness.filesChanged(files);
@@ -91,7 +97,7 @@ function markOutOfDate(): void {
     section?.classList.toggle("old", isOld);
     if (note == null) continue;
     note.hidden = !isOld;
-    note.textContent = "Out of date: this cell failed, or ran with other parameter values or files.";
+    note.textContent = "Out of date: this cell failed, or ran with other parameter values, code, or files.";
   }
 }
 
@@ -115,6 +121,28 @@ function showSummary(id: string): void {
   outputs.replaceChildren(chart, findings, ...(saved.length > 0 ? saved : equation));
 }
 
+function showRun(ran: RanCode): void {
+  unrun.delete(ran.id);
+  freshness.ran(cells, ran);
+  const outputs = sectionOf(ran.id)?.querySelector(".outputs");
+  if (outputs != null && !holdsSummary(ran)) {
+    outputs.innerHTML = latest.get(ran.id) ?? "";
+    if (!isPublished) void drawPlotlyFigures(outputs);
+  }
+  for (const { id } of cells.filter(holdsSummary)) showSummary(id);
+  offerDownloads(article, complain);
+  markOutOfDate();
+}
+
+/** Describes the results once nothing is left to run. */
+function verdict(): string {
+  if (freshness.outOfDate(cells).size > 0)
+    return "Some results are out of date. Reload this page to run the saved code with these values.";
+  return article.querySelector("[data-skipped]") === null
+    ? "All results are up to date."
+    : "The results without a note are up to date.";
+}
+
 /** Runs one cell. Returns false if it failed or was interrupted. */
 async function run(cell: AppCell): Promise<boolean> {
   const section = sectionOf(cell.id);
@@ -124,13 +152,7 @@ async function run(cell: AppCell): Promise<boolean> {
     freshness.interrupted(cell.id, cell.source);
     return false;
   }
-  unrun.delete(cell.id);
-  freshness.ran(cells, ran);
-  const outputs = section?.querySelector(".outputs");
-  if (outputs != null && !holdsSummary(cell)) outputs.innerHTML = latest.get(cell.id) ?? "";
-  for (const { id } of cells.filter(holdsSummary)) showSummary(id);
-  offerDownloads(article, complain);
-  markOutOfDate();
+  showRun(ran);
   if (ran.ok !== false) return true;
   status.textContent = "Stopped because a cell failed.";
   if (isPublished)
@@ -150,7 +172,7 @@ async function compute(): Promise<void> {
     const cell = cells.find((one) => one.id === id);
     if (cell !== undefined && !(await run(cell))) return;
   }
-  status.textContent = "All results are up to date.";
+  status.textContent = verdict();
 }
 const recompute = new DebouncedTask(
   () => compute().catch((error) => complain(messageOf(error))),
@@ -219,3 +241,4 @@ if (parametersFromUrl() !== original) change(parametersFromUrl());
 else refresh();
 fill();
 offerDownloads(article, complain);
+if (!isPublished) void drawPlotlyFigures(article);

@@ -8,6 +8,8 @@ export interface RunnerListener {
   shown(cell: string, html: string): void;
   /** Called when the runner starts or reconnects. Only the variables of the cells in `ran` still exist. */
   started(ran: readonly RanCode[]): void;
+  /** Called when another tab has run a cell in the same kernel. */
+  ranElsewhere(ran: RanCode): void;
   filesChanged(files: FileStates): void;
   renamed(): void;
   lost(why: string): void;
@@ -78,6 +80,7 @@ export function workerRunner(changed: () => Record<string, string>, listener: Ru
 export function kernelRunner(listener: RunnerListener): CellRunner {
   let isStopped = false;
   let ran: RanCode | undefined;
+  let own: WrittenCode | undefined;
   const handleEvent = (event: NotebookEvent): void => {
     if ("kernel" in event) {
       if (event.kernel !== "ready" || event.ran !== undefined) listener.started(event.ran ?? []);
@@ -87,13 +90,15 @@ export function kernelRunner(listener: RunnerListener): CellRunner {
     else if ("renamed" in event) listener.renamed();
     else if (!("cell" in event)) return;
     else if (event.is === "shown") listener.shown(event.cell, event.html);
-    else if (event.is === "finished") ran = event.ran;
+    else if (event.is !== "finished" || event.ran === undefined) return;
+    else if (event.cell === own?.id && event.ran.source === own.source) [ran, own] = [event.ran, undefined];
+    else listener.ranElsewhere(event.ran);
   };
   const connection = new Connection(handleEvent, () => listener.lost("The workbench is not responding."));
   connection.open();
   return {
     run: async ({ id, source }) => {
-      isStopped = false;
+      [isStopped, ran, own] = [false, undefined, { id, source }];
       const ok = await connection.request<boolean>({ ask: "run", cell: id, code: source });
       return isStopped ? null : (ran ?? { id, source, ok });
     },

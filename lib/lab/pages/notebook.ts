@@ -24,6 +24,8 @@ import { mayRun, trust } from "./trust.ts";
 /** The notice that holds only until the next run. */
 const NEEDS_FAILED = "Your cell did not run, because it needs a cell that failed.";
 
+const UP_TO_DATE = "Everything is up to date";
+
 const status = element("p", { role: "status", class: "state" });
 const saveStatus = element("span", { role: "status", class: "state" });
 const kernel = element("span", { class: "kernel" }, "Starting kernel…");
@@ -184,6 +186,8 @@ async function runCells(
       done = planned.done ?? "";
       return planned.ids;
     });
+    // A cell may have written a file that another one reads.
+    if (done === UP_TO_DATE && !update.hidden) done = "";
     status.textContent = { done, stopped: "Stopped", failed: "Stopped at a cell that failed" }[outcome.is];
     return list.cells.find(({ id }) => outcome.is === "failed" && id === outcome.cell);
   } catch (error) {
@@ -224,7 +228,7 @@ const runAll = (): Promise<Cell | undefined> =>
   runCells((code) => ({ ids: code.map(({ id }) => id), done: "All cells ran" }));
 
 const runOutOfDate = (): Promise<Cell | undefined> =>
-  runCells((code) => ({ ids: freshness.toRun(code), done: "Everything is up to date" }));
+  runCells((code) => ({ ids: freshness.toRun(code), done: UP_TO_DATE }));
 
 /** Reruns out-of-date cells when the user pauses typing. */
 const autoRun = new DebouncedTask(async () => {
@@ -334,8 +338,9 @@ async function load(discardDraft = false): Promise<void> {
   const cells = draft?.cells.map((cell) => ({ ...blank, ...read.get(cell.id), ...cell })) ?? opened.cells;
   seen = draft?.seen ?? opened.seen;
   list.fill(cells.map((cell) => new Cell(cell, owner)));
+  // The outputs belong to the file's code, which a draft may have changed.
   freshness = new Freshness(
-    cells.filter(({ type, count, html }) => type === "code" && (count !== null || html !== "")),
+    opened.cells.filter(({ type, count, html }) => type === "code" && (count !== null || html !== "")),
   );
   freshness.filesChanged(opened.files);
   markCells();

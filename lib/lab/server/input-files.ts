@@ -1,7 +1,7 @@
 /** Watches the files that a notebook's cells have read. */
 import { unwatchFile, watchFile } from "node:fs";
-import { resolve } from "node:path";
-import { fileState } from "../../notebook/kernel/read-files.ts";
+import { basename, dirname, resolve } from "node:path";
+import { fileState, LISTING } from "../../notebook/kernel/read-files.ts";
 import type { FileStates } from "../messages.ts";
 
 /**
@@ -30,9 +30,13 @@ export class InputFiles {
       if (this.#watched.has(path)) continue;
       const listener = (): void => this.#onChange({ [path]: this.#state(path) });
       this.#watched.set(path, listener);
-      watchFile(resolve(this.#folder, path), { interval: POLL_INTERVAL_MS, persistent: false }, listener);
+      watchFile(this.#polled(path), { interval: POLL_INTERVAL_MS, persistent: false }, listener);
     }
     return Object.fromEntries(paths.map((path) => [path, this.#state(path)]));
+  }
+
+  #polled(path: string): string {
+    return resolve(this.#folder, basename(path) === LISTING ? dirname(path) : path);
   }
 
   #state(path: string): string {
@@ -40,7 +44,7 @@ export class InputFiles {
   }
 
   end(): void {
-    for (const [path, listener] of this.#watched) unwatchFile(resolve(this.#folder, path), listener);
+    for (const [path, listener] of this.#watched) unwatchFile(this.#polled(path), listener);
     this.#watched.clear();
   }
 }

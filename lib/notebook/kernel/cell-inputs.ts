@@ -13,17 +13,24 @@ export class CellInputs {
   readonly written = new Set<string>();
   /** The files that the cell looked for, whether or not it read them. */
   readonly sought = new Set<string>();
+  /** The files and listings that the code of the cell itself looked up. They are inputs even if they do not exist. */
+  readonly lookedUp = new Set<string>();
 
   noteRead(path: string): void {
     if ((this.read.get(path) ?? "none") === "none") this.read.set(path, fileState(path));
   }
 
-  /** Returns the fingerprints of the inputs that exist, keyed by their paths from `folder`. */
+  /** Returns the fingerprints of the inputs, keyed by their paths from `folder`. */
   states(folder: string): Readonly<Record<string, string>> {
     const used = new Map([...this.read, ...this.imported]);
-    return statesOf(used.keys(), folder, (path) => {
-      const now = fileState(path);
-      return now === "none" || this.written.has(path) ? now : (used.get(path) ?? now);
-    });
+    return statesOf(
+      [...used.keys(), ...this.lookedUp],
+      folder,
+      (path) => {
+        const now = fileState(path);
+        return now === "none" || this.written.has(path) ? now : (used.get(path) ?? now);
+      },
+      this.lookedUp,
+    );
   }
 }

@@ -20,7 +20,7 @@ import type { WireContent } from "./jupyter-wire.ts";
 import { inEquations, modelHelp } from "./model-help.ts";
 import { charactersBefore, unitsBefore } from "./positions.ts";
 import { documentedAt, withinQuotes } from "./quoted-names.ts";
-import { besideNotebook, watchReads } from "./read-files.ts";
+import { besideNotebook, watchLookups, watchReads } from "./read-files.ts";
 import { Interrupted, interruptHelpers, type OwningCell, stopControl } from "./stop.ts";
 
 type Converter = import("tslab/dist/converter.js").Converter;
@@ -105,6 +105,7 @@ export class CellRunner {
       },
       (path) => this.#inputs.written.add(path),
     );
+    watchLookups((path) => this.#inputs.lookedUp.add(path));
   }
 
   /** The JavaScript that the last cell compiled to. Empty if it did not compile. */

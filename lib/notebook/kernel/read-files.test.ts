@@ -1,13 +1,15 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import fs, { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { runInThisContext } from "node:vm";
 import { FileSaver } from "../../files/output-folder.ts";
 import { makeProtocol } from "../../protocols/define-protocol.ts";
 import { protocolCode } from "../../runs/code/protocol-code.ts";
 import { slow } from "../../slow.fixture.ts";
-import { statesOf, watchReads } from "./read-files.ts";
+import { CellInputs } from "./cell-inputs.ts";
+import { fileState, statesOf, watchLookups, watchReads } from "./read-files.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-reads-"));
 after(() => rmSync(folder, { recursive: true }));
@@ -23,6 +25,20 @@ test("saving a new file does not count as reading its folder's list", () => {
   assert.deepEqual(statesOf(inFolder(), folder), {});
   readFileSync(join(folder, "a.txt"));
   assert.deepEqual(Object.keys(statesOf(inFolder(), folder)), ["a.txt"]);
+});
+
+test("a cell depends on the folders that it lists and the files that it looks for, but not on the library's", () => {
+  const [inputs, runs] = [new CellInputs(), mkdtempSync(join(folder, "runs"))];
+  watchLookups((path) => inputs.lookedUp.add(path));
+  fs.readdirSync(folder);
+  runInThisContext('(fs, at) => [fs.readdirSync(at), fs.existsSync(at), fs.existsSync(at + "/a.csv")]')(
+    fs,
+    runs,
+  );
+  const before = inputs.states(runs);
+  assert.deepEqual(Object.keys(before), ["*", "a.csv"]);
+  fs.writeFileSync(join(runs, "a.csv"), "1");
+  for (const [path, state] of Object.entries(before)) assert.notEqual(fileState(join(runs, path)), state);
 });
 
 slow("the note on a handler that reads a file names the function that it calls", () => {

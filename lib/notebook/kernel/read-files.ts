@@ -9,7 +9,7 @@
 import { createHash } from "node:crypto";
 import fs from "node:fs";
 import nodeModule from "node:module";
-import { isAbsolute, relative, resolve, sep } from "node:path";
+import { basename, dirname, isAbsolute, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const IGNORED_PATHS =
@@ -27,34 +27,37 @@ type OnFile = (path: string) => void;
 /** The position of the written file among the arguments of each function that writes one. */
 const WRITERS = { writeFile: 0, appendFile: 0, createWriteStream: 0, rename: 1, copyFile: 1 } as const;
 
+const note = (path: unknown, onFile: OnFile): void => {
+  if (typeof path !== "string" && !(path instanceof URL)) return;
+  const file = resolve(path instanceof URL ? fileURLToPath(path) : path);
+  if (!IGNORED_PATHS.test(file)) onFile(file);
+};
+
+const watch = (name: string, onCall: Open): void => {
+  for (const [owner, key] of [
+    [fs, name],
+    [fs, `${name}Sync`],
+    [fs.promises, name],
+  ] as const) {
+    const functions = owner as unknown as Record<string, Open | undefined>;
+    const original = functions[key];
+    if (original === undefined) continue;
+
+    const watched: Open = (...given) => {
+      onCall(...given);
+      return Reflect.apply(original, owner, given);
+    };
+    // A bound function hides its source, so a protocol's copy treats it as the native function of this name.
+    functions[key] = Object.defineProperty(watched.bind(owner), "name", { value: key });
+  }
+};
+
 /**
  * Reports the absolute path of each input file that is used from now on.
  *
  * @param onSeek called if the file is only looked for
  */
 export function watchReads(onRead: OnFile, onSeek: OnFile, onWrite: OnFile = () => {}): void {
-  const note = (path: unknown, onFile: OnFile): void => {
-    if (typeof path !== "string" && !(path instanceof URL)) return;
-    const file = resolve(path instanceof URL ? fileURLToPath(path) : path);
-    if (!IGNORED_PATHS.test(file)) onFile(file);
-  };
-  const watch = (name: string, onCall: Open): void => {
-    for (const [owner, key] of [
-      [fs, name],
-      [fs, `${name}Sync`],
-      [fs.promises, name],
-    ] as const) {
-      const functions = owner as unknown as Record<string, Open | undefined>;
-      const original = functions[key];
-      if (original === undefined) continue;
-      const watched: Open = (...given) => {
-        onCall(...given);
-        return Reflect.apply(original, owner, given);
-      };
-      // A bound function hides its source, so a protocol's copy treats it as the native function of this name.
-      functions[key] = Object.defineProperty(watched.bind(owner), "name", { value: key });
-    }
-  };
   for (const name of ["readFile", "createReadStream"]) watch(name, (path) => note(path, onRead));
   watch("existsSync", (path) => note(path, onSeek));
   watch("open", (path, flags) => {
@@ -66,6 +69,25 @@ export function watchReads(onRead: OnFile, onSeek: OnFile, onWrite: OnFile = () 
   nodeModule.syncBuiltinESMExports?.();
 }
 
+/** As the last part of a path, this stands for the names in its folder. */
+export const LISTING = "*";
+
+/**
+ * Reports each folder that a cell's code lists, and each file that it looks for. Protolab does both for its outputs,
+ * which are no inputs.
+ */
+export function watchLookups(onLookup: OnFile): void {
+  // The frames are this function, the listener, the wrapper, and its caller.
+  const isByCell = (): boolean => String(new Error().stack?.split("\n")[4]).includes("evalmachine");
+  const isFolder = (path: string): boolean => fileState(resolve(path, LISTING)) !== "none";
+  watch("readdir", (path) => isByCell() && note(path, (folder) => onLookup(resolve(folder, LISTING))));
+  watch("existsSync", (path) => isByCell() && note(path, (file) => isFolder(file) || onLookup(file)));
+  nodeModule.syncBuiltinESMExports?.();
+}
+
+const digestOf = (content: string | Buffer): string =>
+  createHash("sha256").update(content).digest("hex").slice(0, 12);
+
 /** Returns a hint for each file that is missing at its path from `root`, but lies at that path from `folder`. */
 export function besideNotebook(files: Iterable<string>, root: string, folder: string): string[] {
   return [...new Set(files)].flatMap((file) => {
@@ -76,18 +98,22 @@ export function besideNotebook(files: Iterable<string>, root: string, folder: st
   });
 }
 
-/** Returns a fingerprint of a file's content, or `none` if it is not a readable regular file. */
+/** Returns a fingerprint of a file's content or of a listing, or `none` if it is not a readable regular file. */
 export function fileState(path: string): string {
   try {
+    if (basename(path) === LISTING)
+      return digestOf(
+        fs
+          .readdirSync(dirname(path))
+          .filter((name) => !/^\.|\.ipynb$/.test(name))
+          .join("/"),
+      );
     const found = fs.statSync(path);
     const { size, mtimeMs } = found;
     // Reading a pipe or device might never finish.
     if (!found.isFile()) return "none";
     if (size > MAX_HASHED_BYTES) return `${size} ${Math.round(mtimeMs)}`;
-    return createHash("sha256")
-      .update(fs.readFileSync(Buffer.from(path)))
-      .digest("hex")
-      .slice(0, 12);
+    return digestOf(fs.readFileSync(Buffer.from(path)));
   } catch {
     return "none";
   }
@@ -97,11 +123,13 @@ export function fileState(path: string): string {
  * Fingerprints the given files. Keys are relative to `folder` for files inside it, and absolute otherwise.
  *
  * @param stateOf returns the fingerprint of one file
+ * @param sought the paths that count even if they do not exist
  */
 export function statesOf(
   paths: Iterable<string>,
   folder: string,
   stateOf = fileState,
+  sought: ReadonlySet<string> = new Set(),
 ): Record<string, string> {
   const names = [...paths].map((path) => {
     const inside = relative(folder, path);
@@ -109,6 +137,8 @@ export function statesOf(
     return [isInside ? inside.replaceAll(sep, "/") : path, stateOf(path)] as const;
   });
   return Object.fromEntries(
-    names.filter(([, state]) => state !== "none").sort(([a], [b]) => (a < b ? -1 : 1)),
+    names
+      .filter(([name, state]) => state !== "none" || sought.has(resolve(folder, name)))
+      .sort(([a], [b]) => (a < b ? -1 : 1)),
   );
 }
