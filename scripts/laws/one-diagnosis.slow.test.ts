@@ -181,3 +181,9 @@ test("a token bucket that runs down is not steady", async () => {
     "unstable",
   );
 });
+
+test("lone requests show the shape of a power law in a handler's variables", async () => {
+  const options = { seed: 2, runs: 5, operations: 5000, workers: 1, progress: false };
+  const { warnings } = await study(scenarioOf("handlers", atLoad({ shape: 2.1 }, 0.5))).run(options);
+  assert.match(warnings[0].message, /heavy tail \(Pareto shape about 2\.[0-3]\)/);
+});

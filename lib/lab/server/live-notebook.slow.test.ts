@@ -58,3 +58,13 @@ test("the out-of-date flag is saved in the file, and removed by a later save wit
   live.save(cells, marked);
   assert.equal(readFileSync(file, "utf8"), before);
 });
+
+test("unsaved outputs are out of date only if other code made them", async (t) => {
+  const live = new LiveNotebook(join(folder, "slid.ipynb"), () => {});
+  t.after(() => live.end());
+  live.save([{ id: "a", type: "code", source: "1" }], null);
+  for (const code of ["1", "2"]) {
+    await live.run("a", code);
+    assert.equal(viewOf(live.read().notebook, folder)[0].outOfDate, code === "2");
+  }
+});
