@@ -126,6 +126,7 @@ function namesOf(statement: Node, source: string): CellNames {
   const reads = new Set<string>();
   const changes = new Set<string>();
   const captures = new Set<string>();
+  const assigns = new Set<string>();
   const mutates = new Set<string>();
   const visit = (node: Node, inner: readonly ReadonlySet<string>[], isDeferred: boolean): void => {
     const free = ({ from, to }: Node, into: Set<string>): void => {
@@ -140,14 +141,14 @@ function namesOf(statement: Node, source: string): CellNames {
       if (isDeferred || ALIASING_CONTEXTS.test(node.parent?.name ?? "")) free(node, captures);
     }
     for (const variable of changedBy(node, source)) if (variable !== null) free(variable, changes);
-    for (const variable of isDeferred ? changedBy(node, source, true) : [])
-      if (variable) free(variable, mutates);
+    for (const variable of changedBy(node, source, true))
+      if (variable) free(variable, isDeferred ? mutates : assigns);
     const scopes = SCOPES.test(node.name) ? [definitions(node, source), ...inner] : inner;
     for (const child of children(node)) visit(child, scopes, isDeferred || FUNCTIONS.test(node.name));
   };
   visit(statement, [], false);
   const effects = new Map(effectsOf(statement, source, { uses: reads, mutates }));
-  return { defines: definedBy(statement, source), reads, changes, captures, effects };
+  return { defines: definedBy(statement, source), reads, changes, assigns, captures, effects };
 }
 
 /**

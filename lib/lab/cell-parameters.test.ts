@@ -23,7 +23,7 @@ test("finds each let declaration, and changes only the value of the named one", 
 });
 
 test("a value ends at a comment or a semicolon, unless that is in a string", () => {
-  const code = 'let a = 5 // five\nlet b = "x://y;z" // it\'s text\nlet c = 1 / 2 ;';
+  const code = 'let a = 5 // five\nlet b = "x://y;z" // it\'s text\nlet c = 1 / 2 ;\nlet d = [\n1];';
   assert.deepEqual(
     declaredIn(code).map(({ value }) => value),
     ["5", '"x://y;z"', "1 / 2"],

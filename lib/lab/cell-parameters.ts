@@ -4,7 +4,7 @@
 const PIECE = /"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`[^`\n]*`|(?!\/\/)[^;\n"'`]/.source;
 /** Matches a line such as `let nodes = 5; // cluster size`, and captures its name, value, and comment. */
 const DECLARATION = new RegExp(
-  String.raw`^([ \t]*let\s+([\w$]+)(?:\s*:[^=\n]+)?\s*=\s*)((?:${PIECE})+?)([ \t]*;?[ \t]*(?://[ \t]*(.*))?)$`,
+  String.raw`^([ \t]*let\s+([\w$]+)(?:\s*:[^=\n]+)?\s*=\s*)((?:${PIECE})+?(?<![[({,\s]))([ \t]*;?[ \t]*(?://[ \t]*(.*))?)$`,
   "gm",
 );
 

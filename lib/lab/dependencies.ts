@@ -4,6 +4,8 @@ export interface CellNames {
   readonly defines: ReadonlySet<string>;
   readonly reads: ReadonlySet<string>;
   readonly changes: ReadonlySet<string>;
+  /** The names in `changes` that the code mutates for certain, by an assignment or by a method such as `push`. */
+  readonly assigns: ReadonlySet<string>;
   /**
    * The names in `reads` that are captured by reference, for example in a closure. Later changes to those
    * names affect the values that this code defines.
@@ -18,24 +20,30 @@ export type Effect =
   | { readonly aliasOf: string }
   | { readonly uses: ReadonlySet<string>; readonly mutates: ReadonlySet<string> };
 
+export interface UsedNames extends CellNames {
+  /** The names in `reads`, and those that the functions among them read. */
+  readonly used: ReadonlySet<string>;
+}
+
 /** Adds the variables that code mutates through the functions and the aliases that the code above defines. */
-export function withEffects(above: readonly CellNames[], names: CellNames): CellNames {
+export function withEffects(above: readonly CellNames[], names: CellNames): UsedNames {
   const latestFirst = [...above].reverse();
   const effectOf = (name: string): Effect | undefined =>
     latestFirst.find(({ defines }) => defines.has(name))?.effects.get(name);
   // These loops also visit the names that they add.
-  const [used, changes] = [new Set(names.reads), new Set(names.changes)];
+  const [used, changes, assigns] = [names.reads, names.changes, names.assigns].map((some) => new Set(some));
   for (const name of used) {
     const effect = effectOf(name);
     if (effect === undefined || "aliasOf" in effect) continue;
     for (const other of effect.uses) used.add(other);
-    for (const other of effect.mutates) changes.add(other);
+    for (const other of effect.mutates) for (const some of [changes, assigns]) some.add(other);
   }
-  for (const name of changes) {
-    const effect = effectOf(name);
-    if (effect !== undefined && "aliasOf" in effect) changes.add(effect.aliasOf);
-  }
-  return { ...names, changes };
+  for (const some of [changes, assigns])
+    for (const name of some) {
+      const effect = effectOf(name);
+      if (effect !== undefined && "aliasOf" in effect) some.add(effect.aliasOf);
+    }
+  return { ...names, changes, assigns, used };
 }
 
 /** Applies `withEffects` to consecutive statements or cells. */
@@ -64,6 +72,7 @@ export function joinedNames(parts: readonly Pick<CellPart, "names">[]): CellName
     defines,
     reads: fromAbove("reads"),
     changes: fromAbove("changes"),
+    assigns: fromAbove("assigns"),
     captures: all("captures"),
     effects,
   };

@@ -292,3 +292,42 @@ test("a system that is used by its name outdates its studies", () => {
     notebook(`let n = ${n}`, 'simulation("mine", {}, () => n)', 'scenario("mine")', "1");
   assert.deepEqual([...opened(cells(3)).outOfDate(cells(7))], ["c0", "c1", "c2"]);
 });
+
+slow("after any single runs, an unmarked cell shows what it would after running all cells", () => {
+  for (let seed = 0; seed < cases(200); seed++) {
+    const cells = [...randomNotebook(seed), { code: "const v0 = 0.5;", shown: "v0" }];
+    const scope = Object.fromEntries([...cells.map((_, i) => `v${i}`), "z"].map((name) => [name, undefined]));
+    const [now, known, random] = [written(cells, 1), new Freshness([]), randomStreams(seed).stream("runs")];
+    const shows: unknown[] = [];
+    const run = (at: number): void => {
+      shows[at] = runIn(scope, cells[at]);
+      known.ran(now, now[at]);
+    };
+    for (const at of cells.keys()) run(at);
+    assert.equal(known.outOfDate(now).size, 0);
+    const right = [...shows];
+    for (let step = 0; step < 8; step++) run(random.integer(cells.length));
+    const old = known.outOfDate(now);
+    assert.deepEqual(
+      now.filter(({ id }, at) => shows[at] !== right[at] && !old.has(id)),
+      [],
+      `seed ${seed}`,
+    );
+    for (const id of known.toRun(now)) run(Number(id.slice(1)));
+    assert.deepEqual([shows, known.toRun(now)], [right, []], `seed ${seed}`);
+  }
+});
+
+test("a variable that no cell defines anymore marks its reader, unlike a repeated import or an export", () => {
+  const cells = notebook(
+    'import { f } from "a"; let r = 1',
+    "f(r)",
+    'import { f, g } from "a"; await r.export(); 1',
+  );
+  const known = new Freshness([]);
+  for (const at of [0, 1, 2, 1, 2]) known.ran(cells, cells[at]);
+  assert.deepEqual([...known.outOfDate(cells)], []);
+  const renamed = notebook("let s = 1", "f(r)");
+  for (const cell of renamed) known.ran(renamed, cell);
+  assert.deepEqual([...known.outOfDate(renamed)], ["c1"]);
+});

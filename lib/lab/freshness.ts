@@ -1,6 +1,6 @@
 /**
  * Tracks which notebook cells are out of date. A cell is out of date if its code, a cell that it depends on,
- * or a file that it read has changed since it ran, or if it failed.
+ * or a file that it read has changed since it ran, or if it failed. So is a cell that ran out of order and found other values.
  *
  * Each statement has a version, derived from its text and the versions of its dependencies (see
  * `cell-names.ts`). A cell whose current version differs from the version that it last ran with stays out of
@@ -14,14 +14,17 @@ import {
   inOrder,
   joinedNames,
   suppliersOf,
+  type UsedNames,
   withEffects,
   writersByName,
 } from "./dependencies.ts";
 import type { FileStates, RanCode, WrittenCode } from "./messages.ts";
 
 interface Version {
-  readonly names: CellNames;
+  readonly names: UsedNames;
   readonly version: number;
+  /** Every import of a name is taken to give the same value. */
+  readonly isImport: boolean;
 }
 
 /** The version of a whole cell and of each of its statements. */
@@ -45,6 +48,8 @@ export class Freshness {
   readonly #files = new Map<string, string>();
   /** For each variable in the kernel, the versions of the cells that defined and mutated it. */
   readonly #kernelVariables = new Map<string, readonly number[]>();
+  /** The same by statement, and only with the mutations that are certain. */
+  readonly #kernelValues = new Map<string, readonly number[]>();
   /** For each cell that the kernel has run, whether it has ever succeeded there. */
   readonly #inKernel = new Map<string, boolean>();
 
@@ -88,7 +93,7 @@ export class Freshness {
       const before = all.map((part) => part.names);
       const names = withEffects(before, own);
       const versions = dependencies(before, names).map((i) => all[i].version);
-      all.push({ names, version: this.#intern(text, versions, read) });
+      all.push({ names, version: this.#intern(text, versions, read), isImport: /^import[\s{]/.test(text) });
     }
     const parts = all.slice(above.length);
     return { parts, version: this.#intern(parts.map(({ version }) => version)) };
@@ -110,12 +115,28 @@ export class Freshness {
   ran(cells: readonly WrittenCode[], { id, source, files = {}, ok = true }: RanCode): void {
     const at = cells.findIndex((cell) => cell.id === id);
     const above = cells.slice(0, Math.max(0, at)).flatMap((cell) => this.#ran.get(cell.id)?.parts ?? []);
-    const ran = this.#version(source, above, files);
-    this.#ran.set(id, ok ? ran : withVersion(ran, -1));
+    const found = this.#version(source, above, files);
+    const ran = ok && this.#foundValuesOf(above, found.parts) ? found : withVersion(found, -1);
+    this.#ran.set(id, ran);
+    for (const part of ran.parts) recordValues(this.#kernelValues, part);
     this.#inKernel.set(id, ok || this.#inKernel.get(id) === true);
     this.#inputs.set(id, Object.keys(files));
     for (const [path, state] of Object.entries(files)) this.#files.set(path, state);
-    recordWrites(this.#kernelVariables, joinedNames(ran.parts), ok ? ran.version : -1);
+    recordWrites(this.#kernelVariables, joinedNames(ran.parts), ran.version);
+  }
+
+  /** Whether statements found their variables as the cells above left them, and not as a later cell or an earlier run did. */
+  #foundValuesOf(above: readonly Version[], parts: readonly Version[]): boolean {
+    const [left, held] = [new Map<string, readonly number[]>(), new Map(this.#kernelValues)];
+    for (const part of above) recordValues(left, part);
+    return parts.every((part) => {
+      const { used, defines } = part.names;
+      const isSame = (name: string): boolean =>
+        defines.has(name) || !held.has(name) || String(held.get(name)) === String(left.get(name));
+      const areSame = [...used].every(isSame);
+      for (const values of [left, held]) recordValues(values, part);
+      return areSame;
+    });
   }
 
   /** Records that a cell was interrupted, which invalidates its outputs and variables. */
@@ -133,6 +154,7 @@ export class Freshness {
   /** Records that a new kernel has started, with no variables. */
   kernelStarted(): void {
     this.#kernelVariables.clear();
+    this.#kernelValues.clear();
     this.#inKernel.clear();
   }
 
@@ -231,7 +253,7 @@ export class Freshness {
 
 const withVersion = ({ parts }: CellVersion, version: number): CellVersion => ({
   version,
-  parts: parts.map(({ names }) => ({ names, version })),
+  parts: parts.map((part) => ({ ...part, version })),
 });
 
 /** Records the variables that a cell defines or mutates in the kernel. */
@@ -242,6 +264,13 @@ function recordWrites(
 ): void {
   for (const name of defines) held.set(name, [version]);
   for (const name of changes) held.set(name, [...(held.get(name) ?? []), version]);
+}
+
+/** Leaves out imports and globals, which no cell can restore. */
+function recordValues(held: Map<string, readonly number[]>, { names, version, isImport }: Version): void {
+  const changes = new Set([...names.assigns].filter((name) => held.has(name)));
+  if (isImport) for (const name of names.defines) held.delete(name);
+  else recordWrites(held, { ...names, changes }, version);
 }
 
 /** Returns true for the cell that holds a notebook's summary, which a later cell fills in. */

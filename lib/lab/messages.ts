@@ -270,6 +270,8 @@ export interface AppCell extends WrittenCode {
   /** Whether this cell declares the parameters that the sliders control. */
   readonly isParameters: boolean;
   readonly hasRun: boolean;
+  /** True if its last run wrote a file. */
+  readonly writes?: true;
   readonly outOfDate: boolean;
   readonly files: FileStates;
 }

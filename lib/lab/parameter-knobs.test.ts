@@ -17,6 +17,7 @@ test("a slider's range comes from the comment or the value, and edits keep the c
   assert.deepEqual(ends("let rtt = ms(20); // 1 to 300 ms"), ["20 ms", 0.001, 0.3, false]);
   for (const [line, ...expected] of [
     ["5; // 3 to 9 servers", "5", 3, 9, true],
+    ["5; // 3-9", "5", 3, 9, true],
     ["5 // 3 to 9.", "5", 3, 9, true],
     ["500; // 100 to 900/s", "500", 100, 900, true],
     ["2000; // 1,000 to 5,000", "2000", 1000, 5000, true],

@@ -22,7 +22,7 @@ const QUANTITY = new RegExp(`^(?:(\\w+)\\()?(${NUMBER})\\)?$`, "i");
 const WITH_UNIT = `(${NUMBER}) ?([a-zµ%/]*)`;
 const QUOTED = new RegExp(`^["']${WITH_UNIT}["']$`, "i");
 /** Matches a range such as `3 to 9` in a parameter's comment, which sets the slider's limits. */
-const RANGE = new RegExp(`${WITH_UNIT} to ${WITH_UNIT}`, "i");
+const RANGE = new RegExp(`${WITH_UNIT}(?: to | ?[-–] ?)${WITH_UNIT}`, "i");
 /** Integers below this limit get a linear slider with a step of 1. */
 const LINEAR_LIMIT = 100;
 /**

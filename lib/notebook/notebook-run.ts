@@ -31,7 +31,7 @@ import {
   writeNotebook,
 } from "./notebook-file.ts";
 import { injectParameters, type ParameterValue, resultNames } from "./notebook-parameters.ts";
-import { withFiles, withMark } from "./out-of-date.ts";
+import { type FileUse, withFiles, withMark } from "./out-of-date.ts";
 import { projectRoot } from "./project-root.ts";
 import { FALSE_CLAIM } from "./summary-outputs.ts";
 
@@ -215,7 +215,7 @@ class Run {
   readonly #collector = new OutputCollector();
   readonly #done = new Map<string, { readonly index: number; readonly outputs: CellOutputs }>();
   readonly #counts = new Map<string, number>();
-  readonly #files = new Map<string, Readonly<Record<string, string>>>();
+  readonly #files = new Map<string, FileUse>();
   readonly #started = new Date();
   readonly #clock = performance.now();
 
@@ -316,7 +316,7 @@ class Run {
       if (cell.cell_type !== "code") return cell;
       const outputs = this.#done.get(cell.id)?.outputs.outputs ?? [];
       const execution_count = this.#counts.get(cell.id) ?? null;
-      const ran = withFiles(withMark(cell, false), this.#files.get(cell.id) ?? {});
+      const ran = withFiles(withMark(cell, false), this.#files.get(cell.id));
       return { ...ran, outputs: withoutProgress(outputs), execution_count };
     });
     const { metadata } = this.#notebook;
@@ -358,7 +358,7 @@ class Run {
         this.#done.set(cell.id, { index, outputs });
       });
       if (typeof reply["execution_count"] === "number") this.#counts.set(cell.id, reply["execution_count"]);
-      this.#files.set(cell.id, (reply["files"] ?? {}) as Readonly<Record<string, string>>);
+      this.#files.set(cell.id, reply);
     } catch (error) {
       if (!(error instanceof KernelDied)) throw error;
       died = error;

@@ -45,7 +45,7 @@ test("a report flags outputs whose input file has changed", () => {
     metadata: {},
     outputs: [{ output_type: "stream", name: "stdout", text: "1" }],
   };
-  const cells = [withFiles(cell, statesOf([rows], folder))];
+  const cells = [withFiles(cell, { files: statesOf([rows], folder) })];
   const isMarked = (): boolean =>
     notebookReport({ nbformat: 4, nbformat_minor: 5, metadata: {}, cells }, { folder }).includes(
       "Parts of this page are out of date",

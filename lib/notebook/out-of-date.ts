@@ -20,10 +20,16 @@ const markOf = (cell: CodeCell): string => hashOf(sortedJson(shownBy(cell)));
 /** The legacy hash, which older notebooks may contain. */
 const legacyMarkOf = (cell: CodeCell): string => hashOf(JSON.stringify(shownBy(cell)));
 
-interface ProtolabMetadata {
-  readonly outOfDate?: unknown;
+/** What a run of a cell did with files. The kernel's reply and the cell's metadata both have these fields. */
+export interface FileUse {
   /** The fingerprint of each file that the cell read, keyed by path. */
   readonly files?: Readonly<Record<string, string>>;
+  /** True if the cell wrote a file in the project. */
+  readonly writes?: true;
+}
+
+interface ProtolabMetadata extends FileUse {
+  readonly outOfDate?: unknown;
 }
 
 const protolabMetadata = ({ metadata }: CodeCell): ProtolabMetadata => metadata["protolab"] ?? {};
@@ -48,12 +54,16 @@ function withProtolabMetadata(cell: CodeCell, own: ProtolabMetadata): CodeCell {
 export const filesOf = (cell: CodeCell): Readonly<Record<string, string>> =>
   protolabMetadata(cell).files ?? {};
 
-/** Records the files that a cell read in its last run. */
-export function withFiles(cell: CodeCell, files: Readonly<Record<string, string>>): CodeCell {
-  const { files: old, ...own } = protolabMetadata(cell);
-  const isNone = Object.keys(files).length === 0;
-  if (isNone && old === undefined) return cell;
-  return withProtolabMetadata(cell, isNone ? own : { ...own, files });
+export const hasWritten = (cell: CodeCell): boolean => protolabMetadata(cell).writes === true;
+
+/** Records what a cell did with files in its last run. */
+export function withFiles(cell: CodeCell, { files = {}, writes }: FileUse = {}): CodeCell {
+  const { files: _, writes: __, ...own } = protolabMetadata(cell);
+  return withProtolabMetadata(cell, {
+    ...own,
+    ...(Object.keys(files).length > 0 && { files }),
+    ...(writes && { writes }),
+  });
 }
 
 /**

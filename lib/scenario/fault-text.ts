@@ -124,7 +124,8 @@ export const KINDS: Readonly<Record<string, Kind>> = {
  */
 export function readFaults(texts: readonly string[]): FaultSpec[] {
   return texts.map((line) => {
-    const [name, ...rest] = line.trim().split(/\s+/);
+    // A time may have a space before its unit.
+    const [name, ...rest] = line.trim().split(/(?<!\d)\s+|\s+(?!(?:[mnuµ]?s|min|h)(?:\s|$))/);
     const kind = Object.hasOwn(KINDS, name) ? KINDS[name] : undefined;
     if (kind === undefined) throw unknownName("--fault", "fault", name, Object.keys(KINDS));
     const words: Record<string, string> = {};

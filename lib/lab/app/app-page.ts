@@ -9,14 +9,14 @@ import { jsonInScript } from "../../charts/export/html.ts";
 import { escapeHtml } from "../../core/html-text.ts";
 import { fileState } from "../../notebook/kernel/read-files.ts";
 import { joined, type Notebook, type Output } from "../../notebook/notebook-file.ts";
-import { filesOf, isOutOfDate } from "../../notebook/out-of-date.ts";
+import { filesOf, hasWritten, isOutOfDate } from "../../notebook/out-of-date.ts";
 import { projectRoot } from "../../notebook/project-root.ts";
 import { highlight } from "../../notebook/report/code.ts";
 import { MarkdownRenderer } from "../../notebook/report/markdown.ts";
 import { OutputRenderer } from "../../notebook/report/outputs.ts";
 import type { AppCell, AppData } from "../messages.ts";
 import { figureHtml } from "./figure-html.ts";
-import { skippedCells } from "./skipped-cells.ts";
+import { hindrancesOf } from "./skipped-cells.ts";
 
 export interface AppOptions {
   /** The shell command that opens the notebook in the workbench. */
@@ -32,20 +32,29 @@ const allCodeCells = ({ cells }: Notebook): AppCell[] =>
     const { id, metadata, outputs, execution_count } = cell;
     const isParameters = metadata.tags?.includes("parameters") === true;
     const hasRun = outputs.length > 0 || execution_count !== null;
-    return [{ id, source, isParameters, hasRun, outOfDate: isOutOfDate(cell), files: filesOf(cell) }];
+    return [
+      {
+        id,
+        source,
+        isParameters,
+        hasRun,
+        outOfDate: isOutOfDate(cell),
+        files: filesOf(cell),
+        ...(hasWritten(cell) && { writes: true }),
+      },
+    ];
   });
 
 /** Returns the code cells that an app runs. */
 export function codeCells(notebook: Notebook): AppCell[] {
   const all = allCodeCells(notebook);
-  const skipped = skippedCells(all);
-  return all.filter(({ id }) => !skipped.has(id));
+  const found = hindrancesOf(all);
+  return all.filter(({ id }) => (found.get(id)?.is ?? "lags") === "lags");
 }
 
 const NOTES = {
   writes: '<p class="note">A cell that writes files is skipped here. Open the notebook to run it.</p>',
-  reads:
-    '<p class="old-note" data-skipped>The next result reads files. Those that a skipped cell writes do not follow the sliders.</p>',
+  lags: '<p class="old-note" data-skipped>The next result comes from files. Those that a skipped cell writes do not follow the sliders.</p>',
   needs: (name: string): string =>
     `<p class="old-note">This result does not follow the sliders, because <code>${escapeHtml(name)}</code> depends on a cell that writes files. In the notebook, move the line that writes them to a separate cell.</p>`,
 };
@@ -64,18 +73,16 @@ function outputsHtml(outputs: readonly Output[], renderer: OutputRenderer): stri
 export function appBody(notebook: Notebook, folder: string, { command, after = "" }: AppOptions): string {
   const markdown = new MarkdownRenderer(folder, "text");
   const outputs = new OutputRenderer(markdown, "still");
-  const skipped = skippedCells(allCodeCells(notebook));
-  const sections = notebook.cells.map((cell, i) => {
+  const hindrances = hindrancesOf(allCodeCells(notebook));
+  const sections = notebook.cells.map((cell) => {
     if (cell.cell_type === "markdown") return `<section class="text">${markdown.render(cell)}</section>`;
     const source = joined(cell.source);
     if (cell.cell_type !== "code" || source.trim() === "") return "";
-    const name = skipped.get(cell.id);
-    if (name === null) return NOTES.writes;
-    if (name !== undefined)
-      return `<section class="result old" data-skipped>${NOTES.needs(name)}<div class="outputs">${outputsHtml(cell.outputs, outputs)}</div></section>`;
-    const mayLag =
-      Object.keys(filesOf(cell)).length > 0 && notebook.cells.slice(0, i).some(({ id }) => skipped.has(id));
-    return `${mayLag ? NOTES.reads : ""}<section class="result" data-cell="${escapeHtml(cell.id)}">
+    const why = hindrances.get(cell.id);
+    if (why?.is === "writes") return NOTES.writes;
+    if (why?.is === "needs")
+      return `<section class="result old" data-skipped>${NOTES.needs(why.name)}<div class="outputs">${outputsHtml(cell.outputs, outputs)}</div></section>`;
+    return `${why ? NOTES.lags : ""}<section class="result" data-cell="${escapeHtml(cell.id)}">
 <pre class="code" hidden><code>${highlight(source)}</code></pre>
 <p class="old-note" hidden></p>
 <div class="outputs">${outputsHtml(cell.outputs, outputs)}</div>

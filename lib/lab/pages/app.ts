@@ -122,6 +122,8 @@ function showSummary(id: string): void {
 }
 
 function showRun(ran: RanCode): void {
+  const code = sectionOf(ran.id)?.querySelector("pre.code code");
+  if (code && code.textContent !== ran.source) code.textContent = ran.source;
   unrun.delete(ran.id);
   freshness.ran(cells, ran);
   const outputs = sectionOf(ran.id)?.querySelector(".outputs");
@@ -223,7 +225,7 @@ const howToAdd = element(
   { class: "note" },
   "This app has no sliders yet. In the notebook, write a cell such as ",
   element("code", {}, EXAMPLE_PARAMETER),
-  " and choose More, then Mark as parameters.",
+  " and choose More, then Mark as parameters. Save it, and reload this page.",
 );
 form.append(
   hasParameters || isPublished ? rows : howToAdd,

@@ -63,7 +63,7 @@ export class CellList {
   toggleTag(tag: string): void {
     for (const cell of new Set([...this.cells, ...this.#undoStack.flat()]))
       cell.setTag(tag, cell === this.selected && !cell.tags.includes(tag));
-    this.selected?.box.scrollIntoView({ block: "nearest" });
+    this.selected?.box.focus();
     this.#changed();
   }
 

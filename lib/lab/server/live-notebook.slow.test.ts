@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { after, test } from "node:test";
 import { joined, notebookText, readNotebook } from "../../notebook/notebook-file.ts";
+import { codeCells } from "../app/app-page.ts";
 import { notebooksIn } from "./folder.ts";
 import { LiveNotebook } from "./live-notebook.ts";
 import { SHIPPED } from "./notebook-list.ts";
@@ -59,7 +60,7 @@ test("the out-of-date flag is saved in the file, and removed by a later save wit
   assert.equal(readFileSync(file, "utf8"), before);
 });
 
-test("unsaved outputs are out of date only if other code made them", async (t) => {
+test("unsaved outputs are out of date only if other code made them, and an app skips a cell that wrote", async (t) => {
   const live = new LiveNotebook(join(folder, "slid.ipynb"), () => {});
   t.after(() => live.end());
   live.save([{ id: "a", type: "code", source: "1" }], null);
@@ -67,4 +68,7 @@ test("unsaved outputs are out of date only if other code made them", async (t) =
     await live.run("a", code);
     assert.equal(viewOf(live.read().notebook, folder)[0].outOfDate, code === "2");
   }
+  assert.equal(codeCells(live.read().notebook).length, 1);
+  await live.run("a", 'import { writeFileSync as keep } from "node:fs"; keep("kept.txt", "1")');
+  assert.deepEqual(codeCells(live.read().notebook), []);
 });

@@ -23,7 +23,7 @@ import {
   readNotebook,
   writeNotebook,
 } from "../../notebook/notebook-file.ts";
-import { withFiles, withMark } from "../../notebook/out-of-date.ts";
+import { type FileUse, withFiles, withMark } from "../../notebook/out-of-date.ts";
 import { projectRoot } from "../../notebook/project-root.ts";
 import { reasonOf } from "../../runs/file-error.ts";
 import { newNotebook } from "../explore/explored-notebook.ts";
@@ -35,7 +35,7 @@ import { outputsHtml } from "./notebook-view.ts";
 interface Execution {
   readonly outputs: CellOutputs;
   count: number | null;
-  files: FileStates;
+  use?: FileUse;
   /** The code that ran, until a page saves the outputs together with their marks. */
   unsavedCode: string | undefined;
 }
@@ -180,7 +180,7 @@ export class LiveNotebook {
       outputs: withoutProgress(ran.outputs.outputs),
       execution_count: ran.count,
     };
-    return withFiles(shown, ran.files) as Some & CodeCell;
+    return withFiles(shown, ran.use) as Some & CodeCell;
   }
 
   /** Starts the kernel if it is not running, and preloads Protolab so that the first cell runs quickly. */
@@ -242,7 +242,7 @@ export class LiveNotebook {
       const reply = await kernel.execute(
         code,
         (request) => {
-          execution = { outputs: this.#collector.open(request), count: null, files: {}, unsavedCode: code };
+          execution = { outputs: this.#collector.open(request), count: null, unsavedCode: code };
           this.#executions.set(cell, execution);
           this.#cellOf.set(request, cell);
           this.#current = cell;
@@ -255,7 +255,8 @@ export class LiveNotebook {
       if (paths.length > 0) this.#emit({ files: this.#inputs.watch(paths) });
       this.#history = [...this.#history, ran].slice(-MAX_HISTORY);
       const count = reply["execution_count"];
-      if (execution !== undefined && typeof count === "number") Object.assign(execution, { count, files });
+      if (execution !== undefined && typeof count === "number")
+        Object.assign(execution, { count, use: reply });
     } catch (error) {
       if (!(error instanceof KernelDied)) throw error;
       const { message } = error;

@@ -1,5 +1,7 @@
 /** Records the files on which one run of a cell depends. */
-import { fileState, statesOf } from "./read-files.ts";
+import { tmpdir } from "node:os";
+import { relative } from "node:path";
+import { fileState, isInside, statesOf } from "./read-files.ts";
 
 export class CellInputs {
   /**
@@ -18,6 +20,13 @@ export class CellInputs {
 
   noteRead(path: string): void {
     if ((this.read.get(path) ?? "none") === "none") this.read.set(path, fileState(path));
+  }
+
+  /** Whether the cell wrote a file in a project. A home folder also holds hidden caches and temporary files. */
+  wroteIn(folder: string): boolean {
+    const isTemporary = (path: string): boolean => isInside(folder, tmpdir()) && isInside(tmpdir(), path);
+    const isHidden = (path: string): boolean => /(?:^|[\\/])\./.test(relative(folder, path));
+    return [...this.written].some((path) => isInside(folder, path) && !isHidden(path) && !isTemporary(path));
   }
 
   /** Returns the fingerprints of the inputs, keyed by their paths from `folder`. */

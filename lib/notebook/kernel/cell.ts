@@ -113,6 +113,11 @@ export class CellRunner {
     return this.#compiled.result.output ?? "";
   }
 
+  /** Whether the last cell wrote a file in the project. */
+  get hasWritten(): boolean {
+    return this.#inputs.wroteIn(this.#folder);
+  }
+
   /** Returns a fingerprint of each file that the last cell read or imported. */
   filesRead(): Readonly<Record<string, string>> {
     return this.#inputs.states(this.#folder);

@@ -11,6 +11,7 @@ import { messageOf } from "../../core/errors.ts";
 import { prepareKernelTypeScript } from "../compiler/typescript.ts";
 import type { MimeBundle } from "../mime.ts";
 import { shortenConsoleTables } from "../mime.ts";
+import type { FileUse } from "../out-of-date.ts";
 import { projectRoot } from "../project-root.ts";
 import { CellRunner } from "./cell.ts";
 import type { CellContext } from "./cell-streams.ts";
@@ -224,6 +225,7 @@ class KernelServer {
     const failure = await this.#cells.run(code, context);
     // `files` is a Protolab extension. Clients use it to flag outputs as stale when a file changes.
     const files = this.#cells.filesRead();
+    const use: FileUse = { files, ...(this.#cells.hasWritten && { writes: true }) };
     if (storesHistory) this.#history.add(count, code, shown);
     if (failure !== undefined) context.publish("error", { ...failure });
     if (Array.isArray(deletedCells)) for (const cell of deletedCells) this.#staleTracker.forget(cell);
@@ -236,9 +238,9 @@ class KernelServer {
     }
     if (failure === undefined) {
       const user_expressions = await this.#evaluate(message.content["user_expressions"], context);
-      return { status: "ok", execution_count: count, user_expressions, payload: [], files };
+      return { status: "ok", execution_count: count, user_expressions, payload: [], ...use };
     }
-    return { status: "error", execution_count: count, ...failure, files };
+    return { status: "error", execution_count: count, ...failure, ...use };
   }
 
   /** Evaluates a request's `user_expressions`, returning display data or an error for each. */

@@ -59,3 +59,18 @@ test("checking an earlier output before it is replaced does not make it an input
   new FileSaver().write(output, "second");
   assert.ok(!read.includes(output));
 });
+
+test("saving counts as a write in the project, even with the same content, but a cache does not", () => {
+  const inputs = new CellInputs();
+  const ignore = (): void => {};
+  watchReads(ignore, ignore, (path) => inputs.written.add(path));
+  const wrote = (name: string, project = folder): boolean => {
+    inputs.written.clear();
+    new FileSaver().write(join(folder, name), "a");
+    return inputs.wroteIn(project);
+  };
+  assert.deepEqual(
+    [wrote("b.svg"), wrote("b.svg"), wrote(".cache/b"), wrote("c.svg", tmpdir())],
+    [true, true, false, false],
+  );
+});

@@ -119,6 +119,11 @@ export function fileState(path: string): string {
   }
 }
 
+export function isInside(folder: string, path: string): boolean {
+  const inside = relative(folder, path);
+  return !inside.startsWith("..") && !isAbsolute(inside);
+}
+
 /**
  * Fingerprints the given files. Keys are relative to `folder` for files inside it, and absolute otherwise.
  *
@@ -133,8 +138,7 @@ export function statesOf(
 ): Record<string, string> {
   const names = [...paths].map((path) => {
     const inside = relative(folder, path);
-    const isInside = !inside.startsWith("..") && !isAbsolute(inside);
-    return [isInside ? inside.replaceAll(sep, "/") : path, stateOf(path)] as const;
+    return [isInside(folder, path) ? inside.replaceAll(sep, "/") : path, stateOf(path)] as const;
   });
   return Object.fromEntries(
     names
