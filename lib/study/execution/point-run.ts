@@ -27,7 +27,6 @@ import {
   cautiousInterval,
 } from "../estimation/brief-runs.ts";
 import { ControlVariates, PILOT_RUNS, supportsControlVariates } from "../estimation/control-variates.ts";
-import { intervalOf } from "../estimation/estimates.ts";
 import { operationsForTails, runsForRecovery } from "../estimation/rare-tails.ts";
 import {
   coversRow,
@@ -38,6 +37,7 @@ import {
   shortPlan,
   widestOf,
 } from "../estimation/short-runs.ts";
+import { stoppingInterval } from "../estimation/stopping-interval.ts";
 import type { Pilot, RunSummary, StudyTask } from "../estimation/task.ts";
 import { type MeasureReference, momentsAmong } from "../metrics/metrics.ts";
 import { LOCKED_DISKS, settingsAt } from "../planning/batches.ts";
@@ -433,7 +433,8 @@ async function runAtLength(
       precisionPlan({ precision, level, minReplications, maxReplications: allowed }),
       context.measures.map(
         (measure) =>
-          control?.stoppingInterval(summaries, measure, level) ?? intervalOf(summaries, measure, level),
+          control?.stoppingInterval(summaries, measure, level) ??
+          stoppingInterval(evidence, measure, allowed),
       ),
     );
     context.looked(plan, check.relative, summaries.length + check.next, allowed);
