@@ -1,6 +1,7 @@
 /** Records the files on which one run of a cell depends. */
 import { tmpdir } from "node:os";
 import { relative } from "node:path";
+import type { FileUse } from "../out-of-date.ts";
 import { fileState, isInside, statesOf } from "./read-files.ts";
 
 export class CellInputs {
@@ -20,6 +21,10 @@ export class CellInputs {
 
   noteRead(path: string): void {
     if ((this.read.get(path) ?? "none") === "none") this.read.set(path, fileState(path));
+  }
+
+  use(folder: string): FileUse & Required<Pick<FileUse, "files">> {
+    return { files: this.states(folder), ...(this.wroteIn(folder) && { writes: true }) };
   }
 
   /** Whether the cell wrote a file in a project. A home folder also holds hidden caches and temporary files. */

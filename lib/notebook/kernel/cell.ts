@@ -89,15 +89,14 @@ export class CellRunner {
       error: (...values: unknown[]) => this.#problems.push(readProblem(values)),
     });
     shareVariables();
+    const inputs = (): CellInputs | undefined => this.#owningCell.getStore()?.inputs;
     Object.assign(cellScope(), interruptHelpers(this.#owningCell, shared), {
-      require: imported.track(cellScope().require, (path, state) =>
-        this.#owningCell.getStore()?.inputs.imported.set(path, state),
-      ),
+      require: imported.track(cellScope().require, (path, state) => inputs()?.imported.set(path, state)),
     });
     watchReads(
       (path) => {
         imported.noteRead(path);
-        this.#owningCell.getStore()?.inputs.noteRead(path);
+        inputs()?.noteRead(path);
       },
       (path) => {
         imported.noteRead(path);
@@ -113,14 +112,9 @@ export class CellRunner {
     return this.#compiled.result.output ?? "";
   }
 
-  /** Whether the last cell wrote a file in the project. */
-  get hasWritten(): boolean {
-    return this.#inputs.wroteIn(this.#folder);
-  }
-
-  /** Returns a fingerprint of each file that the last cell read or imported. */
-  filesRead(): Readonly<Record<string, string>> {
-    return this.#inputs.states(this.#folder);
+  /** Returns the files that the last cell read or imported, and whether it wrote any. */
+  fileUse(): ReturnType<CellInputs["use"]> {
+    return this.#inputs.use(this.#folder);
   }
 
   /**

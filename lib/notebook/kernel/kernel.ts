@@ -11,7 +11,6 @@ import { messageOf } from "../../core/errors.ts";
 import { prepareKernelTypeScript } from "../compiler/typescript.ts";
 import type { MimeBundle } from "../mime.ts";
 import { shortenConsoleTables } from "../mime.ts";
-import type { FileUse } from "../out-of-date.ts";
 import { projectRoot } from "../project-root.ts";
 import { CellRunner } from "./cell.ts";
 import type { CellContext } from "./cell-streams.ts";
@@ -224,8 +223,7 @@ class KernelServer {
     context.publish("execute_input", { code, execution_count: count });
     const failure = await this.#cells.run(code, context);
     // `files` is a Protolab extension. Clients use it to flag outputs as stale when a file changes.
-    const files = this.#cells.filesRead();
-    const use: FileUse = { files, ...(this.#cells.hasWritten && { writes: true }) };
+    const use = this.#cells.fileUse();
     if (storesHistory) this.#history.add(count, code, shown);
     if (failure !== undefined) context.publish("error", { ...failure });
     if (Array.isArray(deletedCells)) for (const cell of deletedCells) this.#staleTracker.forget(cell);
@@ -233,7 +231,7 @@ class KernelServer {
       const { javascript } = this.#cells;
       const ok = failure === undefined;
       // A cell that throws may already have assigned variables. One that does not compile has not.
-      if (ok || javascript !== "") this.#staleTracker.recordRun(cellId, count, javascript, files, ok);
+      if (ok || javascript !== "") this.#staleTracker.recordRun(cellId, count, javascript, use.files, ok);
       this.#staleNotice.update(this.#staleTracker.old(fileState), context);
     }
     if (failure === undefined) {

@@ -37,7 +37,6 @@ import {
   shortPlan,
   widestOf,
 } from "../estimation/short-runs.ts";
-import { stoppingInterval } from "../estimation/stopping-interval.ts";
 import type { Pilot, RunSummary, StudyTask } from "../estimation/task.ts";
 import { type MeasureReference, momentsAmong } from "../metrics/metrics.ts";
 import { LOCKED_DISKS, settingsAt } from "../planning/batches.ts";
@@ -50,6 +49,7 @@ import { queuesOf } from "../planning/run-lengths.ts";
 import { runInBatches, runOnlyOnce } from "./batched-run.ts";
 import { findWarmUp, refuseIdle, runRound, runsOf, seedOf, withMeasuredRate, withTrials } from "./rounds.ts";
 import { affordableRuns, asRough } from "./run-budget.ts";
+import { stoppingInterval } from "./stopping-interval.ts";
 
 /** The study-wide state needed to run a point. */
 export interface RunContext {

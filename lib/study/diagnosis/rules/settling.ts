@@ -68,7 +68,7 @@ const drifting = (one: Series): Finding => ({
 /** Work that a crash held up arrives late, so its times rise and then fall, and the halves can look alike. */
 const draining = (e: Evidence): Finding[] =>
   e.observed
-    .filter((one) => one.isRequested && -one.late.high > bandOf(e, one))
+    .filter((one) => one.isRequested && -one.late.high > bandOf(e, one) && -one.change.high <= bandOf(e, one))
     .map(({ title }) => ({ message: `the ${title} is still falling when the runs end`, isImproving: true }));
 
 export const drift: Rule = {

@@ -4,8 +4,8 @@ import { criticalValue } from "../../statistics/critical-value.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
 import type { Evidence } from "../diagnosis/evidence.ts";
+import { intervalOf, partsOf } from "../estimation/estimates.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
-import { intervalOf, partsOf } from "./estimates.ts";
 
 /** Number of runs from which their own spread decides. */
 const TRUSTED_RUNS = 12;
