@@ -116,7 +116,7 @@ const COMMON_PERIODS = 60;
 
 /** Whether the second half of some whole periods differs from the first, as if several of them made up the cycle. */
 function hasLongerCycle(
-  { latency: { means, swing, late, isEven }, from, seconds }: Evidence,
+  { latency: { means, swing, late, isEven, change }, from, seconds }: Evidence,
   period: number,
 ): boolean {
   const half = means.length / 2;
@@ -124,7 +124,8 @@ function hasLongerCycle(
   return (
     Math.round(seconds / period) % PERIODS === 0 &&
     from >= period &&
-    !isEven &&
+    // Growth shifts all parts alike.
+    !(isEven && 2 * change.mean > gap) &&
     gap > swing / 2 + 2 * (late.high - late.low) + ROUNDING * means[0]
   );
 }
