@@ -3,6 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defineProtocol, type Process, type StudyRow, scenario, simulation, study } from "protolab";
 import { sized } from "../../lib/cases.fixture.ts";
+import { hiddenNearCapacity } from "../../lib/study/diagnosis/rules/settling.ts";
+import { message } from "../../lib/study/diagnosis/rules.fixture.ts";
+import { halves, runs, startsAt } from "../../lib/study/diagnosis/runs.fixture.ts";
 import { answerOf } from "../yardstick/queues.ts";
 import { atLoad, WAYS } from "../yardstick/situations.ts";
 import { metricOf, scenarioOf } from "../yardstick/ways.ts";
@@ -186,4 +189,17 @@ test("lone requests show the shape of a power law in a handler's variables", asy
   const options = { seed: 2, runs: 5, operations: 5000, workers: 1, progress: false };
   const { warnings } = await study(scenarioOf("handlers", atLoad({ shape: 2.1 }, 0.5))).run(options);
   assert.match(warnings[0].message, /heavy tail \(Pareto shape about 2\.[0-3]\)/);
+});
+
+test("a long queue in a handler's variables is unsettled only if it varies as at its capacity", () => {
+  const system = study(scenarioOf("handlers", atLoad({ work: 0.01 }, 1))).systemAt({});
+  // The runs end after 11,000 requests at 100/s.
+  startsAt((0.1 * Math.sqrt(11_000 / 2)) / 100, (step) =>
+    message(hiddenNearCapacity)(
+      runs(
+        [step, -step].map((one) => ({ values: [1], trend: halves(1, 1 + one) })),
+        { system },
+      ),
+    ),
+  );
 });

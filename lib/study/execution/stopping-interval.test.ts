@@ -24,4 +24,6 @@ test("the parts of all runs give the standard error, with a margin of a quarter"
     100,
   );
   assert.equal(found?.halfWidth.toFixed(6), ((1.25 * T_OF_TWO_RUNS) / Math.sqrt(15)).toFixed(6));
+  const whole = { measure: "throughput", statistic: "mean" };
+  assert.equal(stoppingInterval({ ...given, regime: "constant" }, whole, 100)?.halfWidth, 0);
 });
