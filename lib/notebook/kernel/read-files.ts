@@ -33,7 +33,7 @@ const note = (path: unknown, onFile: OnFile): void => {
   if (!IGNORED_PATHS.test(file)) onFile(file);
 };
 
-const watch = (name: string, onCall: Open): void => {
+const watch = (name: string, onCall: Open, counts = (_: Open): boolean => true): void => {
   for (const [owner, key] of [
     [fs, name],
     [fs, `${name}Sync`],
@@ -44,7 +44,7 @@ const watch = (name: string, onCall: Open): void => {
     if (original === undefined) continue;
 
     const watched: Open = (...given) => {
-      onCall(...given);
+      if (counts(watched)) onCall(...given);
       return Reflect.apply(original, owner, given);
     };
     // A bound function hides its source, so a protocol's copy treats it as the native function of this name.
@@ -72,16 +72,23 @@ export function watchReads(onRead: OnFile, onSeek: OnFile, onWrite: OnFile = () 
 /** As the last part of a path, this stands for the names in its folder. */
 export const LISTING = "*";
 
+/** Whether a cell's code called a running function. Only one frame is read, because a whole stack is slow. */
+function isCalledByCell(running: Open): boolean {
+  const [limit, trace] = [Error.stackTraceLimit, { stack: "" }];
+  Error.stackTraceLimit = 1;
+  Error.captureStackTrace(trace, running);
+  Error.stackTraceLimit = limit;
+  return trace.stack.includes("evalmachine");
+}
+
 /**
  * Reports each folder that a cell's code lists, and each file that it looks for. Protolab does both for its outputs,
  * which are no inputs.
  */
 export function watchLookups(onLookup: OnFile): void {
-  // The frames are this function, the listener, the wrapper, and its caller.
-  const isByCell = (): boolean => String(new Error().stack?.split("\n")[4]).includes("evalmachine");
   const isFolder = (path: string): boolean => fileState(resolve(path, LISTING)) !== "none";
-  watch("readdir", (path) => isByCell() && note(path, (folder) => onLookup(resolve(folder, LISTING))));
-  watch("existsSync", (path) => isByCell() && note(path, (file) => isFolder(file) || onLookup(file)));
+  watch("readdir", (path) => note(path, (folder) => onLookup(resolve(folder, LISTING))), isCalledByCell);
+  watch("existsSync", (path) => note(path, (file) => isFolder(file) || onLookup(file)), isCalledByCell);
   nodeModule.syncBuiltinESMExports?.();
 }
 

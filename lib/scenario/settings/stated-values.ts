@@ -12,6 +12,8 @@ import { typedText } from "./structured-values.ts";
 
 /** A bandwidth of up to this many bit/s was probably meant in Mbit/s. */
 const SLOWEST_LINK = 1000;
+/** A number with an optional unit, such as `400 Mbit/s`. */
+const QUANTITY = /^[\d.]+ ?\p{L}*(?:\/s)?$/u;
 
 /** Writes a shared quantity in SI units. Other values, such as distributions, stay as they are. */
 function inSiUnits([key, text]: readonly [string, string]): [string, string] {
@@ -34,9 +36,13 @@ export const describing = (settings: Settings): Settings =>
 /** Records the settings that a model's input may be bound to. The protocol's own ones are already in the system. */
 export function withNumericSettings({ protocol, system, used, stated }: SimulateInput): SystemSpec {
   const all = describing({ ...Object.fromEntries(used.map(({ key, text }) => [key, text])), ...stated });
-  const isNumeric = ([key, text]: readonly [string, string]): boolean =>
-    !Object.hasOwn(protocol.parameters, storedKey(protocol.parameters, key)) &&
-    (sharedRow(key) ? sharedRow(key)?.dimension !== undefined && !isFile(text) : /^[\d.]+ ?\S*$/.test(text));
+  const isNumeric = ([key, text]: readonly [string, string]): boolean => {
+    if (Object.hasOwn(protocol.parameters, storedKey(protocol.parameters, key))) return false;
+    const row = sharedRow(key);
+    if (row === undefined) return /^[\d.]+ ?\S*$/.test(text);
+    // Looking for a file is slow, and a chart builds the system at hundreds of points.
+    return row.dimension !== undefined && (QUANTITY.test(text) || !isFile(text));
+  };
   return withOrigin(system, "network", { texts: Object.fromEntries(Object.entries(all).filter(isNumeric)) });
 }
 
