@@ -75,28 +75,29 @@ export class RandomStream {
     return this.nextInt32() >>> 0;
   }
 
-  /** Returns a uniform number in [0, 1), with a resolution of 2^−53. */
-  uniform(): number {
-    const high = this.nextInt32() >>> 5;
-    return high * TWO_MINUS_27 + (this.nextInt32() >>> 6) * TWO_MINUS_53;
+  /** Returns a uniform number between `low` and `high`. By default, it is in [0, 1), with a resolution of 2^−53. */
+  uniform(low?: number, high = 1): number {
+    const unit = (this.nextInt32() >>> 5) * TWO_MINUS_27 + (this.nextInt32() >>> 6) * TWO_MINUS_53;
+    return low === undefined ? unit : low + (high - low) * unit;
   }
 
-  /** Samples an exponential distribution with mean 1. */
-  exponential(): number {
+  /** Samples an exponential distribution with the given mean. */
+  exponential(mean = 1): number {
     for (;;) {
       const low = this.nextInt32() >>> 0;
       const word = this.nextInt32();
       // Bits 0–7 of `word` select the ziggurat layer. Bits 11–31 and `low` form an independent 53-bit value.
       const entry = (word & 255) << 2;
       const x = ((word >>> 11) + low * TWO_MINUS_32) * (TWO_32 * EXPONENTIAL[entry]);
-      if (x < EXPONENTIAL[entry + 1]) return x;
+      if (x < EXPONENTIAL[entry + 1]) return mean * x;
       const decided = exponentialSlowPath(this, word & 255, x);
-      if (decided >= 0) return decided;
+      if (decided >= 0) return mean * decided;
     }
   }
 
-  /** Samples a normal distribution with mean 0 and standard deviation 1. */
-  normal(): number {
+  /** Samples a normal distribution, by default with mean 0 and standard deviation 1. */
+  normal(mean?: number, deviation = 1): number {
+    if (mean !== undefined) return mean + deviation * this.normal();
     for (;;) {
       const low = this.nextInt32() >>> 0;
       const word = this.nextInt32();
@@ -120,8 +121,9 @@ export class RandomStream {
    * @example
    * randomStreams(1).stream("dice").integer(1); // => 0
    */
-  integer(n: number): number {
-    if (!(n >= 1 && n <= 2097152) || Math.floor(n) !== n) return this.largeInteger(n);
+  integer(n: number, extra?: never): number {
+    if (!(n >= 1 && n <= 2097152) || Math.floor(n) !== n || extra !== undefined)
+      return this.largeInteger(n, extra);
     for (;;) {
       const product = (this.nextInt32() >>> 0) * n;
       const value = Math.floor(product / TWO_32);
@@ -131,7 +133,11 @@ export class RandomStream {
     }
   }
 
-  private largeInteger(n: number): number {
+  private largeInteger(n: number, extra: unknown): number {
+    if (extra !== undefined)
+      throw new DomainError(
+        `random.integer: takes one count, got ${show(n)} and ${show(extra)}; add the lower limit to the draw`,
+      );
     if (!Number.isSafeInteger(n) || n < 1) {
       throw new DomainError(
         `RandomStream.integer: n must be an integer >= 1 and <= ${Number.MAX_SAFE_INTEGER}, got ${show(n)}`,

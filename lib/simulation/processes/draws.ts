@@ -40,23 +40,23 @@ export class Draws {
 
   /** Draws a number between `low` and `high`. */
   uniform(low = 0, high = 1): number {
-    return low + (high - low) * this.stream.uniform();
+    return this.stream.uniform(low, high);
   }
 
   /** Draws from the exponential distribution with the given mean, which is 1 / rate. */
   exponential(mean = 1): number {
-    return mean * this.stream.exponential();
+    return this.stream.exponential(mean);
   }
 
   normal(mean = 0, deviation = 1): number {
-    return mean + deviation * this.stream.normal();
+    return this.stream.normal(mean, deviation);
   }
 
   /** Draws an integer from 0 to `count` - 1. */
-  integer(count: number): number {
+  integer(count: number, extra?: never): number {
     if (!(Number.isInteger(count) && count >= 1))
       throw new ProcessMistake(`random.integer needs a count >= 1, got ${show(count)}`);
-    return this.stream.integer(count);
+    return this.stream.integer(count, extra);
   }
 
   /** Returns true with the given probability. */
