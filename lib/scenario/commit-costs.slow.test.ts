@@ -172,6 +172,12 @@ test("unequal costs give one warning, and only if they decide a ranking under th
   assert.deepEqual(more, []);
   assert.deepEqual(warned(`${lan} users=120 commitMessages=separate`, ...rivals), []);
   assert.deepEqual(warned(`${lan} rate=100/s`, ...rivals), []);
+  // One user leaves both systems far from their capacities, which the utilization law must still rank.
+  const idle = rivals.map((name) => ({
+    ...readSystem("x", name.split(" ")[0], [...name.split(" ").slice(1), ...lan.split(" "), "users=1"]),
+    name,
+  }));
+  assert.match(unequalCosts(idle, true).join(), /^commitMessages, which favors multi-paxos/);
   // Raft is slower than EPaxos even with free commits.
   assert.deepEqual(warned("testbed=lan users=120", "raft", "epaxos"), []);
   // A slow follower limits both systems, whatever their leaders pay.

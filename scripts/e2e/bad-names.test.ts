@@ -270,7 +270,7 @@ test("too little data for a confidence interval and invalid seeds are rejected",
   ]);
 });
 
-test("empty or oversized ranges and runs that never end are rejected", async () => {
+slow("empty or oversized ranges and runs that never end are rejected", async () => {
   const rates = perSecond.linspace(1, 1e4, 1001);
   await refused([
     [() => load.sweep({ rate: [] }), 1, "study: sweep rate must have at least 1 value, got []"],
