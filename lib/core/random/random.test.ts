@@ -365,12 +365,13 @@ test("invalid seeds, names, and states are rejected with standard messages", () 
 });
 
 test("a draw takes the parameters of its distribution, because a script's types are not checked", () => {
-  const stream = (): RandomStream => randomStreams(1).stream("draws");
+  type Untyped = Record<"uniform" | "exponential" | "normal" | "integer", (...given: number[]) => number>;
+  const stream = (): Untyped => randomStreams(1).stream("draws");
   assert.equal(stream().uniform(2, 5), 2 + 3 * stream().uniform());
   assert.equal(stream().exponential(0.25), stream().exponential() / 4);
   assert.equal(stream().normal(10, 2), 10 + 2 * stream().normal());
   assert.equal(stream().normal(10), 10 + stream().normal());
-  assert.throws(() => stream().integer(1, 6 as never), /takes one count, got 1 and 6/);
+  assert.throws(() => stream().integer(1, 6), /takes one count, got 1 and 6/);
   // `Array.from` passes an index as the second argument.
   for (const name of ["uniform", "normal"] as const)
     assert.deepEqual(Array.from({ length: 1 }, stream()[name], stream()), [stream()[name]()]);

@@ -75,13 +75,16 @@ export class RandomStream {
     return this.nextInt32() >>> 0;
   }
 
-  /** Returns a uniform number between `low` and `high`. By default, it is in [0, 1), with a resolution of 2^−53. */
+  /** Returns a uniform number in [0, 1), with a resolution of 2^−53. */
+  uniform(): number;
+  // Scripts run without a type check, so the draws also honor the arguments that `sim.random` takes.
   uniform(low?: number, high = 1): number {
     const unit = (this.nextInt32() >>> 5) * TWO_MINUS_27 + (this.nextInt32() >>> 6) * TWO_MINUS_53;
     return low === undefined ? unit : low + (high - low) * unit;
   }
 
-  /** Samples an exponential distribution with the given mean. */
+  /** Samples an exponential distribution with mean 1. */
+  exponential(): number;
   exponential(mean = 1): number {
     for (;;) {
       const low = this.nextInt32() >>> 0;
@@ -95,7 +98,8 @@ export class RandomStream {
     }
   }
 
-  /** Samples a normal distribution, by default with mean 0 and standard deviation 1. */
+  /** Samples a normal distribution with mean 0 and standard deviation 1. */
+  normal(): number;
   normal(mean?: number, deviation = 1): number {
     if (mean !== undefined) return mean + deviation * this.normal();
     for (;;) {
@@ -121,7 +125,8 @@ export class RandomStream {
    * @example
    * randomStreams(1).stream("dice").integer(1); // => 0
    */
-  integer(n: number, extra?: never): number {
+  integer(n: number): number;
+  integer(n: number, extra?: unknown): number {
     if (!(n >= 1 && n <= 2097152) || Math.floor(n) !== n || extra !== undefined)
       return this.largeInteger(n, extra);
     for (;;) {

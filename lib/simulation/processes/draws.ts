@@ -40,23 +40,26 @@ export class Draws {
 
   /** Draws a number between `low` and `high`. */
   uniform(low = 0, high = 1): number {
-    return this.stream.uniform(low, high);
+    return low + (high - low) * this.stream.uniform();
   }
 
   /** Draws from the exponential distribution with the given mean, which is 1 / rate. */
   exponential(mean = 1): number {
-    return this.stream.exponential(mean);
+    return mean * this.stream.exponential();
   }
 
   normal(mean = 0, deviation = 1): number {
-    return this.stream.normal(mean, deviation);
+    return mean + deviation * this.stream.normal();
   }
 
   /** Draws an integer from 0 to `count` - 1. */
-  integer(count: number, extra?: never): number {
+  integer(count: number): number;
+  integer(count: number, extra?: unknown): number {
+    if (extra !== undefined)
+      throw new ProcessMistake(`random.integer takes one count, got ${show(count)} and ${show(extra)}`);
     if (!(Number.isInteger(count) && count >= 1))
       throw new ProcessMistake(`random.integer needs a count >= 1, got ${show(count)}`);
-    return this.stream.integer(count, extra);
+    return this.stream.integer(count);
   }
 
   /** Returns true with the given probability. */
