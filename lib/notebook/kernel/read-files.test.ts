@@ -35,6 +35,8 @@ test("a cell depends on the folders that it lists and the files that it looks fo
     fs,
     runs,
   );
+  const library = (): boolean => fs.existsSync(join(runs, "output.svg"));
+  runInThisContext("(call) => call()")(library);
   const before = inputs.states(runs);
   assert.deepEqual(Object.keys(before), ["*", "a.csv"]);
   fs.writeFileSync(join(runs, "a.csv"), "1");
