@@ -102,14 +102,6 @@ export class CellList {
     this.cells[this.#selectedIndex + by]?.box.focus();
   }
 
-  /** Finds the next cell that contains `text` and selects the match. Returns the number of matching cells. */
-  findNext(text: string): number {
-    const matches = this.cells.filter(({ source }) => source.toLowerCase().includes(text.toLowerCase()));
-    const next = matches.find((cell) => this.cells.indexOf(cell) > this.#selectedIndex) ?? matches[0];
-    next?.find(text);
-    return matches.length;
-  }
-
   /** Installs Jupyter-style keyboard shortcuts, which apply when a cell is selected but not being edited. */
   listen({ run, save, make }: KeyActions): void {
     document.addEventListener("keydown", (event) => {

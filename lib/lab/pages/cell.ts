@@ -159,16 +159,6 @@ export class Cell {
     editor.dispatch({ changes: { from: 0, to: editor.state.doc.length, insert: text } });
   }
 
-  /** Selects the first occurrence of `text`, ignoring case. Returns false if there is none. */
-  find(text: string): boolean {
-    const at = this.source.toLowerCase().indexOf(text.toLowerCase());
-    if (at < 0) return false;
-    this.edit();
-    const selection = { anchor: at, head: at + text.length };
-    this.#openEditor().dispatch({ selection, scrollIntoView: true });
-    return true;
-  }
-
   show(html: string): void {
     this.#outputs.innerHTML = html;
     void drawPlotlyFigures(this.#outputs);

@@ -354,21 +354,6 @@ function reloadFromDisk(): void {
   load(true).catch(complain);
 }
 
-function find(): void {
-  const text = field.value;
-  if (text === "") return;
-  const found = list.findNext(text);
-  status.textContent = found === 0 ? "Not found" : `Found in ${found} ${found === 1 ? "cell" : "cells"}`;
-}
-
-const field = element("input", {
-  type: "search",
-  "aria-label": "Find in all cells",
-  placeholder: "Find in all cells",
-});
-field.addEventListener("keydown", (event) => {
-  if (event.key === "Enter") find();
-});
 const button = (name: string, act: () => void, kind = ""): HTMLElement =>
   element("button", { type: "button", class: kind, on: { click: act } }, name);
 
@@ -385,7 +370,6 @@ const menu = element(
   button("Report", () => void inNewTab(report)),
   button("Open as app", () => void inNewTab(async () => urlOf("/app"))),
   element("label", { class: "switch", for: "automatic" }, isAutomatic, "Auto-run"),
-  field,
 );
 for (const item of menu.querySelectorAll("button")) item.popoverTargetElement = menu;
 const more = button("More", () => {
