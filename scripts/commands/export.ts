@@ -13,7 +13,6 @@ import {
 import type { Figure } from "../../lib/charts/figure.ts";
 import { DataError, UsageError, unknownName } from "../../lib/core/errors.ts";
 import { hasExtension } from "../../lib/core/words.ts";
-import { exportResult as writeResult } from "../../lib/study/export/result-export.ts";
 import type { FolderChanges } from "../../lib/study/export/result-folder.ts";
 import { readJsonFile, readStoredResult } from "../../lib/study/stored-result.ts";
 import { fileLines } from "./file-list.ts";
@@ -51,7 +50,7 @@ export async function exportResult(
     const options = { warn, signal: terminal.signal, onFile };
     return stored === undefined
       ? drawFigures(path, formats, flags.out, options)
-      : writeResult(readStoredResult(stored, flags), flags.out ?? dirname(stored), { ...options, formats });
+      : readStoredResult(stored, flags).export(flags.out ?? dirname(stored), { ...options, formats });
   });
   if (flags.json) terminal.out(`${JSON.stringify(filesJson(written), null, 2)}\n`);
   else terminal.out(`${fileLines(written.files).join("\n")}\n`);
