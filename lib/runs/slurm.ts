@@ -68,12 +68,13 @@ function runSlurm(program: string, words: readonly string[], clusters: boolean):
   });
 }
 
-/** Extracts Slurm's error message from the last line of its error output, which is the most specific. */
+/** Joins the lines of Slurm's error output. The specific reason, such as the name of a limit, may be in any of them. */
 function errorMessageOf(program: string, err: string, { message }: Error): string {
   const lines = err.split("\n").filter((line) => /\S/.test(line) && !/^Try "/.test(line));
-  return (lines.at(-1) ?? message.split("\n")[0])
-    .replace(`${program}: error: `, "")
-    .replace(`${program}: `, "");
+  const reasons = (lines.length > 0 ? lines : message.split("\n", 1)).map((line) =>
+    line.replace(`${program}: error: `, "").replace(`${program}: `, "").trim(),
+  );
+  return [...new Set(reasons)].join("; ");
 }
 
 /** Formats task numbers in Slurm's range syntax, such as `1-3,7`. */

@@ -125,7 +125,15 @@ echo "sbatch: error: Batch job submission failed: Invalid partition name specifi
   });
   assert.equal(
     await refusal("--out", out),
-    "protolab: slurm: sbatch failed: Batch job submission failed: Invalid partition name specified\n",
+    "protolab: slurm: sbatch failed: invalid partition specified: nope; Batch job submission failed: Invalid partition name specified\n",
+  );
+  play({
+    sbatch: `echo "sbatch: error: QOSMaxSubmitJobPerUserLimit" >&2
+echo "sbatch: error: Batch job submission failed: Job violates accounting/QOS policy" >&2; exit 1`,
+  });
+  assert.equal(
+    await refusal("--out", out),
+    "protolab: slurm: sbatch failed: QOSMaxSubmitJobPerUserLimit; Batch job submission failed: Job violates accounting/QOS policy\n",
   );
   play({ sbatch: "echo 41", squeue: 'echo "1|PENDING|launch failed requeued held"' });
   assert.equal(
