@@ -3,8 +3,8 @@
  * results.
  */
 import assert from "node:assert/strict";
-import { execFile, spawn } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { execFile, spawn, spawnSync } from "node:child_process";
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -296,4 +296,23 @@ test("an outdated Node version gets a one-line error before anything is loaded",
   assert.deepEqual(await runAs("18.20.4"), refusal("18.20.4"));
   assert.deepEqual(await runAs("20.18.3"), refusal("20.18.3"));
   assert.deepEqual(await runAs("20.19.0"), { code: 0, err: "" });
+});
+
+test("a package without its build, or a checkout without its dependencies, gets a one-line error", () => {
+  const root = mkdtempSync(join(folder, "unbuilt-"));
+  const runWith = (...files: readonly string[]): string => {
+    for (const file of files) cpSync(codePath(file), join(root, file));
+    const words = [join(root, "scripts/protolab.mjs"), "--version"];
+    const { status, stderr } = spawnSync(process.execPath, words, { encoding: "utf8", env: {} });
+    assert.equal(status, 1);
+    return stderr;
+  };
+  assert.match(
+    runWith("scripts/protolab.mjs"),
+    /^protolab: \S*unbuilt-\w+ has no build; .*without --ignore-scripts.*\.tgz file.*\n$/,
+  );
+  assert.match(
+    runWith("scripts/cli.ts", "lib/runs/code/program.cjs", "lib/runs/code/code-cache.cjs"),
+    /^protolab: \S*unbuilt-\w+ lacks its dependencies; run npm ci there\n$/,
+  );
 });
