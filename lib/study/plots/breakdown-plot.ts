@@ -32,7 +32,7 @@ import {
   type SimulatedRow,
   steadyRows,
 } from "./replayed-plots.ts";
-import { refuseCrowded, runsToReplay } from "./replays.ts";
+import { refuseCrowded, runsWithRequests } from "./replays.ts";
 import { isNumeric, type PlotSource, percentOf, textOf, varyingIn } from "./source.ts";
 import { studyRows } from "./standard-plots.ts";
 import { checkOptions } from "./sweep-options.ts";
@@ -185,7 +185,7 @@ function partsOf(
       doubts: [],
     };
   const replayer = new Replayer(where, study);
-  const means = runsToReplay(where, study, runs).map((run) => {
+  const means = runsWithRequests(where, study, runs).map((run) => {
     const sums = PARTS.map(() => 0);
     let traced = 0;
     replayer.run(run, {

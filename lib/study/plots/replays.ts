@@ -11,8 +11,14 @@ const MAX_POINTS = 8;
 /** Returns the indexes of the runs to replay, which are the first runs of the point. */
 export function runsToReplay(where: string, { row }: RowOrigin, runs: number = DEFAULT_RUNS): number[] {
   checkNumber(where, "runs", runs, { dimension: "one", integer: true, min: 1 });
-  if (!hasClients(row.workload)) throw new UsageError(`${where} needs a study with a workload, got none`);
   return Array.from({ length: Math.min(runs, row.replications) }, (_, i) => i);
+}
+
+/** Returns the runs to replay for a chart that follows the requests of clients. */
+export function runsWithRequests(where: string, origin: RowOrigin, runs?: number): number[] {
+  if (!hasClients(origin.row.workload))
+    throw new UsageError(`${where} needs a study with a workload, got none`);
+  return runsToReplay(where, origin, runs);
 }
 
 /** Rejects more points than a chart can tell apart, before any of them is replayed. */

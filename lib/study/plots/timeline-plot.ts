@@ -11,7 +11,7 @@ import { replicationInterval } from "../../statistics/interval.ts";
 import { quantileOfLabel } from "../metrics/metrics.ts";
 import { doubtsOf, Replayer } from "../replay/replayer.ts";
 import { labelsOf, notesWith, type ReplayPlotOptions } from "./replayed-plots.ts";
-import { refuseCrowded, runsToReplay } from "./replays.ts";
+import { refuseCrowded, runsWithRequests } from "./replays.ts";
 import { type PlotSource, percentOf, textOf } from "./source.ts";
 import { studyRows } from "./standard-plots.ts";
 import { checkOptions } from "./sweep-options.ts";
@@ -64,7 +64,7 @@ export function timelinePlot(source: PlotSource, options: TimelinePlotOptions = 
     );
   const replayers = rows.map(({ study }) => new Replayer(WHERE, study));
   const runs = rows.map(({ study }, i) => {
-    const own = runsToReplay(WHERE, study, options.runs).flatMap((run) =>
+    const own = runsWithRequests(WHERE, study, options.runs).flatMap((run) =>
       aroundFault(replayers[i].run(run, { history: "keep" })),
     );
     if (own.length > 0) return own;

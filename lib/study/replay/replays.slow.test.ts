@@ -249,3 +249,20 @@ test("a list that serves as a dictionary is restored, and a variable that may be
   );
   assert.match(String(notes), /has one step\d* in policies/);
 });
+
+test("a simulation without arrivals is replayed for its distribution, but a breakdown needs requests", async () => {
+  const worker = simulation("lone-worker", { duration: "100 s" }, function* (sim) {
+    for (;;) {
+      const start = sim.now;
+      yield* sim.sleep("exponential(mean=1 s)");
+      sim.record("job", sim.now - start);
+    }
+  });
+  const result = await study(worker).run({ ...QUIET, runs: 5 });
+  const counted = (runs?: number): number =>
+    Number(/(\d+) simulated samples/.exec(result.cdfPlot(runs ? { runs } : {}).caption)?.[1]);
+  assert.ok(Math.abs(counted(1) - 100) < 30, `${counted(1)} jobs in 100 s`);
+  assert.equal(counted(5), counted());
+  const gossip = await study(scenario("gossip", { nodes: 8 })).run({ ...QUIET, runs: 5 });
+  assert.throws(() => gossip.breakdownPlot(), /needs a study with a workload, got none$/);
+});
