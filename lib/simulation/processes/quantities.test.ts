@@ -52,6 +52,20 @@ test("a difference of clock readings is a time, and other values are plain numbe
   );
 });
 
+test("a difference that is recorded after another wait is a time only if its name has the unit", () => {
+  const { quantities = {} } = runProcesses(function* (sim) {
+    for (let i = 1; i < 20; i++) {
+      const start = sim.now;
+      yield* sim.sleep(sim.random.exponential());
+      const stay = sim.now - start;
+      yield* sim.sleep(sim.random.exponential());
+      sim.record("plain", stay);
+      sim.record("stay [s]", stay);
+    }
+  });
+  assert.deepEqual([quantities.plain.dimension, quantities.stay.dimension], ["one", "time"]);
+});
+
 slow("a warm-up is not measured, and the duration starts after it", () => {
   const stepped = simulation("stepped", { warmUp: "4.5 s" }, function* (sim) {
     for (;;) {
