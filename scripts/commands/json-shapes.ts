@@ -65,7 +65,7 @@ const ROW =
   "quantities?: { MEASURE: {…} }, kept?: {…}, system: {…}, workload: {…} }";
 
 const MEASUREMENTS =
-  "measurements?: [{ point: { PARAMETER }, metric, mean, low, high, count, label, fitted?, simulated, error, predictions: [{ model, prediction, error }] }], measurementNotes?: [], calibrations?: [{ settings: { SETTING }, metric, target, simulated, points: [{ PARAMETER }], text?, experiment?: { protocol, nodes, digest } }]";
+  "measurements?: [{ point: { PARAMETER }, metric, mean, low, high, count, label, fitted?, simulated, error, predictions: [{ model, prediction, error }] }], measurementNotes?: [], calibrations?: [{ settings: { SETTING }, distributions?: {…}, metric, target, simulated, points: [{ PARAMETER }], text?, experiment?: { protocol, nodes, digest, settingNames?: [] } }]";
 
 const STUDY =
   "{ format, study, title, complete, points, settings: { seed, precision, level, minReplications, maxReplications, operations, duration?, minOperations?, warmUp, " +

@@ -4,13 +4,15 @@
  * `data/golden/stored` was written by the first release (commit 67cb453). It holds a study's folder without its
  * charts and report, a complete and a truncated journal, and an executed notebook. Its subfolder `8065473` has
  * that release's result and journal of the same study, an imported deployment, and a testbed file. `b19407f` has a
- * calibration, and the list of written files from its folder.
+ * calibration, and the list of written files from its folder. `faf54f4` has calibrations with and without a
+ * distribution, and the result of a user's simulation. Both have `experiments.json`, for `stored-calibrations.slow.test.ts`.
  */
 import assert from "node:assert/strict";
 import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import type { Calibration } from "../../lib/core/spec/calibration.ts";
 import { removeIfUnedited } from "../../lib/files/output-folder.ts";
 import { WRITTEN_FILES } from "../../lib/files/written-files.ts";
 import { readDataFile } from "../../lib/input/data-file.ts";
@@ -18,9 +20,7 @@ import { notebookText, parseNotebook, readNotebook } from "../../lib/notebook/no
 import { notebookReport } from "../../lib/notebook/report/report.ts";
 import { readJournal, storedRunAt } from "../../lib/runs/journal.ts";
 import { scenario } from "../../lib/scenario/scenario.ts";
-import { readCalibration } from "../../lib/scenario/settings/calibration.ts";
 import type { RunSummary } from "../../lib/study/estimation/task.ts";
-import { savable } from "../../lib/study/export/calibration-file.ts";
 import { defaultFigures } from "../../lib/study/plots/result-figure-set.ts";
 import { readStoredResult } from "../../lib/study/stored-result.ts";
 import { study } from "../../lib/study/study.ts";
@@ -29,6 +29,7 @@ import { recordingTerminal } from "../commands/recording-terminal.ts";
 
 const STORED = join("data", "golden", "stored");
 const LATER = join(STORED, "8065473");
+const SHORT = { seed: 1, workers: 1, progress: false, runs: 5, operations: 200, warmUp: 20 };
 const folder = mkdtempSync(join(tmpdir(), "protolab-stored-"));
 after(() => rmSync(folder, { recursive: true }));
 
@@ -47,14 +48,6 @@ function holds(now: unknown, before: unknown, path: string): void {
     holds((now as Json)[name], value, `${path}.${name}`);
   }
 }
-
-test("a saved calibration has a version, and a newer one is refused", async () => {
-  const fits = readCalibration(join(STORED, "b19407f", "calibration.json"));
-  const file = await savable(fits).save(join(folder, "versioned.json"));
-  assert.deepEqual(readCalibration(file), fits);
-  const newer = readFileSync(file, "utf8").replace('"format": 1', '"format": 2');
-  assert.throws(() => readCalibration(newer), /written by a newer version/);
-});
 
 test("a stored result keeps all its rows, settings, comparisons, figures, and provenance", () => {
   const path = join(STORED, "study", "result.json");
@@ -201,11 +194,39 @@ test("a stored deployment and a stored testbed give the latencies that the relea
   }
 });
 
-test("a calibration of version 0.3.0 gives the throughput that it was fitted to", async () => {
-  const calibration = join(STORED, "b19407f", "calibration.json");
-  const cluster = scenario("raft", { users: 8, rtt: "1 ms", calibration });
-  const result = await study(cluster).run({ seed: 1, workers: 1, runs: 5, operations: 200, warmUp: 20 });
-  assert.equal(result.record({}, "throughput").estimate?.toFixed(2), "2000.08");
+test("calibrations of versions 0.3.0 and 0.4.0 give the values that they were fitted to, at their fitted points", async () => {
+  const light = { rate: "10/s", rtt: "1 ms" };
+  const stored = [
+    ["b19407f/calibration.json", { users: 8, rtt: "1 ms" }],
+    ["faf54f4/calibration.json", { users: 8, rtt: "1 ms" }],
+    ["faf54f4/varying-calibration.json", light],
+  ] as const;
+  for (const [name, settings] of stored) {
+    const calibration = join(STORED, name);
+    const [{ format: _, ...fit }] = readJson(calibration) as unknown as (Calibration & Json)[];
+    const cluster = study(scenario("raft", { ...settings, calibration }));
+    const measured = await cluster.run({ ...SHORT, measure: fit.metric });
+    assert.deepEqual([...measured.calibrations], [fit], name);
+    assert.equal(measured.records()[0].estimate?.toPrecision(9), fit.simulated.toPrecision(9), name);
+    const swept = await cluster.sweep({ nodes: [3, 5] }).run({ ...SHORT, measure: fit.metric });
+    assert.deepEqual(swept.calibrations[0].points, [{ nodes: 3 }], name);
+    assert.deepEqual(
+      swept.records().map(({ fitted }) => fitted),
+      [true, undefined],
+      name,
+    );
+  }
+});
+
+test("a result of version 0.4.0 keeps its distributions, its computed column, and its protocol's metric", () => {
+  const path = join(STORED, "faf54f4", "result.json");
+  const result = readStoredResult(path);
+  holds(JSON.parse(JSON.stringify(result)), readJson(path), "result");
+  const [{ measures }] = readJson(path)["rows"] as { readonly measures: Record<string, { mean: number }> }[];
+  assert.equal(result.record({ servers: 1 }, "stay").estimate, measures["stay"].mean);
+  assert.match(String(result.table()), /doubled \[ms\] +stay \[ms\].*\n.*\n +1 +29 ± 13 +14\.3 ± 6\.3 /);
+  // The simulation is not defined here, so the curves can only come from the field `kept`.
+  assert.match(result.cdfPlot({ y: "stay" }).caption, /250 simulated samples/);
 });
 
 test("a list of written files of version 0.3.0 still tells Protolab's files from edited ones", () => {

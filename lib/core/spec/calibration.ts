@@ -26,13 +26,16 @@ export interface Experiment {
   readonly nodes: number;
   /** The digest of the system and its workload. */
   readonly digest: number;
+  /** The protocol's settings that the digest covers. Absent in files from before version 0.5.0. */
+  readonly settingNames?: readonly string[];
 }
 
 /** Identifies the setup in which a metric is measured. A capacity does not depend on the load. */
 export function experimentOf(system: SystemSpec, workload: WorkloadSpec, metric: string): Experiment {
   const load = metric === "capacity" && { arrivals: null, load: undefined };
   const digest = digestOf(canonicalJson([system, { ...workload, ...load, by: undefined }]));
-  return { protocol: system.protocol, nodes: system.network.placement.length, digest };
+  const settingNames = Object.keys(system.settings);
+  return { protocol: system.protocol, nodes: system.network.placement.length, digest, settingNames };
 }
 
 /** The calibration that a system was built with. */

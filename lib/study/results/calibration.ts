@@ -6,6 +6,7 @@ import type { Note } from "../../core/warning.ts";
 import type { Case } from "../comparison/bound-inputs.ts";
 import { metricIn } from "../metrics/metrics.ts";
 import { pointKey } from "../planning/points.ts";
+import { isExperiment } from "./fitted-experiment.ts";
 import { isLatency } from "./measurement-groups.ts";
 import type { Measurement } from "./measurements.ts";
 import type { ResultData, StudyDescription } from "./result-data.ts";
@@ -18,9 +19,6 @@ export const calibrationNotes = ({ facts }: Pick<ResultData, "facts">): Note[] =
 const TARGET = "target";
 /** A target may be a measurement that was rounded by this fraction. */
 const ROUNDING = 0.001;
-
-const isExperiment = ({ experiment, metric }: Calibration, { system, workload }: Case): boolean =>
-  experimentOf(system, workload, metric).digest === experiment?.digest;
 
 /** Returns the fits that the systems of a sweep were built with, each with its points in this sweep. */
 export function calibrationsAt(study: StudyDescription, plans: readonly Case[]): Calibration[] {
