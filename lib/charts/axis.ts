@@ -267,7 +267,7 @@ export function axesIn(
   const height = area.height - area.top - area.bottom;
   return {
     xaxis: { ...axisBelow(x, area.width - area.left - area.right), showgrid: grid === "x" },
-    yaxis: { ...plotlyAxis(y, { pixels: height }), ...longTitle(y.title, height), showgrid: grid === "y" },
+    yaxis: { ...plotlyAxis(y, { pixels: height }), ...longTitle(y, height), showgrid: grid === "y" },
   };
 }
 
@@ -363,6 +363,13 @@ export function fractionAt(axis: Axis, shown: number): number {
   return (coordinate(axis, shown) - low) / (high - low);
 }
 
+/** The key of an axis title's unit, which the user's label gets too. It is hidden, so that a figure stays plain JSON. */
+export const TITLE_UNIT = Symbol("unit");
+
+/** Gives a title the unit of its axis, or else the one that the caller wrote into the name. */
+export const withUnit = <Title extends object>(title: Title, { name = "", unit }: Partial<Axis>): Title =>
+  Object.defineProperty(title, TITLE_UNIT, { value: unit || /\[([^\]]*)\]$/.exec(name)?.[1] });
+
 /**
  * Converts an axis to a Plotly layout axis.
  *
@@ -380,7 +387,7 @@ export function plotlyAxis(
     range: axis.range.map((end) => coordinate(axis, end)),
     autorange: false,
     ...(title && axis.title !== ""
-      ? { title: { text: escapeText(axis.title), standoff: 10, font: { size } } }
+      ? { title: withUnit({ text: escapeText(axis.title), standoff: 10, font: { size } }, axis) }
       : {}),
     ...(axis.fixedTicks
       ? {
@@ -417,9 +424,9 @@ export function plotlyAxis(
 const MIN_TITLE_SIZE = 11;
 
 /** Breaks the title of a vertical axis into two lines, if one line would need a smaller font. */
-export function longTitle(title: string, pixels: number): Partial<LayoutAxis> {
-  const lines = wrapEvenly(title, pixels, MIN_TITLE_SIZE);
+export function longTitle(axis: Pick<Axis, "title"> & Partial<Axis>, pixels: number): Partial<LayoutAxis> {
+  const lines = wrapEvenly(axis.title, pixels, MIN_TITLE_SIZE);
   return lines.length === 2
-    ? { title: { text: joinLines(lines), standoff: 2, font: { size: MIN_TITLE_SIZE } } }
+    ? { title: withUnit({ text: joinLines(lines), standoff: 2, font: { size: MIN_TITLE_SIZE } }, axis) }
     : {};
 }

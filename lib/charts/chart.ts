@@ -5,7 +5,7 @@
  * paper's column.
  */
 
-import { longTitle, titleWithUnit } from "./axis.ts";
+import { longTitle, TITLE_UNIT, titleWithUnit, withUnit } from "./axis.ts";
 import { captionOf, methodOf } from "./caption.ts";
 import { forCoordinates } from "./coordinates.ts";
 import { inspect } from "./display-symbols.ts";
@@ -127,16 +127,22 @@ export function withAxisLabels(figure: Figure, x: string | undefined, y: string 
   const layout = Object.fromEntries(
     Object.entries(figure.layout).map(([key, part]: [string, unknown]) => {
       const label = key.startsWith("xaxis") ? x : key.startsWith("yaxis") ? y : undefined;
-      const title = (part as { title?: { text: string } } | undefined)?.title;
+      const title = (part as { title?: { [TITLE_UNIT]?: string } } | undefined)?.title;
       if (label === undefined || title === undefined) return [key, part];
-      const old = plainLines(title.text).join(" ");
-      const unit = / \[([^\]]*)\]$/.exec(old)?.[1] ?? (old.endsWith(" per second") ? "1/s" : "");
-      const text = titleWithUnit(label, label.endsWith("]") ? "" : unit);
+      const axis = { name: label, unit: label.endsWith("]") ? "" : (title[TITLE_UNIT] ?? "") };
+      const text = titleWithUnit(label, axis.unit);
       const [from, to] = (part as { domain?: number[] }).domain ?? [0, 1];
       const { width, height } = plotBox(viewOf(figure).layout);
       const font = { size: titleSize(text, (to - from) * (key.startsWith("x") ? width : height)) };
-      const broken = key.startsWith("y") && longTitle(text, (to - from) * height);
-      return [key, { ...(part as object), title: { text: escapeText(text), standoff: 10, font }, ...broken }];
+      const broken = key.startsWith("y") && longTitle({ ...axis, title: text }, (to - from) * height);
+      return [
+        key,
+        {
+          ...(part as object),
+          title: withUnit({ text: escapeText(text), standoff: 10, font }, axis),
+          ...broken,
+        },
+      ];
     }),
   );
   return { ...figure, layout };

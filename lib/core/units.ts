@@ -30,7 +30,7 @@ export type Dimension = "time" | "size" | "bandwidth" | "rate" | "timePerByte" |
  * Conversion factor from each unit to the base unit. Decimal prefixes are powers of 1000, and binary prefixes
  * are powers of 1024.
  */
-const UNITS: { readonly [D in Dimension]: Readonly<Record<string, number>> } = {
+export const UNITS: { readonly [D in Dimension]: Readonly<Record<string, number>> } = {
   // `yr` is the Julian year of 365.25 days, as in all of Protolab's models.
   time: {
     s: 1,

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { plot, readRows } from "protolab";
 import { cases } from "../../lib/cases.fixture.ts";
+import { UNITS } from "../../lib/core/units.ts";
 import { assertAlike, type Choices, choices, linesIn, scratchFolder } from "./laws.fixture.ts";
 
 /** A cell's value and its text. */
@@ -124,6 +125,69 @@ test("a file's cells are the rows that are read and the points that are drawn", 
       `${text}\n${JSON.stringify(labels)}`,
     );
   }
+});
+
+/** Each unit with its size, by dimension. A heading may also have a plain multiple. */
+const UNIT_LISTS = Object.values({ ...UNITS, one: { "1": 1, "%": 0.01, k: 1e3, M: 1e6 } }).map(
+  Object.entries,
+);
+/** The units with which a cell stays text. `7B`, `3d`, and `4k` may be names. */
+const NO_CELL = ["B", "d", "h", "1", "k", "M", "1/ms", "1/us", "1/min", "1/h"];
+/** In a heading, `min` is a minimum. */
+const NO_HEADING = ["min"];
+
+/** Writes a column in one unit. Its label names no unit, that one, or another one of its dimension. */
+function columnWithUnit(
+  pick: Choices,
+  words: string,
+  [unit, size]: [string, number],
+  list: [string, number][],
+) {
+  const forms = [
+    ...(NO_HEADING.includes(unit) ? [] : [`${words} (${unit})`, `${words} [${unit}]`]),
+    ...(NO_CELL.includes(unit) ? [] : [words]),
+  ];
+  const [heading, scale] = [pick.of(forms), pick.of([0.001, 1, 1000])];
+  const values = [1.5, 2.5, 4.5].map((value) => value * scale);
+  const [shown, shownSize] = pick.of([["", size], [unit, size], pick.of(list)] as const);
+  return {
+    heading,
+    cells: values.map((value) => (heading === words ? `${value} ${unit}` : `${value}`)),
+    label: shown === "" ? undefined : `Mine (${shown})`,
+    drawn: values.map((value) => (value * size) / shownSize),
+  };
+}
+
+test("a column in any unit is drawn in that unit, or in the one of its label, on both axes", (t) => {
+  const path = join(scratchFolder(t), "units.csv");
+  const { mock } = t.mock.method(console, "error", () => {});
+  const all = UNIT_LISTS.flatMap((list) => list.map((unit) => [unit, list] as const));
+  for (let seed = 0; seed < Math.max(2 * all.length, cases(1000)); seed++) {
+    const pick = choices(seed);
+    // Each unit gets its turn on each axis.
+    const [x, y] = [seed, seed + 7 * Math.floor(seed / all.length) + 20].map((turn, i) =>
+      columnWithUnit(pick, pick.of([X_NAMES, Y_NAMES.slice(0, -1)][i]), ...all[turn % all.length]),
+    );
+    const text = [`${x.heading},${y.heading}`, ...x.cells.map((cell, i) => `${cell},${y.cells[i]}`)].join(
+      "\n",
+    );
+    writeFileSync(path, text);
+    const rows = readRows(path, { warn() {} });
+    const [xName, yName] = Object.keys(rows[0]);
+    const options = {
+      x: xName,
+      y: yName,
+      ...(x.label && { xLabel: x.label }),
+      ...(y.label && { yLabel: y.label }),
+    };
+    const chart = plot(pick.of([rows, rows.map((row) => ({ ...row, added: 1 }))]), options);
+    assertAlike(
+      linesIn(chart),
+      [x.drawn.map((at, i) => [at, y.drawn[i]])],
+      `${text}\n${JSON.stringify(options)}`,
+    );
+  }
+  assert.equal(mock.callCount(), 0);
 });
 
 test("every line of a file is a row, or is named as left out", (t) => {

@@ -39,6 +39,7 @@ export function writtenUnit(text: string): WrittenUnit {
   const plain = text.replace(/\/(?:op|iter|req)$/, "").replace(/\/sec$/, "/s");
   const perSecond = unitIn([plain.toLowerCase()]);
   if (perSecond !== undefined) return { text, dimension: "time", factor: 1 / perSecond };
+  if (text === "1") return { text, dimension: "one", factor: 1 };
   // `MBps` may mean bytes, and `k` may mean 1,024.
   if (/Bps$|^[kKM]?$|\(/.test(plain)) return { text };
   const one = `1 ${SPELLINGS.get(plain.toLowerCase()) ?? plain}`;
@@ -48,19 +49,25 @@ export function writtenUnit(text: string): WrittenUnit {
     : { text, dimension, factor: parseQuantity("unit", one, dimension) };
 }
 
+/** Like `writtenUnit`, but also knows `k` and `M`, which are units on an axis. In a cell, `4k` may be a name. */
+export const axisUnitOf = (text: string): WrittenUnit =>
+  /^[kKM]$/.test(text)
+    ? { text, dimension: "one", factor: parseQuantity("unit", `1 ${text}`, "one") }
+    : writtenUnit(text);
+
 const BRACKETS = /^(.*?)\s*[[(]([^[\]()]+)[\])]$/;
 
 /** Returns the unit in the brackets that end a label, such as `Latency (ms)`. */
 export function unitInLabel(label: string): WrittenUnit | undefined {
   const text = BRACKETS.exec(label)?.[2];
-  return text === undefined ? undefined : writtenUnit(text);
+  return text === undefined ? undefined : axisUnitOf(text);
 }
 
 /** Splits a heading such as `latency (ms)`, `p99_ms`, or `sizeBytes` into its words and its unit, if it has one. */
 export function splitHeading(heading: string): { readonly words: string; readonly unit?: WrittenUnit } {
   const [, before, text] = BRACKETS.exec(heading) ?? [];
   // In a heading, `min` is more often a minimum than a minute.
-  if (text !== undefined) return { words: before, unit: text === "min" ? { text } : writtenUnit(text) };
+  if (text !== undefined) return { words: before, unit: text === "min" ? { text } : axisUnitOf(text) };
   const spaced = heading
     .replace(/(?<=[a-z\d]{2})(?=[A-Z](?:[a-z]+|i?B)$)/, " ")
     .replace(/[_ ]per[_ ]|Per /, "/");

@@ -45,8 +45,9 @@ export function relativeTo(where: string, source: PlotSource, baseline: PointSha
     ...source,
     rows: source.rows.map(relative),
     measured: [],
+    isLiteral: { x: source.isLiteral?.x === true, y: false },
     metric(at, name) {
-      const { title, quantity, ...metric } = source.metric(at, name);
+      const { title, quantity, label: _, unit: __, ...metric } = source.metric(at, name);
       return { ...metric, title: title + suffix, quantity: quantity + suffix, dimension: "one" };
     },
   };

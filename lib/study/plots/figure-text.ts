@@ -16,6 +16,7 @@ import { extent } from "../../charts/ticks.ts";
 import { type Dimension, formatTyped } from "../../core/units.ts";
 import { asNote, type Note, notesOn, type Warning } from "../../core/warning.ts";
 import { listed } from "../../core/words.ts";
+import type { WrittenUnit } from "../../input/tables/written-unit.ts";
 import { briefly, clauseOf, isAboutStalls, isMinor, tersely } from "../diagnosis/caveats.ts";
 import { firstWarnings, type Labeled, labeledWarning } from "../diagnosis/warning-text.ts";
 import { protocolTitle } from "../metrics/protocol-title.ts";
@@ -301,6 +302,12 @@ export function parameterTitle(name: string): string {
     .replace(/\b(?:rtt|cpu|gpu|ttl)\b/g, (word) => word.toUpperCase())
     .replace("utilisation", "utilization");
 }
+
+/** Names the values of a dimension, for an axis that shows several quantities. */
+export const dimensionTitle = (dimension: Dimension = "one"): string =>
+  dimension === "one" ? "value" : parameterTitle(dimension);
+
+export const unitTitle = ({ text }: WrittenUnit): string => text.replace(/^[uμ]s$/, "µs");
 
 /** Gives the dimensions of parameters. */
 interface Units {

@@ -55,14 +55,15 @@ export function withHeadings(where: string, source: PlotSource, options: SweepPl
     rows: source.rows.map(renamed),
     metric(at, name) {
       const [metric, title] = [source.metric(at, name), headingOf({ headings }, name)];
-      return title === undefined ? metric : { ...metric, title, quantity: title };
+      return title === undefined ? metric : { ...metric, title, quantity: title, label: title };
     },
   };
 }
 
-/** Returns the unit that a caller's title states, such as `ms` in `latency (ms)`, if it fits the dimension. */
-export function unitIn(title: string, dimension: Dimension): { unit?: string } {
-  const [, unit] = nameAndUnit(title);
+/** Returns the unit that all of the user's labels state, such as `ms` in `latency (ms)`, if it fits the dimension. */
+export function unitIn(labels: readonly (string | undefined)[], dimension: Dimension): { unit?: string } {
+  const [unit, ...others] = new Set(labels.map((label = "") => nameAndUnit(label)[1]));
+  if (others.length > 0) return {};
   try {
     return unit !== undefined && unitFactor("plot", unit, dimension) > 0 ? { unit } : {};
   } catch {

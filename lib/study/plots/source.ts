@@ -6,6 +6,7 @@ import { show, UsageError, unknownName } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import { type Note, notesOn, type Warning } from "../../core/warning.ts";
+import type { WrittenUnit } from "../../input/tables/written-unit.ts";
 import type { CompareSpec } from "../comparison/comparison.ts";
 import { isAboutStalls, isMinor } from "../diagnosis/caveats.ts";
 import { concerns } from "../diagnosis/relevance.ts";
@@ -96,6 +97,10 @@ export interface PlotMetric {
   readonly dimension: Dimension;
   /** Whether the metric is a counted fraction, which tables show in percent. */
   readonly isShare?: boolean;
+  /** The title as the user wrote it. A unit in its brackets becomes that of the axis. */
+  readonly label?: string | undefined;
+  /** The unit that ends the title, if the values are already in it. */
+  readonly unit?: WrittenUnit | undefined;
 }
 
 /** The rows of one or more results, and the names and units that a chart of them needs. */
@@ -123,6 +128,8 @@ export interface PlotSource {
   readonly headings?: Readonly<Record<string, string>>;
   /** True if the rows are a user's own, which need not come from a simulation. */
   readonly isOwn?: boolean;
+  /** Whether the numbers on each axis are drawn as they are, so that no label converts them. */
+  readonly isLiteral?: { readonly x: boolean; readonly y: boolean };
   /** True if `xLabel` and `yLabel` title the columns `x` and `y`, whichever way bars are turned. */
   readonly labelsColumns?: boolean;
   /** The metrics from which the plotted columns were derived. They select the warnings. */
@@ -156,6 +163,10 @@ export const plainMetric = (key: string, title: string, dimension: Dimension): P
   dimension,
 });
 
+/** Returns a name that may choose the unit of its axis. Under `cpu (%)`, a plain number may be a percentage already. */
+export const nameAsLabel = (name: string, dimension: Dimension): string | undefined =>
+  dimension === "one" ? undefined : name;
+
 /** The title and the dimension of each metric of a result. The first is its main metric. */
 export type MetricTable = Readonly<Record<string, readonly [title: string, dimension: Dimension]>>;
 
@@ -181,7 +192,7 @@ export const plainSource = (
   level: 0.95,
   metric(where, name) {
     if (!Object.hasOwn(metrics, name)) throw unknownName(where, kind, name, Object.keys(metrics));
-    return plainMetric(name, ...metrics[name]);
+    return { ...plainMetric(name, ...metrics[name]), label: nameAsLabel(name, metrics[name][1]) };
   },
   unitOf: () => "one",
   notes: () => [],

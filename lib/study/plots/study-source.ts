@@ -5,6 +5,7 @@ import { type Note, notesOn, type Warning } from "../../core/warning.ts";
 import { warningOf } from "../../core/warning-codes.ts";
 import { listed } from "../../core/words.ts";
 import { causeOf } from "../../formula/model-point.ts";
+import { ownProtocol } from "../../protocols/registry.ts";
 import { withKnownCapacities } from "../capacity/saturation.ts";
 import type { ComparableModel } from "../comparison/comparison.ts";
 import { type CompareSpec, ignoredBy, inputsOf, type Prediction } from "../comparison/comparison.ts";
@@ -155,6 +156,9 @@ export function studyMetric(where: string, name: string, rows: readonly StudyRow
     statistic,
     dimension: metricInfo(reference.measure, protocols).dimension,
     isShare: isCountedShare(reference.measure, protocols),
+    ...(protocols.some((one) => ownProtocol(one)?.protocol.measures?.[reference.measure]) && {
+      label: quantity,
+    }),
   };
 }
 

@@ -7,6 +7,7 @@ import type { Dimension } from "../../core/units.ts";
 import { type AxisUnit, axisUnit } from "./figure-notes.ts";
 import { axisName, headingOf, isFraction, protocolTitle, scaleOf } from "./figure-text.ts";
 import { rangeOf, unitIn } from "./finishing.ts";
+import { nameAsLabel } from "./source.ts";
 import { axisTitle } from "./sweep-legend.ts";
 import type { SweepPlotOptions } from "./sweep-options.ts";
 import type { SweepContext } from "./sweep-plot.ts";
@@ -98,7 +99,11 @@ export function metricAxis(
     dimension,
     scale: options.yScale ?? (limits.range && limits.range[0] <= 0 ? "linear" : usual),
     ...(isPlain && isPercent && inPercent(heights, options, "y")),
-    ...unitIn(label ?? name, dimension),
+    ...(!source.isLiteral?.y &&
+      unitIn(
+        metrics.map((metric) => label ?? metric.label),
+        dimension,
+      )),
     ...(options.yUnit && { unit: options.yUnit }),
     ...limits,
   };
@@ -140,6 +145,7 @@ export function parameterAxis(
   drawn: readonly SeriesInput[],
 ): AxisInput & AxisUnit {
   const swept = rows.map(({ point }) => point[x] as number);
+  const heading = derived ? undefined : (headingOf(options, x) ?? nameAsLabel(x, dimension));
   const positions = drawn.flatMap(({ simulated = [], model = [] }) =>
     [...simulated, ...model].map((one) => one.x),
   );
@@ -148,7 +154,7 @@ export function parameterAxis(
     scale: xScale,
     ...axisUnit(dimension, xScale, drawn, swept),
     ...(!derived && !source.isOwn && isFraction(x) && inPercent(swept, options, "x")),
-    ...(categories === null && unitIn(options.xLabel ?? name, dimension)),
+    ...(categories === null && !source.isLiteral?.x && unitIn([options.xLabel ?? heading], dimension)),
     ...rangeOf(`${where}: xRange`, options.xRange, dimension, positions),
     ...(xScale === "log" && !derived && { ticks: swept }),
   };

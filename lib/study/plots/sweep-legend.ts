@@ -1,7 +1,8 @@
 /** The colors of a sweep's series, and the names of its metrics. */
+import { nameAndUnit } from "../../charts/axis.ts";
 import { MAX_SHADES, SERIES_COLOURS, shadesOf } from "../../charts/palette.ts";
 import { chosenColor, lastingColors, namedStyles, refuseUnusedColors } from "../../charts/series-colors.ts";
-import { parameterTitle, pointLabel } from "./figure-text.ts";
+import { dimensionTitle, pointLabel, unitTitle } from "./figure-text.ts";
 import { groupRows, type PlotMetric, type PlotSource } from "./source.ts";
 import type { SweepPlotOptions } from "./sweep-options.ts";
 
@@ -63,15 +64,20 @@ export function axisTitle(metrics: readonly PlotMetric[]): string {
   if (metrics.length === 1) return metrics[0].title;
   const quantities = [...new Set(metrics.map(({ quantity }) => quantity))];
   if (quantities.length === 1) return quantities[0];
-  const nouns = new Set(quantities.map((quantity) => quantity.split(" ").at(-1)));
+  const [{ unit }] = metrics;
+  if (unit !== undefined && metrics.every((other) => other.unit?.text === unit.text))
+    return `${dimensionTitle(unit.dimension)} [${unitTitle(unit)}]`;
+  const nouns = new Set(
+    metrics.map(({ label, quantity }) =>
+      (label === undefined ? quantity : nameAndUnit(label)[0]).split(" ").at(-1),
+    ),
+  );
   const areMeans = metrics.every(
     ({ statistic, title, quantity }) => statistic === "mean" && title !== quantity,
   );
-  const [, unit] = /^\[?([nuµm]?s)\]?$/.exec([...nouns].join(" ")) ?? [];
-  if (unit !== undefined) return `time [${unit}]`;
   return nouns.size === 1
     ? `${areMeans ? "mean " : ""}${[...nouns].join("")}`
-    : parameterTitle(metrics[0].dimension.replace(/^one$/, "value"));
+    : dimensionTitle(metrics[0].dimension);
 }
 
 export function metricLabel({ quantity, statistic }: PlotMetric, metrics: readonly PlotMetric[]): string {

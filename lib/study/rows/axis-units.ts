@@ -2,11 +2,17 @@
 import { mapValues } from "../../core/collections/records.ts";
 import { show, UsageError } from "../../core/errors.ts";
 import { type Dimension, dimensionOfText, parseQuantity, SI_UNIT } from "../../core/units.ts";
-import { converted, unitInLabel, type WrittenUnit, writtenUnit } from "../../input/tables/written-unit.ts";
+import {
+  axisUnitOf,
+  converted,
+  unitInLabel,
+  type WrittenUnit,
+  writtenUnit,
+} from "../../input/tables/written-unit.ts";
 import { type Meaning, unitHints } from "../results/record-origin.ts";
 import { estimateIn, type Row } from "./columns.ts";
 import { meaningAt, meaningOf } from "./meanings.ts";
-import { releasedDimension } from "./released-conversion.ts";
+import { isReleasedMultiple, releasedDimension } from "./released-conversion.ts";
 
 /** What the options say about one axis. */
 export interface AxisRequest {
@@ -15,6 +21,8 @@ export interface AxisRequest {
   readonly dimension?: Dimension | undefined;
   /** The ranges, targets, and selected values, which may have units. */
   readonly limits: readonly unknown[];
+  /** True if a function changes the values, so that they leave any written unit. */
+  readonly isTransformed?: boolean;
 }
 
 export interface ReadAxis {
@@ -69,11 +77,18 @@ export function readAxis(rows: readonly Row[], names: readonly string[], request
   const stated = Object.fromEntries(names.map((name) => [name, meaningOf(rows, name)]));
   const { label = "", unit: asked = "", limits } = request;
   const [own] = Object.values(stated).flatMap(({ unit }) => unit ?? []);
-  const wanted = asked === "" ? unitInLabel(label) : writtenUnit(asked);
+  const scaled = (): ReadAxis | undefined =>
+    asked === "" && !request.dimension && isReleasedMultiple(stated, label)
+      ? { cells: [], meanings: mapValues(stated, () => ({ dimension: "one" }) as const), notes: [] }
+      : undefined;
+  if (own && request.isTransformed) return scaled() ?? readAxis(rows, names, { limits: [] });
+  const wanted = asked === "" ? unitInLabel(label) : axisUnitOf(asked);
   if (own && asked !== "" && wanted?.dimension !== own.dimension && (own.dimension ?? !request.dimension))
     throw new UsageError(
       `plot: yUnit must be a unit like ${own.text}, which ${names[0]} has, got ${show(asked)}`,
     );
+  const released = scaled();
+  if (released !== undefined) return released;
   // Under `yDimension`, a column in the base unit is like any other in SI units.
   if (own?.dimension && !(request.dimension && own.factor === 1))
     return inWrittenUnit(rows, stated, wanted?.dimension === own.dimension ? wanted : own);

@@ -1,8 +1,8 @@
-import { isFields } from "../../core/collections/records.ts";
+import { isFields, mapValues } from "../../core/collections/records.ts";
 import { orElse, REJECTIONS, UsageError } from "../../core/errors.ts";
 import { dimensionOfSiUnit, SI_UNIT } from "../../core/units.ts";
 import { splitHeading, writtenUnit } from "../../input/tables/written-unit.ts";
-import { parameterTitle } from "../plots/figure-text.ts";
+import { dimensionTitle, parameterTitle, unitTitle } from "../plots/figure-text.ts";
 import { type PlotMetric, plainMetric } from "../plots/source.ts";
 import { studyMetric } from "../plots/study-source.ts";
 import { type Meaning, originOf } from "../results/record-origin.ts";
@@ -63,17 +63,34 @@ export function metricOfRecords(rows: readonly Row[]): PlotMetric {
 /** The words before the metric in the title of each field that holds it. */
 const PREFIXES: Readonly<Record<string, string>> = { prediction: "predicted ", measured: "measured " };
 
-/** Returns a column's title for a chart. It ends with a unit that the user wrote. */
-export function titleOf(rows: readonly Row[], name: string, meaning: Meaning): string {
-  const { words } = splitHeading(name);
+/** Returns a column's title for a chart, without the unit that the user wrote. */
+function wordsOf(rows: readonly Row[], name: string, meaning: Meaning): string {
   const { dimension, unit, title = parameterTitle(name.replace(/ *[[(].*/, "")) } = meaning;
-  if (unit !== undefined)
-    return `${parameterTitle(words)} [${unit.text.replace(/^[uμ]s$/, "µs")}]`.replace(/^ \[(.*)\]$/, "$1");
+  if (unit !== undefined) return parameterTitle(splitHeading(name).words);
   if (dimension === undefined || !areRecords(rows)) return title;
   if (!VALUE_FIELDS.includes(name)) return ERROR_FIELDS.includes(name) ? "relative error" : title;
   const metric =
-    valuesIn(rows, "metric").length > 1
-      ? parameterTitle(dimension.replace(/^one$/, "value"))
-      : metricOfRecords(rows).title;
+    valuesIn(rows, "metric").length > 1 ? dimensionTitle(dimension) : metricOfRecords(rows).title;
   return (PREFIXES[name] ?? "") + metric;
+}
+
+/**
+ * Describes some columns for a chart.
+ *
+ * @param y the columns that share an axis. If their words are equal, they are titled by their names.
+ */
+export function metricsOfColumns(
+  rows: readonly Row[],
+  meanings: Readonly<Record<string, Meaning>>,
+  y: readonly string[],
+): Record<string, PlotMetric> {
+  const words = mapValues(meanings, (meaning, name) => wordsOf(rows, name, meaning));
+  return mapValues(meanings, ({ dimension = "one", unit }, name) => {
+    const alike = y.filter(
+      (other) => words[other] === words[name] && meanings[other].unit?.text === unit?.text,
+    );
+    const own = alike.length > 1 ? name : words[name];
+    const title = unit === undefined ? own : own === "" ? unitTitle(unit) : `${own} [${unitTitle(unit)}]`;
+    return { ...plainMetric(name, title, dimension), unit };
+  });
 }

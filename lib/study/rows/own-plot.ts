@@ -8,7 +8,6 @@ import { type DerivedAxis, sweepPlot } from "../plots/sweep-plot.ts";
 import { withOriginOf } from "../results/record-origin.ts";
 import { limitOn, type ReadAxis, readAxis } from "./axis-units.ts";
 import { estimateIn, isQuantity, isTimestamp, namesOf, type Row, withElapsedTime } from "./columns.ts";
-import { meaningOf } from "./meanings.ts";
 import { MAX_PANELS, panelsFor } from "./panels.ts";
 import { Roles } from "./roles.ts";
 import { rowSource } from "./row-source.ts";
@@ -49,9 +48,10 @@ function withUnits(
     at = {},
   } = options;
   const { xLabel = headings[x], yLabel = headings[y[0]] } = options;
-  const request = { label: yLabel, unit: yUnit, dimension: yDimension, limits: [yRange, target?.y].flat() };
-  // A transformed value is no longer in the unit of its column.
-  const values = readAxis(given, y, transform && meaningOf(given, y[0]).unit ? { limits: [] } : request);
+  // A baseline makes ratios, so the label's unit is no longer that of the column.
+  const label = options.baseline === undefined ? yLabel : undefined;
+  const request = { label, unit: yUnit, dimension: yDimension, limits: [yRange, target?.y].flat() };
+  const values = readAxis(given, y, { ...request, isTransformed: transform !== undefined });
   const axes = mapValues({ [x]: [], ...at }, (selected, name) => {
     const own = name === x && {
       label: xLabel,
@@ -139,7 +139,14 @@ export function plotOwn(
   const isCategory = along === "node" && source.rows.length <= MAX_PANELS && options.panels === undefined;
   const chosen = { ...(isCategory && { bars: true }), ...options, x: along, y };
   const layout = { ...panelsFor(source, chosen), ...chosen };
+  const isUnknown = (name: string): boolean => (elapsed[name] ?? meanings[name])?.dimension === undefined;
+  const isLiteral = { x: isUnknown(x), y: y.every(isUnknown) && options.yDimension === undefined };
   return along === x
-    ? sweepPlot(WHERE, source, layout)
-    : sweepPlot(WHERE, { ...source, isScatter }, { ...layout, along: "swept" }, columnAxis(source, x));
+    ? sweepPlot(WHERE, { ...source, isLiteral }, layout)
+    : sweepPlot(
+        WHERE,
+        { ...source, isLiteral, isScatter },
+        { ...layout, along: "swept" },
+        columnAxis(source, x),
+      );
 }

@@ -1,9 +1,9 @@
-/** The one guess about a unit that remains, because correct programs of version 0.3.0 rely on it. Do not extend it. */
+/** The guesses about units that remain, because correct programs of released versions rely on them. Do not add any. */
 import { sharedRow } from "../../core/settings/shared-settings.ts";
-import { type Dimension, SI_UNIT } from "../../core/units.ts";
-import { unitInLabel } from "../../input/tables/written-unit.ts";
+import { type Dimension, dimensionOfText, SI_UNIT } from "../../core/units.ts";
+import { splitHeading, unitInLabel } from "../../input/tables/written-unit.ts";
 import { metricInfo } from "../metrics/metrics.ts";
-import { originOf } from "../results/record-origin.ts";
+import { type Meaning, originOf } from "../results/record-origin.ts";
 import { numbersIn, type Row } from "./columns.ts";
 
 /** Whether that version took a column's nonzero values for SI units. */
@@ -46,4 +46,21 @@ export function releasedDimension(
     `plot: Warning: ${name} is converted from ${base} to ${text}, which is a guess; name the column "${name} (${base})" to confirm it, or "${name} (${text})" to draw it as it is`,
   );
   return dimension;
+}
+
+/**
+ * Whether columns are taken for plain numbers, and scaled to a label such as `Busy (%)` or `Requests (k)`, although
+ * nothing states that. It warns of that conversion.
+ */
+export function isReleasedMultiple(columns: Readonly<Record<string, Meaning>>, label: string): boolean {
+  const [{ text = "", dimension, factor }, [name]] = [{ ...unitInLabel(label) }, Object.keys(columns)];
+  const isStated = (one: Meaning): boolean => one.dimension !== undefined || one.unit?.dimension === "one";
+  // An axis does not know a spelling such as `percent`.
+  const scales = dimension === "one" && factor !== 1 && dimensionOfText(`1 ${text}`) === "one";
+  if (!scales || name === undefined || Object.values(columns).some(isStated)) return false;
+  const { words } = splitHeading(name);
+  console.error(
+    `plot: Warning: ${name} is converted from a plain number to ${text}, which is a guess; name the column "${words} (1)" to confirm it, or "${words} (${text})" to draw it as it is`,
+  );
+  return true;
 }

@@ -1,6 +1,6 @@
 /** Presents a list of flat objects to the charts, in the same form as a result. */
 
-import { groupBy, mapValues } from "../../core/collections/records.ts";
+import { groupBy } from "../../core/collections/records.ts";
 import { sum } from "../../core/math/sum.ts";
 import type { Note } from "../../core/warning.ts";
 import { listed } from "../../core/words.ts";
@@ -13,7 +13,6 @@ import {
   type PlotEstimate,
   type PlotRow,
   type PlotSource,
-  plainMetric,
   type RowOrigin,
 } from "../plots/source.ts";
 import { studyNotes, studySource } from "../plots/study-source.ts";
@@ -29,7 +28,7 @@ import {
   type Row,
   valuesIn,
 } from "./columns.ts";
-import { meaningAt, meaningOf, metricOfRecords, titleOf } from "./meanings.ts";
+import { meaningAt, meaningOf, metricOfRecords, metricsOfColumns } from "./meanings.ts";
 
 /** Returns the charted point of a result behind each row that has one. */
 function pointsBehind(rows: readonly Row[], sources: readonly PlotSource[]): PlotRow[][] {
@@ -169,15 +168,7 @@ export function rowSource(
     ([{ row }]) => hasModels && y.includes("estimate") && isNumber(row["measured"]),
   );
   const described = { ...Object.fromEntries(keys.map((name) => [name, meaningOf(rows, name)])), ...meanings };
-  const titles = mapValues(described, (meaning, name) => titleOf(rows, name, meaning));
-  const isShared = (name: string): boolean => y.filter((other) => titles[other] === titles[name]).length > 1;
-  const columns = mapValues(described, (meaning, name) =>
-    plainMetric(
-      name,
-      isShared(name) ? titles[name].replace(/^.*?(?= \[|$)/, name) : titles[name],
-      meaning.dimension ?? "one",
-    ),
-  );
+  const columns = metricsOfColumns(rows, described, y);
   const titled = keys.filter((name) => columns[name].title !== parameterTitle(name));
   const areOwnBounds = groups.length === rows.length && !areRecords(rows) && namesOf(rows).some(isBound);
   return {

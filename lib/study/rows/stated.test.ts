@@ -81,6 +81,62 @@ test("the released conversion needs rows made in code and the user's label, and 
   );
 });
 
+test("a percentage or a multiple in a heading or a cell is drawn as it is written", () => {
+  const rows = read("loss (%),cpu (%),errors,requests (k)\n0.1,12,0.5%,40\n0.5,25,1.5%,30");
+  const drawn = (y: string, options = {}): Chart => plot(rows, { x: "loss (%)", y, ...options });
+  assert.deepEqual(along("x", drawn("errors")), ["loss [%]", "0.1 0.5"]);
+  assert.deepEqual(
+    ["cpu (%)", "errors", "requests (k)"].map((y) => along("y", drawn(y))),
+    [
+      ["CPU [%]", "12 25"],
+      ["errors [%]", "0.5 1.5"],
+      ["requests [k]", "40 30"],
+    ],
+  );
+  assert.deepEqual(along("y", drawn("cpu (%)", { yLabel: "Busy" })), ["Busy [%]", "12 25"]);
+  assert.deepEqual(along("y", drawn("cpu (%)", { headings: { "cpu (%)": "Busy (%)" } })), [
+    "Busy (%)",
+    "12 25",
+  ]);
+  assert.equal(along("y", drawn("cpu (%)", { transform: (value: number) => 2 * value }))[1], "24 50");
+  assert.deepEqual(along("y", plot(rows, { x: "loss (%)", y: ["cpu (%)", "errors"] })), [
+    "value [%]",
+    "12 25",
+    "0.5 1.5",
+  ]);
+  const relative = drawn("cpu (%)", { baseline: { "loss (%)": 0.1 }, yLabel: "Relative (%)" });
+  assert.equal(along("y", relative)[1], "100 208");
+});
+
+test("a label in percent or thousands scales a column of unknown unit as released, and warns", (t) => {
+  const { mock } = t.mock.method(console, "error", () => {});
+  const drawn = (name: string, options: object): unknown =>
+    along("y", plot({ n: [3, 5], [name]: [0.12, 0.25] }, options))[1];
+  const label = { yLabel: "Busy (%)" };
+  assert.deepEqual(
+    [
+      drawn("busy (1)", label),
+      drawn("busy (%)", label),
+      drawn("busy", { ...label, yUnit: "%" }),
+      mock.callCount(),
+    ],
+    ["12 25", "0.12 0.25", "12 25", 0],
+  );
+  assert.deepEqual(
+    [
+      drawn("busy", label),
+      drawn("busy (reads)", label),
+      drawn("busy", { yLabel: "Busy (k)" }),
+      mock.callCount(),
+    ],
+    ["12 25", "12 25", "0.00012 0.00025", 3],
+  );
+  assert.match(
+    String(mock.calls[0].arguments),
+    /"busy \(1\)" to confirm it, or "busy \(%\)" to draw it as it is/,
+  );
+});
+
 test("text splits the lines, and numbers only where nothing else tells rows apart", () => {
   const base = { threads: [1, 1, 2, 2], ops: [10, 12, 20, 24] };
   const chart = (more: object, options = {}): Chart =>
