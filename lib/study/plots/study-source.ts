@@ -329,18 +329,21 @@ function concerns({ code }: Note, plotted: readonly string[], rows: readonly Stu
   return noteConcerns(code, shownStatistics(references, rows));
 }
 
-/** Describes the runs behind some rows, which may come from several studies, and the limits of their models. */
+/**
+ * Describes the runs behind some rows, which may come from several studies, and the limits of their models.
+ *
+ * @param isDrawn whether the chart has a value for a row
+ */
 export function studyNotes(
   shown: readonly PlotRow[],
   metrics: readonly string[],
   plotted: readonly string[] = [],
+  isDrawn = (row: PlotRow): boolean => plotted.some((metric) => row.estimate(metric)),
 ): Note[] {
   const origins = unique(shown.flatMap(({ study }) => study ?? []));
   const rows = unique(origins.map(({ row }) => row));
   const results = unique(origins.map(({ result }) => result));
-  const drawn = new Set(
-    shown.filter((row) => plotted.some((metric) => row.estimate(metric))).map(({ study }) => study?.row),
-  );
+  const drawn = new Set(shown.filter(isDrawn).map(({ study }) => study?.row));
   const used = origins.flatMap((origin) =>
     metrics.flatMap((metric) => {
       const model = predictorOf(origin, metric)?.spec.model;

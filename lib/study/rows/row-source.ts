@@ -130,15 +130,14 @@ function averageNotes(groups: readonly (readonly Row[])[], others: readonly stri
 /** Returns the members with which copies of records keep the notes and the warnings of their results. */
 function inherited(
   rows: readonly Row[],
-  points: readonly PlotRow[],
+  behind: readonly (readonly PlotRow[])[],
   notes: readonly Note[],
 ): Partial<PlotSource> {
   const about = [...groupBy(rows, (row) => row["metric"]).values()].map(metricOfRecords);
-  const method = studyNotes(
-    [...new Set(points)],
-    [],
-    about.map(({ key }) => key),
-  );
+  // The rows say which points have values. A metric over time, such as `cpu.waiting`, is none of the sweep's.
+  const drawn = new Set(behind.filter((_, i) => isNumber(rows[i]["value"] ?? rows[i]["estimate"])).flat());
+  const keys = about.map(({ key }) => key);
+  const method = studyNotes([...new Set(behind.flat())], [], keys, (point) => drawn.has(point));
   return { about, notes: () => [...notes, ...method.filter(({ code }) => code !== "intervals")] };
 }
 
@@ -191,6 +190,6 @@ export function rowSource(
     headings: Object.fromEntries(titled.map((name) => [name, columns[name].title])),
     ...(areOwnBounds && { barsMeaning: "low to high" }),
     notes: () => notes,
-    ...(behind.flat().length > 0 && inherited(rows, behind.flat(), notes)),
+    ...(behind.flat().length > 0 && inherited(rows, behind, notes)),
   };
 }

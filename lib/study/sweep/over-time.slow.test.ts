@@ -90,6 +90,23 @@ test("a shipped system has each node's utilization and queue over time", async (
   assert.ok(Math.abs(at("cpu.waiting", 6) - 500) < 50);
 });
 
+test("every series of a node's resources can be plotted, with the values of its rows", async () => {
+  const result = await study(scenario("raft", { fsync: "1 ms" })).run({
+    ...ONE_THREAD,
+    runs: 5,
+    operations: 100,
+    warmUp: 10,
+  });
+  for (const resource of ["cpu", "egress", "ingress", "disk"])
+    for (const y of [`${resource}.utilization`, `${resource}.waiting`]) {
+      const rows = result.overTime(y, { runs: 1 }).filter((row) => Reflect.get(row, "node") === 0);
+      const options = { x: "time", y, runs: 1, ...(rows[0].unit === "s" && { yUnit: "s" }) } as const;
+      const traces = result.plot(options).data as { y?: unknown[] }[];
+      const values = JSON.stringify(rows.map(({ estimate }) => estimate));
+      assert.ok(rows.length > 10 && traces.some((trace) => JSON.stringify(trace.y) === values), y);
+    }
+});
+
 test("a user's protocol has its own metrics and its throughput over time", async () => {
   const late = defineProtocol({
     name: "late",
