@@ -117,7 +117,7 @@ export class OutputFolder {
       const [found, record] = [checksumOf(destination), before?.get(file.name)];
       const isUnedited = record !== undefined && found === record.checksum;
       if (isUnedited && this.#supersedes(record)) return;
-      if (found === undefined || found !== checksums.get(file.name)) this.#keepCopy(file.name);
+      if (found === undefined || found !== checksums.get(file.name)) this.keepCopy(file.name);
     });
     const spares = new Map<StagedFile, string | undefined>();
     const placed = (): StagedFile[] => files.filter(({ name, path }) => path === join(this.path, name));
@@ -171,7 +171,7 @@ export class OutputFolder {
       change(records);
     } finally {
       attempt(() => {
-        if (found === undefined && isTaken(list)) this.#keepCopy(WRITTEN_FILES);
+        if (found === undefined && isTaken(list)) this.keepCopy(WRITTEN_FILES);
         fs.writeFileSync(temp, writtenText(records));
         fs.renameSync(temp, list);
       });
@@ -199,8 +199,11 @@ export class OutputFolder {
     return record.result === result || (fullExport !== undefined && record.fullExport === fullExport);
   }
 
-  #keepCopy(name: string): void {
-    this.copies.set(name, equalBackup(this.path, name) ?? this.#newCopy(name));
+  /** Backs up one of the folder's files, and returns the path of the copy. */
+  keepCopy(name: string): string {
+    const copy = equalBackup(this.path, name) ?? this.#newCopy(name);
+    this.copies.set(name, copy);
+    return copy;
   }
 
   #newCopy(name: string): string {

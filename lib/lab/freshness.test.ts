@@ -11,6 +11,13 @@ const notebook = (...sources: readonly string[]): WrittenCode[] =>
 const opened = (cells: readonly WrittenCode[], old: readonly string[] = []): Freshness =>
   new Freshness(cells.map((cell) => ({ ...cell, outOfDate: old.includes(cell.id) })));
 
+test("a kernel's earlier runs confirm only the outputs that the page shows", () => {
+  const cells = notebook("const a = 1", "const b = 2", "const c = 3");
+  const known = opened(cells, ["c0", "c1"]);
+  known.caughtUp(cells, [cells[0], cells[1], { id: "c2", source: "const c = 4" }], (id) => id === "c0");
+  assert.deepEqual([...known.outOfDate(cells)], ["c1"]);
+});
+
 test("editing a parameter invalidates dependent cells until they rerun in order or the edit is undone", () => {
   const before = notebook("let nodes = 5", "const r = run(nodes)", "r.plot()");
   const after = notebook("let nodes = 21", "const r = run(nodes)", "r.plot()");
@@ -208,9 +215,7 @@ test("a cell needs the cells that supply its names, until the kernel has run the
   );
   const known = opened(cells);
   assert.deepEqual(neededByLast(known, cells), ["c0 n", "c2 list", "c3 list"]);
-  assert.equal(known.hasRun("c0"), false, "saved outputs do not count");
   known.ran(cells, cells[0]);
-  assert.equal(known.hasRun("c0"), true);
   assert.deepEqual(neededByLast(known, cells), ["c2 list", "c3 list"]);
   for (const cell of cells.slice(2)) known.ran(cells, cell);
   assert.deepEqual(neededByLast(known, cells), []);

@@ -125,6 +125,25 @@ export class Freshness {
     recordWrites(this.#kernelVariables, joinedNames(ran.parts), ran.version);
   }
 
+  /**
+   * Records the runs that a kernel made before the page connected.
+   *
+   * @param isShown returns whether the page has the outputs of a cell's last run. Other outputs keep their version.
+   */
+  caughtUp(
+    cells: readonly WrittenCode[],
+    history: readonly RanCode[],
+    isShown: (id: string) => boolean,
+  ): void {
+    const others = [...this.#ran].filter(([id]) => !isShown(id));
+    const inputs = new Map(this.#inputs);
+    for (const ran of history) this.ran(cells, ran);
+    for (const [id, version] of others) {
+      this.#ran.set(id, version);
+      this.#inputs.set(id, inputs.get(id) ?? []);
+    }
+  }
+
   /** Whether statements found their variables as the cells above left them, and not as a later cell or an earlier run did. */
   #foundValuesOf(above: readonly Version[], parts: readonly Version[]): boolean {
     const [left, held] = [new Map<string, readonly number[]>(), new Map(this.#kernelValues)];
@@ -156,11 +175,6 @@ export class Freshness {
     this.#kernelVariables.clear();
     this.#kernelValues.clear();
     this.#inKernel.clear();
-  }
-
-  /** Returns true if the current kernel has run the cell. Otherwise, its outputs are from an earlier kernel. */
-  hasRun(id: string): boolean {
-    return this.#inKernel.has(id);
   }
 
   /**

@@ -254,15 +254,61 @@ export interface RanCode extends WrittenCode {
   readonly ok?: boolean | undefined;
 }
 
-/** The editable fields of a cell, which a page sends when it saves. */
+/** The outputs of a run, together with the code that made them. */
+export interface CellResult {
+  readonly source: string;
+  readonly count: number | null;
+  /** The outputs as JSON text, which keeps the formatting of their numbers. */
+  readonly outputs: string;
+  /** A hash of the count and the outputs. */
+  readonly fingerprint: string;
+  /** The fingerprints that the cell's input files had when it ran. */
+  readonly files: FileStates;
+  /** Whether the run wrote a file. */
+  readonly writes: boolean;
+  /** True if the result comes from a kernel, and not from a file. */
+  readonly isNew?: true;
+}
+
+/** A whole cell, as a page holds it and sends it back. */
 export interface WrittenCell {
   readonly id: string;
   readonly type: "code" | "markdown" | "raw";
   readonly source: string;
+  /** Absent if the cell has not run. */
+  readonly result?: CellResult | undefined;
   /** Whether the outputs predate a change to this cell or its dependencies. */
   readonly outOfDate?: boolean;
-  /** Defaults to the tags that the cell has in the file. */
+  /** Defaults to the tags in `rest`. */
   readonly tags?: readonly string[];
+  /** The images that a text cell embeds, by name. */
+  readonly attachments?: Readonly<Record<string, object>> | undefined;
+  /** The cell's metadata and any unknown fields, as JSON text. */
+  readonly rest?: string | undefined;
+}
+
+/** A whole notebook, as a page sends it to be saved. */
+export interface WrittenNotebook {
+  /** Everything but the cells, as JSON text. An empty string stands for that of a new notebook. */
+  readonly head: string;
+  readonly cells: readonly WrittenCell[];
+  /** The hash of the file as the page last saw it, or null to replace any file. */
+  readonly seen: string | null;
+}
+
+export interface SavedNotebook {
+  /** The new hash of the file. */
+  readonly seen: string;
+  /** The path of the copy of a replaced file, relative to the notebook's folder. */
+  readonly backup?: string | undefined;
+}
+
+/** A recovery copy of a notebook. */
+export interface ListedCopy {
+  /** The id of the page whose work it holds. */
+  readonly page: string;
+  /** The time of its last change, in milliseconds since 1970. */
+  readonly time: number;
 }
 
 /** A code cell of a notebook app. */
@@ -289,18 +335,18 @@ export interface AppData {
 export interface CellView extends WrittenCell {
   /** The rendered Markdown, or the outputs of a code cell. */
   readonly html: string;
-  readonly count: number | null;
   readonly tags: readonly string[];
-  /** The fingerprints that the cell's input files had when it ran. */
-  readonly files?: FileStates | undefined;
 }
 
 /** The server's reply when a page opens a notebook. */
-export interface OpenedNotebook {
-  readonly path: string;
+export interface OpenedNotebook extends WrittenNotebook {
   /** A hash of the file, used to detect conflicts when saving. */
   readonly seen: string;
   readonly isShipped: boolean;
+  /** True if the cells come from a recovery copy. */
+  readonly isCopy: boolean;
+  /** The server's time of reading. Outputs that are newer arrive as events. */
+  readonly at: number;
   readonly cells: readonly CellView[];
   /** The current fingerprints of all files that the cells have read. */
   readonly files: FileStates;
@@ -311,8 +357,10 @@ export type NotebookEvent =
   | {
       readonly kernel: "starting" | "ready" | "ended";
       readonly why?: string;
-      /** The cells that this kernel has run, in order. Sent only to a newly connected page. */
+      /** The cells that this kernel has run, in order. Sent only to a page that catches up. */
       readonly ran?: readonly RanCode[];
+      /** The fingerprint of the latest result of each of those cells, by id. */
+      readonly results?: Readonly<Record<string, string>>;
     }
   /** A tab has pressed Stop or Restart, which cancels the cells that any tab has queued. */
   | { readonly stopped: true }
@@ -321,16 +369,20 @@ export type NotebookEvent =
   /** The current fingerprints of input files. */
   | { readonly files: FileStates }
   | { readonly cell: string; readonly is: "running" }
-  | { readonly cell: string; readonly is: "shown"; readonly html: string }
-  /** A cell has finished. If `count` is absent, it was canceled before it ran. */
   | {
       readonly cell: string;
-      readonly is: "finished";
-      readonly count?: number | null;
-      readonly ok: boolean;
-      /** The source that was executed and the files that it read. */
-      readonly ran?: RanCode;
-    };
+      readonly is: "shown";
+      readonly html: string;
+      readonly result: CellResult;
+      /** Whether the cell is still running. */
+      readonly isPartial: boolean;
+      /** The id of the page whose run made the outputs. */
+      readonly by: string | undefined;
+      /** The server's time of the change. */
+      readonly at: number;
+    }
+  /** A cell has finished. `ran` has its code and the files that it read, unless it was canceled before it ran. */
+  | { readonly cell: string; readonly is: "finished"; readonly ok: boolean; readonly ran?: RanCode };
 
 /** One searchable section of the manual. */
 export interface ManualSection {

@@ -18,7 +18,8 @@ interface WithNumberTexts {
  * Prefix of the placeholder string that temporarily replaces a number whose original text must be preserved.
  */
 const PLACEHOLDER_PREFIX = "\0number ";
-const TOKEN = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g;
+/** Matches a string or a number. An alternative for each character would overflow the stack on a long string. */
+const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 const PLACEHOLDER = /"\\u0000number ([-+.\deE]+)"/g;
 
 /** Like `JSON.parse`, but records the original text of numbers for `sortedJson`. */

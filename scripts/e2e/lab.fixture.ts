@@ -39,7 +39,7 @@ export class LabInBrowser {
   readonly context: BrowserContext;
   /** The messages of uncaught page errors. */
   readonly wrong: string[] = [];
-  readonly #lab: Lab;
+  #lab: Lab;
 
   private constructor(folder: string, pages: Pages, lab: Lab, browser: Browser, context: BrowserContext) {
     this.folder = folder;
@@ -75,6 +75,24 @@ export class LabInBrowser {
     tab.on("pageerror", ({ message }) => this.wrong.push(message));
     await tab.goto(new URL(path, this.address).href);
     return tab;
+  }
+
+  /**
+   * Stops the server, and starts a new one at the same address, as a user does with Ctrl-C.
+   *
+   * @param meanwhile called while no server is running
+   */
+  async restart(meanwhile: () => Promise<void> = async () => {}): Promise<void> {
+    const port = Number(new URL(this.address).port);
+    await this.#lab.close();
+    await meanwhile();
+    this.#lab = await startLab({ folder: this.folder, port, pages: async () => this.pages });
+    await this.logIn();
+  }
+
+  /** Opens the printed address without loading Home, which would list all notebooks. */
+  async logIn(): Promise<void> {
+    await this.context.request.get(this.address);
   }
 
   async end(): Promise<void> {

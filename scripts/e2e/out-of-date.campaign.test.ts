@@ -3,10 +3,10 @@
  * and that a first edit runs the cells that it needs.
  */
 import assert from "node:assert/strict";
-import { copyFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { type CodeCell, writeNotebook } from "../../lib/notebook/notebook-file.ts";
+import { save, writeCells } from "./editor.fixture.ts";
 import { choose, LONG, ran, skip, textOf, withLab } from "./lab.fixture.ts";
 
 const CELLS = {
@@ -18,23 +18,12 @@ const CELLS = {
   apart: "other + 1",
 };
 
-const writeCells = (file: string, cells: Readonly<Record<string, string>> = CELLS): void =>
-  writeNotebook(file, {
-    nbformat: 4,
-    nbformat_minor: 5,
-    metadata: { kernelspec: { name: "protolab", display_name: "Protolab", language: "typescript" } },
-    cells: Object.entries(cells).map(([id, source]): CodeCell => {
-      const metadata = id === "parameters" ? { tags: ["parameters"] } : {};
-      return { cell_type: "code", id, source, metadata, execution_count: null, outputs: [] };
-    }),
-  });
-
 test(
   "a first edit runs the cells that it needs, and a changed file marks its dependents, which can rerun automatically",
   { skip },
   () =>
     withLab(async (lab) => {
-      writeCells(join(lab.folder, "sums.ipynb"));
+      writeCells(join(lab.folder, "sums.ipynb"), CELLS);
       await (await lab.open(lab.address)).waitForSelector(".questions li");
       const page = await lab.open("/notebook?path=sums.ipynb");
       const old = (): Promise<unknown> =>
@@ -81,7 +70,7 @@ test(
         counts,
         "an independent cell must not rerun",
       );
-      await page.click("text=Save");
+      await save(page);
       // The app view shows the same notebook without its code, and reuses the kernel's state.
       const app = await lab.open("/app?path=sums.ipynb");
       assert.match(await textOf(app, '[data-cell="appends"] .outputs'), /4,12/);
@@ -89,43 +78,5 @@ test(
       await app.keyboard.press("Tab");
       await app.waitForSelector('[data-cell="appends"]:not(.old) .outputs:has-text("4,20")');
       assert.match(app.url(), /#factor=5$/);
-    }),
-);
-
-test(
-  "an app notices the editor's runs, and a restored draft marks the outputs of the saved code",
-  { skip },
-  () =>
-    withLab(async (lab) => {
-      const file = join(lab.folder, "both.ipynb");
-      writeCells(file, { parameters: "let a = 2;\nlet b = 2;", x: "const x = 100 * a;", sum: "x + b" });
-      await (await lab.open(lab.address)).waitForSelector(".questions li");
-      const page = await lab.open("/notebook?path=both.ipynb");
-      await page.click("text=Run all");
-      await page.click('button:text-is("Run it")');
-      await ran(page);
-      await page.click('button:text-is("Save")');
-      await page.waitForSelector('.state:text-is("Saved")');
-      const app = await lab.open("/app?path=both.ipynb");
-      const slide = async (name: string, sum: number): Promise<void> => {
-        await app.fill(`#${name}`, "9");
-        await app.keyboard.press("Tab");
-        await app.waitForSelector(`[data-cell="sum"]:not(.old) .outputs:has-text("${sum}")`);
-      };
-      await slide("a", 902);
-      await page.click("text=Run all");
-      await app.waitForSelector('[data-cell="sum"].old .outputs:has-text("202")');
-      await slide("b", 909);
-      await page.fill('[data-parameter="a"]', "7");
-      await page.click("text=Run all");
-      await page.waitForSelector('[data-cell="sum"]:not(.old) .outputs:has-text("702")');
-      // A copy with the same draft has no kernel, as after a restart of the workbench.
-      copyFileSync(file, join(lab.folder, "copy.ipynb"));
-      await page.reload();
-      await page.evaluate(
-        'Object.entries(localStorage).forEach(([key, text]) => localStorage.setItem(key.replace("both", "copy"), text))',
-      );
-      const copy = await lab.open("/notebook?path=copy.ipynb");
-      await copy.waitForSelector('[data-cell="sum"].old .outputs:has-text("202")');
     }),
 );

@@ -95,7 +95,7 @@ export function kernelRunner(listener: RunnerListener): CellRunner {
     else listener.ranElsewhere(event.ran);
   };
   const connection = new Connection(handleEvent, () => listener.lost("The workbench is not responding."));
-  connection.open();
+  connection.follow(0);
   return {
     run: async ({ id, source }) => {
       [isStopped, ran, own] = [false, undefined, { id, source }];

@@ -15,6 +15,8 @@ const RECONNECT_DELAY_MS = 2000;
 export class Connection {
   readonly #onEvent: (event: NotebookEvent) => void;
   readonly #onDisconnect: () => void;
+  /** The server's time of the newest outputs that the page has. */
+  #since = 0;
   readonly #waiting = new Map<number, PendingRequest>();
   /** Requests queued while the socket is not open. */
   #unsent: string[] = [];
@@ -27,11 +29,33 @@ export class Connection {
     this.#onDisconnect = onDisconnect;
   }
 
+  /**
+   * Connects, or fetches the kernel's state again if the page has replaced its cells.
+   *
+   * @param since the server's time at which the cells were read
+   */
+  follow(since: number): void {
+    this.#since = since;
+    if (this.#socket === undefined) this.#open();
+    else if (this.#socket.readyState === WebSocket.OPEN) this.#catchUp();
+  }
+
+  #catchUp(): void {
+    this.request<NotebookEvent[]>({ ask: "catchUp", since: this.#since }).then(
+      (events) => {
+        for (const event of events) this.#handleMessage(event);
+      },
+      // The next connection tries again.
+      () => {},
+    );
+  }
+
   /** Connects, which also starts the kernel. Reconnects automatically whenever the socket closes. */
-  open(): void {
+  #open(): void {
     const socket = new WebSocket(`ws://${location.host}${urlOf("/api/live")}`);
     this.#socket = socket;
     socket.onopen = () => {
+      this.#catchUp();
       for (const text of this.#unsent.splice(0)) socket.send(text);
     };
     socket.onmessage = ({ data }: MessageEvent<string>) => this.#handleMessage(JSON.parse(data) as object);
@@ -40,7 +64,7 @@ export class Connection {
       this.#unsent = [];
       for (const { reject } of this.#waiting.values()) reject(new Error("the workbench is not responding"));
       this.#waiting.clear();
-      setTimeout(() => this.open(), RECONNECT_DELAY_MS);
+      setTimeout(() => this.#open(), RECONNECT_DELAY_MS);
     };
   }
 
@@ -48,6 +72,7 @@ export class Connection {
     if (!("id" in message)) {
       const event = message as NotebookEvent;
       if ("renamed" in event) followRename(event.renamed);
+      if ("at" in event) this.#since = Math.max(this.#since, event.at);
       this.#onEvent(event);
       return;
     }

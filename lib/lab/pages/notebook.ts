@@ -8,15 +8,16 @@ import { listed } from "../../core/words.ts";
 import { Freshness, withSummary } from "../freshness.ts";
 import type { CellView, NotebookEvent, OpenedNotebook, WrittenCode } from "../messages.ts";
 import { RunQueue } from "../run-queue.ts";
-import { Cell, type CellOwner } from "./cell.ts";
-import { CellList } from "./cell-list.ts";
 import { roleButtons } from "./cell-roles.ts";
 import { Connection } from "./connection.ts";
 import { DebouncedTask } from "./debounced-task.ts";
-import { element, fetchJson, ServerError } from "./dom.ts";
-import { type Draft, dropDraft, keepDraft, readDraft } from "./draft.ts";
+import { element, fetchJson } from "./dom.ts";
+import { Cell, type CellOwner } from "./editing/cell.ts";
+import { CellList } from "./editing/cell-list.ts";
+import { NotebookDocument } from "./editing/notebook-document.ts";
+import { NotebookName } from "./editing/notebook-name.ts";
+import { Notice } from "./editing/notice.ts";
 import { navigationBar } from "./hosting.ts";
-import { NotebookName } from "./notebook-name.ts";
 import { notebookPath, storageKey, urlOf } from "./notebook-path.ts";
 import { followLink } from "./open-notebook.ts";
 import { mayRun, trust } from "./trust.ts";
@@ -27,13 +28,12 @@ const NEEDS_FAILED = "Your cell did not run, because it needs a cell that failed
 const UP_TO_DATE = "Everything is up to date";
 
 const status = element("p", { role: "status", class: "state" });
-const saveStatus = element("span", { role: "status", class: "state" });
 const kernel = element("span", { class: "kernel" }, "Starting kernel…");
-const notice = element("div", { class: "notice", role: "alert", hidden: true });
+const notice = new Notice();
 const container = element("div", { class: "cells" });
 const file = new NotebookName();
+const notebook = new NotebookDocument({ written: () => list.cells.map(({ written }) => written), fill });
 
-let seen: string | null = "";
 let freshness = new Freshness([]);
 let isKernelReady = false;
 let isCompilerPrepared = false;
@@ -42,6 +42,8 @@ const queue = new RunQueue(execute);
 const connection = new Connection(handleEvent, () => {
   isKernelReady = false;
   kernel.textContent = "The workbench is not responding. Your changes are kept in this browser.";
+  for (const cell of list.known.values()) cell.isRunning = false;
+  markCells();
 });
 
 const owner: CellOwner = {
@@ -57,7 +59,7 @@ const owner: CellOwner = {
   },
   move: (cell, by) => list.move(cell, by),
   remove: (cell) => list.remove(cell),
-  save: () => void save(),
+  save: () => void notebook.save(),
   above: (cell) => codeOf(list.cells.slice(0, list.cells.indexOf(cell))),
 };
 const list = new CellList(container, () => changed());
@@ -75,7 +77,7 @@ function prepareCompiler(): void {
 
 function make(type: CellView["type"]): Cell {
   const id = crypto.randomUUID().slice(0, 8);
-  return new Cell({ id, type, source: "", html: "", count: null, tags: [] }, owner);
+  return new Cell({ id, type, source: "", html: "", tags: [] }, owner);
 }
 
 /** Returns the code cells that are not blank. */
@@ -84,28 +86,38 @@ const codeOf = (cells: readonly Cell[]): readonly WrittenCode[] =>
     .filter(({ type, source }) => type === "code" && source.trim() !== "")
     .map(({ id, source }) => ({ id, source }));
 
-const written = (): Draft["cells"] =>
-  list.cells.map(({ id, type, source, tags, outOfDate }) => ({ id, type, source, tags, outOfDate }));
+/** Returns the cells that show outputs although their code is gone. */
+const emptied = (): Cell[] =>
+  list.cells.filter(({ source, result }) => (result?.outputs ?? "[]") !== "[]" && source.trim() === "");
 
-/** Marks the cells that are out of date or show saved outputs, and offers to run the former. */
+/** Returns the ids of the cells whose outputs are not known to be those of their present code and inputs. */
+function outOfDate(): Set<string> {
+  const unconfirmed = list.cells.filter(({ isUnconfirmed, isRunning }) => isUnconfirmed && !isRunning);
+  return new Set([
+    ...freshness.outOfDate(codeOf(list.cells)),
+    ...[...unconfirmed, ...emptied()].map(({ id }) => id),
+  ]);
+}
+
+/** Marks the cells that are out of date, and offers to run them. */
 function markCells(): void {
-  const code = codeOf(list.cells);
-  const old = withSummary(code, freshness.outOfDate(code));
-  for (const cell of list.cells) {
-    cell.outOfDate = old.has(cell.id);
-    cell.isSaved = !freshness.hasRun(cell.id);
-  }
+  const old = withSummary(codeOf(list.cells), outOfDate());
+  for (const cell of list.cells) cell.outOfDate = old.has(cell.id);
   update.hidden = old.size === 0;
 }
 
-function markUnsaved(): void {
-  saveStatus.textContent = "Not saved";
-  keepDraft(() => ({ seen, cells: written() }));
+/** Runs cells without code, which removes their outputs. */
+function clearOutputs(cells: readonly Cell[]): void {
+  for (const cell of cells) {
+    cell.show("");
+    cell.isUnconfirmed = false;
+  }
+  if (cells.length > 0) changed();
 }
 
 function changed(): void {
   markCells();
-  markUnsaved();
+  notebook.changed();
   status.textContent = "";
   if (isAutomatic.checked) autoRun.schedule();
 }
@@ -119,8 +131,18 @@ function handleKernelEvent(event: Extract<NotebookEvent, { readonly kernel: stri
   kernel.textContent = words[event.kernel];
   if (event.kernel === "starting") isCompilerPrepared = false;
   isKernelReady = event.kernel === "ready";
-  if (event.kernel !== "ready" || event.ran !== undefined) freshness.kernelStarted();
-  for (const ran of event.ran ?? []) freshness.ran(codeOf(list.cells), ran);
+  if (isKernelReady && event.ran === undefined) return;
+  const shown = new Set<string>();
+  for (const cell of list.known.values()) {
+    const isShown = cell.result !== undefined && cell.result.fingerprint === event.results?.[cell.id];
+    if (isShown) shown.add(cell.id);
+    cell.isSaved = !isShown;
+    cell.isUnconfirmed &&= !isShown;
+  }
+  freshness.kernelStarted();
+  freshness.caughtUp(codeOf(list.cells), event.ran ?? [], (id) => shown.has(id));
+  // The server may have missed edits while it was down.
+  void notebook.keep();
   markCells();
 }
 
@@ -145,27 +167,34 @@ function handleFilesEvent({ files }: Extract<NotebookEvent, { readonly files: un
 }
 
 function handleCellEvent(event: Extract<NotebookEvent, { readonly cell: string }>): void {
-  const cell = list.cells.find(({ id }) => id === event.cell);
+  const cell = list.known.get(event.cell);
   if (cell === undefined) return;
   if (event.is === "running") cell.isRunning = true;
-  else if (event.is === "shown") cell.show(event.html);
-  else {
+  else if (event.is === "shown") {
+    // A finished cell can still get outputs, from a timer or from a cell that updates its display.
+    cell.isUnconfirmed ||= event.isPartial || event.result.source !== cell.result?.source;
+    cell.show(event.html, event.result);
+    if (!cell.isRunning) markCells();
+    if (event.by === notebook.page) notebook.changed();
+    else notebook.changedElsewhere();
+  } else {
     cell.isRunning = false;
-    if (event.count === undefined) return;
-    cell.showCount(event.count);
-    freshness.ran(codeOf(list.cells), event.ran ?? cell);
+    if (event.ran !== undefined) {
+      [cell.isSaved, cell.isUnconfirmed] = [false, false];
+      freshness.ran(codeOf(list.cells), event.ran);
+    }
     markCells();
+    if (event.ran !== undefined) void notebook.keepRun();
   }
 }
 
 /** Runs one code cell in the kernel. Returns true on success. */
 async function execute(id: string): Promise<boolean> {
+  // The server adds the outputs to the recovery copy, which needs the cell for that.
+  void notebook.keep();
   const cell = list.cells.find((one) => one.id === id);
   if (cell === undefined) return true;
-  const ok = await connection.request<boolean>({ ask: "run", cell: id, code: cell.source });
-  // All tabs show the new outputs, but only the tab that ran the cell marks them as unsaved.
-  markUnsaved();
-  return ok;
+  return connection.request<boolean>({ ask: "run", cell: id, code: cell.source, page: notebook.page });
 }
 
 /**
@@ -177,11 +206,11 @@ async function runCells(
   plan: (code: readonly WrittenCode[]) => { ids: readonly string[]; during?: string; done?: string },
 ): Promise<Cell | undefined> {
   try {
-    if (!(await mayRun(notice))) return undefined;
+    if (!(await mayRun(notice.box))) return undefined;
     let done = "";
     const outcome = await queue.add(() => {
       const planned = plan(codeOf(list.cells));
-      if (notice.firstChild?.textContent === NEEDS_FAILED) notice.hidden = true;
+      if (notice.box.firstChild?.textContent === NEEDS_FAILED) notice.close();
       status.textContent = planned.during ?? "";
       done = planned.done ?? "";
       return planned.ids;
@@ -202,9 +231,9 @@ const reveal = (cell: Cell | undefined): void => cell?.box.scrollIntoView({ bloc
 async function run(cell: Cell): Promise<void> {
   if (cell.type === "markdown")
     await connection
-      .request<string>({ ask: "render", text: cell.source })
+      .request<string>({ ask: "render", source: cell.source, attachments: cell.written.attachments })
       .then((html) => cell.showRendered(html), complain);
-  if (codeOf([cell]).length === 0) return;
+  if (codeOf([cell]).length === 0) return clearOutputs(emptied().filter((one) => one === cell));
   cell.box.classList.add("queued");
   const failed = await runCells((code) => {
     const needed = freshness.needed(code, new Set([cell.id]));
@@ -218,17 +247,21 @@ async function run(cell: Cell): Promise<void> {
   if (failed === undefined || failed === cell) return;
   reveal(failed);
   // A cell that throws keeps the variables that it has assigned, and the user may want to inspect them.
-  showNotice(NEEDS_FAILED, [
+  notice.show(NEEDS_FAILED, [
     "Run it anyway",
     () => void runCells(() => ({ ids: [cell.id] })).then(() => reveal(cell)),
   ]);
 }
 
-const runAll = (): Promise<Cell | undefined> =>
-  runCells((code) => ({ ids: code.map(({ id }) => id), done: "All cells ran" }));
+function runAll(): Promise<Cell | undefined> {
+  clearOutputs(emptied());
+  return runCells((code) => ({ ids: code.map(({ id }) => id), done: "All cells ran" }));
+}
 
-const runOutOfDate = (): Promise<Cell | undefined> =>
-  runCells((code) => ({ ids: freshness.toRun(code), done: UP_TO_DATE }));
+function runOutOfDate(): Promise<Cell | undefined> {
+  clearOutputs(emptied());
+  return runCells((code) => ({ ids: freshness.toRun(code, outOfDate()), done: UP_TO_DATE }));
+}
 
 /** Reruns out-of-date cells when the user pauses typing. */
 const autoRun = new DebouncedTask(async () => {
@@ -242,47 +275,7 @@ isAutomatic.addEventListener("change", () => {
   autoRun.schedule();
 });
 
-/** Shows a notice above the cells, with a button for each choice. */
-function showNotice(text: string, ...choices: readonly (readonly [string, () => void])[]): void {
-  const close = (): void => {
-    notice.hidden = true;
-  };
-  const buttons = [...choices, ["Close", () => {}] as const].map(([name, act]) => {
-    const press = (): void => {
-      close();
-      act();
-    };
-    return element("button", { type: "button", on: { click: press } }, name);
-  });
-  notice.replaceChildren(element("span", {}, text), ...buttons);
-  notice.hidden = false;
-}
-
-const complain = (error: unknown): void => showNotice(messageOf(error));
-
-/** Saves the notebook. Returns true on success. */
-async function save(): Promise<boolean> {
-  const cells = written();
-  try {
-    ({ seen } = await fetchJson<{ seen: string }>("PUT", urlOf("/api/notebook"), { cells, seen }));
-  } catch (error) {
-    const overwrite = (): void => {
-      seen = null;
-      void save();
-    };
-    if (error instanceof ServerError && error.status === 409)
-      showNotice(
-        `Not saved: ${error.message}.`,
-        ["Save anyway", overwrite],
-        ["Discard changes and reload", reloadFromDisk],
-      );
-    else showNotice(`Not saved: ${messageOf(error)}. Your changes are still in this page.`);
-    return false;
-  }
-  saveStatus.textContent = "Saved";
-  dropDraft();
-  return true;
-}
+const complain = (error: unknown): void => notice.show(messageOf(error));
 
 /**
  * Saves the notebook and opens a related page in a new tab. The tab is opened before saving, because popup
@@ -294,7 +287,7 @@ async function inNewTab(page: () => Promise<string>): Promise<void> {
   const tab = window.open("", "_blank");
   if (tab !== null) tab.opener = null;
   try {
-    if (!(await save())) return tab?.close();
+    if (!(await notebook.save())) return tab?.close();
     const to = await page();
     if (tab !== null) tab.location = to;
   } catch (error) {
@@ -314,44 +307,22 @@ async function stop(): Promise<void> {
   queue.stop();
   if (await connection.request<boolean>({ ask: "stop" })) return;
   const text = "The cell did not stop. You can restart the kernel to end it, but all variables will be lost.";
-  showNotice(text, ["Restart", restart]);
+  notice.show(text, ["Restart", restart]);
 }
 
 const restart = (): void => void connection.request({ ask: "restart" }).catch(complain);
 
-/**
- * Loads the notebook and applies any unsaved draft that is stored in this browser.
- *
- * @param discardDraft whether to discard the draft instead of applying it
- */
-async function load(discardDraft = false): Promise<void> {
-  const draft = discardDraft ? undefined : readDraft();
-  const opened = await fetchJson<OpenedNotebook>("GET", urlOf("/api/notebook")).catch((error) => {
-    // Show the draft even if the file has been deleted.
-    if (draft === undefined || !(error instanceof ServerError && error.status === 404)) throw error;
-    return { seen: "", isShipped: false, cells: [], files: {} };
-  });
-  if (discardDraft) dropDraft();
+function fill(opened: OpenedNotebook, cells: readonly CellView[]): void {
   if (opened.isShipped) trust();
-  const read = new Map(opened.cells.map((cell) => [cell.id, cell]));
-  const blank = { html: "", count: null, tags: [] };
-  const cells = draft?.cells.map((cell) => ({ ...blank, ...read.get(cell.id), ...cell })) ?? opened.cells;
-  seen = draft?.seen ?? opened.seen;
+  queue.stop();
   list.fill(cells.map((cell) => new Cell(cell, owner)));
-  // The outputs belong to the file's code, which a draft may have changed.
   freshness = new Freshness(
-    opened.cells.filter(({ type, count, html }) => type === "code" && (count !== null || html !== "")),
+    opened.cells.flatMap((cell) => (cell.result === undefined ? [] : { ...cell, files: cell.result.files })),
   );
   freshness.filesChanged(opened.files);
   markCells();
-  if (draft !== undefined)
-    showNotice("Restored your unsaved changes.", ["Discard changes and reload", reloadFromDisk]);
-  saveStatus.textContent = draft === undefined ? "" : "Not saved";
-}
-
-/** Discards the draft and reloads the file. */
-function reloadFromDisk(): void {
-  load(true).catch(complain);
+  // Connecting starts the kernel, so a notebook that fails to load has none.
+  connection.follow(opened.at);
 }
 
 const button = (name: string, act: () => void, kind = ""): HTMLElement =>
@@ -383,13 +354,14 @@ const bar = element(
   { class: "bar", role: "toolbar", "aria-label": "Notebook" },
   button("Run all", () => void runAll().then(reveal), "main"),
   button("Stop", () => void stop().catch(complain)),
-  button("Save", () => void save()),
+  button("Save", () => void notebook.save()),
   more,
   menu,
   update,
   status,
-  element("span", { class: "states" }, saveStatus, kernel),
-  notice,
+  element("span", { class: "states" }, notebook.status, kernel),
+  notice.box,
+  ...notebook.notices,
 );
 container.addEventListener("click", (event) => {
   const link = (event.target as Element).closest("a");
@@ -404,8 +376,8 @@ container.addEventListener("click", (event) => {
 const main = element("main", {}, bar, element("div", { class: "notebook" }, file.box, container));
 document.body.append(navigationBar("notebook"), main);
 list.listen({ run: owner.run, save: owner.save, make });
-// Connecting starts the kernel, so connect only if the notebook has loaded.
-load().then(
-  () => connection.open(),
-  (error) => main.replaceChildren(element("h1", { class: "problem", role: "alert" }, messageOf(error))),
-);
+notebook
+  .open()
+  .catch((error) =>
+    main.replaceChildren(element("h1", { class: "problem", role: "alert" }, messageOf(error))),
+  );

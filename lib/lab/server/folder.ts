@@ -4,10 +4,11 @@
 import { existsSync, lstatSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, extname, join, relative, resolve, sep } from "node:path";
 import { DataError } from "../../core/errors.ts";
+import { BACKUPS } from "../../files/output-folder.ts";
 import { HttpError } from "./http-error.ts";
 
 /** Hidden and generated directories, which are not searched for notebooks. */
-const SKIPPED_FOLDERS = /^(?:\..*|node_modules|build|dist|report)$/;
+const SKIPPED_FOLDERS = new RegExp(`^(?:\\..*|node_modules|build|dist|report|${BACKUPS})$`);
 /** The maximum number of directories to search, in case the workbench is started in a home directory. */
 const MAX_FOLDERS = 2000;
 

@@ -4,9 +4,9 @@ import { EventEmitter, once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { topic, write } from "../../notebook/notebook-run.fixture.ts";
+import { topic } from "../../notebook/notebook-run.fixture.ts";
 import { Freshness } from "../freshness.ts";
-import { LiveNotebook } from "./live-notebook.ts";
+import { LiveKernel } from "./live-kernel.ts";
 
 test("an edit to an imported file marks only the dependent cells, and rerunning them uses it", async (t) => {
   writeFileSync(join(topic, "size.ts"), "export const size = 2;");
@@ -15,7 +15,7 @@ test("an edit to an imported file marks only the dependent cells, and rerunning 
   const freshness = new Freshness([]);
   const events = new EventEmitter();
   let shown = "";
-  const live = new LiveNotebook(write(join(topic, "a.ipynb"), ...sources), (event) => {
+  const live = new LiveKernel(topic, (event) => {
     if ("files" in event) events.emit("files", event.files);
     if ("html" in event) shown = event.html;
     if ("cell" in event && event.is === "finished" && event.ran) freshness.ran(cells, event.ran);

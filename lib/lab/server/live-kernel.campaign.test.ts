@@ -1,13 +1,11 @@
-/** Tests `LiveNotebook` with a real kernel. */
+/** Tests `LiveKernel` with a real kernel. */
 import assert from "node:assert/strict";
-import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import type { NotebookEvent } from "../messages.ts";
-import { notebooksIn } from "./folder.ts";
-import { LiveNotebook } from "./live-notebook.ts";
-import { SHIPPED } from "./notebook-list.ts";
+import { LiveKernel } from "./live-kernel.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-live-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
@@ -15,10 +13,8 @@ after(() => rmSync(folder, { recursive: true, force: true }));
 test("the kernel provides completions and help, and runs queued cells after a failure but not after a stop", {
   timeout: 120_000,
 }, async () => {
-  const file = join(folder, "emoji.ipynb");
-  copyFileSync(notebooksIn(SHIPPED ?? "")[0], file);
   const events: NotebookEvent[] = [];
-  const live = new LiveNotebook(file, (event) => events.push(event));
+  const live = new LiveKernel(folder, (event) => events.push(event));
   const code = 'const mood = "🙂🙂"; mood.toUpperC';
   try {
     const found = await live.introspect("complete_request", code, code.length);
@@ -55,10 +51,8 @@ test("the kernel provides completions and help, and runs queued cells after a fa
 });
 
 test("a sweep shows a live chart until it ends", { timeout: 300_000 }, async () => {
-  const file = join(folder, "live.ipynb");
-  copyFileSync(notebooksIn(SHIPPED ?? "")[0], file);
   const shown: string[] = [];
-  const live = new LiveNotebook(file, (event) => {
+  const live = new LiveKernel(folder, (event) => {
     if ("html" in event) shown.push(String(event.html));
   });
   const code = `import { scenario, study } from "protolab";

@@ -10,15 +10,18 @@ import type { Duplex } from "node:stream";
 import { type WebSocket, WebSocketServer } from "ws";
 import { messageOf } from "../../core/errors.ts";
 import { renameIfFree } from "../../files/copy.ts";
+import { attempt } from "../../files/written-files.ts";
 import { reasonOf } from "../../runs/file-error.ts";
-import type { NotebookEvent, WrittenCode } from "../messages.ts";
+import type { NotebookEvent, WrittenCell, WrittenCode } from "../messages.ts";
 import { HttpError } from "./http-error.ts";
-import { LiveNotebook } from "./live-notebook.ts";
+import { LiveKernel } from "./live-kernel.ts";
 import { textHtml } from "./notebook-view.ts";
+import { RecoveryCopies } from "./recovery-copies.ts";
 
 /** A request from a page. The reply carries the same `id`. */
 type PageRequest = { readonly id: number } & (
-  | { readonly ask: "run"; readonly cell: string; readonly code: string }
+  | { readonly ask: "run"; readonly cell: string; readonly code: string; readonly page?: string }
+  | { readonly ask: "catchUp"; readonly since: number }
   | { readonly ask: "stop" | "restart" }
   | {
       readonly ask: "complete" | "inspect";
@@ -26,7 +29,7 @@ type PageRequest = { readonly id: number } & (
       readonly cursor: number;
       readonly above: readonly WrittenCode[];
     }
-  | { readonly ask: "render"; readonly text: string }
+  | ({ readonly ask: "render" } & Pick<WrittenCell, "source" | "attachments">)
 );
 
 /** How long a kernel stays alive after its last tab closes, so that variables survive a reload. */
@@ -36,7 +39,9 @@ const IDLE_TIMEOUT_MS = 600_000;
 const MAX_MESSAGE_BYTES = 1 << 24;
 
 interface Open {
-  readonly live: LiveNotebook;
+  /** The path of the notebook. A rename keeps its folder, in which the kernel started. */
+  file: string;
+  readonly live: LiveKernel;
   readonly sockets: Set<WebSocket>;
   end: NodeJS.Timeout | undefined;
 }
@@ -45,8 +50,8 @@ export class OpenNotebooks {
   readonly #open = new Map<string, Open>();
   readonly #upgrades = new WebSocketServer({ noServer: true, maxPayload: MAX_MESSAGE_BYTES });
 
-  /** Returns the `LiveNotebook` for a file. All tabs share the same instance. */
-  of(file: string): LiveNotebook {
+  /** Returns the kernel of a file, which all its tabs share. */
+  of(file: string): LiveKernel {
     return this.#openOf(file).live;
   }
 
@@ -58,13 +63,17 @@ export class OpenNotebooks {
       const text = JSON.stringify(event);
       for (const socket of sockets) socket.send(text);
     };
-    const open: Open = { live: new LiveNotebook(file, broadcast), sockets, end: undefined };
+    const live = new LiveKernel(dirname(file), broadcast, (page, ran, results) => {
+      // If this fails, so does the page's own update of the copy, which tells the user.
+      attempt(() => new RecoveryCopies(open.file).addRun(page, ran, results));
+    });
+    const open: Open = { file, live, sockets, end: undefined };
     this.#open.set(file, open);
     return open;
   }
 
   /**
-   * Renames a notebook within its folder. Its kernel, unsaved outputs, and tabs follow it.
+   * Renames a notebook within its folder. Its kernel, recovery copies, and tabs follow it.
    *
    * @param name the new path as pages use it
    * @throws HttpError if the name is taken, or the file cannot be renamed
@@ -85,7 +94,8 @@ export class OpenNotebooks {
     const open = this.#openOf(from);
     this.#open.delete(from);
     this.#open.set(to, open);
-    open.live.file = to;
+    open.file = to;
+    attempt(() => new RecoveryCopies(from).moveTo(to));
     for (const socket of open.sockets) socket.send(JSON.stringify({ renamed: name } satisfies NotebookEvent));
   }
 
@@ -98,7 +108,7 @@ export class OpenNotebooks {
   #join(file: string, socket: WebSocket): void {
     const open = this.#openOf(file);
     clearTimeout(open.end);
-    socket.on("message", (text) => void this.#reply(open.live, socket, String(text)));
+    socket.on("message", (text) => void this.#reply(open, socket, String(text)));
     // A dropped connection is normal, for example when a tab closes.
     socket.on("error", () => socket.terminate());
     socket.on("close", () => {
@@ -106,18 +116,16 @@ export class OpenNotebooks {
       if (open.sockets.size === 0) this.#scheduleShutdown(open);
     });
     open.sockets.add(socket);
-    socket.send(JSON.stringify(open.live.kernelState));
-    socket.send(JSON.stringify(open.live.fileStates));
     // `start` has already reported any failure to the pages.
     open.live.start().catch(() => {});
   }
 
-  async #reply(live: LiveNotebook, socket: WebSocket, text: string): Promise<void> {
+  async #reply(open: Open, socket: WebSocket, text: string): Promise<void> {
     let id = -1;
     try {
       const request = JSON.parse(text) as PageRequest;
       ({ id } = request);
-      socket.send(JSON.stringify({ id, answer: (await handleRequest(live, request)) ?? null }));
+      socket.send(JSON.stringify({ id, answer: (await handleRequest(open, request)) ?? null }));
     } catch (error) {
       socket.send(JSON.stringify({ id, error: messageOf(error) }));
     }
@@ -127,7 +135,7 @@ export class OpenNotebooks {
     clearTimeout(open.end);
     open.end = setTimeout(() => {
       if (open.live.isRunning) return this.#scheduleShutdown(open);
-      this.#open.delete(open.live.file);
+      this.#open.delete(open.file);
       void open.live.end();
     }, IDLE_TIMEOUT_MS).unref();
   }
@@ -145,10 +153,12 @@ export class OpenNotebooks {
   }
 }
 
-async function handleRequest(live: LiveNotebook, request: PageRequest): Promise<unknown> {
+async function handleRequest({ file, live }: Open, request: PageRequest): Promise<unknown> {
   switch (request.ask) {
     case "run":
-      return live.run(request.cell, request.code);
+      return live.run(request.cell, request.code, request.page);
+    case "catchUp":
+      return live.catchUp(request.since);
     case "stop":
       return live.stop();
     case "restart":
@@ -157,6 +167,6 @@ async function handleRequest(live: LiveNotebook, request: PageRequest): Promise<
     case "inspect":
       return live.introspect(`${request.ask}_request`, request.code, request.cursor, request.above);
     case "render":
-      return textHtml(request.text, dirname(live.file));
+      return textHtml(request, dirname(file));
   }
 }

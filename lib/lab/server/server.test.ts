@@ -143,7 +143,7 @@ test("paths outside the folder are rejected", async () => {
   };
   for (const [path, status] of Object.entries(refused)) {
     for (const method of ["GET", "PUT"]) {
-      const body = method === "PUT" ? { cells: [], seen: null } : undefined;
+      const body = method === "PUT" ? { cells: [], head: "", seen: null } : undefined;
       const reply = await ask(`/api/notebook?path=${encodeURIComponent(path)}`, { method, body });
       assert.equal(reply.status, status, `${method} ${path}: ${reply.text}`);
     }
@@ -209,9 +209,9 @@ test("saving writes a notebook only if it changed, and detects conflicting edits
   const file = join(folder, "queue.ipynb");
   const old = new Date(Date.now() - 60_000);
   utimesSync(file, old, old);
-  const { cells, seen } = await open("queue.ipynb");
+  const { cells, seen, head } = await open("queue.ipynb");
   const put = (changed: object) =>
-    ask("/api/notebook?path=queue.ipynb", { method: "PUT", body: { cells, seen, ...changed } });
+    ask("/api/notebook?path=queue.ipynb", { method: "PUT", body: { cells, seen, head, ...changed } });
   assert.equal((await put({})).status, 200);
   assert.equal(
     Math.round(statSync(file).mtimeMs),
@@ -225,11 +225,19 @@ test("saving writes a notebook only if it changed, and detects conflicting edits
   const [, imported, parameters, ...rest] = notebook.cells;
   const after = { ...notebook, cells: [imported, { ...parameters, source: "let servers = 9;" }, ...rest] };
   assert.equal(readFileSync(file, "utf8"), notebookText(after));
+  assert.match(
+    (await put({ head: undefined, seen: null })).text,
+    /another version of Protolab, so reload it/,
+  );
   const late = await put({});
   assert.equal(late.status, 409);
   assert.match(late.text, /the file has changed since this page read it/);
   assert.equal((await put({ seen: null })).status, 200);
   assert.equal(readFileSync(file, "utf8"), notebookText(notebook), "a deleted cell is fully restored");
+  assert.equal(
+    readFileSync(join(folder, "protolab-backups", "1", "queue.ipynb"), "utf8"),
+    notebookText(after),
+  );
   rmSync(file);
   assert.match((await put({})).text, /the file no longer exists/);
   assert.equal((await put({ seen: null })).status, 200);
@@ -306,10 +314,11 @@ test("a rename keeps the notebook's folder, and rejects a taken or unusable name
 
 test("a save sets and clears tags, and keeps them if it names none", async () => {
   const path = "/api/notebook?path=tagged.ipynb";
+  const rest = '{"metadata": {"tags": ["parameters"]}}';
   const saved = async (tags: unknown): Promise<unknown> => {
     await ask(path, {
       method: "PUT",
-      body: { seen: null, cells: [{ id: "a", type: "code", source: "", tags }] },
+      body: { seen: null, head: "", cells: [{ id: "a", type: "code", source: "", rest, tags }] },
     });
     return JSON.parse((await ask(path)).text).cells[0].tags;
   };

@@ -15,6 +15,7 @@ import { plotlyFile } from "../../charts/export/plotly-file.ts";
 import { DataError, DomainError, messageOf, UsageError } from "../../core/errors.ts";
 import { escapeHtml } from "../../core/html-text.ts";
 import { saveFile } from "../../files/output-folder.ts";
+import { attempt } from "../../files/written-files.ts";
 import { notebookText, publishFile, readNotebook, writeNotebook } from "../../notebook/notebook-file.ts";
 import { withFiles } from "../../notebook/out-of-date.ts";
 import { provenance } from "../../notebook/report/provenance.ts";
@@ -22,15 +23,18 @@ import { notebookReport } from "../../notebook/report/report.ts";
 import { runYielding } from "../../runs/yielding.ts";
 import { appBody } from "../app/app-page.ts";
 import { manualFiles } from "../manual/manual.ts";
-import type { ExploredStudy, OpenedNotebook, WrittenCell } from "../messages.ts";
+import type { ExploredStudy, OpenedNotebook, WrittenNotebook } from "../messages.ts";
 import type { Pages } from "../site/pages.ts";
 import { systemScripts } from "../site/system-scripts.ts";
 import { Folder, notebookFileName } from "./folder.ts";
 import { Guard, securityHeaders } from "./guard.ts";
 import { HttpError } from "./http-error.ts";
+import { serverTime } from "./live-kernel.ts";
 import { isShipped, listNotebooks, shippedNotebook } from "./notebook-list.ts";
-import { formulasStyle, viewOf } from "./notebook-view.ts";
+import { readBased, saveNotebook } from "./notebook-store.ts";
+import { formulasStyle, headOf, notebookOf, viewOf } from "./notebook-view.ts";
 import { OpenNotebooks } from "./open-notebooks.ts";
+import { RecoveryCopies } from "./recovery-copies.ts";
 
 export interface LabOptions {
   /** The folder in which notebooks are listed and saved. */
@@ -52,8 +56,8 @@ export interface Lab {
   close(): Promise<void>;
 }
 
-/** The maximum size of a request body. Requests contain cell sources, but not outputs. */
-const MAX_BODY_BYTES = 1 << 26;
+/** The maximum size of a request body. A save contains all outputs, and must fit into one string. */
+const MAX_BODY_BYTES = 500_000_000;
 
 /**
  * Starts the workbench.
@@ -236,14 +240,25 @@ class Routes {
 
   async handle(request: IncomingMessage, url: URL): Promise<Reply> {
     const path = url.searchParams.get("path");
+    const page = url.searchParams.get("page");
     const { pathname } = url;
     switch (`${request.method} ${pathname}`) {
       case "GET /api/notebooks":
         return json({ notebooks: await runYielding(listNotebooks(this.#folder)) });
       case "GET /api/notebook":
-        return json(this.#open(path));
+        return json(this.#open(path, page));
       case "PUT /api/notebook":
-        return json(this.#save(path, await bodyOf(request)));
+        return json(this.#save(path, page, await bodyOf(request)));
+      case "GET /api/recovery":
+        return json({ copies: this.#copies(path).list() });
+      case "PUT /api/recovery": {
+        const written = (await bodyOf(request)) as WrittenNotebook;
+        this.#copies(path).write(page ?? "", { notebook: notebookOf(written), seen: written.seen ?? "" });
+        return json({});
+      }
+      case "DELETE /api/recovery":
+        this.#copies(path).drop(page ?? "");
+        return json({});
       case "POST /api/explored":
         return json(await this.#explored(await bodyOf(request)));
       case "POST /api/rename":
@@ -282,29 +297,38 @@ class Routes {
     };
   }
 
-  #open(path: string | null): OpenedNotebook {
-    const file = notebookIn(this.#folder, path);
-    const live = this.#notebooks.of(file);
-    const { notebook, seen } = live.read();
+  #copies(path: string | null): RecoveryCopies {
+    return new RecoveryCopies(this.#folder.file(path, ".ipynb"));
+  }
+
+  /** Returns a page's recovery copy, or the notebook's file if the page has none. */
+  #open(path: string | null, page: string | null): OpenedNotebook {
+    const file = this.#folder.file(path, ".ipynb");
+    const copy = page === null ? undefined : attempt(() => this.#copies(path).read(page));
+    const { notebook, seen } = copy ?? readBased(notebookIn(this.#folder, path));
     const cells = viewOf(notebook, dirname(file));
-    const files = live.watchFiles([...new Set(cells.flatMap((cell) => Object.keys(cell.files ?? {})))]);
-    return { path: this.#folder.nameOf(file), seen, isShipped: isShipped(file), cells, files };
+    const inputs = new Set(cells.flatMap(({ result }) => Object.keys(result?.files ?? {})));
+    const files = this.#notebooks.of(file).watchFiles([...inputs]);
+    const [head, isCopy] = [headOf(notebook), copy !== undefined];
+    return { seen, head, cells, files, isShipped: isShipped(file), isCopy, at: serverTime() };
   }
 
   /** Renders a notebook as an app. */
   #app(path: string | null): string {
     const file = notebookIn(this.#folder, path);
-    const live = this.#notebooks.of(file);
-    const { notebook } = live.read();
+    const notebook = readNotebook(file);
     const name = this.#folder.nameOf(file);
     const edit = `<a href="/notebook?path=${encodeURIComponent(name)}">Edit ${escapeHtml(name)}</a>`;
     const head = `<header class="top"><a class="name" href="/">Protolab</a><nav aria-label="Pages">${edit}</nav></header>`;
     return `${head}${appBody(notebook, dirname(file), { command: "" })}`;
   }
 
-  #save(path: string | null, body: unknown): object {
-    const { cells, seen } = body as { readonly cells: readonly WrittenCell[]; readonly seen: string | null };
-    return { seen: this.#notebooks.of(this.#folder.file(path, ".ipynb")).save(cells, seen) };
+  #save(path: string | null, page: string | null, body: unknown): object {
+    const written = body as WrittenNotebook;
+    const notebook = notebookOf(written);
+    const saved = saveNotebook(this.#folder.file(path, ".ipynb"), notebook, written.seen);
+    if (page !== null) attempt(() => this.#copies(path).drop(page));
+    return { ...saved, head: headOf(notebook) };
   }
 
   #rename(path: string | null, body: unknown): object {

@@ -16,8 +16,8 @@ import { highlightSelectionMatches } from "@codemirror/search";
 import type { Extension } from "@codemirror/state";
 import { drawSelection, EditorView, hoverTooltip, keymap, type Tooltip } from "@codemirror/view";
 import { classHighlighter } from "@lezer/highlight";
-import type { WrittenCode } from "../messages.ts";
-import type { Connection } from "./connection.ts";
+import type { WrittenCode } from "../../messages.ts";
+import type { Connection } from "../connection.ts";
 
 export interface EditorInput {
   readonly text: string;

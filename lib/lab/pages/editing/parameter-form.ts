@@ -2,8 +2,8 @@
  * Shows the cell tagged `parameters` as a form. Each `let` gets a field, and editing the field updates the
  * code.
  */
-import { declaredIn, withValue } from "../cell-parameters.ts";
-import { element } from "./dom.ts";
+import { declaredIn, withValue } from "../../cell-parameters.ts";
+import { element } from "../dom.ts";
 
 /** Strips the quotes from a string literal for display. Other values are returned unchanged. */
 const toFieldText = (value: string): string => /^"([^"\\]*)"$/.exec(value)?.[1] ?? value;

@@ -1,13 +1,13 @@
 /** The view of one notebook cell: its editor, its outputs or rendered Markdown, and its toolbar. */
 
 import type { EditorView } from "@codemirror/view";
-import type { CellView, WrittenCode } from "../messages.ts";
-import { roleLabel } from "./cell-roles.ts";
-import type { Connection } from "./connection.ts";
-import { element, keyboardScrollable } from "./dom.ts";
+import type { CellResult, CellView, WrittenCell, WrittenCode } from "../../messages.ts";
+import { roleLabel } from "../cell-roles.ts";
+import type { Connection } from "../connection.ts";
+import { element, keyboardScrollable } from "../dom.ts";
+import { drawPlotlyFigures } from "../plotly.ts";
 import { makeEditor } from "./editor.ts";
 import { type ParameterForm, parameterForm } from "./parameter-form.ts";
-import { drawPlotlyFigures } from "./plotly.ts";
 
 /** The callbacks that a cell needs from its notebook. */
 export interface CellOwner {
@@ -28,6 +28,11 @@ export class Cell {
   readonly box: HTMLElement;
   tags: readonly string[];
   source: string;
+  /** The outputs on display, with the code that made them. */
+  result: CellResult | undefined;
+  /** True if no finished run of this cell is known to have made the outputs, which are then out of date. */
+  isUnconfirmed = false;
+  readonly #stored: Pick<WrittenCell, "rest" | "attachments">;
   readonly #owner: CellOwner;
   readonly #count = element("span", { class: "count" });
   readonly #editorContainer = element("div", { class: "source" });
@@ -36,15 +41,15 @@ export class Cell {
   readonly #role = element("p", { class: "role" });
   readonly #form = element("div");
   #fields: ParameterForm | null = null;
-  #number: number | null = null;
   #isSaved = true;
   #editor: EditorView | undefined;
 
-  constructor({ id, type, source, html, count, tags }: CellView, owner: CellOwner) {
+  constructor({ id, type, source, html, result, tags, rest, attachments }: CellView, owner: CellOwner) {
     this.id = id;
     this.type = type;
     this.source = source;
     this.tags = tags;
+    this.#stored = { rest, attachments };
     this.#owner = owner;
     const name = type === "code" ? "Code" : "Text";
     this.box = element(
@@ -64,14 +69,27 @@ export class Cell {
     );
     this.box.addEventListener("focus", () => owner.selected(this));
     this.#form.addEventListener("keydown", (event) => this.#formKey(event));
-    this.show(html);
-    this.showCount(count);
+    this.show(html, result);
     this.#drawForm();
     if (type !== "markdown") this.#openEditor();
     else if (source.trim() === "") this.edit();
     this.#outputs.addEventListener("dblclick", () => {
       if (type === "markdown") this.edit();
     });
+  }
+
+  /** The cell as it is saved. The outputs of a run that has not finished are marked. */
+  get written(): WrittenCell {
+    const { id, type, source, tags, result } = this;
+    return {
+      id,
+      type,
+      source,
+      tags,
+      result,
+      ...this.#stored,
+      outOfDate: this.outOfDate || this.isUnconfirmed,
+    };
   }
 
   #tools(): HTMLElement {
@@ -159,7 +177,10 @@ export class Cell {
     editor.dispatch({ changes: { from: 0, to: editor.state.doc.length, insert: text } });
   }
 
-  show(html: string): void {
+  /** Replaces the outputs or the rendered text. */
+  show(html: string, result?: CellResult): void {
+    this.result = result;
+    this.#showCount();
     this.#outputs.innerHTML = html;
     void drawPlotlyFigures(this.#outputs);
   }
@@ -170,20 +191,18 @@ export class Cell {
     if (html.trim() !== "") this.box.classList.remove("editing");
   }
 
-  showCount(count: number | null): void {
-    this.#number = count;
+  #showCount(): void {
+    const count = this.result?.count ?? null;
     if (this.type !== "code") return;
     const isSaved = this.#isSaved && count !== null && !this.isRunning;
     this.#count.textContent = isSaved ? "saved" : `[${this.isRunning ? "*" : (count ?? " ")}]`;
-    this.#count.title = isSaved
-      ? "The outputs are from an earlier run. This kernel has not run the cell."
-      : "";
+    this.#count.title = isSaved ? "The outputs are from an earlier run." : "";
   }
 
-  /** Whether the outputs are from an earlier kernel. */
+  /** Whether the outputs are from a file or an earlier kernel. */
   set isSaved(saved: boolean) {
     this.#isSaved = saved;
-    this.showCount(this.#number);
+    this.#showCount();
   }
 
   get isRunning(): boolean {
@@ -192,7 +211,7 @@ export class Cell {
 
   set isRunning(running: boolean) {
     this.box.classList.toggle("running", running);
-    this.showCount(this.#number);
+    this.#showCount();
   }
 
   /** Whether the outputs predate a change to this cell or its dependencies, or the cell failed. */

@@ -1,7 +1,7 @@
 /** Shows a notebook's path, with a form that renames it. */
-import { messageOf } from "../../core/errors.ts";
-import { element, fetchJson } from "./dom.ts";
-import { followRename, notebookPath, urlOf } from "./notebook-path.ts";
+import { messageOf } from "../../../core/errors.ts";
+import { element, fetchJson } from "../dom.ts";
+import { followRename, notebookPath, urlOf } from "../notebook-path.ts";
 
 const fileName = (): string => notebookPath().split("/").at(-1) ?? "";
 

@@ -2,7 +2,7 @@
  * The ordered list of cells, with selection, insertion, reordering, and deletion. Its undo history is
  * separate from the editors' histories of text edits.
  */
-import type { CellView } from "../messages.ts";
+import type { CellView } from "../../messages.ts";
 import type { Cell, CellOwner } from "./cell.ts";
 
 /** The notebook actions that keyboard shortcuts trigger. */
@@ -14,6 +14,8 @@ export class CellList {
   cells: readonly Cell[] = [];
   readonly #container: HTMLElement;
   readonly #changed: () => void;
+  /** Every cell since the last `fill`, by id. A deleted cell still gets its outputs, because it can return. */
+  readonly known = new Map<string, Cell>();
   readonly #undoStack: (readonly Cell[])[] = [];
   #selectedIndex = 0;
 
@@ -25,6 +27,7 @@ export class CellList {
   /** Replaces all cells and clears the undo history. */
   fill(cells: readonly Cell[]): void {
     this.#undoStack.length = 0;
+    this.known.clear();
     this.#selectedIndex = 0;
     this.#draw(cells);
   }
@@ -32,6 +35,7 @@ export class CellList {
   /** Updates the DOM. Reuses existing elements, so that editors keep their text, cursor, and history. */
   #draw(cells: readonly Cell[]): void {
     this.cells = cells;
+    for (const cell of cells) this.known.set(cell.id, cell);
     this.#container.replaceChildren(...cells.map(({ box }) => box));
     const chosen = cells[Math.min(this.#selectedIndex, cells.length - 1)];
     if (chosen !== undefined) this.select(chosen);
@@ -61,7 +65,7 @@ export class CellList {
 
   /** Moves a tag to the selected cell, or removes it from there. Deleted cells lose it too, because they can return. */
   toggleTag(tag: string): void {
-    for (const cell of new Set([...this.cells, ...this.#undoStack.flat()]))
+    for (const cell of this.known.values())
       cell.setTag(tag, cell === this.selected && !cell.tags.includes(tag));
     this.selected?.box.focus();
     this.#changed();

@@ -1,0 +1,256 @@
+/** Loads and saves the page's notebook, and protects its unsaved work. */
+import { messageOf } from "../../../core/errors.ts";
+import type { CellView, ListedCopy, OpenedNotebook, SavedNotebook, WrittenCell } from "../../messages.ts";
+import { element, fetchJson, ServerError } from "../dom.ts";
+import { urlOf } from "../notebook-path.ts";
+import { readDrafts, storeDraft } from "./drafts.ts";
+import { type Choice, Notice } from "./notice.ts";
+
+/** The cells of a page. */
+export interface DocumentView {
+  written(): readonly WrittenCell[];
+  /**
+   * Replaces all cells.
+   *
+   * @param opened the cells with the code that their outputs belong to
+   * @param cells the cells to show, which a draft may have changed
+   */
+  fill(opened: OpenedNotebook, cells: readonly CellView[]): void;
+}
+
+/** The longest time from an edit to the update of the recovery copy, in milliseconds. */
+const KEEP_DELAY_MS = 1000;
+const PAGE_KEY = "page";
+/** Stands in for a file that cannot be read, so that a draft can still be shown. */
+const NO_FILE: OpenedNotebook = {
+  seen: "",
+  head: "",
+  cells: [],
+  files: {},
+  isShipped: false,
+  isCopy: false,
+  at: 0,
+};
+
+function newPageId(): string {
+  const id = crypto.randomUUID();
+  sessionStorage.setItem(PAGE_KEY, id);
+  return id;
+}
+
+/** Returns the id that this tab had before a reload. A duplicated tab has the same storage, but must not share the id. */
+function reloadedId(): string | null {
+  const [arrival] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
+  return arrival?.type === "reload" ? sessionStorage.getItem(PAGE_KEY) : null;
+}
+
+export class NotebookDocument {
+  /** Names this page's recovery copy and its runs. */
+  page: string = reloadedId() ?? newPageId();
+  readonly status: HTMLElement = element("span", { role: "status", class: "state" });
+  /** The offer of other pages' unsaved work. No other message replaces it. */
+  readonly #offer = new Notice();
+  readonly #notice = new Notice();
+  /** The messages about saving and recovery. */
+  readonly notices: readonly HTMLElement[] = [this.#notice.box, this.#offer.box];
+  readonly #view: DocumentView;
+  #seen = "";
+  #head = "";
+  /** The number of changes so far, and how many of them the file and the recovery copy have. */
+  readonly #changes = { made: 0, saved: 0, kept: 0 };
+  #timer: number | undefined;
+  /** Requests run one at a time, so that an older state never replaces a newer one. */
+  #lastRequest: Promise<unknown> = Promise.resolve();
+
+  readonly #discardChoice: Choice = ["Discard changes and reload", () => this.#act(() => this.#discard())];
+
+  constructor(view: DocumentView) {
+    this.#view = view;
+    addEventListener("beforeunload", (event) => {
+      if (this.#isUnsaved) event.preventDefault();
+    });
+    addEventListener("pagehide", () => this.#storeDraft());
+  }
+
+  get #isUnsaved(): boolean {
+    return this.#changes.made > this.#changes.saved;
+  }
+
+  get #isUnkept(): boolean {
+    return this.#isUnsaved && this.#changes.made > this.#changes.kept;
+  }
+
+  #inTurn<Result>(request: () => Promise<Result>): Promise<Result> {
+    const result = this.#lastRequest.then(request);
+    this.#lastRequest = result.catch(() => {});
+    return result;
+  }
+
+  #act(request: () => Promise<void>): void {
+    this.#inTurn(request).catch((error) => this.#notice.show(messageOf(error)));
+  }
+
+  /** Loads the notebook. A reloaded tab gets its unsaved work back, and that of other pages is offered. */
+  async open(): Promise<void> {
+    try {
+      await this.#load(this.page);
+    } catch (error) {
+      // The file is gone or damaged, so unsaved work is all that is left to show.
+      const [newest] = await this.#otherCopies();
+      if (newest === undefined) throw error;
+      await this.#restore(newest.page);
+    }
+    if (this.#isUnsaved) this.#notice.show("Restored your unsaved changes.", this.#discardChoice);
+    await this.#offerCopy();
+  }
+
+  /** Shows the unsaved work of a page, or the file if that page has none. */
+  async #load(page: string): Promise<void> {
+    const draft = readDrafts()[page];
+    const opened = await fetchJson<OpenedNotebook>("GET", this.#url("/api/notebook", page)).catch((error) => {
+      if (draft === undefined || !(error instanceof ServerError)) throw error;
+      return NO_FILE;
+    });
+    const read = new Map(opened.cells.map((cell) => [cell.id, cell]));
+    const drafted = draft?.cells.map((cell) => ({ html: "", tags: [], ...read.get(cell.id), ...cell }));
+    this.#seen = draft === undefined ? opened.seen : (draft.seen ?? "");
+    this.#head = opened.head;
+    this.#view.fill(opened, drafted ?? opened.cells);
+    this.#changes.saved = this.#changes.made;
+    this.status.textContent = "";
+    if (opened.isCopy || draft !== undefined) this.changed();
+  }
+
+  #url(route: string, page: string): string {
+    return `${urlOf(route)}&page=${page}`;
+  }
+
+  /** Lists the unsaved work of other pages, newest first. */
+  async #otherCopies(): Promise<ListedCopy[]> {
+    const { copies } = await fetchJson<{ copies: ListedCopy[] }>("GET", urlOf("/api/recovery"));
+    const drafts = Object.entries(readDrafts()).map(([page, { time = 0 }]) => ({ page, time }));
+    return [...copies, ...drafts].filter(({ page }) => page !== this.page).sort((a, b) => b.time - a.time);
+  }
+
+  async #offerCopy(): Promise<void> {
+    const [copy] = await this.#otherCopies();
+    if (copy === undefined) return;
+    const choice = (name: string, act: (page: string) => Promise<void>): Choice => [
+      name,
+      () => this.#act(() => act(copy.page).then(() => this.#offerCopy())),
+    ];
+    const time = new Date(copy.time).toLocaleString("en-US", { dateStyle: "medium", timeStyle: "short" });
+    this.#offer.show(
+      `This notebook has unsaved work${copy.time === 0 ? "" : ` from ${time}`}.`,
+      choice("Restore", (page) => this.#restore(page)),
+      choice("Discard", (page) => this.#drop(page)),
+    );
+  }
+
+  /** Takes over another page's work. This page's own unsaved work stays in its copy, and is offered next. */
+  async #restore(page: string): Promise<void> {
+    await this.#keep();
+    await this.#load(page);
+    this.page = newPageId();
+    await this.#keep();
+    if (!this.#isUnkept) await this.#drop(page);
+  }
+
+  async #discard(): Promise<void> {
+    const discarded = this.page;
+    // An id that no page has selects the file.
+    await this.#load(crypto.randomUUID());
+    this.page = newPageId();
+    await this.#drop(discarded);
+  }
+
+  async #drop(page: string): Promise<void> {
+    storeDraft(page, undefined);
+    await fetchJson("DELETE", this.#url("/api/recovery", page));
+  }
+
+  /** Records an edit, or an output of a run that this page started. */
+  changed(): void {
+    this.#changes.made++;
+    this.status.textContent = "Not saved";
+    this.#timer ??= window.setTimeout(() => void this.keep(), KEEP_DELAY_MS);
+  }
+
+  /** Records an output of another tab's run, which is that tab's unsaved work. */
+  changedElsewhere(): void {
+    if (this.#isUnsaved) this.changed();
+    else this.status.textContent = "";
+  }
+
+  /** Updates the recovery copy after a run, whose end also changes which cells are out of date. */
+  keepRun(): Promise<void> {
+    if (this.#isUnsaved) this.changed();
+    return this.keep();
+  }
+
+  /** Brings the recovery copy up to date. */
+  keep(): Promise<void> {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    return this.#inTurn(() => this.#keep());
+  }
+
+  async #keep(): Promise<void> {
+    if (!this.#isUnkept) return;
+    const { made } = this.#changes;
+    this.#storeDraft();
+    try {
+      await fetchJson("PUT", this.#url("/api/recovery", this.page), this.#body(this.#seen));
+      this.#changes.kept = made;
+      this.#storeDraft();
+    } catch (error) {
+      // The page already says so if the server is down.
+      if (error instanceof ServerError)
+        this.status.textContent = `Not saved, and no recovery copy: ${error.message}`;
+    }
+  }
+
+  #storeDraft(): void {
+    const cells = this.#view.written().map(({ id, type, source, tags = [] }) => ({ id, type, source, tags }));
+    // A page that has not loaded yet must leave its draft alone.
+    if (this.#changes.made > 0)
+      storeDraft(this.page, this.#isUnkept ? { seen: this.#seen, cells, time: Date.now() } : undefined);
+  }
+
+  #body(seen: string | null): object {
+    return { seen, head: this.#head, cells: this.#view.written() };
+  }
+
+  /**
+   * Saves what the page shows. Returns true on success.
+   *
+   * @param overwrite whether to replace a file that has changed since the page read it
+   */
+  async save(overwrite = false): Promise<boolean> {
+    try {
+      await this.#inTurn(() => this.#save(overwrite));
+      return true;
+    } catch (error) {
+      const text = `Not saved: ${messageOf(error)}.`;
+      if (error instanceof ServerError && error.status === 409)
+        this.#notice.show(text, ["Save anyway", () => void this.save(true)], this.#discardChoice);
+      else this.#notice.show(`${text} Your changes are still in this page.`);
+      return false;
+    }
+  }
+
+  async #save(overwrite: boolean): Promise<void> {
+    const { made } = this.#changes;
+    const body = this.#body(overwrite ? null : this.#seen);
+    const { seen, head, backup } = await fetchJson<SavedNotebook & { head: string }>(
+      "PUT",
+      this.#url("/api/notebook", this.page),
+      body,
+    );
+    [this.#seen, this.#head, this.#changes.saved] = [seen, head, made];
+    this.#storeDraft();
+    if (!this.#isUnsaved) this.status.textContent = "Saved";
+    this.#notice.close();
+    if (backup !== undefined) this.#notice.show(`The previous file is now ${backup}.`);
+  }
+}

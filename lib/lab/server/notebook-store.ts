@@ -1,0 +1,57 @@
+/** Reads and saves a notebook's file, and detects edits that were made outside the page. */
+import { createHash } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
+import { basename, dirname, relative } from "node:path";
+import { DataError } from "../../core/errors.ts";
+import { OutputFolder } from "../../files/output-folder.ts";
+import { attempt } from "../../files/written-files.ts";
+import { type Notebook, notebookText, readNotebook, writeNotebook } from "../../notebook/notebook-file.ts";
+import { reasonOf } from "../../runs/file-error.ts";
+import type { SavedNotebook } from "../messages.ts";
+import { HttpError } from "./http-error.ts";
+
+/** A notebook, with the hash of the file that it is based on. */
+export interface BasedNotebook {
+  readonly notebook: Notebook;
+  readonly seen: string;
+}
+
+function hashOf(file: string): string {
+  if (!existsSync(file)) return "gone";
+  return createHash("sha256").update(readFileSync(file)).digest("hex").slice(0, 16);
+}
+
+/** @throws DataError if the file is not a notebook */
+export const readBased = (file: string): BasedNotebook => ({
+  seen: hashOf(file),
+  notebook: readNotebook(file),
+});
+
+/** Returns true if the file has this notebook, in any formatting. */
+export const fileHolds = (file: string, notebook: Notebook): boolean =>
+  attempt(() => notebookText(readNotebook(file))) === notebookText(notebook);
+
+/**
+ * Saves a notebook, unless the file already has it.
+ *
+ * @param seen the hash of the file as the page last saw it. If it is null, the file is backed up and replaced.
+ * @throws HttpError if the file has changed since then
+ * @throws DataError if the file cannot be written
+ */
+export function saveNotebook(file: string, notebook: Notebook, seen: string | null): SavedNotebook {
+  if (fileHolds(file, notebook)) return { seen: hashOf(file) };
+  const exists = existsSync(file);
+  if (seen !== null && seen !== hashOf(file))
+    throw new HttpError(
+      409,
+      `the file ${exists ? "has changed since this page read it" : "no longer exists"}`,
+    );
+  const [folder, name] = [dirname(file), basename(file)];
+  try {
+    const backup = seen === null && exists ? new OutputFolder(folder).keepCopy(name) : undefined;
+    writeNotebook(file, notebook);
+    return { seen: hashOf(file), backup: backup && relative(folder, backup) };
+  } catch (error) {
+    throw new DataError(`${name} cannot be written (${reasonOf(error)})`);
+  }
+}

@@ -1,0 +1,102 @@
+/**
+ * The recovery copies of a notebook, which hold unsaved work with its outputs. Each page has its own copy, so
+ * that tabs cannot overwrite each other's work. A copy is an ordinary notebook.
+ */
+import { existsSync, mkdirSync, readdirSync, renameSync, rmdirSync, rmSync, statSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { DataError } from "../../core/errors.ts";
+import { attempt } from "../../files/written-files.ts";
+import { type Cell, joined, readNotebook, writeNotebook } from "../../notebook/notebook-file.ts";
+import { isOutOfDate } from "../../notebook/out-of-date.ts";
+import { reasonOf } from "../../runs/file-error.ts";
+import type { CellResult, ListedCopy, RanCode } from "../messages.ts";
+import { HttpError } from "./http-error.ts";
+import { type BasedNotebook, fileHolds, readBased } from "./notebook-store.ts";
+import { asExecuted, withResult } from "./notebook-view.ts";
+
+/** The key in a copy's metadata for the hash of the file that it is based on. */
+const BASED_ON = "protolabBasedOn";
+
+export class RecoveryCopies {
+  readonly #file: string;
+  readonly #folder: string;
+
+  /** @param file the path of the notebook, which need not exist */
+  constructor(file: string) {
+    this.#file = file;
+    this.#folder = join(dirname(file), ".protolab", "recovery", basename(file));
+  }
+
+  #pathOf(page: string): string {
+    if (!/^[\w-]{1,64}$/.test(page)) throw new HttpError(400, "page must be 1 to 64 letters, digits, - or _");
+    return join(this.#folder, `${page}.ipynb`);
+  }
+
+  /** Returns a page's copy, or undefined if it has none or the file has all of its work. */
+  read(page: string): BasedNotebook | undefined {
+    const path = this.#pathOf(page);
+    if (!existsSync(path)) return undefined;
+    const copy = readNotebook(path);
+    const { [BASED_ON]: seen, ...metadata } = copy.metadata;
+    const notebook = { ...copy, metadata };
+    if (!fileHolds(this.#file, notebook)) return { notebook, seen: String(seen) };
+    this.drop(page);
+    return undefined;
+  }
+
+  #pages(): string[] {
+    const names = attempt(() => readdirSync(this.#folder)) ?? [];
+    return names.filter((name) => name.endsWith(".ipynb")).map((name) => basename(name, ".ipynb"));
+  }
+
+  /** Lists the readable copies that differ from the file. */
+  list(): ListedCopy[] {
+    return this.#pages()
+      .filter((page) => attempt(() => this.read(page)) !== undefined)
+      .map((page) => ({ page, time: statSync(this.#pathOf(page)).mtimeMs }));
+  }
+
+  /** @throws DataError if the copy cannot be written */
+  write(page: string, { notebook, seen }: BasedNotebook): void {
+    const path = this.#pathOf(page);
+    try {
+      writeNotebook(path, { ...notebook, metadata: { ...notebook.metadata, [BASED_ON]: seen } });
+    } catch (error) {
+      throw new DataError(`.protolab/recovery cannot be written (${reasonOf(error)})`);
+    }
+  }
+
+  /**
+   * Adds a finished run to the copy of the page that started it, because that page may have closed. Without the
+   * page, dependencies are unknown, so the outputs are marked if any cell above them is.
+   */
+  addRun(page: string, { id, ok }: RanCode, results: ReadonlyMap<string, CellResult>): void {
+    const { notebook, seen } = this.read(page) ?? readBased(this.#file);
+    let isBelowMark = false;
+    const cells = notebook.cells.map((cell): Cell => {
+      if (cell.cell_type !== "code") return cell;
+      const result = results.get(cell.id);
+      const isOld = isBelowMark || (cell.id === id ? !ok : isOutOfDate(cell));
+      if (result !== undefined)
+        return withResult(cell, result, isOld || result.source !== joined(cell.source));
+      isBelowMark ||= isOutOfDate(cell);
+      return cell;
+    });
+    this.write(page, { notebook: asExecuted({ ...notebook, cells }), seen });
+  }
+
+  drop(page: string): void {
+    rmSync(this.#pathOf(page), { force: true });
+    attempt(() => rmdirSync(this.#folder));
+  }
+
+  /** Hands the copies to the notebook's new name. */
+  moveTo(file: string): void {
+    const renamed = new RecoveryCopies(file);
+    for (const page of this.#pages()) {
+      mkdirSync(renamed.#folder, { recursive: true });
+      renameSync(this.#pathOf(page), renamed.#pathOf(page));
+    }
+    attempt(() => rmdirSync(this.#folder));
+  }
+}
