@@ -56,6 +56,7 @@ const IN_CI: readonly (string | RegExp)[] = [
   // Pages in a browser
   "scripts/e2e/lab",
   "scripts/e2e/out-of-date",
+  "scripts/e2e/workbench-controls",
   "scripts/e2e/workbench-saving",
   "scripts/e2e/workbench-tabs",
   "lib/lab/app/",

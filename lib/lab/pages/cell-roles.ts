@@ -10,6 +10,8 @@ const ROLES = [
   { tag: "key-chart", name: "Key chart" },
 ] as const;
 
+export const isRole = (tag: string): boolean => ROLES.some((role) => role.tag === tag);
+
 export const EXAMPLE_PARAMETER = "let nodes = 5; // 3 to 9";
 
 /** Returns the label of a cell's roles, which is empty if it has none. */

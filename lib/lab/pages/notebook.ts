@@ -13,6 +13,7 @@ import { Connection } from "./connection.ts";
 import { DebouncedTask } from "./debounced-task.ts";
 import { element, fetchJson } from "./dom.ts";
 import { Cell, type CellOwner } from "./editing/cell.ts";
+import { cellCommands, listenForKeys } from "./editing/cell-commands.ts";
 import { CellList } from "./editing/cell-list.ts";
 import { NotebookDocument } from "./editing/notebook-document.ts";
 import { NotebookName } from "./editing/notebook-name.ts";
@@ -53,16 +54,12 @@ const owner: CellOwner = {
     changed();
   },
   selected: (cell) => list.select(cell),
-  run: (cell, then) => {
-    void run(cell);
-    if (then === "next") list.next(cell, () => make("code"));
-  },
-  move: (cell, by) => list.move(cell, by),
-  remove: (cell) => list.remove(cell),
-  save: () => void notebook.save(),
+  perform: (command, cell) => commands[command](cell),
   above: (cell) => codeOf(list.cells.slice(0, list.cells.indexOf(cell))),
 };
 const list = new CellList(container, () => changed());
+const save = (): void => void notebook.save();
+const commands = cellCommands(list, { make, run: (cell) => void run(cell), save });
 
 /**
  * Makes the kernel load its compiler and the common types while the user types. This waits for an edit, because
@@ -75,9 +72,11 @@ function prepareCompiler(): void {
   connection.request({ ask: "complete", code, cursor: code.length, above: [] }).catch(() => {});
 }
 
-function make(type: CellView["type"]): Cell {
+function make(view: Partial<CellView> = {}): Cell {
   const id = crypto.randomUUID().slice(0, 8);
-  return new Cell({ id, type, source: "", html: "", tags: [] }, owner);
+  const cell = new Cell({ type: "code", source: "", html: "", tags: [], ...view, id }, owner);
+  cell.isUnconfirmed = cell.result !== undefined;
+  return cell;
 }
 
 /** Returns the code cells that are not blank. */
@@ -333,8 +332,8 @@ const update = button("Run out-of-date cells", () => void runOutOfDate().then(re
 const menu = element(
   "div",
   { id: "menu", class: "menu", popover: true },
-  button("+ Code", () => list.add(make("code"))),
-  button("+ Text", () => list.add(make("markdown"))),
+  button("+ Code", () => list.add(make())),
+  button("+ Text", () => list.add(make({ type: "markdown" }))),
   button("Undo", () => list.undo()),
   roles,
   button("Restart", restart),
@@ -354,7 +353,7 @@ const bar = element(
   { class: "bar", role: "toolbar", "aria-label": "Notebook" },
   button("Run all", () => void runAll().then(reveal), "main"),
   button("Stop", () => void stop().catch(complain)),
-  button("Save", () => void notebook.save()),
+  button("Save", save),
   more,
   menu,
   update,
@@ -375,7 +374,7 @@ container.addEventListener("click", (event) => {
 });
 const main = element("main", {}, bar, element("div", { class: "notebook" }, file.box, container));
 document.body.append(navigationBar("notebook"), main);
-list.listen({ run: owner.run, save: owner.save, make });
+listenForKeys(list, commands, save);
 notebook
   .open()
   .catch((error) =>

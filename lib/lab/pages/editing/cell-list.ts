@@ -2,13 +2,7 @@
  * The ordered list of cells, with selection, insertion, reordering, and deletion. Its undo history is
  * separate from the editors' histories of text edits.
  */
-import type { CellView } from "../../messages.ts";
-import type { Cell, CellOwner } from "./cell.ts";
-
-/** The notebook actions that keyboard shortcuts trigger. */
-export interface KeyActions extends Pick<CellOwner, "run" | "save"> {
-  make(type: CellView["type"]): Cell;
-}
+import type { Cell } from "./cell.ts";
 
 export class CellList {
   cells: readonly Cell[] = [];
@@ -51,6 +45,7 @@ export class CellList {
     const before = this.#undoStack.pop();
     if (before === undefined) return;
     this.#draw(before);
+    this.selected?.box.focus();
     this.#changed();
   }
 
@@ -71,12 +66,27 @@ export class CellList {
     this.#changed();
   }
 
-  /** Inserts a cell after the selected one, or before it if `before` is true. */
-  add(cell: Cell, before = false): void {
-    const at = this.cells.length === 0 || before ? this.#selectedIndex : this.#selectedIndex + 1;
-    this.#selectedIndex = at;
-    this.#change([...this.cells.slice(0, at), cell, ...this.cells.slice(at)]);
+  /** Inserts a cell below the selected one, or above it, and selects it. */
+  insert(cell: Cell, isAbove = false): void {
+    const at = this.cells.length === 0 || isAbove ? this.#selectedIndex : this.#selectedIndex + 1;
+    this.#splice(at, 0, [cell]);
+  }
+
+  /** Inserts a cell and starts editing it. */
+  add(cell: Cell, isAbove = false): void {
+    this.insert(cell, isAbove);
     cell.edit();
+  }
+
+  /** Replaces adjacent cells in one step that can be undone, and selects the cell that takes their position. */
+  replace(old: readonly Cell[], cells: readonly Cell[]): void {
+    this.#splice(this.cells.indexOf(old[0]), old.length, cells);
+  }
+
+  #splice(at: number, count: number, cells: readonly Cell[]): void {
+    this.#selectedIndex = at;
+    this.#change([...this.cells.slice(0, at), ...cells, ...this.cells.slice(at + count)]);
+    this.selected?.box.focus();
   }
 
   move(cell: Cell, by: -1 | 1): void {
@@ -89,11 +99,6 @@ export class CellList {
     cell.box.focus();
   }
 
-  remove(cell: Cell): void {
-    this.#change(this.cells.filter((one) => one !== cell));
-    this.cells[this.#selectedIndex]?.box.focus();
-  }
-
   /** Focuses the cell after `cell`, or a new one after the last, and keeps the outputs of `cell` in view. */
   next(cell: Cell, make: () => Cell): void {
     const following = this.cells[this.cells.indexOf(cell) + 1];
@@ -102,40 +107,7 @@ export class CellList {
     cell.box.scrollIntoView({ block: "nearest" });
   }
 
-  #step(by: -1 | 1): void {
+  step(by: -1 | 1): void {
     this.cells[this.#selectedIndex + by]?.box.focus();
-  }
-
-  /** Installs Jupyter-style keyboard shortcuts, which apply when a cell is selected but not being edited. */
-  listen({ run, save, make }: KeyActions): void {
-    document.addEventListener("keydown", (event) => {
-      const { key, target } = event;
-      const mod = event.ctrlKey || event.metaKey;
-      if (event.defaultPrevented) return; // An editor has already handled the key.
-      if (mod && key === "s") {
-        event.preventDefault();
-        save();
-        return;
-      }
-      const cell = this.cells.find(({ box }) => box === target);
-      if (cell === undefined) return;
-      const acts: Readonly<Record<string, () => void>> = {
-        j: () => this.#step(1),
-        ArrowDown: () => this.#step(1),
-        k: () => this.#step(-1),
-        ArrowUp: () => this.#step(-1),
-        J: () => this.move(cell, 1),
-        K: () => this.move(cell, -1),
-        a: () => this.add(make("code"), true),
-        b: () => this.add(make("code")),
-        t: () => this.add(make("markdown")),
-        x: () => this.remove(cell),
-        z: () => this.undo(),
-        Enter: () => (event.shiftKey ? run(cell, "next") : mod ? run(cell, "stay") : cell.edit()),
-      };
-      if (!Object.hasOwn(acts, key) || (mod && key !== "Enter")) return;
-      event.preventDefault();
-      acts[key]();
-    });
   }
 }

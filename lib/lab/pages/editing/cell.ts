@@ -1,12 +1,13 @@
 /** The view of one notebook cell: its editor, its outputs or rendered Markdown, and its toolbar. */
 
 import type { EditorView } from "@codemirror/view";
+import type { Command } from "../../editor-keys.ts";
 import type { CellResult, CellView, WrittenCell, WrittenCode } from "../../messages.ts";
 import { roleLabel } from "../cell-roles.ts";
 import type { Connection } from "../connection.ts";
 import { element, keyboardScrollable } from "../dom.ts";
 import { drawPlotlyFigures } from "../plotly.ts";
-import { makeEditor } from "./editor.ts";
+import { closePopup, completeOrIndent, helpOrDedent, makeEditor } from "./editor.ts";
 import { type ParameterForm, parameterForm } from "./parameter-form.ts";
 
 /** The callbacks that a cell needs from its notebook. */
@@ -14,10 +15,7 @@ export interface CellOwner {
   readonly connection: Connection;
   changed(): void;
   selected(cell: Cell): void;
-  run(cell: Cell, then: "stay" | "next"): void;
-  move(cell: Cell, by: -1 | 1): void;
-  remove(cell: Cell): void;
-  save(): void;
+  perform(command: Command, cell: Cell): void;
   /** Returns the code cells above `cell`. */
   above(cell: Cell): readonly WrittenCode[];
 }
@@ -41,6 +39,7 @@ export class Cell {
   readonly #role = element("p", { class: "role" });
   readonly #form = element("div");
   #fields: ParameterForm | null = null;
+  #html = "";
   #isSaved = true;
   #editor: EditorView | undefined;
 
@@ -68,11 +67,10 @@ export class Cell {
       this.#tools(),
     );
     this.box.addEventListener("focus", () => owner.selected(this));
-    this.#form.addEventListener("keydown", (event) => this.#formKey(event));
     this.show(html, result);
     this.#drawForm();
     if (type !== "markdown") this.#openEditor();
-    else if (source.trim() === "") this.edit();
+    else if (html.trim() === "") this.edit();
     this.#outputs.addEventListener("dblclick", () => {
       if (type === "markdown") this.edit();
     });
@@ -92,18 +90,30 @@ export class Cell {
     };
   }
 
+  /** The cell as it looks now, from which copies are made. Text that is being edited is not rendered. */
+  get view(): CellView {
+    const isEdited = this.type === "markdown" && this.box.classList.contains("editing");
+    return { ...this.written, tags: this.tags, html: isEdited ? "" : this.#html };
+  }
+
+  /** The offset of the cursor in the source. */
+  get cursor(): number {
+    return this.#openEditor().state.selection.main.head;
+  }
+
   #tools(): HTMLElement {
-    const tool = (name: string, sign: string, act: () => void): HTMLElement =>
-      element("button", { type: "button", title: name, "aria-label": name, on: { click: act } }, sign);
-    const run = this.type === "code" ? "Run this cell" : "Render this text";
+    const tool = (name: string, sign: string, command: Command): HTMLElement => {
+      const click = (): void => this.#owner.perform(command, this);
+      return element("button", { type: "button", title: name, "aria-label": name, on: { click } }, sign);
+    };
     return element(
       "div",
       { class: "tools" },
-      tool(run, "▶", () => this.#owner.run(this, "stay")),
-      ...(this.type === "markdown" ? [tool("Edit this text", "✎", () => this.edit())] : []),
-      tool("Move up", "↑", () => this.#owner.move(this, -1)),
-      tool("Move down", "↓", () => this.#owner.move(this, 1)),
-      tool("Delete this cell", "✕", () => this.#owner.remove(this)),
+      tool(this.type === "code" ? "Run this cell" : "Render this text", "▶", "run"),
+      ...(this.type === "markdown" ? [tool("Edit this text", "✎", "edit")] : []),
+      tool("Move up", "↑", "moveUp"),
+      tool("Move down", "↓", "moveDown"),
+      tool("Delete this cell", "✕", "remove"),
     );
   }
 
@@ -121,12 +131,7 @@ export class Cell {
         owner.changed();
       },
       focused: () => owner.selected(this),
-      keys: {
-        "Shift-Enter": () => owner.run(this, "next"),
-        "Mod-Enter": () => owner.run(this, "stay"),
-        "Mod-s": () => owner.save(),
-        Escape: () => this.box.focus(),
-      },
+      perform: (command) => owner.perform(command, this),
     });
     if (!this.#editor.dom.isConnected) this.#editorContainer.append(this.#editor.dom);
     return this.#editor;
@@ -155,20 +160,24 @@ export class Cell {
     this.#form.replaceChildren(...(this.#fields === null ? [] : [this.#fields.box]));
   }
 
-  /** Handles Ctrl-Enter and Shift-Enter in a form field: commits the field's value and runs the cell. */
-  #formKey(event: KeyboardEvent): void {
-    const { key, shiftKey, ctrlKey, metaKey, target } = event;
-    if (key !== "Enter" || !(shiftKey || ctrlKey || metaKey)) return;
-    event.preventDefault();
-    target?.dispatchEvent(new Event("change"));
-    this.#owner.run(this, shiftKey ? "next" : "stay");
-  }
-
   /** Opens the editor and focuses it. */
   edit(): void {
     const editor = this.#openEditor();
     this.box.classList.add("editing");
     if (this.box.isConnected) editor.focus();
+  }
+
+  /** Closes a popup if one is open, and otherwise stops editing. */
+  leave(): void {
+    if (!closePopup(this.#openEditor())) this.box.focus();
+  }
+
+  complete(): void {
+    completeOrIndent(this.#openEditor());
+  }
+
+  help(): void {
+    void helpOrDedent(this.#openEditor());
   }
 
   /** Replaces the source in a single undoable step. */
@@ -180,6 +189,7 @@ export class Cell {
   /** Replaces the outputs or the rendered text. */
   show(html: string, result?: CellResult): void {
     this.result = result;
+    this.#html = html;
     this.#showCount();
     this.#outputs.innerHTML = html;
     void drawPlotlyFigures(this.#outputs);
@@ -188,7 +198,10 @@ export class Cell {
   /** Shows the rendered Markdown, and hides the editor unless the cell is empty. */
   showRendered(html: string): void {
     this.show(html);
-    if (html.trim() !== "") this.box.classList.remove("editing");
+    if (html.trim() === "") return;
+    // A hidden editor would drop the focus, and the keys with it.
+    if (this.#editor?.hasFocus === true) this.box.focus();
+    this.box.classList.remove("editing");
   }
 
   #showCount(): void {

@@ -112,7 +112,12 @@ export class NotebookDocument {
       return NO_FILE;
     });
     const read = new Map(opened.cells.map((cell) => [cell.id, cell]));
-    const drafted = draft?.cells.map((cell) => ({ html: "", tags: [], ...read.get(cell.id), ...cell }));
+    const drafted = draft?.cells.map((cell): CellView => {
+      const before = read.get(cell.id);
+      // Text that has changed since it was rendered opens in its editor.
+      const html = cell.type === "code" || cell.source === before?.source ? before?.html : undefined;
+      return { tags: [], ...before, ...cell, html: html ?? "" };
+    });
     this.#seen = draft === undefined ? opened.seen : (draft.seen ?? "");
     this.#head = opened.head;
     this.#view.fill(opened, drafted ?? opened.cells);
