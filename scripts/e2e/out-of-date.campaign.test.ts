@@ -1,12 +1,14 @@
 /**
  * Tests in a real browser that the workbench marks and reruns stale cells after a file or parameter changes,
- * and that a first edit runs the cells that it needs.
+ * that a first edit runs the cells that it needs, and that an app leaves the editor alone.
  */
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { save, writeCells } from "./editor.fixture.ts";
+import { setTimeout as pause } from "node:timers/promises";
+import { attempt } from "../../lib/files/written-files.ts";
+import { inFile, newEditor, onPage, press, run, save, writeCells } from "./editor.fixture.ts";
 import { choose, LONG, ran, skip, textOf, withLab } from "./lab.fixture.ts";
 
 const CELLS = {
@@ -70,13 +72,37 @@ test(
         counts,
         "an independent cell must not rerun",
       );
-      await save(page);
-      // The app view shows the same notebook without its code, and reuses the kernel's state.
-      const app = await lab.open("/app?path=sums.ipynb");
-      assert.match(await textOf(app, '[data-cell="appends"] .outputs'), /4,12/);
-      await app.fill("#factor", "5");
-      await app.keyboard.press("Tab");
-      await app.waitForSelector('[data-cell="appends"]:not(.old) .outputs:has-text("4,20")');
-      assert.match(app.url(), /#factor=5$/);
     }),
+);
+
+test("an app has its own kernel, which changes nothing in the editor and ends with the app", { skip }, () =>
+  withLab(async (lab) => {
+    const page = await newEditor(lab, "both.ipynb", {
+      parameters: "let nodes = 5; // 3 to 9",
+      copies: 'nodes - 1 + " copies"',
+      pid: "process.pid",
+      writes: 'import { writeFileSync as keep } from "node:fs"; keep("n.txt", String(nodes));',
+    });
+    await press(page, "Run all");
+    await ran(page);
+    const before = await onPage(page);
+    const app = await lab.open("/app?path=both.ipynb");
+    const pid = Number(await textOf(app, '[data-cell="pid"] .outputs pre'));
+    await app.getByRole("slider").press("End");
+    await app.waitForSelector('[data-cell="copies"]:not(.old) .outputs:has-text("8 copies")');
+    await app.getByText("All results are up to date").waitFor();
+    assert.match(app.url(), /#nodes=9$/);
+    assert.deepEqual(await onPage(page), before);
+    assert.equal(readFileSync(join(lab.folder, "n.txt"), "utf8"), "5");
+    await run(page, 1);
+    await save(page);
+    assert.deepEqual(inFile(join(lab.folder, "both.ipynb")), before);
+    assert.deepEqual(before[1], ['nodes - 1 + " copies"', "4 copies", false]);
+    assert.match(await textOf(app, '[data-cell="copies"] .outputs'), /8 copies/);
+    const isAlive = (id: number): boolean => attempt(() => process.kill(id, 0)) === true;
+    assert.ok(isAlive(pid));
+    await app.close();
+    for (const end = performance.now() + LONG / 4; isAlive(pid) && performance.now() < end; ) await pause(50);
+    assert.deepEqual([pid, Number(before[2][1])].map(isAlive), [false, true]);
+  }),
 );

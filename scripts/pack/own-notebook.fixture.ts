@@ -94,7 +94,6 @@ async function useApp(app: Page, rates: string): Promise<void> {
   await shows("8 servers");
   assert.match(await download("Save SVG"), /^my pool\.svg .*<svg.*8 servers/s);
   await checkScreen(app, "moved");
-  // The server still has the outputs for 8 servers.
   await app.goto(app.url().split("#")[0]);
   await shows("4 servers");
   writeFileSync(rates, "rate\n100\n200\n");

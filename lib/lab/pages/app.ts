@@ -64,16 +64,7 @@ const listener: RunnerListener = {
     if (progress !== undefined && sectionOf(cell)?.classList.contains("running") === true)
       status.textContent = `Computing… ${progress}`;
   },
-  started(ran) {
-    freshness.kernelStarted();
-    for (const one of ran) freshness.ran(cells, one);
-    if (ran.length > 0) refresh();
-  },
-  ranElsewhere(ran) {
-    // Recomputing now would change the variables in the middle of that tab's run.
-    showRun(ran);
-    status.textContent = verdict();
-  },
+  restarted: () => freshness.kernelStarted(),
   filesChanged(files) {
     const before = freshness.outOfDate(cells).size;
     freshness.filesChanged(files);

@@ -1,4 +1,4 @@
-/** The two backends that run the cells of a notebook app: a web worker, and the workbench's kernel. */
+/** The two backends that run the cells of a notebook app: a web worker, and a kernel of the workbench. */
 import type { CellReply, CellRequest, FileStates, NotebookEvent, RanCode, WrittenCode } from "../messages.ts";
 import { Connection } from "./connection.ts";
 import { newWorker } from "./hosting.ts";
@@ -6,10 +6,8 @@ import { newWorker } from "./hosting.ts";
 /** Receives events from a `CellRunner`. */
 export interface RunnerListener {
   shown(cell: string, html: string): void;
-  /** Called when the runner starts or reconnects. Only the variables of the cells in `ran` still exist. */
-  started(ran: readonly RanCode[]): void;
-  /** Called when another tab has run a cell in the same kernel. */
-  ranElsewhere(ran: RanCode): void;
+  /** Called when the runner has lost its variables. */
+  restarted(): void;
   filesChanged(files: FileStates): void;
   renamed(): void;
   lost(why: string): void;
@@ -69,36 +67,35 @@ export function workerRunner(changed: () => Record<string, string>, listener: Ru
         if (end !== finish || worker !== old || !isStopped) return;
         old.terminate();
         worker = undefined;
-        listener.started([]);
+        listener.restarted();
         finish(null);
       }, STOP_TIMEOUT_MS);
     },
   };
 }
 
-/** Returns a runner that executes cells in the notebook's kernel. */
+/** Returns a runner that executes cells in a kernel of the app's own. */
 export function kernelRunner(listener: RunnerListener): CellRunner {
   let isStopped = false;
   let ran: RanCode | undefined;
-  let own: WrittenCode | undefined;
   const handleEvent = (event: NotebookEvent): void => {
     if ("kernel" in event) {
-      if (event.kernel !== "ready" || event.ran !== undefined) listener.started(event.ran ?? []);
+      if (event.kernel !== "ready") listener.restarted();
       if (event.kernel === "ended" && event.why !== undefined)
         listener.lost(`Kernel not running: ${event.why}`);
     } else if ("files" in event) listener.filesChanged(event.files);
     else if ("renamed" in event) listener.renamed();
     else if (!("cell" in event)) return;
     else if (event.is === "shown") listener.shown(event.cell, event.html);
-    else if (event.is !== "finished" || event.ran === undefined) return;
-    else if (event.cell === own?.id && event.ran.source === own.source) [ran, own] = [event.ran, undefined];
-    else listener.ranElsewhere(event.ran);
+    else if (event.is === "finished") ({ ran } = event);
   };
-  const connection = new Connection(handleEvent, () => listener.lost("The workbench is not responding."));
+  const connection = new Connection("/api/live-app", handleEvent, () =>
+    listener.lost("The workbench is not responding."),
+  );
   connection.follow(0);
   return {
     run: async ({ id, source }) => {
-      [isStopped, ran, own] = [false, undefined, { id, source }];
+      [isStopped, ran] = [false, undefined];
       const ok = await connection.request<boolean>({ ask: "run", cell: id, code: source });
       return isStopped ? null : (ran ?? { id, source, ok });
     },

@@ -13,6 +13,7 @@ interface PendingRequest {
 const RECONNECT_DELAY_MS = 2000;
 
 export class Connection {
+  readonly #route: string;
   readonly #onEvent: (event: NotebookEvent) => void;
   readonly #onDisconnect: () => void;
   /** The server's time of the newest outputs that the page has. */
@@ -23,8 +24,16 @@ export class Connection {
   #socket: WebSocket | undefined;
   #next = 0;
 
-  /** @param onDisconnect called when the connection closes or cannot be opened */
-  constructor(onEvent: (event: NotebookEvent) => void, onDisconnect: () => void) {
+  /**
+   * @param route `/api/live` for the kernel that editors share, or `/api/live-app` for one that ends with the connection
+   * @param onDisconnect called when the connection closes or cannot be opened
+   */
+  constructor(
+    route: "/api/live" | "/api/live-app",
+    onEvent: (event: NotebookEvent) => void,
+    onDisconnect: () => void,
+  ) {
+    this.#route = route;
     this.#onEvent = onEvent;
     this.#onDisconnect = onDisconnect;
   }
@@ -52,7 +61,7 @@ export class Connection {
 
   /** Connects, which also starts the kernel. Reconnects automatically whenever the socket closes. */
   #open(): void {
-    const socket = new WebSocket(`ws://${location.host}${urlOf("/api/live")}`);
+    const socket = new WebSocket(`ws://${location.host}${urlOf(this.#route)}`);
     this.#socket = socket;
     socket.onopen = () => {
       this.#catchUp();

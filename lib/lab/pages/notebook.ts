@@ -40,7 +40,7 @@ let isKernelReady = false;
 let isCompilerPrepared = false;
 const queue = new RunQueue(execute);
 
-const connection = new Connection(handleEvent, () => {
+const connection = new Connection("/api/live", handleEvent, () => {
   isKernelReady = false;
   kernel.textContent = "The workbench is not responding. Your changes are kept in this browser.";
   for (const cell of list.known.values()) cell.isRunning = false;

@@ -67,7 +67,8 @@ export class LiveKernel {
   readonly #inputs: InputFiles;
   #state: "starting" | "ready" | "ended" = "ended";
 
-  #isEnded = false;
+  /** Resolves when the kernel has exited for good. */
+  #ending: Promise<void> | undefined;
 
   /**
    * @param folder the notebook's folder
@@ -118,7 +119,7 @@ export class LiveKernel {
 
   /** Starts the kernel if it is not running, and preloads Protolab so that the first cell runs quickly. */
   start(): Promise<KernelClient> {
-    if (this.#isEnded) return Promise.reject(new Error("the notebook is closed"));
+    if (this.#ending !== undefined) return Promise.reject(new Error("the notebook is closed"));
     this.#kernel ??= this.#launch().catch((error: unknown) => {
       this.#kernel = undefined;
       this.#emit({ kernel: "ended", why: messageOf(error) });
@@ -152,6 +153,8 @@ export class LiveKernel {
     this.#running.add(run);
     this.#emit({ cell, is: "running" });
     const started = this.start();
+    // A canceled cell never awaits the kernel.
+    started.catch(() => {});
     const before = this.#queueTail;
     let end = (): void => {};
     this.#queueTail = new Promise<void>((resolve) => {
@@ -317,8 +320,12 @@ export class LiveKernel {
   }
 
   /** Stops the kernel for good. */
-  async end(): Promise<void> {
-    this.#isEnded = true;
+  end(): Promise<void> {
+    this.#ending ??= this.#shutDown();
+    return this.#ending;
+  }
+
+  async #shutDown(): Promise<void> {
     clearTimeout(this.#timer);
     this.#inputs.end();
     const kernel = await this.#kernel?.catch(() => undefined);

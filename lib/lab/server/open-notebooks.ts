@@ -32,25 +32,32 @@ type PageRequest = { readonly id: number } & (
   | ({ readonly ask: "render" } & Pick<WrittenCell, "source" | "attachments">)
 );
 
-/** How long a kernel stays alive after its last tab closes, so that variables survive a reload. */
+/** How long a kernel stays alive after its last editor closes, so that variables survive a reload. */
 const IDLE_TIMEOUT_MS = 600_000;
 
 /** The maximum size of a WebSocket message. Requests contain only cell sources. */
 const MAX_MESSAGE_BYTES = 1 << 24;
 
-interface Open {
+/** A kernel and the tabs that use it. */
+interface Session {
   /** The path of the notebook. A rename keeps its folder, in which the kernel started. */
   file: string;
   readonly live: LiveKernel;
   readonly sockets: Set<WebSocket>;
+}
+
+/** The session that a notebook's editors share. */
+interface Open extends Session {
   end: NodeJS.Timeout | undefined;
 }
 
 export class OpenNotebooks {
   readonly #open = new Map<string, Open>();
+  /** Each app has its own session, so that its sliders change nothing in an editor. */
+  readonly #apps = new Set<Session>();
   readonly #upgrades = new WebSocketServer({ noServer: true, maxPayload: MAX_MESSAGE_BYTES });
 
-  /** Returns the kernel of a file, which all its tabs share. */
+  /** Returns the kernel of a file, which all its editors share. */
   of(file: string): LiveKernel {
     return this.#openOf(file).live;
   }
@@ -94,38 +101,51 @@ export class OpenNotebooks {
     const open = this.#openOf(from);
     this.#open.delete(from);
     this.#open.set(to, open);
-    open.file = to;
     attempt(() => new RecoveryCopies(from).moveTo(to));
-    for (const socket of open.sockets) socket.send(JSON.stringify({ renamed: name } satisfies NotebookEvent));
+    for (const session of [open, ...this.#apps].filter(({ file }) => file === from)) {
+      session.file = to;
+      for (const socket of session.sockets)
+        socket.send(JSON.stringify({ renamed: name } satisfies NotebookEvent));
+    }
   }
 
   /** Accepts the WebSocket of a page that has passed the access checks. */
-  connect(file: string, request: IncomingMessage, stream: Duplex, head: Buffer): void {
-    this.#upgrades.handleUpgrade(request, stream, head, (socket) => this.#join(file, socket));
+  connect(file: string, isApp: boolean, request: IncomingMessage, stream: Duplex, head: Buffer): void {
+    this.#upgrades.handleUpgrade(request, stream, head, (socket) => {
+      const session = isApp ? this.#joinApp(file, socket) : this.#joinEditors(file, socket);
+      socket.on("message", (text) => void this.#reply(session, socket, String(text)));
+      // A dropped connection is normal, for example when a tab closes.
+      socket.on("error", () => socket.terminate());
+      // The kernel should be ready for the first cell. `start` has already reported any failure to the pages.
+      session.live.start().catch(() => {});
+    });
   }
 
-  /** Adds a tab to a notebook, and starts the kernel so that it is ready for the first cell. */
-  #join(file: string, socket: WebSocket): void {
+  #joinEditors(file: string, socket: WebSocket): Session {
     const open = this.#openOf(file);
     clearTimeout(open.end);
-    socket.on("message", (text) => void this.#reply(open, socket, String(text)));
-    // A dropped connection is normal, for example when a tab closes.
-    socket.on("error", () => socket.terminate());
     socket.on("close", () => {
       open.sockets.delete(socket);
       if (open.sockets.size === 0) this.#scheduleShutdown(open);
     });
     open.sockets.add(socket);
-    // `start` has already reported any failure to the pages.
-    open.live.start().catch(() => {});
+    return open;
   }
 
-  async #reply(open: Open, socket: WebSocket, text: string): Promise<void> {
+  #joinApp(file: string, socket: WebSocket): Session {
+    const live = new LiveKernel(dirname(file), (event) => socket.send(JSON.stringify(event)));
+    const app = { file, live, sockets: new Set([socket]) };
+    this.#apps.add(app);
+    socket.on("close", () => void live.end().then(() => this.#apps.delete(app)));
+    return app;
+  }
+
+  async #reply(session: Session, socket: WebSocket, text: string): Promise<void> {
     let id = -1;
     try {
       const request = JSON.parse(text) as PageRequest;
       ({ id } = request);
-      socket.send(JSON.stringify({ id, answer: (await handleRequest(open, request)) ?? null }));
+      socket.send(JSON.stringify({ id, answer: (await handleRequest(session, request)) ?? null }));
     } catch (error) {
       socket.send(JSON.stringify({ id, error: messageOf(error) }));
     }
@@ -141,19 +161,17 @@ export class OpenNotebooks {
   }
 
   async end(): Promise<void> {
-    const all = [...this.#open.values()];
+    const all = [...this.#open.values(), ...this.#apps];
+    for (const { end } of this.#open.values()) clearTimeout(end);
     this.#open.clear();
-    for (const { end, sockets } of all) {
-      clearTimeout(end);
-      for (const socket of sockets) socket.close();
-    }
+    for (const { sockets } of all) for (const socket of sockets) socket.close();
     await Promise.all(all.map(({ live }) => live.end()));
     // Do not wait for pages that have not completed the close handshake.
     for (const { sockets } of all) for (const socket of sockets) socket.terminate();
   }
 }
 
-async function handleRequest({ file, live }: Open, request: PageRequest): Promise<unknown> {
+async function handleRequest({ file, live }: Session, request: PageRequest): Promise<unknown> {
   switch (request.ask) {
     case "run":
       return live.run(request.cell, request.code, request.page);

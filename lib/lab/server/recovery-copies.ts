@@ -6,8 +6,14 @@ import { existsSync, mkdirSync, readdirSync, renameSync, rmdirSync, rmSync, stat
 import { basename, dirname, join } from "node:path";
 import { DataError } from "../../core/errors.ts";
 import { attempt } from "../../files/written-files.ts";
-import { type Cell, joined, readNotebook, writeNotebook } from "../../notebook/notebook-file.ts";
-import { isOutOfDate } from "../../notebook/out-of-date.ts";
+import {
+  type Cell,
+  joined,
+  type Notebook,
+  readNotebook,
+  writeNotebook,
+} from "../../notebook/notebook-file.ts";
+import { filesOf, hasWritten, isOutOfDate, withFiles } from "../../notebook/out-of-date.ts";
 import { reasonOf } from "../../runs/file-error.ts";
 import type { CellResult, ListedCopy, RanCode } from "../messages.ts";
 import { HttpError } from "./http-error.ts";
@@ -83,6 +89,20 @@ export class RecoveryCopies {
       return cell;
     });
     this.write(page, { notebook: asExecuted({ ...notebook, cells }), seen });
+  }
+
+  /** Flags the cells that wrote a file in an unsaved run, so that an app does not overwrite that file. */
+  withWrites(notebook: Notebook): Notebook {
+    const unsaved = this.#pages().flatMap((page) => attempt(() => this.read(page))?.notebook.cells ?? []);
+    const ids = new Set(
+      unsaved.flatMap((cell) => (cell.cell_type === "code" && hasWritten(cell) ? cell.id : [])),
+    );
+    const cells = notebook.cells.map((cell) =>
+      cell.cell_type === "code" && ids.has(cell.id)
+        ? withFiles(cell, { files: filesOf(cell), writes: true })
+        : cell,
+    );
+    return { ...notebook, cells };
   }
 
   drop(page: string): void {

@@ -88,8 +88,9 @@ export async function startLab(options: LabOptions): Promise<Lab> {
       guard.checkSource(request);
       guard.checkToken(request);
       const url = new URL(request.url ?? "/", "http://lab");
-      if (url.pathname !== "/api/live") throw new HttpError(404, "no such page");
-      notebooks.connect(notebookIn(folder, url.searchParams.get("path")), request, stream, head);
+      const isApp = url.pathname === "/api/live-app";
+      if (!isApp && url.pathname !== "/api/live") throw new HttpError(404, "no such page");
+      notebooks.connect(notebookIn(folder, url.searchParams.get("path")), isApp, request, stream, head);
     } catch (error) {
       stream.end(`HTTP/1.1 ${statusOf(error)} Refused\r\nConnection: close\r\n\r\n`);
     }
@@ -313,10 +314,10 @@ class Routes {
     return { seen, head, cells, files, isShipped: isShipped(file), isCopy, at: serverTime() };
   }
 
-  /** Renders a notebook as an app. */
+  /** Renders a saved notebook as an app. */
   #app(path: string | null): string {
     const file = notebookIn(this.#folder, path);
-    const notebook = readNotebook(file);
+    const notebook = new RecoveryCopies(file).withWrites(readNotebook(file));
     const name = this.#folder.nameOf(file);
     const edit = `<a href="/notebook?path=${encodeURIComponent(name)}">Edit ${escapeHtml(name)}</a>`;
     const head = `<header class="top"><a class="name" href="/">Protolab</a><nav aria-label="Pages">${edit}</nav></header>`;
