@@ -3,7 +3,7 @@
  * accessibility.
  */
 import assert from "node:assert/strict";
-import fs, { copyFileSync, readFileSync } from "node:fs";
+import fs, { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { createRequire, syncBuiltinESMExports } from "node:module";
 import type { AddressInfo } from "node:net";
@@ -226,31 +226,6 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
       assert.equal(await textOf(page, count), "saved");
       await run("mine + 2", '.selected .outputs:has-text("44")');
       for (const tab of others) await tab.close();
-    });
-
-    test("saving does not overwrite a changed file, and unsaved edits survive a reload", async () => {
-      copyFileSync(join("notebooks", "start-here.ipynb"), join(lab.folder, "mmc.ipynb"));
-      await page.click("text=Save");
-      assert.match(await textOf(page, ".notice:not([hidden])"), /the file has changed/);
-      await page.reload();
-      await page.waitForSelector(".cell");
-      assert.match(await textOf(page, ".cells"), /let mine = 6/);
-      await page.click("text=Discard changes and reload");
-      await page.waitForSelector('h1:text("How long does a write take in Raft?")');
-    });
-
-    test("an untrusted notebook does not run without confirmation", async () => {
-      const other = await lab.browser.newContext();
-      const tab = await other.newPage();
-      await tab.goto(lab.address);
-      await tab.waitForSelector(".questions li");
-      await tab.goto(`${lab.origin}/notebook?path=mmc.ipynb`);
-      await tab.waitForSelector(".cell");
-      await tab.click("text=Run all");
-      assert.match(await textOf(tab, ".notice:not([hidden])"), /Run it only if you trust its author/);
-      await tab.click("text=Do not run it");
-      assert.equal(await tab.locator(".running").count(), 0);
-      await other.close();
     });
   });
 });

@@ -324,6 +324,7 @@ test("every key, button, and menu item of the editor does its job", { skip }, ()
       ["Run it", ">1 → 1"],
     ]) {
       await cellAt(page, 0).press("Control+Enter");
+      await page.getByText("Run it only if you trust its author").waitFor();
       await press(page, answer);
       await idle(page);
       await shows(page, cell);
