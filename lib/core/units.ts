@@ -26,6 +26,13 @@ export type Dimensionless = number;
 /** The physical dimension of a parameter. `one` means dimensionless. */
 export type Dimension = "time" | "size" | "bandwidth" | "rate" | "timePerByte" | "one";
 
+/** A unit as it is written. It has a dimension and a size in SI units only if it has one meaning, which `KB` does not. */
+export interface WrittenUnit {
+  readonly text: string;
+  readonly dimension?: Dimension;
+  readonly factor?: number;
+}
+
 /**
  * Conversion factor from each unit to the base unit. Decimal prefixes are powers of 1000, and binary prefixes
  * are powers of 1024.

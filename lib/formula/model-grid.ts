@@ -1,4 +1,5 @@
 /** Evaluates a model over columns of inputs, using a generated loop if code generation is allowed. */
+import { withUnitTexts } from "../core/cell-units.ts";
 import { checkNames, DomainError, orElse, show, UnstableError, UsageError } from "../core/errors.ts";
 import { buildWherePossible } from "./model-code.ts";
 import { type GridFunction, gridSource } from "./model-loop.ts";
@@ -72,9 +73,9 @@ export function tableOf(workings: () => Workings): AnyModel["table"] {
 
 function readGrid(
   w: Workings,
-  given: Given,
+  row: Given,
 ): { readonly values: unknown[]; readonly columns: Set<string>; readonly length: number } {
-  const { id, inputs } = w.definition;
+  const [{ id, inputs }, given] = [w.definition, withUnitTexts(row)];
   checkInputNames(w, Object.getOwnPropertyNames(given));
   const columns = new Set<string>();
   let length = -1;

@@ -2,6 +2,7 @@
  * Evaluates a model at one point: parses its inputs, runs the generated code, and rejects non-finite results.
  */
 
+import { withUnitTexts } from "../core/cell-units.ts";
 import { checkNames, DomainError, show, UnstableError, UsageError } from "../core/errors.ts";
 import { domainText, readParameter } from "../core/settings/parameters.ts";
 import type { Notation } from "./equation.ts";
@@ -60,8 +61,8 @@ export function checkInputNames({ definition, names }: Workings, given: readonly
   checkNames(definition.id, "parameter", unknown, settable);
 }
 
-export function readAll(w: Workings, given: Given): Values {
-  const { id, inputs } = w.definition;
+export function readAll(w: Workings, row: Given): Values {
+  const [{ id, inputs }, given] = [w.definition, withUnitTexts(row)];
   if (given === null || typeof given !== "object")
     throw new UsageError(`${id}: inputs must be an object, got ${show(given)}`);
   checkInputNames(w, Object.getOwnPropertyNames(given));

@@ -1,5 +1,6 @@
 /** Builds a named system, either a protocol or a product, from its settings. */
 
+import { withUnitTexts } from "../core/cell-units.ts";
 import { UsageError, unknownName } from "../core/errors.ts";
 import { preferredName, preferredNames, storedKey } from "../core/settings/preferred-names.ts";
 import { readSettings, type Settings, without } from "../core/settings/setting-texts.ts";
@@ -211,7 +212,8 @@ export function dimensionsOf(names: readonly string[]): Record<string, Dimension
 }
 
 /** Replaces the lists, objects, and distributions among a scenario's settings by their texts. */
-export function withTexts(systems: readonly string[], settings: object): PointShape {
+export function withTexts(systems: readonly string[], given: object): PointShape {
+  const settings = withUnitTexts(given);
   if (typeof settings !== "object" || settings === null || Array.isArray(settings)) return settings as never;
   const named = Reflect.get(settings, SYSTEM);
   const all = typeof named === "string" ? [named] : systems;

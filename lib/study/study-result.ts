@@ -1,6 +1,7 @@
 /** The result of a study: its rows, and methods that turn them into tables, charts, and files. */
 
 import type { Chart } from "../charts/chart.ts";
+import { withUnitTexts } from "../core/cell-units.ts";
 import { UsageError } from "../core/errors.ts";
 import { fileNotes } from "../core/spec/file-notes.ts";
 import type { Warning } from "../core/warning.ts";
@@ -172,7 +173,7 @@ export class StudyResult<P extends PointShape = PointShape>
    * @throws UsageError unless exactly one row matches
    */
   at(point: Partial<P>): StudyRow<P> {
-    const wanted = Object.entries(point);
+    const wanted = Object.entries(withUnitTexts(point));
     const found = this.rows.filter((row) => wanted.every(([name, value]) => row.point[name] === value));
     if (found.length === 0 && wanted.every(([name]) => name in (this.rows[0]?.point ?? {}))) {
       const matches = readSelector("study: point", point as PointShape, (name) => this.study.unitOf(name));

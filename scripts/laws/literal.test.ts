@@ -109,7 +109,7 @@ test("a file's cells are the rows that are read and the points that are drawn", 
     const [table, path] = [tableOf(pick, x, y), join(folder, `${seed}.${dialect}`)];
     const text = DIALECTS[dialect](table);
     writeFileSync(path, text);
-    const rows = readRows(path);
+    const rows = readRows(path, { warn() {} });
     const names = Object.keys(table[0]);
     assertAlike(
       rows.map((row) => names.map((name) => row[name])),
@@ -213,71 +213,29 @@ test("every line of a file is a row, or is named as left out", (t) => {
 });
 
 test("rows of several files are drawn in one unit, or are refused", (t) => {
-  const folder = scratchFolder(t);
+  const path = join(scratchFolder(t), "overwritten.csv");
   const seconds = { us: 1e-6, ms: 1e-3, s: 1 };
-  let drawn = 0;
   for (let seed = 0; seed < cases(300); seed++) {
     const pick = choices(seed);
-    const [y, units] = [`wait${seed}`, pick.shuffled(["us", "ms", "s"] as const).slice(0, 2)];
+    const units = pick.shuffled(["us", "ms", "s"] as const).slice(pick.below(3));
     const values = units.map((_, i) => [1 + pick.below(3), 5 + i]);
-    const notes: string[] = [];
+    // The series differ only in the unit of their column.
     const rows = units.flatMap((unit, i) => {
-      const path = join(folder, `${seed}-${i}.csv`);
-      writeFileSync(path, [`n,${y}`, ...values[i].map((value, n) => `${n},${value} ${unit}`)].join("\n"));
-      return readRows(path, { warn: (note) => notes.push(note) }).map((row) => ({ ...row, system: unit }));
+      writeFileSync(
+        path,
+        ["n,gap,wait", ...values[i].map((value, n) => `${n},1 ${unit},${value} ${unit}`)].join("\n"),
+      );
+      return readRows(path, { warn() {} }).map((row) => ({ ...row, copied: true }));
     });
-    assert.match(String(notes), /pass \{ units/);
-    const added = pick.of([[], [{ n: 0, [y]: 77, system: "own" }]]);
-    const draw = () => linesIn(plot([...rows, ...added], { x: "n", y, yUnit: "ms" }));
-    if (added.length > 0 || values[0][0] === values[1][0]) assert.throws(draw, /has no known unit/);
-    else {
-      assertAlike(
-        draw(),
-        values.map((line, i) => line.map((value, n) => [n, 1000 * value * seconds[units[i]]])),
-        y,
-      );
-      drawn++;
-    }
+    const added = pick.of([[], [], [{ n: 2, wait: 77 }]]);
+    const options = pick.of([{ yUnit: "ms" }, { yLabel: "Wait (ns)" }]);
+    const draw = () => linesIn(plot([...rows, ...added], { x: "n", y: "wait", ...options }));
+    const perSecond = "yUnit" in options ? 1e3 : 1e9;
+    const expected = values.map((line, i) =>
+      line.map((value, n) => [n, perSecond * value * seconds[units[i]]]),
+    );
+    // A number of unknown unit is read in seconds, if yUnit declares that.
+    if (added.length === 0) assertAlike(draw(), expected, `${units} ${values}`);
+    else if (String(units) !== "s" || "yLabel" in options) assert.throws(draw, /has no known unit/);
   }
-  assert.ok(drawn > cases(300) / 10);
-});
-
-test("rows made in code are drawn alike before and after a file with some of their values is read", (t) => {
-  const folder = scratchFolder(t);
-  t.mock.method(console, "error", () => {});
-  for (let seed = 0; seed < cases(200); seed++) {
-    const pick = choices(seed);
-    const [y, path, unit] = [`delay${seed}`, join(folder, `${seed}.csv`), pick.of(["ms", "us", "kB"])];
-    const values = pick.shuffled([5, 10, 20]);
-    // The file has the same values in other rows, or the same rows with another column.
-    const [shift, more] = pick.of([
-      [1, ""],
-      [2, ",1"],
-      [0, ",1"],
-    ] as const);
-    const options = { x: "n", y, ...pick.of([{}, { yUnit: unit }, { yLabel: "Wait (s)" }]) };
-    const draw = (): string =>
-      JSON.stringify(
-        plot(
-          values.map((value, n) => ({ n, [y]: value })),
-          options,
-        ),
-      );
-    const before = draw();
-    const lines = values.map((_, n) => `${n},${values[(n + shift) % 3]} ${unit}${more}`);
-    writeFileSync(path, [`n,${y}${more && ",run"}`, ...lines].join("\n"));
-    readRows(path);
-    assert.equal(draw(), before);
-  }
-});
-
-test("values that have left their file's rows get a warning before they are read in SI units", (t) => {
-  const path = join(scratchFolder(t), "parts.csv");
-  const { mock } = t.mock.method(console, "error", () => {});
-  writeFileSync(path, "n,lag,host\n1,5 ms,a\n2,7 ms,a");
-  const rows = readRows(path).map(({ n, lag }) => ({ n, lag }));
-  plot(rows, { x: "n", y: "lag" });
-  assert.equal(mock.callCount(), 0);
-  plot(rows, { x: "n", y: "lag", yUnit: "ms" });
-  assert.match(String(mock.calls[0]?.arguments), /name the column "lag \(ms\)"/);
 });

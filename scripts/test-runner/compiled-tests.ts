@@ -35,7 +35,7 @@ export const APPENDED: Readonly<Record<string, string>> = {
   "lib/lab/explore/catalog.ts": restoring("described", "ownModels"),
   "lib/protocols/registry.ts": restoring("defined", "standIns"),
   "lib/scenario/source.ts": restoring("protocolFiles"),
-  "lib/study/results/record-origin.ts": restoring("results", "files"),
+  "lib/study/results/record-origin.ts": restoring("results"),
 };
 
 /** Matches the comments and imports at the start of a file, up to the end of the last import. */

@@ -7,6 +7,7 @@
  * >= 0, got -1`.
  */
 
+import { withUnitTexts } from "../cell-units.ts";
 import {
   type Distribution,
   type DistributionInput,
@@ -187,7 +188,7 @@ export function readParameters<T extends ParameterTable>(
 ): ValuesOf<T> {
   const { text = false } = options;
   const distributions: Record<string, string> = {};
-  const stated = withImplied(table, withStoredKeys(where, table, given));
+  const stated = withImplied(table, withStoredKeys(where, table, withUnitTexts(given)));
   const filled = fillTable<Parameter>(where, table, stated, (key, value, p) => {
     const name = preferredName(table, key);
     if (!isVarying(p) || !isDistributionInput(value)) return readParameter(where, name, value, p, text);

@@ -1,6 +1,7 @@
 /** Reads one column of a user's table as numbers in one unit, if all of its cells allow that. */
+import type { WrittenUnit } from "../../core/units.ts";
 import { isGap } from "./numerals.ts";
-import { converted, type WrittenUnit, writtenUnit } from "./written-unit.ts";
+import { converted, writtenUnit } from "./written-unit.ts";
 
 /** Matches a number with at most one decimal mark. Any other mark must separate thousands. */
 const NUMERAL =

@@ -2,12 +2,13 @@
 
 import { groupBy } from "../../core/collections/records.ts";
 import { checkNames, DataError, show } from "../../core/errors.ts";
+import type { WrittenUnit } from "../../core/units.ts";
 import { cellsText } from "./column-names.ts";
 import { type HeadedTable, readHeadedTable } from "./headed-table.ts";
 import { amountsIn, type NumericColumn, numbersIn, numericColumn } from "./literal-column.ts";
 import { type Mark, Numerals } from "./numerals.ts";
 import { isTotal, type SheetRow } from "./sheet.ts";
-import { splitHeading, type WrittenUnit, writtenUnit } from "./written-unit.ts";
+import { splitHeading, writtenUnit } from "./written-unit.ts";
 
 export interface LiteralColumn {
   readonly heading: string;
@@ -16,6 +17,8 @@ export interface LiteralColumn {
   readonly bounds?: readonly (readonly number[])[];
   /** The unit that the cells or a row of units state. */
   readonly unit?: WrittenUnit | undefined;
+  /** True if the first cell chose that unit, because neither the heading nor the caller names one. */
+  readonly hasCellUnit?: boolean;
 }
 
 export interface LiteralTable {
@@ -42,7 +45,14 @@ function takeFooters(rows: SheetRow[]): SheetRow[] {
   return footers;
 }
 
-type Units = Readonly<Record<string, string>>;
+export interface LiteralOptions {
+  /** The decimal mark, if the caller states it. */
+  readonly decimal?: Mark | undefined;
+  /** The units to which the cells of some columns are converted. */
+  readonly units?: Readonly<Record<string, string>> | undefined;
+  /** Whether the other columns stay text if their cells have units. */
+  readonly keepUnits?: boolean | undefined;
+}
 
 class Reader {
   readonly notes: string[] = [];
@@ -50,17 +60,26 @@ class Reader {
   private readonly rows: readonly SheetRow[];
   private readonly decimal: Mark | undefined;
   private readonly numeric: readonly (NumericColumn | undefined)[];
+  /** The unit that each column's heading or the caller names. */
+  private readonly named: readonly (WrittenUnit | undefined)[];
 
-  constructor(table: HeadedTable, rows: readonly SheetRow[], decimal: Mark | undefined, units: Units) {
+  constructor(
+    table: HeadedTable,
+    rows: readonly SheetRow[],
+    { decimal, units = {}, keepUnits }: LiteralOptions,
+  ) {
     this.table = table;
     this.rows = rows;
     this.decimal = decimal;
-    this.numeric = table.header.cells.map((name, i) =>
-      numericColumn(
-        textsOf(rows, i),
-        splitHeading(name).unit ?? (Object.hasOwn(units, name) ? writtenUnit(units[name]) : undefined),
-      ),
-    );
+    const headings = table.header.cells;
+    this.named = headings.map((name) => {
+      const { unit } = splitHeading(name);
+      return Object.hasOwn(units, name) && !unit?.dimension ? writtenUnit(units[name]) : unit;
+    });
+    this.numeric = headings.map((name, i) => {
+      const column = numericColumn(textsOf(rows, i), this.named[i]);
+      return keepUnits && column?.unit && !Object.hasOwn(units, name) ? undefined : column;
+    });
   }
 
   /** Returns the format of the numbers in some columns. */
@@ -134,16 +153,14 @@ class Reader {
       values: part(0),
       ...(hasBounds && { bounds: [part(1), part(2)] }),
       unit: numeric.unit ?? (below ? writtenUnit(below) : undefined),
+      hasCellUnit: numeric.unit !== undefined && numeric.unit.text !== this.named[index]?.text,
     };
   }
 }
 
-/**
- * @param decimal the decimal mark, if the caller states it
- * @param units those to which the cells of some columns are converted
- * @throws DataError with the file and line, if the table cannot be read
- */
-export function readLiteralTable(path: string, decimal?: Mark, units: Units = {}): LiteralTable {
+/** @throws DataError with the file and line, if the table cannot be read */
+export function readLiteralTable(path: string, options: LiteralOptions = {}): LiteralTable {
+  const { units = {} } = options;
   const skipped = new Map<number, SheetRow>();
   const table = readHeadedTable(
     path,
@@ -152,7 +169,7 @@ export function readLiteralTable(path: string, decimal?: Mark, units: Units = {}
   );
   const rows = [...table.rows()];
   const leftOut = [...skipped.values(), ...(table.separator === "json" ? [] : takeFooters(rows))];
-  const reader = new Reader(table, rows, decimal, units);
+  const reader = new Reader(table, rows, options);
   const { cells: headings, line } = table.header;
   const columns = headings.map((_, i) => reader.column(i));
   checkNames(`${path}: units`, "column", Object.keys(units), headings);

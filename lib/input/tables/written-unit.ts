@@ -1,13 +1,6 @@
 /** Reads the unit that a heading, a label, or a cell states. */
-import { type Dimension, dimensionOfText, parseQuantity } from "../../core/units.ts";
+import { dimensionOfText, parseQuantity, type WrittenUnit } from "../../core/units.ts";
 import { unitIn } from "./column-names.ts";
-
-/** A unit as it is written. It has a dimension and a size in SI units only if it has one meaning, which `KB` does not. */
-export interface WrittenUnit {
-  readonly text: string;
-  readonly dimension?: Dimension;
-  readonly factor?: number;
-}
 
 /** Other spellings of units, in lowercase. */
 const SPELLINGS = new Map(

@@ -1,6 +1,7 @@
 /** Reads the units of an exported `rows.csv` from the `columns.json` beside it. */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { Meaning } from "../../core/cell-units.ts";
 import { orElse, REJECTIONS } from "../../core/errors.ts";
 import { readFormat } from "../../core/file-format.ts";
 import { dimensionOfSiUnit } from "../../core/units.ts";
@@ -8,7 +9,6 @@ import { readFileText } from "../../input/file-text.ts";
 import { projectFile } from "../../input/project-file.ts";
 import { parseJson } from "../../input/tables/json-records.ts";
 import { studyMetric } from "../plots/study-source.ts";
-import type { Meaning } from "../results/record-origin.ts";
 
 /** Returns no columns unless the list describes this very table. */
 export function exportedColumns(table: string, headings: readonly string[]): [string, Meaning][] {

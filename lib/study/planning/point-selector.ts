@@ -1,4 +1,5 @@
 /** Selects some points of a sweep, by their values or with a function. */
+import { withUnitTexts } from "../../core/cell-units.ts";
 import { checkNames, show, UsageError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
 import { callAtPoint } from "./point-function.ts";
@@ -25,7 +26,7 @@ export function readSelector<P>(
       `${where} must be a function or values such as { protocol: "Raft" }, got ${show(selector)}`,
     );
   const written = Object.fromEntries(
-    Object.entries(selector).map(([name, values]) => [name, [values].flat()]),
+    Object.entries(withUnitTexts(selector)).map(([name, values]) => [name, [values].flat()]),
   );
   const parsed = (name: string, value: PointValue): PointValue =>
     (withQuantities({ [name]: [value] }, unitOf)[name] as PointValue[])[0];

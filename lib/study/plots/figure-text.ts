@@ -13,10 +13,10 @@ import {
 import { isBareValue } from "../../charts/narrow.ts";
 import { withPrintUnits } from "../../charts/text.ts";
 import { extent } from "../../charts/ticks.ts";
+import type { WrittenUnit } from "../../core/units.ts";
 import { type Dimension, formatTyped } from "../../core/units.ts";
 import { asNote, type Note, notesOn, type Warning } from "../../core/warning.ts";
 import { listed } from "../../core/words.ts";
-import type { WrittenUnit } from "../../input/tables/written-unit.ts";
 import { briefly, clauseOf, isAboutStalls, isMinor, tersely } from "../diagnosis/caveats.ts";
 import { firstWarnings, type Labeled, labeledWarning } from "../diagnosis/warning-text.ts";
 import { protocolTitle } from "../metrics/protocol-title.ts";

@@ -1,4 +1,5 @@
 /** Converts the cells of a table of measurements to parameter values and SI units. */
+import { unitsOfCells, withUnitTexts } from "../../core/cell-units.ts";
 import { Memo } from "../../core/collections/memo.ts";
 import { DataError, show } from "../../core/errors.ts";
 import { type Dimension, formatQuantity, parseQuantity, SI_UNIT } from "../../core/units.ts";
@@ -25,6 +26,8 @@ export interface Table {
   /** The user's unit for times that state none. */
   readonly timeUnit?: string | undefined;
   readonly notes: readonly string[];
+  /** The rows of a list, as they were given. */
+  readonly objects?: readonly PointShape[];
 }
 
 /** Matches a number with an optional unit. The number may use any locale's separators. */
@@ -48,12 +51,38 @@ export function tableOfFile({ path, separator, header, rows, preamble, totals }:
 export function tableOfObjects(objects: readonly PointShape[]): Table {
   const name = "withMeasurements";
   const names = [...new Set(objects.flatMap(Object.keys))];
+  const cellsOf = (row: PointShape): PointValue[] => names.map((key) => row[key]);
   const rows = objects.map((row, i) => ({
     where: `${name}: row ${i + 1}`,
-    cells: names.map((key) => row[key]),
+    cells: cellsOf(withUnitTexts(row)),
+    bare: cellsOf(row),
   }));
   const numerals = new Numerals({ path: name, separator: "json" });
-  return { name, header: { where: name, cells: names }, rows: () => rows, numerals, preamble: [], notes: [] };
+  return {
+    name,
+    header: { where: name, cells: names },
+    rows: () => rows,
+    numerals,
+    preamble: [],
+    notes: [],
+    objects,
+  };
+}
+
+/**
+ * Returns a note if the cells of a column that is read have lost the unit of their file.
+ *
+ * @throws DataError if only some have, because the column would then mix two units
+ */
+export function lostUnitNotes({ name, objects = [], timeUnit }: Table, { header, unit }: Source): string[] {
+  const { kept, lost } = unitsOfCells(objects, header);
+  const former = lost.find(({ dimension, factor }) => factor !== 1 && !(dimension === "time" && timeUnit));
+  if (former === undefined || unit !== undefined) return [];
+  const advice = `if it is still in ${former.text}, name it ${show(`${header} (${former.text})`)}`;
+  if (kept.length === 0) return [`column ${show(header)} was changed, so it is read in SI units; ${advice}`];
+  throw new DataError(
+    `${name}: column ${show(header)} was changed in some rows, which then have no unit; ${advice}`,
+  );
 }
 
 /** Infers a file's decimal mark from the columns that are read. The others count only if these leave it open. */

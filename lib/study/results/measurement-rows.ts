@@ -12,6 +12,8 @@ export interface Row {
   /** The line number, if the row comes from a file. */
   readonly line?: number;
   readonly cells: readonly (PointValue | undefined)[];
+  /** The cells of an object, without the units that it carries. */
+  readonly bare?: readonly (PointValue | undefined)[];
 }
 
 /** Returns the pattern of a run identifier, such as `run-0` for `run-12`, or null for any other text. */
@@ -91,7 +93,8 @@ export function filteredRows(
 ): { readonly rows: () => Iterable<Row>; readonly notes: readonly string[] } {
   const conditions = Object.entries(where).map(([name, values]) => {
     const [index, texts] = [header.cells.indexOf(name), [values].flat().map(String)];
-    const holds = (row: Row): boolean => texts.some((text) => isSame(text, textAt(row, index)));
+    const holds = (row: Row): boolean =>
+      texts.some((text) => isSame(text, textAt(row, index)) || text === row.bare?.[index]?.toString());
     return { index, text: `${name}=${texts.join(",")}`, holds };
   });
   if (conditions.length === 0) return { rows: all, notes: [] };

@@ -1,4 +1,5 @@
 /** Reads measurements of a real system, so that tables and charts can show them beside a study's results. */
+import { withUnitTexts } from "../../core/cell-units.ts";
 import { Memo } from "../../core/collections/memo.ts";
 import { checkNames, DataError, show, UsageError } from "../../core/errors.ts";
 import { fileNotes, withFileNotes } from "../../core/spec/file-notes.ts";
@@ -9,6 +10,7 @@ import { type PointShape, type PointValue, pointKey } from "../planning/points.t
 import {
   findDecimalMark,
   isMissing,
+  lostUnitNotes,
   metricReader,
   parameterReader,
   type Table,
@@ -68,7 +70,7 @@ function fixedValues(
   return Object.fromEntries(
     names.map((name) => {
       const index = table.header.cells.indexOf(name);
-      const row = { where: "withMeasurements: at", cells: Object.values(at) };
+      const row = { where: "withMeasurements: at", cells: Object.values(withUnitTexts(at)) };
       if (index >= 0)
         return [name, parameterReader(scope, table, name, { index, header: name, unit: undefined })(row)];
       const swept = scope.swept.get(name) ?? [];
@@ -262,6 +264,8 @@ function measurementsIn(scope: MeasuredScope, whole: Table, options: Measurement
   const table = { ...whole, rows: filtered.rows, timeUnit: unit };
   for (const source of columns.numbering) checkNumbering(table.rows(), source);
   findDecimalMark(whole, columns.leftOut);
+  const read = [...columns.parameters.values(), ...columns.metrics.map(({ value }) => value)];
+  const changed = read.flatMap((source) => lostUnitNotes(table, source));
   const { measurements, notes } = averaged(scope, table, columns, options);
   if (measurements.length === 0)
     throw new DataError(
@@ -272,6 +276,7 @@ function measurementsIn(scope: MeasuredScope, whole: Table, options: Measurement
     .map((one) => show(one.header));
   const all = [
     ...columns.notes,
+    ...changed,
     ...(leftOut.length === 0 ? [] : [`columns left out: ${leftOut.join(", ")}`]),
     ...filtered.notes,
     ...whole.notes,

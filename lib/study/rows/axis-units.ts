@@ -1,16 +1,17 @@
 /** Reconciles the units of the columns on one axis with those in the caller's options. */
+import { carriedBy, carry, type Meaning, unitsOfCells } from "../../core/cell-units.ts";
 import { mapValues } from "../../core/collections/records.ts";
 import { show, UsageError } from "../../core/errors.ts";
-import { type Dimension, dimensionOfText, parseQuantity, SI_UNIT } from "../../core/units.ts";
 import {
-  axisUnitOf,
-  converted,
-  unitInLabel,
+  type Dimension,
+  dimensionOfText,
+  parseQuantity,
+  SI_UNIT,
   type WrittenUnit,
-  writtenUnit,
-} from "../../input/tables/written-unit.ts";
-import { type Meaning, unitHints } from "../results/record-origin.ts";
-import { estimateIn, type Row } from "./columns.ts";
+} from "../../core/units.ts";
+import { axisUnitOf, converted, unitInLabel, writtenUnit } from "../../input/tables/written-unit.ts";
+import { withOriginOf } from "../results/record-origin.ts";
+import { estimateIn, isNumber, namesOf, type Row } from "./columns.ts";
 import { meaningAt, meaningOf } from "./meanings.ts";
 import { isReleasedMultiple, releasedDimension } from "./released-conversion.ts";
 
@@ -56,21 +57,72 @@ function inWrittenUnit(
   const alike = Object.keys(stated).filter((name) => unitOf(stated[name]).dimension === unit.dimension);
   const cellsOf = (row: Row): [string, unknown][] =>
     alike.flatMap((name) => {
-      const [from, found] = [meaningAt(row, name).unit ?? unitOf(stated[name]), estimateIn(row, name)];
-      if (found === undefined || from.factor === unit.factor) return [];
+      const from = meaningAt(row, name).unit ?? unitOf(stated[name]);
+      const found = from.factor === unit.factor ? undefined : estimateIn(row, name);
+      if (found === undefined) return [];
       notes.add(`The column ${name} is converted from ${from.text}`);
       return Object.entries(found).map(([part, value]): [string, unknown] => [
         `${name}.${part}`.replace(/\.mean$/, ""),
         converted(value, from, unit),
       ]);
     });
-  const cells = given.map((row) => Object.fromEntries(cellsOf(row)));
+  const cells = given.map((row) => {
+    const own = Object.fromEntries(cellsOf(row));
+    for (const name in own) carry(own, name, { unit });
+    return own;
+  });
   return {
     cells,
     meanings: { ...stated, ...Object.fromEntries(alike.map((name) => [name, { unit }])) },
     notes: [...notes],
     unit,
   };
+}
+
+/**
+ * Checks the unit in which a column without a shared one is read, against the units that its cells have or had.
+ *
+ * @param isConverted whether the axis converts from that unit. Otherwise, the user has probably converted the cells.
+ * @throws UsageError if some cells are known to be in another unit
+ */
+function checkAssumedUnit(
+  rows: readonly Row[],
+  name: string,
+  assumed: WrittenUnit,
+  isConverted: boolean,
+): void {
+  const { kept, lost } = mapValues(unitsOfCells(rows, name), (units) =>
+    units.find(({ dimension, factor }) => dimension === assumed.dimension && factor !== assumed.factor),
+  );
+  if (kept !== undefined)
+    throw new UsageError(
+      `plot: ${name} is in ${kept.text}, and has no known unit in some rows; if all are in ${kept.text}, name the column "${name} (${kept.text})"`,
+    );
+  if (lost !== undefined && isConverted)
+    console.error(
+      `plot: Warning: ${name} was changed, so it is read in ${assumed.text}; if it is still in ${lost.text}, name the column "${name} (${lost.text})"`,
+    );
+}
+
+/** Lists the columns whose cells all carry units of one dimension, but not the same one. */
+export const inSeveralUnits = (rows: readonly Row[]): string[] =>
+  namesOf(rows).filter((name) => {
+    const first = carriedBy(rows.find((row) => isNumber(row[name])) ?? {}, name)?.unit;
+    if (first?.dimension === undefined) return false;
+    const units = rows.filter((row) => isNumber(row[name])).map((row) => carriedBy(row, name)?.unit);
+    return (
+      units.every((unit) => unit?.dimension === first.dimension) &&
+      units.some((unit) => unit?.factor !== first.factor)
+    );
+  });
+
+/** Converts columns to the unit of their first cell, because rows may come from several files. */
+export function inOneUnit(rows: readonly Row[], names: readonly string[]): readonly Row[] {
+  if (names.length === 0) return rows;
+  const axes = names.map((name) => readAxis(rows, [name], { limits: [] }));
+  return rows.map((row, i) =>
+    withOriginOf(row, Object.assign({ ...row }, ...axes.map(({ cells }) => cells[i]))),
+  );
 }
 
 export function readAxis(rows: readonly Row[], names: readonly string[], request: AxisRequest): ReadAxis {
@@ -96,6 +148,10 @@ export function readAxis(rows: readonly Row[], names: readonly string[], request
   const known = [...Object.values(stated).map((meaning) => meaning.dimension), ...texts.map(dimensionOfText)];
   const dimension =
     request.dimension ?? known.find((one = "one") => one !== "one") ?? releasedDimension(rows, names, label);
+  const unknown = names.filter((name) => (stated[name].dimension ?? stated[name].unit) === undefined);
+  const assumed = dimension === undefined ? wanted : writtenUnit(SI_UNIT[dimension]);
+  if (assumed?.dimension)
+    for (const name of unknown) checkAssumedUnit(rows, name, assumed, dimension !== undefined);
   if (dimension === undefined)
     return {
       cells: [],
@@ -105,8 +161,6 @@ export function readAxis(rows: readonly Row[], names: readonly string[], request
   const plain = names.filter(
     (name) => stated[name].dimension === undefined && request.dimension === undefined,
   );
-  for (const hint of plain.flatMap((name) => unitHints(rows, name).slice(-1)))
-    console.error(`plot: Warning: ${hint}`);
   return {
     cells: [],
     meanings: mapValues(stated, (meaning, name) =>

@@ -1,7 +1,9 @@
 import { extent } from "../../charts/ticks.ts";
+import type { Meaning } from "../../core/cell-units.ts";
+import { Memo } from "../../core/collections/memo.ts";
 import { isFields } from "../../core/collections/records.ts";
 import type { PlotEstimate } from "../plots/source.ts";
-import { type Meaning, withOriginOf } from "../results/record-origin.ts";
+import { withOriginOf } from "../results/record-origin.ts";
 
 /** One row of data, such as a record with further columns. */
 export type Row = Readonly<Record<string, unknown>>;
@@ -43,9 +45,11 @@ export const isRows = (value: unknown): value is readonly Row[] =>
   value.length > 0 &&
   value.every((row) => isPlain(row) && Object.keys(row).length > 0 && Object.values(row).every(isCell));
 
-export const namesOf = (rows: readonly Row[]): string[] => [
-  ...new Set(rows.flatMap((row) => Object.keys(row))),
-];
+export function namesOf(rows: readonly Row[]): string[] {
+  const names = new Set<string>();
+  for (const row of rows) for (const name of Object.keys(row)) names.add(name);
+  return [...names];
+}
 
 export const valuesIn = (rows: readonly Row[], name: string): unknown[] => [
   ...new Set(rows.map((row) => row[name])),
@@ -65,32 +69,45 @@ export const areRecords = (rows: readonly Row[]): boolean =>
 /** Whether a column holds one end of the intervals of another. */
 export const isBound = (name: string): boolean => /(?:^|[._])(?:low|high)$|(?:Low|High)$/.test(name);
 
-/** Returns the number in a cell with its interval, which may be in the cell or in the columns beside it. */
-export function estimateIn(row: Row, name: string): PlotEstimate | undefined {
-  const cell = row[name];
-  const beside = (end: string, capital: string): unknown =>
-    [
+const boundNames = new Memo<readonly (readonly string[])[]>(1000);
+
+/** Lists the columns that may hold the lower bounds of a column, and those for its upper bounds. */
+const boundsOf = (name: string): readonly (readonly string[])[] =>
+  boundNames.get(name, () =>
+    Object.entries({ low: "Low", high: "High" }).map(([end, capital]) => [
       `${name}.${end}`,
       `${name.replace(/_mean$/, "")}_${end}`,
       name + capital,
       `${name}.${end}`.replace(/^(?:estimate|mean)\./, ""),
-    ]
-      .map((column) => row[column])
-      .find((bound) => bound !== undefined);
-  const [mean, low, high] = isPlain(cell)
-    ? [cell["estimate"] ?? cell["mean"], cell["low"], cell["high"]]
-    : [cell, beside("low", "Low"), beside("high", "High")];
-  if (!isNumber(mean)) return undefined;
+    ]),
+  );
+
+/** Returns the number in a cell, or the mean of its estimate. */
+export function numberIn(row: Row, name: string): number | undefined {
+  const cell = row[name];
+  const mean = typeof cell === "object" && isPlain(cell) ? (cell["estimate"] ?? cell["mean"]) : cell;
+  return isNumber(mean) ? mean : undefined;
+}
+
+/** Returns the number in a cell with its interval, which may be in the cell or in the columns beside it. */
+export function estimateIn(row: Row, name: string): PlotEstimate | undefined {
+  const [cell, mean] = [row[name], numberIn(row, name)];
+  if (mean === undefined) return undefined;
+  const [low, high] = isPlain(cell)
+    ? [cell["low"], cell["high"]]
+    : boundsOf(name).map((columns) =>
+        columns.map((column) => row[column]).find((bound) => bound !== undefined),
+      );
   const covers = typeof low === "number" && typeof high === "number" && low <= mean && mean <= high;
   return covers ? { mean, low, high } : { mean };
 }
 
 export const numbersIn = (rows: readonly Row[], name: string): number[] =>
-  rows.flatMap((row) => estimateIn(row, name)?.mean ?? []);
+  rows.map((row) => numberIn(row, name)).filter(isNumber);
 
 /** Whether a column holds only numbers, estimates, and gaps, and at least one value. */
 export const isQuantity = (rows: readonly Row[], name: string): boolean =>
-  !rows.some((row) => isLabel(row[name])) && rows.some((row) => estimateIn(row, name));
+  !rows.some((row) => isLabel(row[name])) && rows.some((row) => numberIn(row, name) !== undefined);
 
 /** Returns a cell's time in seconds since 1970 if it is a date or an ISO timestamp. */
 function timestampIn(cell: unknown): number {

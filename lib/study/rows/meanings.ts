@@ -1,3 +1,4 @@
+import { carriedBy, type Meaning } from "../../core/cell-units.ts";
 import { isFields, mapValues } from "../../core/collections/records.ts";
 import { orElse, REJECTIONS, UsageError } from "../../core/errors.ts";
 import { dimensionOfSiUnit, SI_UNIT } from "../../core/units.ts";
@@ -5,8 +6,8 @@ import { splitHeading, writtenUnit } from "../../input/tables/written-unit.ts";
 import { dimensionTitle, parameterTitle, unitTitle } from "../plots/figure-text.ts";
 import { type PlotMetric, plainMetric } from "../plots/source.ts";
 import { studyMetric } from "../plots/study-source.ts";
-import { type Meaning, originOf } from "../results/record-origin.ts";
-import { areRecords, ERROR_FIELDS, estimateIn, type Row, VALUE_FIELDS, valuesIn } from "./columns.ts";
+import { originOf } from "../results/record-origin.ts";
+import { areRecords, ERROR_FIELDS, numberIn, type Row, VALUE_FIELDS, valuesIn } from "./columns.ts";
 
 /** Whether a field of a record is still in the record's `unit`. Without an origin, only its interval can show a change. */
 export function isInUnit(record: Row, name: string): boolean {
@@ -22,40 +23,43 @@ function ofRecord(record: Row, name: string): Meaning {
   return text === SI_UNIT[dimension] ? { dimension } : { unit: writtenUnit(text) };
 }
 
-/** Returns what a cell and its origin say about its number. */
+/** Returns what a cell and its result say about its number. */
 export function meaningAt(row: Row, name: string): Meaning {
   const cell = row[name];
   if (isFields(cell)) return areRecords([cell]) ? ofRecord(cell, "estimate") : {};
-  const origin = originOf(row);
+  const [carried, origin] = [carriedBy(row, name), originOf(row)];
+  if (carried !== undefined) return carried;
   // A column that repeats the estimate under another name still belongs to the result.
   const field = !origin?.has(name) && cell === row["estimate"] ? "estimate" : name;
   if (areRecords([row]) && VALUE_FIELDS.includes(field)) return ofRecord(row, field);
-  if (!origin?.gave(name, cell)) return {};
-  return origin.meaningOf(name);
+  return origin?.gave(name, cell) ? { dimension: origin.dimensionOf(name) } : {};
 }
 
 /** Returns the meaning that all numbers of a column share. */
 export function meaningOf(rows: readonly Row[], name: string): Meaning {
-  const [first = {}, ...others] = rows
-    .filter((row) => estimateIn(row, name))
-    .map((row) => meaningAt(row, name));
-  const isShared = others.every(
-    ({ dimension, unit }) => dimension === first.dimension && unit?.dimension === first.unit?.dimension,
-  );
-  const written = new Map(
-    [first, ...others].flatMap(({ unit }) => (unit?.factor ? [[unit.factor, unit.text]] : [])),
-  );
-  if (!isShared && written.size > 1 && !areRecords(rows))
+  const kinds = new Map<string, Meaning>();
+  const written = new Map<number | string, string>();
+  for (const row of rows) {
+    if (numberIn(row, name) === undefined) continue;
+    const meaning = meaningAt(row, name);
+    const { dimension, unit } = meaning;
+    // Units of one dimension are converted later. Others, such as `KB` and `MB`, cannot be.
+    const kind = `${dimension} ${unit?.dimension ?? unit?.text}`;
+    if (!kinds.has(kind)) kinds.set(kind, meaning);
+    if (unit !== undefined) written.set(unit.factor ?? unit.text, unit.text);
+  }
+  if (kinds.size > 1 && written.size > 1 && !areRecords(rows))
     throw new UsageError(
       `${name} is in ${[...written.values()].join(" and ")}, and has no known unit in some rows; give readRows the option units`,
     );
-  return isShared && (first.dimension ?? first.unit) ? first : { unit: splitHeading(name).unit };
+  const [first = {}] = kinds.values();
+  return kinds.size === 1 && (first.dimension ?? first.unit) ? first : { unit: splitHeading(name).unit };
 }
 
 /** Describes the metric of records. */
 export function metricOfRecords(rows: readonly Row[]): PlotMetric {
   const [name, dimension] = [String(rows[0]["metric"]), dimensionOfSiUnit(rows[0]["unit"])];
-  const simulated = rows.flatMap((row) => originOf(row)?.point?.row ?? []);
+  const simulated = rows.flatMap((row) => originOf(row)?.point.row ?? []);
   const plain = plainMetric(name, parameterTitle(name.replace(".", " ")), dimension);
   return { ...orElse(REJECTIONS, plain, () => studyMetric("plot", name, simulated)), dimension };
 }

@@ -6,8 +6,8 @@ import type { PlotRow, PlotSource } from "../plots/source.ts";
 import type { SweepPlotOptions } from "../plots/sweep-options.ts";
 import { type DerivedAxis, sweepPlot } from "../plots/sweep-plot.ts";
 import { withOriginOf } from "../results/record-origin.ts";
-import { limitOn, type ReadAxis, readAxis } from "./axis-units.ts";
-import { estimateIn, isQuantity, isTimestamp, namesOf, type Row, withElapsedTime } from "./columns.ts";
+import { inOneUnit, inSeveralUnits, limitOn, type ReadAxis, readAxis } from "./axis-units.ts";
+import { isQuantity, isTimestamp, namesOf, numberIn, type Row, withElapsedTime } from "./columns.ts";
 import { MAX_PANELS, panelsFor } from "./panels.ts";
 import { Roles } from "./roles.ts";
 import { rowSource } from "./row-source.ts";
@@ -95,7 +95,7 @@ function columnAxis(source: PlotSource, name: string): DerivedAxis {
 }
 
 export function plotOwn(
-  dated: readonly Row[],
+  given: readonly Row[],
   { y, named, isScatter, splits }: Call,
   asked: SweepPlotOptions,
 ): Chart {
@@ -103,6 +103,7 @@ export function plotOwn(
     throw new UsageError(
       `${WHERE}: rows give only means; compute each percentile first, or call the plot of a result`,
     );
+  const dated = inOneUnit(given, inSeveralUnits(given));
   // A list of values in `at`, or a baseline, leaves its column free for the axis.
   const taken = named.filter((name) => !(name in { ...asked.baseline }) && !Array.isArray(asked.at?.[name]));
   const unused = namesOf(dated).filter((name) => ![...y, ...taken].includes(name));
@@ -115,7 +116,7 @@ export function plotOwn(
   const isNumeric = isQuantity(timed, x);
   if (isScatter && !isNumeric)
     throw new UsageError(`${WHERE}: scatter needs a column of numbers for x, got ${x}`);
-  const placed = timed.filter((row) => !isNumeric || estimateIn(row, x));
+  const placed = timed.filter((row) => !isNumeric || numberIn(row, x) !== undefined);
   const roles = new Roles(placed, y, named);
   const along = isScatter ? ROW : (splits && !asked.bars && roles.driverOf(x)) || x;
   const hasSeries = asked.series !== undefined;
@@ -123,7 +124,7 @@ export function plotOwn(
     ? []
     : isScatter
       ? roles.categories().slice(0, Number(!hasSeries))
-      : roles.splitting(along, hasSeries);
+      : roles.splitting(along, hasSeries, Object.keys(asked.at ?? {}));
   const { rows, meanings, notes, options } = withUnits(placed, x, y, asked);
   const lacking = timed.length - placed.length;
   const source = rowSource(rows, {

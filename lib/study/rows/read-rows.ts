@@ -1,10 +1,14 @@
 /** Reads a user's table as a list of flat objects. */
-import { checkNames } from "../../core/errors.ts";
-import { readLiteralTable } from "../../input/tables/literal-table.ts";
+import { carry } from "../../core/cell-units.ts";
+import { checkNames, show } from "../../core/errors.ts";
+import { listed } from "../../core/words.ts";
+import { type LiteralColumn, readLiteralTable } from "../../input/tables/literal-table.ts";
+import { splitHeading } from "../../input/tables/written-unit.ts";
 import { exportedColumns } from "../export/exported-columns.ts";
 import type { AnyPoint } from "../plots/sweep-options.ts";
-import { type Meaning, unitConflicts, withMeanings } from "../results/record-origin.ts";
 import { unconverted } from "../tables/data-table.ts";
+import { isNumber } from "./columns.ts";
+import { mayBeConverted } from "./released-conversion.ts";
 
 /** Options of `readRows`. */
 export interface ReadRowsOptions {
@@ -12,14 +16,28 @@ export interface ReadRowsOptions {
   readonly decimal?: "." | ",";
   /** The unit to which the cells of a column are converted, such as `{ latency: "ms" }`. Defaults to the first cell's. */
   readonly units?: Readonly<Record<string, string>>;
-  /** Receives a line about any rows or cells that were left out. Defaults to printing it to standard error. */
+  /** Whether cells such as `600 us` stay text, which a sweep accepts. The columns in `units` still become numbers. */
+  readonly keepUnits?: boolean;
+  /** Receives a line about the units of cells, and about anything that was left out. Defaults to printing it to standard error. */
   readonly warn?: (line: string) => void;
+}
+
+/** Says which units the cells have chosen, because a number loses its unit once it leaves its row. */
+function unitNotes(columns: readonly LiteralColumn[]): string[] {
+  const taken = columns.flatMap(({ heading, unit, hasCellUnit }) =>
+    hasCellUnit ? `${show(heading)} (${unit?.text})` : [],
+  );
+  return taken.length === 0
+    ? []
+    : [
+        `took the unit of ${listed(taken)} from the cells; outside its row, a number has no unit, so pass { keepUnits: true } to keep them as text, or choose their unit with { units }`,
+      ];
 }
 
 /**
  * Reads a CSV, TSV, Markdown, or JSON table into one object per row, for `plot` and for tables. A column of numbers
  * becomes numbers, with NaN for its gaps. Cells such as `12.5 ms` get the unit of the heading, or else that of the first
- * cell. A cell such as `8.9 ± 0.6` adds the columns `NAME.low` and `NAME.high`. A heading such as `latency [ms]`
+ * cell. The row carries that unit, also as `{ ...row }`. A cell such as `8.9 ± 0.6` adds the columns `NAME.low` and `NAME.high`. A heading such as `latency [ms]`
  * becomes `latency (ms)`, because `dataTable` takes the numbers under square brackets for seconds.
  *
  * @param options may be the index that `paths.map(readRows)` passes
@@ -28,25 +46,31 @@ export interface ReadRowsOptions {
  * readRows("data/rtt/ibm-cloud-zones-2026.csv").length > 0; // => true
  */
 export function readRows(path: string, options: ReadRowsOptions | number = {}): AnyPoint[] {
-  checkNames("readRows", "option", Object.keys(options), ["decimal", "units", "warn"]);
-  const { decimal, units, warn = console.error } = options as ReadRowsOptions;
-  checkNames("readRows", "decimal mark", [decimal ?? "."], [".", ","]);
-  const { columns, notes } = readLiteralTable(path, decimal, units);
-  for (const note of [...notes, ...unitConflicts(path, columns)]) warn(`${path}: ${note}`);
+  checkNames("readRows", "option", Object.keys(options), ["decimal", "units", "keepUnits", "warn"]);
+  const { warn = console.error, ...reading } = options as ReadRowsOptions;
+  checkNames("readRows", "decimal mark", [reading.decimal ?? "."], [".", ","]);
+  const { columns, notes } = readLiteralTable(path, reading);
+  for (const note of [...notes, ...unitNotes(columns)]) warn(`${path}: ${note}`);
   const headings = columns.map(({ heading }) => unconverted(heading));
+  const exported = new Map(exportedColumns(path, headings));
   const named = columns.flatMap(({ values, bounds = [], unit }, i) => {
     const heading = headings[i];
     const name =
       heading === "" || headings.indexOf(heading) < i ? `${heading || "column"} ${i + 1}` : heading;
+    const isUnstated = unit !== undefined && unit.text !== splitHeading(name).unit?.text;
+    const meaning = exported.get(name) ?? (isUnstated ? { unit } : undefined);
     return [values, ...bounds].map((cells, part) => ({
       name: name + ["", ".low", ".high"][part],
       cells,
-      unit,
+      meaning,
     }));
   });
   const rows = named[0].cells.map((_, i) =>
     Object.fromEntries(named.map(({ name, cells }) => [name, cells[i]])),
   );
-  const written = named.map(({ name, unit }) => [name, { unit }] as const);
-  return withMeanings(rows, new Map<string, Meaning>([...written, ...exportedColumns(path, headings)]), path);
+  for (const { name, meaning } of named) {
+    const needsMark = meaning === undefined ? mayBeConverted(name) : () => true;
+    for (const row of rows) if (isNumber(row[name]) && needsMark(row[name])) carry(row, name, meaning ?? {});
+  }
+  return rows;
 }

@@ -1,9 +1,10 @@
 /** The guesses about units that remain, because correct programs of released versions rely on them. Do not add any. */
+import { carriedBy, type Meaning } from "../../core/cell-units.ts";
 import { sharedRow } from "../../core/settings/shared-settings.ts";
 import { type Dimension, dimensionOfText, SI_UNIT } from "../../core/units.ts";
 import { splitHeading, unitInLabel } from "../../input/tables/written-unit.ts";
 import { metricInfo } from "../metrics/metrics.ts";
-import { type Meaning, originOf } from "../results/record-origin.ts";
+import { originOf } from "../results/record-origin.ts";
 import { numbersIn, type Row } from "./columns.ts";
 
 /** Whether that version took a column's nonzero values for SI units. */
@@ -13,6 +14,19 @@ const SEEMED_SI: Readonly<Partial<Record<Dimension, (values: readonly number[]) 
   size: (values) => values.some((one) => one >= 1000),
   rate: () => true,
 };
+
+/** Returns the dimension of the shared setting or the metric that a column is named after. */
+const dimensionByName = (name: string): Dimension =>
+  (
+    sharedRow(name) ??
+    metricInfo(name.replace(/[._](?:mean|p[\d.]+)$/, "").replace("responseTime", "commitLatency"), [])
+  )?.dimension ?? "one";
+
+/** Returns a test for the numbers that could cause a column's conversion. Those of a file must say that they are plain. */
+export function mayBeConverted(name: string): (value: number) => boolean {
+  const seemedSi = SEEMED_SI[dimensionByName(name)];
+  return (value) => value !== 0 && seemedSi?.([value]) === true;
+}
 
 /**
  * Returns the dimension of columns that were made in code and are named after a shared setting or a metric, if the
@@ -25,11 +39,8 @@ export function releasedDimension(
 ): Dimension | undefined {
   const { dimension = "one", factor, text } = { ...unitInLabel(label) };
   const isConverted = (name: string): boolean =>
-    (
-      sharedRow(name) ??
-      metricInfo(name.replace(/[._](?:mean|p[\d.]+)$/, "").replace("responseTime", "commitLatency"))
-    )?.dimension === dimension &&
-    !rows.some((row) => originOf(row)?.has(name)) &&
+    dimensionByName(name) === dimension &&
+    !rows.some((row) => carriedBy(row, name) ?? originOf(row)?.has(name)) &&
     SEEMED_SI[dimension]?.(numbersIn(rows, name).filter(Boolean)) === true;
   if (
     factor !== 1 &&

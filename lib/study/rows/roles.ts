@@ -1,6 +1,7 @@
 /** Chooses the columns that split rows into lines, where the call leaves that open. */
 import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { Memo } from "../../core/collections/memo.ts";
+import { groupBy } from "../../core/collections/records.ts";
 import { UsageError } from "../../core/errors.ts";
 import { defaultX } from "../plots/sweep-options.ts";
 import { originOf } from "../results/record-origin.ts";
@@ -13,7 +14,9 @@ import {
   namesOf,
   RESULT_FIELDS,
   type Row,
+  valuesIn,
 } from "./columns.ts";
+import { MAX_PANELS } from "./panels.ts";
 
 /** The names of columns that number the repetitions of one point. */
 const REPETITION = /^(?:run|seed|trial|iteration|rep(?:eat|etition)?)$/i;
@@ -29,11 +32,13 @@ export class Roles {
   private readonly repetitions: readonly string[];
   private readonly swept: readonly string[];
   private readonly counts = new Memo<number>(1000);
+  private readonly texts: readonly string[];
 
   constructor(rows: readonly Row[], y: readonly string[], named: readonly string[]) {
     this.rows = rows;
     this.named = named;
     const all = namesOf(rows);
+    this.texts = all.filter((name) => !isQuantity(rows, name));
     const values = [...y, ...named, ...(areRecords(rows) ? RESULT_FIELDS : all.filter(isBound))];
     const varying = all.filter((name) => !values.includes(name) && this.count([name]) > 1);
     this.varying = varying;
@@ -41,7 +46,7 @@ export class Roles {
     this.free = varying.filter(
       (name) => !REPETITION.test(name) && !rows.some((row) => isEstimate(row[name])),
     );
-    this.swept = this.free.filter((name) => name in { ...originOf(rows[0])?.point?.row.point });
+    this.swept = this.free.filter((name) => name in { ...originOf(rows[0])?.point.row.point });
   }
 
   /** Counts the distinct combinations of some columns. */
@@ -55,7 +60,7 @@ export class Roles {
   }
 
   private isText(name: string): boolean {
-    return !isQuantity(this.rows, name);
+    return this.texts.includes(name);
   }
 
   /** Returns those candidates that tell more rows apart than `known` and the candidates before them. */
@@ -99,16 +104,29 @@ export class Roles {
     );
   }
 
+  /** Whether a column has more values than a chart has panels, whichever values of `selected` are shown. */
+  private overflows(name: string, selected: readonly string[]): boolean {
+    if (this.count([name]) <= MAX_PANELS) return false;
+    const groups = groupBy(this.rows, (row) => JSON.stringify(selected.map((one) => row[one])));
+    return [...groups.values()].every((rows) => valuesIn(rows, name).length > MAX_PANELS);
+  }
+
   /**
    * Returns the columns that split the rows along x, besides the named ones. Text splits. Numbers split only rows
-   * that nothing else tells apart.
+   * that nothing else tells apart. A column that no chart can hold is averaged, unless it alone would form the lines.
    *
+   * @param selected the columns of which the call selects some values
    * @throws UsageError if only a name in each row could do so, and the rows are too many for a line each
    */
-  splitting(x: string, hasSeries: boolean): string[] {
+  splitting(x: string, hasSeries: boolean, selected: readonly string[]): string[] {
     const { named, repetitions, rows } = this;
     const others = this.free.filter((name) => name !== x);
-    const repeated = others.filter((name) => !this.isUnique(name));
+    // Each value of a timestamp lies at one x, so its lines would be single points.
+    const formsLines = (name: string): boolean =>
+      !hasSeries && this.count([x, name]) > 1.5 * this.count([name]);
+    const isAveraged = (name: string): boolean =>
+      this.overflows(name, selected) && !this.swept.includes(name) && !formsLines(name);
+    const repeated = others.filter((name) => !this.isUnique(name) && !isAveraged(name));
     const labels = repeated.filter((name) => this.isText(name) || this.swept.includes(name));
     // Systems at different values of x still get their own lines, if there are enough colors.
     const lines = this.telling(named, labels);

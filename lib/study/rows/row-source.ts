@@ -1,5 +1,7 @@
 /** Presents a list of flat objects to the charts, in the same form as a result. */
 
+import type { Meaning } from "../../core/cell-units.ts";
+import { Memo } from "../../core/collections/memo.ts";
 import { groupBy } from "../../core/collections/records.ts";
 import { sum } from "../../core/math/sum.ts";
 import type { Note } from "../../core/warning.ts";
@@ -16,7 +18,7 @@ import {
   type RowOrigin,
 } from "../plots/source.ts";
 import { studyNotes, studySource } from "../plots/study-source.ts";
-import { type Meaning, originOf, resultsOf } from "../results/record-origin.ts";
+import { originOf, resultsOf } from "../results/record-origin.ts";
 import { withAllModels } from "../results/shown-models.ts";
 import {
   areRecords,
@@ -24,6 +26,7 @@ import {
   isBound,
   isNumber,
   namesOf,
+  numberIn,
   numbersIn,
   type Row,
   valuesIn,
@@ -36,7 +39,7 @@ function pointsBehind(rows: readonly Row[], sources: readonly PlotSource[]): Plo
     sources.flatMap((source) => source.rows),
     ({ study }): unknown => withAllModels((study as RowOrigin).row),
   );
-  return rows.map((row) => byRow.get(originOf(row)?.point?.row) ?? []);
+  return rows.map((row) => byRow.get(originOf(row)?.point.row) ?? []);
 }
 
 /**
@@ -67,13 +70,11 @@ export function recordSource(rows: readonly Row[], used: readonly string[]): Plo
 
 /** Returns the value of rows at one point: that of the only row, or the mean of several with its confidence interval. */
 function estimateOf(group: readonly Row[], name: string): PlotEstimate | undefined {
-  const valued = group.filter((row) => estimateIn(row, name));
+  const valued = group.filter((row) => numberIn(row, name) !== undefined);
   if (valued.length < 2) return estimateIn({ ...valued[0] }, name);
   const mean = sum(numbersIn(valued, name)) / valued.length;
   // The rows of one simulated run are not independent, so each run counts once.
-  const runs = [
-    ...groupBy(valued, (row) => (originOf(row)?.point && "run" in row ? row["run"] : row)).values(),
-  ];
+  const runs = [...groupBy(valued, (row) => (originOf(row) && "run" in row ? row["run"] : row)).values()];
   const weighted = runs.map(
     (run) => mean + ((sum(numbersIn(run, name)) - run.length * mean) * runs.length) / valued.length,
   );
@@ -83,10 +84,7 @@ function estimateOf(group: readonly Row[], name: string): PlotEstimate | undefin
 /** Returns a row's point. A date becomes its text, and a gap `none`. */
 const pointOf = (row: Row, keys: readonly string[]): PointShape =>
   Object.fromEntries(
-    keys.map((name) => [
-      name,
-      estimateIn(row, name)?.mean ?? JSON.parse(JSON.stringify([row[name]]))[0] ?? "none",
-    ]),
+    keys.map((name) => [name, numberIn(row, name) ?? JSON.parse(JSON.stringify([row[name]]))[0] ?? "none"]),
   );
 
 /** Returns the members with which a record draws its model's value. */
@@ -169,12 +167,13 @@ export function rowSource(
   const described = { ...Object.fromEntries(keys.map((name) => [name, meaningOf(rows, name)])), ...meanings };
   const columns = metricsOfColumns(rows, described, y);
   const titled = keys.filter((name) => columns[name].title !== parameterTitle(name));
+  const estimates = new Memo<[PlotEstimate | undefined]>(Number.POSITIVE_INFINITY);
   const areOwnBounds = groups.length === rows.length && !areRecords(rows) && namesOf(rows).some(isBound);
   return {
     ...{ title: "", mainMetric: y[0], level: 0.95, isOwn: true, hasLegendHeading: true, labelsColumns: true },
     rows: located.map((group, i) => ({
       point: group[0].point,
-      estimate: (name) => estimateOf(groups[i], name),
+      estimate: (name) => estimates.get(`${i} ${name}`, () => [estimateOf(groups[i], name)])[0],
       ...(hasModels && group[0].row["model"] != null && modelIn(group[0].row)),
       isOverloaded: group[0].row["state"] === "unstable",
       warnings: [...new Set(group.flatMap(({ points }) => points))].flatMap(({ warnings = [] }) => warnings),

@@ -2,7 +2,7 @@ import { chooseUnit, unitFactor } from "../../charts/axis.ts";
 import { sentences } from "../../charts/caption.ts";
 import { formatTyped } from "../../core/units.ts";
 import { splitHeading } from "../../input/tables/written-unit.ts";
-import { originOf, withOriginOf } from "../results/record-origin.ts";
+import { originOf } from "../results/record-origin.ts";
 import { MISSING } from "../tables/table-text.ts";
 import {
   digits,
@@ -12,7 +12,7 @@ import {
   type TableColumn,
   TextTable,
 } from "../tables/text-table.ts";
-import { readAxis } from "./axis-units.ts";
+import { inOneUnit } from "./axis-units.ts";
 import {
   areRecords,
   ERROR_FIELDS,
@@ -48,7 +48,7 @@ function recordNames(rows: readonly Row[]): string[] {
   ];
   const names = namesOf(rows).filter((name) => !hidden.includes(name));
   const own = names.slice(names.indexOf("metric") + 1).filter((name) => !RESULT_FIELDS.includes(name));
-  const always = ["metric", "estimate", ...own, ...Object.keys({ ...origin?.point?.row.point })];
+  const always = ["metric", "estimate", ...own, ...Object.keys({ ...origin?.point.row.point })];
   return names.filter(
     (name) =>
       always.includes(name) ||
@@ -59,17 +59,15 @@ function recordNames(rows: readonly Row[]): string[] {
 /** Returns a column's name, with the unit that only its cells stated. */
 export function headingOf(rows: readonly Row[], name: string): string {
   const { unit } = meaningOf(rows, name);
-  return unit && !splitHeading(name).unit ? `${name} (${unit.text})` : name;
+  return unit && unit.text !== splitHeading(name).unit?.text ? `${name} (${unit.text})` : name;
 }
 
-/** Converts each column to the unit of its first cell, because rows may come from several files. */
-export function inOneUnit(rows: readonly Row[]): Row[] {
-  const written = namesOf(rows).filter((name) => meaningOf(rows, name).unit);
-  const axes = written.map((name) => readAxis(rows, [name], { limits: [] }));
-  return rows.map((row, i) =>
-    withOriginOf(row, Object.assign({ ...row }, ...axes.map(({ cells }) => cells[i]))),
+/** Returns the rows with one unit in each column. */
+export const forTable = (rows: readonly Row[]): readonly Row[] =>
+  inOneUnit(
+    rows,
+    namesOf(rows).filter((name) => meaningOf(rows, name).unit),
   );
-}
 
 type Column = TableColumn & { readonly text: (row: Row) => string };
 
@@ -142,7 +140,7 @@ export function rowTable(rows: readonly Row[], whole?: { readonly notes?: readon
   const isRecord = areRecords(rows);
   const [names, columnOf] = isRecord ? [recordNames(rows), recordColumn] : [namesOf(rows), columnIn];
   const columns = names.map((name) => columnOf(rows, name));
-  const shown = inOneUnit(rows);
+  const shown = forTable(rows);
   const line = (row: Row): string[] => columns.map(({ text }) => text(row));
   const [cells, notes = []] =
     whole === undefined && rows.length > 3 * ENDS

@@ -12,7 +12,7 @@ after(() => rmSync(folder, { recursive: true }));
 
 function read(text: string): ReturnType<typeof readRows> {
   writeFileSync(join(folder, "table.csv"), text);
-  return readRows(join(folder, "table.csv"));
+  return readRows(join(folder, "table.csv"), { warn() {} });
 }
 
 /** Returns the title of an axis, and each line's values on it to three digits. */
@@ -137,6 +137,16 @@ test("a label in percent or thousands scales a column of unknown unit as release
   );
 });
 
+test("only dataTable takes the numbers under square brackets for seconds", () => {
+  const rows = (heading: string): Record<string, number>[] =>
+    [2.5, 4].map((value, n) => ({ n, [heading]: value }));
+  assert.deepEqual(along("y", plot(rows("latency [ms]"))), ["latency [ms]", "2.5 4"]);
+  assert.deepEqual(
+    ["latency [ms]", "latency (ms)"].map((heading) => dataTable(rows(heading)).cells[0][1]),
+    ["2500", "2.5"],
+  );
+});
+
 test("text splits the lines, and numbers only where nothing else tells rows apart", () => {
   const base = { threads: [1, 1, 2, 2], ops: [10, 12, 20, 24] };
   const chart = (more: object, options = {}): Chart =>
@@ -161,6 +171,37 @@ test("text splits the lines, and numbers only where nothing else tells rows apar
   );
   const named = Array.from({ length: 9 }, (_, i) => ({ name: `job ${i}`, size: i % 3, ops: i }));
   assert.throws(() => plot(named, { x: "size", y: "ops" }), /differ in name; .* series: false/);
+});
+
+test("a log's column that no chart can hold is averaged, unless it alone would form the lines", () => {
+  const log = (stamp: (i: number) => unknown): object[] =>
+    Array.from({ length: 24 }, (_, i) => ({
+      system: "ab"[i % 2],
+      clients: i < 12 ? 1 : 2,
+      latency: i,
+      stamp: stamp(i === 23 ? 21 : i),
+    }));
+  for (const stamp of [(i: number) => 1000 + i, (i: number) => new Date(1.8e12 + 1000 * i).toISOString()])
+    for (const series of [{ series: "system" }, {}]) {
+      const chart = plot(log(stamp), { x: "clients", y: "latency", ...series });
+      assert.deepEqual(along("y", chart), ["latency", "5 17", "6 18"]);
+      assert.match(chart.caption, /means of 6 rows that differ in stamp/);
+    }
+  const grid = Array.from({ length: 28 }, (_, i) => ({
+    site: i < 14 ? "a" : "b",
+    nodes: i >> 1,
+    rate: i % 2,
+    ops: i,
+  }));
+  assert.throws(
+    () =>
+      plot(
+        grid.map(({ site: _, ...row }) => row),
+        { x: "rate", y: "ops" },
+      ),
+    /select some with "at"/,
+  );
+  assert.equal(along("y", plot(grid, { x: "rate", y: "ops", at: { site: "a" } })).length, 1 + 7);
 });
 
 test("a label stays with its column, and does not turn the bars", () => {

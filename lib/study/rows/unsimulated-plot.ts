@@ -1,8 +1,8 @@
 import type { Chart } from "../../charts/chart.ts";
+import { carry } from "../../core/cell-units.ts";
 import { modelLabel } from "../comparison/model-names.ts";
 import { studyMetric } from "../plots/study-source.ts";
 import type { SweepPlotOptions } from "../plots/sweep-options.ts";
-import { withMeanings } from "../results/record-origin.ts";
 import type { ResultData } from "../results/result-data.ts";
 import { comparedMeasurements } from "../tables/table-lines.ts";
 import { plot } from "./plot.ts";
@@ -25,10 +25,10 @@ export function unsimulatedPlot(result: ResultData, { y, ...options }: SweepPlot
         value: prediction,
       })),
     ]);
-  const units = Object.keys(all[0].point).map(
-    (name) => [name, { dimension: result.study.unitOf(name) }] as const,
-  );
-  return plot(withMeanings(rows, new Map(units)), {
+  for (const row of rows)
+    for (const setting of Object.keys(all[0].point))
+      carry(row, setting, { dimension: result.study.unitOf(setting) });
+  return plot(rows, {
     y: "value",
     series: "source",
     yLabel: title,

@@ -91,7 +91,7 @@ test("a shipped system has each node's utilization and queue over time", async (
 });
 
 test("every series of a node's resources can be plotted, with the values of its rows", async () => {
-  const result = await study(scenario("raft", { fsync: "1 ms" })).run({
+  const result = await study(scenario("raft", { fsync: "1 ms", groupCommit: false })).run({
     ...ONE_THREAD,
     runs: 5,
     operations: 100,

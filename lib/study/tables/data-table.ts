@@ -3,7 +3,7 @@ import { checkNames, DomainError, show } from "../../core/errors.ts";
 import { parseQuantity } from "../../core/units.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { areRecords } from "../rows/columns.ts";
-import { headingOf, inOneUnit, rowTable } from "../rows/row-table.ts";
+import { forTable, headingOf, rowTable } from "../rows/row-table.ts";
 import { MISSING } from "./table-text.ts";
 import { type ColumnUnit, digits, intervalText, PERCENT, TextTable } from "./text-table.ts";
 
@@ -54,7 +54,10 @@ function cellText(cell: DataCell, heading: string): string {
  * Builds a table with one row per object and one column per key. It displays like the table of a study. Records omit their fixed settings.
  *
  * A heading that ends in `[%]` or in a time unit, such as `[ms]`, converts its column from fractions or
- * seconds. Numbers are rounded to three significant digits, or to whole numbers from 1000 up. An estimate is
+ * seconds, so 2.5 under `latency [ms]` prints as 2500. `plot` and a cell that ends with rows do not convert it. For
+ * numbers that are in milliseconds already, write `latency (ms)`.
+ *
+ * Numbers are rounded to three significant digits, or to whole numbers from 1000 up. An estimate is
  * rounded to the precision of its confidence interval.
  *
  * @throws DomainError if there are no rows, or if a number is infinite. NaN prints as a dash.
@@ -77,7 +80,7 @@ export function dataTable(
     const isText = own.every((row) => ["string", "boolean"].includes(typeof (row[heading] ?? "")));
     return { heading: headingOf(own, heading), align: isText ? "left" : "right" } as const;
   });
-  const cells = (inOneUnit(own) as typeof own).map((row) =>
+  const cells = (forTable(own) as typeof own).map((row) =>
     headings.map((heading) => cellText(row[heading], heading)),
   );
   return new TextTable(columns, cells, own, options.notes);
