@@ -33,7 +33,7 @@ import { failureDetector } from "./membership/failure-detector.ts";
 import { gossip } from "./membership/gossip.ts";
 import { rumourMongering } from "./membership/rumour-mongering.ts";
 import { swim } from "./membership/swim.ts";
-import { ownProtocol, ownProtocols } from "./registry.ts";
+import { allOwnProtocols, ownProtocol } from "./registry.ts";
 import { abd } from "./replication/abd/abd.ts";
 import { chain } from "./replication/chain/chain.ts";
 import { craq } from "./replication/chain/craq.ts";
@@ -126,6 +126,6 @@ export const findProtocol = (name: string): AnyProtocol | undefined =>
 export function protocolNamed(name: string): AnyProtocol {
   const found = findProtocol(name);
   if (found !== undefined) return found;
-  const own = ownProtocols().map(({ protocol }) => protocol.name);
+  const own = allOwnProtocols().map(({ protocol }) => protocol.name);
   throw unknownName("protocols", "protocol", name, [...protocolIndex.keys(), ...own]);
 }

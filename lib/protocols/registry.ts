@@ -78,6 +78,7 @@ export async function redefining<T>(load: () => Promise<T>): Promise<T> {
 /** Registers a protocol. It replaces any earlier one of the same name. */
 export function registerProtocol(own: OwnProtocol): void {
   defined.set(own.protocol.name, own);
+  if (scope.value?.has(own.protocol.name) === false) scope.value.set(own.protocol.name, own);
   const running = shared.__tslab__?.running;
   if (running !== undefined && !executions.has(own.protocol)) executions.set(own.protocol, running);
 }
@@ -89,22 +90,31 @@ export function registerStandIn(own: OwnProtocol): void {
   standIns.set(own.protocol.name, own);
 }
 
-const preferred = new Ambient<ReadonlyMap<string, OwnProtocol>>();
+const scope = new Ambient<Map<string, OwnProtocol> | undefined>();
 
-/** Calls a function in which these protocols take the place of any others with their names. */
-export const withProtocols = <Result>(protocols: readonly OwnProtocol[], call: () => Result): Result =>
-  preferred.during(new Map(protocols.map((own) => [own.protocol.name, own])), call);
+/**
+ * Calls a function in which only these of the user's protocols define metrics, and in which they take the place of
+ * any others with their names. Without a list, all of them do.
+ */
+export function withProtocols<Result>(
+  protocols: readonly OwnProtocol[] | undefined,
+  call: () => Result,
+): Result {
+  // A scope slows down every promise of the process, so a script without protocols of its own gets none.
+  if (defined.size + standIns.size + (protocols?.length ?? 0) === 0) return call();
+  return scope.during(protocols && new Map(protocols.map((own) => [own.protocol.name, own])), call);
+}
 
 /** Returns the protocol that was last defined under a name, if any. */
 export const definedProtocol = (name: string): OwnProtocol | undefined => defined.get(name);
 
 /** Returns the user-defined protocol called `name`, or undefined if there is none. */
 export const ownProtocol = (name: string): OwnProtocol | undefined =>
-  preferred.value?.get(name) ?? defined.get(name) ?? standIns.get(name);
+  scope.value?.get(name) ?? defined.get(name) ?? standIns.get(name);
 
-/** Returns all user-defined protocols, oldest first. Those of `withProtocols` come last. */
-export function ownProtocols(): readonly OwnProtocol[] {
-  const last = preferred.value ?? new Map();
-  const others = [...new Map([...standIns, ...defined])].filter(([name]) => !last.has(name));
-  return [...others, ...last].map(([, own]) => own);
-}
+/** Returns all user-defined protocols, oldest first. */
+export const allOwnProtocols = (): readonly OwnProtocol[] => [...new Map([...standIns, ...defined]).values()];
+
+/** Returns the user-defined protocols of the present study or result. Outside of one, returns all. */
+export const ownProtocols = (): readonly OwnProtocol[] =>
+  scope.value ? [...scope.value.values()] : allOwnProtocols();

@@ -1,18 +1,23 @@
 /** A user's named equations, which are typeset, evaluated, plotted, and compared from one text. */
+
 import type { Chart } from "../charts/chart.ts";
 import { inspect } from "../charts/display-symbols.ts";
+import { withUnitTexts } from "../core/cell-units.ts";
 import { checkNames, show, UsageError } from "../core/errors.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import type { EquationModel } from "../formula/short-equations.ts";
 import { statementsOf } from "../formula/statement-list.ts";
 import { protocolIndex, protocolNamed } from "../protocols/index.ts";
-import { ownProtocols } from "../protocols/registry.ts";
+import { allOwnProtocols, ownProtocols } from "../protocols/registry.ts";
+import { firstAccepted, likelyScopes, REREAD, readingsIn } from "../study/comparison/formula-scope.ts";
 import { namedEquations, vocabularyWith } from "../study/comparison/stated-model.ts";
 import { type PointValue, withQuantities } from "../study/planning/points.ts";
 import { parameterTitle } from "../study/plots/figure-text.ts";
 import { sweepModel } from "../study/plots/model-sweep.ts";
 import type { SweepPlotOptions } from "../study/plots/sweep-options.ts";
 import { dimensionsOf } from "./systems.ts";
+
+type Units = Readonly<Record<string, Dimension>>;
 
 export interface FormulaOptions {
   /** The LaTeX of any name, or its LaTeX and meaning, as in `{ busy: "\\rho", send: { meaning: "time per copy" } }`. */
@@ -53,6 +58,9 @@ function meaningAmong(systems: readonly string[], name: string): string | undefi
  * gives the meaning of the name that its line defines. Without a metric, the last quantity is the result, which can be
  * evaluated and plotted.
  *
+ * In a study, the names are those of its systems. Alone, a formula takes them from the simulation or protocol of
+ * yours that declares the most of them, and else from the shipped protocols.
+ *
  * @param name the name in tables and legends. It may be left out.
  * @throws DomainError for an unknown name or inconsistent units
  * @example
@@ -65,19 +73,43 @@ export function formula(name: string, equations?: string, options: FormulaOption
       `formula needs a name and equations, such as formula("One round trip", "commitLatency = rtt"), got ${show(text)}`,
     );
   checkNames("formula", "option", Object.keys(options), ["symbols", "units"]);
+  checkNames("formula", "unit", Object.values(options.units ?? {}), Object.keys(SI_UNIT));
+  const read = (ofStudy: Units = {}): Formula =>
+    formulaOf(text, equations === undefined ? undefined : name, options, ofStudy);
+  const [usual, ...others] = readingsIn(likelyScopes(text), read);
+  return Object.assign(others.length === 0 ? usual : withOtherReadings(usual, others), { [REREAD]: read });
+}
+
+/** Lets the settings of a call choose among the readings of a formula, if the usual one rejects their units. */
+function withOtherReadings(usual: Formula, others: readonly Formula[]): Formula {
+  const trying =
+    (methodOf: (model: Formula) => (...given: never[]) => unknown) =>
+    (...given: never[]): unknown =>
+      firstAccepted([usual, ...others], (model) => methodOf(model)(...given));
+  const call = Object.defineProperties(
+    trying((model) => model),
+    Object.getOwnPropertyDescriptors(usual),
+  );
+  return Object.assign(call as never, {
+    evaluate: trying((model) => model.evaluate),
+    plot: trying((model) => model.plot),
+  });
+}
+
+/** Reads a formula for the user's protocols that are in scope, and for the settings of a study. */
+function formulaOf(text: string, name: string | undefined, options: FormulaOptions, ofStudy: Units): Formula {
   const { symbols = {}, units = {} } = options;
-  checkNames("formula", "unit", Object.values(units), Object.keys(SI_UNIT));
-  // If protocols give one name different dimensions, the user's protocols win, and then the first shipped one.
-  const systems = [
-    ...[...protocolIndex.keys()].reverse(),
-    ...ownProtocols().map(({ protocol }) => protocol.name),
-  ];
+  const [others, own] = [allOwnProtocols(), ownProtocols()].map((all) =>
+    all.map(({ protocol }) => protocol.name),
+  );
+  // If protocols give one name different dimensions, those in scope win, and then the first shipped one.
+  const systems = [...[...protocolIndex.keys()].reverse(), ...own];
   const notation = Object.entries(symbols).map(([key, one]) => [
     key,
     typeof one === "string" ? { tex: one } : one,
   ]);
   const vocabulary = {
-    ...vocabularyWith({ ...dimensionsOf(systems), ...units }),
+    ...vocabularyWith({ ...dimensionsOf(others), ...dimensionsOf(systems), ...ofStudy, ...units }),
     needsNoMetric: true,
     meaningOf: (key: string) =>
       key in units ? undefined : (meaningAmong(systems, key) ?? parameterTitle(key)),
@@ -85,7 +117,7 @@ export function formula(name: string, equations?: string, options: FormulaOption
     advice: (key: string) =>
       `; for an input of your own, pass { units: { ${key}: "time" } }, or "rate" or "one"`,
   };
-  const model = namedEquations(text, vocabulary, [], equations === undefined ? undefined : name);
+  const model = namedEquations(text, vocabulary, [], name);
   checkNames(
     "formula",
     "symbol",
@@ -93,7 +125,7 @@ export function formula(name: string, equations?: string, options: FormulaOption
     model.symbols().map((row) => row.name),
   );
   const plot: Formula["plot"] = (settings = {}, plotOptions = {}) => {
-    const entries = Object.entries(settings).filter(
+    const entries = Object.entries(withUnitTexts(settings)).filter(
       ([key, value]) => key in model.inputs || Array.isArray(value),
     );
     const axes = Object.fromEntries(entries.filter(([, value]) => Array.isArray(value)));

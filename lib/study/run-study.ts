@@ -4,15 +4,13 @@ import { ownProtocols } from "../protocols/registry.ts";
 import { profileOf, withOwnLengths } from "../simulation/profile.ts";
 import type { Variant } from "./calibrate-study.ts";
 import { compareSpec } from "./comparison/compare-spec.ts";
-import { type CompareOptions, type CompareSpec, withMeasured } from "./comparison/comparison.ts";
+import { type CompareOptions, withMeasured } from "./comparison/comparison.ts";
 import { loadModel } from "./comparison/model-file.ts";
-import { ownersOf, ownMetricsOf } from "./metrics/metrics.ts";
 import { mergeRunOptions, type RunOptions, readRunOptions } from "./planning/options.ts";
 import type { PointPlan } from "./planning/plan.ts";
 import { gridFactors, type PointShape } from "./planning/points.ts";
 import { checkGridSize } from "./planning/study-size.ts";
 import { type Source, withSource } from "./results/origin.ts";
-import type { Study } from "./study.ts";
 import type { Parts, StudyDefinition } from "./study-grid.ts";
 import type { StudyResult } from "./study-result.ts";
 import { mainQuantityOf } from "./sweep/default-metrics.ts";
@@ -74,27 +72,20 @@ function checkUnsimulated({ measured = [], compared }: Parts): void {
     throw new UsageError(`study: ${unknown.model.id} has a constant to fit, which needs the simulation`);
 }
 
-/** Treats as intermediate values those names in a user's equations that are quantities only of other simulations. */
-function withoutForeign<P extends PointShape>(spec: CompareSpec, study: Study<P>): CompareSpec {
-  if (
-    spec.model.text === undefined ||
-    !spec.map.some(({ reference }) => ownersOf(reference.measure).length > 0)
-  )
-    return spec;
-  const protocols = new Set(study.points().map((point) => study.systemAt(point).protocol));
-  const map = spec.map.filter(
-    ({ reference: { measure } }) =>
-      ownersOf(measure).length === 0 || [...protocols].some((name) => ownMetricsOf(name).includes(measure)),
-  );
-  return map.length === 0 || map.length === spec.map.length ? spec : { ...spec, map };
-}
-
 /** Returns the study with a model for each file that `compareWith` has named. */
 async function withModelFiles<P extends PointShape>(open: OpenStudy<P>): Promise<OpenStudy<P>> {
   const { study, parts, copy } = open;
   const compared = [...parts.compared];
   for (const [file, options] of parts.modelFiles ?? [])
-    compared.push(compareSpec(study, await loadModel(file), options as CompareOptions<P>));
+    compared.push(
+      compareSpec(
+        study,
+        await loadModel(file),
+        options as CompareOptions<P>,
+        ownProtocols(),
+        open.definition.units,
+      ),
+    );
   return copy({ modelFiles: [], compared });
 }
 
@@ -145,7 +136,7 @@ function unprintablePart({ skipsSimulation, filters, compared }: Parts): string 
 function withMetrics<P extends PointShape>(open: OpenStudy<P>, options: RunOptions): OpenStudy<P> {
   const { study } = open;
   const measures = readRunOptions(options).measures ?? mainQuantityOf(study);
-  const compared = study.compared.map((spec) => withMeasured(withoutForeign(spec, study), measures));
+  const compared = study.compared.map((spec) => withMeasured(spec.reread?.() ?? spec, measures));
   return compared.every((spec, i) => spec === study.compared[i]) ? open : open.copy({ compared });
 }
 

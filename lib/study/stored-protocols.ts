@@ -4,7 +4,7 @@ import { preferredName } from "../core/settings/preferred-names.ts";
 import { sharedRow } from "../core/settings/shared-settings.ts";
 import { type Dimension, dimensionOfSiUnit } from "../core/units.ts";
 import { protocolIndex, protocolNamed } from "../protocols/index.ts";
-import { definedProtocol, type OwnProtocol, registerStandIn } from "../protocols/registry.ts";
+import { definedProtocol, type OwnProtocol, registerStandIn, withProtocols } from "../protocols/registry.ts";
 import { describeProtocol, type ProtocolDescription, standInFor } from "../protocols/stand-in.ts";
 import { learnQuantities } from "./metrics/learned-metrics.ts";
 import { metricInfo, protocolsOf } from "./metrics/metrics.ts";
@@ -46,7 +46,11 @@ function inferredDescription(name: string, stored: StoredSystems): ProtocolDescr
     .filter(([key]) => typeof rows[0].system.settings[key] === "number")
     .map(([key, dimension]) => [key, { dimension, meaning: key }]);
   const measures = keysIn(rows, "measures")
-    .filter((key) => !rows.some(({ quantities }) => quantities?.[key]) && metricInfo(key) === undefined)
+    .filter(
+      (key) =>
+        !rows.some(({ quantities }) => quantities?.[key]) &&
+        withProtocols([], () => metricInfo(key, [])) === undefined,
+    )
     .map((key) => {
       const isObserved = rows.some((row) => row.measures[key]?.quantiles.p50);
       return [key, { dimension: dimensionOfSiUnit(stored.units[key]), title: key, meaning: key, isObserved }];

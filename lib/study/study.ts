@@ -5,9 +5,11 @@
  * Studies are immutable: `sweep`, `zip`, `filter`, and `compareWith` each return a new study.
  */
 
-import { checkNames, show, UsageError } from "../core/errors.ts";
+import { withUnitTexts } from "../core/cell-units.ts";
+import { isFields, mapValues } from "../core/collections/records.ts";
+import { checkNames, orElse, show, UsageError } from "../core/errors.ts";
 import { calibrationOf } from "../core/spec/calibration.ts";
-import { ownProtocols } from "../protocols/registry.ts";
+import { allOwnProtocols, type OwnProtocol, ownProtocol, withProtocols } from "../protocols/registry.ts";
 import { copyingOnce } from "../runs/code/protocol-code.ts";
 import type { Outcomes, Task } from "../runs/task.ts";
 import { StudyAnalyses } from "./analyses.ts";
@@ -35,6 +37,7 @@ import type { PointPlan } from "./planning/plan.ts";
 import {
   type Axes,
   gridFactors,
+  gridSize,
   type NumericPoint,
   type PointShape,
   replaceAxes,
@@ -58,6 +61,15 @@ import type { ValidityResult } from "./where-it-holds/holds-result.ts";
 
 /** Number of the latest own protocols that are copied before it is known whether a study needs them. */
 const MAX_COPIED = 8;
+/** A larger grid is not built just to learn its protocols. */
+const MAX_BUILT = 10_000;
+
+const ownAmong = (names: readonly unknown[]): OwnProtocol[] =>
+  [...new Set(names)].flatMap((name) => ownProtocol(String(name)) ?? []);
+
+/** Applies the units of the rows among some options, such as `at`, or among the designs of a comparison. */
+const withRowUnits = <Given extends object>(given: Given): Given =>
+  isFields(given) ? (mapValues(given, withUnitTexts) as Given) : given;
 
 export type { StudyDefinition };
 
@@ -138,7 +150,8 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
     const { modelFiles = [], compared } = this.parts;
     if (typeof given === "string" && isModelFile(given))
       return this.with({ modelFiles: [...modelFiles, [given, options as CompareOptions<never>]] });
-    return this.with({ compared: [...compared, compareSpec(this, given, options)] });
+    const spec = compareSpec(this, given, options, this.namedProtocols(), this.definition.units);
+    return this.with({ compared: [...compared, spec] });
   }
 
   /**
@@ -162,7 +175,9 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
       throw new UsageError(
         "study: calibrate needs a study of a scenario, got a system that was built in code",
       );
-    return this.with({ toFit: [...(this.parts.toFit ?? []), [costs, target, at]] });
+    return this.with({
+      toFit: [...(this.parts.toFit ?? []), [costs, withUnitTexts(target), withUnitTexts(at)]],
+    });
   }
 
   /**
@@ -215,20 +230,44 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
     given: GivenExecutor,
     onPlanned: (plans: readonly PointPlan[]) => void = () => {},
   ): Promise<StudyResult<P>> {
-    return this.now(() => runStudy(this.opened, options, given, onPlanned));
+    return this.now(
+      () => runStudy(this.opened, options, given, onPlanned),
+      this.namedProtocols() ?? this.builtProtocols(),
+    );
   }
 
-  /** Answers a question with the values that the variables of the user's protocols have at this call. */
-  private now<Answer>(ask: () => Answer): Answer {
+  /** Returns the user's protocols that the study or some designs name. They are unknown if a function builds the system. */
+  private namedProtocols(designs: Readonly<Record<string, P>> = {}): OwnProtocol[] | undefined {
+    const { presets, system } = this.definition;
+    const fixed = presets?.systems?.() ?? (typeof system === "function" ? undefined : [system.protocol]);
+    const swept = this.parts.factors.flatMap(({ names, values }) => values[names.indexOf("system")] ?? []);
+    const designed = Object.values(designs ?? {}).map((design) => design?.["system"]);
+    return fixed && ownAmong([...fixed, ...swept, ...designed]);
+  }
+
+  /** Returns the user's protocols at the study's points. If a point is invalid, planning reports that. */
+  private builtProtocols(): OwnProtocol[] | undefined {
+    if (allOwnProtocols().length === 0 || gridSize(this.parts.factors) > MAX_BUILT) return undefined;
+    return orElse([Error], undefined, () =>
+      ownAmong(this.points().map((point) => this.systemAt(point).protocol)),
+    );
+  }
+
+  /**
+   * Answers a question with the values that the variables of the user's protocols have at this call.
+   *
+   * @param own the only protocols of the user's whose metrics count
+   */
+  private now<Answer>(ask: () => Answer, own = this.namedProtocols()): Answer {
     const { presets, system } = this.definition;
     // A function may build any of the user's protocols.
     const built = (): string[] =>
       typeof system === "function"
-        ? ownProtocols()
+        ? allOwnProtocols()
             .slice(-MAX_COPIED)
             .map(({ protocol }) => protocol.name)
         : [system.protocol];
-    return copyingOnce(presets?.systems?.() ?? built(), ask);
+    return copyingOnce(presets?.systems?.() ?? built(), () => withProtocols(own, ask));
   }
 
   private get opened(): OpenStudy<P> {
@@ -250,17 +289,17 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
     ranges: Readonly<Record<string, Range | string>>,
     options: Seedless<SizingOptions>,
   ): Promise<SizingAnswer> {
-    return this.now(() => this.analyses.size("size", ranges, options));
+    return this.now(() => this.analyses.size("size", ranges, withRowUnits(options)));
   }
 
   /** Alias of `size`. */
   smallest(range: Readonly<Record<string, Range>>, options: Seedless<SizingOptions>): Promise<SizingAnswer> {
-    return this.now(() => this.analyses.size("study: smallest", range, options));
+    return this.now(() => this.analyses.size("study: smallest", range, withRowUnits(options)));
   }
 
   /** Alias of `size`. */
   cheapest(ranges: Readonly<Record<string, Range>>, options: Seedless<SizingOptions>): Promise<SizingAnswer> {
-    return this.now(() => this.analyses.size("study: cheapest", ranges, options));
+    return this.now(() => this.analyses.size("study: cheapest", ranges, withRowUnits(options)));
   }
 
   /**
@@ -274,7 +313,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
     ranges: Readonly<Record<string, UncertainRange>>,
     options: Seedless<SensitivityOptions> = {},
   ): Promise<SensitivityAnswer> {
-    return this.now(() => this.analyses.sensitivity(ranges, options));
+    return this.now(() => this.analyses.sensitivity(ranges, withRowUnits(options)));
   }
 
   /**
@@ -287,7 +326,10 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
     designs: Readonly<Record<string, P>>,
     options: Seedless<DifferenceOptions> = {},
   ): Promise<DesignComparison> {
-    return this.now(() => this.analyses.difference(designs, options));
+    return this.now(
+      () => this.analyses.difference(withRowUnits(designs), options),
+      this.namedProtocols(designs),
+    );
   }
 
   /**

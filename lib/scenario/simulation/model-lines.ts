@@ -25,7 +25,7 @@ import type { SimulateInput } from "../input.ts";
 export function modelLines({ predictions, comparisons, measures }: SimulateOutcome): string[] {
   const row = ({ measure, prediction: value, error, verdict }: Comparison): string[] => {
     const name = metricIn(measure);
-    const { title, dimension } = measures.find((one) => one.name === name) ?? metricInfo(name);
+    const { title, dimension } = measures.find((one) => one.name === name) ?? metricInfo(name, []);
     return [
       `  ${title} ${measure.slice(name.length + 1)}`.trimEnd(),
       value === null ? "unstable" : formatInline(value, dimension, 4),

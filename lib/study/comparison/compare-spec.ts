@@ -1,8 +1,11 @@
 /** Reads the arguments of `compareWith`, in each form in which a user can state a model. */
+
 import { show, UsageError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
+import { type OwnProtocol, withProtocols } from "../../protocols/registry.ts";
 import type { PointShape } from "../planning/points.ts";
 import type { ComparableModel, CompareOptions, CompareSpec } from "./comparison.ts";
+import { firstAccepted, inScope, likelyScopes } from "./formula-scope.ts";
 import {
   defaultsAt,
   functionModel,
@@ -25,11 +28,29 @@ interface Compared<P> {
   settingsAt(point: P): PointShape;
 }
 
+/**
+ * Reads a model with the names of a study's systems. If those are not all known yet, it may also use the names of
+ * other protocols, until the study runs.
+ *
+ * @param own the user's protocols among the systems, if they are known
+ * @param declared the dimensions of the settings that the study declares
+ */
 export function compareSpec<P>(
   study: Compared<P>,
   given: Comparable<P>,
   options: CompareOptions<P>,
+  own: readonly OwnProtocol[] | undefined,
+  declared: Compared<P>["units"] = {},
 ): CompareSpec {
+  const reread = (): CompareSpec =>
+    readSpec(study, typeof given === "string" ? given : inScope(given as ComparableModel, declared), options);
+  const text = typeof given === "string" ? given : (given as ComparableModel | undefined)?.text;
+  if (text === undefined) return readSpec(study, given, options);
+  const scopes = [...(own ? [own] : []), ...likelyScopes(text)];
+  return { ...firstAccepted(scopes, (scope) => withProtocols(scope, reread)), reread };
+}
+
+function readSpec<P>(study: Compared<P>, given: Comparable<P>, options: CompareOptions<P>): CompareSpec {
   const ids = study.compared.map(({ model }) => model.id);
   const name = options?.name;
   if (name !== undefined && (typeof name !== "string" || name.trim() === ""))

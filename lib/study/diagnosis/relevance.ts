@@ -76,7 +76,7 @@ const sourcesOf = (shown: ShownStatistic): ShownStatistic[] =>
   computedMetric(shown.measure)?.inputs.map((one) => ({
     ...shown,
     ...one,
-    dimension: metricInfo(one.measure)?.dimension,
+    dimension: metricInfo(one.measure, [])?.dimension,
   })) ?? [shown];
 
 /** Whether a warning concerns one of the metrics. A warning about a latency applies to every duration. */

@@ -92,7 +92,7 @@ export const MEASURES: Readonly<Record<MeasureName, MetricInfo> & Record<string,
  * Returns the description of a metric, including role latencies and recovery times. Definitions by the given
  * protocols take precedence, because another protocol may use the same name for something else.
  */
-export const metricInfo = (name: string, protocols: readonly string[] = []): MetricInfo =>
+export const metricInfo = (name: string, protocols: readonly string[]): MetricInfo =>
   computedMetric(name) ??
   protocols.flatMap((protocol) => ownMeasure(protocol, name))[0] ??
   MEASURES[name] ??

@@ -1,4 +1,4 @@
-/** Lets the views of a result see its own columns, and the user's protocols as they were when it ran. */
+/** Lets the views of a result see its own columns, and of the user's protocols only its own, as they were when it ran. */
 
 import { UsageError } from "../../core/errors.ts";
 import { withProtocols } from "../../protocols/registry.ts";
@@ -19,8 +19,9 @@ export function asRun<View>(results: readonly WithFacts[], view: () => View): Vi
         `the column ${name} must have one unit in all results, got ${meaning} and ${last?.meaning}`,
       );
   }
-  if (protocols.length + columns.size === 0) return view();
-  return computedMetrics.during(columns, () => withProtocols(protocols, view));
+  if (results.length === 0) return view();
+  const scoped = (): View => withProtocols(protocols, view);
+  return protocols.length + columns.size === 0 ? scoped() : computedMetrics.during(columns, scoped);
 }
 
 /** Applies `asRun` to every method and getter of a class, so that a new view cannot forget it. */

@@ -453,7 +453,7 @@ function censoringNotes(rows: readonly StudyRow[]): string[] {
   );
   return censored.map(
     (name) =>
-      `${metricInfo(timeName(name)).title}: some runs ended before this event (right-censored), so the fraction of such runs is shown instead of a mean`,
+      `${metricInfo(timeName(name), []).title}: some runs ended before this event (right-censored), so the fraction of such runs is shown instead of a mean`,
   );
 }
 

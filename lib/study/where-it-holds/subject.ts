@@ -1,9 +1,11 @@
 /** The view of a study that a search needs: its fixed parameters, its systems, and its models. */
+
 import { REJECTIONS, show, succeeds, UsageError } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { ComparableModel, CompareSpec } from "../comparison/comparison.ts";
+import { inScope } from "../comparison/formula-scope.ts";
 import { readCompare } from "../comparison/read-compare.ts";
 import { statedModel } from "../comparison/stated-model.ts";
 import type { PairedSystems } from "../difference/session.ts";
@@ -78,7 +80,7 @@ export function specOf(
   given: ComparableModel | string,
   units: Subject["units"] = {},
 ): CompareSpec {
-  const model = typeof given === "string" ? statedModel(given, units) : given;
+  const model = typeof given === "string" ? statedModel(given, units) : inScope(given, {});
   if (typeof model?.evaluate !== "function" || typeof model.id !== "string")
     throw new UsageError(`${where}: model must be a model or the name of one, got ${show(given)}`);
   if (model.fromSystem === undefined && model.inputs === undefined)
