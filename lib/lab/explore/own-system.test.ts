@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defineModel } from "../../formula/model.ts";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
+import { formula } from "../../scenario/formula.ts";
 import { slow } from "../../slow.fixture.ts";
 import { exploredNotebook } from "./explored-notebook.ts";
 import { addOwnSystem } from "./own-system.ts";
@@ -61,6 +62,10 @@ test("a model that cannot be plotted is rejected with the reason", () => {
   assert.throws(
     () => add({ echo, a: queueWith("work"), b: queueWith("work") }),
     /must export one latency model.*got a, b/,
+  );
+  assert.throws(
+    () => add({ echo, model: formula("k = ? us; commitLatency = rtt + k") }),
+    /^UsageError: echo\.ts: Explore cannot fit k of model fitted; /,
   );
 });
 

@@ -2,6 +2,7 @@
 import { relative, resolve } from "node:path";
 import { UsageError } from "../../core/errors.ts";
 import type { AnyModel } from "../../formula/model-types.ts";
+import type { EquationModel } from "../../formula/short-equations.ts";
 import type { ComparableModel } from "../../study/comparison/comparison.ts";
 import { OWN_TOPIC } from "../messages.ts";
 import { buildWorker, type OwnSystem } from "../site/build-worker.ts";
@@ -79,6 +80,11 @@ function modelFor(
       `${path}: must export one latency model, or one named model, got ${usable.map(({ key }) => key).join(", ")}`,
     );
   const { model } = chosen;
+  const { unknowns = [] } = model as Partial<EquationModel>;
+  if (unknowns.length > 0)
+    throw new UsageError(
+      `${path}: Explore cannot fit ${unknowns.join(", ")} of model ${model.id}; fit it in a sweep, and write its value in place of "?"`,
+    );
   const inputs = model.fromSystem === undefined ? inputsByName(path, model, system) : null;
   const output = latencyOutput(model) as string;
   const own = system.knobs.find(({ name }) => name === "shows")?.choices;
@@ -117,7 +123,7 @@ export function addOwnSystem(given: ProtocolFile, folder: string): OwnSystem {
   addSystem(system, chosen?.model as unknown as ComparableModel | undefined);
   // Evaluate the model once, so that a mistake in it is reported before the page opens.
   new Explored(readState(`system=${system.id}`));
-  return { system, file, models: [...new Set(Object.values(given.exports).filter(isModel))] };
+  return { system, file };
 }
 
 /** Returns the pages with a worker that also has the user's systems. */

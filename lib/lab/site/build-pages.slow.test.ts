@@ -10,6 +10,7 @@ import type * as readers from "../../products/config/readers.ts";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
 import { registerProtocol } from "../../protocols/registry.ts";
 import type * as files from "../../scenario/files.ts";
+import { formula } from "../../scenario/formula.ts";
 import { systemNamed } from "../explore/catalog.ts";
 import { addOwnSystem } from "../explore/own-system.ts";
 import type * as pageFiles from "../explore/page-files.ts";
@@ -29,8 +30,24 @@ void (undefined as unknown as [
 const folder = mkdtempSync(join(tmpdir(), "protolab-worker-"));
 after(() => rmSync(folder, { recursive: true }));
 
-/** Writes and loads a protocol file whose model has the id of a shipped model, and predicts `roundTrips` of them. */
-function ownSystem(name: string, roundTrips: number): OwnSystem {
+/** Writes and loads a protocol file. `code` defines the given model, and may do anything else. */
+function ownSystem(name: string, model: unknown, code: string): OwnSystem {
+  const head = { name, entry: "leader", answers: "none", defaults: { rtt: "10 ms" } } as const;
+  const path = join(folder, `${name}.ts`);
+  writeFileSync(
+    path,
+    `import { defineModel, defineProtocol, formula } from "protolab";
+    ${code}
+    export const own = defineProtocol({ ...${JSON.stringify(head)}, boot: () => ({}), messages: {},
+      request: (_node, operation, context) => context.reply(operation, operation.id) });`,
+  );
+  const own = defineProtocol({ ...head, boot: () => ({}), messages: {}, request: () => {} });
+  registerProtocol(own);
+  return addOwnSystem({ path, name, exports: { own, model } }, folder);
+}
+
+/** Returns a system whose model has the id of a shipped model, and predicts a number of round trips. */
+function withModel(name: string, roundTrips: number): OwnSystem {
   const definition = {
     id: "mmc",
     title: "A number of round trips",
@@ -40,19 +57,11 @@ function ownSystem(name: string, roundTrips: number): OwnSystem {
     outputs: { latency: { tex: "L", dimension: "time", meaning: "latency" } },
     equations: [`latency = ${roundTrips} * rtt`],
   } as const;
-  const head = { name, entry: "leader", answers: "none", defaults: { rtt: "10 ms" } } as const;
-  const path = join(folder, `${name}.ts`);
-  writeFileSync(
-    path,
-    `import { defineModel, defineProtocol } from "protolab";
-    export const model = defineModel(${JSON.stringify(definition)});
-    export const own = defineProtocol({ ...${JSON.stringify(head)}, boot: () => ({}), messages: {},
-      request: (_node, operation, context) => context.reply(operation, operation.id) });`,
-  );
-  const own = defineProtocol({ ...head, boot: () => ({}), messages: {}, request: () => {} });
-  registerProtocol(own);
-  return addOwnSystem({ path, name, exports: { own, model: defineModel(definition) } }, folder);
+  const code = `export const model = defineModel(${JSON.stringify(definition)});`;
+  return ownSystem(name, defineModel(definition), code);
 }
+
+const EQUATIONS = "rho = rate * 1 ms; rho < 1; commitLatency = nodes * rtt + 2 ms";
 
 const systems = ["raft", "mmc", "balancer"];
 describe("Explore's worker", () => {
@@ -60,8 +69,11 @@ describe("Explore's worker", () => {
   let stop: TestedWorker["stop"];
   before(async () => {
     const { pages } = await buildWorker(systems.map(systemNamed), [
-      ownSystem("two", 2),
-      ownSystem("five", 5),
+      withModel("two", 2),
+      ownSystem("broken", undefined, "Buffer.alloc(8);"),
+      withModel("five", 5),
+      ownSystem("stated", formula(EQUATIONS), `export const model = formula("${EQUATIONS}");`),
+      ownSystem("unexported", undefined, `formula("${EQUATIONS}");`),
     ]);
     ({ hear, stop } = startScript(pages["explore-worker.js"]));
   });
@@ -94,5 +106,22 @@ describe("Explore's worker", () => {
       predicted.push(point.model);
     }
     assert.deepEqual(predicted, [0.02, 0.05]);
+  });
+
+  test("an exported formula is drawn, and one that is not exported does no harm", async () => {
+    const curve = { ask: "curve", id: 11, width: 600, sketch: false } as const;
+    assert.match((await hear("curve", { ...curve, state: "system=stated" })).svg, /limit: 1,?000\/s/);
+    const { point } = await hear("point", { ask: "simulate", id: 11, state: "system=stated&nodes=5" });
+    stop();
+    assert.equal(point.model?.toFixed(9), "0.052000000");
+    assert.notEqual((await hear("curve", { ...curve, state: "system=unexported" })).noModel, null);
+  });
+
+  test("a file that throws in a browser is named with its error, on every request for its system", async () => {
+    for (const sketch of [true, false])
+      await assert.rejects(
+        hear("curve", { ask: "curve", id: 12, state: "system=broken", width: 600, sketch }),
+        /\.\/broken\.ts: cannot be loaded in a browser: Buffer is not defined/,
+      );
   });
 });

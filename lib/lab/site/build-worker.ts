@@ -6,7 +6,15 @@ import { modelIndex } from "../../models/index.ts";
 import { loadEsbuild } from "../../runs/code/esbuild.ts";
 import type { ExploredSystem } from "../explore/knobs.ts";
 import { measuredRoundTrips } from "../explore/measured-regions.ts";
-import { bundleForPage, cannotBundle, importPath, libraryFile, ROOT, workerOptions } from "./page-bundler.ts";
+import {
+  bundleForPage,
+  cannotBundle,
+  importPath,
+  libraryFile,
+  parsingEquations,
+  ROOT,
+  workerOptions,
+} from "./page-bundler.ts";
 import type { Pages } from "./pages.ts";
 
 /** A user's protocol file, after it has been loaded. */
@@ -14,8 +22,6 @@ export interface OwnSystem {
   readonly system: ExploredSystem;
   /** The absolute path of the file. */
   readonly file: string;
-  /** All models that the file exports. */
-  readonly models: readonly unknown[];
 }
 
 /** The analyses and charts in `lib/study` that Explore never uses. */
@@ -44,7 +50,7 @@ export const REPLACED: Readonly<Record<string, string>> = {
 
 const PREPARED = "formula/prepared-formulas";
 
-/** Pages forbid `eval`, so their models are compiled ahead of time. */
+/** Pages forbid `eval`, so the shipped models are compiled ahead of time. */
 const precompiled = (models: Iterable<unknown>): string =>
   preparedSource([...models] as AnyDefinition[], false);
 
@@ -76,36 +82,40 @@ function additionOf(system: ExploredSystem, model: string): string {
   return `addSystem(${JSON.stringify({ ...system, knobs })}, ${model});`;
 }
 
+/** Returns the code that runs a user's file and adds its system. If the file throws, the other systems still work. */
+function ownAdditionOf({ system, file }: OwnSystem): string {
+  const { path, protocol, model } = system.file ?? {};
+  const exported = (name: string | null | undefined): string =>
+    name ? `loaded[${JSON.stringify(name)}]` : "undefined";
+  return `try {
+    const loaded = require(${JSON.stringify(file)});
+    registerProtocol(${exported(protocol)});
+    ${additionOf(system, exported(model))}
+  } catch (error) {
+    addFailure(${JSON.stringify(system.id)}, ${JSON.stringify(path)}, error);
+  }`;
+}
+
 /** Builds the worker and the list of its systems. Also returns the source files. */
 export async function buildWorker(
   shipped: readonly ExploredSystem[],
   own: readonly OwnSystem[] = [],
 ): Promise<{ readonly pages: Pages; readonly inputs: readonly string[] }> {
   const files = await modelFiles();
-  const generated: Record<string, string> = { [PREPARED]: precompiled([]) };
+  const generated: Record<string, string> = {
+    [PREPARED]: precompiled([]),
+    ...(own.length > 0 && parsingEquations()),
+  };
   const entry = [
     `import ${importPath("lab/explore/worker")};`,
-    `import { addSystem } from ${importPath("lab/explore/page-catalog")};`,
+    `import { addFailure, addSystem } from ${importPath("lab/explore/page-catalog")};`,
     `import { registerProtocol } from ${importPath("protocols/registry")};`,
     ...shipped.flatMap((system, i) => [
       importLine(system.model?.id, `model${i}`, files.get(system.model?.id ?? "")),
       additionOf(system, `model${i}`),
     ]),
+    ...own.map(ownAdditionOf),
   ];
-  for (const [i, { system, file, models }] of own.entries()) {
-    // A file's models join the table just before the file defines them, because their ids may not be unique.
-    generated[`own-table-${i}`] = precompiled(models);
-    generated[`own-models-${i}`] = `import { PREPARED } from ${importPath(`own-table-${i}`)};
-      import { addPrepared } from ${importPath("lab/explore/page-mathjs")};
-      addPrepared(PREPARED);`;
-    entry.push(
-      `import ${importPath(`own-models-${i}`)};`,
-      importLine(system.file?.protocol, `ownProtocol${i}`, file),
-      importLine(system.file?.model ?? undefined, `ownModel${i}`, file),
-      `registerProtocol(ownProtocol${i});`,
-      additionOf(system, `ownModel${i}`),
-    );
-  }
   const options = workerOptions(entry.join("\n"), ROOT, { ROUND_TRIPS: measuredRoundTrips() });
   const bundle = () => bundleForPage(options, { replaced: REPLACED, generated }).catch(cannotBundle);
   // A first pass shows which models end up in the worker. The others need no compiled form.

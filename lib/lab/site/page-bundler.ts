@@ -4,6 +4,7 @@ import { builtinModules, createRequire } from "node:module";
 import { basename, join, relative, resolve } from "node:path";
 import type { BuildOptions, OnResolveResult, PluginBuild } from "esbuild";
 import { DataError } from "../../core/errors.ts";
+import { packageFile } from "../../files/package-file.ts";
 import { codePath, modulePath } from "../../files/package-paths.ts";
 import { loadEsbuild } from "../../runs/code/esbuild.ts";
 import { withNotices } from "./license-notices.ts";
@@ -49,6 +50,14 @@ export interface Modules {
   /** The code of generated modules, such as tables of precompiled models. A name need not exist as a file. */
   readonly generated?: Readonly<Record<string, string>>;
 }
+
+/**
+ * Returns the generated module with which a user's code can define models in a page. It adds mathjs, which is large and
+ * starts on first use. Pages forbid `eval`, so these models are interpreted.
+ */
+export const parsingEquations = (): NonNullable<Modules["generated"]> => ({
+  "formula/mathjs": `export const loadMathjs = () => require(${JSON.stringify(packageFile("mathjs/lib/browser/math.js"))});`,
+});
 
 function resolvePackages(build: PluginBuild): void {
   // Users' files share this copy of Protolab, wherever they are.
