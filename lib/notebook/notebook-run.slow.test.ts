@@ -117,6 +117,7 @@ describe("running a notebook", { concurrency: 3, timeout: 600_000 }, () => {
         ename: "RangeError",
         evalue: "nope",
         traceback: [],
+        line: 1,
       },
     );
     const copy = readNotebook(failedFile(output));
@@ -134,7 +135,14 @@ describe("running a notebook", { concurrency: 3, timeout: 600_000 }, () => {
     const run = await runNotebook(write(join(topic, "types.ipynb"), ...cells));
     const evalue = "Property 'length' does not exist on type '3'.";
     const traceback = [`cell:1:43 ${evalue}`, `    ${cells[1]}`, `${" ".repeat(46)}^`];
-    assert.deepEqual(run.failedCell, { index: 2, id: "c2", ename: "TypeScriptError", evalue, traceback });
+    assert.deepEqual(run.failedCell, {
+      index: 2,
+      id: "c2",
+      ename: "TypeScriptError",
+      evalue,
+      traceback,
+      line: 1,
+    });
     assert.deepEqual(texts(run.notebook), ["", "error", ""]);
   });
 

@@ -18,7 +18,7 @@ import { checkNumber } from "../core/settings/parameters.ts";
 import { removeIfUnedited, saveFile } from "../files/output-folder.ts";
 import { type CellOutputs, OutputCollector, withoutProgress } from "./cell-outputs.ts";
 import { isChecked } from "./compiler/checked-notebooks.ts";
-import type { CellFailure } from "./kernel/cell-failure.ts";
+import { type CellFailure, errorContent, type FailureLines } from "./kernel/cell-failure.ts";
 import { KernelClient, KernelDied } from "./kernel/client.ts";
 import {
   type Cell,
@@ -100,7 +100,7 @@ export interface CellRun {
  * The cell at which a run failed. `ename` is the error's name, `Timeout`, `KernelDied`, `Interrupted`, or
  * `FalseClaim`.
  */
-export interface FailedCell {
+export interface FailedCell extends FailureLines {
   readonly index: number;
   readonly id: string;
   readonly ename: string;
@@ -284,7 +284,7 @@ class Run {
     const { at, ...failure } = reply["failure"] as CellFailure & { readonly at: number };
     const [index, { id }] = [at + 1, cells[at]];
     const outputs = this.#collector.open(id);
-    outputs.add({ output_type: "error", ...failure });
+    outputs.add({ output_type: "error", ...errorContent(failure) });
     this.#done.set(id, { index, outputs });
     this.cells.push({ index, id, ok: false, seconds: 0 });
     return { index, id, ...failure };
@@ -352,6 +352,7 @@ class Run {
     this.#collector.onNotice = (text) => report("printed", text, true);
     let outputs: CellOutputs | undefined;
     let died: KernelDied | undefined;
+    let lines: FailureLines = {};
     try {
       const reply = await kernel.execute(joined(cell.source), (request) => {
         outputs = this.#collector.open(request);
@@ -359,6 +360,8 @@ class Run {
       });
       if (typeof reply["execution_count"] === "number") this.#counts.set(cell.id, reply["execution_count"]);
       this.#files.set(cell.id, reply);
+      const { line, thrownAt }: FailureLines = reply;
+      lines = { ...(line && { line }), ...(thrownAt && { thrownAt }) };
     } catch (error) {
       if (!(error instanceof KernelDied)) throw error;
       died = error;
@@ -377,7 +380,7 @@ class Run {
       seconds: Number(((performance.now() - begin) / 1000).toFixed(3)),
     });
     report("finished", outputs === undefined ? "" : printedBy(outputs.outputs));
-    return failed;
+    return failed?.id === cell.id ? { ...failed, ...lines } : failed;
   }
 
   /**

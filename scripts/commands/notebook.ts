@@ -323,10 +323,9 @@ function failureText(cell: FailedCell): string {
   return `cell ${cell.index} (${cell.id})${lineOf(cell)}: ${kind}${oneLine(cell.evalue)}${hint ? ` ${oneLine(hint)}` : ""}`;
 }
 
-/** Returns " line N" for a compile error, or an empty string for a runtime error, whose line is unknown. */
-function lineOf({ traceback }: FailedCell): string {
-  const line = /^cell:(\d+):/.exec(traceback[0] ?? "")?.[1];
-  return line === undefined ? "" : ` line ${line}`;
+function lineOf({ line, thrownAt }: FailedCell): string {
+  const origin = thrownAt === undefined ? "" : `, thrown in cell ${thrownAt.cell} line ${thrownAt.line}`;
+  return `${line === undefined ? "" : ` line ${line}`}${origin}`;
 }
 
 const oneLine = (text: string): string => text.trim().replace(/\s*\n\s*/g, "; ");

@@ -50,7 +50,11 @@ test("notebook: a broken notebook does not stop the next one, and findings are r
 
 test("notebook: --in-place saves only successful runs, and without it the command says that outputs were not kept", async () => {
   const whole = writeCells(join(folder, "whole.ipynb"), "console.log('Finding 1: seven')");
-  const failing = writeCells(join(folder, "failing.ipynb"), "console.log(1)", "throw new Error('no')");
+  const failing = writeCells(
+    join(folder, "failing.ipynb"),
+    "const fail = () => {\n\n  throw new Error('no');\n};",
+    "console.log(1);\nfail();",
+  );
   const before = readFileSync(failing);
   const lost = await run("notebook", whole);
   assert.equal(lost.code, 0, lost.err);
@@ -61,7 +65,7 @@ test("notebook: --in-place saves only successful runs, and without it the comman
   const kept = await run("notebook", whole, failing, "--in-place");
   assert.equal(kept.code, 1);
   assert.match(kept.out, /\ndata +\S.*whole\.ipynb\n$/);
-  assert.match(kept.err, /failing\.ipynb: cell 2 \(c2\): Error: no\n/);
+  assert.match(kept.err, /failing\.ipynb: cell 2 \(c2\) line 2, thrown in cell 1 line 3: Error: no\n/);
   assert.match(readFileSync(whole, "utf8"), /"Finding 1: seven\\n"/);
   assert.deepEqual(readFileSync(failing), before, "a notebook whose run fails keeps what it had");
 });

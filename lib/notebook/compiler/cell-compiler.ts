@@ -2,10 +2,12 @@
 import { type PreparedCell, prepareCell } from "./cell-source.ts";
 import { CompiledCells } from "./compiled-cells.ts";
 import { CellHints, type Lookups } from "./hints.ts";
+import type { LineMap } from "./line-map.ts";
 import type { TslabParts } from "./tslab-parts.ts";
 import {
   checkedCell,
   forgetChangedInputs,
+  linesOfCell,
   skipTypes,
   startReadingDocumentation,
   untypedDeclarations,
@@ -16,7 +18,7 @@ type ConvertResult = import("tslab/dist/converter.js").ConvertResult;
 
 export interface Compilation {
   readonly cell: PreparedCell;
-  readonly result: ConvertResult;
+  readonly result: ConvertResult & { readonly lines?: LineMap };
   /** Advice on how to fix the errors. */
   readonly hints?: readonly string[];
 }
@@ -106,6 +108,7 @@ export class CellCompiler {
       return { cell, result: { diagnostics }, hints: advice?.forErrors(diagnostics) ?? [] };
     const result = {
       ...converted,
+      lines: linesOfCell(),
       ...(cell.awaitsAtTop && { hasToplevelAwait: true }),
       ...(this.#mode !== "" && { declOutput: declarations + untypedDeclarations() }),
     };

@@ -18,6 +18,8 @@ export interface PreparedCell {
   readonly code: string;
   /** Whether the last statement is an assignment, whose value should not be displayed. */
   readonly endsInAssignment: boolean;
+  /** The line on which the last statement begins. It is 1-based. */
+  readonly lastLine: number;
   /** Whether the cell has a top-level `await`. tslab misses `for await` and `await (…)`. */
   readonly awaitsAtTop: boolean;
   /** Whether the cell has a relative import. */
@@ -89,6 +91,7 @@ export function prepareCell(text: string, prefixOf: (specifier: string) => strin
     awaitsAtTop,
     importsFiles,
     disposables,
+    lastLine: source.getLineAndCharacterOfPosition(last?.getStart(source) ?? 0).line + 1,
     endsInAssignment: operator !== undefined && operator >= FirstAssignment && operator <= LastAssignment,
     column: (line, column) => originalColumn(original, insertions, line, column),
   };

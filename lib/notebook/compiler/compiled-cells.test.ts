@@ -20,6 +20,7 @@ write("declare const a: number;");
 const BEFORE = "declare let x: number;";
 const compile = (text: string): CompiledCell => ({
   prepared: {
+    lastLine: 1,
     code: text,
     endsInAssignment: false,
     awaitsAtTop: false,

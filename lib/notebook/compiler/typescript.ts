@@ -24,6 +24,7 @@ import { isUserFile } from "./imported-files.ts";
 import { LazyModules } from "./lazy-modules.ts";
 import { installPolyfills, modernBuiltinTypes } from "./library.ts";
 import { typesOfLibrary } from "./library-types.ts";
+import { type LineMap, lineMapOf, splitSourceMap } from "./line-map.ts";
 import { sharingVariables } from "./variables.ts";
 
 export const loadKernelTypeScript = loadCompiler;
@@ -93,7 +94,12 @@ function patchCompiler(original: PatchedApi, folder: string, packages: readonly 
   const require = tslabRequire();
   const changes: PatchedApi = {
     createWatchCompilerHost: (files, given, ...rest) => {
-      const options = { ...given, allowImportingTsExtensions: true, ...(skipsTypes && WITHOUT_TYPES) };
+      const options = {
+        ...given,
+        allowImportingTsExtensions: true,
+        inlineSourceMap: true,
+        ...(skipsTypes && WITHOUT_TYPES),
+      };
       const host = original.createWatchCompilerHost(files, options, ...rest);
       const modules = new LazyModules(loadKernelTypeScript(), options);
       lazyModules = modules;
@@ -115,11 +121,16 @@ function patchCompiler(original: PatchedApi, folder: string, packages: readonly 
     // tslab's final compilation step, which turns a cell from a module into a function body.
     transpileModule: (input, options) => {
       const compiler = loadKernelTypeScript();
-      const output = original.transpileModule(input, {
+      const { code: module, map } = splitSourceMap(input);
+      const output = original.transpileModule(module, {
         ...options,
+        compilerOptions: { ...options.compilerOptions, sourceMap: true },
         transformers: { before: [insertInterruptChecks(compiler)] },
       });
-      return { ...output, outputText: LOOP_PREFIX + sharingVariables(compiler, input, output.outputText) };
+      latestLines = lineMapOf(output.sourceMapText, map);
+      // Both prefixes extend the first line, which has none of the user's code, so the map stays valid.
+      const { code } = splitSourceMap(output.outputText);
+      return { ...output, outputText: LOOP_PREFIX + sharingVariables(compiler, module, code) };
     },
   };
   // The module's exports are read-only getters, so return a copy with the patched ones replaced.
@@ -219,6 +230,10 @@ export function forgetChangedInputs(): boolean {
 
 let lazyModules: LazyModules | undefined;
 let latest: Builder | undefined;
+let latestLines: LineMap = [];
+
+/** Returns the map from the last cell's JavaScript to its lines. */
+export const linesOfCell = (): LineMap => latestLines;
 
 /**
  * Returns the files that the last cell's types came from, for cache invalidation. Returns undefined if they

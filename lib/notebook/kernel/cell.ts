@@ -4,14 +4,22 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { format } from "node:util";
 import { warnOfTextComparisons } from "../../study/planning/text-comparisons.ts";
 import { CellCompiler, type Compilation } from "../compiler/cell-compiler.ts";
-import type { PreparedCell } from "../compiler/cell-source.ts";
 import { packageAdvice } from "../compiler/habits.ts";
 import { ImportedFiles } from "../compiler/imported-files.ts";
 import { loadTslab, type TslabParts } from "../compiler/tslab-parts.ts";
 import { shareVariables } from "../compiler/variables.ts";
 import { asMimeBundle, type MimeBundle } from "../mime.ts";
 import { withPlotlyPage } from "../report/figures.ts";
-import { type CellFailure, describeThrown, HINT, readableStack } from "./cell-failure.ts";
+import {
+  type CellFailure,
+  compileFailure,
+  type Diagnostic,
+  describeThrown,
+  errorContent,
+  readableStack,
+  withHints,
+} from "./cell-failure.ts";
+import { CellFrames, frameText, STACK_DEPTH } from "./cell-frames.ts";
 import { CellInputs } from "./cell-inputs.ts";
 import { type CellContext, CellStreams } from "./cell-streams.ts";
 import { SHARED } from "./control.ts";
@@ -35,6 +43,7 @@ interface StartedCell extends OwningCell {
 const NO_CELL: Compilation = {
   cell: {
     code: "",
+    lastLine: 1,
     endsInAssignment: false,
     awaitsAtTop: false,
     importsFiles: false,
@@ -54,6 +63,7 @@ export class CellRunner {
   readonly #owningCell = new AsyncLocalStorage<StartedCell>();
   readonly #folder: string;
   readonly #notebookFolder: string;
+  readonly #frames = new CellFrames();
   #inputs = new CellInputs();
   readonly #shared: Int32Array;
   #stop: AbortController | undefined;
@@ -77,7 +87,7 @@ export class CellRunner {
     const imported = new ImportedFiles(folder, notebookFolder);
     this.#compiler = new CellCompiler(this.#tslab, folder, (specifier) => imported.prefixOf(specifier));
     const node: Converter = {
-      convert: () => this.#compiled.result,
+      convert: () => this.#runnable(),
       inspect: (...given) => this.#compiler.inspect(...given),
       complete: (...given) => this.#compiler.converter().complete(...given),
       addModule: (...given) => this.#compiler.addModule(...given),
@@ -89,10 +99,15 @@ export class CellRunner {
       error: (...values: unknown[]) => this.#problems.push(readProblem(values)),
     });
     shareVariables();
+    Error.stackTraceLimit = STACK_DEPTH;
     const inputs = (): CellInputs | undefined => this.#owningCell.getStore()?.inputs;
-    Object.assign(cellScope(), interruptHelpers(this.#owningCell, shared), {
-      require: imported.track(cellScope().require, (path, state) => inputs()?.imported.set(path, state)),
-    });
+    Object.assign(
+      cellScope(),
+      interruptHelpers(this.#owningCell, shared, (thrown) => this.#frames.noteAwait(thrown)),
+      {
+        require: imported.track(cellScope().require, (path, state) => inputs()?.imported.set(path, state)),
+      },
+    );
     watchReads(
       (path) => {
         imported.noteRead(path);
@@ -189,7 +204,7 @@ export class CellRunner {
       ok = await this.#owningCell.run(started, () => this.#execute(stop.signal));
       await this.#pending;
     } catch (error) {
-      // tslab or a value's display method threw. Fail the cell, but keep the kernel running.
+      // tslab threw, or the cell was interrupted before it started. Fail the cell, but keep the kernel running.
       this.#problems.push({ thrown: error });
     }
     // A cell that failed to compile declared nothing, so remove it from the list.
@@ -215,7 +230,7 @@ export class CellRunner {
       },
     });
     cellScope().cells = cells;
-    return failure === undefined ? { status: "ok", ...value } : { status: "error", ...failure };
+    return failure === undefined ? { status: "ok", ...value } : { status: "error", ...errorContent(failure) };
   }
 
   /**
@@ -246,6 +261,14 @@ export class CellRunner {
     return this.#executor.execute(cell.code);
   }
 
+  /** Returns the compiled cell as a script whose stack frames can be traced to its source. */
+  #runnable(): Compilation["result"] {
+    const { result } = this.#compiled;
+    if (!result.output) return result;
+    const cell = { count: this.#context?.count ?? 0, source: this.#source, lines: result.lines ?? [] };
+    return { ...result, output: this.#frames.named(result.output, cell) };
+  }
+
   /**
    * Disposes of the cell's top-level `using` declarations, skipping any that execution did not reach.
    *
@@ -270,7 +293,7 @@ export class CellRunner {
    */
   reportLateError(kind: "UncaughtException" | "UnhandledRejection", thrown: unknown): void {
     if (thrown instanceof Interrupted) return;
-    const text = `${kind}: ${readableStack(thrown).join("\n")}\n`;
+    const text = `${kind}: ${readableStack(thrown, this.#frames).join("\n")}\n`;
     const cell = this.#owningCell.getStore()?.context;
     if (cell === undefined || cell === this.#context) process.stderr.write(text);
     else cell.publish("stream", { name: "stderr", text });
@@ -369,12 +392,13 @@ export class CellRunner {
         metadata: {},
       });
     };
-    const bundle = asMimeBundle(value);
-    if (bundle === undefined) publish({ "text/plain": format(value) });
-    else
-      this.#pending = Promise.resolve(bundle).then(publish, (error: unknown) => {
-        this.#problems.push({ thrown: error });
-      });
+    const show = async (): Promise<void> => {
+      const bundle = asMimeBundle(value) ?? { "text/plain": format(value) };
+      publish(bundle instanceof Promise ? await bundle : bundle);
+    };
+    this.#pending = show().catch(
+      (thrown: unknown) => void this.#problems.push({ thrown, isOfDisplay: true }),
+    );
   }
 
   #failure(): CellFailure {
@@ -387,26 +411,21 @@ export class CellRunner {
         this.#folder,
         this.#notebookFolder,
       );
-      return withHints(describeThrown(thrown.thrown), { hints: [...paths, ...(this.#compiled.hints ?? [])] });
+      return withHints(this.#describe(thrown), { hints: [...paths, ...(this.#compiled.hints ?? [])] });
     }
     const messages = this.#problems.filter((problem): problem is Diagnostic => "message" in problem);
     return compileFailure(messages, this.#source, this.#compiled);
   }
-}
 
-function compileFailure(messages: readonly Diagnostic[], source: string, compiled: Compilation): CellFailure {
-  const evalue = messages[0]?.message ?? "the cell failed without a message";
-  const traceback = describeDiagnostics(messages, source, compiled.cell);
-  const failure = {
-    ename: "TypeScriptError",
-    evalue,
-    traceback: traceback.length > 0 ? traceback : [evalue],
-  };
-  return withHints(failure, compiled);
-}
-
-function withHints(failure: CellFailure, { hints = [] }: Pick<Compilation, "hints">): CellFailure {
-  return { ...failure, traceback: [...failure.traceback, ...hints.map((hint) => HINT + hint)] };
+  #describe({ thrown, isOfDisplay }: Thrown): CellFailure {
+    const cell = this.#context?.count ?? 0;
+    const failure = describeThrown(thrown, this.#frames, cell);
+    if (!isOfDisplay) return failure;
+    // The value is displayed after the cell has returned, so the stack lacks its last statement.
+    const line = this.#compiled.cell.lastLine;
+    const frame = frameText({ cell, line }, this.#source.split("\n")[line - 1]);
+    return { line, ...failure, traceback: [...failure.traceback, ...frame.split("\n")] };
+  }
 }
 
 /** Returns the global from which tslab's cells get `exports` and `require`. */
@@ -436,14 +455,12 @@ async function drainSignals(): Promise<void> {
   for (let turn = 0; turn < 2; turn++) await new Promise((resolve) => setImmediate(resolve));
 }
 
-/** A compiler diagnostic. `line` and `column` are 1-based. */
-interface Diagnostic {
-  readonly file: string;
-  readonly line: number;
-  readonly column: number;
-  readonly message: string;
+interface Thrown {
+  readonly thrown: unknown;
+  /** True if displaying the cell's value threw it. */
+  readonly isOfDisplay?: true;
 }
-type Problem = { readonly thrown: unknown } | Diagnostic;
+type Problem = Thrown | Diagnostic;
 
 /**
  * Parses a `console.error` call from tslab: either one thrown value, or a format string and four diagnostic
@@ -458,31 +475,4 @@ function readProblem(values: readonly unknown[]): Problem {
 function isSignalInterrupt(problem: Problem): boolean {
   const code = "thrown" in problem ? (problem.thrown as NodeJS.ErrnoException | null)?.code : undefined;
   return code === "ERR_SCRIPT_EXECUTION_INTERRUPTED";
-}
-
-/**
- * Formats diagnostics by position: `cell:3:5 message`, any further messages, the source line, and a caret.
- */
-function describeDiagnostics(
-  messages: readonly Diagnostic[],
-  original: string,
-  cell: PreparedCell,
-): string[] {
-  const byPosition = new Map<string, { readonly diagnostic: Diagnostic; readonly texts: Set<string> }>();
-  for (const diagnostic of messages) {
-    const { file, line, column, message } = diagnostic;
-    const position = `${file}:${line}:${column}`;
-    const known = byPosition.get(position);
-    if (known === undefined) byPosition.set(position, { diagnostic, texts: new Set([message]) });
-    else known.texts.add(message);
-  }
-  return [...byPosition.values()].flatMap(({ diagnostic, texts }) => {
-    const { file, line } = diagnostic;
-    const inCell = file === "";
-    const column = inCell ? cell.column(line, diagnostic.column) : diagnostic.column;
-    const [first, ...more] = texts;
-    const head = [`${inCell ? "cell" : file}:${line}:${column} ${first}`, ...more.map((text) => `  ${text}`)];
-    const source = inCell ? original.split("\n")[line - 1] : undefined;
-    return source === undefined ? head : [...head, `    ${source}`, `    ${" ".repeat(column - 1)}^`];
-  });
 }

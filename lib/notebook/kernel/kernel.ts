@@ -13,6 +13,7 @@ import type { MimeBundle } from "../mime.ts";
 import { shortenConsoleTables } from "../mime.ts";
 import { projectRoot } from "../project-root.ts";
 import { CellRunner } from "./cell.ts";
+import { errorContent } from "./cell-failure.ts";
 import type { CellContext } from "./cell-streams.ts";
 import { PORT_TAKEN } from "./client.ts";
 import { ControlThread, SHARED } from "./control.ts";
@@ -225,7 +226,7 @@ class KernelServer {
     // `files` is a Protolab extension. Clients use it to flag outputs as stale when a file changes.
     const use = this.#cells.fileUse();
     if (storesHistory) this.#history.add(count, code, shown);
-    if (failure !== undefined) context.publish("error", { ...failure });
+    if (failure !== undefined) context.publish("error", { ...errorContent(failure) });
     if (Array.isArray(deletedCells)) for (const cell of deletedCells) this.#staleTracker.forget(cell);
     if (typeof cellId === "string" && !silent) {
       const { javascript } = this.#cells;

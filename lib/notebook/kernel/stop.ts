@@ -38,15 +38,28 @@ export function stopControl(): AbortController {
  *
  * @param stopped element 0 is nonzero after an interrupt; the control thread sets it even while this thread
  *   is in a loop
+ * @param onRejection called before an `await` throws, with that `await` on the async stack
  */
-export function interruptHelpers(owningCell: AsyncLocalStorage<OwningCell>, stopped: Int32Array): object {
+export function interruptHelpers(
+  owningCell: AsyncLocalStorage<OwningCell>,
+  stopped: Int32Array,
+  onRejection: (thrown: unknown) => void,
+): object {
+  const observed = async (promise: Promise<unknown>): Promise<unknown> => {
+    try {
+      return await promise;
+    } catch (thrown) {
+      onRejection(thrown);
+      throw thrown;
+    }
+  };
   const wait = (value: unknown): unknown => {
     const signal = owningCell.getStore()?.signal;
     if (signal === undefined) return value;
     // If the cell caught the interrupt and awaits again, never resume the cell. This also stops retry loops
     // that catch every error.
     if (signal.aborted) return new Promise(() => {});
-    return new Promise((resolve, reject) => {
+    const stoppable = new Promise((resolve, reject) => {
       const stop = (): void => reject(signal.reason);
       signal.addEventListener("abort", stop, { once: true });
       const settled =
@@ -57,6 +70,7 @@ export function interruptHelpers(owningCell: AsyncLocalStorage<OwningCell>, stop
         };
       Promise.resolve(value).then(settled(resolve), settled(reject));
     });
+    return observed(stoppable);
   };
   return {
     stopped,

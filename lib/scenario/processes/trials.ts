@@ -4,9 +4,9 @@ import { DomainError, isRejection, LimitError } from "../../core/errors.ts";
 import type { Settings } from "../../core/settings/setting-texts.ts";
 import { silently } from "../../core/silently.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
-import { filesOfCode, thrownByHandler } from "../../protocols/handler-error.ts";
+import { filesOfCode, mapLocations, thrownByHandler } from "../../protocols/handler-error.ts";
 import { type OwnProtocol, ownProtocol } from "../../protocols/registry.ts";
-import { currentCode, probedProtocol } from "../../runs/code/protocol-code.ts";
+import { keptProtocol, probedProtocol } from "../../runs/code/protocol-code.ts";
 import type { WithProcesses } from "../../simulation/processes/engine.ts";
 import { TimeEvidence } from "../../simulation/processes/time-evidence.ts";
 import { simulateWith } from "../../simulation/timed/run.ts";
@@ -30,10 +30,10 @@ interface TrialOptions {
 const [OPERATIONS, EVENTS] = [2000, 2e5];
 
 export function runTrial(
-  { protocol, place }: OwnProtocol,
+  own: OwnProtocol,
   { settings = {}, isDistorted = false, isBrief }: TrialOptions = {},
 ): Trial {
-  const [code, part] = [currentCode(protocol.name), isBrief ? 0.1 : 1];
+  const [{ protocol }, part] = [own, isBrief ? 0.1 : 1];
   let found: Trial = {};
   try {
     const { system, workload, duration } = readSimulateInput(protocol, settings, [], "simulation");
@@ -56,12 +56,19 @@ export function runTrial(
     return found;
   } catch (error) {
     if (error instanceof LimitError && found.world) return found;
-    const files = code === undefined ? [place?.file ?? "?"] : filesOfCode(code);
-    return {
-      ...found,
-      error: isRejection(error) ? error : new DomainError(thrownByHandler(protocol, error, files)),
-    };
+    return { ...found, error: isRejection(error) ? error : new DomainError(located(own, error)) };
   }
+}
+
+/** Describes an error of a trial, with its line in the user's file or cell. */
+function located(own: OwnProtocol, error: unknown): string {
+  const { code } = keptProtocol(own);
+  if (code === undefined || !("text" in code))
+    return thrownByHandler(own.protocol, error, [own.place?.file ?? "?"]);
+  return mapLocations(
+    { name: "", message: thrownByHandler(own.protocol, error, filesOfCode(code.text)) },
+    code,
+  );
 }
 
 const counts = new WeakMap<object, Memo<number>>();
