@@ -32,7 +32,9 @@ export const LIBRARIES: Habits = {
 
 /** Advice for an unknown function or constant. */
 export const GLOBALS: Habits = {
-  "print display pprint": "Use console.log(value), or end the cell with the value.",
+  "print pprint": "Use console.log(value), or end the cell with the value.",
+  display:
+    'A cell displays its last value. Elsewhere, as in a loop, draw with displayFigure(chart) from "protolab", and print with console.log(value).',
   len: "Use array.length, such as ROWS.length.",
   "range arange": "Use Array.from({ length: 5 }, (_, i) => i), or Protolab's linspace(from, to, count).",
   "true false none nan inf": "Write true, false, null, NaN, and Infinity.",

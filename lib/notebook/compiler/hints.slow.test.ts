@@ -82,6 +82,7 @@ const df = r.records(), chart = r.plot(), table = r.table(), pending = Promise.r
 test("Python's syntax leads to TypeScript's", () =>
   assertHints({
     "print(r)": "console.log",
+    "for (const one of [chart]) display(one)": "displayFigure(chart)",
     "const on = True": "true, false, null",
     "n = 5\nn": "const n =",
     'r.plot(x="nodes", y="throughput")': '{ x: "nodes", y: "throughput" }',
@@ -130,10 +131,14 @@ test("valid selections still compile, and displayFigure shows only its figure", 
     ),
     [],
   );
-  const shown: string[] = [];
-  kernel.onMessage = ({ header, content }) => void ("data" in content && shown.push(header.msg_type));
-  await kernel.execute("displayFigure(chart);");
-  assert.deepEqual(shown, ["display_data"]);
+  const shown: [string, boolean][] = [];
+  kernel.onMessage = ({ header, content: { data } }) =>
+    void (data && shown.push([header.msg_type, "image/svg+xml" in Object(data)]));
+  await kernel.execute("for (const one of [chart]) displayFigure(one);\ndisplayFigure(chart);");
+  assert.deepEqual(shown, [
+    ["display_data", true],
+    ["display_data", true],
+  ]);
 });
 
 test("a variable may hold a nested await, and a copied record keeps its system", async () => {
