@@ -1,6 +1,6 @@
 /** Tests imports of the user's files and the "Out of date" line, on one kernel that is driven as Jupyter does. */
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { KernelClient } from "../kernel/client.ts";
@@ -128,4 +128,24 @@ test("a rarely used module of Node has its types once a cell or a file imports i
       /not assignable/,
       code,
     );
+});
+
+test("a package that is installed after a failed import loads without a restart", async () => {
+  writeFileSync(join(topic, "needs.ts"), 'export { seven } from "needed";');
+  const uses = {
+    imported: 'import { seven } from "imported"; seven',
+    "@scope/awaited": '(await import("@scope/awaited")).seven',
+    required: 'require("required").seven',
+    needed: 'import * as needs from "./needs.ts"; needs.seven',
+  };
+  for (const [name, code] of Object.entries(uses)) {
+    assert.match(String((await run(name, code))["evalue"]), /^Cannot find module/, name);
+    const folder = join(project, "node_modules", name);
+    mkdirSync(join(folder, "dist"), { recursive: true });
+    writeFileSync(join(folder, "package.json"), JSON.stringify({ name, main: "dist/main.js" }));
+    writeFileSync(join(folder, "dist", "main.js"), "exports.seven = 7;");
+    writeFileSync(join(folder, "dist", "main.d.ts"), "export const seven: number;");
+    const { evalue } = await run(name, code);
+    assert.equal(evalue ?? value, "7", name);
+  }
 });

@@ -25,6 +25,7 @@ import { LazyModules } from "./lazy-modules.ts";
 import { installPolyfills, modernBuiltinTypes } from "./library.ts";
 import { typesOfLibrary } from "./library-types.ts";
 import { type LineMap, lineMapOf, splitSourceMap } from "./line-map.ts";
+import { searchOnlyInstalledPackages } from "./missing-packages.ts";
 import { sharingVariables } from "./variables.ts";
 
 export const loadKernelTypeScript = loadCompiler;
@@ -57,6 +58,7 @@ interface PatchedApi {
 export function prepareKernelTypeScript(folder: string): void {
   const packages = [packageFolder(), resolve(codePath(includedPath("")))].filter(existsSync);
   addToNodePath(packages.join(delimiter));
+  searchOnlyInstalledPackages();
   installPolyfills();
   installLazyCompiler((original) => patchCompiler(original, folder, packages));
 }
@@ -195,12 +197,12 @@ function withoutWatching(system: ts.System): ts.System {
   return quiet;
 }
 
-/** For each of the compiler's lookups among the user's files, a test of whether its result has changed. */
+/** For each of the compiler's recorded lookups, a test of whether its result has changed. */
 const inputs = new Map<string, () => boolean>();
 
 /**
- * Records the compiler's file lookups in `inputs`. Failed lookups are recorded too, because a missing file
- * may appear later.
+ * Records the compiler's lookups among the user's files in `inputs`. Failed lookups are recorded wherever they are,
+ * because a missing file or package may appear later.
  */
 function recordingInputs(system: ts.System): ts.System {
   const recorded =
@@ -208,7 +210,8 @@ function recordingInputs(system: ts.System): ts.System {
     (path: string): Result => {
       const result = lookUp(path);
       const key = `${kind} ${path}`;
-      if (isUserFile(path) && !inputs.has(key)) inputs.set(key, () => lookUp(path) !== result);
+      if ((result === false || isUserFile(path)) && !inputs.has(key))
+        inputs.set(key, () => lookUp(path) !== result);
       return result;
     };
   const recording = Object.create(system) as ts.System;
@@ -219,8 +222,8 @@ function recordingInputs(system: ts.System): ts.System {
 }
 
 /**
- * Returns true if one of the user's files was edited, created, or deleted since the compiler looked for it.
- * In that case, the recorded lookups are cleared, and the caller must replace the compiler.
+ * Returns true if one of the user's files was edited or deleted, or a missing file has appeared, since the compiler
+ * looked for it. In that case, the recorded lookups are cleared, and the caller must replace the compiler.
  */
 export function forgetChangedInputs(): boolean {
   const hasChanged = [...inputs.values()].some((isChanged) => isChanged());
