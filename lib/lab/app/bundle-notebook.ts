@@ -3,7 +3,6 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { builtinModules } from "node:module";
 import { basename, dirname, join } from "node:path";
 import type { BuildFailure } from "esbuild";
-import { packageFile } from "../../files/package-file.ts";
 import type { AnyDefinition } from "../../formula/model-program.ts";
 import { preparedSource } from "../../formula/prepared-source.ts";
 import { projectFile } from "../../input/project-file.ts";
@@ -14,7 +13,7 @@ import { isRelative } from "../../notebook/compiler/imported-files.ts";
 import { projectRoot } from "../../notebook/project-root.ts";
 import { declaredIn, withValue } from "../cell-parameters.ts";
 import type { WrittenCode } from "../messages.ts";
-import { bundleForPage, importPath, workerOptions } from "../site/page-bundler.ts";
+import { bundleForPage, importPath, parsingEquations, workerOptions } from "../site/page-bundler.ts";
 import { hasStub } from "./node-in-page.ts";
 import { pageCells } from "./page-cells.ts";
 
@@ -151,11 +150,10 @@ async function workerScript(
   hasMathjs: boolean,
 ): Promise<string> {
   // The page's security policy forbids `eval`, so the shipped models are precompiled, and others are interpreted.
-  const mathjs = `import mathjs from ${JSON.stringify(packageFile("mathjs/lib/browser/math.js"))};\nexport const loadMathjs = () => mathjs;`;
   precompiled ??= preparedSource([...modelIndex.values()] as unknown as AnyDefinition[]);
   const { outputs } = await bundleForPage(workerOptions(entry, folder, { PAGE_FILES: files }), {
     replaced: Object.fromEntries(KEPT.map((name) => [name, name])),
-    generated: { "formula/prepared-formulas": precompiled, ...(hasMathjs && { "formula/mathjs": mathjs }) },
+    generated: { "formula/prepared-formulas": precompiled, ...(hasMathjs && parsingEquations()) },
   }).catch(({ errors, message }: BuildFailure) => Promise.reject(new Error(errors?.[0].text ?? message)));
   return outputs[0].code;
 }
