@@ -101,8 +101,8 @@ function outOfDate(): Set<string> {
 /** Marks the cells that are out of date, and offers to run them. */
 function markCells(): void {
   const old = withSummary(codeOf(list.cells), outOfDate());
-  for (const cell of list.cells) cell.outOfDate = old.has(cell.id);
-  update.hidden = old.size === 0;
+  for (const cell of list.cells) cell.outOfDate = old.has(cell.id) && cell.result !== undefined;
+  update.hidden = !list.cells.some((cell) => cell.outOfDate);
 }
 
 /** Runs cells without code, which removes their outputs. */

@@ -123,6 +123,7 @@ export function completeOrIndent(view: EditorView): void {
 export async function helpOrDedent(view: EditorView): Promise<void> {
   const { state } = view;
   if (!isAfterCode(state)) return void indentLess(view);
+  closeCompletion(view);
   const tooltip = await help(state.facet(codeInput)[0], state.doc.toString(), state.selection.main.head);
   const isCurrent = view.hasFocus && view.state.doc === state.doc && view.state.selection.eq(state.selection);
   if (isCurrent) view.dispatch({ effects: setHelp.of(tooltip) });

@@ -146,7 +146,7 @@ export class NotebookDocument {
     ];
     const time = new Date(copy.time).toLocaleString("en-US", { dateStyle: "medium", timeStyle: "short" });
     this.#offer.show(
-      `This notebook has unsaved work${copy.time === 0 ? "" : ` from ${time}`}.`,
+      `This notebook has ${this.#isUnsaved ? "other " : ""}unsaved work${copy.time === 0 ? "" : ` from ${time}`}.`,
       choice("Restore", (page) => this.#restore(page)),
       choice("Discard", (page) => this.#drop(page)),
     );
