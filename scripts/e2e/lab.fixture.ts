@@ -85,8 +85,11 @@ export class LabInBrowser {
   async restart(meanwhile: () => Promise<void> = async () => {}): Promise<void> {
     const port = Number(new URL(this.address).port);
     await this.#lab.close();
-    await meanwhile();
-    this.#lab = await startLab({ folder: this.folder, port, pages: async () => this.pages });
+    try {
+      await meanwhile();
+    } finally {
+      this.#lab = await startLab({ folder: this.folder, port, pages: async () => this.pages });
+    }
     await this.logIn();
   }
 

@@ -87,7 +87,7 @@ async function useApp(app: Page, rates: string): Promise<void> {
     return `${file.suggestedFilename()} ${readFileSync(await file.path(), "latin1")}`;
   };
   const shows = (title: string): Promise<unknown> =>
-    app.waitForSelector(`.result:not(.old) img[alt*="${title}"]`);
+    app.waitForSelector(`.result:not(.old) :is(img[alt*="${title}"], svg[aria-label*="${title}"])`);
   assert.match(await download("Save PNG"), /^my pool\.png .PNG/);
   await checkScreen(app, "app");
   await app.getByRole("slider").press("End");
@@ -131,6 +131,7 @@ export async function fromBlankPageToApp(t: TestContext, folder: string): Promis
   assert.deepEqual(await editor.locator(".role").allTextContents(), ["", "Parameters", "", "Key chart"]);
   assert.deepEqual(await editor.locator(".old .role").allTextContents(), ["Key chart"]);
   await checkScreen(editor, "reopened");
-  assert.match(keyChartOf(readNotebook(join(folder, "my pool.ipynb"))) ?? "", /4 servers, 2 rates/);
+  // Only the app has run with two rates.
+  assert.match(keyChartOf(readNotebook(join(folder, "my pool.ipynb"))) ?? "", /4 servers, 3 rates/);
   assert.deepEqual([errors, existsSync(join(folder, "untitled.ipynb"))], [[], false]);
 }
