@@ -15,7 +15,7 @@ import { queryOf, STORIES, subjectOf } from "../../lib/lab/explore/stories.ts";
 import { readState } from "../../lib/lab/explore/table.ts";
 import { writeSite } from "../../lib/lab/site/site.ts";
 import { writeNotebook } from "../../lib/notebook/notebook-file.ts";
-import { pagesWith } from "../commands/site.ts";
+import { madePages, pagesWith } from "../commands/site.ts";
 
 const found = findBrowser();
 const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
@@ -299,7 +299,14 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
     await page.close();
   });
 
-  test("the Explore page is under 1 MB compressed", () => {
-    assert.ok(gzipSync(readFileSync(join(folder, "explore.html"))).length < 1e6);
+  test("the shipped Explore page is under 1 MB compressed, and a user's file adds little more than mathjs", async (t) => {
+    const plain = join(folder, "shipped");
+    await writeSite(plain, { pages: await madePages(), notebooks: [] });
+    const [shipped, own] = [plain, folder].map(
+      (site) => gzipSync(readFileSync(join(site, "explore.html"))).length,
+    );
+    t.diagnostic(`${shipped} bytes, and ${own} with a user's file`);
+    assert.ok(shipped < 1e6, `${shipped} bytes`);
+    assert.ok(own - shipped < 220_000, `${own - shipped} more bytes`);
   });
 });
