@@ -41,12 +41,15 @@ export function unitsOfCells(rows: readonly object[], name: string): Record<"kep
   return { kept: [...kept], lost: [...lost] };
 }
 
+/** Matches a count per second or per operation, such as `txn/s`, whose number needs no conversion. `KB/s` is none. */
+const COUNTED = /^(?![kmgt]i?b)[a-z]+\/(?:s|sec|op|iter|req)$/i;
+
 /** Writes each number that carries a unit as text, such as `"600 us"`, which every setting and input accepts. */
 export function withUnitTexts<Row>(row: Row): Row {
   if (typeof row !== "object" || row === null || Object.getOwnPropertySymbols(row).length === 0) return row;
   const texts = Object.entries(row).flatMap(([name, value]) => {
     const { text, dimension, factor = 1 } = { ...carriedBy(row, name)?.unit };
-    if (text === undefined) return [];
+    if (text === undefined || (dimension === undefined && COUNTED.test(text))) return [];
     // A file may spell a unit in a way that a setting does not know, such as `usec`.
     const isKnown = dimension === undefined || dimensionOfText(`1 ${text}`) === dimension;
     const base = dimension === "one" ? "" : SI_UNIT[dimension ?? "one"];

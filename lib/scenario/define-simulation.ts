@@ -1,5 +1,6 @@
 /** `simulation`, which defines a system as processes. */
 
+import { withUnitTexts } from "../core/cell-units.ts";
 import type { Distribution } from "../core/distributions.ts";
 import { DomainError, show, UsageError } from "../core/errors.ts";
 import { checkName, makeProtocol, type OwnSystemBuilder } from "../protocols/define-protocol.ts";
@@ -76,7 +77,7 @@ export function simulation<const Defaults extends SettingDefaults>(
   const wanted = protocolIndex.has(name) ? `my-${name}` : name;
   checkName("simulation", wanted);
   const place = callerLocation();
-  const base = { name: freeName(wanted, place), settings, setup };
+  const base = { name: freeName(wanted, place), settings: withUnitTexts(settings), setup };
   const define = (facts: Omit<ProcessDefinition, keyof typeof base>): OwnProtocol => {
     const own = makeProtocol({ ...base, ...facts }, place);
     registerProtocol(own);

@@ -4,15 +4,16 @@ import type { Chart } from "../charts/chart.ts";
 import { checkNames, show, UsageError } from "../core/errors.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import { asNote, type Note } from "../core/warning.ts";
+import { listed } from "../core/words.ts";
 import { ownProtocol } from "../protocols/registry.ts";
 import { sweepFairness } from "./diagnosis/fairness.ts";
-import { protocolsOf } from "./metrics/metrics.ts";
+import { metricIn, metricInfo, protocolsOf } from "./metrics/metrics.ts";
 import type { PointShape } from "./planning/points.ts";
 import { type BreakdownPlotOptions, breakdownPlot } from "./plots/breakdown-plot.ts";
 import { experimentSource } from "./plots/experiment-source.ts";
 import { loadOrRatePlot } from "./plots/rate-axis.ts";
 import { type CdfPlotOptions, cdfPlot } from "./plots/replayed-plots.ts";
-import type { PlotSource } from "./plots/source.ts";
+import type { PlotMetric, PlotSource } from "./plots/source.ts";
 import {
   type LatencyThroughputOptions,
   latencyThroughputPlot,
@@ -25,6 +26,7 @@ import type { SweepPlotOptions } from "./plots/sweep-options.ts";
 import { type TimelinePlotOptions, timelinePlot } from "./plots/timeline-plot.ts";
 import type { Result } from "./presentation/common.ts";
 import { asRun, viewsAsRun } from "./results/as-run.ts";
+import type { StudyRow } from "./results/row.ts";
 import { StudyResult } from "./study-result.ts";
 
 /** A result, and the parameter values that distinguish it from the other results of an overlay. */
@@ -117,6 +119,16 @@ export function overlay(
   return asRun(studies, () => overlayOf(entries, units, Array.isArray(results) ? undefined : name));
 }
 
+/** @throws UsageError if the systems give the metric different units */
+function sharedMetric(where: string, name: string, rows: readonly StudyRow[]): PlotMetric {
+  const metric = studyMetric(where, name, rows);
+  const measured = protocolsOf(rows.filter(({ measures }) => metricIn(metric.key) in measures));
+  const units = measured.map((protocol) => SI_UNIT[metricInfo(metricIn(metric.key), [protocol]).dimension]);
+  if (new Set(units).size <= 1) return metric;
+  const found = measured.map((protocol, i) => `${units[i] === "1" ? "no unit" : units[i]} in ${protocol}`);
+  throw new UsageError(`${where}: ${name} must have one unit in all results, got ${listed(found)}`);
+}
+
 function overlayOf(
   entries: readonly OverlayEntry[],
   units: Readonly<Record<string, Dimension>>,
@@ -171,7 +183,7 @@ function overlayOf(
       measured.map((row) => ({ ...row, point: { ...entries[i].point, ...row.point } })),
     ),
     ...(series !== undefined && { series }),
-    metric: isStudy[0] ? (where, metric) => studyMetric(where, metric, simulated) : first.metric,
+    metric: isStudy[0] ? (where, metric) => sharedMetric(where, metric, simulated) : first.metric,
     unitOf: (parameter) => units[parameter] ?? ownerOf(parameter).unitOf(parameter),
     notes: isStudy[0] ? studyNotes : () => distinctNotes(sources),
   });

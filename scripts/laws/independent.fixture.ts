@@ -1,8 +1,9 @@
 /**
  * The questions of the law "independent", and the unrelated calls between them, which reuse their names and values.
  *
- * The law has three exceptions. A copy of a record is sought among the recent results. A series keeps the color of its
- * first figure. The released conversion of a column made in code knows the metrics of every simulation, and warns.
+ * The law has these exceptions. A copy of a record is sought among the recent results. A series keeps the color of its
+ * first figure. The released conversion of a column made in code knows the metrics of every simulation, and warns. Outside
+ * a study, a formula takes a name that is no shared setting from the simulation that fits it best.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -117,6 +118,12 @@ const QUESTIONS: Readonly<Record<string, Question>> = {
     await between();
     return [viewsOf(loaded as never), drawn(loaded.plot({ y: "depth" }))];
   },
+  async "a formula alone, over shared settings"(_, between) {
+    await between();
+    const model = formula("Alone", "lag = payload / bandwidth; total = lag + rtt");
+    const settings = { payload: 1000, bandwidth: 8e6 };
+    return [model({ ...settings, rtt: 0.001 }), model.plot({ ...settings, rtt: [0.001, 0.002] }).data];
+  },
   async "other analyses"(_, between) {
     const own = study(timed("analyzed"));
     await between();
@@ -137,12 +144,16 @@ async function unrelated(pick: Choices, read: Parameters<Question>[0]): Promise<
   for (const text of pick.shuffled(files)) read(text);
   const names = pick.shuffled(["lag", "half", "depth", "twice", "leaderChanges"]).slice(pick.below(2));
   const [units, isLevel] = [names.map(() => pick.of([" [B]", " [s]", ""])), pick.below(3) === 0];
-  const other = simulation("other", { window: pick.of(["4 kB", 3]), rate: "100/s" }, (sim) => {
-    sim.arrivals(function* () {
-      yield* sim.sleep(0.001);
-      for (const [i, name] of names.entries()) sim[isLevel ? "level" : "record"](name + units[i], 800);
-    });
-  });
+  const other = simulation(
+    "other",
+    { window: pick.of(["4 kB", 3]), ...pick.of([{}, { payload: 3, bandwidth: 10, rtt: 2 }]), rate: "100/s" },
+    (sim) => {
+      sim.arrivals(function* () {
+        yield* sim.sleep(0.001);
+        for (const [i, name] of names.entries()) sim[isLevel ? "level" : "record"](name + units[i], 800);
+      });
+    },
+  );
   if (pick.below(2) === 0) (await study(other).run(RUN)).records();
 }
 

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { plot, readRows } from "protolab";
+import { formula, plot, readRows, sweepModel } from "protolab";
 import { cases } from "../../lib/cases.fixture.ts";
-import { UNITS } from "../../lib/core/units.ts";
+import { type Dimension, UNITS } from "../../lib/core/units.ts";
 import { assertAlike, type Choices, choices, linesIn, scratchFolder } from "./laws.fixture.ts";
 
 /** A cell's value and its text. */
@@ -188,6 +188,41 @@ test("a column in any unit is drawn in that unit, or in the one of its label, on
     );
   }
   assert.equal(mock.callCount(), 0);
+});
+
+test("a row with a cell in any unit is the same input as that cell's text, and its bounds may have other units", (t) => {
+  const path = join(scratchFolder(t), "inputs.csv");
+  const dimensions = Object.keys(UNITS) as Dimension[];
+  for (const [i, list] of UNIT_LISTS.entries()) {
+    const units = list.filter(([unit]) => !NO_CELL.includes(unit));
+    const model = formula("Same", "out = given * 1", { units: { given: dimensions[i] } });
+    for (const [j, [unit, size]] of units.entries()) {
+      const [other, otherSize] = units[(j + 1) % units.length];
+      const bound = (value: number): string => `${(value * size) / otherSize} ${other}`;
+      writeFileSync(
+        path,
+        `n,given,given_low,given_high\n1,2 ${unit},${bound(1)},${bound(4)}\n2,2 ${unit},${bound(1)},${bound(4)}`,
+      );
+      const rows = readRows(path, { warn() {} });
+      const { n: _, given_low: __, given_high: ___, ...inputs } = rows[0];
+      const expected = model({ given: 2 * size }).out;
+      assertAlike(
+        [model(inputs).out, sweepModel(model, {}, inputs).rows[0].outputs?.out],
+        [expected, expected],
+        unit,
+      );
+      const bars = (plot(rows, { x: "n", y: "given" }).data.at(-1) as { error_y?: Record<string, number[]> })
+        .error_y;
+      assertAlike(
+        [bars?.arrayminus, bars?.array],
+        [
+          [1, 1],
+          [2, 2],
+        ],
+        `${unit} and ${other}`,
+      );
+    }
+  }
 });
 
 test("every line of a file is a row, or is named as left out", (t) => {

@@ -76,8 +76,8 @@ export function readNumber(
   p: NumberRange,
   text = false,
 ): number {
-  // Accept a string for a dimensionless parameter only from a command line. In code, it is likely a mistake.
-  const isQuantity = typeof given === "string" && (text || p.dimension !== "one");
+  // In code, a string for a dimensionless parameter is likely a mistake, unless it is a percentage.
+  const isQuantity = typeof given === "string" && (text || p.dimension !== "one" || given.endsWith("%"));
   return checkNumber(
     where,
     name,

@@ -1,5 +1,7 @@
 /** Decides which of the user's protocols give the names in a formula their meaning. */
+
 import { orElse, REJECTIONS } from "../../core/errors.ts";
+import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
 import type { Dimension } from "../../core/units.ts";
 import { allOwnProtocols, type OwnProtocol, withProtocols } from "../../protocols/registry.ts";
 import { learnedMetrics } from "../metrics/learned-metrics.ts";
@@ -13,19 +15,32 @@ type Units = Readonly<Record<string, Dimension>>;
 /** Most protocols for which a formula is read, besides the shipped ones. */
 const MAX_SCOPES = 8;
 
-/** Lists the sets of protocols that equations may be about. Those that declare the most of their names come first. */
+/**
+ * Lists the sets of protocols that equations may be about. Those that declare the most of their names come first.
+ * Shared settings and intermediate values do not put a protocol before the shipped ones.
+ */
 export function likelyScopes(text: string): (readonly OwnProtocol[])[] {
-  const [names, all] = [[...new Set(text.match(/[A-Za-z]\w*/g))], allOwnProtocols()];
+  const used: readonly string[] = text.replace(/#.*/g, "").match(/[A-Za-z]\w*/g) ?? [];
+  const all = allOwnProtocols();
+  const defined = new Set(text.match(/[A-Za-z]\w*(?=\s*=(?!=))/g));
+  const isTelling = (name: string): boolean =>
+    defined.has(name) ? used.indexOf(name) === used.lastIndexOf(name) : !Object.hasOwn(SETTING_VALUES, name);
   const counted = all.map((own) => {
     const { name, parameters, measures } = own.protocol;
     const declared = { ...parameters, ...measures, ...learnedMetrics(name) };
-    return { own, count: names.filter((one) => Object.hasOwn(declared, one)).length };
+    return { own, names: [...new Set(used)].filter((one) => Object.hasOwn(declared, one)) };
   });
   const ranked = counted
-    .filter(({ count }) => count > 0)
+    .filter(({ names }) => names.length > 0)
     .reverse()
-    .sort((a, b) => b.count - a.count);
-  return [...ranked.slice(0, MAX_SCOPES).map(({ own }) => [own]), [], ...(all.length > 0 ? [all] : [])];
+    .sort((a, b) => b.names.length - a.names.length);
+  const [before, after] = [true, false].map((wanted) =>
+    ranked
+      .filter(({ names }) => names.some(isTelling) === wanted)
+      .slice(0, MAX_SCOPES)
+      .map(({ own }) => [own]),
+  );
+  return [...before, [], ...after, ...(all.length > 0 ? [all] : [])];
 }
 
 /** Returns the result of the first attempt that is not rejected. If all are, throws the error of the first. */

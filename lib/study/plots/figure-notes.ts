@@ -4,6 +4,7 @@ import { chooseUnit, shortened, unitFactor } from "../../charts/axis.ts";
 import { limitsOf, type ModelPoint, type SeriesInput } from "../../charts/figures/series-input.ts";
 import { isBareValue } from "../../charts/narrow.ts";
 import { extent, tickText } from "../../charts/ticks.ts";
+import { groupBy } from "../../core/collections/records.ts";
 import type { Dimension } from "../../core/units.ts";
 import { type Note, notesOn } from "../../core/warning.ts";
 import { listed } from "../../core/words.ts";
@@ -180,13 +181,17 @@ export function overlapNotes(
   const [low, high] = extent(lines.flatMap(({ simulated = [] }) => simulated.map(({ y }) => height(y))));
   const tolerance = HIDDEN * (scale === "log" ? high - low : Math.max(high, high - low));
   const named = lines.filter(({ series, simulated = [] }) => series && simulated.length > 1);
+  const atX = new Map(named.map((line) => [line, groupBy(line.simulated ?? [], ({ x }) => x)]));
   const covers = (a: SeriesInput, { measure, simulated = [] }: SeriesInput): boolean =>
     a.measure === measure &&
     simulated.every((p) =>
-      a.simulated?.some((q) => q.x === p.x && Math.abs(height(q.y) - height(p.y)) <= tolerance),
+      atX
+        .get(a)
+        ?.get(p.x)
+        ?.some((q) => Math.abs(height(q.y) - height(p.y)) <= tolerance),
     );
   const groups = named.map((a) =>
-    named.flatMap((b) => (covers(a, b) && covers(b, a) ? (b.series ?? []) : [])),
+    named.flatMap((b) => (a === b || (covers(a, b) && covers(b, a)) ? (b.series ?? []) : [])),
   );
   const texts = groups
     .filter(({ length }) => length > 1)

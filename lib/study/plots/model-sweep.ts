@@ -1,5 +1,7 @@
 /** Evaluates an analytical model over a grid of inputs, without a simulation. */
+
 import type { Chart } from "../../charts/chart.ts";
+import { withUnitTexts } from "../../core/cell-units.ts";
 import { DomainError, orElse, show, UsageError } from "../../core/errors.ts";
 import { HOW_TO_LIFT, LIMITS } from "../../core/limits.ts";
 import { type Dimension, SI_UNIT } from "../../core/units.ts";
@@ -62,7 +64,7 @@ export function sweepModel(
   if (typeof model?.evaluate !== "function")
     throw new UsageError(`${WHERE} needs a model, got ${show(model)}`);
   const inputsAt = (point: PointShape): object =>
-    typeof inputs === "function" ? inputs(point) : { ...inputs, ...point };
+    typeof inputs === "function" ? inputs(point) : { ...withUnitTexts(inputs), ...point };
   const outputsAt = (point: PointShape): ModelSweepRow["outputs"] => {
     const evaluation = model.evaluate(inputsAt(point) as never);
     return evaluation.stable ? evaluation.outputs : null;

@@ -133,7 +133,12 @@ export function readAxis(rows: readonly Row[], names: readonly string[], request
     asked === "" && !request.dimension && isReleasedMultiple(stated, label)
       ? { cells: [], meanings: mapValues(stated, () => ({ dimension: "one" }) as const), notes: [] }
       : undefined;
-  if (own && request.isTransformed) return scaled() ?? readAxis(rows, names, { limits: [] });
+  if (own && request.isTransformed) {
+    const untouched = readAxis(rows, names, { limits: [] });
+    // A label with a unit describes the function's results.
+    const plain = unitInLabel(label)?.dimension && { meanings: mapValues(stated, () => ({})) };
+    return scaled() ?? { ...untouched, ...plain };
+  }
   const wanted = asked === "" ? unitInLabel(label) : axisUnitOf(asked);
   if (own && asked !== "" && wanted?.dimension !== own.dimension && (own.dimension ?? !request.dimension))
     throw new UsageError(

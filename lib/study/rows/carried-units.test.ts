@@ -11,10 +11,12 @@ import {
   formula,
   models,
   network,
+  overlay,
   plot,
   raft,
   readRows,
   scenario,
+  simulation,
   study,
 } from "protolab";
 import { slow } from "../../slow.fixture.ts";
@@ -100,6 +102,41 @@ test("a row serves as the settings of a scenario, a builder, or a model", () => 
   );
   assert.equal(formula("commitLatency = rtt + 1 kB / bandwidth")(row).commitLatency, 0.0013);
   assert.equal(models.mm1(read("arrivalRate,serviceTime\n100/s,5 ms")[0] as never).utilisation, 0.5);
+});
+
+test("a count per second is a rate, and the defaults of a simulation may be a row", () => {
+  const rateOf = (cell: string): unknown =>
+    study(scenario("raft", read(`rate\n${cell}`)[0])).workloadAt({}).arrivals;
+  assert.deepEqual(rateOf("900 txn/s"), rateOf("900"));
+  assert.throws(() => study(scenario("raft", read("bandwidth\n900 KB/s")[0])).systemAt({}), /KB\/s/);
+  const own = simulation("carried", read("work\n2 ms")[0] as { work: number }, (sim) =>
+    sim.result("seen", sim.settings.work),
+  );
+  assert.equal(study(scenario(own)).systemAt({}).settings.work, 0.002);
+});
+
+test("a baseline may have a unit, and the label of transformed values replaces their column's unit", () => {
+  const [x, y] = ["rtt", "commit latency"];
+  assert.deepEqual(drawn(plot(read(CELLS), { x, y, baseline: { rtt: "500 us" } })), [1, 3.5]);
+  const chart = plot(read(CELLS), { x, y, transform: (value) => value / 1000, yLabel: "Latency (ms)" });
+  assert.deepEqual([chart.layout.yaxis?.title?.text, drawn(chart)], ["Latency (ms)", [0.6, 2.1]]);
+});
+
+slow("an overlay refuses a metric to which its results give different units", async () => {
+  const results = await Promise.all(
+    ["cost [s]", "cost [B]"].map((name) =>
+      study(simulation("costly", {}, (sim) => sim.result(name, 4))).run({
+        seed: 1,
+        workers: 1,
+        progress: false,
+        runs: 5,
+      }),
+    ),
+  );
+  assert.throws(
+    () => overlay({ a: results[0], b: results[1] }).plot(),
+    /cost must have one unit in all results, got s in costly and B in/,
+  );
 });
 
 slow("cells that stay text can be swept, and rows with units are measurements and points", async () => {

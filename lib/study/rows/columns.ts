@@ -1,7 +1,8 @@
 import { extent } from "../../charts/ticks.ts";
-import type { Meaning } from "../../core/cell-units.ts";
+import { carriedBy, type Meaning } from "../../core/cell-units.ts";
 import { Memo } from "../../core/collections/memo.ts";
 import { isFields } from "../../core/collections/records.ts";
+import { converted } from "../../input/tables/written-unit.ts";
 import type { PlotEstimate } from "../plots/source.ts";
 import { withOriginOf } from "../results/record-origin.ts";
 
@@ -93,11 +94,15 @@ export function numberIn(row: Row, name: string): number | undefined {
 export function estimateIn(row: Row, name: string): PlotEstimate | undefined {
   const [cell, mean] = [row[name], numberIn(row, name)];
   if (mean === undefined) return undefined;
-  const [low, high] = isPlain(cell)
-    ? [cell["low"], cell["high"]]
-    : boundsOf(name).map((columns) =>
-        columns.map((column) => row[column]).find((bound) => bound !== undefined),
-      );
+  const boundIn = (columns: readonly string[]): unknown => {
+    const column = columns.find((one) => row[one] !== undefined);
+    // Each column of a file takes its unit from its own first cell.
+    const unit = column && isNumber(row[column]) && carriedBy(row, name)?.unit;
+    return unit
+      ? converted(row[column] as number, carriedBy(row, column)?.unit, unit)
+      : column && row[column];
+  };
+  const [low, high] = isPlain(cell) ? [cell["low"], cell["high"]] : boundsOf(name).map(boundIn);
   const covers = typeof low === "number" && typeof high === "number" && low <= mean && mean <= high;
   return covers ? { mean, low, high } : { mean };
 }

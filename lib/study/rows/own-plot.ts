@@ -1,6 +1,6 @@
 /** Charts rows that have no whole result behind them. */
 import type { Chart } from "../../charts/chart.ts";
-import { mapValues } from "../../core/collections/records.ts";
+import { isFields, mapValues } from "../../core/collections/records.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { PlotRow, PlotSource } from "../plots/source.ts";
 import type { SweepPlotOptions } from "../plots/sweep-options.ts";
@@ -46,13 +46,14 @@ function withUnits(
     target,
     transform,
     at = {},
+    baseline,
   } = options;
   const { xLabel = headings[x], yLabel = headings[y[0]] } = options;
   // A baseline makes ratios, so the label's unit is no longer that of the column.
-  const label = options.baseline === undefined ? yLabel : undefined;
+  const label = baseline === undefined ? yLabel : undefined;
   const request = { label, unit: yUnit, dimension: yDimension, limits: [yRange, target?.y].flat() };
   const values = readAxis(given, y, { ...request, isTransformed: transform !== undefined });
-  const axes = mapValues({ [x]: [], ...at }, (selected, name) => {
+  const axes = mapValues({ [x]: [], ...baseline, ...at }, (selected, name) => {
     const own = name === x && {
       label: xLabel,
       limits: [selected, xRange, knees.map((knee) => knee.x)].flat(),
@@ -66,6 +67,7 @@ function withUnits(
   const all = [values, ...Object.values(axes)];
   const limits = {
     at: mapValues(at, (selected, name) => limitOn(axes[name], selected)),
+    ...(isFields(baseline) && { baseline: mapValues(baseline, (value, name) => limitOn(axes[name], value)) }),
     xRange: limitOn(axes[x], options.xRange),
     knees: options.knees?.map((knee) => ({ ...knee, x: limitOn(axes[x], knee.x) })),
     ...(values.unit &&

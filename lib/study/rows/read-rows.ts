@@ -30,7 +30,7 @@ function unitNotes(columns: readonly LiteralColumn[]): string[] {
   return taken.length === 0
     ? []
     : [
-        `took the unit of ${listed(taken)} from the cells; outside its row, a number has no unit, so pass { keepUnits: true } to keep them as text, or choose their unit with { units }`,
+        `took the unit of ${listed(taken)} from the cells; changed or outside its row, a number has no unit, so pass { keepUnits: true } to keep them as text, or choose their unit with { units }`,
       ];
 }
 

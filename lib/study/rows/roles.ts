@@ -121,9 +121,10 @@ export class Roles {
   splitting(x: string, hasSeries: boolean, selected: readonly string[]): string[] {
     const { named, repetitions, rows } = this;
     const others = this.free.filter((name) => name !== x);
-    // Each value of a timestamp lies at one x, so its lines would be single points.
+    const hasLines = hasSeries || this.categories().some((name) => name !== x);
+    // If most values lie at one x, the lines would be single points.
     const formsLines = (name: string): boolean =>
-      !hasSeries && this.count([x, name]) > 1.5 * this.count([name]);
+      !hasLines && !isTimestamp(rows, name) && this.count([x, name]) > 1.5 * this.count([name]);
     const isAveraged = (name: string): boolean =>
       this.overflows(name, selected) && !this.swept.includes(name) && !formsLines(name);
     const repeated = others.filter((name) => !this.isUnique(name) && !isAveraged(name));

@@ -187,6 +187,13 @@ test("a log's column that no chart can hold is averaged, unless it alone would f
       assert.deepEqual(along("y", chart), ["latency", "5 17", "6 18"]);
       assert.match(chart.caption, /means of 6 rows that differ in stamp/);
     }
+  const seconds = Array.from({ length: 104 }, (_, i) => ({
+    system: "ab"[i % 2],
+    kind: "xy"[(i >> 1) % 2],
+    second: i >> 3,
+    latency: i % 4,
+  }));
+  assert.match(plot(seconds, { x: "kind", y: "latency" }).caption, /means of 26 rows that differ in second/);
   const grid = Array.from({ length: 28 }, (_, i) => ({
     site: i < 14 ? "a" : "b",
     nodes: i >> 1,
