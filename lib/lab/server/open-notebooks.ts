@@ -11,6 +11,8 @@ import { type WebSocket, WebSocketServer } from "ws";
 import { messageOf } from "../../core/errors.ts";
 import { renameIfFree } from "../../files/copy.ts";
 import { attempt } from "../../files/written-files.ts";
+import { readNotebook } from "../../notebook/notebook-file.ts";
+import { filesOf } from "../../notebook/out-of-date.ts";
 import { reasonOf } from "../../runs/file-error.ts";
 import type { NotebookEvent, WrittenCell, WrittenCode } from "../messages.ts";
 import { HttpError } from "./http-error.ts";
@@ -136,6 +138,10 @@ export class OpenNotebooks {
     const live = new LiveKernel(dirname(file), (event) => socket.send(JSON.stringify(event)));
     const app = { file, live, sockets: new Set([socket]) };
     this.#apps.add(app);
+    // The app starts with saved outputs, whose input files this kernel has not read.
+    const cells = attempt(() => readNotebook(file).cells) ?? [];
+    const inputs = cells.flatMap((cell) => (cell.cell_type === "code" ? Object.keys(filesOf(cell)) : []));
+    socket.send(JSON.stringify({ files: live.watchFiles(inputs) } satisfies NotebookEvent));
     socket.on("close", () => void live.end().then(() => this.#apps.delete(app)));
     return app;
   }
