@@ -68,9 +68,10 @@ export function readRows(path: string, options: ReadRowsOptions | number = {}): 
   const rows = named[0].cells.map((_, i) =>
     Object.fromEntries(named.map(({ name, cells }) => [name, cells[i]])),
   );
-  for (const { name, meaning } of named) {
+  for (const { name, cells, meaning } of named) {
     const needsMark = meaning === undefined ? mayBeConverted(name) : () => true;
-    for (const row of rows) if (isNumber(row[name]) && needsMark(row[name])) carry(row, name, meaning ?? {});
+    for (const [i, cell] of cells.entries())
+      if (isNumber(cell) && needsMark(cell)) carry(rows[i], name, meaning ?? {});
   }
   return rows;
 }
