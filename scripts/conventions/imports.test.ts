@@ -184,6 +184,20 @@ function componentsOf(graph: ReadonlyMap<string, readonly string[]>): string[][]
   return components;
 }
 
+test("every entry of the tables is a module or a folder with sources", () => {
+  const folders = new Set(
+    sources("lib", "scripts").flatMap(({ path }) => [dirname(path), `lib/${moduleOf(path)}`]),
+  );
+  const modules = [...Object.entries(ALLOWED_IMPORTS).flat(2), ...BROWSER_SAFE].map((name) => `lib/${name}`);
+  const layers = Object.values(STUDY_LAYERS).flatMap((names) =>
+    names.map((name) => posix.join("lib/study", name)),
+  );
+  assert.deepEqual(
+    [...modules, ...layers, ...CATALOGS].filter((folder) => !folders.has(folder)),
+    [],
+  );
+});
+
 test("imports between modules follow the dependency table", () => {
   for (const source of sources("lib")) {
     if (source.path.endsWith(".test.ts") || source.path.split("/").length < 3) continue;

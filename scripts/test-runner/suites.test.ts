@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import { test } from "node:test";
 import { titleOf } from "./results.ts";
 import { campaignParts, ciParts } from "./suites.ts";
-import { batchesOf, CAMPAIGN, isSlow, notebookFiles, shuffled, testFiles } from "./test-files.ts";
+import { ALONE, batchesOf, CAMPAIGN, isSlow, notebookFiles, shuffled, testFiles } from "./test-files.ts";
 
 const parts = campaignParts();
 const tests = testFiles().filter((file) => !file.endsWith(CAMPAIGN));
@@ -75,4 +75,12 @@ test("a seed gives one order of all files, and another seed another", () => {
 test("a fixture that defines protocols is not loaded beside files that do not import it", () => {
   const files = ["lib/protocols/batch-server.test.ts", "lib/protocols/client-handlers.test.ts"];
   assert.equal(batchesOf(files, 5).length, 2);
+});
+
+test("each pattern of the tests that need their own process matches a test", () => {
+  const files = testFiles();
+  assert.deepEqual(
+    ALONE.filter((pattern) => !files.some((file) => pattern.test(file))),
+    [],
+  );
 });

@@ -38,8 +38,21 @@ export function shuffled(files: readonly string[], seed: string): string[] {
  * Matches tests that need a process of their own. They start a browser, kernel, or server, count or terminate worker
  * threads, or change JIT flags or limits.
  */
-const ALONE =
-  /(browser|export|execution|worker-bundle|long-runs|\/kernel|notebook-run|server|lifted-limits|measure-capacities)(\.slow)?\.test\.ts$|^lib\/runs\/.*\.slow\./;
+export const ALONE: readonly RegExp[] = [
+  ...[
+    "browser",
+    "export",
+    "execution",
+    "worker-bundle",
+    "long-runs",
+    "/kernel",
+    "notebook-run",
+    "server",
+    "lifted-limits",
+    "measure-capacities",
+  ].map((name) => new RegExp(`${name}(\\.slow)?\\.test\\.ts$`)),
+  /^lib\/runs\/.*\.slow\./,
+];
 
 /** Match fixtures that add a hook or define a protocol while they load, which affects their whole process. */
 const ADDS_HOOK = /^(?:after|before)\(/m;
@@ -51,7 +64,9 @@ function kindOf(file: string): string {
   const fixtures = [...imports].map(([, path]) => posix.join(posix.dirname(file), path));
   const matching = (pattern: RegExp): string =>
     fixtures.filter((one) => pattern.test(readFileSync(one, "utf8"))).join();
-  return ALONE.test(file) || matching(ADDS_HOOK) !== "" ? file : matching(DEFINES_PROTOCOL);
+  return ALONE.some((pattern) => pattern.test(file)) || matching(ADDS_HOOK) !== ""
+    ? file
+    : matching(DEFINES_PROTOCOL);
 }
 
 /** Groups files into batches in the given order, one per process. A batch has at most `most` files. */

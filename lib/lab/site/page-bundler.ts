@@ -80,6 +80,9 @@ function resolvePackages(build: PluginBuild): void {
 function replaceModules(build: PluginBuild, { replaced = {}, generated = {} }: Modules): void {
   const names = new Map(Object.keys(generated).map((name) => [libraryFile(name), name]));
   const pairs = [...STUBBED.map((name) => [name, "browser-stubs"]), ...Object.entries(replaced)];
+  const stale = pairs.flat().find((name) => !existsSync(libraryFile(name)));
+  if (stale !== undefined)
+    throw new Error(`a page's bundle replaces or uses lib/${stale}, which is no module`);
   const others = new Map(pairs.map(([name, by]) => [libraryFile(name), libraryFile(by)]));
   build.onResolve({ filter: /\.[jt]s$/ }, ({ path, resolveDir }) => {
     const file = resolve(resolveDir, path);
