@@ -1,10 +1,11 @@
 /** Generates reference tables from the library's public names and docstrings, using the type checker. */
 
+import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import ts from "typescript";
 import { libraryProgram } from "../compatibility/declarations.ts";
 import { code, plain, table } from "./markdown.ts";
-import { AUDIENCES, CORE } from "./visible-names.ts";
+import { AUDIENCES, CORE, mostImported } from "./visible-names.ts";
 
 /**
  * The project root. It must be spelled exactly as in `npm run record` and its test, because the path is the
@@ -56,6 +57,9 @@ export function publicNames(): string {
   const core = Object.values(CORE).flat();
   const stale = core.find((name) => !values.has(name));
   if (stale !== undefined) throw new Error(`visible-names.ts must list public names, got ${stale}`);
+  const missing = mostImported().find((name) => !core.includes(name));
+  if (missing !== undefined)
+    throw new Error(`CORE in visible-names.ts must list ${missing}, which examples often import`);
   const folderOf = (name: string): string =>
     dirname(values.get(name)!.declarations![0].getSourceFile().fileName)
       .slice(`${root}/lib/`.length)
@@ -66,6 +70,11 @@ export function publicNames(): string {
   const unassigned = others.find((name) => !Object.values(AUDIENCES).flat().includes(folderOf(name)));
   if (unassigned !== undefined)
     throw new Error(`lib/${folderOf(unassigned)} must be listed under AUDIENCES in visible-names.ts`);
+  const empty = Object.values(AUDIENCES)
+    .flat()
+    .find((folder) => !existsSync(`${root}/lib/${folder}`));
+  if (empty !== undefined)
+    throw new Error(`AUDIENCES in visible-names.ts must list folders of lib, got ${empty}`);
   const section = (title: string, names: readonly string[]): string => {
     const rows = names.map((name) => [
       code(signatureOf(name, values.get(name)!)),
