@@ -4,11 +4,11 @@
  * This is the package's only entry point. The files in `api/` list every public name.
  */
 import { useNotebookCheck } from "./formula/model-outputs.ts";
+import { useProgressLines } from "./measure/progress/progress-line.ts";
+import { useStopSignal } from "./measure/progress/stop-signal.ts";
 import { cellSignal, displayOnStockKernel, studyProgress } from "./notebook/display.ts";
 import { notebookPreview } from "./notebook/live-chart.ts";
-import { useProgressLines } from "./study/progress/progress-line.ts";
-import { useStopSignal } from "./study/progress/stop-signal.ts";
-import { usePreviews } from "./study/results/preview.ts";
+import { usePreviews } from "./results/preview.ts";
 
 export * from "./api/charts.ts";
 export * from "./api/checkers.ts";

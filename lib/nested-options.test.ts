@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import * as protolab from "./index.ts";
+import { GENERAL_NAMES } from "./measure/metrics/metrics.ts";
 import { slow } from "./slow.fixture.ts";
-import { GENERAL_NAMES } from "./study/metrics/metrics.ts";
 
 const { defineProtocol, fault, models, ms, network, popularity, raft, study, workload } = protolab;
 

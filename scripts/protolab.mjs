@@ -15,7 +15,7 @@ if (major < 20 || (major === 20 && minor < 19)) fail(`Node must be >= 20.19, got
 // Importing these built-ins would also load streams and other modules, adding about 10% to a short command.
 const { existsSync } = process.getBuiltinModule("node:fs");
 const require = process.getBuiltinModule("node:module").createRequire(import.meta.url);
-const sources = existsSync(new URL("./cli.ts", import.meta.url));
+const sources = existsSync(new URL("./cli/cli.ts", import.meta.url));
 const loader = sources ? "../lib/runs/code/program.cjs" : "../build/lib/runs/code/program.cjs";
 const root = () =>
   require("node:path").dirname(require("node:url").fileURLToPath(new URL(".", import.meta.url)));
@@ -32,5 +32,5 @@ if (program === undefined && sources) {
   });
   register({ tsconfig: require.resolve("../tsconfig.json") });
 }
-const { main } = await (program?.main() ?? import(sources ? "./cli.ts" : "../build/scripts/cli.js"));
+const { main } = await (program?.main() ?? import(sources ? "./cli/cli.ts" : "../build/scripts/cli/cli.js"));
 await main();

@@ -113,6 +113,14 @@ export {
 } from "../fuzzing/campaign.ts";
 export {
   /** @deprecated Internal to Protolab. */
+  quantileLabel,
+} from "../measure/metrics/metrics.ts";
+export {
+  /** @deprecated Internal to Protolab. */
+  useProgressLines,
+} from "../measure/progress/progress-line.ts";
+export {
+  /** @deprecated Internal to Protolab. */
   progressDisplay,
 } from "../notebook/display.ts";
 export {
@@ -133,6 +141,10 @@ export {
   /** @deprecated Use `defineProtocol`. */
   systemBuilder,
 } from "../protocols/system.ts";
+export {
+  /** @deprecated Internal to Protolab. */
+  faultText,
+} from "../results/fault-text.ts";
 export {
   /** @deprecated Internal to Protolab. */
   erased,
@@ -161,15 +173,3 @@ export {
   /** @deprecated Internal to Protolab. */
   readWarmUpRule,
 } from "../statistics/warm-up.ts";
-export {
-  /** @deprecated Internal to Protolab. */
-  quantileLabel,
-} from "../study/metrics/metrics.ts";
-export {
-  /** @deprecated Internal to Protolab. */
-  useProgressLines,
-} from "../study/progress/progress-line.ts";
-export {
-  /** @deprecated Internal to Protolab. */
-  faultText,
-} from "../study/results/fault-text.ts";

@@ -6,8 +6,8 @@
 import { runConcurrently } from "../runs/concurrency.ts";
 import type { Executor } from "../runs/executor.ts";
 import { proportionInterval } from "../statistics/interval.ts";
-import type { DataColumn } from "../study/export/columns.ts";
-import { csvText } from "../study/export/table-files.ts";
+import type { DataColumn } from "../views/export/columns.ts";
+import { csvText } from "../views/export/table-files.ts";
 
 export interface SeedOptions {
   /** Number of studies per case. Seeds start at 1. */

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { test } from "node:test";
-import { sources } from "../../scripts/conventions/sources.ts";
+import { sources } from "../../scripts/tests/conventions/sources.ts";
 import { cachePath, codePath, modulePath, packagePath } from "./package-paths.ts";
 
 const code = sources("lib", "scripts").filter(

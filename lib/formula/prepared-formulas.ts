@@ -1,6 +1,6 @@
 /**
  * The precompiled forms of the built-in models. This source version is empty, so models are compiled as they
- * load. `scripts/pack/formulas.ts` generates the version in the built package.
+ * load. `scripts/tools/pack/formulas.ts` generates the version in the built package.
  */
 import type { PointFunction } from "./model-code.ts";
 

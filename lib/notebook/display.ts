@@ -12,7 +12,7 @@ import {
   type ProgressLine,
   terminalLine,
   throttledLine,
-} from "../study/progress/progress-line.ts";
+} from "../measure/progress/progress-line.ts";
 import { asMimeBundle, figureBundle, type MimeBundle, type PlotlyFigure, PROGRESS_MIME } from "./mime.ts";
 
 type WriteDisplay = (

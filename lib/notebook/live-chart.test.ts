@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { after } from "node:test";
 import { setTimeout } from "node:timers/promises";
+import { type PlannedSweep, usePreviews } from "../results/preview.ts";
+import type { StudyRow } from "../results/row.ts";
+import { QUICK, withFastModel } from "../results/two-systems.fixture.ts";
 import { slow } from "../slow.fixture.ts";
-import { type PlannedSweep, usePreviews } from "../study/results/preview.ts";
-import type { StudyRow } from "../study/results/row.ts";
-import { QUICK, withFastModel } from "../study/results/two-systems.fixture.ts";
 import { liveChart, notebookPreview } from "./live-chart.ts";
 import { type MimeBundle, PROGRESS_MIME } from "./mime.ts";
 

@@ -1,8 +1,8 @@
 /** Shows a chart in a notebook while a sweep runs. The chart disappears at the end, so no file stores it. */
 import { isRejection } from "../core/errors.ts";
-import { partialPlotter } from "../study/plots/partial-plot.ts";
-import type { PlannedSweep, Preview } from "../study/results/preview.ts";
-import type { StudyRow } from "../study/results/row.ts";
+import type { PlannedSweep, Preview } from "../results/preview.ts";
+import type { StudyRow } from "../results/row.ts";
+import { partialPlotter } from "../views/plots/partial-plot.ts";
 import { inNotebook, updatableDisplay } from "./display.ts";
 import { figureBundle, type MimeBundle, PLOTLY_MIME, PROGRESS_MIME } from "./mime.ts";
 

@@ -7,8 +7,8 @@ import type { Figure } from "../charts/figure.ts";
 import { laidOut } from "../charts/figures/plain-plotly.ts";
 import { orElse, REJECTIONS } from "../core/errors.ts";
 import { escapeHtml } from "../core/html-text.ts";
-import { isRows, type Row } from "../study/rows/columns.ts";
-import { rowTable } from "../study/rows/row-table.ts";
+import { isRows, type Row } from "../views/rows/columns.ts";
+import { rowTable } from "../views/rows/row-table.ts";
 import { derivativeBundle, isModel, modelBundle } from "./main-equation.ts";
 
 /** One output in several formats, keyed by MIME type. A viewer shows the richest format that it supports. */

@@ -10,8 +10,8 @@ import { readSettings, type Settings } from "../core/settings/setting-texts.ts";
 import { columns } from "../core/terminal-text.ts";
 import { saveFile } from "../files/output-folder.ts";
 import { readSheet } from "../input/tables/json-sheet.ts";
-import type { CellValue } from "../study/export/columns.ts";
-import { csvText } from "../study/export/table-files.ts";
+import type { CellValue } from "../views/export/columns.ts";
+import { csvText } from "../views/export/table-files.ts";
 import { readNotebook } from "./notebook-file.ts";
 import { injectParameters, type ParameterValue } from "./notebook-parameters.ts";
 

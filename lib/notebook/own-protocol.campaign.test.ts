@@ -21,7 +21,7 @@ const folder = realpathSync(mkdtempSync(join(tmpdir(), "protolab-own-cell-")));
 after(() => rmSync(folder, { recursive: true, force: true }));
 const path = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
-const STORE = readFileSync(path("../../scripts/new-project/my-store.ts"), "utf8");
+const STORE = readFileSync(path("../../scripts/cli/new-project/my-store.ts"), "utf8");
 const CELLS = [
   "let copies = 2;",
   'import { disk, ms, network, study, workload } from "protolab";\nconst lan = network.lan({ nodes: 3, rtt: ms(10) });',

@@ -1,13 +1,13 @@
 /** Tests products against unusual files and settings, where a silent result would mislead. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { valueText } from "../analyses/sizing/value-text.ts";
 import { sampleFiles } from "../input/sample-files.fixture.ts";
+import { settingWarnings } from "../measure/diagnosis/setup.ts";
 import { givenOf } from "../protocols/given-settings.ts";
 import { readSystem } from "../scenario/systems.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { slow } from "../slow.fixture.ts";
-import { settingWarnings } from "../study/diagnosis/setup.ts";
-import { valueText } from "../study/sizing/value-text.ts";
 
 const write = sampleFiles();
 const read = (name: string, ...texts: string[]) => readSystem("test", name, texts);

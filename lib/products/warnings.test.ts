@@ -2,16 +2,16 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { stage } from "../analyses/sizing/staging.ts";
 import { canonicalJson } from "../core/spec/system.ts";
 import { sampleFiles } from "../input/sample-files.fixture.ts";
+import { briefly } from "../measure/diagnosis/caveats.ts";
+import { settingWarnings } from "../measure/diagnosis/setup.ts";
+import { rejectUnusedParameters } from "../measure/planning/plan.ts";
 import { givenOf } from "../protocols/given-settings.ts";
 import { readSystem } from "../scenario/systems.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { slow } from "../slow.fixture.ts";
-import { briefly } from "../study/diagnosis/caveats.ts";
-import { settingWarnings } from "../study/diagnosis/setup.ts";
-import { rejectUnusedParameters } from "../study/planning/plan.ts";
-import { stage } from "../study/sizing/staging.ts";
 import { serverCalibration } from "./calibration.ts";
 
 const write = sampleFiles();

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { myStore } from "../../scripts/new-project/my-store.ts";
+import { myStore } from "../../scripts/cli/new-project/my-store.ts";
 import { networks } from "../core/spec/networks.ts";
 import { workload } from "../core/spec/workloads.ts";
 import { campaign } from "../fuzzing/campaign.ts";

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { simulateDay } from "../analyses/day/simulate-day.ts";
 import { thorough } from "../cases.fixture.ts";
 import { popularity } from "../core/random/key-popularity.ts";
 import { cpu, disk } from "../core/spec/machines.ts";
@@ -8,7 +9,6 @@ import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { workload } from "../core/spec/workloads.ts";
 import { products } from "../products/system.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
-import { simulateDay } from "../study/day/simulate-day.ts";
 import { study } from "../study/study.ts";
 import { defineProtocol } from "./define-protocol.ts";
 import { idleSettings } from "./idle-settings.ts";

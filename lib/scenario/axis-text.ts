@@ -1,7 +1,7 @@
 /** Reads the values of one swept setting from text: `3,5,7`, `3..9`, `2:10:2`, or `log(1k,20k,8)`. */
 import { DomainError, show, UsageError } from "../core/errors.ts";
 import { type Dimension, parseQuantity } from "../core/units.ts";
-import type { PointValue } from "../study/planning/points.ts";
+import type { PointValue } from "../measure/planning/points.ts";
 
 const MAX_VALUES = 10_000;
 /**

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defineProtocol, models, type ScenarioSettings, scenario, study } from "../index.ts";
+import { predict } from "../measure/comparison/comparison.ts";
+import { fairnessWarnings } from "../measure/diagnosis/fairness.ts";
+import { unequalCosts } from "../measure/diagnosis/unequal-costs.ts";
 import { unrepresented } from "../protocols/declarations.ts";
-import { predict } from "../study/comparison/comparison.ts";
-import { fairnessWarnings } from "../study/diagnosis/fairness.ts";
-import { unequalCosts } from "../study/diagnosis/unequal-costs.ts";
 import { defaultModels } from "./default-models.ts";
 import { splitDesign } from "./designs.ts";
 import { readSystem } from "./systems.ts";

@@ -1,12 +1,13 @@
 /** Chooses the analytical models that a scenario is compared with. */
-import { hasClients } from "../core/spec/no-clients.ts";
-import type { Case } from "../study/comparison/bound-inputs.ts";
-import type { CompareSpec } from "../study/comparison/comparison.ts";
-import { chooseModels } from "../study/comparison/model-choice.ts";
-import { LATENCY_NAMES, readMetric, referenceText } from "../study/metrics/metrics.ts";
-import { defaultMetricsWithoutWorkload } from "../study/sweep/default-metrics.ts";
 
-export { whyNoModel } from "../study/comparison/model-choice.ts";
+import { defaultMetricsWithoutWorkload } from "../analyses/sweep/default-metrics.ts";
+import { hasClients } from "../core/spec/no-clients.ts";
+import type { Case } from "../measure/comparison/bound-inputs.ts";
+import type { CompareSpec } from "../measure/comparison/comparison.ts";
+import { chooseModels } from "../measure/comparison/model-choice.ts";
+import { LATENCY_NAMES, readMetric, referenceText } from "../measure/metrics/metrics.ts";
+
+export { whyNoModel } from "../measure/comparison/model-choice.ts";
 
 /**
  * Returns the default models of the protocols among `cases`, best first.

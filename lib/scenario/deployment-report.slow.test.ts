@@ -1,12 +1,12 @@
 /** Checks what the report of a deployment says under overload, and about the limits of traces. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { SimulateOutcome } from "../analyses/experiments/single-system.ts";
 import type { ServicesInput, StepInput } from "../core/services/description.ts";
 import { readGraph } from "../core/services/read-graph.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { isolatedEndpoints } from "../protocols/services/service-blocking.ts";
 import { samplingError } from "../protocols/services/trace-sampling.ts";
-import type { SimulateOutcome } from "../study/experiments/single-system.ts";
 import { readSimulateInput } from "./input.ts";
 import { simulateText } from "./simulation/report.ts";
 import { simulateOnce } from "./simulation/simulate.ts";

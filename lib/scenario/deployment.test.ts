@@ -1,15 +1,15 @@
 /** Checks paths, zones, prices, and sizing of deployments. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { placementText } from "../analyses/sizing/zones.ts";
 import { thorough } from "../cases.fixture.ts";
 import { staticSvg } from "../charts/svg/svg.ts";
 import { readGraph } from "../core/services/read-graph.ts";
 import { networks } from "../core/spec/networks.ts";
 import { workload } from "../core/spec/workloads.ts";
+import { machineCost } from "../measure/costs/run-cost.ts";
 import { services } from "../protocols/services/describe-services.ts";
 import { slow } from "../slow.fixture.ts";
-import { machineCost } from "../study/costs/run-cost.ts";
-import { placementText } from "../study/sizing/zones.ts";
 import { study } from "../study/study.ts";
 import { scenario } from "./scenario.ts";
 import { readSystem } from "./systems.ts";

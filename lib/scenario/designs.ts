@@ -3,7 +3,7 @@
 import { show, UsageError } from "../core/errors.ts";
 import { HOW_TO_LIFT, LIMITS } from "../core/limits.ts";
 import { readSettings } from "../core/settings/setting-texts.ts";
-import type { PointShape } from "../study/planning/points.ts";
+import type { PointShape } from "../measure/planning/points.ts";
 import { SYSTEM } from "./systems.ts";
 
 /** The settings of each design, by its name. The key `system` names its protocol or product. */

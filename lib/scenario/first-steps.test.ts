@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { inspect } from "node:util";
+import { useProgressLines } from "../measure/progress/progress-line.ts";
 import { slow } from "../slow.fixture.ts";
-import { useProgressLines } from "../study/progress/progress-line.ts";
 import { study } from "../study/study.ts";
 import { scenario } from "./scenario.ts";
 

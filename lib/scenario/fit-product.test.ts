@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { meanOf } from "../core/distributions.ts";
 import { measuredStalls } from "../input/latency/trace.ts";
+import { productCostWarnings } from "../measure/diagnosis/product-costs.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { slow } from "../slow.fixture.ts";
-import { productCostWarnings } from "../study/diagnosis/product-costs.ts";
 import { fitFiles } from "./fit.ts";
 import { readSystem } from "./systems.ts";
 

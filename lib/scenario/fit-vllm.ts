@@ -8,7 +8,7 @@ import { formatQuantity } from "../core/units.ts";
 import { type ServingResult, servingResults } from "../input/benchmarks/vllm-benchmark.ts";
 import { replayBenchmark } from "../protocols/services/llm-serving/benchmark.ts";
 import type { LlmSettings } from "../protocols/services/llm-serving/llm-serving.ts";
-import { signedPercent } from "../study/tables/text-table.ts";
+import { signedPercent } from "../views/tables/text-table.ts";
 import { fileExists } from "./files.ts";
 import { readSystem } from "./systems.ts";
 

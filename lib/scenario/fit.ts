@@ -13,7 +13,7 @@ import { scalingOfOne } from "../input/scaling-file.ts";
 import { fitUsl, type UslInterval } from "../models/queueing/usl-fit.ts";
 import { productIndex } from "../products/index.ts";
 import { findProtocol } from "../protocols/index.ts";
-import { signedPercent } from "../study/tables/text-table.ts";
+import { signedPercent } from "../views/tables/text-table.ts";
 import { fitProduct } from "./fit-product.ts";
 import { fitVllm } from "./fit-vllm.ts";
 

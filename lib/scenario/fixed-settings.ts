@@ -5,8 +5,8 @@ import { calibrationOf } from "../core/spec/calibration.ts";
 import { longestRtt } from "../core/spec/longest-rtt.ts";
 import { type Dimension, formatTyped, parseQuantity, SI_UNIT } from "../core/units.ts";
 import { hasFlag } from "../protocols/declarations.ts";
+import type { FixedSetting } from "../results/setup.ts";
 import { profileOf } from "../simulation/profile.ts";
-import type { FixedSetting } from "../study/results/setup.ts";
 import type { SimulateInput } from "./input.ts";
 import type { UsedSetting } from "./setting-reader.ts";
 

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import katex from "katex";
 import { loadMathjs } from "../formula/mathjs.ts";
+import type { Comparable } from "../measure/comparison/compare-spec.ts";
+import { type Prediction, predict } from "../measure/comparison/comparison.ts";
 import { modelIndex } from "../models/index.ts";
 import { slow } from "../slow.fixture.ts";
-import type { Comparable } from "../study/comparison/compare-spec.ts";
-import { type Prediction, predict } from "../study/comparison/comparison.ts";
-import type { AnyPoint } from "../study/plots/sweep-options.ts";
 import { study } from "../study/study.ts";
+import type { AnyPoint } from "../views/plots/sweep-options.ts";
 import { formula } from "./formula.ts";
 import { type ScenarioSettings, scenario } from "./scenario.ts";
 

@@ -1,6 +1,6 @@
 /** Drops default settings that have no effect, such as the bandwidth of a single node that sends nothing. */
 import { calibrationOf } from "../core/spec/calibration.ts";
-import { IdleError, type IdlePart } from "../study/planning/idle-machines.ts";
+import { IdleError, type IdlePart } from "../measure/planning/idle-machines.ts";
 import type { SimulateInput } from "./input.ts";
 
 /**

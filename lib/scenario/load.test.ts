@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { LoadSchedule } from "../core/spec/load-schedule.ts";
 import type { ScheduleSpec } from "../core/spec/system.ts";
+import { scheduleNotes } from "../measure/diagnosis/schedule-notes.ts";
 import { protocolNamed } from "../protocols/index.ts";
-import { scheduleNotes } from "../study/diagnosis/schedule-notes.ts";
 import { readSimulateInput, type SimulateInput } from "./input.ts";
 
 const HOUR = 3600;

@@ -14,7 +14,7 @@ import { NO_CLIENTS } from "../core/spec/no-clients.ts";
 import type { ClientSpec, SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { type WorkloadOptions, withUnstated, workload } from "../core/spec/workloads.ts";
 import type { ParsedTimes } from "../input/load/arrival-file.ts";
-import { saturationOf } from "../study/capacity/saturation.ts";
+import { saturationOf } from "../measure/capacity/saturation.ts";
 import { replayedLoad, scheduledLoad } from "./files.ts";
 import type { SettingReader } from "./setting-reader.ts";
 import { YCSB } from "./settings/presets.ts";

@@ -1,12 +1,12 @@
 /** Tests the claims of default models whose metric needs a study, such as a capacity, a percentile, or a repair time. */
 import { type Feature, isActive } from "../core/spec/features.ts";
-import { DEFAULT_TOLERANCE, predict } from "../study/comparison/comparison.ts";
-import { specOf } from "../study/comparison/model-choice.ts";
-import { shippedModel } from "../study/comparison/protocol-formulas.ts";
-import type { MetricName } from "../study/metrics/metrics.ts";
-import type { RunOptions } from "../study/planning/options.ts";
+import { DEFAULT_TOLERANCE, predict } from "../measure/comparison/comparison.ts";
+import { specOf } from "../measure/comparison/model-choice.ts";
+import { shippedModel } from "../measure/comparison/protocol-formulas.ts";
+import type { MetricName } from "../measure/metrics/metrics.ts";
+import type { RunOptions } from "../measure/planning/options.ts";
 import { study } from "../study/study.ts";
-import { simulatedAt } from "../study/tables/estimate-tables.ts";
+import { simulatedAt } from "../views/tables/estimate-tables.ts";
 import { keepToClaims, type Outcome, pointsFor, type Settings, settingsIn } from "./model-claims.fixture.ts";
 import { scenario } from "./scenario.ts";
 

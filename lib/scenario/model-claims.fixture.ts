@@ -1,9 +1,9 @@
 /** Tests what a default model lists in `covers`, at a point where the feature takes a large part of the latency. */
 import { type Feature, isActive } from "../core/spec/features.ts";
+import { DEFAULT_TOLERANCE, predict } from "../measure/comparison/comparison.ts";
+import { specOf } from "../measure/comparison/model-choice.ts";
+import { shippedModel } from "../measure/comparison/protocol-formulas.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
-import { DEFAULT_TOLERANCE, predict } from "../study/comparison/comparison.ts";
-import { specOf } from "../study/comparison/model-choice.ts";
-import { shippedModel } from "../study/comparison/protocol-formulas.ts";
 import { readSystem } from "./systems.ts";
 
 /** A system for each default model of a latency. */

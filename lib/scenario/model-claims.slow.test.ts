@@ -4,9 +4,9 @@ import { test } from "node:test";
 import { few } from "../cases.fixture.ts";
 import { deterministic } from "../core/distributions.ts";
 import type { Feature } from "../core/spec/features.ts";
+import { shippedModel } from "../measure/comparison/protocol-formulas.ts";
 import { modelIndex } from "../models/index.ts";
 import { mysticetiLatency, narwhalLatency } from "../models/ledger/dag-latency.ts";
-import { shippedModel } from "../study/comparison/protocol-formulas.ts";
 import { SUBJECTS, testMetricClaim } from "./metric-claims.fixture.ts";
 import { type Outcome, SYSTEMS, testClaim } from "./model-claims.fixture.ts";
 

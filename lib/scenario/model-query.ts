@@ -258,7 +258,7 @@ interface ModelRow {
 
 /** Charts an output, by default the first, over the input with the most values. */
 async function chartOf(model: AnyModel, given: object, axes: readonly Axis[], y?: string): Promise<Chart> {
-  const { sweepModel } = await import("../study/plots/model-sweep.ts");
+  const { sweepModel } = await import("../views/plots/model-sweep.ts");
   const [{ key: x }] = [...axes].sort((a, b) => b.values.length - a.values.length);
   const grid = Object.fromEntries(axes.map(({ key, values }) => [key, [...new Set(values)]]));
   return sweepModel(model, grid, { ...given }).plot({ x, along: "swept", ...(y && { y }) });

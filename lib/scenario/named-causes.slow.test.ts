@@ -1,8 +1,8 @@
 /** Tests that a result includes a cost or a limit, and that it names the true cause of a model's miss. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { whyNoModel } from "../study/comparison/model-choice.ts";
-import type { StudyRow } from "../study/results/row.ts";
+import { whyNoModel } from "../measure/comparison/model-choice.ts";
+import type { StudyRow } from "../results/row.ts";
 import { study } from "../study/study.ts";
 import { scenario } from "./scenario.ts";
 

@@ -7,9 +7,9 @@ import { test } from "node:test";
 import type { Chart } from "../charts/chart.ts";
 import { network, raft, scenario, study, workload } from "../index.ts";
 import { slow } from "../slow.fixture.ts";
-import { columnsOf } from "../study/export/columns.ts";
-import { defaultFigures } from "../study/plots/result-figure-set.ts";
 import { readStoredResult } from "../study/stored-result.ts";
+import { columnsOf } from "../views/export/columns.ts";
+import { defaultFigures } from "../views/plots/result-figure-set.ts";
 
 const RUN = {
   seed: 1,

@@ -2,8 +2,8 @@
 
 import { readSettings } from "../core/settings/setting-texts.ts";
 import type { SystemSpec } from "../core/spec/system.ts";
+import { withPrices } from "../measure/costs/prices.ts";
 import { protocolNamed } from "../protocols/index.ts";
-import { withPrices } from "../study/costs/prices.ts";
 import type { SettingReader } from "./setting-reader.ts";
 
 const isNumber = (text: string): boolean => /^\s*[\d.]+\s*$/.test(text);

@@ -2,10 +2,10 @@
 import { UsageError } from "../core/errors.ts";
 import { valueAt } from "../core/services/paths.ts";
 import { RUN_SETTINGS } from "../core/settings/shared-settings.ts";
+import type { JobOptions } from "../measure/planning/job-options.ts";
+import type { PointShape } from "../measure/planning/points.ts";
 import { productIndex } from "../products/index.ts";
 import { profileOf } from "../simulation/profile.ts";
-import type { JobOptions } from "../study/planning/job-options.ts";
-import type { PointShape } from "../study/planning/points.ts";
 import type { StudyQuestion } from "../study/presets.ts";
 import { isPathOf } from "./deployment.ts";
 import type { SimulateInput } from "./input.ts";

@@ -1,5 +1,5 @@
 /** A single queue, for tests against closed forms. */
-import type { PointShape } from "../study/planning/points.ts";
+import type { PointShape } from "../measure/planning/points.ts";
 import { type Study, study } from "../study/study.ts";
 import { scenario } from "./scenario.ts";
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few } from "../cases.fixture.ts";
-import { DEFAULT_TOLERANCE } from "../study/comparison/comparison.ts";
+import { DEFAULT_TOLERANCE } from "../measure/comparison/comparison.ts";
 import { study } from "../study/study.ts";
 import { settingsIn } from "./model-claims.fixture.ts";
 import { scenario } from "./scenario.ts";

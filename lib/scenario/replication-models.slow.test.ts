@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { predict } from "../measure/comparison/comparison.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
-import { predict } from "../study/comparison/comparison.ts";
 import { defaultModels, whyNoModel } from "./default-models.ts";
 import { readSystem } from "./systems.ts";
 

@@ -4,12 +4,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { inspect } from "node:util";
 import type { Chart } from "../charts/chart.ts";
+import { lossWarning } from "../measure/estimation/requests.ts";
 import { slow } from "../slow.fixture.ts";
-import { lossWarning } from "../study/estimation/requests.ts";
-import { captionWarnings } from "../study/plots/figure-text.ts";
-import { defaultFigures } from "../study/plots/result-figure-set.ts";
 import { study } from "../study/study.ts";
 import { StudyResult } from "../study/study-result.ts";
+import { captionWarnings } from "../views/plots/figure-text.ts";
+import { defaultFigures } from "../views/plots/result-figure-set.ts";
 import { scenario } from "./scenario.ts";
 
 const short = {

@@ -2,18 +2,18 @@
  * Generates the shell command and the TypeScript program that are equivalent to a study call on a scenario.
  */
 
+import type { CrossoverOptions } from "../analyses/crossover/crossover.ts";
+import { readRequirements, type Targets } from "../analyses/sizing/requirements.ts";
+import type { ValidityOptions } from "../analyses/where-it-holds/holds.ts";
 import { UsageError } from "../core/errors.ts";
 import { RUN_SETTINGS } from "../core/settings/shared-settings.ts";
 import { type Dimension, formatQuantity, parseQuantity, SI_UNIT } from "../core/units.ts";
+import { referenceText } from "../measure/metrics/metrics.ts";
+import { JOB_KEYS } from "../measure/planning/job-options.ts";
+import { type RunOptions, readWarmUp, type WarmUp } from "../measure/planning/options.ts";
+import type { PointShape, PointValue } from "../measure/planning/points.ts";
 import { ownProtocol } from "../protocols/registry.ts";
-import type { CrossoverOptions } from "../study/crossover/crossover.ts";
-import { referenceText } from "../study/metrics/metrics.ts";
-import { JOB_KEYS } from "../study/planning/job-options.ts";
-import { type RunOptions, readWarmUp, type WarmUp } from "../study/planning/options.ts";
-import type { PointShape, PointValue } from "../study/planning/points.ts";
 import type { StudyQuestion } from "../study/presets.ts";
-import { readRequirements, type Targets } from "../study/sizing/requirements.ts";
-import type { ValidityOptions } from "../study/where-it-holds/holds.ts";
 import { type Designs, joinDesign, splitDesign } from "./designs.ts";
 import { fileExists, fileText } from "./files.ts";
 import { dimensionsOf, protocolOf, SYSTEM } from "./systems.ts";

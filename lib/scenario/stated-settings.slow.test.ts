@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few } from "../cases.fixture.ts";
+import { predict } from "../measure/comparison/comparison.ts";
+import { typedName } from "../measure/comparison/ignored-settings.ts";
+import { referenceText } from "../measure/metrics/metrics.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
-import { predict } from "../study/comparison/comparison.ts";
-import { typedName } from "../study/comparison/ignored-settings.ts";
-import { referenceText } from "../study/metrics/metrics.ts";
 import { study } from "../study/study.ts";
-import { screenNotes } from "../study/tables/screen-notes.ts";
+import { screenNotes } from "../views/tables/screen-notes.ts";
 import { defaultModels, whyNoModel } from "./default-models.ts";
 import { scenario } from "./scenario.ts";
 import { readSystem } from "./systems.ts";

@@ -9,6 +9,7 @@ import type { CalibrationOrigin } from "../core/spec/calibration.ts";
 import { withNotes } from "../core/spec/file-notes.ts";
 import { type ConfigAccount, withOrigin } from "../core/spec/origin.ts";
 import { type Dimension, formatQuantity } from "../core/units.ts";
+import type { PointShape } from "../measure/planning/points.ts";
 import { accountNotes, readConfiguration } from "../products/config/configuration.ts";
 import { productIndex } from "../products/index.ts";
 import { fromProduct } from "../products/origin.ts";
@@ -24,7 +25,6 @@ import {
 import { protocolNamed } from "../protocols/index.ts";
 import { profileOf } from "../simulation/profile.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
-import type { PointShape } from "../study/planning/points.ts";
 import { isDescriptionFile, isPathOf, rejectBareCounts } from "./deployment.ts";
 import { configFiles, fileText } from "./files.ts";
 import { readSimulateInput, type SimulateInput, settingsOf } from "./input.ts";

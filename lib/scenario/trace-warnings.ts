@@ -7,7 +7,7 @@ import type { TracedDeployment } from "../input/traces/read-traces.ts";
 import type { ServiceCapacity } from "../models/services/service-capacity.ts";
 import { samplingError } from "../protocols/services/trace-sampling.ts";
 import type { Interval } from "../statistics/interval.ts";
-import { signedPercent } from "../study/tables/text-table.ts";
+import { signedPercent } from "../views/tables/text-table.ts";
 
 /** With this many traces, an endpoint's p99 rests on its 5 slowest requests. */
 const ENOUGH_TRACES = 500;

@@ -1,8 +1,8 @@
 /** Tests TCP with heartbeats, under overload and loss, and with messages that exceed the window. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { StudyRow } from "../results/row.ts";
 import { slow } from "../slow.fixture.ts";
-import type { StudyRow } from "../study/results/row.ts";
 import { study } from "../study/study.ts";
 import { type ScenarioSettings, scenario } from "./scenario.ts";
 

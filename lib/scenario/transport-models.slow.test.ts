@@ -1,6 +1,7 @@
 /** Compares the models with the simulation under `transport=tcp`. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { type CompareSpec, predict } from "../measure/comparison/comparison.ts";
 import { leaderCommitLatency } from "../models/consensus/leader-commit-latency.ts";
 import { leaderServiceTime } from "../models/consensus/leader-service-time.ts";
 import { pigPaxosCommitLatency } from "../models/consensus/pig-paxos-commit-latency.ts";
@@ -8,7 +9,6 @@ import { zabCommitLatency } from "../models/consensus/zab-commit-latency.ts";
 import { unrepresented } from "../protocols/declarations.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
-import { type CompareSpec, predict } from "../study/comparison/comparison.ts";
 import type { ScenarioSettings } from "./scenario.ts";
 import { specsOf } from "./specs.fixture.ts";
 

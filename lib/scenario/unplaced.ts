@@ -4,7 +4,7 @@ import { checkNames, UsageError } from "../core/errors.ts";
 import { HOW_TO_LIFT, LIMITS } from "../core/limits.ts";
 import { namesIn } from "../core/settings/names-in.ts";
 import { checkNumber } from "../core/settings/parameters.ts";
-import type { PointShape } from "../study/planning/points.ts";
+import type { PointShape } from "../measure/planning/points.ts";
 import type { Unplaced } from "../study/presets.ts";
 import { rttSites } from "./files.ts";
 import type { SimulateInput } from "./input.ts";

@@ -3,6 +3,18 @@
  * defaults to them.
  */
 
+import type { CrossoverOptions } from "../analyses/crossover/crossover.ts";
+import type { DayOptions } from "../analyses/day/setup.ts";
+import type { DifferenceOptions } from "../analyses/difference/session.ts";
+import { dimensionOf, lawsAround, type UncertainRange } from "../analyses/sensitivity/ranges.ts";
+import type { SensitivityOptions } from "../analyses/sensitivity/sensitivity.ts";
+import { lastOf, parseRange, type Range } from "../analyses/sizing/candidates.ts";
+import type { SizingSource } from "../analyses/sizing/decide.ts";
+import type { SizingOptions } from "../analyses/sizing/smallest.ts";
+import type { Span } from "../analyses/where-it-holds/axis.ts";
+import type { ValidityOptions } from "../analyses/where-it-holds/holds.ts";
+import type { SearchOptions } from "../analyses/where-it-holds/simulator.ts";
+import type { Subject as Searched } from "../analyses/where-it-holds/subject.ts";
 import { isFields, mapValues } from "../core/collections/records.ts";
 import { withMean } from "../core/distributions/scaled.ts";
 import type { Distribution } from "../core/distributions.ts";
@@ -10,28 +22,16 @@ import { checkNames, DomainError, show, UsageError } from "../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { canonicalJson } from "../core/spec/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
+import { fairnessWarnings, sweepFairness } from "../measure/diagnosis/fairness.ts";
+import type { Seedless } from "../measure/planning/options.ts";
+import type { GridFactor, PointShape } from "../measure/planning/points.ts";
+import { resultOriginOf, withResultOrigin, withSource } from "../results/origin.ts";
+import { type FixedSetting, setupNotes } from "../results/setup.ts";
 import { withSeed } from "./chosen-seed.ts";
-import type { CrossoverOptions } from "./crossover/crossover.ts";
-import type { DayOptions } from "./day/setup.ts";
 import type { DeriveOptions } from "./derive-study.ts";
-import { fairnessWarnings, sweepFairness } from "./diagnosis/fairness.ts";
-import type { DifferenceOptions } from "./difference/session.ts";
 import type { PlaceOptions } from "./place-study.ts";
-import type { Seedless } from "./planning/options.ts";
-import type { GridFactor, PointShape } from "./planning/points.ts";
 import type { StudyPresets, StudyQuestion } from "./presets.ts";
-import { resultOriginOf, withResultOrigin, withSource } from "./results/origin.ts";
-import { type FixedSetting, setupNotes } from "./results/setup.ts";
-import { dimensionOf, lawsAround, type UncertainRange } from "./sensitivity/ranges.ts";
-import type { SensitivityOptions } from "./sensitivity/sensitivity.ts";
-import { lastOf, parseRange, type Range } from "./sizing/candidates.ts";
-import type { SizingSource } from "./sizing/decide.ts";
-import type { SizingOptions } from "./sizing/smallest.ts";
 import type { Study } from "./study.ts";
-import type { Span } from "./where-it-holds/axis.ts";
-import type { ValidityOptions } from "./where-it-holds/holds.ts";
-import type { SearchOptions } from "./where-it-holds/simulator.ts";
-import type { Subject as Searched } from "./where-it-holds/subject.ts";
 
 type Subject<Value> = Readonly<Record<string, Value>>;
 
@@ -47,7 +47,7 @@ export class StudyAnalyses {
   }
 
   async size(where: string, given: Subject<Range | string>, options: Seedless<SizingOptions>) {
-    const { findSmallest } = await import("./sizing/smallest.ts");
+    const { findSmallest } = await import("../analyses/sizing/smallest.ts");
     const ranges: Record<string, Range> = {};
     const units: Record<string, Dimension> = {};
     for (const [name, range] of Object.entries(isFields(given) ? given : {}))
@@ -60,7 +60,7 @@ export class StudyAnalyses {
   }
 
   async sensitivity(ranges: Subject<UncertainRange>, options: Seedless<SensitivityOptions>) {
-    const { findSensitivity } = await import("./sensitivity/sensitivity.ts");
+    const { findSensitivity } = await import("../analyses/sensitivity/sensitivity.ts");
     return this.runWithPresets(
       { method: "sensitivity", subject: ranges, options },
       {},
@@ -85,7 +85,7 @@ export class StudyAnalyses {
   }
 
   async difference(designs: Subject<PointShape>, options: Seedless<DifferenceOptions>) {
-    const { comparePaired } = await import("./difference/designs.ts");
+    const { comparePaired } = await import("../analyses/difference/designs.ts");
     const points = Object.entries(isFields(designs) ? designs : {});
     if (points.length < 2 || !points.every(([, point]) => isFields(point)))
       throw new UsageError(
@@ -118,7 +118,7 @@ export class StudyAnalyses {
   }
 
   async day(options: Seedless<Omit<DayOptions, "system" | "workload">>) {
-    const { simulateDay } = await import("./day/simulate-day.ts");
+    const { simulateDay } = await import("../analyses/day/simulate-day.ts");
     const { study } = this;
     const [point, ...others] = study.points();
     if (others.length > 0) throw new UsageError(`day: the study must have 1 point, got ${others.length + 1}`);
@@ -180,12 +180,12 @@ export class StudyAnalyses {
   }
 
   async whereItHolds(options: Seedless<ValidityOptions>) {
-    const { findValidity } = await import("./where-it-holds/holds.ts");
+    const { findValidity } = await import("../analyses/where-it-holds/holds.ts");
     return this.search("whereItHolds", options, 2, findValidity);
   }
 
   async crossover(options: Seedless<CrossoverOptions>) {
-    const { findCrossover } = await import("./crossover/crossover.ts");
+    const { findCrossover } = await import("../analyses/crossover/crossover.ts");
     return this.search("crossover", options, 1, async (from, [span], all: CrossoverOptions) => {
       const { name, values, unit } = span;
       const ends = values.map((value) => this.withUnits({ [name]: value }, unit ? { [name]: unit } : {}));
@@ -205,7 +205,7 @@ export class StudyAnalyses {
     most: 1 | 2,
     find: (from: Searched, spans: readonly Span[], options: Options) => Promise<Result>,
   ): Promise<Result> {
-    const { readSpans } = await import("./where-it-holds/axis.ts");
+    const { readSpans } = await import("../analyses/where-it-holds/axis.ts");
     const { study, presets } = this;
     const spans = readSpans(method, options?.over, most);
     const units = Object.fromEntries(spans.flatMap(({ name, unit }) => (unit ? [[name, unit]] : [])));

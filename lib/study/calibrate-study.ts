@@ -1,5 +1,7 @@
 /** Implements `Study.calibrate`: runs one point with different costs until it meets a measured value. */
 
+import { searchJointly } from "../analyses/sweep/joint-search.ts";
+import { searchRoot, type Trial } from "../analyses/sweep/root-search.ts";
 import { withMean } from "../core/distributions/scaled.ts";
 import type { Distribution } from "../core/distributions.ts";
 import { checkNames, DomainError, show, UsageError } from "../core/errors.ts";
@@ -9,21 +11,19 @@ import { type Calibration, experimentOf } from "../core/spec/calibration.ts";
 import { canonicalJson } from "../core/spec/system.ts";
 import { type Dimension, formatQuantity } from "../core/units.ts";
 import { listed } from "../core/words.ts";
+import { type Case, lawAt, numericSetting, settingAt } from "../measure/comparison/bound-inputs.ts";
+import { metricInfo, readMetric, referenceText, statisticTitle } from "../measure/metrics/metrics.ts";
+import type { RunOptions } from "../measure/planning/options.ts";
+import { readSelector } from "../measure/planning/point-selector.ts";
+import { type PointShape, valuesOfParameter } from "../measure/planning/points.ts";
+import { announceBeforeRuns } from "../measure/progress/progress.ts";
 import { rejectIdleSettings } from "../protocols/idle-settings.ts";
-import { type Case, lawAt, numericSetting, settingAt } from "./comparison/bound-inputs.ts";
-import { metricInfo, readMetric, referenceText, statisticTitle } from "./metrics/metrics.ts";
-import type { RunOptions } from "./planning/options.ts";
-import { readSelector } from "./planning/point-selector.ts";
-import { type PointShape, valuesOfParameter } from "./planning/points.ts";
-import { announceBeforeRuns } from "./progress/progress.ts";
-import { LOADS } from "./results/measurement-names.ts";
-import type { StudyRow } from "./results/row.ts";
-import { pointText } from "./results/row-warnings.ts";
+import { LOADS } from "../results/measurement-names.ts";
+import type { StudyRow } from "../results/row.ts";
+import { pointText } from "../results/row-warnings.ts";
+import { simulatedAt } from "../views/tables/estimate-tables.ts";
+import { quantityText } from "../views/tables/format.ts";
 import type { Study } from "./study.ts";
-import { searchJointly } from "./sweep/joint-search.ts";
-import { searchRoot, type Trial } from "./sweep/root-search.ts";
-import { simulatedAt } from "./tables/estimate-tables.ts";
-import { quantityText } from "./tables/format.ts";
 
 /** The arguments of one call of `Study.calibrate`. */
 export type CalibrationRequest = readonly [

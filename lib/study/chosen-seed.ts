@@ -1,8 +1,8 @@
 /** Picks a seed for a question that has none, as the command line does. */
 import { UsageError } from "../core/errors.ts";
+import type { RunOptions } from "../measure/planning/options.ts";
+import { progressLine } from "../measure/progress/progress-line.ts";
 import { chooseSeed } from "../runs/seeds.ts";
-import type { RunOptions } from "./planning/options.ts";
-import { progressLine } from "./progress/progress-line.ts";
 
 /**
  * Adds a random seed to the options and prints it, unless they or the scenario state one.

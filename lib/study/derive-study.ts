@@ -1,5 +1,10 @@
 /** Implements `Study.derive`: derives a model, validates it, and checks it at the user's own settings. */
 
+import { Derivation, type DerivationParts, type OperatingPoint } from "../analyses/derive/derivation.ts";
+import { deriveForecast } from "../analyses/derive/derive-forecast.ts";
+import { type PerRequest, perRequestOf } from "../analyses/derive/per-request.ts";
+import { largestMiss, siteLatencies, siteRuns } from "../analyses/derive/sites.ts";
+import { percent, type Validation, validationOf } from "../analyses/derive/summary.ts";
 import { distributionFrom } from "../core/distributions.ts";
 import { checkNames } from "../core/errors.ts";
 import { checkNumber } from "../core/settings/parameters.ts";
@@ -21,23 +26,18 @@ import { type Structure, structureOf } from "../derive/structure.ts";
 import { type Subject, subjectOf } from "../derive/subject.ts";
 import { LATENCY_TOLERANCE, validate } from "../derive/validation.ts";
 import type { AnyModel } from "../formula/model-types.ts";
+import type { IdlePart } from "../measure/planning/idle-machines.ts";
+import { checkListeners, type JobOptions, readWorkers } from "../measure/planning/job-options.ts";
+import type { RunOptions } from "../measure/planning/options.ts";
+import type { PointShape } from "../measure/planning/points.ts";
+import { forecast, type Watch } from "../measure/progress/forecast.ts";
+import { runCounter } from "../measure/progress/progress.ts";
 import { unrepresented } from "../protocols/declarations.ts";
+import { faultText } from "../results/fault-text.ts";
+import { factsSince, withResultOrigin } from "../results/origin.ts";
+import type { StudyRow } from "../results/row.ts";
 import { yieldToEventLoop } from "../runs/yielding.ts";
 import type { Interval } from "../statistics/interval.ts";
-import { Derivation, type DerivationParts, type OperatingPoint } from "./derive/derivation.ts";
-import { deriveForecast } from "./derive/derive-forecast.ts";
-import { type PerRequest, perRequestOf } from "./derive/per-request.ts";
-import { largestMiss, siteLatencies, siteRuns } from "./derive/sites.ts";
-import { percent, type Validation, validationOf } from "./derive/summary.ts";
-import type { IdlePart } from "./planning/idle-machines.ts";
-import { checkListeners, type JobOptions, readWorkers } from "./planning/job-options.ts";
-import type { RunOptions } from "./planning/options.ts";
-import type { PointShape } from "./planning/points.ts";
-import { forecast, type Watch } from "./progress/forecast.ts";
-import { runCounter } from "./progress/progress.ts";
-import { faultText } from "./results/fault-text.ts";
-import { factsSince, withResultOrigin } from "./results/origin.ts";
-import type { StudyRow } from "./results/row.ts";
 import { Study } from "./study.ts";
 
 /** Options of `Study.derive`. */

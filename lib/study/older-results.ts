@@ -6,8 +6,8 @@
 import { measuredNotes, networkNotes } from "../core/spec/file-notes.ts";
 import { withOrigin } from "../core/spec/origin.ts";
 import type { Note, Warning } from "../core/warning.ts";
-import { metricInfo } from "./metrics/metrics.ts";
-import type { StudyRow } from "./results/row.ts";
+import { metricInfo } from "../measure/metrics/metrics.ts";
+import type { StudyRow } from "../results/row.ts";
 
 const LATENCIES = ["commitLatency", "clientLatency"];
 

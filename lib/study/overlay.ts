@@ -5,28 +5,28 @@ import { checkNames, show, UsageError } from "../core/errors.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import { asNote, type Note } from "../core/warning.ts";
 import { listed } from "../core/words.ts";
+import { sweepFairness } from "../measure/diagnosis/fairness.ts";
+import { metricIn, metricInfo, protocolsOf } from "../measure/metrics/metrics.ts";
+import type { PointShape } from "../measure/planning/points.ts";
 import { ownProtocol } from "../protocols/registry.ts";
-import { sweepFairness } from "./diagnosis/fairness.ts";
-import { metricIn, metricInfo, protocolsOf } from "./metrics/metrics.ts";
-import type { PointShape } from "./planning/points.ts";
-import { type BreakdownPlotOptions, breakdownPlot } from "./plots/breakdown-plot.ts";
-import { experimentSource } from "./plots/experiment-source.ts";
-import { loadOrRatePlot } from "./plots/rate-axis.ts";
-import { type CdfPlotOptions, cdfPlot } from "./plots/replayed-plots.ts";
-import type { PlotMetric, PlotSource } from "./plots/source.ts";
+import { asRun, viewsAsRun } from "../results/as-run.ts";
+import type { StudyRow } from "../results/row.ts";
+import type { Result } from "../views/common.ts";
+import { type BreakdownPlotOptions, breakdownPlot } from "../views/plots/breakdown-plot.ts";
+import { experimentSource } from "../views/plots/experiment-source.ts";
+import { loadOrRatePlot } from "../views/plots/rate-axis.ts";
+import { type CdfPlotOptions, cdfPlot } from "../views/plots/replayed-plots.ts";
+import type { PlotMetric, PlotSource } from "../views/plots/source.ts";
 import {
   type LatencyThroughputOptions,
   latencyThroughputPlot,
   scalingPlot,
   type TailPlotOptions,
   tailPlot,
-} from "./plots/standard-plots.ts";
-import { studyMetric, studyNotes, studySource } from "./plots/study-source.ts";
-import type { SweepPlotOptions } from "./plots/sweep-options.ts";
-import { type TimelinePlotOptions, timelinePlot } from "./plots/timeline-plot.ts";
-import type { Result } from "./presentation/common.ts";
-import { asRun, viewsAsRun } from "./results/as-run.ts";
-import type { StudyRow } from "./results/row.ts";
+} from "../views/plots/standard-plots.ts";
+import { studyMetric, studyNotes, studySource } from "../views/plots/study-source.ts";
+import type { SweepPlotOptions } from "../views/plots/sweep-options.ts";
+import { type TimelinePlotOptions, timelinePlot } from "../views/plots/timeline-plot.ts";
 import { StudyResult } from "./study-result.ts";
 
 /** A result, and the parameter values that distinguish it from the other results of an overlay. */

@@ -1,4 +1,7 @@
 /** Implements `Study.place`: searches placements with causal graphs, and simulates the best few. */
+
+import { siteLatencies, siteRuns } from "../analyses/derive/sites.ts";
+import { PlacementResult, type PlacementRow } from "../analyses/place/placement.ts";
 import { deterministic, meanOf } from "../core/distributions.ts";
 import { checkNames, DomainError, show, UsageError } from "../core/errors.ts";
 import { namesIn } from "../core/settings/names-in.ts";
@@ -13,18 +16,16 @@ import { hasRandomDelays, predict, STATISTICS, type Statistic } from "../derive/
 import { type Layout, Scorer } from "../derive/causal/scoring.ts";
 import { type Candidate, compareScores, type Goal, PlacementSearch } from "../derive/causal/search.ts";
 import { type Subject, subjectOf } from "../derive/subject.ts";
+import { fairnessWarnings } from "../measure/diagnosis/fairness.ts";
+import { runCounter } from "../measure/progress/progress.ts";
 import { givenOf, withGiven } from "../protocols/given-settings.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { factsOf } from "../protocols/system.ts";
+import { factsSince, withResultOrigin } from "../results/origin.ts";
 import { yieldToEventLoop } from "../runs/yielding.ts";
 import { placeOf } from "../simulation/timed/clients/clients.ts";
-import { siteLatencies, siteRuns } from "./derive/sites.ts";
 import { checkedSeed, type DeriveOptions, simulated } from "./derive-study.ts";
-import { fairnessWarnings } from "./diagnosis/fairness.ts";
-import { PlacementResult, type PlacementRow } from "./place/placement.ts";
 import type { Unplaced } from "./presets.ts";
-import { runCounter } from "./progress/progress.ts";
-import { factsSince, withResultOrigin } from "./results/origin.ts";
 
 /** Options of `Study.place`. */
 export interface PlaceOptions extends Omit<DeriveOptions, "at"> {

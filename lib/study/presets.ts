@@ -2,13 +2,13 @@
 
 import type { Calibration } from "../core/spec/calibration.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
-import type { CompareSpec } from "./comparison/comparison.ts";
-import type { IdlePart } from "./planning/idle-machines.ts";
-import type { ReadRunOptions, RunOptions } from "./planning/options.ts";
-import type { PointPlan } from "./planning/plan.ts";
-import type { GridFactor, PointShape, PointValue } from "./planning/points.ts";
-import type { Source } from "./results/origin.ts";
-import type { FixedSetting } from "./results/setup.ts";
+import type { CompareSpec } from "../measure/comparison/comparison.ts";
+import type { IdlePart } from "../measure/planning/idle-machines.ts";
+import type { ReadRunOptions, RunOptions } from "../measure/planning/options.ts";
+import type { PointPlan } from "../measure/planning/plan.ts";
+import type { GridFactor, PointShape, PointValue } from "../measure/planning/points.ts";
+import type { Source } from "../results/origin.ts";
+import type { FixedSetting } from "../results/setup.ts";
 import type { StudyDefinition } from "./study-grid.ts";
 
 /** A call to one of the methods of `Study`, described as data. */

@@ -1,20 +1,20 @@
+import { mainQuantityOf } from "../analyses/sweep/default-metrics.ts";
+import { measureCapacities } from "../analyses/sweep/measure-capacities.ts";
 import { UsageError } from "../core/errors.ts";
 import type { Calibration } from "../core/spec/calibration.ts";
+import { compareSpec } from "../measure/comparison/compare-spec.ts";
+import { type CompareOptions, withMeasured } from "../measure/comparison/comparison.ts";
+import { loadModel } from "../measure/comparison/model-file.ts";
+import { mergeRunOptions, type RunOptions, readRunOptions } from "../measure/planning/options.ts";
+import type { PointPlan } from "../measure/planning/plan.ts";
+import { gridFactors, type PointShape } from "../measure/planning/points.ts";
+import { checkGridSize } from "../measure/planning/study-size.ts";
 import { ownProtocols } from "../protocols/registry.ts";
+import { type Source, withSource } from "../results/origin.ts";
 import { profileOf, withOwnLengths } from "../simulation/profile.ts";
 import type { Variant } from "./calibrate-study.ts";
-import { compareSpec } from "./comparison/compare-spec.ts";
-import { type CompareOptions, withMeasured } from "./comparison/comparison.ts";
-import { loadModel } from "./comparison/model-file.ts";
-import { mergeRunOptions, type RunOptions, readRunOptions } from "./planning/options.ts";
-import type { PointPlan } from "./planning/plan.ts";
-import { gridFactors, type PointShape } from "./planning/points.ts";
-import { checkGridSize } from "./planning/study-size.ts";
-import { type Source, withSource } from "./results/origin.ts";
 import type { Parts, StudyDefinition } from "./study-grid.ts";
 import type { StudyResult } from "./study-result.ts";
-import { mainQuantityOf } from "./sweep/default-metrics.ts";
-import { measureCapacities } from "./sweep/measure-capacities.ts";
 import { type GivenExecutor, type OpenStudy, SweepRun } from "./sweep-run.ts";
 
 interface Prepared<P extends PointShape> {

@@ -1,9 +1,9 @@
 /** The types that give the study of a scenario its completions. */
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
-import type { PointFunctions } from "./comparison/compare-spec.ts";
-import type { ComparableModel, CompareOptions } from "./comparison/comparison.ts";
-import type { Axes, PointShape } from "./planning/points.ts";
-import type { AnyPoint } from "./plots/sweep-options.ts";
+import type { PointFunctions } from "../measure/comparison/compare-spec.ts";
+import type { ComparableModel, CompareOptions } from "../measure/comparison/comparison.ts";
+import type { Axes, PointShape } from "../measure/planning/points.ts";
+import type { AnyPoint } from "../views/plots/sweep-options.ts";
 import type { Study, StudyDefinition } from "./study.ts";
 
 /** The definition that `scenario` returns. */

@@ -3,13 +3,13 @@ import { keysIn } from "../core/collections/records.ts";
 import { preferredName } from "../core/settings/preferred-names.ts";
 import { sharedRow } from "../core/settings/shared-settings.ts";
 import { type Dimension, dimensionOfSiUnit } from "../core/units.ts";
+import { learnQuantities } from "../measure/metrics/learned-metrics.ts";
+import { metricInfo, protocolsOf } from "../measure/metrics/metrics.ts";
 import { protocolIndex, protocolNamed } from "../protocols/index.ts";
 import { definedProtocol, type OwnProtocol, registerStandIn, withProtocols } from "../protocols/registry.ts";
 import { describeProtocol, type ProtocolDescription, standInFor } from "../protocols/stand-in.ts";
-import { learnQuantities } from "./metrics/learned-metrics.ts";
-import { metricInfo, protocolsOf } from "./metrics/metrics.ts";
-import type { StudyRow } from "./results/row.ts";
-import type { FixedSetting } from "./results/setup.ts";
+import type { StudyRow } from "../results/row.ts";
+import type { FixedSetting } from "../results/setup.ts";
 
 /** The fields of `result.json` that describe the systems. */
 export interface StoredSystems {

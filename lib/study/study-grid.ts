@@ -6,11 +6,9 @@ import { sharedRow } from "../core/settings/shared-settings.ts";
 import { NO_CLIENTS } from "../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
-import { atOnce } from "../runs/yielding.ts";
-import type { CalibrationRequest } from "./calibrate-study.ts";
-import type { CompareOptions, CompareSpec } from "./comparison/comparison.ts";
-import type { IdlePart } from "./planning/idle-machines.ts";
-import { callAtPoint, requireSpec } from "./planning/point-function.ts";
+import type { CompareOptions, CompareSpec } from "../measure/comparison/comparison.ts";
+import type { IdlePart } from "../measure/planning/idle-machines.ts";
+import { callAtPoint, requireSpec } from "../measure/planning/point-function.ts";
 import {
   type Axes,
   expandPoints,
@@ -18,11 +16,13 @@ import {
   gridFactors,
   type PointShape,
   withQuantities,
-} from "./planning/points.ts";
-import { unitByName } from "./planning/units-by-name.ts";
+} from "../measure/planning/points.ts";
+import { unitByName } from "../measure/planning/units-by-name.ts";
+import type { MeasurementOptions, MeasurementSource } from "../results/measurements.ts";
+import { setupNotes } from "../results/setup.ts";
+import { atOnce } from "../runs/yielding.ts";
+import type { CalibrationRequest } from "./calibrate-study.ts";
 import type { StudyPresets } from "./presets.ts";
-import type { MeasurementOptions, MeasurementSource } from "./results/measurements.ts";
-import { setupNotes } from "./results/setup.ts";
 
 /**
  * The system and workload of a study. `P` is the type of a point, whose parameters are numbers by default.

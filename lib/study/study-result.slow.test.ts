@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import type { KneeRequest } from "../analyses/sweep/capacity.ts";
 import { exponential } from "../core/distributions.ts";
 import { cpu } from "../core/spec/machines.ts";
 import { workload } from "../core/spec/workloads.ts";
@@ -10,12 +11,11 @@ import { ms } from "../core/units.ts";
 import { codePath } from "../files/package-paths.ts";
 import { numberIn, readDataFile } from "../input/data-file.ts";
 import { mm1 } from "../models/queueing/mm1.ts";
+import { signedPercent } from "../views/tables/text-table.ts";
 import { loadStudyFile } from "./backends/study-file.ts";
 import { mm1Study, raftSystem, server } from "./study.fixture.ts";
 import { study } from "./study.ts";
 import type { StudyResult } from "./study-result.ts";
-import type { KneeRequest } from "./sweep/capacity.ts";
-import { signedPercent } from "./tables/text-table.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-result-"));
 after(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,34 +1,71 @@
 /** The result of a study: its rows, and methods that turn them into tables, charts, and files. */
 
+import { capacitiesOf, type KneeRequest, type KneeRow } from "../analyses/sweep/capacity.ts";
+import { capacityTable } from "../analyses/sweep/capacity-table.ts";
+import { withComputedColumn } from "../analyses/sweep/computed-column.ts";
+import { withLastModel } from "../analyses/sweep/model-notes.ts";
+import {
+  type OverTimeOptions,
+  overTime,
+  type TimePlotOptions,
+  type TimeRecord,
+  timePlot,
+} from "../analyses/sweep/over-time.ts";
+import { PointResult } from "../analyses/sweep/replay.ts";
+import { labelsOf, splitByLabel } from "../analyses/sweep/split-by-label.ts";
+import type { GapOptions } from "../analyses/where-it-holds/gap.ts";
+import type { GapResult } from "../analyses/where-it-holds/gap-result.ts";
 import type { Chart } from "../charts/chart.ts";
 import { withUnitTexts } from "../core/cell-units.ts";
 import { UsageError } from "../core/errors.ts";
 import { fileNotes } from "../core/spec/file-notes.ts";
 import type { Warning } from "../core/warning.ts";
-import type { PointFunctions } from "./comparison/compare-spec.ts";
-import type { ComparableModel, CompareOptions } from "./comparison/comparison.ts";
-import { type Calibrations, savable } from "./export/calibration-file.ts";
-import { type ExportedFiles, type ExportOptions, exportResult } from "./export/result-export.ts";
-import { resultJson } from "./export/result-json.ts";
-import { type MeasureReference, type MetricName, metricIn, referenceText } from "./metrics/metrics.ts";
-import { type PointSelector, readSelector } from "./planning/point-selector.ts";
-import { type PointShape, pointKey } from "./planning/points.ts";
-import { warmUpText } from "./planning/run-lengths.ts";
+import type { PointFunctions } from "../measure/comparison/compare-spec.ts";
+import type { ComparableModel, CompareOptions } from "../measure/comparison/comparison.ts";
+import {
+  type MeasureReference,
+  type MetricName,
+  metricIn,
+  referenceText,
+} from "../measure/metrics/metrics.ts";
+import { type PointSelector, readSelector } from "../measure/planning/point-selector.ts";
+import { type PointShape, pointKey } from "../measure/planning/points.ts";
+import { warmUpText } from "../measure/planning/run-lengths.ts";
+import { viewsAsRun } from "../results/as-run.ts";
+import { timesIn } from "../results/breakdowns.ts";
+import { withFitted } from "../results/calibration.ts";
+import { measuredScope } from "../results/measurement-columns.ts";
+import {
+  addMeasurements,
+  type Measurement,
+  type MeasurementOptions,
+  type MeasurementSource,
+} from "../results/measurements.ts";
+import { withResultOrigin, withSourceOf } from "../results/origin.ts";
+import type { RunFacts } from "../results/result-data.ts";
+import type { RowAttribution, StudyRow } from "../results/row.ts";
+import { warningsOf } from "../results/row-warnings.ts";
+import { setupNotes } from "../results/setup.ts";
+import { measuredPoints } from "../results/unsimulated.ts";
+import { BaseResult, type Result } from "../views/common.ts";
+import { type Calibrations, savable } from "../views/export/calibration-file.ts";
+import { type ExportedFiles, type ExportOptions, exportResult } from "../views/export/result-export.ts";
+import { resultJson } from "../views/export/result-json.ts";
 import {
   type AttributionPlotOptions,
   attributionPlot,
   type BreakdownPlotOptions,
   breakdownPlot,
-} from "./plots/breakdown-plot.ts";
+} from "../views/plots/breakdown-plot.ts";
 import {
   type ComparisonPlotOptions,
   comparisonPlot,
   type ErrorMapOptions,
   errorMap,
-} from "./plots/comparison-figures.ts";
-import { studyPlot } from "./plots/main-figure.ts";
-import { type CdfPlotOptions, cdfPlot } from "./plots/replayed-plots.ts";
-import { type SplitOption, splitFor } from "./plots/split-rows.ts";
+} from "../views/plots/comparison-figures.ts";
+import { studyPlot } from "../views/plots/main-figure.ts";
+import { type CdfPlotOptions, cdfPlot } from "../views/plots/replayed-plots.ts";
+import { type SplitOption, splitFor } from "../views/plots/split-rows.ts";
 import {
   againstMetric,
   type LatencyThroughputOptions,
@@ -36,59 +73,27 @@ import {
   scalingPlot,
   type TailPlotOptions,
   tailPlot,
-} from "./plots/standard-plots.ts";
-import { studySource } from "./plots/study-source.ts";
-import type { AnyPoint, PlotOptions, SweepPlotOptions } from "./plots/sweep-options.ts";
-import { type TimelinePlotOptions, timelinePlot } from "./plots/timeline-plot.ts";
-import { BaseResult, type Result } from "./presentation/common.ts";
-import { type EventOptions, type ProcessEvents, resultEvents } from "./replay/events.ts";
-import { breakdownAt } from "./replay/row-breakdown.ts";
-import { type SampleOptions, type SampleRecord, sampleRecords } from "./replay/samples.ts";
-import { viewsAsRun } from "./results/as-run.ts";
-import { timesIn } from "./results/breakdowns.ts";
-import { withFitted } from "./results/calibration.ts";
-import { measuredScope } from "./results/measurement-columns.ts";
-import {
-  addMeasurements,
-  type Measurement,
-  type MeasurementOptions,
-  type MeasurementSource,
-} from "./results/measurements.ts";
-import { withResultOrigin, withSourceOf } from "./results/origin.ts";
-import type { RunFacts } from "./results/result-data.ts";
-import type { RowAttribution, StudyRow } from "./results/row.ts";
-import { warningsOf } from "./results/row-warnings.ts";
-import { setupNotes } from "./results/setup.ts";
-import { measuredPoints } from "./results/unsimulated.ts";
-import { unsimulatedPlot } from "./rows/unsimulated-plot.ts";
-import type { Study } from "./study.ts";
-import { capacitiesOf, type KneeRequest, type KneeRow } from "./sweep/capacity.ts";
-import { capacityTable } from "./sweep/capacity-table.ts";
-import { withComputedColumn } from "./sweep/computed-column.ts";
-import { withLastModel } from "./sweep/model-notes.ts";
-import {
-  type OverTimeOptions,
-  overTime,
-  type TimePlotOptions,
-  type TimeRecord,
-  timePlot,
-} from "./sweep/over-time.ts";
-import { PointResult } from "./sweep/replay.ts";
-import { labelsOf, splitByLabel } from "./sweep/split-by-label.ts";
-import { attributionTable, comparisonTable } from "./tables/detail-tables.ts";
-import { extremeOf } from "./tables/record-methods.ts";
+} from "../views/plots/standard-plots.ts";
+import { studySource } from "../views/plots/study-source.ts";
+import type { AnyPoint, PlotOptions, SweepPlotOptions } from "../views/plots/sweep-options.ts";
+import { type TimelinePlotOptions, timelinePlot } from "../views/plots/timeline-plot.ts";
+import { type EventOptions, type ProcessEvents, resultEvents } from "../views/replay/events.ts";
+import { breakdownAt } from "../views/replay/row-breakdown.ts";
+import { type SampleOptions, type SampleRecord, sampleRecords } from "../views/replay/samples.ts";
+import { unsimulatedPlot } from "../views/rows/unsimulated-plot.ts";
+import { attributionTable, comparisonTable } from "../views/tables/detail-tables.ts";
+import { extremeOf } from "../views/tables/record-methods.ts";
 import {
   longRecords,
   type RecordOptions,
   type ResultRecord,
   recordOf,
   verdictsOf,
-} from "./tables/records.ts";
-import { type ScoreTable, scoreTable } from "./tables/score-table.ts";
-import { studyTable, type TableOptions } from "./tables/study-table.ts";
-import { shownAs, type TextTable } from "./tables/text-table.ts";
-import type { GapOptions } from "./where-it-holds/gap.ts";
-import type { GapResult } from "./where-it-holds/gap-result.ts";
+} from "../views/tables/records.ts";
+import { type ScoreTable, scoreTable } from "../views/tables/score-table.ts";
+import { studyTable, type TableOptions } from "../views/tables/study-table.ts";
+import { shownAs, type TextTable } from "../views/tables/text-table.ts";
+import type { Study } from "./study.ts";
 
 /** Returns a result's study, whose settings at the swept points are those that it ran with. */
 function studyAsRun<P extends PointShape>({ study, rows, facts }: StudyResult<P>): Study<P> {
@@ -382,7 +387,7 @@ export class StudyResult<P extends PointShape = PointShape>
    * @throws UsageError if no model has a verdict
    */
   async whyItDiffers(options: GapOptions<P> = {}): Promise<GapResult> {
-    return (await import("./where-it-holds/gap.ts")).explainGap(this, options as GapOptions);
+    return (await import("../analyses/where-it-holds/gap.ts")).explainGap(this, options as GapOptions);
   }
 
   /** Replays one run of processes, and returns what each waited for and held, as rows. Their `plot()` draws a timeline. */

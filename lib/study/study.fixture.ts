@@ -6,10 +6,10 @@ import { networks } from "../core/spec/networks.ts";
 import type { SystemSpec } from "../core/spec/system.ts";
 import { workload } from "../core/spec/workloads.ts";
 import { Mbps, ms, us } from "../core/units.ts";
+import type { PointShape } from "../measure/planning/points.ts";
 import { mm1 } from "../models/queueing/mm1.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { buildSystem } from "../protocols/system.ts";
-import type { PointShape } from "./planning/points.ts";
 import { type Study, study } from "./study.ts";
 
 /** Returns an M/M/1 server with a mean service time of 1 ms. */

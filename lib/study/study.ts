@@ -5,35 +5,34 @@
  * Studies are immutable: `sweep`, `zip`, `filter`, and `compareWith` each return a new study.
  */
 
+import type { CrossoverOptions } from "../analyses/crossover/crossover.ts";
+import type { CrossoverResult } from "../analyses/crossover/crossover-result.ts";
+import type { DayAnswer } from "../analyses/day/result.ts";
+import type { DayOptions } from "../analyses/day/setup.ts";
+import type { Derivation } from "../analyses/derive/derivation.ts";
+import type { PerRequest } from "../analyses/derive/per-request.ts";
+import type { DesignComparison } from "../analyses/difference/result.ts";
+import type { DifferenceOptions } from "../analyses/difference/session.ts";
+import type { PlacementResult } from "../analyses/place/placement.ts";
+import type { UncertainRange } from "../analyses/sensitivity/ranges.ts";
+import type { SensitivityAnswer } from "../analyses/sensitivity/result.ts";
+import type { SensitivityOptions } from "../analyses/sensitivity/sensitivity.ts";
+import type { Range } from "../analyses/sizing/candidates.ts";
+import type { SizingAnswer } from "../analyses/sizing/result.ts";
+import type { SizingOptions } from "../analyses/sizing/smallest.ts";
+import type { ValidityOptions } from "../analyses/where-it-holds/holds.ts";
+import type { ValidityResult } from "../analyses/where-it-holds/holds-result.ts";
 import { withUnitTexts } from "../core/cell-units.ts";
 import { isFields, mapValues } from "../core/collections/records.ts";
 import { checkNames, orElse, show, UsageError } from "../core/errors.ts";
 import { calibrationOf } from "../core/spec/calibration.ts";
-import { allOwnProtocols, type OwnProtocol, ownProtocol, withProtocols } from "../protocols/registry.ts";
-import { copyingOnce } from "../runs/code/protocol-code.ts";
-import type { Outcomes, Task } from "../runs/task.ts";
-import { StudyAnalyses } from "./analyses.ts";
-import type { CalibrationRequest } from "./calibrate-study.ts";
-import { withSeed } from "./chosen-seed.ts";
-import { type Comparable, compareSpec, type PointFunctions } from "./comparison/compare-spec.ts";
-import type { ComparableModel, CompareOptions } from "./comparison/comparison.ts";
-import { isModelFile } from "./comparison/stated-model.ts";
-import type { CrossoverOptions } from "./crossover/crossover.ts";
-import type { CrossoverResult } from "./crossover/crossover-result.ts";
-import type { DayAnswer } from "./day/result.ts";
-import type { DayOptions } from "./day/setup.ts";
-import type { Derivation } from "./derive/derivation.ts";
-import type { PerRequest } from "./derive/per-request.ts";
-import type { DeriveOptions } from "./derive-study.ts";
-import type { DesignComparison } from "./difference/result.ts";
-import type { DifferenceOptions } from "./difference/session.ts";
-import type { StudyTask, TaskResult } from "./estimation/task.ts";
-import { type Calibrations, savable } from "./export/calibration-file.ts";
-import type { PlacementResult } from "./place/placement.ts";
-import type { PlaceOptions } from "./place-study.ts";
-import { checkDefinition } from "./planning/check-definition.ts";
-import type { RunOptions, Seedless } from "./planning/options.ts";
-import type { PointPlan } from "./planning/plan.ts";
+import { type Comparable, compareSpec, type PointFunctions } from "../measure/comparison/compare-spec.ts";
+import type { ComparableModel, CompareOptions } from "../measure/comparison/comparison.ts";
+import { isModelFile } from "../measure/comparison/stated-model.ts";
+import type { StudyTask, TaskResult } from "../measure/estimation/task.ts";
+import { checkDefinition } from "../measure/planning/check-definition.ts";
+import type { RunOptions, Seedless } from "../measure/planning/options.ts";
+import type { PointPlan } from "../measure/planning/plan.ts";
 import {
   type Axes,
   gridFactors,
@@ -42,22 +41,23 @@ import {
   type PointShape,
   replaceAxes,
   zipFactor,
-} from "./planning/points.ts";
-import { warnOfTextComparisons } from "./planning/text-comparisons.ts";
-import type { MeasurementOptions, MeasurementSource } from "./results/measurements.ts";
+} from "../measure/planning/points.ts";
+import { warnOfTextComparisons } from "../measure/planning/text-comparisons.ts";
+import { allOwnProtocols, type OwnProtocol, ownProtocol, withProtocols } from "../protocols/registry.ts";
+import type { MeasurementOptions, MeasurementSource } from "../results/measurements.ts";
+import { copyingOnce } from "../runs/code/protocol-code.ts";
+import type { Outcomes, Task } from "../runs/task.ts";
+import { type Calibrations, savable } from "../views/export/calibration-file.ts";
+import { StudyAnalyses } from "./analyses.ts";
+import type { CalibrationRequest } from "./calibrate-study.ts";
+import { withSeed } from "./chosen-seed.ts";
+import type { DeriveOptions } from "./derive-study.ts";
+import type { PlaceOptions } from "./place-study.ts";
 import { fitStudy, runStudy } from "./run-study.ts";
 import type { StudyOf } from "./scenario-study.ts";
-import type { UncertainRange } from "./sensitivity/ranges.ts";
-import type { SensitivityAnswer } from "./sensitivity/result.ts";
-import type { SensitivityOptions } from "./sensitivity/sensitivity.ts";
-import type { Range } from "./sizing/candidates.ts";
-import type { SizingAnswer } from "./sizing/result.ts";
-import type { SizingOptions } from "./sizing/smallest.ts";
 import { type Parts, type StudyDefinition, StudyGrid } from "./study-grid.ts";
 import type { StudyResult } from "./study-result.ts";
 import type { GivenExecutor, OpenStudy } from "./sweep-run.ts";
-import type { ValidityOptions } from "./where-it-holds/holds.ts";
-import type { ValidityResult } from "./where-it-holds/holds-result.ts";
 
 /** Number of the latest own protocols that are copied before it is known whether a study needs them. */
 const MAX_COPIED = 8;

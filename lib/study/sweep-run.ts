@@ -1,44 +1,54 @@
 /** Plans, simulates, and compares the points of a study whose defaults have been applied. */
 
-import { fittedNotes } from "../core/spec/calibration.ts";
-import type { Warning } from "../core/warning.ts";
-import { ownProtocol } from "../protocols/registry.ts";
-import { type Backend, openBackend } from "../runs/backends.ts";
-import { keptProtocol, protocolCodes } from "../runs/code/protocol-code.ts";
-import { type Executor, inThisThread } from "../runs/executor.ts";
-import { runYielding } from "../runs/yielding.ts";
-import { refuseInapplicable } from "./comparison/comparison.ts";
-import { sweepFairness } from "./diagnosis/fairness.ts";
-import { scaledParameterWarnings, withWarnings } from "./diagnosis/scaled-parameters.ts";
-import { longRuns, studyRuns } from "./estimation/single-run.ts";
-import { partOf, splitIntoParts } from "./execution/part.ts";
-import { type MeasureReference, momentsAmong, refuseForeign } from "./metrics/metrics.ts";
-import { withGroupings } from "./planning/groupings.ts";
-import { readJournal, readOn } from "./planning/job-options.ts";
-import { quantilesWith, type RunOptions, type RunSettings, readRunOptions } from "./planning/options.ts";
-import { checkRecoveryMetrics, type PointBuilder, type PointPlan } from "./planning/plan.ts";
-import { expandPoints, gridSize, type PointShape } from "./planning/points.ts";
-import { checkGridSize, isLongStudy, minTotalOperations, ROUGH_SPEED } from "./planning/study-size.ts";
-import { calibrationsAt } from "./results/calibration.ts";
-import { withKeptSettings } from "./results/kept-runs.ts";
-import { measuredScope } from "./results/measurement-columns.ts";
-import { addMeasurements, type Measurement } from "./results/measurements.ts";
-import type { RunFacts } from "./results/result-data.ts";
-import type { StudyRow } from "./results/row.ts";
-import type { Study } from "./study.ts";
-import type { Parts, StudyDefinition } from "./study-grid.ts";
-import { StudyResult } from "./study-result.ts";
 import {
   defaultMetricsWithoutWorkload,
   defaultMetricsWithWorkload,
   mainQuantityOf,
   outageMetrics,
   withClientLatencies,
-} from "./sweep/default-metrics.ts";
-import { requirePointsToFit } from "./sweep/fitted-constants.ts";
-import { finishComparison } from "./sweep/model-notes.ts";
-import { type Planned, planSweep } from "./sweep/plan-sweep.ts";
-import { runPlans } from "./sweep/schedule.ts";
+} from "../analyses/sweep/default-metrics.ts";
+import { requirePointsToFit } from "../analyses/sweep/fitted-constants.ts";
+import { finishComparison } from "../analyses/sweep/model-notes.ts";
+import { type Planned, planSweep } from "../analyses/sweep/plan-sweep.ts";
+import { runPlans } from "../analyses/sweep/schedule.ts";
+import { fittedNotes } from "../core/spec/calibration.ts";
+import type { Warning } from "../core/warning.ts";
+import { refuseInapplicable } from "../measure/comparison/comparison.ts";
+import { sweepFairness } from "../measure/diagnosis/fairness.ts";
+import { scaledParameterWarnings, withWarnings } from "../measure/diagnosis/scaled-parameters.ts";
+import { longRuns, studyRuns } from "../measure/estimation/single-run.ts";
+import { partOf, splitIntoParts } from "../measure/execution/part.ts";
+import { type MeasureReference, momentsAmong, refuseForeign } from "../measure/metrics/metrics.ts";
+import { withGroupings } from "../measure/planning/groupings.ts";
+import { readJournal, readOn } from "../measure/planning/job-options.ts";
+import {
+  quantilesWith,
+  type RunOptions,
+  type RunSettings,
+  readRunOptions,
+} from "../measure/planning/options.ts";
+import { checkRecoveryMetrics, type PointBuilder, type PointPlan } from "../measure/planning/plan.ts";
+import { expandPoints, gridSize, type PointShape } from "../measure/planning/points.ts";
+import {
+  checkGridSize,
+  isLongStudy,
+  minTotalOperations,
+  ROUGH_SPEED,
+} from "../measure/planning/study-size.ts";
+import { ownProtocol } from "../protocols/registry.ts";
+import { calibrationsAt } from "../results/calibration.ts";
+import { withKeptSettings } from "../results/kept-runs.ts";
+import { measuredScope } from "../results/measurement-columns.ts";
+import { addMeasurements, type Measurement } from "../results/measurements.ts";
+import type { RunFacts } from "../results/result-data.ts";
+import type { StudyRow } from "../results/row.ts";
+import { type Backend, openBackend } from "../runs/backends.ts";
+import { keptProtocol, protocolCodes } from "../runs/code/protocol-code.ts";
+import { type Executor, inThisThread } from "../runs/executor.ts";
+import { runYielding } from "../runs/yielding.ts";
+import type { Study } from "./study.ts";
+import type { Parts, StudyDefinition } from "./study-grid.ts";
+import { StudyResult } from "./study-result.ts";
 
 type RunCounts = Pick<RunFacts, "complete" | "points" | "workers" | "ended">;
 

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { chromium, type Page } from "playwright-core";
-import { descendantsOf, leftOf } from "../../../scripts/e2e/command.fixture.ts";
+import { descendantsOf, leftOf } from "../../../scripts/tests/e2e/command.fixture.ts";
 import { writeAtomic } from "../../files/atomic-file.ts";
 import type { Figure } from "../figure.ts";
 import { panels } from "../figures/panels.ts";

@@ -1,8 +1,8 @@
 /** Cross-checks the policy grid's theory, and runs a small part of the grid. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { runCli } from "../../../scripts/cli.ts";
-import { recordingTerminal } from "../../../scripts/commands/recording-terminal.ts";
+import { runCli } from "../../../scripts/cli/cli.ts";
+import { recordingTerminal } from "../../../scripts/cli/commands/recording-terminal.ts";
 import { few } from "../../cases.fixture.ts";
 import { DomainError } from "../../core/errors.ts";
 import { exactTime } from "../../models/balancing/sorted-queues.fixture.ts";

@@ -3,15 +3,16 @@
  * the next node's. Of the four nodes that survive the leader's crash, the two with the shortest logs
  * therefore cannot win the election.
  */
-import { raft } from "../../protocols/consensus/raft/raft.ts";
-import type { Outcomes } from "../../runs/task.ts";
-import { erased } from "../../simulation/protocol.ts";
+
 import {
   type Election,
   type ElectionTask,
   electionRunsOf,
   runElectionTask,
-} from "../../study/experiments/election-run.ts";
+} from "../../analyses/experiments/election-run.ts";
+import { raft } from "../../protocols/consensus/raft/raft.ts";
+import type { Outcomes } from "../../runs/task.ts";
+import { erased } from "../../simulation/protocol.ts";
 
 export const benchmarkedRaft: typeof raft = {
   ...raft,

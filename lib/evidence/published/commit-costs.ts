@@ -3,7 +3,7 @@
  * with simulated message counts.
  *
  * This uses their example of five resource managers and one fault.
- * `lib/study/theory/transactions/commit-costs.test.ts` covers 2 to 50 managers and up to seven faults.
+ * `scripts/tests/theory/transactions/commit-costs.test.ts` covers 2 to 50 managers and up to seven faults.
  */
 import { DataError } from "../../core/errors.ts";
 import { disk } from "../../core/spec/machines.ts";

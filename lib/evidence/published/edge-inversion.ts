@@ -2,8 +2,9 @@
  * Compares one edge server per site with a distant shared pool of servers, to find when the pool responds
  * faster. The comparison uses both the analytical model and the simulation.
  */
+
+import { simulateQueues } from "../../analyses/experiments/queues.ts";
 import { models } from "../../models/index.ts";
-import { simulateQueues } from "../../study/experiments/queues.ts";
 import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const ROUNDING_NOTE = "any difference arises because the table is rounded to four digits";

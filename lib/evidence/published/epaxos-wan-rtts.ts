@@ -15,6 +15,7 @@ import type { NetworkSpec, SystemSpec, WorkloadSpec } from "../../core/spec/syst
 import { workload } from "../../core/spec/workloads.ts";
 import { us } from "../../core/units.ts";
 import { network } from "../../input/rtt/matrix.ts";
+import type { Estimate } from "../../measure/estimation/estimates.ts";
 import { models } from "../../models/index.ts";
 import { epaxos } from "../../protocols/consensus/epaxos/epaxos.ts";
 import { mencius } from "../../protocols/consensus/mencius/mencius.ts";
@@ -25,7 +26,6 @@ import { systemBuilder } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { sampleQuantile } from "../../statistics/quantiles.ts";
-import type { Estimate } from "../../study/estimation/estimates.ts";
 import { study } from "../../study/study.ts";
 import { Cases, type ReproduceContext, type Reproduction, shifted } from "./case.ts";
 

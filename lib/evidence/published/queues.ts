@@ -10,6 +10,8 @@ import { DomainError } from "../../core/errors.ts";
 import { cpu } from "../../core/spec/machines.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { network } from "../../input/rtt/matrix.ts";
+import { studyRuns } from "../../measure/estimation/single-run.ts";
+import type { RunSummary, StudyTask } from "../../measure/estimation/task.ts";
 import { station } from "../../protocols/balancing/station.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { openBackend } from "../../runs/backends.ts";
@@ -17,8 +19,6 @@ import { runAll } from "../../runs/executor.ts";
 import { seedOfRun } from "../../runs/seeds.ts";
 import type { Outcomes } from "../../runs/task.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
-import { studyRuns } from "../../study/estimation/single-run.ts";
-import type { RunSummary, StudyTask } from "../../study/estimation/task.ts";
 import type { ReproduceContext } from "./case.ts";
 
 /** One queue configuration and arrival rate. */

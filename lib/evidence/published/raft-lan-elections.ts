@@ -15,6 +15,8 @@
  * writes, which gives 4.8 ms per write. Ignoring the candidate's write would give 7.1 ms and more misses, and
  * this interpretation was chosen after seeing the table. The model uses a constant 4.8 ms.
  */
+
+import { type ElectionResult, electionsOn } from "../../analyses/experiments/elections.ts";
 import { deterministic, exponential } from "../../core/distributions.ts";
 import { disk } from "../../core/spec/machines.ts";
 import { networks } from "../../core/spec/networks.ts";
@@ -25,7 +27,6 @@ import { THREADS } from "../../runs/backend-name.ts";
 import { erased } from "../../simulation/protocol.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { verdict } from "../../statistics/verdict.ts";
-import { type ElectionResult, electionsOn } from "../../study/experiments/elections.ts";
 import { benchmarkedElections, benchmarkedRaft } from "./benchmarked-raft.ts";
 import { Cases, type ReproduceContext, type ReproducedCase, type Reproduction, shifted } from "./case.ts";
 

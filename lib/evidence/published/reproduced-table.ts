@@ -4,8 +4,8 @@
  */
 import { DataError } from "../../core/errors.ts";
 import { readDataFile } from "../../input/data-file.ts";
-import type { DataColumn } from "../../study/export/columns.ts";
-import { csvText } from "../../study/export/table-files.ts";
+import type { DataColumn } from "../../views/export/columns.ts";
+import { csvText } from "../../views/export/table-files.ts";
 import type { CaseVerdict, ReproducedCase } from "./case.ts";
 import { REPRODUCTIONS } from "./index.ts";
 

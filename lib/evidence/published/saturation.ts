@@ -1,6 +1,6 @@
 /** Measures maximum throughput, using enough closed-loop clients to keep the bottleneck busy. */
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
-import type { Estimate } from "../../study/estimation/estimates.ts";
+import type { Estimate } from "../../measure/estimation/estimates.ts";
 import { study } from "../../study/study.ts";
 import type { ReproduceContext } from "./case.ts";
 

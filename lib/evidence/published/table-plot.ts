@@ -1,10 +1,10 @@
 /** Gives published tables a chart. */
 import type { Dimension } from "../../core/units.ts";
 import { type PublishedTable, publishedTable as readTable } from "../../input/published-table.ts";
-import { parameterTitle } from "../../study/plots/figure-text.ts";
-import { metricTable, type PlotSource, plainSource } from "../../study/plots/source.ts";
-import type { AnyPoint, SweepPlotOptions } from "../../study/plots/sweep-options.ts";
-import { sweepPlot } from "../../study/plots/sweep-plot.ts";
+import { parameterTitle } from "../../views/plots/figure-text.ts";
+import { metricTable, type PlotSource, plainSource } from "../../views/plots/source.ts";
+import type { AnyPoint, SweepPlotOptions } from "../../views/plots/sweep-options.ts";
+import { sweepPlot } from "../../views/plots/sweep-plot.ts";
 
 /** A published table that can chart its columns. */
 export interface PlottableTable extends PublishedTable {

@@ -11,8 +11,8 @@ import { raft, station } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { slow } from "../../slow.fixture.ts";
-import { resultProvenance } from "../../study/export/result-provenance.ts";
 import { study } from "../../study/study.ts";
+import { resultProvenance } from "../../views/export/result-provenance.ts";
 import { measuredLatency } from "../latency/file.ts";
 import { workload } from "./recorded-load.ts";
 

@@ -18,7 +18,7 @@ import { hasStub } from "./node-in-page.ts";
 import { pageCells } from "./page-cells.ts";
 
 /** Modules that a notebook uses instead of their browser stubs. The files that they read are embedded. */
-const KEPT = ["scenario/files", "study/comparison/protocol-formulas", "study/costs/prices"];
+const KEPT = ["scenario/files", "measure/comparison/protocol-formulas", "measure/costs/prices"];
 
 /** Calls that parse equations. Only their pages include mathjs, which is large. */
 const NEEDS_MATHJS = /\b(?:defineModel|formula|derive|holds)\(/;

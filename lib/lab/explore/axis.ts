@@ -1,7 +1,7 @@
 /** Describes the setting on the x-axis of Explore's chart, if that is not the request rate. */
 
 import { formatQuantity } from "../../core/units.ts";
-import type { PointShape } from "../../study/planning/points.ts";
+import type { PointShape } from "../../measure/planning/points.ts";
 import { type ExploredSystem, type Knob, numberOf, type Values } from "./knobs.ts";
 
 export const axisKnob = ({ knobs, axis }: Pick<ExploredSystem, "knobs" | "axis">): Knob | undefined =>

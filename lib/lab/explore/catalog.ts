@@ -3,8 +3,13 @@
  * browser, `page-catalog.ts` replaces this module and holds descriptions that were made ahead of time.
  */
 
+import { defaultMetricsWithoutWorkload } from "../../analyses/sweep/default-metrics.ts";
 import { DomainError, orElse, unknownName } from "../../core/errors.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
+import type { ComparableModel } from "../../measure/comparison/comparison.ts";
+import { stabilityLimit } from "../../measure/comparison/operational-laws.ts";
+import { shippedModel } from "../../measure/comparison/protocol-formulas.ts";
+import { metricTitle } from "../../measure/metrics/metrics.ts";
 import { coarsely } from "../../models/consensus/quorums/atoms.ts";
 import { productIndex } from "../../products/index.ts";
 import { protocolIndex } from "../../protocols/index.ts";
@@ -12,11 +17,6 @@ import { defaultModels } from "../../scenario/default-models.ts";
 import type { SimulateInput } from "../../scenario/input.ts";
 import { readSystem } from "../../scenario/systems.ts";
 import { profileOf } from "../../simulation/profile.ts";
-import type { ComparableModel } from "../../study/comparison/comparison.ts";
-import { stabilityLimit } from "../../study/comparison/operational-laws.ts";
-import { shippedModel } from "../../study/comparison/protocol-formulas.ts";
-import { metricTitle } from "../../study/metrics/metrics.ts";
-import { defaultMetricsWithoutWorkload } from "../../study/sweep/default-metrics.ts";
 import { productKnobs, protocolKnobs, sharedKnobs, usersKnob } from "./derived-knobs.ts";
 import { capitalized, choiceKnob, type ExploredModel, type ExploredSystem, type Knob } from "./knobs.ts";
 import { PRESETS, type Preset } from "./presets.ts";

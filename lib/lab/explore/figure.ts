@@ -1,7 +1,7 @@
 /** Draws Explore's main chart: the predicted and simulated metric against the request rate or node count. */
 import { seriesFigure } from "../../charts/figures/series.ts";
 import { svgWithTips } from "../../charts/svg/svg.ts";
-import { mergeWarnings, warningMessages } from "../../study/diagnosis/warning-text.ts";
+import { mergeWarnings, warningMessages } from "../../measure/diagnosis/warning-text.ts";
 import type { ExploredPoint } from "../messages.ts";
 import { axisKnob, stepText } from "./axis.ts";
 import { valueLabel } from "./knobs.ts";

@@ -3,7 +3,7 @@ import { relative, resolve } from "node:path";
 import { UsageError } from "../../core/errors.ts";
 import type { AnyModel } from "../../formula/model-types.ts";
 import type { EquationModel } from "../../formula/short-equations.ts";
-import type { ComparableModel } from "../../study/comparison/comparison.ts";
+import type { ComparableModel } from "../../measure/comparison/comparison.ts";
 import { OWN_TOPIC } from "../messages.ts";
 import { buildWorker, type OwnSystem } from "../site/build-worker.ts";
 import type { Pages } from "../site/pages.ts";

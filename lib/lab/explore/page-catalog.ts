@@ -1,6 +1,6 @@
 /** Replaces `catalog.ts` in a browser. It holds the systems that the page or the worker has added. */
 import { DataError, messageOf, unknownName } from "../../core/errors.ts";
-import type { ComparableModel } from "../../study/comparison/comparison.ts";
+import type { ComparableModel } from "../../measure/comparison/comparison.ts";
 import type * as catalog from "./catalog.ts";
 import type { ExploredSystem } from "./knobs.ts";
 

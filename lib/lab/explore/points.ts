@@ -1,6 +1,6 @@
 /** Simulates the points of Explore's main chart, one at a time. */
-import { metricInfo, readMetric } from "../../study/metrics/metrics.ts";
-import type { RunOptions } from "../../study/planning/options.ts";
+import { metricInfo, readMetric } from "../../measure/metrics/metrics.ts";
+import type { RunOptions } from "../../measure/planning/options.ts";
 import type { Answer, ExploredPoint } from "../messages.ts";
 import { TOLERANCE } from "./knobs.ts";
 import { Explored } from "./study.ts";

@@ -6,8 +6,8 @@
 import { withMean } from "../../core/distributions/scaled.ts";
 import { toDistribution } from "../../core/distributions.ts";
 import { parseQuantity } from "../../core/units.ts";
+import type { PointShape } from "../../measure/planning/points.ts";
 import { plainValue } from "../../scenario/settings/structured-values.ts";
-import type { PointShape } from "../../study/planning/points.ts";
 import {
   DISK_SCV,
   type ExploredSystem,

@@ -1,10 +1,10 @@
 /** Finds the smallest system that meets a latency target. */
 
+import type { SizingAnswer } from "../../analyses/sizing/result.ts";
+import { findSmallest } from "../../analyses/sizing/smallest.ts";
+import type { PointShape } from "../../measure/planning/points.ts";
 import { findProtocol } from "../../protocols/index.ts";
 import { mainTimeOf } from "../../simulation/profile.ts";
-import type { PointShape } from "../../study/planning/points.ts";
-import type { SizingAnswer } from "../../study/sizing/result.ts";
-import { findSmallest } from "../../study/sizing/smallest.ts";
 import { study } from "../../study/study.ts";
 import { sizesOf } from "./sizing-figure.ts";
 import { type ModeledSystem, modeledSystem } from "./systems.ts";

@@ -4,11 +4,11 @@
  */
 import { DomainError, REJECTIONS, succeeds } from "../../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import type { PointShape } from "../../measure/planning/points.ts";
 import { coarsely } from "../../models/consensus/quorums/atoms.ts";
 import { findProtocol } from "../../protocols/index.ts";
 import { atOnce } from "../../runs/yielding.ts";
 import { profileOf } from "../../simulation/profile.ts";
-import type { PointShape } from "../../study/planning/points.ts";
 import { type Study, study } from "../../study/study.ts";
 import { axisKnob, sliderPoint, stepsAround } from "./axis.ts";
 import { TOLERANCE } from "./knobs.ts";

@@ -1,9 +1,9 @@
 /** Builds a system from the slider values, and sets up the comparison with its model. */
 
 import type { SystemSpec } from "../../core/spec/system.ts";
+import type { ComparableModel, CompareOptions } from "../../measure/comparison/comparison.ts";
+import type { PointShape } from "../../measure/planning/points.ts";
 import { scenario } from "../../scenario/scenario.ts";
-import type { ComparableModel, CompareOptions } from "../../study/comparison/comparison.ts";
-import type { PointShape } from "../../study/planning/points.ts";
 import { type StudyDefinition, study } from "../../study/study.ts";
 import { sliderPoint } from "./axis.ts";
 import { modelOf } from "./catalog.ts";

@@ -1,6 +1,6 @@
 /** Presents the simulated points as a summary sentence and a table. The table also serves screen readers. */
 import { formatQuantity } from "../../core/units.ts";
-import { mergeWarnings, warningSentences } from "../../study/diagnosis/warning-text.ts";
+import { mergeWarnings, warningSentences } from "../../measure/diagnosis/warning-text.ts";
 import { stepText } from "../explore/axis.ts";
 import { TOLERANCE } from "../explore/knobs.ts";
 import { type ExploreState, measureOf, variantsOf } from "../explore/table.ts";

@@ -24,19 +24,19 @@ export interface OwnSystem {
   readonly file: string;
 }
 
-/** The analyses and charts in `lib/study` that Explore never uses. */
+/** The analyses and charts that Explore never uses. */
 const UNUSED = [
-  "crossover/crossover",
-  "derive-study",
-  "place-study",
-  "plots/breakdown-plot",
-  "plots/replayed-plots",
-  "plots/timeline-plot",
-  "rows/unsimulated-plot",
-  "sensitivity/sensitivity",
-  "sweep/over-time",
-  "where-it-holds/gap",
-  "where-it-holds/holds",
+  "analyses/crossover/crossover",
+  "study/derive-study",
+  "study/place-study",
+  "views/plots/breakdown-plot",
+  "views/plots/replayed-plots",
+  "views/plots/timeline-plot",
+  "views/rows/unsimulated-plot",
+  "analyses/sensitivity/sensitivity",
+  "analyses/sweep/over-time",
+  "analyses/where-it-holds/gap",
+  "analyses/where-it-holds/holds",
 ];
 
 /** The modules that Explore's page and worker replace. */
@@ -45,7 +45,7 @@ export const REPLACED: Readonly<Record<string, string>> = {
   "scenario/files": "lab/explore/page-files",
   "formula/mathjs": "lab/explore/page-mathjs",
   "products/config/readers": "lab/explore/page-readers",
-  ...Object.fromEntries(UNUSED.map((name) => [`study/${name}`, "lab/explore/page-analyses"])),
+  ...Object.fromEntries(UNUSED.map((name) => [name, "lab/explore/page-analyses"])),
 };
 
 const PREPARED = "formula/prepared-formulas";

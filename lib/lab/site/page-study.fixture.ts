@@ -1,11 +1,12 @@
 /** A small study that runs both in a browser and in Node. */
+
+import { runElections } from "../../analyses/experiments/elections.ts";
 import { cpu } from "../../core/spec/machines.ts";
 import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { leaderCommitLatency } from "../../models/consensus/leader-commit-latency.ts";
 import { raft } from "../../protocols/builders.ts";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
-import { runElections } from "../../study/experiments/elections.ts";
 import { study } from "../../study/study.ts";
 
 /**

@@ -1,7 +1,7 @@
 /** Checks the types of the shipped notebooks, which run without that check. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { notebookFiles } from "../../../scripts/test-runner/test-files.ts";
+import { notebookFiles } from "../../../scripts/tools/test-runner/test-files.ts";
 import { KernelClient } from "../kernel/client.ts";
 import { readNotebook } from "../notebook-file.ts";
 import { codeOf, isChecked } from "./checked-notebooks.ts";

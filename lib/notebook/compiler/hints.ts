@@ -7,7 +7,7 @@ import { builtinModules } from "node:module";
 import type ts from "typescript";
 import { nearest } from "../../core/errors.ts";
 import { synonym } from "../../core/name-hints.ts";
-import { LATENCY_NAMES, metricNames } from "../../study/metrics/metrics.ts";
+import { LATENCY_NAMES, metricNames } from "../../measure/metrics/metrics.ts";
 import { callIn } from "./example-call.ts";
 import {
   ALGEBRA,

@@ -9,7 +9,7 @@ import { folder, texts, write } from "../notebook-run.fixture.ts";
 import { runNotebook } from "../notebook-run.ts";
 
 const path = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
-const STORE = readFileSync(path("../../../scripts/new-project/my-store.ts"), "utf8");
+const STORE = readFileSync(path("../../../scripts/cli/new-project/my-store.ts"), "utf8");
 const LIBRARY = 'import { ms, network, raft, study, workload, zab } from "protolab";';
 
 /** Creates a project and returns its folder for notebooks, which has a protocol and a file that it imports. */

@@ -2,7 +2,7 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { format } from "node:util";
-import { warnOfTextComparisons } from "../../study/planning/text-comparisons.ts";
+import { warnOfTextComparisons } from "../../measure/planning/text-comparisons.ts";
 import { CellCompiler, type Compilation } from "../compiler/cell-compiler.ts";
 import { packageAdvice } from "../compiler/habits.ts";
 import { ImportedFiles } from "../compiler/imported-files.ts";

@@ -1,7 +1,7 @@
 /** Completion and help that depend on the call around the cursor. */
 import type ts from "typescript";
 import { storedKey } from "../../core/settings/preferred-names.ts";
-import { MEASURES, metricIn } from "../../study/metrics/metrics.ts";
+import { MEASURES, metricIn } from "../../measure/metrics/metrics.ts";
 import type { StudyResult } from "../../study/study-result.ts";
 import { loadKernelTypeScript } from "../compiler/typescript.ts";
 

@@ -1,7 +1,7 @@
 /** Completion and help for formulas and models, about which the types say little. */
 import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
 import { BUILT_IN } from "../../formula/expression.ts";
-import { GENERAL_NAMES } from "../../study/metrics/metrics.ts";
+import { GENERAL_NAMES } from "../../measure/metrics/metrics.ts";
 import { isModel, modelText } from "../main-equation.ts";
 
 /** Matches code that ends inside the equations of `formula` or `compareWith`, and captures the word being typed. */

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { slow } from "../../slow.fixture.ts";
-import { dataTable } from "../../study/tables/data-table.ts";
+import { dataTable } from "../../views/tables/data-table.ts";
 import type { Cell, CodeCell, Notebook, Output } from "../notebook-file.ts";
 import { injectParameters } from "../notebook-parameters.ts";
 import { withMark } from "../out-of-date.ts";

@@ -4,9 +4,9 @@ import { test } from "node:test";
 import { type PopularitySpec, popularity } from "../../core/random/key-popularity.ts";
 import type { ServicesInput, StepInput } from "../../core/services/description.ts";
 import { workload } from "../../core/spec/workloads.ts";
+import { defaultLengths } from "../../measure/planning/run-lengths.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { slow } from "../../slow.fixture.ts";
-import { defaultLengths } from "../../study/planning/run-lengths.ts";
 import { protocolNamed } from "../index.ts";
 import { services } from "./describe-services.ts";
 

@@ -6,10 +6,10 @@ import type { ServiceInput, ServicesInput, StepInput } from "../../core/services
 import { fault } from "../../core/spec/faults.ts";
 import { cpu } from "../../core/spec/machines.ts";
 import { workload } from "../../core/spec/workloads.ts";
+import { provenOverload } from "../../measure/diagnosis/demand.ts";
 import { serviceCapacity } from "../../models/services/service-capacity.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { provenOverload } from "../../study/diagnosis/demand.ts";
 import { protocolNamed } from "../index.ts";
 import { type ServicesOptions, services } from "./describe-services.ts";
 

@@ -58,7 +58,7 @@ const GIVEN = "exports, require, module, __address, __import";
 async function bundleProgram(root, ending) {
   // In the built package, the formulas are already compiled.
   const formulas = ending === "ts" ? await preparedFormulas(root) : { inputs: [] };
-  const entryPoints = { main: "scripts/cli", library: "lib/index", kernel: "lib/notebook/kernel/kernel" };
+  const entryPoints = { main: "scripts/cli/cli", library: "lib/index", kernel: "lib/notebook/kernel/kernel" };
   // Each entry point is a function, so its modules are not evaluated until it is called.
   const entry = Object.entries(entryPoints)
     .filter(([, path]) => fs.existsSync(join(root, `${path}.${ending}`)))
@@ -203,7 +203,7 @@ const loadBundled = async (path) => (await loadWithInputs(path)).exports;
 function run(file, command) {
   const isCommand =
     /^[a-z]+$/.test(command) &&
-    ["ts", "js"].some((ending) => fs.existsSync(join(ROOT, "scripts", "commands", `${command}.${ending}`)));
+    ["ts", "js"].some((ending) => fs.existsSync(join(ROOT, "scripts/cli/commands", `${command}.${ending}`)));
   const use = isCommand || NOT_COMMANDS.includes(command) ? command : "help";
   const bytes = fs.readFileSync(file);
   // The cache outlives an upgrade of the package, whose bundle always has the same name.

@@ -36,7 +36,7 @@ function write(path: string, text: string): void {
 write("lib/index.ts", 'export const where: string = import.meta.url;\nexport { value } from "./value.ts";\n');
 write("lib/value.ts", "export const value: number = 1;\n");
 write(
-  "scripts/cli.ts",
+  "scripts/cli/cli.ts",
   'import { value } from "../lib/value.ts";\nexport const main = (): number => value;\n',
 );
 for (const file of ["lib/runs/code/program.cjs", "lib/runs/code/code-cache.cjs"])

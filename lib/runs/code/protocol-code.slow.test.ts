@@ -34,7 +34,7 @@ async function written(name: string, text: string): Promise<Readonly<Record<stri
   return (await loadUserModule(join(folder, name))) as Readonly<Record<string, OwnSystemBuilder>>;
 }
 
-const STORE = new URL("../../../scripts/new-project/my-store.ts", import.meta.url);
+const STORE = new URL("../../../scripts/cli/new-project/my-store.ts", import.meta.url);
 
 const code = (name: string): ProtocolCode => {
   const made = protocolCode(ownProtocol(name) as never);

@@ -1,6 +1,6 @@
 /**
  * Bundles a worker module into one JavaScript file. Bundles are cached until their sources change, and the
- * built package ships with one for all modules (`scripts/pack/workers.ts`).
+ * built package ships with one for all modules (`scripts/tools/pack/workers.ts`).
  *
  * A thread that loads about 60 TypeScript files uses 0.1 s of CPU time before its first task. A bundle loads
  * in a quarter of that. Simulations also run an eighth faster, because imports become plain variables instead

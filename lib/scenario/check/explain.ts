@@ -1,4 +1,13 @@
 /** Explains the fault schedules of `protolab check`. */
+
+import {
+  chooseRequest,
+  Explanation,
+  explainRequest,
+  MIN_WINDOW,
+  type RequestChoice,
+  type Rerun,
+} from "../../analyses/sweep/explanation.ts";
 import type { SpaceTime } from "../../core/trace.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { campaignSystem, rowsJudge } from "../../fuzzing/campaign.ts";
@@ -14,14 +23,6 @@ import {
 } from "../../simulation/timed/faults/fault-schedule.ts";
 import type { HistoryRow } from "../../simulation/timed/history.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
-import {
-  chooseRequest,
-  Explanation,
-  explainRequest,
-  MIN_WINDOW,
-  type RequestChoice,
-  type Rerun,
-} from "../../study/sweep/explanation.ts";
 import { systemUnderTest } from "./replay.ts";
 
 /** Number of events shown before a violation that belongs to no request. */

@@ -6,10 +6,10 @@ import { withErrorLocations } from "../../protocols/handler-error.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { mutantNamed } from "../../protocols/mutants.ts";
 import { ownProtocol } from "../../protocols/registry.ts";
+import { reportSchedule, type ScheduleReport } from "../../results/schedule-report.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { NO_FAULTS } from "../../simulation/timed/faults/fault-schedule.ts";
 import { recordWalk } from "../../simulation/untimed/walk.ts";
-import { reportSchedule, type ScheduleReport } from "../../study/results/schedule-report.ts";
 import { argumentOf } from "../source.ts";
 
 /** Returns the protocol and system that a task tests. A mutant may supply its own node count and settings. */

@@ -5,7 +5,7 @@ import { DataError, orElse } from "../../core/errors.ts";
 import { readFormat } from "../../core/file-format.ts";
 import type { Calibration, CalibrationOrigin } from "../../core/spec/calibration.ts";
 import type { Dimension } from "../../core/units.ts";
-import type { PointShape } from "../../study/planning/points.ts";
+import type { PointShape } from "../../measure/planning/points.ts";
 import { fileExists, fileText } from "../files.ts";
 import { plainValue } from "./structured-values.ts";
 

@@ -1,6 +1,6 @@
 /** Resolves a scenario whose settings or faults are functions of the point. */
 import { show, UsageError } from "../../core/errors.ts";
-import type { PointShape, PointValue } from "../../study/planning/points.ts";
+import type { PointShape, PointValue } from "../../measure/planning/points.ts";
 import type { Described } from "../source.ts";
 import { checkSettingNames, hasSetting, SYSTEM } from "../systems.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { statedModel } from "../../measure/comparison/stated-model.ts";
 import { slow } from "../../slow.fixture.ts";
-import { statedModel } from "../../study/comparison/stated-model.ts";
 import { scenario } from "../scenario.ts";
 
 slow("a statement with too many operators is refused in one short line, and one at the limit works", () => {

@@ -4,15 +4,15 @@ import { DomainError, UsageError } from "../../core/errors.ts";
 import type { Settings } from "../../core/settings/setting-texts.ts";
 import type { SharedKey } from "../../core/settings/shared-settings.ts";
 import type { Grouping } from "../../core/spec/system.ts";
-import { chooseSeed } from "../../runs/seeds.ts";
-import { readGroupings } from "../../study/planning/groupings.ts";
+import { readGroupings } from "../../measure/planning/groupings.ts";
 import {
   MIN_RUNS,
   metricsIn,
   type ReadRunOptions,
   readWarmUp,
   type WarmUp,
-} from "../../study/planning/options.ts";
+} from "../../measure/planning/options.ts";
+import { chooseSeed } from "../../runs/seeds.ts";
 import { SettingReader } from "../setting-reader.ts";
 
 export interface Run {

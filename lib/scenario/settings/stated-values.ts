@@ -5,7 +5,7 @@ import { MACHINE_SETTINGS, RUN_SETTINGS, sharedRow } from "../../core/settings/s
 import { withOrigin } from "../../core/spec/origin.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { parseQuantity } from "../../core/units.ts";
-import type { PointShape } from "../../study/planning/points.ts";
+import type { PointShape } from "../../measure/planning/points.ts";
 import type { SimulateInput } from "../input.ts";
 import { isFile } from "../setting-reader.ts";
 import { typedText } from "./structured-values.ts";

@@ -1,15 +1,15 @@
 /** Chooses the metrics and settings that `simulate` prints without `--verbose`. */
 
+import type { ShownMetric, SimulateOutcome } from "../../analyses/experiments/single-system.ts";
 import type { Settings } from "../../core/settings/setting-texts.ts";
 import { fittedNotes } from "../../core/spec/calibration.ts";
+import { learnedPart } from "../../measure/metrics/learned-metrics.ts";
+import { readMetric, SCALAR_NAMES } from "../../measure/metrics/metrics.ts";
+import { faultNotes } from "../../results/fault-text.ts";
+import { setupNotes } from "../../results/setup.ts";
 import { profileOf } from "../../simulation/profile.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { readGroupMetric } from "../../simulation/request-groups.ts";
-import type { ShownMetric, SimulateOutcome } from "../../study/experiments/single-system.ts";
-import { learnedPart } from "../../study/metrics/learned-metrics.ts";
-import { readMetric, SCALAR_NAMES } from "../../study/metrics/metrics.ts";
-import { faultNotes } from "../../study/results/fault-text.ts";
-import { setupNotes } from "../../study/results/setup.ts";
 import { fixedSettings } from "../fixed-settings.ts";
 import type { SimulateInput } from "../input.ts";
 

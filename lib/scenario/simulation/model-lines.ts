@@ -1,20 +1,20 @@
 /** Prints the analytical model's prediction and verdict below the simulated values. */
 
+import type { SimulateOutcome } from "../../analyses/experiments/single-system.ts";
 import { readGraph } from "../../core/services/read-graph.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { columns, significant } from "../../core/terminal-text.ts";
 import { formatInline } from "../../core/units.ts";
 import { percent } from "../../core/words.ts";
-import { serviceCapacity, whyUnmodeled } from "../../models/services/service-capacity.ts";
 import {
   type Comparison,
   DEFAULT_TOLERANCE,
   ignoredBy,
   MAX_NODES,
-} from "../../study/comparison/comparison.ts";
-import type { SimulateOutcome } from "../../study/experiments/single-system.ts";
-import { metricIn, metricInfo } from "../../study/metrics/metrics.ts";
-import { signedPercent } from "../../study/tables/text-table.ts";
+} from "../../measure/comparison/comparison.ts";
+import { metricIn, metricInfo } from "../../measure/metrics/metrics.ts";
+import { serviceCapacity, whyUnmodeled } from "../../models/services/service-capacity.ts";
+import { signedPercent } from "../../views/tables/text-table.ts";
 import { capacityCaveat } from "../capacity-caveat.ts";
 import type { SimulateInput } from "../input.ts";
 

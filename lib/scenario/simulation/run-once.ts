@@ -9,8 +9,8 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { currentCode } from "../../runs/code/protocol-code.ts";
 import { profileOf } from "../../simulation/profile.ts";
 import { type RunResult, type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
-import { type EventRange, eventsOf, type ProcessEvents, RANGE_KEYS } from "../../study/replay/events.ts";
 import type { ScenarioDefinition } from "../../study/scenario-study.ts";
+import { type EventRange, eventsOf, type ProcessEvents, RANGE_KEYS } from "../../views/replay/events.ts";
 import { withSummary } from "./run-summary.ts";
 
 function optionsOf(

@@ -3,8 +3,8 @@ import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import { average } from "../../core/math/sum.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
-import { rowTable } from "../../study/rows/row-table.ts";
-import type { TextTable } from "../../study/tables/text-table.ts";
+import { rowTable } from "../../views/rows/row-table.ts";
+import type { TextTable } from "../../views/tables/text-table.ts";
 
 function summaryOf(
   { seconds, operations, messages, history, own, utilisation, stuck, findings = {} }: RunResult,

@@ -1,22 +1,19 @@
 /** Runs `protolab simulate`: a steady-state study, or independent runs of a protocol that decides once. */
 
-import { UsageError } from "../../core/errors.ts";
-import { hasClients } from "../../core/spec/no-clients.ts";
-import { SI_UNIT } from "../../core/units.ts";
-import { seedOfRun } from "../../runs/seeds.ts";
-import { endpointOfMeasure } from "../../simulation/deployment.ts";
-import { simulateRun } from "../../simulation/timed/run.ts";
-import { floodOf, overloadText } from "../../study/diagnosis/demand.ts";
-import { hasMeans } from "../../study/diagnosis/state.ts";
-import type { RequestCounts } from "../../study/estimation/requests.ts";
-import { runDecisions } from "../../study/experiments/decisions.ts";
+import { runDecisions } from "../../analyses/experiments/decisions.ts";
 import {
   directly,
   type ShownMetric,
   type SimulateOptions,
   type SimulateOutcome,
   UNSWEPT_KEY,
-} from "../../study/experiments/single-system.ts";
+} from "../../analyses/experiments/single-system.ts";
+import { UsageError } from "../../core/errors.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
+import { SI_UNIT } from "../../core/units.ts";
+import { floodOf, overloadText } from "../../measure/diagnosis/demand.ts";
+import { hasMeans } from "../../measure/diagnosis/state.ts";
+import type { RequestCounts } from "../../measure/estimation/requests.ts";
 import {
   deploymentMetrics,
   LATENCIES,
@@ -24,11 +21,14 @@ import {
   metricNames,
   metricTitle,
   momentsAmong,
-} from "../../study/metrics/metrics.ts";
-import { type RunOptions, readRunOptions } from "../../study/planning/options.ts";
-import { horizonOf, runTimeLimit, timesOf } from "../../study/planning/plan.ts";
-import { timeLeft } from "../../study/progress/progress.ts";
-import type { StudyRow } from "../../study/results/row.ts";
+} from "../../measure/metrics/metrics.ts";
+import { type RunOptions, readRunOptions } from "../../measure/planning/options.ts";
+import { horizonOf, runTimeLimit, timesOf } from "../../measure/planning/plan.ts";
+import { timeLeft } from "../../measure/progress/progress.ts";
+import type { StudyRow } from "../../results/row.ts";
+import { seedOfRun } from "../../runs/seeds.ts";
+import { endpointOfMeasure } from "../../simulation/deployment.ts";
+import { simulateRun } from "../../simulation/timed/run.ts";
 import { Study } from "../../study/study.ts";
 import { defaultModels } from "../default-models.ts";
 import { withoutIdleDefaults } from "../idle-defaults.ts";

@@ -1,4 +1,4 @@
-/** Tests single cases by hand. `scripts/laws/conservation.test.ts` tries random mixes of them. */
+/** Tests single cases by hand. `scripts/tests/laws/conservation.test.ts` tries random mixes of them. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runProcesses } from "../../scenario/processes.fixture.ts";

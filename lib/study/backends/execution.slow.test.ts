@@ -4,13 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { workload } from "../../core/spec/workloads.ts";
+import { studyRuns } from "../../measure/estimation/single-run.ts";
+import type { StudyTask } from "../../measure/estimation/task.ts";
+import type { ProgressReport } from "../../measure/planning/job-options.ts";
+import { progressText } from "../../measure/progress/progress.ts";
 import { atFirstInThisThread, type Executor, inThisThread } from "../../runs/executor.ts";
 import { seedOfRun } from "../../runs/seeds.ts";
 import { closeWorkers, onThreads } from "../../runs/threads.ts";
-import { studyRuns } from "../estimation/single-run.ts";
-import type { StudyTask } from "../estimation/task.ts";
-import type { ProgressReport } from "../planning/job-options.ts";
-import { progressText } from "../progress/progress.ts";
 import { mm1Study, server } from "../study.fixture.ts";
 import { study } from "../study.ts";
 

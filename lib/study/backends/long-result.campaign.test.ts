@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { setFlagsFromString } from "node:v8";
 import { parquetReadObjects } from "hyparquet";
+import { type Estimate, estimateOf } from "../../measure/estimation/estimates.ts";
 import type { Interval } from "../../statistics/interval.ts";
-import { type Estimate, estimateOf } from "../estimation/estimates.ts";
 import { mm1Study } from "../study.fixture.ts";
 import { StudyResult } from "../study-result.ts";
 

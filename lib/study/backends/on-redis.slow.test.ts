@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
+import { studyRuns } from "../../measure/estimation/single-run.ts";
+import type { StudyTask } from "../../measure/estimation/task.ts";
 import { raft } from "../../protocols/builders.ts";
 import { runRetrying } from "../../runs/executor.ts";
 import { connectRedis, redisPackages } from "../../runs/redis/client.ts";
@@ -10,8 +12,6 @@ import { announce, deregister } from "../../runs/redis/keys.ts";
 import { NO_REDIS, type TestRedis, testRedis } from "../../runs/redis/redis.fixture.ts";
 import { onRedis } from "../../runs/redis/redis.ts";
 import { serveRedis } from "../../runs/redis/worker.ts";
-import { studyRuns } from "../estimation/single-run.ts";
-import type { StudyTask } from "../estimation/task.ts";
 import { study } from "../study.ts";
 
 const system = raft({ network: networks.lan({ nodes: 3, rtt: 0.001 }) });
@@ -49,7 +49,7 @@ describe("a study on the Redis backend", { skip: NO_REDIS }, () => {
     const stop = new AbortController();
     const serving = serveRedis(redis.url, {
       threads: 1,
-      modules: ["lib/study/estimation/worker"],
+      modules: ["lib/measure/estimation/worker"],
       signal: stop.signal,
     });
     try {

@@ -11,10 +11,10 @@ import { basename, join, resolve } from "node:path";
 import { DataError, show } from "../../core/errors.ts";
 import { FILE_FORMATS, readFormat } from "../../core/file-format.ts";
 import { writeAtomic } from "../../files/atomic-file.ts";
+import type { RunOptions } from "../../measure/planning/options.ts";
 import { redefining } from "../../protocols/registry.ts";
 import { reasonOf } from "../../runs/file-error.ts";
-import { protolabVersion } from "../export/version.ts";
-import type { RunOptions } from "../planning/options.ts";
+import { protolabVersion } from "../../views/export/version.ts";
 import { copyOfStudy } from "./study-copy.ts";
 import { loadStudyFile, type StudyFile } from "./study-file.ts";
 

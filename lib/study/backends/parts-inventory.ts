@@ -3,13 +3,13 @@
  * against its journals without simulating anything.
  */
 import { existsSync, readFileSync } from "node:fs";
+import { studyRuns } from "../../measure/estimation/single-run.ts";
+import { splitIntoParts } from "../../measure/execution/part.ts";
+import type { PointPlan } from "../../measure/planning/plan.ts";
 import { type Executor, NotDoneError } from "../../runs/executor.ts";
 import { recallJournals } from "../../runs/journal.ts";
 import type { Task } from "../../runs/task.ts";
 import { codeOf } from "../../runs/threads.ts";
-import { studyRuns } from "../estimation/single-run.ts";
-import { splitIntoParts } from "../execution/part.ts";
-import type { PointPlan } from "../planning/plan.ts";
 import { inParts, journalsIn, type StudyInParts } from "./parts-folder.ts";
 
 /** Maximum number of unfinished parts to list in a message. */

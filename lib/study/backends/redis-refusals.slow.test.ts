@@ -4,14 +4,14 @@ import { describe, test } from "node:test";
 import { setTimeout as wait } from "node:timers/promises";
 import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
+import { studyRuns } from "../../measure/estimation/single-run.ts";
+import type { StudyTask } from "../../measure/estimation/task.ts";
 import { raft } from "../../protocols/builders.ts";
 import { runRetrying } from "../../runs/executor.ts";
 import { type Connection, connectRedis, redisPackages } from "../../runs/redis/client.ts";
 import { NO_REDIS, type TestRedis, testRedis } from "../../runs/redis/redis.fixture.ts";
 import { onRedis } from "../../runs/redis/redis.ts";
 import { serveRedis } from "../../runs/redis/worker.ts";
-import { studyRuns } from "../estimation/single-run.ts";
-import type { StudyTask } from "../estimation/task.ts";
 import { study } from "../study.ts";
 
 const system = raft({ network: networks.lan({ nodes: 3, rtt: 0.001 }) });
@@ -43,7 +43,7 @@ async function refuseToBegin(url: string, words: string): Promise<void> {
   await assert.rejects(load.run({ ...asked, on: url, warn: assert.fail }), refusal("study"));
   const options = {
     threads: 1,
-    modules: ["lib/study/estimation/worker"],
+    modules: ["lib/measure/estimation/worker"],
     signal: AbortSignal.timeout(120_000),
   };
   await assert.rejects(serveRedis(url, options), refusal("worker"));
@@ -104,7 +104,7 @@ describe("a Redis server that rejects commands", { skip: NO_REDIS }, () => {
       const stop = new AbortController();
       const serving = serveRedis(redis.url, {
         threads: 1,
-        modules: ["lib/study/estimation/worker"],
+        modules: ["lib/measure/estimation/worker"],
         signal: stop.signal,
         say: (line) => said.push(line),
       });

@@ -14,9 +14,9 @@ import { workload } from "../../core/spec/workloads.ts";
 import { ms, us } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { buildSystem } from "../../protocols/system.ts";
+import type { StudyRow } from "../../results/row.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { slow } from "../../slow.fixture.ts";
-import type { StudyRow } from "../results/row.ts";
 import { study } from "../study.ts";
 
 /** Hashes of the rows for seeds 1 and 2, for protocols whose results users may have saved. */

@@ -17,9 +17,9 @@ import { fileURLToPath } from "node:url";
 import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { defineProtocol, type OwnSystemBuilder } from "../../protocols/define-protocol.ts";
+import type { StudyRow } from "../../results/row.ts";
 import { closeWorkers } from "../../runs/threads.ts";
 import { scenario } from "../../scenario/scenario.ts";
-import type { StudyRow } from "../results/row.ts";
 import { study } from "../study.ts";
 import { loadStudyFile } from "./study-file.ts";
 

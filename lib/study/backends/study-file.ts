@@ -5,9 +5,9 @@
 import { readFileSync } from "node:fs";
 import { extname } from "node:path";
 import { show, UsageError } from "../../core/errors.ts";
+import { type ReadRunOptions, type RunOptions, readWarmUp } from "../../measure/planning/options.ts";
+import type { PointShape } from "../../measure/planning/points.ts";
 import { loadUserModule } from "../../runs/code/user-module.ts";
-import { type ReadRunOptions, type RunOptions, readWarmUp } from "../planning/options.ts";
-import type { PointShape } from "../planning/points.ts";
 import type { Study } from "../study.ts";
 
 /** The exports of a study file. */

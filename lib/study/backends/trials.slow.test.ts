@@ -4,7 +4,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { studyRuns } from "../../measure/estimation/single-run.ts";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
+import type { StudyRow } from "../../results/row.ts";
 import { type Executor, inThisThread, NotDoneError } from "../../runs/executor.ts";
 import { recallJournals } from "../../runs/journal.ts";
 import { NO_REDIS, testRedis } from "../../runs/redis/redis.fixture.ts";
@@ -13,8 +15,6 @@ import { reusing } from "../../runs/reuse.ts";
 import { closeWorkers, codeOf } from "../../runs/threads.ts";
 import { scenario } from "../../scenario/scenario.ts";
 import type { Operation } from "../../simulation/context.ts";
-import { studyRuns } from "../estimation/single-run.ts";
-import type { StudyRow } from "../results/row.ts";
 import { study } from "../study.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-trials-"));

@@ -6,11 +6,11 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { workload } from "../../core/spec/workloads.ts";
 import { codePath } from "../../files/package-paths.ts";
+import { longRuns, runTask, studyRuns } from "../../measure/estimation/single-run.ts";
+import type { StudyTask } from "../../measure/estimation/task.ts";
 import { bundledCode, workerBundle } from "../../runs/code/worker-bundle.ts";
 import { type Executor, inThisThread } from "../../runs/executor.ts";
 import { closeWorkers, onThreads } from "../../runs/threads.ts";
-import { longRuns, runTask, studyRuns } from "../estimation/single-run.ts";
-import type { StudyTask } from "../estimation/task.ts";
 import { raftSystem } from "../study.fixture.ts";
 import { study } from "../study.ts";
 
@@ -18,7 +18,7 @@ const folder = mkdtempSync(join(tmpdir(), "protolab-bundle-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 after(closeWorkers);
 const require = createRequire(import.meta.url);
-const WORKER = codePath("lib/study/estimation/worker.ts");
+const WORKER = codePath("lib/measure/estimation/worker.ts");
 
 const TASK: StudyTask = {
   kind: "measure",

@@ -1,8 +1,8 @@
 /** Tests etcd-style timers, which count unsynchronized ticks, together with leader stickiness. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { elections } from "../../../analyses/experiments/elections.ts";
 import { networks } from "../../../core/spec/networks.ts";
-import { elections } from "../../../study/experiments/elections.ts";
 import { raft } from "../../builders.ts";
 
 const network = networks.lan({ nodes: 3, rtt: 0.001 });

@@ -1,0 +1,280 @@
+/**
+ * Finds where one system overtakes another. The crossings are solved from the two models. The simulation then
+ * compares the systems on either side of each crossing and on a coarse grid, and locates any crossing that the
+ * models misplace or miss.
+ */
+
+import { DomainError, show, UsageError } from "../../core/errors.ts";
+import { canonicalJson } from "../../core/spec/system.ts";
+import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
+import { isLatency, type MeasureReference, metricIn, readMetric } from "../../measure/metrics/metrics.ts";
+import { withOperations } from "../../measure/planning/plan.ts";
+import type { PointShape } from "../../measure/planning/points.ts";
+import { findProtocol } from "../../protocols/index.ts";
+import { factsSince, withResultOrigin } from "../../results/origin.ts";
+import { profileOf } from "../../simulation/profile.ts";
+import { valueIn } from "../difference/differences.ts";
+import { mainMetricOf } from "../sweep/default-metrics.ts";
+import { type Fineness, LOADS, quantityText, type Span } from "../where-it-holds/axis.ts";
+import { FIRST_RATE, requireRate, simulatedCapacity } from "../where-it-holds/capacity.ts";
+import { searchLine } from "../where-it-holds/line-search.ts";
+import {
+  checkFraction,
+  checkOptions,
+  readFineness,
+  type SearchOptions,
+  type Simulator,
+  settingsOf,
+  withSimulator,
+} from "../where-it-holds/simulator.ts";
+import { axisAt, caseAt, type Subject } from "../where-it-holds/subject.ts";
+import { matchCrossings, predictedWinner, solveModels } from "./crossings.ts";
+import { CrossoverResult, NO_MODEL } from "./crossover-result.ts";
+import { capacityDuel, type Duel, latencyDuel } from "./duel.ts";
+import {
+  checkModels,
+  modelOf,
+  readSides,
+  type Side,
+  type SideModel,
+  type SideModels,
+  WHERE,
+} from "./sides.ts";
+
+/** Options of `Study.crossover`. `grid` and `refine` default to 5 and 32. */
+export interface CrossoverOptions extends SearchOptions {
+  /** The swept parameter whose two values are the systems to compare. Defaults to the only swept parameter. */
+  readonly between?: string;
+  /**
+   * `capacity`, or a latency such as `clientLatency.p99`. Defaults to the mean client latency, because commit
+   * latency ends at a different point in different protocols.
+   */
+  readonly measure?: string;
+  /**
+   * The model of each side, by its value of `between`: a model, or the name of a shipped one. Defaults to the
+   * compared model that applies to the side, or else to the scenario's default model.
+   */
+  readonly models?: SideModels;
+  /** Relative distance from a crossing at which the simulation confirms it. Defaults to 0.1. */
+  readonly margin?: number;
+}
+
+const CAPACITY = "capacity";
+/** The models are scanned at 33 values, and their crossings are solved to about 10^-6 of the range. */
+const MODEL_FINENESS: Fineness = { grid: 33, refine: 2 ** 15 };
+/** With fewer runs, the paired differences could agree by chance. */
+const MIN_RUNS = 10;
+const DEFAULT_PRECISION = 0.002;
+/** The validated inputs of a search. */
+interface Prepared {
+  readonly fineness: Fineness;
+  readonly margin: number;
+  readonly reference: ReturnType<typeof readComparedMetric>;
+  readonly sides: ReturnType<typeof readSides>;
+  readonly models: ReturnType<typeof modelOf>[];
+  /** The points of the first grid, for both sides. */
+  readonly points: PointShape[];
+}
+
+const pointsOf = (sides: Prepared["sides"], name: string, value: number): PointShape[] =>
+  sides.map(({ point }) => ({ ...point, [name]: value }));
+
+export function prepare(from: Subject, given: Span, options: CrossoverOptions): Prepared {
+  checkOptions(WHERE, options, ["between", "models", "margin"]);
+  const fineness = readFineness(WHERE, options, { grid: 5, refine: 32 });
+  const margin = checkFraction(WHERE, "margin", options.margin ?? 0.1);
+  const sides = readSides(from, given.name, options.between);
+  const { models: stated = {} } = options;
+  checkModels(sides, stated);
+  const pointsAt = (value: number): PointShape[] => pointsOf(sides, given.name, value);
+  const isAuto = given.values.length === 0;
+  const bases = sides.map(({ point }) => point);
+  const { grid } = axisAt(
+    WHERE,
+    from,
+    bases,
+    isAuto ? { ...given, values: [FIRST_RATE, 2 * FIRST_RATE] } : given,
+    fineness,
+  );
+  const systems = pointsAt(grid[0]).map((point) => from.systemAt(point));
+  const measure = options.measure ?? mainMetricOf(systems, from.workloadAt(pointsAt(grid[0])[0]));
+  const reference = readComparedMetric(measure, given.name, systems[0].protocol);
+  checkWorkloads(from, sides, pointsAt(grid[0]), isAuto || reference === null);
+  const models = sides.map((side, i) => {
+    const own = grid.map((value) => pointsAt(value)[i]);
+    return modelOf(from, side, own, reference, stated[side.key]);
+  });
+  return { fineness, margin, reference, sides, models, points: grid.flatMap(pointsAt) };
+}
+
+/** Fraction of the client latency by which commit latency may differ and still count as the same. */
+const SAME_LATENCY = 0.01;
+
+export async function findCrossover(
+  from: Subject,
+  given: Span,
+  options: CrossoverOptions,
+): Promise<CrossoverResult> {
+  const started = new Date();
+  const { fineness, margin, reference, sides, models, points } = prepare(from, given, options);
+  const pointsAt = (value: number): PointShape[] => pointsOf(sides, given.name, value);
+  const bases = sides.map(({ point }) => point);
+  const settings = settingsOf(
+    options,
+    reference ?? readMetric(WHERE, "clientLatency"),
+    MIN_RUNS,
+    from.systemAt(points[0]),
+  );
+  return withSimulator({ where: WHERE, from, points, settings, options }, async (on) => {
+    const span = given.values.length === 0 ? await upToCapacity(on, from, given, bases) : given;
+    const [axis, fine] = [fineness, MODEL_FINENESS].map((one) => axisAt(WHERE, from, bases, span, one));
+    const warnings =
+      reference === null ? [] : await checkMeaning(on, sides, models, pointsAt(axis.grid[0]), reference);
+    const predictions = new Map<number, (number | null)[]>();
+    const predictedAt = (value: number): (number | null)[] => {
+      on.context.signal?.throwIfAborted();
+      const found = predictions.get(value) ?? pointsAt(value).map((point, i) => models[i].valueAt(point));
+      predictions.set(value, found);
+      return found;
+    };
+    const winnerAt = (value: number) => predictedWinner(predictedAt(value), reference === null);
+    const { solved, samples } = await solveModels(fine, winnerAt, margin);
+    const duel = async (value: number): Promise<Duel & { readonly value: number }> => ({
+      value,
+      ...(await (reference === null
+        ? capacityDuel(on, from, pointsAt(value))
+        : latencyDuel(on, pointsAt(value), reference, options.precision ?? DEFAULT_PRECISION))),
+    });
+    const start = [...axis.grid, ...solved.flatMap(({ low, high }) => [low, high])];
+    const duels = await searchLine(axis, start, duel, (a, b) => {
+      const isAtCrossing = solved.some(({ low, high }) => low <= a.value && b.value <= high);
+      const isAsPredicted = [a, b].every(
+        ({ value, winner }) => winner === null || winner === winnerAt(value),
+      );
+      return isOpen(a, b) && !(isAtCrossing && isAsPredicted);
+    });
+    const result = new CrossoverResult({
+      sides,
+      models: models.map(({ spec }) => spec?.model.id ?? NO_MODEL),
+      protocols: pointsAt(axis.grid[0]).map((point) => from.systemAt(point).protocol),
+      axis,
+      reference,
+      crossings: matchCrossings(solved, duels),
+      duels: duels.map(([value, one]) => ({
+        ...one,
+        predicted: predictedAt(value),
+        expected: winnerAt(value),
+      })),
+      curve: [...fine.grid, ...solved.map(({ value }) => fine.nearest(value))].map((at) => [
+        at,
+        predictedAt(at),
+      ]),
+      expected: samples.map(([, winner]) => winner),
+      warnings,
+      unfair: from.fairness?.(points) ?? [],
+      operations: on.operations(),
+      level: settings.level,
+      seed: settings.seed,
+    });
+    const cases = duels.flatMap(([value]) => pointsAt(value).map((point) => caseAt(from, point)));
+    return withResultOrigin(result, { name: WHERE, facts: factsSince(started, options), cases });
+  });
+}
+
+/**
+ * Whether the winner may change between two values. Next to a tie, bisection continues only while the winner's
+ * lead is wide, because a closer value would be another tie.
+ */
+export function isOpen(a: Duel, b: Duel): boolean {
+  if (a.winner === b.winner) return false;
+  if (a.winner !== null && b.winner !== null) return true;
+  const [won, tied] = a.winner === null ? [b, a] : [a, b];
+  if (tied.difference === null) return false;
+  const width = tied.difference.high - tied.difference.low;
+  return won.difference === null || Math.abs(won.difference.mean) > 4 * width;
+}
+
+/** Returns the latency to compare, or null for capacity. */
+function readComparedMetric(measure: string, searched: string, protocol: string): MeasureReference | null {
+  if (measure === CAPACITY) {
+    if (searched !== "rate") return null;
+    throw new UsageError(`${WHERE}: capacity does not depend on rate; search another parameter`);
+  }
+  if (
+    typeof measure !== "string" ||
+    !(isLatency(metricIn(measure)) || metricIn(measure) in profileOf(findProtocol(protocol)).quantities)
+  )
+    throw new UsageError(
+      `${WHERE}: measure must be capacity or a latency, such as clientLatency or clientLatency.p99, got ${show(measure)}`,
+    );
+  return readMetric(WHERE, measure);
+}
+
+function checkWorkloads(
+  from: Subject,
+  [first, second]: readonly Side[],
+  points: readonly PointShape[],
+  variesRate: boolean,
+): void {
+  if (variesRate) for (const point of points) requireRate(WHERE, from, point);
+  const [a, b] = points.map((point) => from.workloadAt(point) as unknown as Record<string, unknown>);
+  const odd = Object.keys({ ...a, ...b }).find(
+    (key) => canonicalJson(a[key] ?? null) !== canonicalJson(b[key] ?? null),
+  );
+  if (odd !== undefined)
+    throw new UsageError(
+      `${WHERE}: ${first.name} and ${second.name} must have the same workload, but differ in ${odd}: ${show(a[odd])} and ${show(b[odd])}`,
+    );
+}
+
+/** Returns the range of rates up to the higher capacity, so that it includes the overload of the other side. */
+export async function upToCapacity(
+  on: Simulator,
+  from: Subject,
+  span: Span,
+  bases: readonly PointShape[],
+): Promise<Span> {
+  const found = await Promise.all(bases.map((point) => simulatedCapacity(WHERE, on, from, point)));
+  const [least, most] = found.map(({ mean }) => mean).sort((a, b) => a - b);
+  return { ...span, values: [LOADS[0] * least, LOADS[1] * most].map((rate) => Number(rate.toPrecision(3))) };
+}
+
+/**
+ * Checks by a short simulation that the compared latency means the same on both sides.
+ * @returns a warning if commit latency is compared, but leaves out more of the client latency on one side
+ * @throws DomainError if a model predicts only commit latency, and that is not the latency that clients see
+ */
+export async function checkMeaning(
+  on: Simulator,
+  sides: readonly Side[],
+  models: readonly SideModel[],
+  points: readonly PointShape[],
+  { measure }: MeasureReference,
+): Promise<Warning[]> {
+  if (!isLatency(measure)) return [];
+  if (measure === "clientLatency" && !models.some(({ usesCommitLatency }) => usesCommitLatency)) return [];
+  const latencies = await Promise.all(
+    points.map(async (point) => {
+      const plan = on.plan(point);
+      const { summaries } = await on.sample(withOperations(plan, Math.min(plan.operations, 200)), 2);
+      const mean = (name: string): number =>
+        summaries.length === 0 ? 0 : valueIn(summaries[0], readMetric(WHERE, name));
+      return { client: mean("clientLatency"), gap: mean("clientLatency") - mean("commitLatency") };
+    }),
+  );
+  const gapText = (i: number): string =>
+    latencies[i].gap > 0 ? quantityText(latencies[i].gap, "time") : "no";
+  const odd = latencies.findIndex(
+    ({ client, gap }, i) => models[i].usesCommitLatency && gap > SAME_LATENCY * client,
+  );
+  if (odd >= 0)
+    throw new DomainError(
+      `${WHERE}: ${models[odd].spec?.model.id} must predict clientLatency, because clients of ${sides[odd].name} wait ${gapText(odd)} longer than its commit latency`,
+    );
+  const [a, b] = latencies;
+  if (measure === "clientLatency" || !(Math.abs(a.gap - b.gap) > SAME_LATENCY * Math.min(a.client, b.client)))
+    return [];
+  const message = `commit latency does not mean the same on both sides: clients wait ${gapText(0)} longer with ${sides[0].name}, and ${gapText(1)} longer with ${sides[1].name}; compare clientLatency instead`;
+  return [warningOf("unequal-latencies", message)];
+}

@@ -1,0 +1,101 @@
+/** Simulates both sides of a crossover at one value of the parameter, and decides which is better. */
+
+import type { Warning } from "../../core/warning.ts";
+import { provenOverload } from "../../measure/diagnosis/demand.ts";
+import { warningsFor } from "../../measure/diagnosis/relevance.ts";
+import { hasMeans } from "../../measure/diagnosis/state.ts";
+import { intervalOf } from "../../measure/estimation/estimates.ts";
+import { countRequests, isIncomplete, unservedShare } from "../../measure/estimation/requests.ts";
+import type { MeasureReference } from "../../measure/metrics/metrics.ts";
+import type { PointShape } from "../../measure/planning/points.ts";
+import type { Interval } from "../../statistics/interval.ts";
+import { differenceOf } from "../difference/differences.ts";
+import { type PairedPoint, type PrecisionTarget, runPaired } from "../difference/paired-run.ts";
+import type { PairedSystems } from "../difference/session.ts";
+import { simulatedCapacity } from "../where-it-holds/capacity.ts";
+import type { Simulator } from "../where-it-holds/simulator.ts";
+import { WHERE } from "./sides.ts";
+
+/** An estimate and its confidence interval, in SI units. */
+export type Bounds = Pick<Interval, "mean" | "low" | "high">;
+
+/** The index of the better side, or null if neither is. */
+export type Winner = 0 | 1 | null;
+
+export interface Duel {
+  readonly winner: Winner;
+  /** The estimate of each side, or null if it has no steady state. */
+  readonly simulated: readonly (Bounds | null)[];
+  /** Whether each side fails to serve its load. */
+  readonly overloaded: readonly boolean[];
+  /** The second side's value minus the first side's. */
+  readonly difference: Bounds | null;
+  readonly warnings: readonly (readonly Warning[])[];
+}
+
+const boundsOf = (interval: Bounds | undefined): Bounds | null =>
+  interval === undefined ? null : { mean: interval.mean, low: interval.low, high: interval.high };
+
+const lowerOf = (difference: Bounds | null): Winner =>
+  difference === null ? null : difference.low > 0 ? 0 : difference.high < 0 ? 1 : null;
+
+/**
+ * Compares latencies by paired runs, which are added until the difference has a clear sign. A side that serves
+ * its load beats one that does not.
+ * @param precision half-width, relative to the latency, at which a tie gets no more runs
+ */
+export async function latencyDuel(
+  on: Simulator,
+  points: readonly PointShape[],
+  reference: MeasureReference,
+  precision: number,
+): Promise<Duel> {
+  const { level } = on.context.settings;
+  const plans = points.map((point) => on.plan(point));
+  const runnable = plans.filter(({ system, workload }) => provenOverload(system, workload) === null);
+  const fails = ({ diagnosis: { state }, summaries, plan }: PairedPoint): boolean =>
+    state === "unstable" ||
+    state === "no answers" ||
+    (hasMeans(state) && isIncomplete(unservedShare(countRequests(summaries), plan.system), reference));
+  const estimate = (one: PairedPoint | undefined): Interval | undefined =>
+    one !== undefined && hasMeans(one.diagnosis.state) && !fails(one)
+      ? (one.control?.intervalOf(one.summaries, reference, level) ??
+        intervalOf(one.summaries, reference, level))
+      : undefined;
+  const differenceIn = ([a, b]: readonly (PairedPoint | undefined)[]): Interval | undefined =>
+    a && b && estimate(a) && estimate(b) ? differenceOf(a, b, reference, level) : undefined;
+  const targetsOf = (soFar: readonly PairedPoint[]): PrecisionTarget[] => {
+    const difference = differenceIn(soFar);
+    if (difference === undefined || lowerOf(difference) !== null) return [];
+    const floor = precision * Math.abs(estimate(soFar[0])?.mean ?? 0);
+    return [
+      { difference, targetHalfWidth: Math.max(floor, Math.abs(difference.mean) / 2, Number.MIN_VALUE) },
+    ];
+  };
+  const ran = runnable.length === 0 ? [] : await runPaired(runnable, on.context, targetsOf);
+  const sides = plans.map((plan): PairedPoint | undefined => ran[runnable.indexOf(plan)]);
+  const simulated = sides.map((one) => boundsOf(estimate(one)));
+  const overloaded = sides.map((one) => one === undefined || fails(one));
+  const difference = boundsOf(differenceIn(sides));
+  const survivor = ([0, 1] as const).find((i) => simulated[i] !== null && overloaded[1 - i]);
+  const warnings = sides.map((one, i) => (overloaded[i] || !one ? [] : warningsFor(one, [reference])));
+  return { winner: survivor ?? lowerOf(difference), simulated, overloaded, difference, warnings };
+}
+
+/** Compares capacities. A side wins if its whole interval lies above the other's. */
+export async function capacityDuel(
+  on: Simulator,
+  from: PairedSystems,
+  points: readonly PointShape[],
+): Promise<Duel> {
+  const [a, b] = await Promise.all(points.map((point) => simulatedCapacity(WHERE, on, from, point)));
+  const difference = { mean: b.mean - a.mean, low: b.low - a.high, high: b.high - a.low };
+  const lower = lowerOf(difference);
+  return {
+    winner: lower === null ? null : lower === 0 ? 1 : 0,
+    simulated: [a, b].map(boundsOf),
+    overloaded: [false, false],
+    difference,
+    warnings: [[], []],
+  };
+}

@@ -1,0 +1,223 @@
+/** Implements `Study.perRequest`: the load formulas of each role and the capacity, beside simulated values. */
+
+import { isRejection } from "../../core/errors.ts";
+import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
+import { type Count, ZERO } from "../../derive/counts.ts";
+import { limitsOf, mixed } from "../../derive/equations.ts";
+import { valuesAt } from "../../derive/evaluation.ts";
+import { call, countText, FormWriter } from "../../derive/expressions.ts";
+import { isExact } from "../../derive/forms.ts";
+import { type Formula, FormulaWriter } from "../../derive/formulas.ts";
+import { type RoleLoad, rolesAt } from "../../derive/load.ts";
+import { screen } from "../../derive/screening.ts";
+import { withNumbers } from "../../derive/shown-counts.ts";
+import { loadStructureOf, type RequestKind, type Structure } from "../../derive/structure.ts";
+import type { Subject } from "../../derive/subject.ts";
+import { saturationOf } from "../../measure/capacity/saturation.ts";
+import { resolutionOf } from "../../measure/capacity/saturation-search.ts";
+import { DEFAULT_TOLERANCE } from "../../measure/comparison/comparison.ts";
+import { asResult, plotEstimates, type Result } from "../../views/common.ts";
+import { columnUnit, digits, intervalText, signedPercent, TextTable } from "../../views/tables/text-table.ts";
+import { QUANTITIES, simulatedWork, type WorkQuantity } from "./role-work.ts";
+
+/** One quantity per request at the busiest node of a role, or the capacity of the system in requests per second. */
+export interface PerRequestRow {
+  readonly role: string;
+  readonly quantity: WorkQuantity | "capacity";
+  /** The derived formula and its value. Both are null if there is no formula. */
+  readonly formula: Formula | null;
+  readonly predicted: number | null;
+  /** The simulated value, with its 95% confidence interval. */
+  readonly simulated: { readonly mean: number; readonly low: number; readonly high: number };
+  /** (simulated − predicted)/predicted. */
+  readonly error: number | null;
+}
+
+/** The result of `Study.perRequest`. */
+export type PerRequest = Result<PerRequestRow> & { readonly title: string };
+
+/** An expression over the symbols of a derivation, and whether its counts are exact. */
+type Expression = readonly [text: string, exact: boolean];
+
+function expressionOf(
+  { screened, finder }: Structure,
+  load: RoleLoad | undefined,
+  name: WorkQuantity,
+): Expression {
+  if (load === undefined) return ["0", true];
+  const { cpu, egress, ingress } = load.busy;
+  if (name === "bytes sent" || name === "bytes received") {
+    const form = name === "bytes sent" ? egress : ingress;
+    return [new FormWriter(screened.subject, finder).bytes(form), isExact(form)];
+  }
+  // A node pays one of these costs for each message.
+  const costs = name === "messages sent" ? ["cpuSend", "cpuReply"] : ["cpuReceive", "cpuRequest"];
+  const counts: Count[] = name === "disk writes" ? [load.syncs] : costs.flatMap((cost) => cpu[cost] ?? []);
+  return [
+    (counts.length > 0 ? counts : [ZERO]).map(countText).join(" + "),
+    counts.every((count) => count.isExact),
+  ];
+}
+
+function rowOf(
+  structure: Structure | null,
+  expression: Expression | null,
+  row: Pick<PerRequestRow, "role" | "quantity" | "simulated">,
+): PerRequestRow {
+  if (structure === null || expression === null)
+    return { ...row, formula: null, predicted: null, error: null };
+  const { predicted } = valuesAt(structure, { predicted: expression[0] }, structure.screened.subject.at, 0);
+  const error = predicted > 0 ? row.simulated.mean / predicted - 1 : null;
+  return { ...row, formula: new FormulaWriter(structure).formula(...expression), predicted, error };
+}
+
+function roleExpression(structure: Structure, role: string, name: WorkQuantity): Expression {
+  const of = ({ alone, saturated }: RequestKind): Expression =>
+    expressionOf(
+      structure,
+      (alone ?? saturated).roles.find((one) => one.role === role),
+      name,
+    );
+  return [mixed(structure, (kind) => of(kind)[0]), of(structure.write)[1]];
+}
+
+function capacityRow({ system, workload }: Subject, structure: Structure | null): PerRequestRow {
+  const saturation = saturationOf(system, workload);
+  const { capacity: mean } = saturation;
+  const margin = mean * Math.hypot(resolutionOf(saturation), saturation.margin ?? 0);
+  const rates =
+    structure === null ? [] : limitsOf(structure, ({ saturated }) => saturated).map(({ rate }) => rate);
+  const exact =
+    structure?.write.saturated.roles.every(({ busy }) => Object.values(busy).every(isExact)) ?? false;
+  const simulated = { mean, low: mean - margin, high: mean + margin };
+  return rowOf(
+    structure,
+    rates.length === 0 || saturation.limit === null ? null : [call("min", rates), exact],
+    {
+      role: "system",
+      quantity: "capacity",
+      simulated,
+    },
+  );
+}
+
+/** Explains the rows whose formulas miss. */
+function missesIn(rows: readonly PerRequestRow[]): string[] {
+  const misses = rows.filter(({ error }) => Math.abs(error ?? 0) > DEFAULT_TOLERANCE);
+  return [
+    ...(rows.some(({ quantity, formula }) => quantity === "capacity" && formula === null) &&
+    rows[0].formula !== null
+      ? [
+          "a lock, a window, or a timer limits the capacity, so it does not follow from these counts; sweep with measure=capacity for its model",
+        ]
+      : []),
+    ...(misses.some(({ quantity }) => quantity !== "capacity")
+      ? [
+          "some counts differ, because the formulas omit heartbeats, conflicts, and the batches and group commits that form at this rate, and because a role's busiest node may differ between reads and writes",
+        ]
+      : []),
+    ...(misses.some(({ quantity }) => quantity === "capacity")
+      ? [
+          "the capacity differs, because its formula has only CPUs, links, disks, and workers, with full batches; trust the simulated value",
+        ]
+      : []),
+  ];
+}
+
+function tableOf(
+  rows: readonly PerRequestRow[],
+  structure: Structure | null,
+  warnings: readonly Warning[],
+): TextTable {
+  const cells = rows.map(({ role, quantity, formula, predicted, simulated, error }) => [
+    role,
+    quantity === "capacity" ? "capacity [1/s]" : quantity,
+    intervalText(simulated, columnUnit("one", [])),
+    predicted === null ? "" : digits(predicted),
+    error === null ? "" : signedPercent(error),
+    formula === null ? "" : `${formula.exact ? "" : "≈ "}${formula.text}`,
+  ]);
+  const used = new Set(rows.flatMap(({ formula }) => formula?.text.match(/[\p{L}_]+/gu) ?? []));
+  const symbols = Object.values(structure === null ? {} : new FormulaWriter(structure).symbols).filter(
+    ({ text }) => used.has(text),
+  );
+  const headings = ["role", "per request", "simulated", "predicted", "error", "derived formula"];
+  return new TextTable(
+    headings.map((heading, i) => (i < 2 || i === 5 ? { heading, align: "left" } : { heading })),
+    cells,
+    rows,
+    [
+      "± 95% confidence intervals, at the busiest node of each role. Messages include those of clients. Bytes omit packet headers, and those besides the payload are in units of h.",
+      ...(rows.some(({ formula }) => formula?.exact === false)
+        ? ["Formulas with ≈ hold only for this number of nodes."]
+        : []),
+      ...(symbols.length === 0
+        ? []
+        : [`Symbols: ${symbols.map(({ text, meaning }) => `${text} ${meaning}`).join("; ")}.`]),
+      ...warnings.map(({ message }) => `Warning: ${message}.`),
+    ],
+  );
+}
+
+/** A protocol whose formulas cannot be derived still gets its simulated values. */
+export async function perRequestOf(subject: Subject): Promise<PerRequest> {
+  const obstacles: string[] = [];
+  const ifPossible = async <Value>(compute: () => Value | Promise<Value>): Promise<Value | null> => {
+    try {
+      return await compute();
+    } catch (error) {
+      if (!isRejection(error)) throw error;
+      obstacles.push(error.message);
+      return null;
+    }
+  };
+  const workAt = await simulatedWork(subject);
+  const general = await ifPossible(() => loadStructureOf(screen(subject)));
+  const structure = general && (withNumbers(general) ?? general);
+  const roles = rolesAt(subject, subject.at);
+  const quantities = QUANTITIES.filter((name) => name !== "disk writes" || subject.system.disk !== null);
+  const rows = [...new Set(roles)].flatMap((role) => {
+    const nodes = roles.flatMap((name, node) => (name === role ? [node] : []));
+    return quantities.map((quantity) => {
+      const { mean, low, high } = workAt(nodes, quantity);
+      return rowOf(structure, structure && roleExpression(structure, role, quantity), {
+        role,
+        quantity,
+        simulated: { mean, low, high },
+      });
+    });
+  });
+  const capacity = await ifPossible(() => capacityRow(subject, structure));
+  if (capacity !== null) rows.push(capacity);
+  const isOverloaded =
+    "rate" in subject.workload.arrivals &&
+    subject.workload.arrivals.rate >= (capacity?.simulated.mean ?? Number.NaN);
+  const overload = "the rate exceeds the capacity, so the simulated counts are too low";
+  const warnings: Warning[] = [
+    ...(isOverloaded ? [warningOf("above-capacity", overload)] : []),
+    ...[...obstacles, ...missesIn(rows)].map((message): Warning => warningOf("formula-caveat", message)),
+  ];
+  const { title } = subject;
+  const sent = rows.filter(({ quantity }) => quantity.startsWith("messages"));
+  return asResult(
+    { title, rows },
+    {
+      rows,
+      warnings,
+      table: () => tableOf(rows, structure, warnings),
+      plot: () =>
+        plotEstimates({
+          title: `${title}: messages per request`,
+          name: "role",
+          metric: { name: "messages per request" },
+          entries: sent.map(({ role, quantity, simulated }) => [
+            `${role}, ${quantity.split(" ")[1]}`,
+            simulated,
+          ]),
+          model: sent.flatMap(({ predicted: y }, x) => (y === null ? [] : [{ x, y }])),
+          warnings,
+        }),
+    },
+  );
+}

@@ -1,0 +1,103 @@
+/** Counts the work per request at each role in a simulation of the user's own system. */
+import { mean } from "simple-statistics";
+import { DomainError } from "../../core/errors.ts";
+import type { SpaceTime, TraceMessage } from "../../core/trace.ts";
+import { summarized } from "../../derive/forms.ts";
+import { busiestAmong } from "../../derive/load.ts";
+import type { Subject } from "../../derive/subject.ts";
+import { runTimeLimit } from "../../measure/planning/plan.ts";
+import { defaultLengths } from "../../measure/planning/run-lengths.ts";
+import { seedOfRun } from "../../runs/seeds.ts";
+import { simulateRun } from "../../simulation/timed/run.ts";
+import { type Interval, replicationInterval } from "../../statistics/interval.ts";
+
+export const QUANTITIES = [
+  "messages sent",
+  "messages received",
+  "bytes sent",
+  "bytes received",
+  "disk writes",
+] as const;
+export type WorkQuantity = (typeof QUANTITIES)[number];
+type Work = Record<WorkQuantity, number>;
+
+const RUNS = 5;
+/** A run is shortened to about this many messages, because all of them are recorded. */
+const MAX_MESSAGES = 100_000;
+
+/** Sums each node's work. Messages include those of clients, and bytes only what crosses the network. */
+function workIn({ messages, spans, from, to }: SpaceTime, { header, at }: Subject): Work[] {
+  const { nodes } = at.shape;
+  // A trace gives a request and its reply the size of the value, which only one of them carries.
+  const sizeOf = (message: TraceMessage): number => {
+    if (Math.max(message.from, message.to) < nodes) return message.bytes;
+    if (message.sent === message.arrived) return 0;
+    return header + message.bytes * (message.to >= nodes ? at.reads : Number(message.kind === "write"));
+  };
+  const work = Array.from(
+    { length: nodes },
+    () => Object.fromEntries(QUANTITIES.map((name) => [name, 0])) as Work,
+  );
+  const add = (node: number, name: WorkQuantity, amount: number): void => {
+    if (node < nodes) work[node][name] += amount;
+  };
+  for (const message of messages) {
+    const bytes = sizeOf(message);
+    add(message.from, "messages sent", 1);
+    add(message.from, "bytes sent", bytes);
+    if (message.arrived === null) continue;
+    add(message.to, "messages received", 1);
+    add(message.to, "bytes received", bytes);
+  }
+  for (const span of spans)
+    if (span.kind === "writes" && span.from >= from && span.from < to) add(span.process, "disk writes", 1);
+  return work;
+}
+
+/**
+ * Simulates the system. Returns a function that estimates a quantity per request at the busiest of some nodes.
+ *
+ * @throws DomainError if a run does not finish
+ */
+export async function simulatedWork(
+  subject: Subject,
+): Promise<(nodes: readonly number[], name: WorkQuantity) => Interval> {
+  const { protocol, system, workload } = subject;
+  let { warmUp, operations } = defaultLengths(system, workload);
+  const maxSeconds = runTimeLimit({ system, workload, operations }, warmUp) ?? Number.POSITIVE_INFINITY;
+  const pilot = simulateRun(protocol, system, workload, {
+    seed: subject.seed,
+    operations: Math.min(200, operations),
+    maxSeconds,
+  });
+  const affordable = Math.ceil(MAX_MESSAGES / (2 + pilot.messages.sent / pilot.operations.issued));
+  operations = Math.min(operations, Math.max(20, affordable));
+  warmUp = Math.min(warmUp, 4 * operations);
+  const runs: { work: Work[]; requests: number }[] = [];
+  for (let run = 0; run < RUNS; run++) {
+    await subject.pause();
+    const options = {
+      seed: seedOfRun(subject.seed, "", run),
+      warmUp,
+      operations,
+      maxSeconds,
+      history: "off",
+    } as const;
+    // The first pass finds the measured window, and the second records it.
+    const { load } = simulateRun(protocol, system, workload, options);
+    if (load === null || load.to === load.from)
+      throw new DomainError(
+        `derive ${protocol.name}: the work per request needs a steady stream of requests`,
+      );
+    const { trace } = simulateRun(protocol, system, workload, {
+      ...options,
+      record: { from: load.from, to: load.to },
+    });
+    runs.push({ work: workIn(trace as SpaceTime, subject), requests: operations - 1 });
+  }
+  return (nodes, name) => {
+    const at = (some: readonly number[]): number[] =>
+      runs.map(({ work, requests }) => mean(some.map((node) => work[node][name])) / requests);
+    return replicationInterval(at(busiestAmong(nodes, (node) => summarized(at([node]), true))), 0.95);
+  };
+}

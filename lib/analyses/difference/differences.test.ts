@@ -1,0 +1,20 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { copies, run } from "../../measure/diagnosis/runs.fixture.ts";
+import { near } from "../../models/queueing/checks.fixture.ts";
+import { differenceOf } from "./differences.ts";
+import type { PairedPoint } from "./paired-run.ts";
+
+const withoutFailures = (ok: number): PairedPoint =>
+  ({ summaries: copies(2, run({ ok })), control: null }) as PairedPoint;
+
+test("if no run saw a failure, each point's own upper bound limits the difference on one side", () => {
+  const reference = { measure: "failedShare", statistic: "mean" };
+  const { mean, low, high } =
+    differenceOf(withoutFailures(500), withoutFailures(50), reference, 0.95) ?? assert.fail("no difference");
+  // With no failure in n requests, the upper bound p solves (1 − p)^n = 0.025, and the lower bound is 0.
+  const upperBound = (requests: number): number => 1 - 0.025 ** (1 / requests);
+  assert.equal(mean, 0);
+  near(low, -upperBound(1000));
+  near(high, upperBound(100));
+});

@@ -1,0 +1,138 @@
+/** Estimates the difference in a metric between two points simulated with common random numbers. */
+
+import { countsOf, intervalOf, isResult, sampleOf } from "../../measure/estimation/estimates.ts";
+import { openIn, requestsIn } from "../../measure/estimation/requests.ts";
+import { latencyValues, scalarValues } from "../../measure/estimation/run-values.ts";
+import type { RunSummary } from "../../measure/estimation/task.ts";
+import {
+  isLatency,
+  type MeasureReference,
+  quantileOfLabel,
+  SCALAR_NAMES,
+  type ScalarName,
+  SHARE_NAMES,
+} from "../../measure/metrics/metrics.ts";
+import { readRecoveryMetric, timeName } from "../../simulation/recovery-metric-names.ts";
+import { BucketCounts } from "../../statistics/bucket-counts.ts";
+import { LatencyHistogram } from "../../statistics/histogram.ts";
+import { type PairedInterval, pairedDifference, replicationInterval } from "../../statistics/interval.ts";
+import { Moments } from "../../statistics/moments.ts";
+import { widenedByParts } from "../../statistics/parts-spread.ts";
+import { quantileValues } from "../../statistics/quantile-values.ts";
+import { adjustDifferences } from "./adjusted-differences.ts";
+import type { PairedPoint } from "./paired-run.ts";
+
+/** Returns a metric's value in a single run, or NaN if the run had nothing to measure. */
+export function valueIn(summary: RunSummary, { measure, statistic }: MeasureReference): number {
+  const p = quantileOfLabel(statistic);
+  if (p !== undefined) {
+    const sample = sampleOf(summary, measure);
+    return sample === undefined ? Number.NaN : countsOf(sample).quantile(p);
+  }
+  if (isLatency(measure)) return summary.latencies[measure].moments.mean;
+  if ((SHARE_NAMES as string[]).includes(measure)) {
+    const events = measure === "failedShare" ? summary.failed : summary.unknown + openIn(summary);
+    return events / requestsIn(summary);
+  }
+  if ((SCALAR_NAMES as string[]).includes(measure)) return summary.scalars[measure as ScalarName];
+  const value = summary.own[measure] ?? summary.own[timeName(measure)] ?? Number.NaN;
+  // A run that never recovered has an infinite recovery time, and counts as 1 toward the "never" fraction.
+  const isNever = readRecoveryMetric(measure)?.never === true && !Number.isNaN(value);
+  return isNever ? Number(value === Number.POSITIVE_INFINITY) : value;
+}
+
+/** Returns one value per run, such that their mean estimates the metric. */
+function valuesOf(summaries: readonly RunSummary[], reference: MeasureReference): readonly number[] {
+  const { measure, statistic } = reference;
+  const p = quantileOfLabel(statistic);
+  if (p === undefined && isLatency(measure)) return latencyValues(summaries, measure);
+  if ((SCALAR_NAMES as string[]).includes(measure)) return scalarValues(summaries, measure as ScalarName);
+  const samples = summaries.flatMap((one) => sampleOf(one, measure) ?? []);
+  if (p === undefined || samples.length < summaries.length)
+    return summaries.map((one) => valueIn(one, reference));
+  const counted = samples.map(({ histogram }) => BucketCounts.fromJSON(histogram));
+  return quantileValues(counted, p);
+}
+
+const isConstant = (values: readonly number[]): boolean => values.every((value) => value === values[0]);
+
+/** Relative allowance for floating-point error, for when the control variates explain all of the variance. */
+const ROUNDING = 1e-9;
+
+/**
+ * Returns the confidence interval of a metric at `b` minus the metric at `a`, from paired runs.
+ * @returns undefined if any run had nothing to measure
+ */
+export function differenceOf(
+  a: PairedPoint,
+  b: PairedPoint,
+  reference: MeasureReference,
+  level: number,
+): PairedInterval | undefined {
+  const { measure, statistic } = reference;
+  const isUnpaired = ({ summaries }: PairedPoint): boolean =>
+    isResult(summaries, measure) || summaries.some((run) => sampleOf(run, measure)?.negative);
+  if (statistic !== "mean" && [a, b].some(isUnpaired)) return unpaired(a, b, reference, level);
+  const [before, after] = [a, b].map(({ summaries }) => valuesOf(summaries, reference));
+  if (![...before, ...after].every(Number.isFinite)) return undefined;
+  const paired = pairedDifference(after, before, level);
+  if (isConstant(before) && isConstant(after)) {
+    // The paired interval has no width, although a rare event may only have failed to occur.
+    const { low, high } = unpaired(a, b, reference, level) ?? paired;
+    return widened(paired, low, high);
+  }
+  const differences = after.map((value, i) => value - before[i]);
+  if (differences.every((value) => value === 0)) return paired;
+  const interval = withControlVariates(a, b, reference, differences, paired);
+  // Histograms resolve values to about 0.1%.
+  const isQuantile = quantileOfLabel(reference.statistic) !== undefined;
+  const rounding = isQuantile ? LatencyHistogram.relativeError : ROUNDING;
+  const margin = rounding * (Math.abs(before[0]) + Math.abs(after[0]));
+  return widened(interval, interval.low - margin, interval.high + margin);
+}
+
+/**
+ * Applies control variates to a paired difference if they remove enough variance. If the method of batch
+ * means gives a wider confidence interval, the adjusted interval is widened to match.
+ */
+function withControlVariates(
+  a: PairedPoint,
+  b: PairedPoint,
+  reference: MeasureReference,
+  differences: readonly number[],
+  paired: PairedInterval,
+): PairedInterval {
+  const adjusted = adjustDifferences(a, b, reference, differences);
+  if (adjusted === null) return paired;
+  const { values, parts } = adjusted;
+  const { level } = paired;
+  const interval = replicationInterval(values, level);
+  const left = 1 - paired.varianceReduction;
+  const variance = Moments.of(differences).variance;
+  const varianceReduction = variance === 0 ? 0 : 1 - (left * Moments.of(values).variance) / variance;
+  return {
+    ...(parts === null ? interval : widenedByParts(interval, parts, level)),
+    varianceReduction,
+  };
+}
+
+/** Bounds a difference by the separate confidence intervals of the two points. */
+function unpaired(
+  a: PairedPoint,
+  b: PairedPoint,
+  reference: MeasureReference,
+  level: number,
+): PairedInterval | undefined {
+  const [one, other] = [a, b].map(({ summaries }) => intervalOf(summaries, reference, level));
+  if (one === undefined || other === undefined) return undefined;
+  const [mean, low, high] = [other.mean - one.mean, other.low - one.high, other.high - one.low];
+  const halfWidth = one.halfWidth + other.halfWidth;
+  return { mean, low, high, halfWidth, level, n: one.n, varianceReduction: 0 };
+}
+
+const widened = (interval: PairedInterval, low: number, high: number): PairedInterval => ({
+  ...interval,
+  low,
+  high,
+  halfWidth: (high - low) / 2,
+});

@@ -1,0 +1,82 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { defaultModels } from "../../scenario/default-models.ts";
+import { scenario } from "../../scenario/scenario.ts";
+import { slow } from "../../slow.fixture.ts";
+import { study } from "../../study/study.ts";
+import { columnsOf } from "../../views/export/columns.ts";
+import { withReleasedModels } from "../../views/export/released-models.ts";
+import { predict } from "./comparison.ts";
+
+const RUN = { seed: 1, workers: 1, progress: false, operations: 1000, maxRuns: 5 } as const;
+
+for (const system of ["raft", "epaxos", "chain"])
+  slow(`the client percentiles of ${system} across regions are predicted within 1%`, async () => {
+    const settings = { testbed: "regions", rate: "50/s", measure: "clientLatency.p50,clientLatency.p99" };
+    const { rows } = await study(scenario(system, settings)).run(RUN);
+    const close = rows[0].comparisons.filter(
+      ({ measure, error }) => measure.includes(".") && Math.abs(error ?? 1) < 0.01,
+    );
+    assert.equal(close.length, 2);
+  });
+
+slow("client percentiles are predicted if the clients' links have jitter", async () => {
+  const settings = { clients: "node 1", rtt: "exponential(mean=1 ms)", measure: "clientLatency.p99" };
+  const { rows } = await study(scenario("raft", settings)).run(RUN);
+  const found = rows[0].comparisons.find(({ measure }) => measure === "clientLatency.p99");
+  assert.ok(Math.abs(found?.error ?? 1) < 0.1, String(found?.error));
+});
+
+for (const [system, model] of [
+  ["etcd", "leaderCommitLatency"],
+  ["quorum-store", "consistencyPrice"],
+  ["two-phase-commit", "twoPhaseCommitLatency"],
+])
+  slow(`exports of ${system} keep the columns of ${model}`, async () => {
+    const subject = study(scenario(system));
+    const cellsOf = async (one: typeof subject) =>
+      columnsOf(withReleasedModels(await one.run(RUN)))
+        .filter(({ name }) => name.startsWith(`${model}_commitLatency`))
+        .map(({ values }) => values.slice());
+    const cells = await cellsOf(subject);
+    assert.equal(cells.length, 3);
+    assert.deepEqual(cells, await cellsOf(subject.compareWith(model)));
+  });
+
+slow("a model's capacity is found without its latencies, which take minutes near saturation", () => {
+  const described = scenario("multi-raft", { testbed: "regions" });
+  const one = { point: {}, system: described.system(), workload: described.workload() };
+  const [capacity] = defaultModels([one], ["capacity"]).flatMap((spec) =>
+    spec.map.flatMap(({ reference, output }) =>
+      reference.measure === "capacity" ? (predict(spec, one).outputs?.[output] ?? []) : [],
+    ),
+  );
+  assert.ok(capacity > 20_000 && capacity < 30_000, String(capacity));
+});
+
+test("a default model predicts the same for shared hardware and for equal overrides of every node", () => {
+  const predicted = (settings: Record<string, string>): unknown => {
+    const described = scenario("raft", { rate: 200, ...settings });
+    const one = { point: {}, system: described.system(), workload: described.workload() };
+    const { outputs, notRepresented } = predict(defaultModels([one])[0], one);
+    return [outputs?.commitLatency, notRepresented.includes("unequal machines")];
+  };
+  const machines = (nodes: number[]): string =>
+    nodes.map((node) => `node ${node}: fsync=5 ms, bandwidth=100 Mbit/s, cpuSend=9 us`).join("; ");
+  const shared = predicted({ fsync: "5 ms", bandwidth: "100 Mbit/s", cpuSend: "9 us" });
+  assert.deepEqual(predicted({ machine: machines([0, 1, 2]) }), shared);
+});
+
+slow("a slow follower is an omission only if the quorum would be faster with its vote", () => {
+  const isOmitted = (settings: Record<string, string>): boolean => {
+    const described = scenario("raft", { rate: 200, ...settings });
+    const one = { point: {}, system: described.system(), workload: described.workload() };
+    return predict(defaultModels([one])[0], one).notRepresented.includes("unequal machines");
+  };
+  const [near, far] = [1, 2].map((node) => `node ${node}: cpuReceive=200 us`);
+  assert.equal(isOmitted({ machine: far }), false);
+  assert.equal(isOmitted({ machine: far, rate: "6000/s" }), false);
+  assert.equal(isOmitted({ machine: far, rtts: "1 ms,20 ms" }), false);
+  assert.equal(isOmitted({ machine: near, rtts: "1 ms,20 ms" }), true);
+  assert.equal(isOmitted({ machine: "node 2: fsync=1 ms", fsync: "5 ms" }), true);
+});

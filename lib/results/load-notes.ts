@@ -1,0 +1,49 @@
+/** Explains how the load of a result's rows was set. */
+import { longestRtt } from "../core/spec/longest-rtt.ts";
+import type { WorkloadSpec } from "../core/spec/system.ts";
+import type { Note } from "../core/warning.ts";
+import { CAPACITY_HINT } from "../measure/metrics/metrics.ts";
+import type { StudyRow } from "./row.ts";
+
+/** Round-trip time from which sites count as far apart, in seconds. */
+const FAR = 5e-3;
+
+export function loadNotes(rows: readonly StudyRow[]): Note[] {
+  const notes: Note[] = [];
+  if (rows.some(({ limitedBy }) => limitedBy !== undefined))
+    notes.push({
+      code: "capacity",
+      brief: "Capacity is the peak rate at any latency",
+      text: "Capacity is the peak rate of successful requests, at any latency, in separate runs; its interval includes the resolution of the search",
+    });
+  else if (new Set(rows.flatMap(({ workload }) => workload.load?.capacity ?? [])).size > 1)
+    notes.push({
+      code: "load",
+      brief: "Equal loads are different rates",
+      text: "Load is a fraction of each point's own measured capacity, so equal loads are different rates",
+    });
+  const isUneven = ({ system, workload: { arrivals, clients } }: StudyRow): boolean =>
+    arrivals.process === "closed" &&
+    arrivals.clients > 1 &&
+    clients.length > 1 &&
+    longestRtt(system.network, "sites") > FAR;
+  if (rows.some((row) => row.comparisons.length > 0 && row.warmUp > 0 && isUneven(row)))
+    notes.push({
+      code: "uneven-users",
+      text: "Near users send more requests, so the mean latency per request is below the mean over sites",
+    });
+  return notes;
+}
+
+/** Relative difference up to which a throughput counts as equal to the offered rate. */
+const SAME_RATE = 0.1;
+
+type Throughput = readonly [workload: WorkloadSpec, state: string | null, mean: number | undefined];
+
+/** Returns a note if the main metric is the throughput, and every row only repeats its offered rate. */
+export function offeredRateNotes(main: string | undefined, rows: readonly Throughput[]): Note[] {
+  const keepsUp = ([{ arrivals }, state, throughput = 0]: Throughput): boolean =>
+    state === "steady" && "rate" in arrivals && Math.abs(throughput / arrivals.rate - 1) <= SAME_RATE;
+  const text = `Throughput equals the offered rate here; ${CAPACITY_HINT}`;
+  return main === "throughput" && rows.every(keepsUp) ? [{ code: "offered-rate", text }] : [];
+}

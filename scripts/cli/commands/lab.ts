@@ -1,0 +1,117 @@
+/** `protolab lab`: serves the browser workbench until Ctrl-C. */
+import { spawn } from "node:child_process";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { DomainError, UsageError, unknownName } from "../../../lib/core/errors.ts";
+import { queryOf, STORIES } from "../../../lib/lab/explore/stories.ts";
+import { startLab } from "../../../lib/lab/server/server.ts";
+import type { Pages } from "../../../lib/lab/site/pages.ts";
+import { pagesWith } from "./site.ts";
+import type { Terminal } from "./terminal.ts";
+
+export interface LabFlags {
+  /** False with `--no-open`. */
+  readonly open: boolean;
+  readonly port?: string;
+  /** Whether to open the notebook as an app, with its code hidden. */
+  readonly app?: true;
+  /** The ID of the story to open first. */
+  readonly story?: string;
+}
+
+const SOURCE_FILE = /\.[cm]?[jt]s$/;
+
+/** Whether an argument names a source file instead of a folder or a notebook. */
+const isSourceFile = (given: string): boolean =>
+  SOURCE_FILE.test(given) && !statSync(given, { throwIfNoEntry: false })?.isDirectory();
+
+/**
+ * Returns a line for each file in the folder that defines a protocol or a simulation. The files are not loaded,
+ * because the workbench runs no code without being asked.
+ */
+function protocolHints(folder: string): string[] {
+  const definesProtocol = (file: string): boolean => {
+    try {
+      return /\b(?:defineProtocol|simulation)[(<]/.test(readFileSync(file, "utf8"));
+    } catch {
+      return false;
+    }
+  };
+  return readdirSync(folder)
+    .map((name) => join(folder, name))
+    .filter((file) => SOURCE_FILE.test(file) && definesProtocol(file))
+    .map((file) => `To explore your own protocol, run: npx protolab lab ${file}\n`);
+}
+
+/** Returns the folder to serve and, if `given` is a notebook, the page to open first. */
+function resolveTarget(given: string, isApp: boolean): { readonly folder: string; readonly first?: string } {
+  if (!given.endsWith(".ipynb") || !existsSync(given)) {
+    if (isApp)
+      throw new UsageError(
+        `lab: --app needs a notebook, got ${given}; run npx protolab lab FILE.ipynb --app`,
+      );
+    return { folder: isSourceFile(given) ? dirname(given) : given };
+  }
+  const page = isApp ? "app" : "notebook";
+  return { folder: dirname(given), first: `/${page}?path=${encodeURIComponent(basename(given))}` };
+}
+
+/** Returns the address of a story's page. */
+function storyPage(id: string): string {
+  const story = STORIES.find((one) => one.id === id);
+  if (story !== undefined) return `/explore?${queryOf(story)}`;
+  throw unknownName(
+    "lab",
+    "story",
+    id,
+    STORIES.map((one) => one.id),
+  );
+}
+
+/** Serves the workbench. `given` is a folder of notebooks, or a notebook or protocol file to open first. */
+export async function lab(terminal: Terminal, given: string, flags: LabFlags): Promise<number> {
+  const port = flags.port === undefined ? {} : { port: readPort(flags.port) };
+  const target = resolveTarget(given, flags.app === true);
+  const story = flags.story === undefined ? {} : { first: storyPage(flags.story) };
+  const { names, build } = await pagesWith(isSourceFile(given) ? [given] : [], target.folder);
+  const first = names.length === 0 ? {} : { first: `/explore?system=${names[0]}` };
+  let pages: Promise<Pages> | undefined;
+  const getPages = (): Promise<Pages> => {
+    pages ??= build().catch((error: unknown) => {
+      pages = undefined;
+      throw error;
+    });
+    return pages;
+  };
+  // Bundle a user's file before the server starts, so that a failure ends the command.
+  if (names.length > 0) await getPages();
+  const server = await startLab({ ...target, ...first, ...story, ...port, pages: getPages });
+  const hints = names.length === 0 ? protocolHints(target.folder) : [];
+  terminal.out(`Workbench: ${server.address}\n${hints.join("")}Press Ctrl-C to stop.\n`);
+  if (flags.open) openBrowser(server.address);
+  getPages().catch((error: Error) => terminal.err(`protolab: ${error.message}\n`));
+  await new Promise<void>((resolve) => {
+    if (terminal.signal.aborted) resolve();
+    else terminal.signal.addEventListener("abort", () => resolve(), { once: true });
+  });
+  await server.close();
+  return 0;
+}
+
+function readPort(text: string): number {
+  const port = Number(text);
+  if (text.trim() === "" || !Number.isInteger(port) || port < 0 || port > 65_535)
+    throw new DomainError(`lab: --port must be an integer from 0 to 65535, got ${text}`);
+  return port;
+}
+
+/** Opens the default browser. Failures are ignored, because the address has already been printed. */
+function openBrowser(address: string): void {
+  const [program, ...words] = {
+    darwin: ["open"],
+    win32: ["rundll32", "url.dll,FileProtocolHandler"],
+  }[process.platform as string] ?? ["xdg-open"];
+  const child = spawn(program, [...words, address], { stdio: "ignore", detached: true });
+  child.on("error", () => {});
+  child.unref();
+}

@@ -1,0 +1,58 @@
+/** `protolab site`: exports the Explore page, its stories, and notebooks as a static website. */
+import { UsageError } from "../../../lib/core/errors.ts";
+import { type Pages, readyPages } from "../../../lib/lab/site/pages.ts";
+import type { Terminal } from "./terminal.ts";
+
+export interface SiteFlags {
+  readonly notebook: readonly string[];
+  readonly protocol?: readonly string[];
+}
+
+/**
+ * Returns the workbench's pages. Building the pages loads all models and takes a few seconds, so the pages are
+ * rebuilt only if they are stale.
+ */
+export async function madePages(): Promise<Pages> {
+  return readyPages() ?? (await (await import("../../../lib/lab/site/build-pages.ts")).buildPages());
+}
+
+/**
+ * Loads and validates the user's protocol files.
+ *
+ * @param folder the folder in which exported notebooks run
+ * @returns the protocols' names, and a function that builds the pages with them
+ * @throws DataError or UsageError if a file cannot be loaded, or Explore cannot show its protocol or model
+ */
+export async function pagesWith(
+  paths: readonly string[],
+  folder: string,
+): Promise<{ readonly names: readonly string[]; readonly build: () => Promise<Pages> }> {
+  if (paths.length === 0) return { names: [], build: madePages };
+  const { protocolArgument } = await import("./protocol-argument.ts");
+  const { loadUserModule } = await import("../../../lib/runs/code/user-module.ts");
+  const { addOwnSystem, withOwnSystems } = await import("../../../lib/lab/explore/own-system.ts");
+  const own: ReturnType<typeof addOwnSystem>[] = [];
+  for (const path of paths) {
+    const exports = await loadUserModule(path);
+    const name = await protocolArgument(path);
+    if (own.some(({ system }) => system.id === name))
+      throw new UsageError(`${path}: another file already defines the protocol ${name}; rename one of them`);
+    own.push(addOwnSystem({ path, name, exports }, folder));
+  }
+  return {
+    names: own.map(({ system }) => system.id),
+    build: async () => withOwnSystems(await madePages(), own),
+  };
+}
+
+export async function site(terminal: Terminal, folder: string, flags: SiteFlags): Promise<number> {
+  const { build } = await pagesWith(flags.protocol ?? [], ".");
+  const { writeSite } = await import("../../../lib/lab/site/site.ts");
+  const { files, fixed } = await writeSite(folder, { notebooks: flags.notebook, pages: await build() });
+  for (const { notebook, why } of fixed)
+    terminal.err(`protolab: ${notebook} needs Node, so its page has no sliders: ${why}\n`);
+  terminal.out(
+    `Wrote ${files.length} pages and the manual to ${folder}. Open ${folder}/index.html, or copy the folder to any web host.\n`,
+  );
+  return 0;
+}

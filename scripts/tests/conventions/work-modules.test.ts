@@ -1,0 +1,15 @@
+/**
+ * Checks that every function run on workers is in `WORK_MODULES`. Otherwise, remote workers and the built
+ * package would lack it.
+ */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { WORK_MODULES } from "../../../lib/runs/code/work-modules.ts";
+import { sources } from "./sources.ts";
+
+test("the modules that define worker tasks match WORK_MODULES", () => {
+  const named = sources("lib")
+    .filter(({ path }) => !path.endsWith(".test.ts"))
+    .flatMap(({ text }) => [...text.matchAll(/^ {2}module: "(lib\/[^"]+)",$/gm)].map(([, module]) => module));
+  assert.deepEqual(new Set(named), new Set(WORK_MODULES));
+});

@@ -1,0 +1,100 @@
+/**
+ * Checks that a saved calibration keeps its format and finds its system in later versions.
+ *
+ * `experiments.json` has the digests that a release gave to each of its systems under `SETUPS`. Never regenerate it.
+ */
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import type { ParameterTable } from "../../../lib/core/settings/parameters.ts";
+import { defineProtocol, scenario, study } from "../../../lib/index.ts";
+import { sampleFiles } from "../../../lib/input/sample-files.fixture.ts";
+import { redefining } from "../../../lib/protocols/registry.ts";
+import { isExperiment } from "../../../lib/results/fitted-experiment.ts";
+import { readCalibration } from "../../../lib/scenario/settings/calibration.ts";
+import { savable } from "../../../lib/views/export/calibration-file.ts";
+
+const STORED = join("data", "golden", "stored");
+/** A system without clients, or one that a testbed cannot place, has a digest only for the first. */
+const SETUPS = [{}, { testbed: "lan", users: 8, fsync: "1 ms" }];
+const RUN = { seed: 1, workers: 1, progress: false, runs: 5, operations: 50, warmUp: 5 };
+
+const digestsOf = (release: string): Record<string, number[]> =>
+  JSON.parse(readFileSync(join(STORED, release, "experiments.json"), "utf8"));
+
+function isRecognized(name: string, settings: object, digest: number): boolean {
+  const made = study(scenario(name, settings as never));
+  const [system, workload] = [made.systemAt({}), made.workloadAt({})];
+  const experiment = { protocol: system.protocol, nodes: system.network.placement.length, digest };
+  return isExperiment({ metric: "throughput", experiment }, { system, workload });
+}
+
+test("every released system is still recognized by the digest that its release stored", () => {
+  for (const release of ["b19407f", "faf54f4"]) {
+    const lost = Object.entries(digestsOf(release)).filter(([name, digests]) =>
+      digests.some((digest, i) => !isRecognized(name, SETUPS[i], digest)),
+    );
+    assert.deepEqual(
+      lost.map(([name]) => name),
+      [],
+      `calibrations of ${release} lose their fitted points; a shared setting at its default must add no field to a spec`,
+    );
+  }
+});
+
+test("a later setting that the user changed makes another experiment", () => {
+  const [, digest] = digestsOf("b19407f")["raft"];
+  assert.deepEqual(
+    [{ durableReplies: false }, { durableReplies: true }, { preVote: true }].map((changed) =>
+      isRecognized("raft", { ...SETUPS[1], ...changed }, digest),
+    ),
+    [true, false, false],
+  );
+});
+
+test("a user's protocol keeps its fitted point when it gains a setting, but not when a default changes", async () => {
+  const time = (value: number) =>
+    ({ dimension: "time", min: 0, default: value, meaning: "CPU time" }) as const;
+  const defined = (parameters: ParameterTable) =>
+    redefining(async () =>
+      defineProtocol({
+        name: "growing",
+        parameters,
+        boot: () => ({}),
+        request(_node, operation, context) {
+          context.compute(Number(context.settings.work) + Number(context.settings.extra ?? 0));
+          context.reply(operation, operation.id);
+        },
+        messages: {},
+      }),
+    );
+  const first = { work: time(0.001), spare: time(1) };
+  const { calibrations } = await study(scenario(await defined(first), { rate: "1/s" }))
+    .calibrate("work", { commitLatency: "2 ms" })
+    .run(RUN);
+  const calibration = await calibrations.save(sampleFiles()(""));
+  const pointsWith = async (parameters: ParameterTable, axes: Record<string, number[]>): Promise<unknown> => {
+    const later = study(scenario(await defined(parameters), { rate: "1/s", calibration }));
+    return (await later.sweep(axes).run(RUN)).calibrations[0].points;
+  };
+  assert.deepEqual(await pointsWith({ extra: time(0), ...first }, { extra: [0, 0.001] }), [{ extra: 0 }]);
+  assert.deepEqual(await pointsWith({ ...first, spare: time(2) }, { rate: [1] }), []);
+});
+
+test("only a fit with distributions is saved as format 2, and a newer format is refused", async () => {
+  const fits = ["calibration", "varying-calibration"].flatMap((name) =>
+    readCalibration(join(STORED, "faf54f4", `${name}.json`)),
+  );
+  const file = await savable(fits).save(sampleFiles()(""));
+  const text = readFileSync(file, "utf8");
+  assert.deepEqual(
+    JSON.parse(text).map(({ format }: { readonly format: number }) => format),
+    [1, 2],
+  );
+  assert.deepEqual(readCalibration(file), fits);
+  assert.throws(
+    () => readCalibration(text.replace('"format": 2', '"format": 3')),
+    /written by a newer version/,
+  );
+});

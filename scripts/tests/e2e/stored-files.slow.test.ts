@@ -1,0 +1,243 @@
+/**
+ * Checks that files written by released versions can still be read in full. They must never be regenerated.
+ *
+ * `data/golden/stored` was written by the first release (commit 67cb453). It holds a study's folder without its
+ * charts and report, a complete and a truncated journal, and an executed notebook. Its subfolder `8065473` has
+ * that release's result and journal of the same study, an imported deployment, and a testbed file. `b19407f` has a
+ * calibration, and the list of written files from its folder. `faf54f4` has calibrations with and without a
+ * distribution, and the result of a user's simulation. Both have `experiments.json`, for `stored-calibrations.slow.test.ts`.
+ */
+import assert from "node:assert/strict";
+import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import type { Calibration } from "../../../lib/core/spec/calibration.ts";
+import { removeIfUnedited } from "../../../lib/files/output-folder.ts";
+import { WRITTEN_FILES } from "../../../lib/files/written-files.ts";
+import { readDataFile } from "../../../lib/input/data-file.ts";
+import type { RunSummary } from "../../../lib/measure/estimation/task.ts";
+import { notebookText, parseNotebook, readNotebook } from "../../../lib/notebook/notebook-file.ts";
+import { notebookReport } from "../../../lib/notebook/report/report.ts";
+import { readJournal, storedRunAt } from "../../../lib/runs/journal.ts";
+import { scenario } from "../../../lib/scenario/scenario.ts";
+import { readStoredResult } from "../../../lib/study/stored-result.ts";
+import { study } from "../../../lib/study/study.ts";
+import { defaultFigures } from "../../../lib/views/plots/result-figure-set.ts";
+import { runCli } from "../../cli/cli.ts";
+import { recordingTerminal } from "../../cli/commands/recording-terminal.ts";
+
+const STORED = join("data", "golden", "stored");
+const LATER = join(STORED, "8065473");
+const SHORT = { seed: 1, workers: 1, progress: false, runs: 5, operations: 200, warmUp: 20 };
+const folder = mkdtempSync(join(tmpdir(), "protolab-stored-"));
+after(() => rmSync(folder, { recursive: true }));
+
+type Json = Record<string, unknown>;
+const readJson = (path: string): Json => JSON.parse(readFileSync(path, "utf8")) as Json;
+
+/** Asserts that `now` has every field of `before`, with the same value. Extra fields are allowed. */
+function holds(now: unknown, before: unknown, path: string): void {
+  if (before === null || typeof before !== "object") {
+    assert.deepEqual(now, before, path);
+    return;
+  }
+  assert.ok(now !== null && typeof now === "object", `${path} is gone`);
+  for (const [name, value] of Object.entries(before)) {
+    assert.ok(Object.hasOwn(now, name), `${path}.${name} is gone`);
+    holds((now as Json)[name], value, `${path}.${name}`);
+  }
+}
+
+test("a stored result keeps all its rows, settings, comparisons, figures, and provenance", () => {
+  const path = join(STORED, "study", "result.json");
+  const result = readStoredResult(path);
+  const { format, ...now } = JSON.parse(JSON.stringify(result)) as Json;
+  assert.equal(format, 1);
+  holds(now, readJson(path), "result");
+  assert.deepEqual(Object.keys(defaultFigures(result)), [
+    "commitLatency",
+    "comparison-leaderCommitLatency",
+    "attribution",
+  ]);
+  const { started, ended, workers } = readJson(join(STORED, "study", "provenance.json"));
+  assert.deepEqual(
+    [result.facts.started.toISOString(), result.facts.ended.toISOString(), result.facts.workers],
+    [started, ended, workers],
+  );
+  assert.match(result.table().toString(), /200 +1 KiB +11\.132 ± 0\.012 .* agrees/);
+});
+
+test("export writes the same tables as the release did", async () => {
+  const before = join(STORED, "study");
+  const terminal = recordingTerminal();
+  const words = ["export", before, "--out", folder, "--formats", "csv,parquet"];
+  assert.equal(await runCli(words, terminal), 0, terminal.written.err);
+  const [old, now] = [before, folder].map((where) => readDataFile(join(where, "rows.csv")));
+  for (const [i, column] of old.columns.entries()) {
+    const at = now.columns.indexOf(column);
+    assert.ok(at >= 0, `column ${column} is gone`);
+    const cells = (table: typeof old, place: number) => table.rows.map((row) => row.cells[place]);
+    assert.deepEqual(cells(now, at), cells(old, i), column);
+  }
+  const columns = readJson(join(folder, "columns.json")) as unknown as Json[];
+  // A column's description may change, but its name, type, and unit may not.
+  for (const { meaning, ...column } of readJson(join(before, "columns.json")) as unknown as Json[]) {
+    const same = columns.find(({ name }) => name === column["name"]);
+    holds(same, column, `columns.json: ${column["name"]}`);
+    assert.equal(typeof same?.["meaning"], typeof meaning);
+  }
+  const provenance = (where: string): string => readFileSync(join(where, "provenance.json"), "utf8");
+  assert.equal(provenance(folder), provenance(before));
+});
+
+test("a result with a missing field or a newer format is rejected with a specific message", () => {
+  const stored = readJson(join(STORED, "study", "result.json"));
+  const path = join(folder, "result.json");
+  const refuse = (value: unknown, message: RegExp): void => {
+    writeFileSync(path, JSON.stringify(value));
+    assert.throws(() => readStoredResult(path), { name: "DataError", message });
+  };
+  for (const field of Object.keys(stored)) {
+    const { [field]: _, ...less } = stored;
+    refuse(less, new RegExp(`result\\.json:1: must be a study result with the field ${field}, got `));
+  }
+  const [first, { seen: _, ...second }] = stored["rows"] as Json[];
+  refuse({ ...stored, rows: [first, second] }, /must be a study result with the field rows\[1\]\.seen, got /);
+  refuse(
+    { ...stored, format: 2 },
+    /result\.json: format must be at most 1, got 2: this file was written by a newer version of Protolab$/,
+  );
+  refuse({ ...stored, format: "new" }, /result\.json: format must be a whole number >= 1, got "new"$/);
+  writeFileSync(path, JSON.stringify(stored));
+  writeFileSync(join(folder, "columns.json"), '[{ "format": 2, "name": "rate" }]');
+  assert.throws(() => readStoredResult(path), {
+    message: /columns\.json: format must be at most 1, got 2/,
+  });
+});
+
+test("a stored journal yields every run that was completely written", () => {
+  const seen = ["whole", "cut"].map((name) => {
+    const path = join(STORED, `${name}.journal`);
+    const { places, damaged, isCut } = readJournal(path, null);
+    const all = [...places.values()].map((place) => storedRunAt(path, place));
+    const ended = all.map((one) => {
+      assert.ok(one.is === "done");
+      const { ok, latencies } = one.value as RunSummary;
+      assert.equal(latencies.commitLatency.moments.count, ok);
+      return ok;
+    });
+    return [all.length, damaged, isCut, ended.reduce((sum, ok) => sum + ok, 0)];
+  });
+  assert.deepEqual(seen, [
+    [20, 0, false, 1500],
+    [6, 0, true, 600],
+  ]);
+});
+
+test("a study resumes from a released journal without altering its existing bytes", async () => {
+  const journal = join(folder, "cut.journal");
+  copyFileSync(join(STORED, "cut.journal"), journal);
+  const terminal = recordingTerminal();
+  const words = ["sweep", join(STORED, "study.ts"), "--journal", journal, "--quiet", "--json"];
+  assert.equal(await runCli(words, terminal), 0, terminal.written.err);
+  assert.equal((JSON.parse(terminal.written.out) as Json)["complete"], true);
+  assert.match(
+    terminal.written.err,
+    /^(?:\S.*cut\.journal: 6 runs from another version of the simulator will be repeated, because results may differ; the journal keeps both versions\n)?$/,
+  );
+  const before = readFileSync(join(STORED, "cut.journal"), "latin1");
+  assert.ok(readFileSync(journal, "latin1").startsWith(before));
+});
+
+test("a stored notebook keeps its outputs, shows them in its report, and is rewritten unchanged", () => {
+  const path = join(STORED, "executed.ipynb");
+  const notebook = readNotebook(path);
+  assert.equal(notebookText(notebook), readFileSync(path, "utf8"));
+  const outputs = notebook.cells.map((cell) => (cell.cell_type === "code" ? cell.outputs.length : null));
+  assert.deepEqual(outputs, [null, 0, 0, 0, 1, 1, 2, null]);
+  const page = notebookReport(notebook, { folder: STORED });
+  for (const text of [
+    "Finding 1: a write takes 11.1 ms.",
+    "A write on three nodes",
+    "How long does a write take?",
+  ])
+    assert.ok(page.includes(text), text);
+  const later = { ...notebook, metadata: { ...notebook.metadata, protolab: { format: 2 } } };
+  assert.throws(() => parseNotebook(notebookText(later), "later.ipynb"), {
+    name: "DataError",
+    message:
+      /^later\.ipynb:\d+: format must be at most 1, got 2: this file was written by a newer version of Protolab$/,
+  });
+});
+
+test("a result of version 0.1.0 keeps its rows and warnings, and its journal of format 2 keeps its runs", () => {
+  const path = join(LATER, "result.json");
+  holds(JSON.parse(JSON.stringify(readStoredResult(path))), readJson(path), "result");
+  const journal = join(LATER, "whole.journal");
+  const { places, damaged, isCut } = readJournal(journal, null);
+  const done = [...places.values()].filter((place) => storedRunAt(journal, place).is === "done");
+  assert.deepEqual([done.length, damaged, isCut], [20, 0, false]);
+});
+
+test("a stored deployment and a stored testbed give the latencies that the release simulated", async () => {
+  const warmUp = { rule: "fixed", operations: 20 } as const;
+  const short = { operations: 200, warmUp, minReplications: 5, maxReplications: 5 };
+  const stored = [
+    [scenario(join(LATER, "shop.json"), { rate: "5/s" }), 0.1564152947219339],
+    [scenario("raft", { testbed: join(LATER, "testbed.json") }), 0.004624070391547521],
+  ] as const;
+  for (const [definition, released] of stored) {
+    const { rows } = await study(definition).run({ seed: 1, workers: 1, progress: false, ...short });
+    const mean = rows[0].measures["clientLatency"]?.mean ?? Number.NaN;
+    assert.ok(Math.abs(mean / released - 1) < 1e-9, `${definition.title}: ${mean} s`);
+  }
+});
+
+test("calibrations of versions 0.3.0 and 0.4.0 give the values that they were fitted to, at their fitted points", async () => {
+  const light = { rate: "10/s", rtt: "1 ms" };
+  const stored = [
+    ["b19407f/calibration.json", { users: 8, rtt: "1 ms" }],
+    ["faf54f4/calibration.json", { users: 8, rtt: "1 ms" }],
+    ["faf54f4/varying-calibration.json", light],
+  ] as const;
+  for (const [name, settings] of stored) {
+    const calibration = join(STORED, name);
+    const [{ format: _, ...fit }] = readJson(calibration) as unknown as (Calibration & Json)[];
+    const cluster = study(scenario("raft", { ...settings, calibration }));
+    const measured = await cluster.run({ ...SHORT, measure: fit.metric });
+    assert.deepEqual([...measured.calibrations], [fit], name);
+    assert.equal(measured.records()[0].estimate?.toPrecision(9), fit.simulated.toPrecision(9), name);
+    const swept = await cluster.sweep({ nodes: [3, 5] }).run({ ...SHORT, measure: fit.metric });
+    assert.deepEqual(swept.calibrations[0].points, [{ nodes: 3 }], name);
+    assert.deepEqual(
+      swept.records().map(({ fitted }) => fitted),
+      [true, undefined],
+      name,
+    );
+  }
+});
+
+test("a result of version 0.4.0 keeps its distributions, its computed column, and its protocol's metric", () => {
+  const path = join(STORED, "faf54f4", "result.json");
+  const result = readStoredResult(path);
+  holds(JSON.parse(JSON.stringify(result)), readJson(path), "result");
+  const [{ measures }] = readJson(path)["rows"] as { readonly measures: Record<string, { mean: number }> }[];
+  assert.equal(result.record({ servers: 1 }, "stay").estimate, measures["stay"].mean);
+  assert.match(String(result.table()), /doubled \[ms\] +stay \[ms\].*\n.*\n +1 +29 ± 13 +14\.3 ± 6\.3 /);
+  // The simulation is not defined here, so the curves can only come from the field `kept`.
+  assert.match(result.cdfPlot({ y: "stay" }).caption, /250 simulated samples/);
+});
+
+test("a list of written files of version 0.3.0 still tells Protolab's files from edited ones", () => {
+  const own = mkdtempSync(join(folder, "listed-"));
+  const file = join(own, "calibration.json");
+  const text = readFileSync(join(STORED, "b19407f", "calibration.json"), "utf8");
+  const kept = [`${text} `, text].map((content) => {
+    copyFileSync(join(STORED, "b19407f", "protolab-files.json"), join(own, WRITTEN_FILES));
+    writeFileSync(file, content);
+    removeIfUnedited(file);
+    return existsSync(file);
+  });
+  assert.deepEqual(kept, [true, false]);
+});

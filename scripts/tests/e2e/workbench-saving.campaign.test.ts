@@ -1,0 +1,227 @@
+/** Tests in a real browser that Save writes what the page shows, and that unsaved work survives. */
+import assert from "node:assert/strict";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, describe, test } from "node:test";
+import fc from "fast-check";
+import type { Page } from "playwright-core";
+import { sized } from "../../../lib/cases.fixture.ts";
+import {
+  type CellState,
+  cellAt,
+  inFile,
+  kernelIsReady,
+  newEditor,
+  onPage,
+  openEditor,
+  press,
+  run,
+  save,
+  write,
+  writeCells,
+} from "./editor.fixture.ts";
+import { choose, LabInBrowser, skip } from "./lab.fixture.ts";
+
+let lab: LabInBrowser;
+const pathOf = (name: string): string => join(lab.folder, name);
+
+const serverIsDown = (page: Page): Promise<unknown> =>
+  page.waitForSelector('.kernel:has-text("not responding")');
+
+async function restartServer(page: Page): Promise<void> {
+  await lab.restart(async () => void (await serverIsDown(page)));
+  await kernelIsReady(page);
+}
+
+/** Closes a tab as a user does. Returns true if it asked first. */
+async function close(page: Page): Promise<boolean> {
+  let hasAsked = false;
+  page.on("dialog", (dialog) => {
+    hasAsked = true;
+    void dialog.accept();
+  });
+  await Promise.all([page.waitForEvent("close"), page.close({ runBeforeUnload: true })]);
+  return hasAsked;
+}
+
+async function restore(page: Page): Promise<void> {
+  const isDrop = (method: string): boolean => method === "DELETE";
+  await Promise.all([
+    page.waitForResponse((reply) => isDrop(reply.request().method())),
+    press(page, "Restore"),
+  ]);
+}
+
+/** Does something that must leave the cells as they are. */
+async function unchangedBy(page: Page, act: () => Promise<unknown>): Promise<void> {
+  const shown = async (): Promise<string[][]> =>
+    (await onPage(page)).map(([source, output]) => [source, output]);
+  const before = await shown();
+  await act();
+  await kernelIsReady(page);
+  assert.deepEqual(await shown(), before);
+}
+
+/** The steps of a sequence. The first cell sets `k`, and each other cell multiplies it, or is empty. */
+const STEPS: Readonly<Record<string, (page: Page, at: number, value: number) => Promise<unknown>>> = {
+  edit: (page, at, value) => write(page, at, at === 0 ? `const k = ${value}; k` : `k * ${value}`),
+  empty: (page, at) => write(page, Math.max(1, at), ""),
+  add: async (page, at, value) => {
+    await cellAt(page, at).press("b");
+    await page.keyboard.insertText(`k * ${value}`);
+  },
+  run: (page, at) => run(page, at),
+  save: (page) => save(page),
+  reload: (page) => unchangedBy(page, () => page.reload()),
+  restart: (page) => unchangedBy(page, () => restartServer(page)),
+};
+/** The steps of one round, which a seed shuffles. */
+const ROUND = [...Object.keys(STEPS), "edit", "edit", "run", "run", "run", "run", "reload"];
+
+/** Checks each output without a mark against arithmetic. */
+function assertMarked(cells: readonly CellState[], steps: string): void {
+  const numberIn = (source: string): number => Number(/\d+/.exec(source)?.[0]);
+  const k = numberIn(cells[0][0]);
+  for (const [i, [source, output, isMarked]] of cells.entries())
+    if (output !== "" && !isMarked)
+      assert.equal(Number(output), i === 0 ? k : k * numberIn(source), `${source} after ${steps}`);
+}
+
+describe("saving in the workbench", { skip }, () => {
+  before(async () => {
+    lab = await LabInBrowser.start();
+  });
+  after(async () => {
+    await lab?.end();
+    assert.deepEqual(lab.wrong, []);
+  });
+
+  for (let seed = 1; seed <= sized(2, 25); seed++)
+    test(`sequence ${seed} of edit, run, save, reload, and restart ends with a file that equals the page`, async () => {
+      const name = `sequence-${seed}.ipynb`;
+      const page = await newEditor(lab, name, { a: "const k = 2; k", b: "k * 3", c: "k * 5" });
+      await run(page, 2);
+      const rounds = fc.sample(fc.shuffledSubarray(ROUND, { minLength: ROUND.length }), {
+        seed,
+        numRuns: sized(1, 3),
+      });
+      const steps = [...rounds.flat(), "save"];
+      const picks = fc.sample(fc.noBias(fc.nat(999)), { seed, numRuns: steps.length });
+      for (const [i, step] of steps.entries()) {
+        const before = readFileSync(pathOf(name), "utf8");
+        await STEPS[step](page, picks[i] % (await page.locator(".cell").count()), 7 + i);
+        const [cells, done] = [await onPage(page), steps.slice(0, i + 1).join(", ")];
+        assertMarked(cells, done);
+        if (step !== "save") assert.equal(readFileSync(pathOf(name), "utf8"), before, done);
+        else assert.deepEqual(inFile(pathOf(name)), cells, done);
+      }
+      assert.equal(await close(page), false);
+    });
+
+  test("after a restart, Save writes the page's outputs, and marks those of a run that the restart cut off", async () => {
+    const page = await newEditor(lab, "restart.ipynb", { a: "6 * 7" });
+    await run(page, 0);
+    await save(page);
+    await write(page, 0, "6 * 9");
+    await run(page, 0);
+    const endless = 'console.log("begun"); await new Promise(() => setInterval(() => {}, 50))';
+    for (const code of ["1 + 1", endless]) {
+      await choose(page, "+ Code");
+      await page.keyboard.insertText(code);
+      await page.keyboard.press("Control+Enter");
+    }
+    await page.waitForSelector('.outputs:has-text("begun")');
+    await restartServer(page);
+    await save(page);
+    const expected = [
+      ["6 * 9", "54", false],
+      ["1 + 1", "2", false],
+      [endless, "begun", true],
+    ];
+    assert.deepEqual([await onPage(page), inFile(pathOf("restart.ipynb"))], [expected, expected]);
+    await page.close();
+  });
+
+  test("a closed tab's work is offered after a restart and a rename, with what was typed while the server was down", async () => {
+    const first = await newEditor(lab, "closed.ipynb", { a: "6 * 7", b: "1 + 1" });
+    const before = readFileSync(pathOf("closed.ipynb"), "utf8");
+    await write(first, 0, "6 * 9");
+    for (const at of [0, 1]) await run(first, at);
+    await lab.restart(async () => {
+      await serverIsDown(first);
+      await write(first, 1, "2 + 2");
+      assert.equal(await close(first), true);
+    });
+    const second = await openEditor(lab, "closed.ipynb");
+    assert.deepEqual(await onPage(second), inFile(pathOf("closed.ipynb")));
+    await press(second, "Rename");
+    await second.keyboard.type("renamed\n");
+    await second.waitForURL(/renamed/);
+    await restore(second);
+    const expected = [
+      ["6 * 9", "54", false],
+      ["2 + 2", "2", true],
+    ];
+    assert.deepEqual(await onPage(second), expected);
+    assert.equal(readFileSync(pathOf("renamed.ipynb"), "utf8"), before);
+    await save(second);
+    assert.deepEqual(inFile(pathOf("renamed.ipynb")), expected);
+    assert.equal(existsSync(pathOf(".protolab/recovery/renamed.ipynb")), false);
+    await second.close();
+  });
+
+  test("each tab keeps its own work, also from a run that outlasts it, and no save loses an outside edit", async () => {
+    const waits = 'import { existsSync as has } from "node:fs"; while (!has("go")); 6 * 9';
+    const file = pathOf("tabs.ipynb");
+    const [one, two] = [
+      await newEditor(lab, "tabs.ipynb", { a: "6 * 7" }),
+      await openEditor(lab, "tabs.ipynb"),
+    ];
+    await write(one, 0, waits);
+    await one.keyboard.press("Control+Enter");
+    await two.waitForSelector(".running");
+    await close(one);
+    writeFileSync(pathOf("go"), "");
+    await two.waitForSelector(".old:not(.running)");
+    await save(two);
+    assert.deepEqual(inFile(file), [["6 * 7", "54", true]]);
+    await two.close();
+
+    // The kernel has run this code, but the file's output is not from that run.
+    writeFileSync(
+      file,
+      readFileSync(file, "utf8").replace('"54"', '"42"').replace('"6 * 7"', JSON.stringify(waits)),
+    );
+    const outside = readFileSync(file, "utf8");
+    const three = await openEditor(lab, "tabs.ipynb");
+    await kernelIsReady(three);
+    assert.equal(await three.textContent(".count"), "saved");
+    await restore(three);
+    await three.waitForSelector('.count:text-is("[1]")');
+    await press(three, "Save");
+    await three.getByText("the file has changed").waitFor();
+    assert.equal(readFileSync(file, "utf8"), outside);
+    await press(three, "Save anyway");
+    await three.getByText("The previous file is now protolab-backups").waitFor();
+    assert.equal(readFileSync(pathOf("protolab-backups/1/tabs.ipynb"), "utf8"), outside);
+    assert.deepEqual(inFile(file), [[waits, "54", false]]);
+
+    await write(three, 0, "3");
+    await run(three, 0);
+    await close(three);
+    rmSync(file);
+    const four = await openEditor(lab, "tabs.ipynb");
+    assert.deepEqual(await onPage(four), [["3", "3", false]], "the work outlasts its file");
+    await four.close();
+  });
+
+  test("a draft of version 0.4.0 is offered", async () => {
+    writeCells(pathOf("draft.ipynb"), { a: "1" });
+    const page = await openEditor(lab, "draft.ipynb");
+    const draft = JSON.stringify({ seen: "0", cells: [{ id: "a", type: "code", source: "2", tags: [] }] });
+    await page.evaluate(`localStorage.setItem("draft draft.ipynb", ${JSON.stringify(draft)})`);
+    await page.reload();
+    await restore(page);
+    assert.deepEqual(await onPage(page), [["2", "", false]]);
+  });
+});

@@ -1,0 +1,121 @@
+/** The law "capacity": the capacity found is the true one, 90% of it is stable, and 110% is not. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { scenario, simulation, study } from "protolab";
+import { sized } from "../../../lib/cases.fixture.ts";
+import { atLoad } from "../yardstick/situations.ts";
+import { scenarioOf } from "../yardstick/ways.ts";
+import { choices } from "./laws.fixture.ts";
+
+const QUIET = { runs: 5, workers: 1, progress: false } as const;
+
+/** The second stage limits the system to 1,000 requests per second, at which the first has the utilization `first`. */
+const stages = simulation(
+  "stages",
+  { visit: 0.5, first: 0.1, slots: 1, varies: true, way: ["arrivals", "background", "channel"], pauses: 0 },
+  (sim) => {
+    const { visit, first, slots, varies, way, pauses } = sim.settings;
+    const [cache, db] = [sim.resource("cache"), sim.resource("db", slots)];
+    const work = (ms: number): number => (varies ? sim.random.exponential(ms) : ms) / 1000;
+    const jobs = sim.channel("jobs");
+    for (let i = 0; i < slots; i++)
+      sim.spawn(function* () {
+        for (;;) {
+          yield* jobs.take();
+          yield* sim.sleep(work(slots / visit));
+        }
+      });
+    sim.spawn(function* () {
+      while (pauses > 0) {
+        yield* sim.sleep(4 * pauses);
+        db.slots = 0;
+        yield* sim.sleep(pauses);
+        db.slots = slots;
+      }
+    });
+    sim.arrivals(function* () {
+      yield* cache.use(work(first));
+      if (!sim.random.bernoulli(visit)) return;
+      if (way === "arrivals") yield* db.use(work(slots / visit));
+      else if (way === "channel") jobs.offer(1);
+      else sim.spawn(db.use(work(slots / visit)));
+    });
+  },
+);
+
+for (const visit of sized([0.1, 0.4], [0.01, 0.03, 0.1, 0.2, 0.4, 0.7, 1]))
+  for (const [index, way] of (
+    ["shipped", "handlers", "arrivals", "background", "channel"] as const
+  ).entries()) {
+    if (sized(visit > 0.1 && index !== 2, false)) continue;
+    test(`${way}: the capacity is within 5% if ${100 * visit}% of the requests visit the bottleneck`, async () => {
+      const seed = 1000 * visit + index;
+      const pick = choices(seed);
+      const shape = {
+        visit,
+        first: pick.of([0.1, 0.5, 0.8]),
+        slots: pick.of([1, 8]),
+        varies: pick.of([true, false]),
+      };
+      const at = (rate: number) =>
+        way === "shipped" || way === "handlers"
+          ? scenarioOf(way, atLoad({ visit, work: 0.001 / visit, front: 1e-4 }, rate / 1000))
+          : (scenario(stages, { ...shape, way, rate }) as ReturnType<typeof scenarioOf>);
+      const found = await study(at(100)).run({ ...QUIET, seed, operations: 100, measure: "capacity" });
+      const capacity = found.record({}, "capacity").estimate;
+      assert.ok(Math.abs(capacity / 1000 - 1) < 0.05, `${capacity} for ${JSON.stringify(shape)}`);
+      // At 90%, an M/M/1 queue needs about 400 visits for each independent sample.
+      const operations = Math.round(Math.max(3000 / visit, sized(0, 25_000)));
+      const lengths = { operations, warmUp: Math.round(operations / 5) };
+      const stateAt = async (load: number): Promise<string> =>
+        (await study(at(load * capacity)).run({ ...QUIET, seed, ...lengths })).rows[0].state;
+      assert.deepEqual([await stateAt(0.9), await stateAt(1.1)], ["steady", "unstable"]);
+    });
+  }
+
+test("a bottleneck in the background loses the time of its pauses", async () => {
+  const paused = scenario(stages, { way: "background", visit: 1, varies: false, pauses: 1.5, rate: 10 });
+  const { estimate } = (
+    await study(paused).run({ ...QUIET, seed: 1, operations: 100, measure: "capacity" })
+  ).record();
+  assert.ok(Math.abs(estimate / 800 - 1) < 0.05, String(estimate));
+});
+
+test("an overload in the background is not steady, even if a run visits it only 50 times", async () => {
+  for (let seed = 0; seed < sized(3, 20); seed++) {
+    const rare = study(scenario(stages, { visit: 0.01, varies: false, rate: 1100 })).sweep({
+      way: ["background", "channel"],
+    });
+    for (const { state } of (await rare.run({ ...QUIET, seed, operations: 5000 })).rows)
+      assert.notEqual(state, "steady");
+  }
+});
+
+test("work that starts late limits the capacity, and a buffer that is flushed does not", async () => {
+  const later = simulation("later", { rate: "5/s", after: "1 s", flushes: true }, (sim) => {
+    const [{ after, flushes }, buffer] = [sim.settings, sim.channel("buffer")];
+    const [front, back] = [sim.resource("front"), sim.resource("back")];
+    sim.spawn(function* () {
+      for (; flushes; buffer.drain()) yield* sim.sleep(after);
+    });
+    function* followUp() {
+      yield* sim.sleep(after);
+      yield* back.use(0.02);
+    }
+    sim.arrivals(function* () {
+      yield* front.use(0.005);
+      if (flushes) buffer.offer(1);
+      else sim.spawn(followUp);
+    });
+  });
+  const { rows } = await study(later)
+    .sweep({ after: sized([1, 22], [0.3, 1, 22, 60]), flushes: [true, false] })
+    .run({ ...QUIET, seed: 1, measure: "capacity" });
+  for (const { point, measures, key, warnings } of rows) {
+    assert.ok(
+      Math.abs(Number(measures.capacity?.mean) / (point.flushes ? 200 : 50) - 1) < 0.05,
+      `${key}: ${measures.capacity?.mean}`,
+    );
+    assert.deepEqual(warnings, [], key);
+  }
+});

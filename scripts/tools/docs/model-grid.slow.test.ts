@@ -1,0 +1,42 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { sized } from "../../../lib/cases.fixture.ts";
+import { productIndex } from "../../../lib/products/index.ts";
+import { protocolIndex } from "../../../lib/protocols/index.ts";
+import { type Cells, readCells } from "./cells.ts";
+import { GRID_FILE, gridPoints, predictionAt } from "./model-grid.ts";
+
+const recorded = readCells(GRID_FILE);
+
+test("the recorded grid has every point of every system on the default machines", () => {
+  const points = recorded.map(({ system, testbed, size, bandwidth, load, cpuExecute }) => ({
+    system,
+    testbed,
+    size,
+    bandwidth,
+    load,
+    cpuExecute,
+  }));
+  const isDefault = ({ testbed }: Cells): boolean => testbed === "none";
+  assert.deepEqual(points.filter(isDefault), gridPoints().filter(isDefault));
+  assert.deepEqual(
+    new Set(points.map(({ system }) => system)),
+    new Set([...protocolIndex.keys(), ...productIndex.keys()]),
+  );
+});
+
+test("the default models still give the recorded predictions", () => {
+  // Either stride meets every size, bandwidth, and load.
+  for (const cells of recorded.filter((_, i) => i % sized(19, 5) === 0))
+    assert.deepEqual({ ...cells, ...predictionAt(cells) }, cells);
+});
+
+test("with a cost of execution, every log is within 10% of its model at 70% load, or the cause is named", () => {
+  const points = recorded.filter(({ cpuExecute }) => cpuExecute !== "");
+  assert.equal(points.length, gridPoints().filter(({ cpuExecute }) => cpuExecute !== "").length);
+  // Mencius names the commands that wait for skipped slots.
+  for (const cells of points.filter(({ system, testbed }) => system !== "mencius" || testbed === "none")) {
+    const error = Number(cells.simulated) / Number(predictionAt(cells).predicted) - 1;
+    assert.ok(Math.abs(error) <= 0.1, `${Object.values(cells)}: ${error}`);
+  }
+});

@@ -1,0 +1,92 @@
+/** Divides the long-running tests into parts, and lists the parts that CI runs. */
+import { readFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { AT_FULL_SIZE } from "../../tests/e2e/small-notebooks.fixture.ts";
+import { type Batch, titleOf } from "./results.ts";
+import { CAMPAIGN, notebookFiles, testFiles } from "./test-files.ts";
+
+/** Test files that have one test per notebook. Each notebook is a part, whose name has the prefix given here. */
+const BY_NOTEBOOK: Readonly<Record<string, string>> = {
+  "scripts/tests/e2e/notebooks.campaign.test.ts": "",
+  "scripts/tests/e2e/other-parameters.campaign.test.ts": "other-parameters-",
+};
+const SMALL_NOTEBOOKS = "scripts/tests/e2e/small-notebooks.campaign.test.ts";
+
+/**
+ * Returns all long-running parts:
+ *
+ * - each `x.campaign.test.ts`, named `x`
+ * - each `x.test.ts` that has more cases than `npm test` runs (see `lib/cases.fixture.ts`), named `x.test`
+ * - each notebook
+ * - each folder of notebooks at a small size, named `small-notebooks/TOPIC`
+ */
+export function campaignParts(): Batch[] {
+  const hasMoreCases = (file: string): boolean => readFileSync(file, "utf8").includes('/cases.fixture.ts";');
+  const whole = testFiles()
+    .filter((file) => !(file in BY_NOTEBOOK) && file !== SMALL_NOTEBOOKS)
+    .filter((file) => file.endsWith(CAMPAIGN) || hasMoreCases(file))
+    .map((file) => ({ title: file.replace(CAMPAIGN, "").replace(/\.ts$/, ""), files: [file] }));
+  const notebooks = Object.entries(BY_NOTEBOOK).flatMap(([file, prefix]) =>
+    notebookFiles().map((name) => ({ title: prefix + name, files: [file], names: [`^${name}$`] })),
+  );
+  const topics = new Set(
+    notebookFiles().flatMap((name) => (AT_FULL_SIZE.includes(name) ? [] : dirname(name))),
+  );
+  const small = [...topics].map((topic) => ({
+    title: `small-${topic}`,
+    files: [SMALL_NOTEBOOKS],
+    names: [`^${topic}/[^/]+$`],
+  }));
+  return [...whole, ...notebooks, ...small];
+}
+
+/** The beginnings of the names of the parts that CI runs. The longest parts come first. */
+const IN_CI: readonly (string | RegExp)[] = [
+  // The installed package and the manual's examples
+  "scripts/tools/pack/installed",
+  "scripts/tools/docs/manual",
+  "scripts/tools/pack/formulas",
+  // `scripts/tools/pack/installed` runs `commit-latency` at full size.
+  "notebooks/start-here",
+  "small-notebooks",
+  "scripts/tools/pack/first-paper",
+  "scripts/tools/docs/editor-help",
+  // The names in the exports of every release
+  "scripts/tests/compatibility/exported-names",
+  // Pages in a browser
+  "scripts/tests/e2e/lab",
+  "scripts/tests/e2e/out-of-date",
+  "scripts/tests/e2e/workbench-controls",
+  "scripts/tests/e2e/workbench-saving",
+  "scripts/tests/e2e/workbench-tabs",
+  "lib/lab/app/",
+  "lib/lab/explore/every-system",
+  "lib/lab/server/",
+  "lib/charts/",
+  "lib/lab/site/in-page",
+  // Kernels, backends, and interrupted commands
+  "lib/notebook/",
+  "scripts/tests/e2e/notebook-command",
+  "scripts/tests/e2e/on-redis",
+  "scripts/tests/e2e/interruption",
+  "scripts/tests/e2e/full-disk",
+  // The recorded comparisons with published tables
+  "lib/evidence/published/",
+  // Each protocol's fuzzing, with its first seeds
+  /^lib\/protocols\/.+\/[\w-]+$/,
+  "lib/fuzzing/other-protocols",
+];
+
+/**
+ * Returns the parts that CI runs.
+ *
+ * @throws Error if an entry of the list matches no part, so that a renamed test cannot drop out unnoticed
+ */
+export function ciParts(all = campaignParts(), list = IN_CI): Batch[] {
+  const parts = list.flatMap((entry) => {
+    const found = all.filter((part) => part.files[0].endsWith(CAMPAIGN) && titleOf(part).search(entry) === 0);
+    if (found.length === 0) throw new Error(`test: ${entry} in the list for CI matches no test`);
+    return found;
+  });
+  return [...new Set(parts)];
+}
