@@ -24,6 +24,7 @@ import {
 import { drawAdjusted } from "./layout-adjust.ts";
 import { checkLayout, isStaticLayout, type LayoutChanges, mergeLayout } from "./layout-changes.ts";
 import { titleSize } from "./narrow.ts";
+import { inSiUnits } from "./si-input.ts";
 import { plotBox, viewOf } from "./svg/view.ts";
 import { escapeText, plainLines } from "./text.ts";
 import { watchInput } from "./watch-input.ts";
@@ -69,7 +70,7 @@ export function chart<Input extends FigureText>(
   given: Input,
   draw: (where: string, input: Framed<Input>) => Figure,
 ): Chart {
-  const input = withLayoutOptions(given);
+  const input = withLayoutOptions(inSiUnits(given));
   checkInput(where, input, keys);
   const text = frameText(where, withoutDefaultTitle(where, input));
   const {

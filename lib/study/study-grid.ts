@@ -1,6 +1,8 @@
 /** Describes a study: its definition, its points, and the system and workload at each point. */
 
 import { inspect } from "../charts/display-symbols.ts";
+import { withUnitTexts } from "../core/cell-units.ts";
+import { mapValues } from "../core/collections/records.ts";
 import { checkNames } from "../core/errors.ts";
 import { sharedRow } from "../core/settings/shared-settings.ts";
 import { NO_CLIENTS } from "../core/spec/no-clients.ts";
@@ -113,7 +115,15 @@ export abstract class StudyGrid<P extends PointShape> {
   }
 
   /** Returns a point with the settings that its scenario states or computes, in SI units. */
-  settingsAt(point: P): PointShape {
+  settingsAt(given: P): PointShape {
+    const texts = withUnitTexts(given);
+    const point =
+      texts === given
+        ? given
+        : (mapValues(
+            this.read(mapValues(texts, (one) => [one]) as never),
+            (one) => (one as unknown[])[0],
+          ) as P);
     const stated = Object.entries(this.definition.presets?.stated?.(point) ?? {});
     const read = stated.map(([name, value]) => [
       name,
@@ -128,7 +138,7 @@ export abstract class StudyGrid<P extends PointShape> {
     if (typeof system !== "function") return requireSpec("system", system, {});
     return requireSpec(
       "system",
-      callAtPoint("system", point, () => system(point)),
+      callAtPoint("system", point, () => system(withUnitTexts(point))),
       point,
     );
   }
@@ -139,7 +149,7 @@ export abstract class StudyGrid<P extends PointShape> {
     if (typeof workload !== "function") return requireSpec("workload", workload, {});
     return requireSpec(
       "workload",
-      callAtPoint("workload", point, () => workload(point)),
+      callAtPoint("workload", point, () => workload(withUnitTexts(point))),
       point,
     );
   }

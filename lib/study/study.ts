@@ -245,11 +245,12 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
     return fixed && ownAmong([...fixed, ...swept, ...designed]);
   }
 
-  /** Returns the user's protocols at the study's points. If a point is invalid, planning reports that. */
-  private builtProtocols(): OwnProtocol[] | undefined {
+  /** Returns the user's protocols at the study's points, with the start of any ranges. If a point is invalid, planning reports that. */
+  private builtProtocols(ranges?: unknown): OwnProtocol[] | undefined {
+    const starts = mapValues(isFields(ranges) ? ranges : {}, (range) => [range].flat()[0]);
     if (allOwnProtocols().length === 0 || gridSize(this.parts.factors) > MAX_BUILT) return undefined;
     return orElse([Error], undefined, () =>
-      ownAmong(this.points().map((point) => this.systemAt(point).protocol)),
+      ownAmong(this.points().map((point) => this.systemAt({ ...starts, ...point }).protocol)),
     );
   }
 
@@ -347,7 +348,10 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    * @throws UsageError for unknown options, or if no single model is given; DomainError for invalid ranges
    */
   whereItHolds(options: Seedless<ValidityOptions>): Promise<ValidityResult> {
-    return this.now(() => this.analyses.whereItHolds(options));
+    return this.now(
+      () => this.analyses.whereItHolds(withRowUnits(options)),
+      this.namedProtocols() ?? this.builtProtocols(options?.over),
+    );
   }
 
   /**
@@ -356,7 +360,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    * @throws UsageError unless the study sweeps two systems with the same workload
    */
   crossover(options: Seedless<CrossoverOptions>): Promise<CrossoverResult> {
-    return this.now(() => this.analyses.crossover(options));
+    return this.now(() => this.analyses.crossover(withRowUnits(options)));
   }
 
   /**
@@ -366,7 +370,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    * @throws DomainError if the system has no clients, or if its requests get no reply
    */
   derive(options: DeriveOptions = {}): Promise<Derivation> {
-    return this.now(() => this.analyses.derive(options));
+    return this.now(() => this.analyses.derive(withRowUnits(options)));
   }
 
   /**
@@ -376,7 +380,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    * @throws DomainError if the system has no steady stream of requests
    */
   perRequest(options: DeriveOptions = {}): Promise<PerRequest> {
-    return this.now(() => this.analyses.perRequest(options));
+    return this.now(() => this.analyses.perRequest(withRowUnits(options)));
   }
 
   /**
@@ -386,7 +390,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    * @throws UsageError for impossible constraints; DomainError if the protocol's requests wait for timers
    */
   place(options: PlaceOptions = {}): Promise<PlacementResult> {
-    return this.now(() => this.analyses.place(options));
+    return this.now(() => this.analyses.place(withRowUnits(options)));
   }
 
   protected get analyses(): StudyAnalyses {

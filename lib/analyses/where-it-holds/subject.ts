@@ -5,12 +5,13 @@ import { canonicalJson } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { ComparableModel, CompareSpec } from "../../measure/comparison/comparison.ts";
-import { inScope } from "../../measure/comparison/formula-scope.ts";
+import { firstAccepted, inScope, likelyScopes } from "../../measure/comparison/formula-scope.ts";
 import { readCompare } from "../../measure/comparison/read-compare.ts";
 import { statedModel } from "../../measure/comparison/stated-model.ts";
 import type { MeasureReference } from "../../measure/metrics/metrics.ts";
 import type { PointPlan } from "../../measure/planning/plan.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
+import { ownProtocols, withProtocols } from "../../protocols/registry.ts";
 import type { PairedSystems } from "../difference/session.ts";
 import { formulasFor } from "../sizing/formula.ts";
 import type { Requirement } from "../sizing/requirements.ts";
@@ -80,7 +81,12 @@ export function specOf(
   given: ComparableModel | string,
   units: Subject["units"] = {},
 ): CompareSpec {
-  const model = typeof given === "string" ? statedModel(given, units) : inScope(given, {});
+  const model =
+    typeof given === "string"
+      ? firstAccepted([ownProtocols(), ...likelyScopes(given)], (scope) =>
+          withProtocols(scope, () => statedModel(given, units)),
+        )
+      : inScope(given, {});
   if (typeof model?.evaluate !== "function" || typeof model.id !== "string")
     throw new UsageError(`${where}: model must be a model or the name of one, got ${show(given)}`);
   if (model.fromSystem === undefined && model.inputs === undefined)

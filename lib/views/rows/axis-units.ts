@@ -38,6 +38,11 @@ export interface ReadAxis {
 const unitOf = ({ unit, dimension = "one" }: Meaning): WrittenUnit =>
   unit ?? writtenUnit(SI_UNIT[dimension].replace(/^1$/, ""));
 
+/** Whether two units convert. A percentage and thousands are both plain numbers, but never the same quantity. */
+const areAlike = (a: WrittenUnit, b: WrittenUnit): boolean =>
+  a.dimension === b.dimension &&
+  !(a.dimension === "one" && ((a.factor ?? 1) - 1) * ((b.factor ?? 1) - 1) < 0);
+
 /** Returns a limit such as `"5 ms"`, or a list of them, as numbers on an axis. */
 export function limitOn(axis: ReadAxis, limit: unknown): unknown {
   const { unit } = axis;
@@ -54,7 +59,7 @@ function inWrittenUnit(
   unit: WrittenUnit,
 ): ReadAxis {
   const notes = new Set<string>();
-  const alike = Object.keys(stated).filter((name) => unitOf(stated[name]).dimension === unit.dimension);
+  const alike = Object.keys(stated).filter((name) => areAlike(unitOf(stated[name]), unit));
   const cellsOf = (row: Row): [string, unknown][] =>
     alike.flatMap((name) => {
       const from = meaningAt(row, name).unit ?? unitOf(stated[name]);
@@ -88,10 +93,18 @@ function inWrittenUnit(
 function checkAssumedUnit(
   rows: readonly Row[],
   name: string,
-  assumed: WrittenUnit,
+  assumed: WrittenUnit | undefined,
   isConverted: boolean,
 ): void {
-  const { kept, lost } = mapValues(unitsOfCells(rows, name), (units) =>
+  const all = unitsOfCells(rows, name);
+  if (assumed?.dimension === undefined) {
+    if (all.kept.length > 0)
+      console.error(
+        `plot: Warning: ${name} is in ${all.kept[0].text} only in some rows, and the others are drawn as they are`,
+      );
+    return;
+  }
+  const { kept, lost } = mapValues(all, (units) =>
     units.find(({ dimension, factor }) => dimension === assumed.dimension && factor !== assumed.factor),
   );
   if (kept !== undefined)
@@ -148,15 +161,14 @@ export function readAxis(rows: readonly Row[], names: readonly string[], request
   if (released !== undefined) return released;
   // Under `yDimension`, a column in the base unit is like any other in SI units.
   if (own?.dimension && !(request.dimension && own.factor === 1))
-    return inWrittenUnit(rows, stated, wanted?.dimension === own.dimension ? wanted : own);
+    return inWrittenUnit(rows, stated, wanted && areAlike(wanted, own) ? wanted : own);
   const texts = [`1 ${asked}`, ...limits.map(String)].filter(() => own === undefined);
   const known = [...Object.values(stated).map((meaning) => meaning.dimension), ...texts.map(dimensionOfText)];
   const dimension =
     request.dimension ?? known.find((one = "one") => one !== "one") ?? releasedDimension(rows, names, label);
   const unknown = names.filter((name) => (stated[name].dimension ?? stated[name].unit) === undefined);
   const assumed = dimension === undefined ? wanted : writtenUnit(SI_UNIT[dimension]);
-  if (assumed?.dimension)
-    for (const name of unknown) checkAssumedUnit(rows, name, assumed, dimension !== undefined);
+  for (const name of unknown) checkAssumedUnit(rows, name, assumed, dimension !== undefined);
   if (dimension === undefined)
     return {
       cells: [],

@@ -16,6 +16,7 @@ import {
   raft,
   readRows,
   scenario,
+  seriesFigure,
   simulation,
   study,
 } from "protolab";
@@ -120,6 +121,42 @@ test("a baseline may have a unit, and the label of transformed values replaces t
   assert.deepEqual(drawn(plot(read(CELLS), { x, y, baseline: { rtt: "500 us" } })), [1, 3.5]);
   const chart = plot(read(CELLS), { x, y, transform: (value) => value / 1000, yLabel: "Latency (ms)" });
   assert.deepEqual([chart.layout.yaxis?.title?.text, drawn(chart)], ["Latency (ms)", [0.6, 2.1]]);
+});
+
+test("rows serve as the points of a builder, as a selection, and as a study's point", (t) => {
+  const simulated = read("x,y\n1,600 us\n2,2 ms") as { x: number; y: number }[];
+  const figure = (y: object): unknown =>
+    drawn(seriesFigure({ x: { name: "n" }, y: { name: "lag", ...y }, series: [{ simulated }] }));
+  assert.deepEqual(
+    [figure({ dimension: "time" }), figure({})],
+    [
+      [0.6, 2],
+      [600, 2000],
+    ],
+  );
+  const [point] = read("rtt\n500 us");
+  assert.deepEqual(
+    drawn(plot(read("n,rtt,ops\n1,0.5 ms,7\n2,0.5 ms,8\n1,2 ms,9"), { x: "n", y: "ops", at: point })),
+    [7, 8],
+  );
+  const raft = study(scenario("raft"));
+  assert.deepEqual(
+    [raft.settingsAt(point).rtt, raft.systemAt(point).network],
+    [0.0005, raft.systemAt({ rtt: 0.0005 }).network],
+  );
+  const { mock } = t.mock.method(console, "error", () => {});
+  plot([...simulated, { x: 3, y: 0.002 }]);
+  assert.match(String(mock.calls[0]?.arguments), /y is in us only in some rows/);
+});
+
+slow("the point of a derivation may be a row", async () => {
+  const { rows } = await study(scenario("raft")).perRequest({
+    at: read("payload\n64 KiB")[0],
+    progress: false,
+  });
+  const sent = rows.find(({ role, quantity }) => role === "leader" && quantity === "bytes sent")?.simulated
+    ?.mean;
+  assert.ok(Math.abs(Number(sent) / (2 * 65_600) - 1) < 0.01, String(sent));
 });
 
 slow("an overlay refuses a metric to which its results give different units", async () => {

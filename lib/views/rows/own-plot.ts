@@ -1,5 +1,7 @@
 /** Charts rows that have no whole result behind them. */
+
 import type { Chart } from "../../charts/chart.ts";
+import { withUnitTexts } from "../../core/cell-units.ts";
 import { isFields, mapValues } from "../../core/collections/records.ts";
 import { UsageError } from "../../core/errors.ts";
 import { withOriginOf } from "../../results/record-origin.ts";
@@ -45,9 +47,9 @@ function withUnits(
     knees = [],
     target,
     transform,
-    at = {},
     baseline,
   } = options;
+  const at = withUnitTexts(options.at ?? {});
   const { xLabel = headings[x], yLabel = headings[y[0]] } = options;
   // A baseline makes ratios, so the label's unit is no longer that of the column.
   const label = baseline === undefined ? yLabel : undefined;

@@ -135,7 +135,10 @@ export class Roles {
     const first = isCrowded ? this.telling([...named, x], labels) : lines;
     const known = [x, ...named, ...repetitions, ...first];
     const numbers = this.telling(known, repeated);
-    const names = others.filter((name) => !hasSeries && this.isText(name) && !isTimestamp(rows, name));
+    const isLog = hasLines || this.varying.some((name) => isTimestamp(rows, name));
+    const names = others.filter(
+      (name) => !hasSeries && this.isText(name) && !isTimestamp(rows, name) && !(isLog && isAveraged(name)),
+    );
     const unique = this.telling([...known, ...numbers], names);
     if (unique.length > 0 && rows.length > SERIES_COLOURS.length)
       throw new UsageError(

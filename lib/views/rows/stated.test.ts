@@ -194,6 +194,8 @@ test("a log's column that no chart can hold is averaged, unless it alone would f
     latency: i % 4,
   }));
   assert.match(plot(seconds, { x: "kind", y: "latency" }).caption, /means of 26 rows that differ in second/);
+  const named = log((i) => `request ${i}`).map((row, i) => ({ ...row, id: `r${i}` }));
+  assert.deepEqual(along("y", plot(named, { x: "clients", y: "latency" })), ["latency", "5 17", "6 18"]);
   const grid = Array.from({ length: 28 }, (_, i) => ({
     site: i < 14 ? "a" : "b",
     nodes: i >> 1,

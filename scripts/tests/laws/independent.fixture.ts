@@ -124,6 +124,13 @@ const QUESTIONS: Readonly<Record<string, Question>> = {
     const settings = { payload: 1000, bandwidth: 8e6 };
     return [model({ ...settings, rtt: 0.001 }), model.plot({ ...settings, rtt: [0.001, 0.002] }).data];
   },
+  async "where equations hold for a system that a function builds"(_, between) {
+    const own = scenario(timed("searched"));
+    await between();
+    const built = study({ system: own.system, workload: own.workload, units: own.units } as never);
+    const search = { model: LAG, measure: "lag", over: { window: [0.01, 0.02] }, grid: 2, operations: 100 };
+    return String(await built.whereItHolds({ ...search, seed: 1, workers: 1, progress: false } as never));
+  },
   async "other analyses"(_, between) {
     const own = study(timed("analyzed"));
     await between();

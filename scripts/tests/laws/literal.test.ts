@@ -136,6 +136,9 @@ const NO_CELL = ["B", "d", "h", "1", "k", "M", "1/ms", "1/us", "1/min", "1/h"];
 /** In a heading, `min` is a minimum. */
 const NO_HEADING = ["min"];
 
+/** A percentage and thousands are both plain numbers, but do not convert. */
+const areAlike = (a: string, b: string): boolean => !/^(?:%[kM]|[kM]%)$/.test(a + b);
+
 /** Writes a column in one unit. Its label names no unit, that one, or another one of its dimension. */
 function columnWithUnit(
   pick: Choices,
@@ -149,7 +152,11 @@ function columnWithUnit(
   ];
   const [heading, scale] = [pick.of(forms), pick.of([0.001, 1, 1000])];
   const values = [1.5, 2.5, 4.5].map((value) => value * scale);
-  const [shown, shownSize] = pick.of([["", size], [unit, size], pick.of(list)] as const);
+  const [shown, shownSize] = pick.of([
+    ["", size],
+    [unit, size],
+    pick.of(list.filter(([other]) => areAlike(unit, other))),
+  ] as const);
   return {
     heading,
     cells: values.map((value) => (heading === words ? `${value} ${unit}` : `${value}`)),
@@ -222,6 +229,29 @@ test("a row with a cell in any unit is the same input as that cell's text, and i
         `${unit} and ${other}`,
       );
     }
+  }
+});
+
+test("columns on one axis keep their numbers, unless their units convert", () => {
+  const all = UNIT_LISTS.flatMap((list, kind) =>
+    list.map(([unit, size]) => ({ unit, size, kind: unit === "%" ? -1 : kind })),
+  );
+  const units = all.filter(({ unit }) => ![...NO_HEADING, "1"].includes(unit));
+  const plain = units.filter(({ unit }) => "% k M".includes(unit));
+  for (let seed = 0; seed < cases(300); seed++) {
+    const pick = choices(seed);
+    const [a, b] = pick.shuffled(seed % 2 === 0 ? plain : units);
+    const y = [`first (${a.unit})`, `second (${b.unit})`];
+    const factor = a.kind === b.kind ? b.size / a.size : 1;
+    const drawn = linesIn(plot({ n: [1, 2], [y[0]]: [12, 50], [y[1]]: [3, 5] }, { x: "n", y }));
+    assertAlike(
+      drawn.map((line) => line.map(([, value]) => value)),
+      [
+        [12, 50],
+        [3 * factor, 5 * factor],
+      ],
+      String(y),
+    );
   }
 });
 
