@@ -5,6 +5,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { codePath } from "../../../lib/files/package-paths.ts";
 import { closeWorkers } from "../../../lib/runs/threads.ts";
 import { scenario } from "../../../lib/scenario/scenario.ts";
 import { study } from "../../../lib/study/study.ts";
@@ -108,7 +109,7 @@ test("a printed sweep keeps its seed and options, and gives the same rows", asyn
   for (const [i, stated] of [["seed=4"], ["--seed", "4", "--precision", "0.3"]].entries()) {
     const words = ["sweep", "raft", "--over", "nodes=3,5", ...small, ...stated];
     const file = join(folder, `printed-${i}.mts`);
-    const library = JSON.stringify(join(import.meta.dirname, "../../../lib/index.ts"));
+    const library = JSON.stringify(codePath("lib/index.ts"));
     writeFileSync(file, (await run(...words, "--print-script")).out.replace('"protolab"', library));
     const [direct, printed] = [await json(...words), await json("sweep", file, "--workers", "1")];
     assert.deepEqual([printed["settings"], printed["rows"]], [direct["settings"], direct["rows"]]);

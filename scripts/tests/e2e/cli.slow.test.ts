@@ -16,7 +16,6 @@ const folder = mkdtempSync(join(tmpdir(), "protolab cli ä "));
 after(() => rmSync(folder, { recursive: true }));
 // Skip the browser, which is slow. `lib/charts/export/export.campaign.test.ts` tests its output.
 process.env["PROTOLAB_BROWSER"] = "none";
-const here = dirname(codePath("scripts/cli/cli.ts"));
 const COMMANDS = [
   "models",
   "protocols",
@@ -91,7 +90,7 @@ test("every command has help with an example, and help loads nothing heavy", asy
   const nothing = await run();
   assert.equal(nothing.code, 2);
   assert.match(nothing.err, /Usage: protolab/);
-  assert.deepEqual(closure(join(here, "cli.ts")), [
+  assert.deepEqual(closure(codePath("scripts/cli/cli.ts")), [
     "lib/core/errors.ts",
     "lib/core/limits.ts",
     "lib/core/name-hints.ts",
@@ -127,8 +126,7 @@ function closure(file: string, seen = new Set<string>()): string[] {
     for (const [, specifier] of text.matchAll(/^(?:import|export) (?!type )[^;]*? from "(\.[^"]+)"/gm))
       closure(resolve(dirname(file), specifier), seen);
   }
-  const root = dirname(here);
-  return [...seen].map((path) => relative(root, path)).sort((a, b) => (a < b ? -1 : 1));
+  return [...seen].map((path) => relative(codePath(), path)).sort((a, b) => (a < b ? -1 : 1));
 }
 
 test("models and protocols are listed and described, as text and as JSON", async () => {
@@ -278,7 +276,7 @@ test("reproduce prints the documented fields, and a model's value has a zero-wid
 });
 
 test("reproduce --update rewrites only the named table, and the summary names the kind of evidence", async () => {
-  const committed = readFileSync(join(here, "../data/golden/reproduced.csv"), "utf8");
+  const committed = readFileSync(codePath("data/golden/reproduced.csv"), "utf8");
   const file = join(folder, "reproduced.csv");
   const update = (): ReturnType<typeof run> => run("reproduce", "nakamoto_confirmations", "--update", file);
   assert.match((await update()).err, /reproduced\.csv: cannot be read/);
