@@ -83,8 +83,7 @@ export function cellCommands(list: CellList, { make, run, save }: NotebookAction
 }
 
 /** Splits a cell at its cursor. The upper half keeps the parameters, and the lower one the outputs and other tags. */
-function halvesOf({ view, cursor }: Cell): CellView[] {
-  const [upper, lower] = [view.source.slice(0, cursor), view.source.slice(cursor)];
+function halvesOf({ view, aroundCursor: [upper, lower] }: Cell): CellView[] {
   const tags = (isUpper: boolean): string[] => view.tags.filter((tag) => (tag === "parameters") === isUpper);
   return [
     { ...view, ...UNRUN, source: upper.replace(/\n+$/, ""), tags: tags(true) },

@@ -41,10 +41,15 @@ export class CellList {
     this.#changed();
   }
 
+  /** Reverts the last change to the list. A cell with typed text stays, unless a further undo brings it back. */
   undo(): void {
     const before = this.#undoStack.pop();
     if (before === undefined) return;
-    this.#draw(before);
+    const cells = [...before];
+    for (const [i, cell] of this.cells.entries())
+      if (cell.hasTypedText && ![before, ...this.#undoStack].some((earlier) => earlier.includes(cell)))
+        cells.splice(i, 0, cell);
+    this.#draw(cells);
     this.selected?.box.focus();
     this.#changed();
   }

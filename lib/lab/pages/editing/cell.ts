@@ -30,6 +30,7 @@ export class Cell {
   result: CellResult | undefined;
   /** True if no finished run of this cell is known to have made the outputs, which are then out of date. */
   isUnconfirmed = false;
+  readonly #initialSource: string;
   readonly #stored: Pick<WrittenCell, "rest" | "attachments">;
   readonly #owner: CellOwner;
   readonly #count = element("span", { class: "count" });
@@ -47,6 +48,7 @@ export class Cell {
     this.id = id;
     this.type = type;
     this.source = source;
+    this.#initialSource = source;
     this.tags = tags;
     this.#stored = { rest, attachments };
     this.#owner = owner;
@@ -96,9 +98,16 @@ export class Cell {
     return { ...this.written, tags: this.tags, html: isEdited ? "" : this.#html };
   }
 
-  /** The offset of the cursor in the source. */
-  get cursor(): number {
-    return this.#openEditor().state.selection.main.head;
+  /** The text before and after the cursor. It comes from the editor, whose offsets count a CRLF as one character. */
+  get aroundCursor(): readonly [string, string] {
+    const { state } = this.#openEditor();
+    const { head } = state.selection.main;
+    return [state.sliceDoc(0, head), state.sliceDoc(head)];
+  }
+
+  /** Whether the cell has text that it was not created with. */
+  get hasTypedText(): boolean {
+    return this.source !== this.#initialSource && this.source.trim() !== "";
   }
 
   #tools(): HTMLElement {
