@@ -18,6 +18,7 @@ export class Connection {
   readonly #onDisconnect: () => void;
   /** The server's time of the newest outputs that the page has. */
   #since = 0;
+  #page: string | undefined;
   readonly #waiting = new Map<number, PendingRequest>();
   /** Requests queued while the socket is not open. */
   #unsent: string[] = [];
@@ -42,15 +43,17 @@ export class Connection {
    * Connects, or fetches the kernel's state again if the page has replaced its cells.
    *
    * @param since the server's time at which the cells were read
+   * @param page the id of an editor, whose recovery copy is not offered to others while it is connected
    */
-  follow(since: number): void {
+  follow(since: number, page?: string): void {
+    this.#page = page;
     this.#since = since;
     if (this.#socket === undefined) this.#open();
     else if (this.#socket.readyState === WebSocket.OPEN) this.#catchUp();
   }
 
   #catchUp(): void {
-    this.request<NotebookEvent[]>({ ask: "catchUp", since: this.#since }).then(
+    this.request<NotebookEvent[]>({ ask: "catchUp", since: this.#since, page: this.#page }).then(
       (events) => {
         for (const event of events) this.#handleMessage(event);
       },

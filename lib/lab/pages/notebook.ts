@@ -85,6 +85,12 @@ const codeOf = (cells: readonly Cell[]): readonly WrittenCode[] =>
     .filter(({ type, source }) => type === "code" && source.trim() !== "")
     .map(({ id, source }) => ({ id, source }));
 
+/** Returns the code cells, followed by those of `runs` that this page lacks, which may call its functions. */
+function codeWith(runs: readonly WrittenCode[]): readonly WrittenCode[] {
+  const foreign = new Map(runs.filter(({ id }) => !list.known.has(id)).map((ran) => [ran.id, ran]));
+  return [...codeOf(list.cells), ...foreign.values()];
+}
+
 /** Returns the cells that show outputs although their code is gone. */
 const emptied = (): Cell[] =>
   list.cells.filter(({ source, result }) => (result?.outputs ?? "[]") !== "[]" && source.trim() === "");
@@ -139,7 +145,7 @@ function handleKernelEvent(event: Extract<NotebookEvent, { readonly kernel: stri
     cell.isUnconfirmed &&= !isShown;
   }
   freshness.kernelStarted();
-  freshness.caughtUp(codeOf(list.cells), event.ran ?? [], (id) => shown.has(id));
+  freshness.caughtUp(codeWith(event.ran ?? []), event.ran ?? [], (id) => shown.has(id));
   // The server may have missed edits while it was down.
   void notebook.keep();
   markCells();
@@ -167,8 +173,10 @@ function handleFilesEvent({ files }: Extract<NotebookEvent, { readonly files: un
 
 function handleCellEvent(event: Extract<NotebookEvent, { readonly cell: string }>): void {
   const cell = list.known.get(event.cell);
-  if (cell === undefined) return;
-  if (event.is === "running") cell.isRunning = true;
+  if (cell === undefined) {
+    // A cell that only another tab has still changes the kernel's variables.
+    if (event.is === "finished" && event.ran !== undefined) freshness.ran(codeWith([event.ran]), event.ran);
+  } else if (event.is === "running") cell.isRunning = true;
   else if (event.is === "shown") {
     // A finished cell can still get outputs, from a timer or from a cell that updates its display.
     cell.isUnconfirmed ||= event.isPartial || event.result.source !== cell.result?.source;
@@ -315,13 +323,19 @@ function fill(opened: OpenedNotebook, cells: readonly CellView[]): void {
   if (opened.isShipped) trust();
   queue.stop();
   list.fill(cells.map((cell) => new Cell(cell, owner)));
+  // The outputs below an unfinished run were computed without it, so they are out of date once it finishes.
+  const isUnfinished = ({ result, outOfDate }: CellView): boolean =>
+    result?.count === null && outOfDate === true;
+  for (const [i, cell] of cells.entries()) list.cells[i].isUnconfirmed = isUnfinished(cell);
   freshness = new Freshness(
-    opened.cells.flatMap((cell) => (cell.result === undefined ? [] : { ...cell, files: cell.result.files })),
+    opened.cells.flatMap((cell) =>
+      cell.result === undefined || isUnfinished(cell) ? [] : { ...cell, files: cell.result.files },
+    ),
   );
   freshness.filesChanged(opened.files);
   markCells();
   // Connecting starts the kernel, so a notebook that fails to load has none.
-  connection.follow(opened.at);
+  connection.follow(opened.at, notebook.page);
 }
 
 const button = (name: string, act: () => void, kind = ""): HTMLElement =>

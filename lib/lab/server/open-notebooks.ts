@@ -23,7 +23,7 @@ import { RecoveryCopies } from "./recovery-copies.ts";
 /** A request from a page. The reply carries the same `id`. */
 type PageRequest = { readonly id: number } & (
   | { readonly ask: "run"; readonly cell: string; readonly code: string; readonly page?: string }
-  | { readonly ask: "catchUp"; readonly since: number }
+  | { readonly ask: "catchUp"; readonly since: number; readonly page?: string }
   | { readonly ask: "stop" | "restart" }
   | {
       readonly ask: "complete" | "inspect";
@@ -57,11 +57,19 @@ export class OpenNotebooks {
   readonly #open = new Map<string, Open>();
   /** Each app has its own session, so that its sliders change nothing in an editor. */
   readonly #apps = new Set<Session>();
+  /** The id of the page behind each editor's socket. */
+  readonly #pages = new WeakMap<WebSocket, string>();
   readonly #upgrades = new WebSocketServer({ noServer: true, maxPayload: MAX_MESSAGE_BYTES });
 
   /** Returns the kernel of a file, which all its editors share. */
   of(file: string): LiveKernel {
     return this.#openOf(file).live;
+  }
+
+  /** Returns the ids of the editors that are connected to a file. */
+  pagesOf(file: string): string[] {
+    const sockets = [...(this.#open.get(file)?.sockets ?? [])];
+    return sockets.flatMap((socket) => (socket.readyState === socket.OPEN && this.#pages.get(socket)) || []);
   }
 
   #openOf(file: string): Open {
@@ -151,6 +159,7 @@ export class OpenNotebooks {
     try {
       const request = JSON.parse(text) as PageRequest;
       ({ id } = request);
+      if (request.ask === "catchUp" && request.page !== undefined) this.#pages.set(socket, request.page);
       socket.send(JSON.stringify({ id, answer: (await handleRequest(session, request)) ?? null }));
     } catch (error) {
       socket.send(JSON.stringify({ id, error: messageOf(error) }));

@@ -13,7 +13,7 @@ import {
   readNotebook,
   writeNotebook,
 } from "../../notebook/notebook-file.ts";
-import { filesOf, hasWritten, isOutOfDate, withFiles } from "../../notebook/out-of-date.ts";
+import { filesOf, hasWritten, isOutOfDate, withFiles, withMark } from "../../notebook/out-of-date.ts";
 import { reasonOf } from "../../runs/file-error.ts";
 import type { CellResult, ListedCopy, RanCode } from "../messages.ts";
 import { HttpError } from "./http-error.ts";
@@ -74,19 +74,24 @@ export class RecoveryCopies {
 
   /**
    * Adds a finished run to the copy of the page that started it, because that page may have closed. Without the
-   * page, dependencies are unknown, so the outputs are marked if any cell above them is.
+   * page, dependencies are unknown, so the outputs are marked if any cell above them is, and all outputs below
+   * them are marked. A page that is still open replaces these marks with its own.
    */
   addRun(page: string, { id, ok }: RanCode, results: ReadonlyMap<string, CellResult>): void {
     const { notebook, seen } = this.read(page) ?? readBased(this.#file);
-    let isBelowMark = false;
+    // The copy may have been discarded, together with the cell.
+    if (!notebook.cells.some((cell) => results.has(cell.id))) return;
+    let [isBelowMark, isBelowRun] = [false, false];
     const cells = notebook.cells.map((cell): Cell => {
       if (cell.cell_type !== "code") return cell;
       const result = results.get(cell.id);
-      const isOld = isBelowMark || (cell.id === id ? !ok : isOutOfDate(cell));
+      const isOld = isBelowMark || isBelowRun || (cell.id === id ? !ok : isOutOfDate(cell));
+      isBelowRun ||= cell.id === id;
       if (result !== undefined)
         return withResult(cell, result, isOld || result.source !== joined(cell.source));
       isBelowMark ||= isOutOfDate(cell);
-      return cell;
+      const hasRun = cell.execution_count !== null || cell.outputs.length > 0;
+      return isBelowRun && hasRun ? withMark(cell, true) : cell;
     });
     this.write(page, { notebook: asExecuted({ ...notebook, cells }), seen });
   }

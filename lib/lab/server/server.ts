@@ -250,8 +250,10 @@ class Routes {
         return json(this.#open(path, page));
       case "PUT /api/notebook":
         return json(this.#save(path, page, await bodyOf(request)));
-      case "GET /api/recovery":
-        return json({ copies: this.#copies(path).list() });
+      case "GET /api/recovery": {
+        const connected = this.#notebooks.pagesOf(this.#folder.file(path, ".ipynb"));
+        return json({ copies: this.#copies(path).list(), connected });
+      }
       case "PUT /api/recovery": {
         const written = (await bodyOf(request)) as WrittenNotebook;
         this.#copies(path).write(page ?? "", { notebook: notebookOf(written), seen: written.seen ?? "" });

@@ -172,6 +172,11 @@ const KEY_CHECKS: Readonly<Record<Command, (use: KeyUse) => Promise<void>>> = {
     await keys(page, "x", "x");
     for (let i = 0; i < 2; i++) await key();
     await shows(page, ">1", "2", "3");
+    await keys(page, "j", "m");
+    await write(page, 1, "typed");
+    await keys(page, "Escape");
+    await key();
+    await shows(page, "1", ">¶typed", "2", "3");
   },
 };
 
@@ -282,14 +287,14 @@ async function useFileButtons(lab: LabInBrowser, page: Page, file: string): Prom
   assert.deepEqual([inFile(file)[1][0], await page.locator(".notice:visible").count()], ["4", 0]);
   await conflict("5", "Discard changes and reload");
   await shows(page, ">1", "4", "3");
-  for (const [choice, source] of [
-    ["Discard", "4"],
-    ["Restore", "6"],
+  for (const [choice, source, method] of [
+    ["Discard", "4", "DELETE"],
+    ["Restore", "6", "PUT"],
   ]) {
     await write(page, 1, "6");
     await page.goto(page.url());
     await Promise.all([
-      page.waitForResponse((reply) => reply.request().method() === "DELETE"),
+      page.waitForResponse((reply) => reply.request().method() === method),
       press(page, choice),
     ]);
     await shows(page, ">1", source, "3");

@@ -1,14 +1,16 @@
 /** Tests in a real browser that Save writes what the page shows, and that unsaved work survives. */
 import assert from "node:assert/strict";
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
 import fc from "fast-check";
 import type { Page } from "playwright-core";
 import { sized } from "../../../lib/cases.fixture.ts";
 import {
   type CellState,
   cellAt,
+  idle,
   inFile,
   kernelIsReady,
   newEditor,
@@ -20,7 +22,7 @@ import {
   write,
   writeCells,
 } from "./editor.fixture.ts";
-import { choose, LabInBrowser, skip } from "./lab.fixture.ts";
+import { choose, LabInBrowser, LONG, skip } from "./lab.fixture.ts";
 
 let lab: LabInBrowser;
 const pathOf = (name: string): string => join(lab.folder, name);
@@ -45,11 +47,41 @@ async function close(page: Page): Promise<boolean> {
 }
 
 async function restore(page: Page): Promise<void> {
-  const isDrop = (method: string): boolean => method === "DELETE";
   await Promise.all([
-    page.waitForResponse((reply) => isDrop(reply.request().method())),
+    page.waitForResponse((reply) => reply.request().method() === "PUT"),
     press(page, "Restore"),
   ]);
+}
+
+/** Returns true if a newly opened tab offers unsaved work. Reloads it, to see the request for the copies. */
+async function isOffering(page: Page): Promise<boolean> {
+  const isList = (url: string): boolean => /api\/recovery\?path=[^&]*$/.test(url);
+  await Promise.all([page.waitForResponse((reply) => isList(reply.url())), page.reload()]);
+  await kernelIsReady(page);
+  // The page looks up its browser's locks after the reply, and lookups finish in order.
+  for (let i = 0; i < 2; i++) await page.evaluate("navigator.locks.query().then(() => {})");
+  return page.getByText("unsaved work").isVisible();
+}
+
+/** Returns the cells of each recovery copy of a notebook. */
+function copiesOf(name: string): CellState[][] {
+  const folder = pathOf(`.protolab/recovery/${name}`);
+  const files = existsSync(folder) ? readdirSync(folder).filter((file) => file.endsWith(".ipynb")) : [];
+  return files.map((file) => inFile(join(folder, file)));
+}
+
+async function copyShows(name: string, output: string): Promise<void> {
+  const isKept = (): boolean => copiesOf(name).some((cells) => cells.some((cell) => cell[1] === output));
+  const end = performance.now() + LONG / 4;
+  while (!isKept() && performance.now() < end) await pause(20);
+  assert.ok(isKept(), `no copy has the output ${output}`);
+}
+
+/** Adds a cell below the first one, and starts it. */
+async function startBelowFirst(page: Page, code: string): Promise<void> {
+  await cellAt(page, 0).press("b");
+  await page.keyboard.insertText(code);
+  await page.keyboard.press("Control+Enter");
 }
 
 /** Does something that must leave the cells as they are. */
@@ -213,6 +245,89 @@ describe("saving in the workbench", { skip }, () => {
     const four = await openEditor(lab, "tabs.ipynb");
     assert.deepEqual(await onPage(four), [["3", "3", false]], "the work outlasts its file");
     await four.close();
+  });
+
+  for (const isOpen of [true, false])
+    test(`a run that was restored midway ends in the ${isOpen ? "page" : "copy"}, and marks the outputs that depend on it`, async () => {
+      const name = `midway-${isOpen}.ipynb`;
+      const waits = `import { existsSync as has } from "node:fs"; console.log("begun");
+while (!has("${name}.go")) await new Promise((go) => setTimeout(go, 20)); k.n = 9; k.n`;
+      const first = await newEditor(lab, name, { a: "const k = { n: 2 }; 0", b: "k.n * 3" });
+      await run(first, 1);
+      await save(first);
+      // The output that depends on the run is then from another kernel.
+      if (isOpen) await restartServer(first);
+      await startBelowFirst(first, waits);
+      await copyShows(name, "begun");
+      await close(first);
+      let page = await openEditor(lab, name);
+      await restore(page);
+      await page.waitForSelector(".running");
+      if (!isOpen) await close(page);
+      writeFileSync(pathOf(`${name}.go`), "");
+      await copyShows(name, "begun 9");
+      if (!isOpen) {
+        await lab.restart();
+        page = await openEditor(lab, name);
+        await restore(page);
+      }
+      await idle(page);
+      await save(page);
+      assert.deepEqual(inFile(pathOf(name)).slice(1), [
+        [waits, "begun 9", false],
+        ["k.n * 3", "6", true],
+      ]);
+      assert.deepEqual(copiesOf(name), []);
+      await page.close();
+    });
+
+  test("an open tab's work is not offered to others, and its runs mark their outputs", async () => {
+    const name = "shared.ipynb";
+    const one = await newEditor(lab, name, {
+      a: "const k = 2, list = [1]; function grow() { list.push(1) }; k",
+      b: "k * 3",
+      c: "list.length",
+    });
+    await run(one, 1);
+    await save(one);
+    const two = await openEditor(lab, name);
+    await kernelIsReady(two);
+    await startBelowFirst(one, "const k = 9; grow()");
+    await idle(one);
+    for (const at of [2, 3]) await run(one, at);
+    await two.waitForSelector('.cell:nth-child(3):not(.running) .outputs:has-text("2")');
+    await save(two);
+    assert.deepEqual(inFile(pathOf(name)).slice(1), [
+      ["k * 3", "27", true],
+      ["list.length", "2", true],
+    ]);
+    assert.equal(await isOffering(two), false);
+
+    const otherBrowser = await lab.browser.newContext();
+    await otherBrowser.request.get(lab.address);
+    const stranger = await otherBrowser.newPage();
+    await stranger.goto(one.url());
+    assert.equal(await isOffering(stranger), false);
+    await close(one);
+    assert.deepEqual([await isOffering(two), await isOffering(stranger)], [true, true]);
+    await restore(two);
+    await press(stranger, "Discard");
+    await stranger.getByText("Another tab has already restored").waitFor();
+    assert.equal(copiesOf(name).length, 1);
+    await otherBrowser.close();
+    await two.close();
+  });
+
+  test("a cell with CRLF line ends splits at the cursor", async () => {
+    const page = await newEditor(lab, "crlf.ipynb", { a: "1;\r\n2;\r\n3;\r\n45" });
+    await cellAt(page, 0).locator(".cm-content").focus();
+    for (const key of ["Control+End", "Home", "Control+Shift+Minus"]) await page.keyboard.press(key);
+    await save(page);
+    assert.deepEqual(inFile(pathOf("crlf.ipynb")), [
+      ["1;\n2;\n3;", "", false],
+      ["45", "", false],
+    ]);
+    await page.close();
   });
 
   test("a draft of version 0.4.0 is offered", async () => {

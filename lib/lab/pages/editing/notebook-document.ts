@@ -3,8 +3,9 @@ import { messageOf } from "../../../core/errors.ts";
 import type { CellView, ListedCopy, OpenedNotebook, SavedNotebook, WrittenCell } from "../../messages.ts";
 import { element, fetchJson, ServerError } from "../dom.ts";
 import { urlOf } from "../notebook-path.ts";
-import { readDrafts, storeDraft } from "./drafts.ts";
+import { type Draft, readDrafts, storeDraft } from "./drafts.ts";
 import { type Choice, Notice } from "./notice.ts";
+import { openPages, PageId } from "./page-id.ts";
 
 /** The cells of a page. */
 export interface DocumentView {
@@ -18,9 +19,15 @@ export interface DocumentView {
   fill(opened: OpenedNotebook, cells: readonly CellView[]): void;
 }
 
+/** A recovery copy or the file, and any newer text that the browser has kept. */
+interface Work {
+  readonly opened: OpenedNotebook;
+  readonly draft: Draft | undefined;
+}
+
 /** The longest time from an edit to the update of the recovery copy, in milliseconds. */
 const KEEP_DELAY_MS = 1000;
-const PAGE_KEY = "page";
+const TAKEN = "Another tab has already restored or discarded that work.";
 /** Stands in for a file that cannot be read, so that a draft can still be shown. */
 const NO_FILE: OpenedNotebook = {
   seen: "",
@@ -32,23 +39,10 @@ const NO_FILE: OpenedNotebook = {
   at: 0,
 };
 
-function newPageId(): string {
-  const id = crypto.randomUUID();
-  sessionStorage.setItem(PAGE_KEY, id);
-  return id;
-}
-
-/** Returns the id that this tab had before a reload. A duplicated tab has the same storage, but must not share the id. */
-function reloadedId(): string | null {
-  const [arrival] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
-  return arrival?.type === "reload" ? sessionStorage.getItem(PAGE_KEY) : null;
-}
-
 export class NotebookDocument {
-  /** Names this page's recovery copy and its runs. */
-  page: string = reloadedId() ?? newPageId();
+  readonly #id = new PageId();
   readonly status: HTMLElement = element("span", { role: "status", class: "state" });
-  /** The offer of other pages' unsaved work. No other message replaces it. */
+  /** The offer of closed pages' unsaved work. No other message replaces it. */
   readonly #offer = new Notice();
   readonly #notice = new Notice();
   /** The messages about saving and recovery. */
@@ -72,6 +66,11 @@ export class NotebookDocument {
     addEventListener("pagehide", () => this.#storeDraft());
   }
 
+  /** The id that names this page's recovery copy and its runs. */
+  get page(): string {
+    return this.#id.value;
+  }
+
   get #isUnsaved(): boolean {
     return this.#changes.made > this.#changes.saved;
   }
@@ -90,10 +89,11 @@ export class NotebookDocument {
     this.#inTurn(request).catch((error) => this.#notice.show(messageOf(error)));
   }
 
-  /** Loads the notebook. A reloaded tab gets its unsaved work back, and that of other pages is offered. */
+  /** Loads the notebook. A reloaded tab gets its unsaved work back, and that of closed pages is offered. */
   async open(): Promise<void> {
+    await this.#id.start();
     try {
-      await this.#load(this.page);
+      this.#show(await this.#read(this.page));
     } catch (error) {
       // The file is gone or damaged, so unsaved work is all that is left to show.
       const [newest] = await this.#otherCopies();
@@ -104,13 +104,17 @@ export class NotebookDocument {
     await this.#offerCopy();
   }
 
-  /** Shows the unsaved work of a page, or the file if that page has none. */
-  async #load(page: string): Promise<void> {
+  /** Reads the unsaved work of a page, or the file if that page has none. */
+  async #read(page: string): Promise<Work> {
     const draft = readDrafts()[page];
     const opened = await fetchJson<OpenedNotebook>("GET", this.#url("/api/notebook", page)).catch((error) => {
       if (draft === undefined || !(error instanceof ServerError)) throw error;
       return NO_FILE;
     });
+    return { opened, draft };
+  }
+
+  #show({ opened, draft }: Work): void {
     const read = new Map(opened.cells.map((cell) => [cell.id, cell]));
     const drafted = draft?.cells.map((cell): CellView => {
       const before = read.get(cell.id);
@@ -130,11 +134,16 @@ export class NotebookDocument {
     return `${urlOf(route)}&page=${page}`;
   }
 
-  /** Lists the unsaved work of other pages, newest first. */
+  /** Lists the unsaved work of closed pages, newest first. */
   async #otherCopies(): Promise<ListedCopy[]> {
-    const { copies } = await fetchJson<{ copies: ListedCopy[] }>("GET", urlOf("/api/recovery"));
+    const { copies, connected } = await fetchJson<{ copies: ListedCopy[]; connected: string[] }>(
+      "GET",
+      urlOf("/api/recovery"),
+    );
+    // Only the server knows the pages of other browsers, and only the browser knows a page that is reconnecting.
+    const open = new Set([this.page, ...connected, ...(await openPages())]);
     const drafts = Object.entries(readDrafts()).map(([page, { time = 0 }]) => ({ page, time }));
-    return [...copies, ...drafts].filter(({ page }) => page !== this.page).sort((a, b) => b.time - a.time);
+    return [...copies, ...drafts].filter(({ page }) => !open.has(page)).sort((a, b) => b.time - a.time);
   }
 
   async #offerCopy(): Promise<void> {
@@ -142,7 +151,13 @@ export class NotebookDocument {
     if (copy === undefined) return;
     const choice = (name: string, act: (page: string) => Promise<void>): Choice => [
       name,
-      () => this.#act(() => act(copy.page).then(() => this.#offerCopy())),
+      () =>
+        this.#act(async () => {
+          const isOffered = (await this.#otherCopies()).some(({ page }) => page === copy.page);
+          if (isOffered) await act(copy.page);
+          else this.#notice.show(TAKEN);
+          await this.#offerCopy();
+        }),
     ];
     const time = new Date(copy.time).toLocaleString("en-US", { dateStyle: "medium", timeStyle: "short" });
     this.#offer.show(
@@ -152,21 +167,22 @@ export class NotebookDocument {
     );
   }
 
-  /** Takes over another page's work. This page's own unsaved work stays in its copy, and is offered next. */
+  /**
+   * Takes over a closed page's work together with its id, to which a running cell still belongs. This page's own
+   * unsaved work stays in its copy, and is offered next.
+   */
   async #restore(page: string): Promise<void> {
     await this.#keep();
-    await this.#load(page);
-    this.page = newPageId();
+    const work = await this.#read(page);
+    if (!(await this.#id.take(page))) throw new Error(TAKEN);
+    this.#show(work);
     await this.#keep();
-    if (!this.#isUnkept) await this.#drop(page);
   }
 
   async #discard(): Promise<void> {
-    const discarded = this.page;
     // An id that no page has selects the file.
-    await this.#load(crypto.randomUUID());
-    this.page = newPageId();
-    await this.#drop(discarded);
+    this.#show(await this.#read(crypto.randomUUID()));
+    await this.#drop(this.page);
   }
 
   async #drop(page: string): Promise<void> {

@@ -1,0 +1,45 @@
+/**
+ * The id that names a page's recovery copy and its runs. A page holds a Web Lock on its id, so that the browser's
+ * other tabs know that it is open, even while the server is down.
+ */
+
+const STORAGE_KEY = "page";
+/** The time that a closing page gets to release its id, in milliseconds. */
+const RELEASE_TIMEOUT_MS = 2000;
+
+/** Returns the ids of this browser's open pages. */
+export async function openPages(): Promise<Set<string | undefined>> {
+  const { held = [] } = await navigator.locks.query();
+  return new Set(held.map(({ name }) => name));
+}
+
+/** Locks an id. Returns the function that releases it, or undefined if another page has it. */
+function lock(id: string): Promise<(() => void) | undefined> {
+  return new Promise((resolve) => {
+    const hold = (): Promise<void> => new Promise((release) => resolve(release));
+    const signal = AbortSignal.timeout(RELEASE_TIMEOUT_MS);
+    navigator.locks.request(id, { signal }, hold).catch(() => resolve(undefined));
+  });
+}
+
+export class PageId {
+  value: string = crypto.randomUUID();
+  #release: (() => void) | undefined;
+
+  /** Takes the id that this tab had before a reload, or a new one. A duplicated tab must not share the id. */
+  async start(): Promise<void> {
+    const [arrival] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
+    const former = arrival?.type === "reload" ? sessionStorage.getItem(STORAGE_KEY) : null;
+    if (former === null || !(await this.take(former))) await this.take(this.value);
+  }
+
+  /** Switches to an id. Returns false if another page has it. */
+  async take(id: string): Promise<boolean> {
+    const release = await lock(id);
+    if (release === undefined) return false;
+    this.#release?.();
+    [this.value, this.#release] = [id, release];
+    sessionStorage.setItem(STORAGE_KEY, id);
+    return true;
+  }
+}
