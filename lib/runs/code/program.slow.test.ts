@@ -37,7 +37,7 @@ write("lib/index.ts", 'export const where: string = import.meta.url;\nexport { v
 write("lib/value.ts", "export const value: number = 1;\n");
 write(
   "scripts/cli/cli.ts",
-  'import { value } from "../lib/value.ts";\nexport const main = (): number => value;\n',
+  'import { value } from "../../lib/value.ts";\nexport const main = (): number => value;\n',
 );
 for (const file of ["lib/runs/code/program.cjs", "lib/runs/code/code-cache.cjs"])
   cpSync(join(root, file), join(folder, file), { preserveTimestamps: true });
