@@ -38,8 +38,6 @@ const STUBBED = [
   "measure/progress/forecast",
   "study/stored-result",
 ];
-/** The text `import.meta.url`, built from parts so that a bundler does not replace it in this file. */
-const IMPORT_META_URL = ["import", "meta", "url"].join(".");
 /** Marks nested `resolve` calls, so that the plugin does not recurse. */
 const RESOLVED = Symbol("resolved");
 
@@ -159,7 +157,7 @@ export async function bundleForPage(options: Options, modules: Modules = {}): Pr
  * @param constants the values of global constants that the bundled modules declare
  */
 export function workerOptions(entry: string, folder: string, constants: Record<string, unknown>): Options {
-  const values = Object.entries({ [IMPORT_META_URL]: "file:///page", PAGE_FILES: {}, ...constants });
+  const values = Object.entries({ "import.meta.url": "file:///page", PAGE_FILES: {}, ...constants });
   return {
     stdin: { contents: entry, resolveDir: folder },
     // A page that is opened from disk cannot start a module as a worker. A classic script also loads faster.

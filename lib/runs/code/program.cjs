@@ -140,10 +140,15 @@ function keepAddresses(build, root) {
     if (path.includes("node_modules")) return undefined;
     const text = await fs.promises.readFile(path, "utf8");
     const place = JSON.stringify(relative(root, path).replaceAll("\\", "/"));
-    return {
-      contents: text.replaceAll("import.meta.url", `__address(${place})`),
-      loader: path.endsWith(".ts") ? "ts" : "js",
-    };
+    const loader = path.endsWith(".ts") ? "ts" : "js";
+    if (!text.includes("import.meta.url")) return { contents: text, loader };
+    // The compiler leaves strings alone, such as the code that a module writes for its user.
+    const { code } = await build.esbuild.transform(text, {
+      loader,
+      define: { "import.meta.url": "__ownAddress" },
+      tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true, useDefineForClassFields: false } },
+    });
+    return { contents: code.replaceAll("__ownAddress", `__address(${place})`), loader: "js" };
   });
 }
 

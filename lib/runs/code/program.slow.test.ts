@@ -33,7 +33,11 @@ function write(path: string, text: string): void {
   const before = new Date(Date.now() - 60_000);
   utimesSync(file, before, before);
 }
-write("lib/index.ts", 'export const where: string = import.meta.url;\nexport { value } from "./value.ts";\n');
+// A string that names the address must stay as it is, so nothing of it follows the address here.
+write(
+  "lib/index.ts",
+  'export const where: string = import.meta.url + "import.meta.url".slice(15);\nexport { value } from "./value.ts";\n',
+);
 write("lib/value.ts", "export const value: number = 1;\n");
 write(
   "scripts/cli/cli.ts",
