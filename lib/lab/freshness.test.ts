@@ -18,6 +18,24 @@ test("a kernel's earlier runs confirm only the outputs that the page shows", () 
   assert.deepEqual([...known.outOfDate(cells)], ["c1"]);
 });
 
+test("an output depends on a cell whose count was cleared, but not on one that has never run", () => {
+  const open = (cells: readonly WrittenCode[], unrun: readonly number[]): Freshness =>
+    new Freshness(cells.map((cell, i) => ({ ...cell, hasRun: !unrun.includes(i) })));
+  const cleared = notebook("let m = 1", "let n = 3 * m", "n * 2");
+  assert.deepEqual([...open(cleared, [0, 1]).outOfDate(cleared)], []);
+  assert.ok(
+    open(cleared, [0, 1])
+      .outOfDate(notebook("let m = 9", "let n = 3 * m", "n * 2"))
+      .has("c2"),
+  );
+  for (const added of ["n = 50", "let n = 50"]) {
+    const cells = notebook("let n = 3", added, "n * 2");
+    const known = open(cells, [1]);
+    known.ran(cells, cells[1]);
+    assert.ok(known.outOfDate(cells).has("c2"), added);
+  }
+});
+
 test("editing a parameter invalidates dependent cells until they rerun in order or the edit is undone", () => {
   const before = notebook("let nodes = 5", "const r = run(nodes)", "r.plot()");
   const after = notebook("let nodes = 21", "const r = run(nodes)", "r.plot()");

@@ -33,6 +33,8 @@ interface CellVersion {
   readonly parts: readonly Version[];
 }
 
+type OpenedCode = RanCode & { readonly outOfDate?: boolean; readonly hasRun?: boolean };
+
 export class Freshness {
   /** Assigns a unique number to each version key. */
   readonly #versions = new Map<string, number>();
@@ -54,12 +56,11 @@ export class Freshness {
   readonly #inKernel = new Map<string, boolean>();
 
   /**
-   * @param cells the cells that had run when the notebook was opened, in order. Some may already be out of
-   *   date.
+   * @param cells the cells when the notebook was opened, in order. By default, each had run and is up to date.
    */
-  constructor(cells: readonly (RanCode & { readonly outOfDate?: boolean })[]) {
+  constructor(cells: readonly OpenedCode[]) {
     const above: Version[] = [];
-    for (const { id, source, outOfDate, files = {} } of cells) {
+    for (const { id, source, outOfDate, files = {} } of this.#behindOutputs(cells)) {
       const known = this.#version(source, above, files);
       this.#inputs.set(id, Object.keys(files));
       for (const [path, state] of Object.entries(files)) this.#files.set(path, state);
@@ -68,6 +69,23 @@ export class Freshness {
       above.push(...known.parts);
       this.#ran.set(id, ran);
     }
+  }
+
+  /** Returns the cells that have run, and those whose counts were cleared, as only they define what the others used. */
+  #behindOutputs(cells: readonly OpenedCode[]): readonly OpenedCode[] {
+    const counts = cells.map(({ hasRun = true }) => hasRun);
+    const names = inOrder(cells.map(({ source }) => this.#analyze(source).names));
+    for (let i = cells.length - 1; i > 0; i--) {
+      const suppliers = counts[i] ? suppliersOf(names.slice(0, i), names[i]) : [];
+      for (const [at, name] of suppliers)
+        counts[at] ||= !names.slice(0, at).some(({ defines }, other) => counts[other] && defines.has(name));
+    }
+    return cells.filter((_, i) => counts[i]);
+  }
+
+  /** The paths of all files that cells have read. */
+  get inputs(): string[] {
+    return [...new Set([...this.#inputs.values()].flat())];
   }
 
   #analyze(source: string): { readonly parts: readonly CellPart[]; readonly names: CellNames } {

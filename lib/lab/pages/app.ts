@@ -70,6 +70,7 @@ const listener: RunnerListener = {
     freshness.filesChanged(files);
     if (freshness.outOfDate(cells).size !== before) refresh();
   },
+  inputs: () => freshness.inputs,
   renamed() {
     const link = element("a", { href: urlOf("/notebook") }, `Edit ${notebookPath()}`);
     document.querySelector("header nav")?.replaceChildren(link);

@@ -9,6 +9,8 @@ export interface RunnerListener {
   /** Called when the runner has lost its variables. */
   restarted(): void;
   filesChanged(files: FileStates): void;
+  /** Returns the files that the outputs depend on. */
+  readonly inputs: () => readonly string[];
   renamed(): void;
   lost(why: string): void;
 }
@@ -92,7 +94,7 @@ export function kernelRunner(listener: RunnerListener): CellRunner {
   const connection = new Connection("/api/live-app", handleEvent, () =>
     listener.lost("The workbench is not responding."),
   );
-  connection.follow(0);
+  connection.follow(0, undefined, listener.inputs);
   return {
     run: async ({ id, source }) => {
       [isStopped, ran] = [false, undefined];

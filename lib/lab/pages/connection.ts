@@ -19,6 +19,7 @@ export class Connection {
   /** The server's time of the newest outputs that the page has. */
   #since = 0;
   #page: string | undefined;
+  #inputs: () => readonly string[] = () => [];
   readonly #waiting = new Map<number, PendingRequest>();
   /** Requests queued while the socket is not open. */
   #unsent: string[] = [];
@@ -44,16 +45,18 @@ export class Connection {
    *
    * @param since the server's time at which the cells were read
    * @param page the id of an editor, whose recovery copy is not offered to others while it is connected
+   * @param inputs returns the files behind the page's outputs, which a restarted server must watch again
    */
-  follow(since: number, page?: string): void {
-    this.#page = page;
+  follow(since: number, page?: string, inputs = this.#inputs): void {
+    [this.#page, this.#inputs] = [page, inputs];
     this.#since = since;
     if (this.#socket === undefined) this.#open();
     else if (this.#socket.readyState === WebSocket.OPEN) this.#catchUp();
   }
 
   #catchUp(): void {
-    this.request<NotebookEvent[]>({ ask: "catchUp", since: this.#since, page: this.#page }).then(
+    const known = { since: this.#since, page: this.#page, inputs: this.#inputs() };
+    this.request<NotebookEvent[]>({ ask: "catchUp", ...known }).then(
       (events) => {
         for (const event of events) this.#handleMessage(event);
       },

@@ -328,14 +328,14 @@ function fill(opened: OpenedNotebook, cells: readonly CellView[]): void {
     result?.count === null && outOfDate === true;
   for (const [i, cell] of cells.entries()) list.cells[i].isUnconfirmed = isUnfinished(cell);
   freshness = new Freshness(
-    opened.cells.flatMap((cell) =>
-      cell.result === undefined || isUnfinished(cell) ? [] : { ...cell, files: cell.result.files },
-    ),
+    opened.cells
+      .filter((cell) => (cell.type === "code" || cell.result !== undefined) && !isUnfinished(cell))
+      .map((cell) => ({ ...cell, files: cell.result?.files ?? {}, hasRun: cell.result !== undefined })),
   );
   freshness.filesChanged(opened.files);
   markCells();
   // Connecting starts the kernel, so a notebook that fails to load has none.
-  connection.follow(opened.at, notebook.page);
+  connection.follow(opened.at, notebook.page, () => freshness.inputs);
 }
 
 const button = (name: string, act: () => void, kind = ""): HTMLElement =>

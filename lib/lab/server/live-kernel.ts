@@ -88,12 +88,13 @@ export class LiveKernel {
    * Returns the events that bring a page up to date after it has loaded or reconnected.
    *
    * @param since the `serverTime` of the newest outputs that the page has
+   * @param inputs the files that those outputs depend on
    */
-  catchUp(since: number): NotebookEvent[] {
+  catchUp(since: number, inputs: readonly string[] = []): NotebookEvent[] {
     const ids = new Set(this.#history.map(({ id }) => id));
     const finished = this.#shownSince(0).filter(({ cell, isPartial }) => ids.has(cell) && !isPartial);
     const results = Object.fromEntries(finished.map(({ cell, result }) => [cell, result.fingerprint]));
-    const paths = new Set(this.#history.flatMap(({ files = {} }) => Object.keys(files)));
+    const paths = new Set([...inputs, ...this.#history.flatMap(({ files = {} }) => Object.keys(files))]);
     return [
       ...[...this.#running].map(({ cell }) => ({ cell, is: "running" }) as const),
       ...this.#shownSince(since),

@@ -23,7 +23,7 @@ import { RecoveryCopies } from "./recovery-copies.ts";
 /** A request from a page. The reply carries the same `id`. */
 type PageRequest = { readonly id: number } & (
   | { readonly ask: "run"; readonly cell: string; readonly code: string; readonly page?: string }
-  | { readonly ask: "catchUp"; readonly since: number; readonly page?: string }
+  | { readonly ask: "catchUp"; readonly since: number; readonly page?: string; readonly inputs?: string[] }
   | { readonly ask: "stop" | "restart" }
   | {
       readonly ask: "complete" | "inspect";
@@ -191,7 +191,7 @@ async function handleRequest({ file, live }: Session, request: PageRequest): Pro
     case "run":
       return live.run(request.cell, request.code, request.page);
     case "catchUp":
-      return live.catchUp(request.since);
+      return live.catchUp(request.since, request.inputs);
     case "stop":
       return live.stop();
     case "restart":

@@ -174,6 +174,20 @@ describe("saving in the workbench", { skip }, () => {
     await page.close();
   });
 
+  test("after a restart, an output is marked when a file that it read changes", async () => {
+    writeFileSync(pathOf("read.csv"), "1");
+    const code = 'import { readFileSync } from "node:fs"; readFileSync("read.csv", "utf8").length';
+    const page = await newEditor(lab, "inputs.ipynb", { a: code });
+    await run(page, 0);
+    await save(page);
+    await restartServer(page);
+    writeFileSync(pathOf("read.csv"), "22");
+    await page.getByRole("button", { name: "Run out-of-date cells" }).waitFor();
+    await save(page);
+    assert.deepEqual(inFile(pathOf("inputs.ipynb")), [[code, "1", true]]);
+    await page.close();
+  });
+
   test("a closed tab's work is offered after a restart and a rename, with what was typed while the server was down", async () => {
     const first = await newEditor(lab, "closed.ipynb", { a: "6 * 7", b: "1 + 1" });
     const before = readFileSync(pathOf("closed.ipynb"), "utf8");
