@@ -174,10 +174,13 @@ class Statements {
     this.open.push(target);
     this.declare(where, readEquation("model", `${target} = ${right}`).expression);
     this.open.pop();
-    const converted = this.computed(right);
-    const { expression } = readEquation("model", `${target} = ${converted}`);
+    const plain = this.computed(right);
+    const { expression } = readEquation("model", `${target} = ${plain}`);
     const kind = kindOf(expression, this.scopeOf(where, expression));
-    const unit = unitText(typeof kind === "string" ? DIMENSIONLESS : kind);
+    const found = unitText(typeof kind === "string" ? DIMENSIONLESS : kind);
+    const isInBits =
+      this.convertsBits && found === "B/s" && this.vocabulary.metric(name)?.dimension === "bandwidth";
+    const [converted, unit] = isInBits ? [`(${plain}) * bitsPerByte`, "bit/s"] : [plain, found];
     const metric = this.metricOf(where, name, kind === "zero" ? undefined : unit);
     this.typeset[target] = this.latexOf(right);
     (metric ? this.outputs : this.between)[target] = {
@@ -308,7 +311,9 @@ class Statements {
     return text
       .replace(new RegExp(`\\b${LITERAL}\\d+`, "g"), (name) => this.powers[name] ?? name)
       .replace(/\b[A-Za-z]\w*/g, (name) =>
-        this.convertsBits && this.inputs[name]?.dimension === "bandwidth" ? `(${name} / bitsPerByte)` : name,
+        this.convertsBits && this.symbolOf(name)?.dimension === "bandwidth"
+          ? `(${name} / bitsPerByte)`
+          : name,
       );
   }
 }

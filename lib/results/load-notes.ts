@@ -1,12 +1,17 @@
 /** Explains how the load of a result's rows was set. */
+
 import { longestRtt } from "../core/spec/longest-rtt.ts";
 import type { WorkloadSpec } from "../core/spec/system.ts";
 import type { Note } from "../core/warning.ts";
-import { CAPACITY_HINT } from "../measure/metrics/metrics.ts";
+import { UTILIZATION } from "../measure/metrics/load-metrics.ts";
+import { CAPACITY_HINT, ownMetricsOf } from "../measure/metrics/metrics.ts";
 import type { StudyRow } from "./row.ts";
 
 /** Round-trip time from which sites count as far apart, in seconds. */
 const FAR = 5e-3;
+
+/** Most resources that a note names. */
+const MAX_NAMED = 3;
 
 export function loadNotes(rows: readonly StudyRow[]): Note[] {
   const notes: Note[] = [];
@@ -22,6 +27,16 @@ export function loadNotes(rows: readonly StudyRow[]): Note[] {
       brief: "Equal loads are different rates",
       text: "Load is a fraction of each point's own measured capacity, so equal loads are different rates",
     });
+  const measured = rows.filter(
+    ({ measures, system }) => measures[UTILIZATION] && !ownMetricsOf(system.protocol).includes(UTILIZATION),
+  );
+  const busiest = [
+    ...new Set(measured.flatMap(({ bottleneck }) => (bottleneck ? `the ${bottleneck.resource}` : []))),
+  ];
+  if (busiest.length > 0) {
+    const text = `The busiest resource is ${busiest.slice(0, MAX_NAMED).join(", or ")}${busiest.length > 1 ? ", as each row's bottleneck says" : ""}`;
+    notes.push({ code: "busiest", text, brief: text });
+  }
   const isUneven = ({ system, workload: { arrivals, clients } }: StudyRow): boolean =>
     arrivals.process === "closed" &&
     arrivals.clients > 1 &&

@@ -154,7 +154,16 @@ function simulatedRow(
   const growing = unboundedAt(outcome).filter((name) => measures[name]);
   const requests = countRequests(outcome.wholes ?? summaries);
   const unserved = unservedShare(requests, plan.system);
-  const judged = compareAll(compared, predictions, { state, estimates, unserved, workload: plan.workload });
+  // Without clients, only the table's values include the utilizations.
+  const shown = hasWorkload
+    ? estimates
+    : (Object.fromEntries(Object.entries(measures).filter(([, one]) => one !== null)) as Estimates);
+  const judged = compareAll(compared, predictions, {
+    state,
+    estimates: shown,
+    unserved,
+    workload: plan.workload,
+  });
   return {
     point: plan.point,
     key: plan.key,

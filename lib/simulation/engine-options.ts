@@ -37,6 +37,8 @@ export interface EngineOptions {
    * slower, but it serves to cross-check the single-core fast path.
    */
   readonly queuedCpu: boolean;
+  /** Whether to count the bytes and messages of each node, which rules out the fast paths. */
+  readonly countsTraffic?: boolean;
   readonly long: LongRun | null;
   readonly watch: RunWatch | null;
   readonly observation: Observation | null;

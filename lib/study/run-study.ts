@@ -136,7 +136,9 @@ function unprintablePart({ skipsSimulation, filters, compared }: Parts): string 
 function withMetrics<P extends PointShape>(open: OpenStudy<P>, options: RunOptions): OpenStudy<P> {
   const { study } = open;
   const measures = readRunOptions(options).measures ?? mainQuantityOf(study);
-  const compared = study.compared.map((spec) => withMeasured(spec.reread?.() ?? spec, measures));
+  const compared = study.compared.map((spec) =>
+    withMeasured(spec.reread?.(measures.map(({ measure }) => measure)) ?? spec, measures),
+  );
   return compared.every((spec, i) => spec === study.compared[i]) ? open : open.copy({ compared });
 }
 

@@ -21,7 +21,7 @@ import { UsageError } from "../core/errors.ts";
 import { fileNotes } from "../core/spec/file-notes.ts";
 import type { Warning } from "../core/warning.ts";
 import type { PointFunctions } from "../measure/comparison/compare-spec.ts";
-import type { ComparableModel, CompareOptions } from "../measure/comparison/comparison.ts";
+import type { ComparableModel, CompareOptions, CompareSpec } from "../measure/comparison/comparison.ts";
 import {
   type MeasureReference,
   type MetricName,
@@ -280,10 +280,12 @@ export class StudyResult<P extends PointShape = PointShape>
       throw new UsageError(
         `study: only run loads a model's file; import the model from ${given}, and pass it to compareWith`,
       );
+    const last = study.compared.at(-1) as CompareSpec;
+    Object.assign(last, last.reread?.(this.facts.measures.map(({ measure }) => measure)));
     const before = { rows: this.rows, compared: study.compared, notes: this.facts.notes ?? [] };
     const { rows, compared, notes } = withLastModel(before, this.facts.measures);
     // A fit gives the model its constants.
-    Object.assign(study.compared.at(-1) as object, compared.at(-1));
+    Object.assign(last, compared.at(-1));
     const facts = { ...this.facts, notes, modelNotes: notes.map(({ text }) => text) };
     return new StudyResult(study, rows as StudyRow<P>[], facts, this.measurements);
   }

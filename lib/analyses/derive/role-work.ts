@@ -1,13 +1,15 @@
 /** Counts the work per request at each role in a simulation of the user's own system. */
+
 import { mean } from "simple-statistics";
 import { DomainError } from "../../core/errors.ts";
-import type { SpaceTime, TraceMessage } from "../../core/trace.ts";
+import type { SpaceTime } from "../../core/trace.ts";
 import { summarized } from "../../derive/forms.ts";
 import { busiestAmong } from "../../derive/load.ts";
 import type { Subject } from "../../derive/subject.ts";
 import { runTimeLimit } from "../../measure/planning/plan.ts";
 import { defaultLengths } from "../../measure/planning/run-lengths.ts";
 import { seedOfRun } from "../../runs/seeds.ts";
+import type { TrafficCounts } from "../../simulation/timed/network/traffic.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 
@@ -25,15 +27,12 @@ const RUNS = 5;
 /** A run is shortened to about this many messages, because all of them are recorded. */
 const MAX_MESSAGES = 100_000;
 
-/** Sums each node's work. Messages include those of clients, and bytes only what crosses the network. */
-function workIn({ messages, spans, from, to }: SpaceTime, { header, at }: Subject): Work[] {
-  const { nodes } = at.shape;
-  // A trace gives a request and its reply the size of the value, which only one of them carries.
-  const sizeOf = (message: TraceMessage): number => {
-    if (Math.max(message.from, message.to) < nodes) return message.bytes;
-    if (message.sent === message.arrived) return 0;
-    return header + message.bytes * (message.to >= nodes ? at.reads : Number(message.kind === "write"));
-  };
+/** Sums each node's work. Messages include those of clients at a node, and bytes only the messages that cross the network. */
+function workIn(
+  { messages, spans, from, to }: SpaceTime,
+  traffic: readonly TrafficCounts[],
+  nodes: number,
+): Work[] {
   const work = Array.from(
     { length: nodes },
     () => Object.fromEntries(QUANTITIES.map((name) => [name, 0])) as Work,
@@ -42,13 +41,13 @@ function workIn({ messages, spans, from, to }: SpaceTime, { header, at }: Subjec
     if (node < nodes) work[node][name] += amount;
   };
   for (const message of messages) {
-    const bytes = sizeOf(message);
     add(message.from, "messages sent", 1);
-    add(message.from, "bytes sent", bytes);
-    if (message.arrived === null) continue;
-    add(message.to, "messages received", 1);
-    add(message.to, "bytes received", bytes);
+    if (message.arrived !== null) add(message.to, "messages received", 1);
   }
+  for (const half of traffic)
+    for (const direction of ["sent", "received"] as const)
+      for (const [node, bytes] of half[direction].bytes.entries())
+        add(node, `bytes ${direction}`, bytes - half[direction].framing[node]);
   for (const span of spans)
     if (span.kind === "writes" && span.from >= from && span.from < to) add(span.process, "disk writes", 1);
   return work;
@@ -84,7 +83,7 @@ export async function simulatedWork(
       history: "off",
     } as const;
     // The first pass finds the measured window, and the second records it.
-    const { load } = simulateRun(protocol, system, workload, options);
+    const { load, traffic = [] } = simulateRun(protocol, system, workload, { ...options, traffic: true });
     if (load === null || load.to === load.from)
       throw new DomainError(
         `derive ${protocol.name}: the work per request needs a steady stream of requests`,
@@ -93,7 +92,10 @@ export async function simulatedWork(
       ...options,
       record: { from: load.from, to: load.to },
     });
-    runs.push({ work: workIn(trace as SpaceTime, subject), requests: operations - 1 });
+    runs.push({
+      work: workIn(trace as SpaceTime, traffic, subject.at.shape.nodes),
+      requests: operations - 1,
+    });
   }
   return (nodes, name) => {
     const at = (some: readonly number[]): number[] =>

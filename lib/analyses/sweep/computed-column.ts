@@ -1,4 +1,5 @@
 /** Adds a column to a result, from equations over its metrics and settings. */
+
 import { DomainError, orElse, show, UsageError } from "../../core/errors.ts";
 import { RESPONSE_TIME } from "../../core/general-metrics.ts";
 import { type Dimension, dimensionOfSiUnit } from "../../core/units.ts";
@@ -12,6 +13,7 @@ import { computedMetric } from "../../measure/metrics/computed-metrics.ts";
 import {
   GENERAL_NAMES,
   hasQuantiles,
+  isLoad,
   type MeasureReference,
   metricInfo,
   protocolsOf,
@@ -43,7 +45,7 @@ interface Column {
 function readColumn({ rows }: ResultData, text: string, units: Readonly<Record<string, Dimension>>): Column {
   const named = new Map<string, MeasureReference>();
   const plain = text.replace(NAME, (name) => {
-    const reference = metricNamed(name) && readMetric(WHERE, name);
+    const reference = (metricNamed(name) || isLoad(name)) && readMetric(WHERE, name);
     if (!reference || !rows.some(({ measures }) => reference.measure in measures)) return name;
     named.set(name.replaceAll(".", "_"), reference);
     return name.replaceAll(".", "_");

@@ -3,6 +3,7 @@
 import { show, UsageError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
 import { type OwnProtocol, withProtocols } from "../../protocols/registry.ts";
+import { LOAD_METRICS } from "../metrics/load-metrics.ts";
 import type { PointShape } from "../planning/points.ts";
 import type { ComparableModel, CompareOptions, CompareSpec } from "./comparison.ts";
 import { firstAccepted, inScope, likelyScopes } from "./formula-scope.ts";
@@ -14,7 +15,7 @@ import {
   type MetricFunctions,
 } from "./function-model.ts";
 import { readCompare } from "./read-compare.ts";
-import { freeId, idOfName, statedModel } from "./stated-model.ts";
+import { freeId, idOfName, judgedLoad, statedModel } from "./stated-model.ts";
 
 /** A function of the point for the main metric, or one for each metric. */
 export type PointFunctions<P> = MetricFunction<P> | MetricFunctions<P>;
@@ -42,12 +43,21 @@ export function compareSpec<P>(
   own: readonly OwnProtocol[] | undefined,
   declared: Compared<P>["units"] = {},
 ): CompareSpec {
-  const reread = (): CompareSpec =>
-    readSpec(study, typeof given === "string" ? given : inScope(given as ComparableModel, declared), options);
+  const readWith = (load: readonly string[]): CompareSpec =>
+    judgedLoad.during(load, () =>
+      readSpec(
+        study,
+        typeof given === "string" ? given : inScope(given as ComparableModel, declared),
+        options,
+      ),
+    );
+  // Equations that predict nothing else are about the load.
+  const reread = (measured: readonly string[] = []): CompareSpec =>
+    firstAccepted([[...measured, ...Object.keys(options?.map ?? {})], Object.keys(LOAD_METRICS)], readWith);
   const text = typeof given === "string" ? given : (given as ComparableModel | undefined)?.text;
   if (text === undefined) return readSpec(study, given, options);
   const scopes = [...(own ? [own] : []), ...likelyScopes(text)];
-  return { ...firstAccepted(scopes, (scope) => withProtocols(scope, reread)), reread };
+  return { ...firstAccepted(scopes, (scope) => withProtocols(scope, () => reread())), reread };
 }
 
 function readSpec<P>(study: Compared<P>, given: Comparable<P>, options: CompareOptions<P>): CompareSpec {

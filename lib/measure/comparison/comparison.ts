@@ -132,8 +132,8 @@ export interface CompareSpec {
   readonly mapsByName?: boolean;
   /** Returns the comparison for another metric. Present only for a function that predicts the study's main metric. */
   readonly forMetric?: (metric: string) => CompareSpec;
-  /** Reads the equations again, with the names of the protocols in scope. */
-  readonly reread?: () => CompareSpec;
+  /** Reads the equations again, with the names of the protocols in scope, for a study of these metrics. */
+  readonly reread?: (measured?: readonly string[]) => CompareSpec;
   /** Whether the model is compared at a point. Absent if it is compared at all points. */
   readonly where?: (point: PointShape) => boolean;
 }

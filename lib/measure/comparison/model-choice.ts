@@ -5,7 +5,7 @@ import type { Feature } from "../../core/spec/features.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import { coarsely } from "../../models/consensus/quorums/atoms.ts";
 import { unrepresented } from "../../protocols/declarations.ts";
-import { readMetric } from "../metrics/metrics.ts";
+import { isLoad, readMetric } from "../metrics/metrics.ts";
 import type { PointPlan } from "../planning/plan.ts";
 import {
   type ComparableModel,
@@ -136,7 +136,10 @@ function waitsForConflicts({ system, workload }: Case): boolean {
 function candidatesFor(metric: string, cases: readonly Case[]): ComparableModel[] {
   const main = cases.some(waitsForConflicts) ? ["interfering commands" as const] : MAIN_COSTS;
   const scored = formulasReading(cases[0].system.protocol)
-    .filter((model) => metric in withImpliedMetrics(model))
+    // Some models mean one lock or one server by `utilization`.
+    .filter(
+      (model) => metric in withImpliedMetrics(model) && (model.predicts !== undefined || !isLoad(metric)),
+    )
     .map((model) => {
       const ignored = cases.flatMap(({ system, workload }) => unrepresented(model, system, workload));
       const approximated = cases.filter((one) => lacksClosedLoop(model, one)).length;

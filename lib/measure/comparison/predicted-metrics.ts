@@ -1,7 +1,7 @@
 /** Matches the outputs of a model with the metrics that they predict. */
 import type { Quantity } from "../../formula/model-types.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
-import { GENERAL_NAMES, LATENCY_NAMES, metricIn, metricNames } from "../metrics/metrics.ts";
+import { GENERAL_NAMES, isLoad, LATENCY_NAMES, metricIn, metricNames } from "../metrics/metrics.ts";
 
 interface Predicting {
   readonly outputs: Readonly<Record<string, Quantity>>;
@@ -59,7 +59,10 @@ export function usualMap(model: Predicting & { readonly text?: string }): [metri
   if (general.length > 0 && model.text === undefined) return general.map((name) => [name, name]);
   if (model.predicts === undefined && "responseTime" in model.outputs)
     return [["commitLatency", "responseTime"]];
-  const named = Object.entries(predictedMetrics(model));
+  // An output named `utilization` may mean one lock or server, so it needs a request or a declaration.
+  const named = Object.entries(predictedMetrics(model)).filter(
+    ([metric]) => model.predicts !== undefined || !isLoad(metric),
+  );
   const times = Object.keys(model.outputs).filter((name) => model.outputs[name].dimension === "time");
   const latency = times.length === 1 ? times[0] : times.find((name) => name === "latency");
   return named.length === 0 && latency !== undefined ? [["commitLatency", latency]] : named;

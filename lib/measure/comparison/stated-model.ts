@@ -1,4 +1,5 @@
 /** Reads a model that a user states as the name of a shipped model or as equations. */
+import { Ambient } from "../../core/ambient.ts";
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
 import type { Dimension } from "../../core/units.ts";
@@ -8,7 +9,7 @@ import {
   isEquation,
   type Vocabulary,
 } from "../../formula/short-equations.ts";
-import { isBare, metricInfo, ownersOf, readMetric, referenceText } from "../metrics/metrics.ts";
+import { isBare, isLoad, metricInfo, ownersOf, readMetric, referenceText } from "../metrics/metrics.ts";
 import type { ComparableModel } from "./comparison.ts";
 import { functionNamed } from "./formula-functions.ts";
 import { calledModel } from "./model-call.ts";
@@ -18,10 +19,14 @@ import { shippedModel } from "./protocol-formulas.ts";
 export const isModelFile = (text: string): boolean =>
   /\.[cm]?[jt]s$/.test(text) || (!isEquation(text) && /[\\/]/.test(text));
 
+/** The metrics of load that equations predict. Any other stays an intermediate value, which may mean one lock or server. */
+export const judgedLoad = new Ambient<readonly string[]>();
+
 /** Returns the metric of a name, or undefined if the name is free for an intermediate value. */
 export function metricNamed(name: string): ReturnType<Vocabulary["metric"]> {
   try {
     const reference = readMetric("model", name);
+    if (isLoad(reference.measure) && !judgedLoad.value?.includes(reference.measure)) return undefined;
     const owners = ownersOf(reference.measure);
     const { dimension } = metricInfo(reference.measure, owners.slice(-1));
     return {

@@ -8,7 +8,7 @@ import { relativeError, type Verdict, verdict } from "../../statistics/verdict.t
 import { hasMeans, type LoadState } from "../diagnosis/state.ts";
 import { type Estimates, pickEstimate } from "../estimation/estimates.ts";
 import { isIncomplete } from "../estimation/requests.ts";
-import { LATENCY_NAMES, referenceText, SCALAR_NAMES } from "../metrics/metrics.ts";
+import { isLoad, LATENCY_NAMES, referenceText, SCALAR_NAMES } from "../metrics/metrics.ts";
 import type { CompareSpec, Comparison, Prediction } from "./comparison.ts";
 
 /** The simulation results at a point that a model is checked against. */
@@ -51,7 +51,9 @@ export function compare(
     const simulated = pickEstimate(estimates, reference);
     // An overloaded point still shows its throughput and its utilizations.
     const isShown =
-      hasMeans(state) || (state === "unstable" && (SCALAR_NAMES as string[]).includes(reference.measure));
+      hasMeans(state) ||
+      (state === "unstable" &&
+        ((SCALAR_NAMES as string[]).includes(reference.measure) || isLoad(reference.measure)));
     if (!isShown || simulated === undefined)
       return { ...base, prediction: predicted, error: null, verdict: steadyVerdict(state) };
     if ((LATENCY_NAMES as string[]).includes(reference.measure) && isIncomplete(unserved, reference))

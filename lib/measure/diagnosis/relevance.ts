@@ -7,6 +7,7 @@ import type { Warning } from "../../core/warning.ts";
 import { declared, type Scope } from "../../core/warning-codes.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { computedMetric } from "../metrics/computed-metrics.ts";
+import { LOAD_METRICS, trafficMetric } from "../metrics/load-metrics.ts";
 import {
   isLatency,
   LATENCY_NAMES,
@@ -30,6 +31,7 @@ interface Point {
 const isTime = ({ dimension }: ShownStatistic): boolean => dimension === "time";
 const RATES: readonly string[] = [
   "costPerMillion",
+  ...Object.keys(LOAD_METRICS).filter((name) => trafficMetric(name)?.per !== "requests"),
   ...SCALAR_NAMES.filter((name) => name.includes("Utilisation")),
 ];
 
@@ -53,6 +55,7 @@ const NOTES: Readonly<Record<string, Scope>> = {
   "lost-requests": "time",
   "offered-rate": "throughput",
   capacity: "capacity",
+  busiest: "rates",
   censored: "recovery",
   load: "load",
 };

@@ -1,4 +1,5 @@
 /** Computes estimates with confidence intervals from independent runs. */
+
 import { unknownName } from "../../core/errors.ts";
 import { neverName, readRecoveryMetric, timeName } from "../../simulation/recovery-metric-names.ts";
 import { readGroupMetric } from "../../simulation/request-groups.ts";
@@ -8,6 +9,7 @@ import { type Interval, replicationInterval } from "../../statistics/interval.ts
 import { quantileInterval } from "../../statistics/quantiles.ts";
 import { sectionedQuantiles } from "../../statistics/sections.ts";
 import { type Counts, SignedCounts } from "../../statistics/signed-counts.ts";
+import { UTILIZATION } from "../metrics/load-metrics.ts";
 import {
   type ByMeasure,
   LATENCY_NAMES,
@@ -206,7 +208,12 @@ function ownInterval(summaries: readonly RunSummary[], name: string, level: numb
       { isShare: false },
       level,
     );
-  if (values.length > 1) return meanInterval(values, level);
+  if (values.length > 1)
+    return meanInterval(
+      values,
+      level,
+      name === UTILIZATION && values.every((one) => one <= 1) ? 1 : undefined,
+    );
   // One value has no spread, so report a relative half-width of 100%.
   const [mean, halfWidth] = [values[0], Math.abs(values[0])];
   return { mean, low: mean - halfWidth, high: mean + halfWidth, halfWidth, level, n: 1 };

@@ -26,9 +26,11 @@ import { OK } from "../../simulation/timed/history.ts";
 import { type RunResult, type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
 import { capacityIn, runSaturated } from "../capacity/saturated-run.ts";
 import { costsOf } from "../costs/run-cost.ts";
+import { UTILIZATION } from "../metrics/load-metrics.ts";
 import type { ScalarName } from "../metrics/metrics.ts";
 import { hungRequest } from "./hung-request.ts";
 import { warmUpJit } from "./jit-warm-up.ts";
+import { largest, loadValues } from "./load-values.ts";
 import { outcomeOfTask, protocolOf } from "./protocol-run.ts";
 import { Recorder } from "./recorder.ts";
 import { runDigest } from "./run-digest.ts";
@@ -218,6 +220,7 @@ function runMeasured(task: StudyTask, seed: number, isFirst: boolean): RunSummar
     ...runOptions(task, seed),
     batches: count === 0 ? undefined : { count, onBorder: () => atBorders.push(counted?.()) },
     attribution: task.attribution,
+    traffic: task.load?.some((name) => name !== UTILIZATION) ?? false,
     observation: (name, value) => {
       recorder.observe(name, value);
       if (count > 0) parts[Math.max(0, Math.min(count, atBorders.length) - 1)].observe(name, value);
@@ -325,6 +328,7 @@ function summaryOf(
     ...recorder.observations,
     ...withOwn(measuresOf(protocol, run, counts), {
       ...costsOf(task.system, run),
+      ...loadValues(task.load ?? [], run),
       ...(saturated && { capacity: saturated.capacity }),
     }),
     halves: recorder.inOrder.means,
@@ -381,10 +385,6 @@ function leaderOf({ system }: StudyTask, { outcome }: Stretch): number {
   const last = Number(outcome.leader ?? outcome.coordinator ?? -1);
   return last >= 0 ? last : Math.max(0, Number(system.settings.initialLeader ?? 0));
 }
-
-/** Returns the maximum. A large cluster has too many values to spread into `Math.max`. */
-const largest = (shares: readonly number[]): number =>
-  shares.reduce((most, share) => Math.max(most, share), Number.NEGATIVE_INFINITY);
 
 function scalarsOf(task: StudyTask, run: Stretch): Record<ScalarName, number> {
   const leader = leaderOf(task, run);

@@ -32,6 +32,8 @@ export interface StudyTask extends SystemTask {
   readonly moments?: readonly string[];
   /** A second run with the same seed that measures the capacity. Absent unless that metric is wanted. */
   readonly saturated?: SaturatedRun;
+  /** The metrics of load to measure. Absent if there are none. */
+  readonly load?: readonly string[];
   readonly maxEvents: number;
   /** Limit on a run's virtual time in seconds, or null for no limit. */
   readonly maxSeconds: number | null;

@@ -18,6 +18,7 @@ import { requestsIn } from "../estimation/requests.ts";
 import type { Pilot, RunSummary, StudyTask } from "../estimation/task.ts";
 import { runTrialsTask } from "../estimation/transport-trials.ts";
 import { learnQuantities } from "../metrics/learned-metrics.ts";
+import { loadAmong } from "../metrics/metrics.ts";
 import { cyclesOf } from "../planning/cycles.ts";
 import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import { type PointPlan, runTimeLimit, timesOf, withOperations } from "../planning/plan.ts";
@@ -100,6 +101,7 @@ export function taskOf(
 ): StudyTask {
   const { settings } = context;
   const code = context.codes.get(plan.protocol)?.text;
+  const load = loadAmong(context.measures, plan.protocol);
   return {
     ...(code === undefined ? {} : { code }),
     kind: purpose === "pilot" ? "pilot" : "measure",
@@ -118,6 +120,7 @@ export function taskOf(
     ...(wantsCapacity(context.measures, plan.protocol) && {
       saturated: capacityRunOf(plan.system, plan.workload),
     }),
+    ...(load.length > 0 && { load }),
     maxEvents: settings.maxEvents,
     maxSeconds: timeLimitOf(plan, round.warmUp),
   };

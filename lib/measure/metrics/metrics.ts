@@ -14,6 +14,7 @@ import {
 } from "../../core/general-metrics.ts";
 import { synonym } from "../../core/name-hints.ts";
 import { preferredName, storedKey } from "../../core/settings/preferred-names.ts";
+import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { findProtocol, protocolIndex } from "../../protocols/index.ts";
 import { ownProtocols } from "../../protocols/registry.ts";
@@ -27,6 +28,7 @@ import { groupsOf, metricsOfGroup, readGroupMetric } from "../../simulation/requ
 import { roleInfo, roleLatencies, roleOfMeasure } from "../../simulation/role-names.ts";
 import { computedMetric, computedMetrics } from "./computed-metrics.ts";
 import { learnedMetrics, learnedPart } from "./learned-metrics.ts";
+import { LOAD_METRICS, loadInfo, trafficMetric } from "./load-metrics.ts";
 
 export { GENERAL_NAMES, LATENCIES };
 
@@ -98,6 +100,7 @@ export const metricInfo = (name: string, protocols: readonly string[]): MetricIn
   MEASURES[name] ??
   definedMeasures()[name] ??
   learnedPart(name) ??
+  loadInfo(name) ??
   roleInfo(name) ??
   groupInfo(name) ??
   deploymentInfo(name) ??
@@ -154,6 +157,7 @@ export const metricNames = (): string[] => [
   ...new Set([
     ...Object.keys(MEASURES),
     ...Object.keys(definedMeasures()),
+    ...Object.keys(LOAD_METRICS),
     ...(computedMetrics.value?.keys() ?? []),
   ]),
 ];
@@ -225,6 +229,16 @@ export function shownReference(reference: MeasureReference, protocols: readonly 
 /** Lists the metrics that are specific to a protocol. */
 export const ownMetricsOf = (protocol: string): string[] =>
   Object.keys(findProtocol(protocol)?.measures ?? {});
+
+/** Lists the metrics of load among some references, unless a protocol has its own of that name. */
+export const loadAmong = (references: readonly MeasureReference[], protocol: string): string[] =>
+  [...new Set(references.map(({ measure }) => measure))].filter(
+    (name) => loadInfo(name) && !computedMetric(name) && ownMeasure(protocol, name).length === 0,
+  );
+
+/** Whether a name is a metric of load, and none of the user's own. */
+export const isLoad = (name: string): boolean =>
+  loadInfo(name) !== undefined && !computedMetric(name) && !(name in definedMeasures());
 
 /** Lists the simulations of processes that report a metric, oldest first. */
 export const ownersOf = (measure: string): string[] =>
@@ -302,7 +316,7 @@ export function refuseForeign(
   const named = isNamed ? plans.flatMap(({ system }) => deploymentMetrics(system)) : [];
   const known = [
     ...GENERAL_NAMES,
-    ...Object.keys({ ...COSTS, ...ON_REQUEST }),
+    ...Object.keys({ ...COSTS, ...ON_REQUEST, ...LOAD_METRICS }),
     ...new Set([...available, ...named]),
   ];
   const endpoints = [...new Set(named.flatMap((name) => endpointOfMeasure(name) ?? []))];
@@ -312,9 +326,23 @@ export function refuseForeign(
     references.flatMap(({ measure }) => endpointOfMeasure(measure) ?? []),
     endpoints,
   );
-  for (const { measure } of references)
-    if (!known.includes(measure) && readRecoveryMetric(measure) === undefined)
+  for (const { measure } of references) {
+    const { node, per } = { ...(isLoad(measure) ? trafficMetric(measure) : undefined) };
+    if (
+      (per === "requests" || measure === "messagesPerOperation") &&
+      !plans.some(({ workload }) => hasClients(workload))
+    )
+      throw new UsageError(
+        `${where}: ${measure} needs clients; without them, measure totalMessageRate or dataRate`,
+      );
+    if (
+      node !== undefined &&
+      !plans.some(({ system }) => node < (system?.network.placement.length ?? node + 1))
+    )
+      throw new DomainError(`${where}: ${measure} must name a node of the system; the first is node 0`);
+    if (!known.includes(measure) && (readRecoveryMetric(measure) ?? node) === undefined)
       throw unknownName(where, `metric of ${protocols.join(", ")}`, measure, known);
+  }
 }
 
 /** A reference to the mean or a quantile of a metric. */
@@ -376,8 +404,11 @@ export function readMetric(where: string, text: unknown): MeasureReference {
   const statistic = written === text ? "mean" : text.slice(written.length + 1);
   const moment = readRecoveryMetric(measure);
   const isNamed =
-    (roleOfMeasure(measure) ?? learnedPart(measure) ?? deploymentInfo(measure) ?? groupInfo(measure)) !==
-    undefined;
+    (roleOfMeasure(measure) ??
+      learnedPart(measure) ??
+      loadInfo(measure) ??
+      deploymentInfo(measure) ??
+      groupInfo(measure)) !== undefined;
   if (!names.includes(measure) && moment === undefined && !isNamed) {
     // Listing all protocol-specific metrics would fill a page, so list only the closest match.
     const own = Object.keys(profileOf(ownProtocols().at(-1)?.protocol).quantities);
@@ -385,6 +416,7 @@ export function readMetric(where: string, text: unknown): MeasureReference {
       ...new Set([
         ...(own.length > 0 ? own : GENERAL_NAMES),
         "capacity",
+        ...["utilization", "dataRate", "bytesPerOperation"],
         nearest(measure, names) ?? "capacity",
       ]),
     ];

@@ -5,7 +5,8 @@ import type { Clients } from "./clients/clients.ts";
 import type { TimedEngine } from "./engine.ts";
 import { OK } from "./history.ts";
 import type { LoadProfile } from "./load-watch.ts";
-import { watchLoad } from "./readings.ts";
+import { type TrafficCounts, trafficBetween } from "./network/traffic.ts";
+import { trafficUntil, watchLoad } from "./readings.ts";
 import type { RunResult } from "./run.ts";
 
 /** The totals of a run at the border between two batches. */
@@ -25,25 +26,58 @@ interface Border {
 /** The fields in which a batch differs from its run. `seconds` is its own length. */
 export type Batch = Pick<
   RunResult,
-  "seconds" | "events" | "throughput" | "utilisation" | "carried" | "own" | "tallies" | "measured" | "load"
+  | "seconds"
+  | "events"
+  | "throughput"
+  | "utilisation"
+  | "carried"
+  | "own"
+  | "tallies"
+  | "measured"
+  | "load"
+  | "traffic"
 > & { readonly issued: number; readonly messages: number };
 
-/** Starts sampling a run and its batches. Returns a function that describes them after the run. */
+/**
+ * Starts sampling a run and its batches. Returns a function that describes them after the run.
+ *
+ * @param hasTraffic whether to report the traffic
+ */
 export function watchBatches(
   engine: TimedEngine,
   protocol: AnyProtocol,
   clients: Clients | null,
+  hasTraffic: boolean,
   onBorder: () => void,
-): (throughput: number) => Pick<RunResult, "load" | "batches"> {
+): (throughput: number) => Pick<RunResult, "load" | "batches" | "traffic"> {
   const batches = clients && new Batches(engine, clients);
-  const loadsOf = watchLoad(engine, protocol, clients, (time) => {
+  const totals: TrafficCounts[] = [];
+  const loadsOf = watchLoad(engine, protocol, clients, (time, isBorder) => {
+    if (hasTraffic) totals.push(trafficUntil(engine, clients, time));
+    if (!isBorder) return;
     batches?.cut(time);
     onBorder();
   });
+  /** Returns the traffic in both halves of a period, given the samples at its start, its middle, and its end. */
+  const halves = (...[from, middle, to]: number[]): Pick<RunResult, "traffic"> =>
+    hasTraffic
+      ? {
+          traffic: [trafficBetween(totals[from], totals[middle]), trafficBetween(totals[middle], totals[to])],
+        }
+      : {};
   return (throughput) => {
     const loads = loadsOf();
-    if (!batches || !loads?.batches.length) return { load: loads?.whole ?? null };
-    return { load: loads.whole, batches: batches.results(loads.batches, throughput) };
+    if (loads === null)
+      return { load: null, ...(hasTraffic && { traffic: [trafficUntil(engine, clients, engine.end)] }) };
+    const { length } = loads.batches;
+    if (!batches || length === 0) return { load: loads.whole, ...halves(0, 1, 3) };
+    return {
+      load: loads.whole,
+      ...halves(0, 2 * length, 4 * length),
+      batches: batches
+        .results(loads.batches, throughput)
+        .map((batch, i) => ({ ...batch, ...halves(4 * i, 4 * i + 2, 4 * i + 4) })),
+    };
   };
 }
 
@@ -65,7 +99,7 @@ class Batches {
       messages: engine.sent,
       issued: clients.issued,
       succeeded: clients.ended[OK],
-      carried: Array.from(engine.network.carried ?? []),
+      carried: Array.from(engine.network.traffic?.bySites ?? []),
       ended: this.borders.at(-1)?.counts?.ofBatch(time, clients.batches),
       counts: engine.own?.from(time),
     });

@@ -267,9 +267,14 @@ export abstract class EngineBase {
     this.sendCosts = this.fixedSend !== 0 || this.perByte > 0 || this.ownCpus !== null;
     this.fastRequest = this.cores === null && this.ownCpus === null && this.tracer === null;
     this.fastReceive =
-      this.fastRequest && !this.network.ingressLimited && this.fixedReceive >= 0 && this.fixedRequest >= 0;
+      this.fastRequest &&
+      !this.network.ingressLimited &&
+      !options.countsTraffic &&
+      this.fixedReceive >= 0 &&
+      this.fixedRequest >= 0;
     this.costless = this.hasFreeCpus();
-    if (system.prices?.perByte !== undefined) this.network.countBytes();
+    const isPriced = system.prices?.perByte !== undefined;
+    if (isPriced || options.countsTraffic) this.network.countTraffic(isPriced);
     this.sized = this.needsSizes();
     this.fastSend = this.canSendFast(system);
   }
@@ -281,7 +286,7 @@ export abstract class EngineBase {
 
   private needsSizes(): boolean {
     const { nagle, network, perByte, ownCpus } = this;
-    return nagle !== null || network.limited || network.carried !== null || perByte > 0 || ownCpus !== null;
+    return nagle !== null || network.limited || network.traffic !== null || perByte > 0 || ownCpus !== null;
   }
 
   private canSendFast({ cpu }: SystemSpec): boolean {

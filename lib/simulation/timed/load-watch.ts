@@ -76,6 +76,8 @@ export interface LoadProfile {
   readonly byArrival: ArrivalParts;
   /** The most heavily used resources, busiest first. */
   readonly resources: readonly ResourceUse[];
+  /** The utilization of the busiest resource from `from` to `to`. Absent from older journals. */
+  readonly busiest?: number;
   /** For each `observed` metric, the backlog of time measurements that have started but not finished. */
   readonly open: Readonly<Record<string, Backlog>>;
   /** Without arrivals, the number of jobs at the start, or of processes that last, as the users of a closed loop do. */
@@ -113,6 +115,38 @@ function poolOf(utilizations: readonly number[]): Pick<ResourceUse, "pool"> {
   const [total, squares] = [sum(utilizations), sum(utilizations.map((one) => one ** 2))];
   const size = Math.round(total ** 2 / squares);
   return size >= MIN_POOL ? { pool: { size, utilization: Math.min(1, squares / total) } } : {};
+}
+
+/**
+ * Returns the load of the busiest resource in each half of a period. Each half chooses the resource that is measured in
+ * the other. The plain maximum over many equal resources would mostly reflect sampling noise.
+ */
+export function crossFitted(first: readonly number[], second: readonly number[]): [number, number] {
+  const top = (values: readonly number[]): number =>
+    values.reduce((best, value, i) => (value > values[best] ? i : best), 0);
+  // A resource that is idle in one half, such as a crashed leader, has handed its work to another.
+  const measured = (own: readonly number[], other: readonly number[]): number => {
+    const [chosen = 0, most = 0] = [own[top(other)], own[top(own)]];
+    return chosen < most / 2 ? most : chosen;
+  };
+  return [measured(first, second), measured(second, first)];
+}
+
+/** Returns the utilization of the busiest resource over the period of three samples. */
+function busiestOver(first: LoadSample, middle: LoadSample, last: LoadSample): number {
+  const [atFirst, atMiddle, atLast] = [first, middle, last].map(finderIn);
+  const all = [...middle.readings, ...last.readings.filter((one, i) => atMiddle(one, i) === undefined)];
+  const between = (seconds: number, from?: Reading, to?: Reading): number =>
+    Math.min(
+      1,
+      Math.max(0, ((to?.busy ?? 0) - (from?.busy ?? 0)) / (seconds + (to?.extra ?? 0) - (from?.extra ?? 0))),
+    ) || 0;
+  const lengths = [middle.time - first.time, last.time - middle.time];
+  const [early, late] = crossFitted(
+    all.map((one, i) => between(lengths[0], atFirst(one, i), atMiddle(one, i))),
+    all.map((one, i) => between(lengths[1], atMiddle(one, i), atLast(one, i))),
+  );
+  return (early * lengths[0] + late * lengths[1]) / (lengths[0] + lengths[1]) || 0;
 }
 
 /**
@@ -183,6 +217,7 @@ export function profileOf(
     to: last.time,
     byArrival,
     resources: resources.slice(0, MAX_RESOURCES),
+    busiest: busiestOver(first, middle, last),
     open: Object.fromEntries(open),
   };
 }

@@ -1,4 +1,5 @@
 /** Reads the busy time and the backlog of every resource from a running engine. */
+import { sum } from "../../core/math/sum.ts";
 import type { NodeId } from "../../core/spec/system.ts";
 import type { AnyProtocol } from "../protocol.ts";
 import type { Clients } from "./clients/clients.ts";
@@ -15,6 +16,7 @@ import {
   SITE_LINK,
   samplesFor,
 } from "./load-watch.ts";
+import type { Traffic, TrafficCounts } from "./network/traffic.ts";
 
 const [CPU, EGRESS, INGRESS, DISK_BYTES, WINDOW, DISK, STATE_MACHINE] = MACHINE_RESOURCES;
 
@@ -27,19 +29,19 @@ export interface Loads {
 /**
  * Starts sampling a run. Returns a function that summarizes the samples after the run.
  *
- * @param onBorder called when a batch begins or ends, if there are several
+ * @param onSample called for each sample. It is told if one of several batches begins or ends there.
  */
 export function watchLoad(
   engine: TimedEngine,
   protocol: AnyProtocol,
   clients: Clients | null,
-  onBorder: (time: number) => void,
+  onSample: (time: number, isBorder: boolean) => void,
 ): () => Loads | null {
   if (clients === null) return () => null;
   const { batches } = clients;
   const samples: LoadSample[] = [];
   clients.onSample = (time) => {
-    if (batches > 1 && samples.length % 4 === 0) onBorder(time);
+    onSample(time, batches > 1 && samples.length % 4 === 0);
     samples.push({
       time,
       readings: readingsOf(engine, protocol, time),
@@ -62,6 +64,16 @@ export function watchLoad(
       ),
     };
   };
+}
+
+/** Reads the traffic up to `time`, in a run that counts it. Bytes that are still queued at a link do not count yet. */
+export function trafficUntil(engine: TimedEngine, clients: Clients | null, time: number): TrafficCounts {
+  const { traffic, egressBusy, ingressBusy } = engine.network;
+  const { egress, ingress } = engine.busyUntil(time);
+  return (traffic as Traffic).totals(time, sum(clients?.ended ?? []), (direction, at) => {
+    const [done, booked] = direction === "received" ? [ingress, ingressBusy] : [egress, egressBusy];
+    return at < engine.nodes && booked[at] > 0 ? done[at] / booked[at] : 1;
+  });
 }
 
 /** Reads the resources of all live nodes as of `time`. Work reserved beyond that time counts as backlog. */

@@ -5,6 +5,7 @@
  * Audits are exact consistency checks, such as Little's law, and they are always on. A run that fails an
  * audit throws, because its numbers would be wrong.
  */
+
 import { checkNames, checkNestedKeys, DomainError, UsageError } from "../../core/errors.ts";
 import { randomStreams } from "../../core/random/random.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
@@ -38,6 +39,7 @@ import { RecoveryTimes } from "./faults/recovery-times.ts";
 import { HistoryRecorder, type HistoryRow, type HistorySink } from "./history.ts";
 import type { LoadProfile } from "./load-watch.ts";
 import type { SlowWait } from "./long-waits.ts";
+import type { TrafficCounts } from "./network/traffic.ts";
 import { SteppedRun } from "./stepped-run.ts";
 import { Tracer } from "./tracer.ts";
 
@@ -96,6 +98,8 @@ export interface SimulateOptions {
    * to cross-check the single-core fast path.
    */
   readonly queuedCpu?: boolean;
+  /** Whether to report the `traffic`. The run then takes a little longer, but has the same course. */
+  readonly traffic?: boolean;
   /** A hook that fires once the run has handled many events. */
   readonly long?: LongRun;
   /** A hook that receives the progress of the run. */
@@ -128,6 +132,7 @@ const OPTIONS: readonly (keyof SimulateOptions)[] = [
     "maxEvents",
     "maxSeconds",
     "queuedCpu",
+    "traffic",
     "long",
     "watch",
     "observation",
@@ -192,6 +197,8 @@ export interface RunResult
   readonly unserved?: readonly Unserved[];
   /** Bytes sent between each pair of sites, as a row-major matrix. Empty unless traffic has a price. */
   readonly carried: readonly number[];
+  /** The traffic in each half of the measured window, or in the whole run if it has none. Absent without the option `traffic`. */
+  readonly traffic?: readonly TrafficCounts[];
   readonly diskWrites: number;
   /** Whether any node's link limited a message at any time, including the warm-up. */
   readonly usedLinks: { readonly egress: boolean; readonly ingress: boolean };
@@ -301,7 +308,7 @@ export function simulateWith(
   moments.listenTo(engine, onLast);
   afterFaults.listenTo(engine, clients, onLast);
   recorder?.listenTo(engine, clients);
-  const measuredLoad = watchBatches(engine, protocol, clients, () => {
+  const measuredLoad = watchBatches(engine, protocol, clients, options.traffic === true, () => {
     history?.flush();
     options.batches?.onBorder();
   });
@@ -441,6 +448,7 @@ const engineOptionsOf = (
   timers: protocol.timers,
   guard: guardFor(protocol, options.guard),
   queuedCpu: options.queuedCpu ?? false,
+  countsTraffic: options.traffic ?? false,
   long: options.long ?? null,
   watch: options.watch ?? null,
   observation: options.observation ?? null,
@@ -498,7 +506,7 @@ function resultOf(
     warmUp: clients?.warmUp ?? 0,
     measured: clients?.measuredSent ?? 0,
     isCut: clients?.isCut ?? false,
-    carried: Array.from(engine.network.carried ?? []),
+    carried: Array.from(engine.network.traffic?.bySites ?? []),
     diskWrites: engine.disks.reduce((sum, disk) => sum + (disk?.writes ?? 0), 0),
     usedLinks: { egress: anyBusy(engine.network.egressBusy), ingress: anyBusy(engine.network.ingressBusy) },
     audits,

@@ -58,7 +58,7 @@ export class SteppedRun {
 
   /** Bytes sent between each pair of sites, as a row-major matrix. Empty unless traffic has a price. */
   get carried(): readonly number[] {
-    return Array.from(this.engine.network.carried ?? []);
+    return Array.from(this.engine.network.traffic?.bySites ?? []);
   }
 
   /** Number of messages that nodes have sent to each other. */

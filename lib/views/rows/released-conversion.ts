@@ -3,7 +3,7 @@ import { carriedBy, type Meaning } from "../../core/cell-units.ts";
 import { sharedRow } from "../../core/settings/shared-settings.ts";
 import { type Dimension, dimensionOfText, SI_UNIT } from "../../core/units.ts";
 import { splitHeading, unitInLabel } from "../../input/tables/written-unit.ts";
-import { metricInfo } from "../../measure/metrics/metrics.ts";
+import { isLoad, metricInfo } from "../../measure/metrics/metrics.ts";
 import { originOf } from "../../results/record-origin.ts";
 import { numbersIn, type Row } from "./columns.ts";
 
@@ -16,11 +16,10 @@ const SEEMED_SI: Readonly<Partial<Record<Dimension, (values: readonly number[]) 
 };
 
 /** Returns the dimension of the shared setting or the metric that a column is named after. */
-const dimensionByName = (name: string): Dimension =>
-  (
-    sharedRow(name) ??
-    metricInfo(name.replace(/[._](?:mean|p[\d.]+)$/, "").replace("responseTime", "commitLatency"), [])
-  )?.dimension ?? "one";
+function dimensionByName(name: string): Dimension {
+  const metric = name.replace(/[._](?:mean|p[\d.]+)$/, "").replace("responseTime", "commitLatency");
+  return (sharedRow(name) ?? (isLoad(metric) ? undefined : metricInfo(metric, [])))?.dimension ?? "one";
+}
 
 /** Returns a test for the numbers that could cause a column's conversion. Those of a file must say that they are plain. */
 export function mayBeConverted(name: string): (value: number) => boolean {

@@ -11,6 +11,7 @@ import type { SharedRow } from "../../../lib/core/settings/shared/row.ts";
 import { SHARED_SETTINGS } from "../../../lib/core/settings/shared-settings.ts";
 import { SI_UNIT } from "../../../lib/core/units.ts";
 import { codePath } from "../../../lib/files/package-paths.ts";
+import { LOAD_METRICS } from "../../../lib/measure/metrics/load-metrics.ts";
 import { hasQuantiles, MEASURES } from "../../../lib/measure/metrics/metrics.ts";
 import { productIndex } from "../../../lib/products/index.ts";
 import { protocolIndex } from "../../../lib/protocols/index.ts";
@@ -137,7 +138,7 @@ function namesFile(): string {
   const products = [...productIndex.values()].map(({ name, title, protocol, settings }) =>
     member(name, title, `: SystemSettings["${protocol}"] & {\n${helpMembers(settings)}  }`),
   );
-  const metrics = Object.entries(MEASURES).map(([name, { meaning }]) =>
+  const metrics = Object.entries({ ...MEASURES, ...LOAD_METRICS }).map(([name, { meaning }]) =>
     member(
       preferredName(MEASURES as never, name),
       meaning,

@@ -7,6 +7,7 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { codePath } from "../../../lib/files/package-paths.ts";
+import { LOAD_METRICS } from "../../../lib/measure/metrics/load-metrics.ts";
 import {
   measuredTables,
   randomSystems,
@@ -45,7 +46,8 @@ const GENERATORS: Readonly<Record<string, () => string>> = {
   ...Object.fromEntries(formulaTopics().map((topic) => [`${topic} formulas`, () => modelSections(topic)])),
   "command list": commandList,
   commands: commandSections,
-  measures: measureTable,
+  measures: () => measureTable(),
+  "load metrics": () => measureTable(Object.keys(LOAD_METRICS)),
   "known bugs": knownBugs,
   "random systems": randomSystems,
   "reproduced totals": reproducedTotals,

@@ -22,6 +22,7 @@ import { IdleGaps } from "./idle-gaps.ts";
 import { LinkOrder } from "./link-order.ts";
 import { SiteLinks } from "./site-links.ts";
 import { SlowDelays } from "./slow-delays.ts";
+import { Traffic } from "./traffic.ts";
 
 const BITS_PER_BYTE = 8;
 /** Times that differ by fewer seconds than this differ only by rounding. */
@@ -96,8 +97,8 @@ export class Network {
   /** Seconds per byte for each node and direction. Null if all nodes have the same bandwidth. */
   private readonly perNode: PerNodeNics | null;
   private readonly random: RandomStream;
-  /** Bytes sent between each pair of sites. Null unless traffic has a price. */
-  carried: Float64Array | null = null;
+  /** Null unless traffic has a price, or a metric asks for it. */
+  traffic: Traffic | null = null;
   /** Null until a fault changes a bandwidth. */
   changes: BandwidthChanges | null = null;
   /** Extra software delay added to each message between nodes. The delay occupies no resource. */
@@ -167,9 +168,9 @@ export class Network {
     return this.perNode === null ? this.egressPerByte : this.perNode.egress[node];
   }
 
-  /** Enables counting of the bytes sent between sites. */
-  countBytes(): void {
-    this.carried = new Float64Array(this.links.length);
+  /** @param isPriced whether to count the bytes between each pair of sites too */
+  countTraffic(isPriced: boolean): void {
+    this.traffic = new Traffic(this.nodes, this.siteOf, isPriced ? this.links.length : 0);
   }
 
   /**
@@ -179,7 +180,8 @@ export class Network {
    *   messages behind it.
    */
   send(from: number, to: number, bytes: number, time: number, extra = 0): number {
-    if (this.carried !== null) this.carried[this.linkOf(from, to)] += this.wireBytes(bytes);
+    if (this.traffic !== null)
+      this.traffic.send(from, to, this.linkOf(from, to), bytes, this.wireBytes(bytes));
     let left = time;
     let transmission = 0;
     const perByte = this.secondsPerByte(from);
@@ -333,6 +335,7 @@ export class Network {
 
   /** Passes a message through the receiver's NIC and returns when its last bit has been received. */
   receive(to: number, bytes: number, firstBit: number, lastBit: number): number {
+    if (this.traffic !== null && to < this.nodes) this.traffic.receive(to, bytes, this.wireBytes(bytes));
     const perByte = this.perNode === null ? this.ingressPerByte : this.perNode.ingress[to];
     if (perByte === 0 || to >= this.nodes) return lastBit;
     let time = this.wireBytes(bytes) * perByte;

@@ -1,0 +1,159 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { formula, scenario, simulation, study } from "../../index.ts";
+import { crossFitted } from "../../simulation/timed/load-watch.ts";
+import { slow } from "../../slow.fixture.ts";
+
+const RUN = { seed: 1, workers: 1, progress: false, runs: 5, operations: 400, warmUp: 50 } as const;
+
+function assertNear(actual: number | undefined, expected: number, tolerance = 0.03): void {
+  assert.ok(Math.abs(Number(actual) / expected - 1) <= tolerance, `${actual} is not near ${expected}`);
+}
+
+test("each half of a run chooses the resource that is measured in the other, unless it has handed over its work", () => {
+  assert.deepEqual(crossFitted([10, 9, 1], [8, 11, 1]), [9, 8]);
+  assert.deepEqual(crossFitted([10, 1], [0, 12]), [10, 12]);
+  assert.deepEqual(crossFitted([], []), [0, 0]);
+});
+
+slow("a write is copied to each follower, and once more if a follower forwards it", async () => {
+  const measure = [
+    "bytesPerOperation",
+    "receivedBytesPerOperation(node=1)",
+    "sentBytesPerOperation",
+    "siteDataRate",
+  ];
+  const { rows } = await study(scenario("etcd", { payload: "64 KiB", rate: 50 }))
+    .sweep({ clients: ["leader", "every node"] })
+    .run({ ...RUN, measure });
+  assertNear(rows[0].measures.bytesPerOperation?.mean, 2 * 65_536);
+  assertNear(rows[1].measures.bytesPerOperation?.mean, (8 / 3) * 65_536);
+  assertNear(rows[1].measures[measure[1]]?.mean, 65_620);
+  assertNear(rows[1].measures.sentBytesPerOperation?.mean, 2 * 65_536);
+  assert.equal(rows[0].measures.siteDataRate?.mean, 0);
+});
+
+slow(
+  "the busiest link has the same load in runs and in batches, and carries no more than its bandwidth",
+  async () => {
+    const paxos = scenario("multi-paxos", { nodes: 5, payload: "8 kB", bandwidth: "200 Mbit/s" });
+    for (const runs of [5, 1]) {
+      const result = await study(paxos)
+        .sweep({ rate: [300, 900] })
+        .run({ ...RUN, runs, operations: 10_000 / runs, measure: ["utilization", "sentDataRate"] });
+      const [light, full] = result.rows.map(({ measures }) => measures);
+      assertNear(light.utilization?.mean, (4 * 8064 * 8 * 300) / 200e6);
+      assertNear(light.sentDataRate?.mean, Number(light.utilization?.mean) * 200e6, 0.001);
+      assertNear(full.sentDataRate?.mean, 200e6, 0.001);
+      assert.match(String(result.table()), /The busiest resource is the outgoing link of node 0/);
+    }
+  },
+);
+
+slow("the utilization of many equal servers is that of one, not the highest of their noise", async () => {
+  const pool = scenario("balancer", { servers: 20, policy: "random", serviceTime: "10 ms", rate: 1000 });
+  const { rows } = await study(pool).run({
+    ...RUN,
+    runs: 20,
+    operations: 2000,
+    warmUp: 500,
+    measure: "utilization",
+  });
+  assertNear(rows[0].measures.utilization?.mean, 0.5, 0.08);
+});
+
+slow("an idle cluster has rates, but nothing per request", async () => {
+  const idle = (measure: string) =>
+    study(
+      scenario("raft", {
+        clients: "none",
+        duration: "10 s",
+        heartbeatInterval: "100 ms",
+        bandwidth: "1 Mbit/s",
+        measure,
+      }),
+    );
+  const options = { seed: 1, workers: 1, progress: false, runs: 5 };
+  assertNear((await idle("totalMessageRate").run(options)).record().estimate, 40, 0.05);
+  const heartbeats = "egressUtilisation = (nodes - 1) * headerBytes / heartbeatInterval / bandwidth";
+  assert.equal(
+    (await idle("egressUtilisation").compareWith(heartbeats).run(options)).record().verdict,
+    "agrees",
+  );
+  for (const name of ["messagesPerOperation", "bytesPerOperation"])
+    await assert.rejects(idle(name).run(options), /needs clients; without them, measure totalMessageRate/);
+  await assert.rejects(idle("sentDataRate(node=3)").run(options), /must name a node of the system/);
+});
+
+slow("a formula's utilization is judged only on request, or if it predicts nothing else", async () => {
+  const load = "S = (nodes - 1) * payload / bandwidth; utilization = rate * S";
+  const both = formula(
+    "Mine",
+    `${load}; commitLatency = rtt + S / 2 + utilization / (1 - utilization) * S / 2`,
+  );
+  const paxos = study(
+    scenario("multi-paxos", { nodes: 5, payload: "8 kB", bandwidth: "200 Mbit/s", rate: 300 }),
+  );
+  const judged = async (model: typeof both | string, options = {}): Promise<string[]> =>
+    (await paxos.compareWith(model).run({ ...RUN, operations: 2000, ...options })).rows[0].comparisons.map(
+      ({ measure, verdict }) => `${measure} ${verdict}`,
+    );
+  assert.match(String(await judged(both)), /^commitLatency \w+$/);
+  assert.ok((await judged(both, { measure: "utilization" })).includes("utilization agrees"));
+  for (const model of [load, formula(load)]) assert.deepEqual(await judged(model), ["utilization agrees"]);
+  const locks = await study(scenario("lock-service")).run({ ...RUN, measure: "utilization" });
+  assert.ok(locks.rows[0].comparisons.every(({ measure }) => measure !== "utilization"));
+});
+
+slow(
+  "a user's own quantity keeps its name, and a formula may predict a rate of bytes or a computed column",
+  async () => {
+    const own = simulation("sender", { size: "1000 B", rate: "100/s" }, (sim) =>
+      sim.arrivals(function* () {
+        sim.count("sent [B]", sim.settings.size);
+        sim.record("utilization [s]", 7);
+        yield* sim.sleep("1 ms");
+      }),
+    );
+    const result = await study(own).run({ ...RUN, operations: 2000, measure: ["sent.rate", "utilization"] });
+    assert.deepEqual(
+      [result.record({}, "utilization").estimate, result.record({}, "utilization").unit],
+      [7, "s"],
+    );
+    const { prediction, verdict } = result.compareWith(formula("Sent", "sent.rate = rate * size")).record();
+    assert.deepEqual([prediction, verdict], [800_000, "agrees"]);
+    const raft = await study(scenario("raft", { payload: "10 kB" })).run({ ...RUN, operations: 2000 });
+    const out = raft
+      .withColumn("out = egressUtilisation * bandwidth")
+      .compareWith(formula("Out", "out = 2 * rate * payload"))
+      .record({}, "out");
+    assert.deepEqual([out.prediction, out.verdict], [160e6, "agrees"]);
+  },
+);
+
+slow("the load can be sized, and compared between designs", async () => {
+  const raft = study(scenario("raft", { payload: "8 kB", bandwidth: "200 Mbit/s", rate: 300 }));
+  const options = { seed: 1, workers: 1, progress: false, operations: 400 };
+  const compared = await raft.difference(
+    { three: { nodes: 3 }, five: { nodes: 5 } },
+    { ...options, measure: "bytesPerOperation" },
+  );
+  assert.match(String(compared), /bytes ?[pP]er ?[oO]peration/);
+  const sized = await raft.size(
+    { bandwidth: ["50 Mbit/s", "100 Mbit/s", "400 Mbit/s"] },
+    {
+      seed: 1,
+      workers: 1,
+      progress: false,
+      meet: { utilization: 0.5 },
+    },
+  );
+  assert.match(String(sized), /100 Mbit\/s/);
+});
+
+slow("the work per request counts the bytes that cross the network, whatever delays a request", async () => {
+  const etcd = study(scenario("etcd", { payload: "64 KiB", rate: 50, clients: "every node" }));
+  const { rows } = await etcd.perRequest({ progress: false });
+  const received = rows.find(({ role, quantity }) => role === "follower" && quantity === "bytes received");
+  assertNear(received?.simulated?.mean, 65_620, 0.01);
+});

@@ -1,0 +1,45 @@
+/** Computes the metrics of load for a run, or for one of its batches. */
+import { sum } from "../../core/math/sum.ts";
+import type { Batch } from "../../simulation/timed/batches.ts";
+import { crossFitted } from "../../simulation/timed/load-watch.ts";
+import type { TrafficCounts } from "../../simulation/timed/network/traffic.ts";
+import { type TrafficMetric, trafficMetric } from "../metrics/load-metrics.ts";
+
+type Run = Pick<Batch, "load" | "utilisation" | "traffic">;
+
+/** Returns the maximum. A large cluster has too many values to spread into `Math.max`. */
+export const largest = (values: readonly number[]): number =>
+  values.reduce((most, value) => Math.max(most, value), Number.NEGATIVE_INFINITY);
+
+/** A run without requests has no samples of its resources, so only its CPUs and links count. */
+const utilizationOf = ({ load, utilisation: { cpu, egress, ingress } }: Run): number =>
+  load?.busiest ?? Math.min(1, largest([...cpu, ...egress, ...ingress]));
+
+function amountOf(
+  halves: readonly TrafficCounts[],
+  { unit, scope, node }: TrafficMetric,
+  nodes: number,
+): number {
+  const direction = scope === "total" ? "sent" : scope === "site" ? "crossed" : scope;
+  const parts = halves.map((half) => half[direction][unit]);
+  if (scope === "total" || scope === "site") return sum(parts.map(sum));
+  if (node !== undefined) return node < nodes ? sum(parts.map((part) => part[node])) : Number.NaN;
+  const [first, second] = parts.map((part) => part.slice(0, nodes));
+  return second === undefined ? largest(first) : sum(crossFitted(first, second));
+}
+
+function trafficOf({ traffic = [], utilisation }: Run, metric: TrafficMetric): number {
+  const divisor = sum(traffic.map((half) => half[metric.per]));
+  if (!(divisor > 0)) return Number.NaN;
+  const value = amountOf(traffic, metric, utilisation.cpu.length) / divisor;
+  return metric.dimension === "bandwidth" ? 8 * value : value;
+}
+
+/** Returns the value of each metric. It is NaN for one per request if no request ended. */
+export const loadValues = (names: readonly string[], run: Run): Record<string, number> =>
+  Object.fromEntries(
+    names.map((name) => {
+      const metric = trafficMetric(name);
+      return [name, metric === undefined ? utilizationOf(run) : trafficOf(run, metric)];
+    }),
+  );

@@ -1,0 +1,98 @@
+/** Counts the bytes and messages that cross the network. Sweeps, the work per request, and bills all read these counters. */
+
+export interface Amounts<Value> {
+  readonly messages: Value;
+  /** The bytes on the wire. */
+  readonly bytes: Value;
+  /** The part of `bytes` that is in packet headers, if the network has them. */
+  readonly framing: Value;
+}
+
+const amountsOf = <Value>(of: (unit: keyof Amounts<never>) => Value): Amounts<Value> => ({
+  messages: of("messages"),
+  bytes: of("bytes"),
+  framing: of("framing"),
+});
+
+/** The traffic of a period. The lists have an entry for each node, and then one for each location of clients. */
+export interface TrafficCounts {
+  readonly seconds: number;
+  /** Number of requests that ended in that period, with any outcome. */
+  readonly requests: number;
+  readonly sent: Amounts<readonly number[]>;
+  readonly received: Amounts<readonly number[]>;
+  /** The part of `sent` that left the sender's site. */
+  readonly crossed: Amounts<readonly number[]>;
+}
+
+type Direction = "sent" | "received" | "crossed";
+
+export class Traffic {
+  /** Bytes sent between each pair of sites, as a row-major matrix. Null unless traffic has a price. */
+  readonly bySites: Float64Array | null;
+  private readonly counts: Readonly<Record<Direction, Amounts<Float64Array>>>;
+  private readonly nodes: number;
+  private readonly siteOf: Int32Array;
+
+  /**
+   * @param siteOf the site of each node, and then of each location of clients
+   * @param pairs the number of pairs of sites to count separately, or 0
+   */
+  constructor(nodes: number, siteOf: Int32Array, pairs: number) {
+    [this.nodes, this.siteOf] = [nodes, siteOf];
+    this.bySites = pairs === 0 ? null : new Float64Array(pairs);
+    const zeros = (): Amounts<Float64Array> => amountsOf(() => new Float64Array(siteOf.length));
+    this.counts = { sent: zeros(), received: zeros(), crossed: zeros() };
+  }
+
+  private add(
+    { messages, bytes, framing }: Amounts<Float64Array>,
+    at: number,
+    size: number,
+    onWire: number,
+  ): void {
+    messages[at]++;
+    bytes[at] += onWire;
+    framing[at] += onWire - size;
+  }
+
+  /** @param pair the index of the two sites in `bySites` */
+  send(from: number, to: number, pair: number, size: number, onWire: number): void {
+    this.add(this.counts.sent, from, size, onWire);
+    if (this.siteOf[from] !== this.siteOf[to]) this.add(this.counts.crossed, from, size, onWire);
+    if (this.bySites !== null) this.bySites[pair] += onWire;
+    // Clients have no link of their own at which a message could be counted.
+    if (to >= this.nodes) this.receive(to, size, onWire);
+  }
+
+  receive(to: number, size: number, onWire: number): void {
+    this.add(this.counts.received, to, size, onWire);
+  }
+
+  /**
+   * Returns the totals since the start of the run.
+   *
+   * @param passed returns the fraction of an endpoint's bytes that are no longer queued at its link
+   */
+  totals(
+    seconds: number,
+    requests: number,
+    passed: (direction: Direction, endpoint: number) => number,
+  ): TrafficCounts {
+    const of = (direction: Direction): Amounts<number[]> =>
+      amountsOf((unit) =>
+        Array.from(this.counts[direction][unit], (value, at) => value * passed(direction, at)),
+      );
+    return { seconds, requests, sent: of("sent"), received: of("received"), crossed: of("crossed") };
+  }
+}
+
+/** Returns the traffic between two totals. */
+export function trafficBetween(before: TrafficCounts, after: TrafficCounts): TrafficCounts {
+  const of = (direction: Direction): Amounts<number[]> =>
+    amountsOf((unit) =>
+      after[direction][unit].map((value, at) => Math.max(0, value - before[direction][unit][at])),
+    );
+  const [seconds, requests] = [after.seconds - before.seconds, after.requests - before.requests];
+  return { seconds, requests, sent: of("sent"), received: of("received"), crossed: of("crossed") };
+}

@@ -1,0 +1,71 @@
+/** The law "every number": a metric is the same as a result lists it, as a figure draws it, and as a formula is judged against it. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { protocolIndex, scenario, simulation, study } from "protolab";
+import { sampled } from "../../../lib/cases.fixture.ts";
+import { hasClients } from "../../../lib/core/spec/no-clients.ts";
+import { hasMeans } from "../../../lib/measure/diagnosis/state.ts";
+import { LOAD_METRICS, trafficMetric } from "../../../lib/measure/metrics/load-metrics.ts";
+import { assertAlike } from "./laws.fixture.ts";
+
+const RUN = { seed: 1, workers: 1, progress: false, runs: 5 } as const;
+
+async function check(definition: ReturnType<typeof scenario>): Promise<void> {
+  const subject = study(definition).sweep({ rtt: [0.001, 0.002] });
+  const hasRequests = hasClients(subject.workloadAt({ rtt: 0.001 }));
+  const measure = Object.keys(LOAD_METRICS).filter(
+    (name) => hasRequests || trafficMetric(name)?.per !== "requests",
+  );
+  const simulated = await subject.run({
+    ...RUN,
+    measure,
+    ...("rate" in subject.workloadAt({ rtt: 0.001 }).arrivals &&
+      hasRequests && { operations: 100, warmUp: 20 }),
+  });
+  const result = simulated.withColumn("twice = 2 * dataRate");
+  const listed = Object.keys(result.rows[0].measures).filter(
+    (name) => /^\w+$/.test(name) && result.rows.every(({ measures }) => measures[name]?.mean),
+  );
+  assert.ok(listed.includes("totalMessageRate") || result.rows[0].measures.totalMessageRate?.mean === 0);
+  for (const metric of listed) {
+    const records = result.records({ metrics: metric });
+    const [{ unit, estimate }] = records;
+    const chart = result.plot({ y: metric, yUnit: unit, models: false, transient: true });
+    const drawn = (chart.data as { name?: string; y: unknown[] }[])
+      .filter(({ name }) => name?.endsWith("simulated"))
+      .at(-1);
+    assertAlike(
+      drawn?.y,
+      records.map((record) => record.estimate),
+      `${metric} as drawn`,
+    );
+    // Without a steady state, a figure draws a value only on request, and no model is judged.
+    if (!hasMeans(result.rows[0].state)) continue;
+    const judged = result.compareWith(
+      `${metric} = ${2 * estimate} ${unit === "1" ? "" : unit.replace("1/s", "Hz")}`,
+      {
+        name: "Law",
+      },
+    );
+    const { error } = judged.rows[0].comparisons.find(({ model }) => model === "law") ?? {};
+    assert.ok(Math.abs(Number(error) + 0.5) < 1e-6, `${metric} as judged: ${error}`);
+  }
+}
+
+for (const name of sampled(
+  [...protocolIndex.keys()].filter((one) => one !== "station"),
+  13,
+))
+  test(`every number of ${name} is listed, drawn, and judged alike`, () => check(scenario(name)));
+
+test("so is every number of a simulation", () =>
+  check(
+    scenario(
+      simulation("numbers", { nodes: 2, rate: "100/s" }, (sim) =>
+        sim.arrivals(function* () {
+          sim.record("size [B]", 100);
+          yield* sim.call(1, sim.sleep("1 ms"));
+        }),
+      ),
+    ),
+  ));
