@@ -231,9 +231,11 @@ export function screen(given: Subject): Screened {
 /** Compares overlapping requests on two numbers of keys. Both runs draw the same random numbers. */
 function keysMatter(subject: Subject, point: Point, latency: number): boolean {
   const gaps = evenGaps(REQUESTS, latency / 7);
-  const [few, many] = [2 * (subject.workload.transactionSize ?? 1), 1024].map((keys) =>
-    probe(subject, point, { gaps, readAt: [20 * latency], latency, keys }),
-  );
+  const probed = (keys: number): ReturnType<typeof probe> =>
+    probe(subject, point, { gaps, readAt: [20 * latency], latency, keys });
+  const few = probed(2 * (subject.workload.transactionSize ?? 1));
+  // A system may have been built for the keys of its own workload only.
+  const many = ifAllowed(() => probed(1024)) ?? probed(subject.workload.keys);
   return JSON.stringify([few.latencies, few.readings]) !== JSON.stringify([many.latencies, many.readings]);
 }
 
