@@ -5,6 +5,7 @@ import { DomainError, show, UsageError, unknownName } from "../core/errors.ts";
 import { type PopularitySpec, popularity } from "../core/random/key-popularity.ts";
 import { namesIn } from "../core/settings/names-in.ts";
 import { readParameter } from "../core/settings/parameters.ts";
+import { preferredName } from "../core/settings/preferred-names.ts";
 import { readSettings, type Settings } from "../core/settings/setting-texts.ts";
 import { domainOf, LOAD_SETTINGS } from "../core/settings/shared-settings.ts";
 import { changes } from "../core/spec/features.ts";
@@ -15,6 +16,7 @@ import type { ClientSpec, SystemSpec, WorkloadSpec } from "../core/spec/system.t
 import { type WorkloadOptions, withUnstated, workload } from "../core/spec/workloads.ts";
 import type { ParsedTimes } from "../input/load/arrival-file.ts";
 import { saturationOf } from "../measure/capacity/saturation.ts";
+import { protocolNamed } from "../protocols/index.ts";
 import { replayedLoad, scheduledLoad } from "./files.ts";
 import type { SettingReader } from "./setting-reader.ts";
 import { YCSB } from "./settings/presets.ts";
@@ -42,6 +44,18 @@ function impliedKeys(where: string, given: Settings): Settings {
   return isSkewed || "scanLength" in given ? { keys: String(LOAD_SETTINGS.keys.max) } : {};
 }
 
+/** Names the settings that drive the work of a system without clients: its own rates, or else its intervals. */
+function insteadOfRate({ protocol }: SystemSpec): string {
+  const { parameters } = protocolNamed(protocol);
+  const having = (wanted: string): string[] =>
+    Object.entries(parameters).flatMap(([key, one]) =>
+      "dimension" in one && one.dimension === wanted ? preferredName(parameters, key) : [],
+    );
+  const intervals = having("time").filter((name) => /interval|period|round|heartbeat|slotTime/i.test(name));
+  const [names = ["nodes"]] = [having("rate"), intervals].filter(({ length }) => length > 0);
+  return `to change its work, set ${names.slice(0, 3).join(" or ")}`;
+}
+
 /**
  * Reads the workload. With `clients=none`, rejects all other workload settings.
  *
@@ -50,6 +64,7 @@ function impliedKeys(where: string, given: Settings): Settings {
 export function readLoad(reader: SettingReader, system: SystemSpec, paired?: ParsedTimes): WorkloadSpec {
   if (reader.text("clients") === undefined) {
     const others = (Object.keys(LOAD_SETTINGS) as LoadKey[]).filter((key) => key !== "clients");
+    reader.rejectIfSet(["rate", "load"], `without clients; ${insteadOfRate(system)}`);
     reader.rejectIfSet(others, "without clients");
     return NO_CLIENTS;
   }
@@ -97,7 +112,7 @@ function readRequests(reader: SettingReader, system: SystemSpec, paired?: Parsed
   else
     reader.rejectIfSet(
       ["rate", "load"],
-      "with closed arrivals, because each user waits for a reply before sending again",
+      "with closed arrivals, because each user waits for a reply before sending again; set users instead",
     );
   if (process !== "on-off") reader.rejectIfSet(["on", "off"], `with arrivals=${process}`);
   const options = readWorkloadOptions(reader, system, clients);
