@@ -49,6 +49,8 @@ export interface PortOptions extends TcpOptions {
   readonly pacing?: "none" | "bbr";
   /** Time for which each link keeps a random delay. By default, every message draws a new one. */
   readonly jitterPeriod?: TimeInput;
+  /** Whether timeouts grow while messages queue at links or disks. Defaults to true. */
+  readonly extendTimeouts?: boolean;
 }
 
 /** Options for a network in which all nodes are at one site and all links are identical. */
@@ -94,6 +96,7 @@ export const LINK_OPTIONS = [
   "transport",
   ...TCP_OPTIONS,
   "jitterPeriod",
+  "extendTimeouts",
 ] as const;
 
 function framingOf(where: string, given: PortOptions["framing"]): NetworkSpec["framing"] {
@@ -110,7 +113,10 @@ function framingOf(where: string, given: PortOptions["framing"]): NetworkSpec["f
   return { payload: size("payload", { above: 0 }), overhead: size("overhead", { min: 0 }) };
 }
 
-type LinkSettings = Pick<NetworkSpec, "egress" | "ingress" | "order" | "framing" | "jitterPeriod"> &
+type LinkSettings = Pick<
+  NetworkSpec,
+  "egress" | "ingress" | "order" | "framing" | "jitterPeriod" | "extendTimeouts"
+> &
   ConnectionSettings &
   TcpSettings;
 
@@ -127,7 +133,11 @@ function linkSettings(where: string, options: PortOptions & SiteLinkOptions): Li
   const order = options.order ?? "stream";
   if (order !== "stream" && order !== "datagram")
     throw unknownName(where, "order", String(order), ["stream", "datagram"]);
+  const { extendTimeouts = true } = options;
+  if (typeof extendTimeouts !== "boolean")
+    throw new DomainError(`${where}: extendTimeouts must be true or false, got ${show(extendTimeouts)}`);
   const limits = {
+    ...(extendTimeouts ? {} : { extendTimeouts }),
     egress: bandwidth("egress"),
     ingress: bandwidth("ingress"),
     order,

@@ -89,6 +89,8 @@ export interface NetworkSpec {
   readonly packetLoss?: number;
   /** Seconds for which each link keeps a random delay. If absent, every message draws a new one. */
   readonly jitterPeriod?: number;
+  /** False if timeouts keep their stated length during slow transfers. True if absent. */
+  readonly extendTimeouts?: boolean;
   /**
    * Notes on a network that was read from a file. They list assumptions made about the file's format, and any
    * inconsistent measurements.

@@ -63,7 +63,7 @@ export const extendedTimeouts = warning(
   ANY,
   ({ summaries }) =>
     summaries.some(({ postponedTimeouts }) => postponedTimeouts) &&
-    "timeouts were extended while messages queued at links or disks; real software with fixed timeouts may time out here",
+    "timeouts were extended while messages queued at links or disks; real software with fixed timeouts may time out here, as with extendTimeouts=false",
 );
 
 export const unitlessNumbers = warning("unitless", ANY, ({ system }) =>

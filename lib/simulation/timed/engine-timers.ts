@@ -9,7 +9,11 @@ import { TransferDelays } from "./network/transfer-delays.ts";
 const { TIMER, TIMERS } = slotColumns;
 
 export abstract class EngineTimers extends EngineBase {
-  protected readonly transfers = new TransferDelays(this.nodes, this.timers.names.length);
+  protected readonly transfers = new TransferDelays(
+    this.nodes,
+    this.timers.names.length,
+    this.network.hasFixedTimeouts,
+  );
   /** Number of times that an adaptive timer was due and was postponed. */
   postponedTimeouts = 0;
 

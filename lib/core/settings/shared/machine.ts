@@ -146,6 +146,12 @@ export const MACHINE_SETTINGS = {
     meaning:
       "how a node's connections share its outgoing link: one whole message after another (fifo, the default), or interleaved (fair, the default with transport=tcp)",
   },
+  extendTimeouts: {
+    choices: BOOLEAN,
+    shadowable: true,
+    meaning:
+      "false keeps every timeout of a protocol at its stated length; by default, timeouts grow while messages queue at links or disks",
+  },
   pacing: {
     choices: ["none", "bbr"],
     meaning:

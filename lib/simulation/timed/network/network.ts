@@ -67,6 +67,8 @@ export class Network {
   readonly ingressLimited: boolean;
   /** True if links deliver messages in FIFO order. */
   readonly ordered: boolean;
+  /** True if timeouts do not allow for slow transfers. */
+  readonly hasFixedTimeouts: boolean;
   /** Enforces FIFO order. Null if reordering is allowed or cannot happen. */
   readonly order: LinkOrder | null;
   /** Null if every message draws its own delay. */
@@ -146,6 +148,7 @@ export class Network {
     this.ingressLimited = spec.ingress !== null || this.perNode !== null;
     this.gaps = this.ingressLimited ? spec.placement.map(() => new IdleGaps()) : [];
     this.ordered = spec.order === "stream";
+    this.hasFixedTimeouts = spec.extendTimeouts === false;
     this.random = random;
     this.slow = spec.jitterPeriod === undefined ? null : new SlowDelays(spec.jitterPeriod, random);
     [this.constant, this.jitter] = simpleDelays(spec.oneWay);

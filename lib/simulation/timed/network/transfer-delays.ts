@@ -34,8 +34,11 @@ export class TransferDelays {
   private readonly timerCount: number;
   /** The start, length, and deadline of each adaptive timer. Null until one is set. */
   private timers: Float64Array | null = null;
+  private readonly isIgnored: boolean;
 
-  constructor(nodes: number, timersPerNode: number) {
+  /** @param isIgnored whether timeouts keep their length, whatever the delays */
+  constructor(nodes: number, timersPerNode: number, isIgnored = false) {
+    this.isIgnored = isIgnored;
     this.fadedAt = new Float64Array(nodes);
     this.writtenAt = new Float64Array(nodes);
     this.timerCount = nodes * timersPerNode;
@@ -47,7 +50,7 @@ export class TransferDelays {
    */
   of(node: number, window: number, now: number): number {
     const seen = (this.fadedAt[node] - now) / MEMORY;
-    if (seen <= 0) return 0;
+    if (seen <= 0 || this.isIgnored) return 0;
     const recent = this.firstEndingAfter(now - window);
     if (recent === undefined) return 0;
     if (lengthenedTimeout(window, recent.delay) === window) return Math.min(seen, recent.delay);
