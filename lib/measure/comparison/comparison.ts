@@ -14,6 +14,7 @@ import type { InputTable, Quantity } from "../../formula/model-types.ts";
 import { unrepresented } from "../../protocols/declarations.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import type { Tolerance, Verdict } from "../../statistics/verdict.ts";
+import { UTILIZATION } from "../metrics/load-metrics.ts";
 import { LATENCY_NAMES, type MeasureReference, quantileOfLabel, referenceText } from "../metrics/metrics.ts";
 import { built, type PointPlan } from "../planning/plan.ts";
 import { errorAtPoint } from "../planning/point-function.ts";
@@ -32,7 +33,7 @@ import {
   stabilityLimit,
   withClosedLoops,
 } from "./operational-laws.ts";
-import { predictedMetrics, quantileOutput, withImpliedMetrics } from "./predicted-metrics.ts";
+import { BUSIEST, predictedMetrics, quantileOutput, withImpliedMetrics } from "./predicted-metrics.ts";
 import { withRandomTrips } from "./random-trips.ts";
 import { sharesBatches, withSharedBatches } from "./shared-batches.ts";
 import { cycleWithSharedWrites, sharesWrites } from "./shared-writes.ts";
@@ -445,6 +446,8 @@ function answerOf(spec: CompareSpec, one: Case): Answer {
   const implied = {
     ...(lacks("throughput") && "rate" in arrivals && { throughput: arrivals.rate * served }),
     ...(lacks("capacity") && { capacity: impliedCapacity(spec, one) * served }),
+    ...(lacks(UTILIZATION) &&
+      !mayFillOthers(system) && { [UTILIZATION]: Math.max(...BUSIEST.map((name) => answer.outputs[name])) }),
   };
   const quantiles = map.flatMap(({ reference: { measure, statistic }, output }) => {
     const [probability, general] = [quantileOfLabel(statistic), quantileOutput(measure)];
@@ -474,6 +477,12 @@ export function* predictAll(
   }
   return all;
 }
+
+/** Whether a disk, a state machine, or a link between sites may be busier than the CPUs and the nodes' links. */
+const mayFillOthers = ({ disk, cpu, network }: SystemSpec): boolean =>
+  (disk !== null && (disk.groupCommit === false || disk.bandwidth !== null)) ||
+  cpu.serialExecution === true ||
+  network.siteLinks !== undefined;
 
 /** Adds the measured metrics that a model predicts, unless the user has mapped its outputs. */
 export function withMeasured(spec: CompareSpec, measures: readonly MeasureReference[]): CompareSpec {

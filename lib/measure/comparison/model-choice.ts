@@ -136,10 +136,9 @@ function waitsForConflicts({ system, workload }: Case): boolean {
 function candidatesFor(metric: string, cases: readonly Case[]): ComparableModel[] {
   const main = cases.some(waitsForConflicts) ? ["interfering commands" as const] : MAIN_COSTS;
   const scored = formulasReading(cases[0].system.protocol)
-    // Some models mean one lock or one server by `utilization`.
-    .filter(
-      (model) => metric in withImpliedMetrics(model) && (model.predicts !== undefined || !isLoad(metric)),
-    )
+    .filter((model) => metric in withImpliedMetrics(model))
+    // By an output `utilization`, some models mean one lock or one server.
+    .filter((model) => !isLoad(metric) || model.predicts !== undefined || !(metric in model.outputs))
     .map((model) => {
       const ignored = cases.flatMap(({ system, workload }) => unrepresented(model, system, workload));
       const approximated = cases.filter((one) => lacksClosedLoop(model, one)).length;

@@ -1,6 +1,8 @@
 /** Matches the outputs of a model with the metrics that they predict. */
+
 import type { Quantity } from "../../formula/model-types.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
+import { UTILIZATION } from "../metrics/load-metrics.ts";
 import { GENERAL_NAMES, isLoad, LATENCY_NAMES, metricIn, metricNames } from "../metrics/metrics.ts";
 
 interface Predicting {
@@ -29,6 +31,9 @@ export function predictedMetrics({ outputs, predicts }: Predicting): Readonly<Re
   return Object.fromEntries(pairs);
 }
 
+/** The outputs whose maximum is the utilization of the busiest CPU or link. */
+export const BUSIEST = ["busiestCpu", "busiestEgress", "busiestIngress"];
+
 const PERCENTILES = ["p50", "p75", "p90", "p95", "p99", "p99.9"];
 
 /** Returns the output that gives any quantile of a latency, at the level of the input `probability`. */
@@ -36,7 +41,7 @@ export const quantileOutput = (latency: string): string => `${latency}Quantile`;
 
 /**
  * Adds the metrics that follow from a model at other inputs. Any model of the latency under load gives the throughput and
- * the capacity. A model of one quantile gives the others.
+ * the capacity. A model of the busiest CPU and links gives the utilization. A model of one quantile gives the others.
  */
 export function withImpliedMetrics(model: Predicting): Readonly<Record<string, string>> {
   const own = predictedMetrics(model);
@@ -48,6 +53,8 @@ export function withImpliedMetrics(model: Predicting): Readonly<Record<string, s
   const isOfLatency = LATENCY_NAMES.some((name) => name in own);
   return {
     ...(isOfLatency && { throughput: "impliedThroughput", capacity: "impliedCapacity" }),
+    ...("egressUtilisationMax" in own &&
+      BUSIEST.every((name) => name in model.outputs) && { [UTILIZATION]: "impliedUtilization" }),
     ...Object.fromEntries(quantiles),
     ...own,
   };

@@ -157,3 +157,26 @@ slow("the work per request counts the bytes that cross the network, whatever del
   const received = rows.find(({ role, quantity }) => role === "follower" && quantity === "bytes received");
   assertNear(received?.simulated?.mean, 65_620, 0.01);
 });
+
+slow(
+  "a default model predicts the busiest link, unless it leaves out traffic or a disk could be busier",
+  async () => {
+    const predicted = async (name: string, more = {}): Promise<number | null> => {
+      const settings = {
+        payload: "8 kB",
+        bandwidth: "200 Mbit/s",
+        rate: 300,
+        measure: "utilization",
+        ...more,
+      };
+      const { model, prediction } = (
+        await study(scenario(name, settings)).run({ ...RUN, operations: 50 })
+      ).record();
+      return model && Number.isFinite(prediction) ? prediction : null;
+    };
+    assertNear((await predicted("raft")) ?? 0, (2 * 8064 * 8 * 300) / 200e6, 0.01);
+    assert.equal(await predicted("raft", { fsync: "2 ms", groupCommit: false }), null);
+    for (const measure of ["utilization", "egressUtilisationMax"])
+      assert.equal(await predicted("crdt", { measure }), null);
+  },
+);

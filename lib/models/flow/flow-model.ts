@@ -82,6 +82,8 @@ export interface FlowDefinition<Own extends OwnInputs> {
   readonly covers?: readonly Feature[];
   /** Features that the model omits. Without `covers`, it is then taken to cover reads, batching, and conflicts. */
   readonly ignores?: readonly Feature[];
+  /** The output that predicts each metric, if some outputs predict none. By default, all do. */
+  readonly predicts?: Readonly<Record<string, string>>;
   /** Inputs that the model takes in addition to `FLOW_INPUTS`. */
   readonly own: Own;
   /** Returns the flows of an operation, at least one for each node that can receive requests. */
@@ -111,6 +113,7 @@ const FLOW_FIELDS = [
   "cites",
   "assumes",
   "covers",
+  "predicts",
   "ignores",
   "own",
   "flows",
@@ -381,6 +384,7 @@ export function defineFlowModel<const Own extends OwnInputs>(definition: FlowDef
     cites: [...definition.cites, ...CITES],
     assumes: [...definition.assumes, ...ASSUMES],
     covers: coveredBy(definition),
+    ...(definition.predicts && { predicts: definition.predicts }),
     inputs,
     between: BETWEEN,
     outputs: { ...OUTPUTS, ...(hasLevel && ANY_QUANTILE) } as typeof OUTPUTS & typeof ANY_QUANTILE,

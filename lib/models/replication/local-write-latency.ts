@@ -35,6 +35,18 @@ export const crdtLatency = defineFlowModel({
   cites: ["Shapiro et al. 2011"],
   assumes: ["the state is small, so gossip does not delay requests or replies"],
   covers: ANY_OPERATIONS,
+  // Gossip makes most of the load on the links, so the model predicts none.
+  predicts: {
+    commitLatency: "commitLatency",
+    "commitLatency.p50": "commitLatencyP50",
+    "commitLatency.p99": "commitLatencyP99",
+    clientLatency: "clientLatency",
+    "clientLatency.p50": "clientLatencyP50",
+    "clientLatency.p99": "clientLatencyP99",
+    cpuUtilisation: "cpuUtilisation",
+    cpuUtilisationMax: "busiestCpu",
+    diskUtilisation: "diskUtilisation",
+  },
   own: { reads: READS },
   flows: (nodes, { reads }) =>
     ringFrom(0, nodes, nodes).flatMap((at) => servedAt(at, reads, [PERSIST, ...ANSWER])),
