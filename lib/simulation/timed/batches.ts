@@ -26,17 +26,8 @@ interface Border {
 /** The fields in which a batch differs from its run. `seconds` is its own length. */
 export type Batch = Pick<
   RunResult,
-  | "seconds"
-  | "events"
-  | "throughput"
-  | "utilisation"
-  | "carried"
-  | "own"
-  | "tallies"
-  | "measured"
-  | "load"
-  | "traffic"
-> & { readonly issued: number; readonly messages: number };
+  "seconds" | "events" | "throughput" | "utilisation" | "carried" | "own" | "tallies" | "measured" | "load"
+> & { readonly issued: number; readonly messages: number; readonly traffic?: readonly TrafficCounts[] };
 
 /**
  * Starts sampling a run and its batches. Returns a function that describes them after the run.
