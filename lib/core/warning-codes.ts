@@ -134,6 +134,10 @@ const BY_KIND = {
     ],
     "free-conflicts": ["requests hardly compete, because all clients use one node", { caption }],
     "hidden-staleness": ["equal, constant delays can hide stale reads", { caption }],
+    "bypassed-link": [
+      "clients at a node bypass a link that they would fill",
+      { caption, span: (range) => `clients at a node bypass a link, of which they would need ${range}` },
+    ],
     "extended-timeouts": ["timeouts were extended while messages queued", { caption }],
     unitless: ["a setting without a unit was read in SI units", { caption }],
     "scaled-parameter": "a swept parameter is shown in another unit than the study uses",

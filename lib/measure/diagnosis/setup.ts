@@ -20,8 +20,9 @@ import { metricTitle } from "../metrics/metrics.ts";
 import { ROUNDING } from "./demand.ts";
 import type { Evidence } from "./evidence.ts";
 import { NOTABLE_DISTANCE } from "./node-sweep.ts";
-import { ANY, CLIENTS } from "./regime.ts";
+import { ANY, CLIENTS, STREAMS } from "./regime.ts";
 import { advising, type Rule } from "./rule.ts";
+import { hasMeans } from "./state.ts";
 
 /**
  * Warns of user settings that have no effect, or whose effect is canceled by a default. Also warns if the
@@ -65,6 +66,18 @@ export const extendedTimeouts = warning(
     summaries.some(({ postponedTimeouts }) => postponedTimeouts) &&
     "timeouts were extended while messages queued at links or disks; real software with fixed timeouts may time out here, as with extendTimeouts=false",
 );
+
+/** A few requests are no rate. A client whose bytes also leave its node can just fill the link, hence the margin. */
+export const bypassedLinks = warning("bypassed-link", STREAMS, ({ summaries }, state) => {
+  const toCapacity = average(
+    summaries.map(({ own, scalars }) => Number(own?.["capacity"]) / scalars.throughput),
+  );
+  const isScaled = Number.isFinite(toCapacity) && toCapacity > 1;
+  const load = average(summaries.map(({ bypassedLoad = 0 }) => bypassedLoad)) * (isScaled ? toCapacity : 1);
+  const finding = `clients at a node bypass its link, and would need ${percent(load)} of its bandwidth${isScaled ? " at the capacity" : ""}`;
+  const advice = "put them on other machines, with testbed=lan";
+  return hasMeans(state) && load > 1 + NOTABLE && advising(finding, advice, { fraction: load });
+});
 
 export const unitlessNumbers = warning("unitless", ANY, ({ system }) =>
   Object.entries({ ...originOf(system, "network").unitless }).map(([key, value]) => {

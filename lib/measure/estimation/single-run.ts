@@ -264,6 +264,7 @@ type SharedFacts = Pick<
   | "unserved"
   | "postponedTimeouts"
   | "orderDelay"
+  | "bypassedLoad"
   | "quantities"
   | "measuredSeconds"
   | "drifts"
@@ -340,6 +341,7 @@ function summaryOf(
     seconds: run.seconds,
     cut: run.isCut,
     ...(run.quantities && { quantities: run.quantities, measuredSeconds: run.measuredSeconds ?? 0 }),
+    ...(run.bypassedLoad && { bypassedLoad: run.bypassedLoad }),
     ...(run.drifts && { drifts: run.drifts }),
     ...(run.slowWait && { slowWait: run.slowWait }),
     ...(run.holds && { holds: run.holds }),

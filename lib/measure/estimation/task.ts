@@ -97,6 +97,8 @@ export interface RunSummary
   readonly postponedTimeouts?: number;
   /** See `RunResult.orderDelay`. */
   readonly orderDelay?: number;
+  /** See `RunResult.bypassedLoad`. */
+  readonly bypassedLoad?: number;
   /** Duration of the run in virtual seconds. */
   readonly seconds?: number;
   /** Whether the run stopped before all measured operations had completed. */

@@ -107,6 +107,11 @@ export abstract class EngineClients extends EngineContext {
     const isColocated = target === colocated;
     const isFree = isColocated && this.loopback === false;
     const bytes = isFree ? 0 : this.headerBytes + (operation.kind === "write" ? operation.bytes : 0);
+    if (isColocated && this.sized === true)
+      this.network.bypassIngress(
+        target,
+        this.headerBytes + (operation.kind === "write" ? operation.bytes : 0),
+      );
     let at = isColocated ? time : this.network.send(this.nodes + place, target, bytes, time);
     // `readDelay` defaults to `requestDelay`, so it is null only if both are.
     if (this.readDelay !== null)

@@ -243,6 +243,8 @@ export interface RunResult
   readonly postponedTimeouts: number;
   /** The fraction by which waiting for earlier messages on in-order links lengthened the delays. */
   readonly orderDelay: number;
+  /** The largest share of a limited link that the clients at its node would take, if they did not bypass it. */
+  readonly bypassedLoad?: number;
   /** Describes a message that changed after it was sent, if `guard` found one. */
   readonly changedMessage?: string;
   /** ID of the oldest request in flight, if a run with a guard ended before its measured requests did. */
@@ -478,6 +480,7 @@ function resultOf(
   const anyBusy = (seconds: Float64Array): boolean => engine.states.some((_, node) => seconds[node] > 0);
   const [ok, failed, unknown] = clients?.ended ?? [0, 0, 0];
   const unserved = clients?.unserved(end) ?? [];
+  const bypassedLoad = engine.network.bypassedSeconds / end;
   return {
     seconds: end,
     events: engine.events,
@@ -526,6 +529,7 @@ function resultOf(
     untraced: tracer?.lost ?? 0,
     postponedTimeouts: engine.postponedTimeouts,
     orderDelay: engine.network.heldSeconds / engine.network.flightSeconds || 0,
+    ...(bypassedLoad > 0 && { bypassedLoad }),
     ...(unserved.length > 0 && { unserved }),
     ...guardFindings(engine, clients),
   };

@@ -80,6 +80,7 @@ export const RULES: readonly Rule[] = [
   ...cycleRules,
   setup.extendedTimeouts,
   setup.inflatedDelays,
+  setup.bypassedLinks,
   setup.lockstep,
   freeConflicts,
   freeLock,

@@ -79,6 +79,8 @@ export class Network {
   /** When each endpoint's NIC becomes idle, by direction. */
   readonly egressFree: Float64Array;
   readonly ingressFree: Float64Array;
+  /** The seconds for which each node's links would have carried the bytes of the clients at that node. */
+  private readonly bypassed: Readonly<Record<"egress" | "ingress", Float64Array>>;
   /** Delay distributions by pair of sites. A table by pair of nodes would take gigabytes for 10,000 nodes. */
   private readonly oneWay: NetworkSpec["oneWay"];
   /** The distributions that have been needed. A matrix of 1,000 sites has a million, most of them unused. */
@@ -157,6 +159,7 @@ export class Network {
     this.ingressFree = new Float64Array(this.endpoints);
     this.egressBusy = new Float64Array(this.endpoints);
     this.ingressBusy = new Float64Array(this.endpoints);
+    this.bypassed = { egress: new Float64Array(this.nodes), ingress: new Float64Array(this.nodes) };
     const canOvertake = !inTurn || software !== null || this.jitter.some((jitter) => jitter !== 0);
     this.order = this.ordered && canOvertake ? new LinkOrder(this.endpoints) : null;
   }
@@ -169,6 +172,22 @@ export class Network {
   /** Returns the seconds that a node's outgoing link takes per byte, or 0 if it is unlimited. */
   secondsPerByte(node: number): number {
     return this.perNode === null ? this.egressPerByte : this.perNode.egress[node];
+  }
+
+  /** Counts a request from a client at the node itself, which uses no link. */
+  bypassIngress(node: number, bytes: number): void {
+    const perByte = this.perNode === null ? this.ingressPerByte : this.perNode.ingress[node];
+    this.bypassed.ingress[node] += this.wireBytes(bytes) * perByte;
+  }
+
+  /** Counts a reply to such a client. */
+  bypassEgress(node: number, bytes: number): void {
+    this.bypassed.egress[node] += this.wireBytes(bytes) * this.secondsPerByte(node);
+  }
+
+  /** The longest time for which a link would have carried the bytes of the clients at its node. */
+  get bypassedSeconds(): number {
+    return Object.values(this.bypassed).reduce((most, all) => all.reduce((a, b) => Math.max(a, b), most), 0);
   }
 
   /** @param isPriced whether to count the bytes between each pair of sites too */
