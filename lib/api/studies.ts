@@ -165,6 +165,7 @@ export type {
   ComparisonPlotOptions,
   ErrorMapOptions,
 } from "../views/plots/comparison-figures.ts";
+export type { LoadPlotOptions } from "../views/plots/load-plot.ts";
 export { type ModelSweep, type ModelSweepRow, sweepModel } from "../views/plots/model-sweep.ts";
 export type { CdfPlotOptions } from "../views/plots/replayed-plots.ts";
 export type { LatencyThroughputOptions, TailPlotOptions } from "../views/plots/standard-plots.ts";

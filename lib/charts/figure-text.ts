@@ -65,6 +65,9 @@ export const WARNINGS: unique symbol = Symbol.for("protolab.warnings");
 /** The key under which `panels` tells a chart the colors of all series. The chart then leaves out its legend. */
 export const AS_PANEL: unique symbol = Symbol.for("protolab.asPanel");
 
+/** The key under which `panels` tells a chart to dash its models, because another panel does. */
+export const DASHES_MODELS: unique symbol = Symbol.for("protolab.dashesModels");
+
 /** The key that says whether a figure without a title may explain its marks above the plot. */
 export const EXPLAINS_MARKS: unique symbol = Symbol.for("protolab.explainsMarks");
 
@@ -123,6 +126,7 @@ export interface FrameText {
   readonly [CAVEATS]?: readonly string[];
   readonly [WARNINGS]?: readonly string[];
   readonly [AS_PANEL]?: Readonly<Record<string, string>>;
+  readonly [DASHES_MODELS]?: boolean;
 }
 
 /** A builder's input with its text options normalized. */

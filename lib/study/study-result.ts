@@ -63,6 +63,7 @@ import {
   type ErrorMapOptions,
   errorMap,
 } from "../views/plots/comparison-figures.ts";
+import { type LoadPlotOptions, loadPlot } from "../views/plots/load-plot.ts";
 import { studyPlot } from "../views/plots/main-figure.ts";
 import { type CdfPlotOptions, cdfPlot } from "../views/plots/replayed-plots.ts";
 import { type SplitOption, splitFor } from "../views/plots/split-rows.ts";
@@ -453,6 +454,11 @@ export class StudyResult<P extends PointShape = PointShape>
   /** Charts latency against the achieved throughput. The study must sweep the load. */
   latencyThroughputPlot(options?: LatencyThroughputOptions): Chart {
     return latencyThroughputPlot(studySource(this), options);
+  }
+
+  /** Charts the latency and the load as two panels, each with its model. The study must measure a load, such as `utilization`. */
+  loadPlot(options?: LoadPlotOptions): Chart {
+    return loadPlot(this, options);
   }
 
   /** Charts the latency distribution of each point. */

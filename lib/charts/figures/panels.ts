@@ -9,7 +9,15 @@ import { nonEmpty } from "../checks.ts";
 import { AXIS_USES, type Coordinated } from "../coordinates.ts";
 import { isAsBuilt, REDRAW } from "../drawing.ts";
 import { areaOf, baseLayout, CONFIG, type Figure } from "../figure.ts";
-import { AS_PANEL, CAVEATS, type FigureText, type Framed, WARNINGS, withOverrides } from "../figure-text.ts";
+import {
+  AS_PANEL,
+  CAVEATS,
+  DASHES_MODELS,
+  type FigureText,
+  type Framed,
+  WARNINGS,
+  withOverrides,
+} from "../figure-text.ts";
 import { isAxisKey } from "../layout-changes.ts";
 import { EDGE, heightBelow, inColumns, isNarrow, legendBelow } from "../narrow.ts";
 import { DEFAULT_WIDTH } from "../page-width.ts";
@@ -19,6 +27,7 @@ import type { Box } from "../svg/axes.ts";
 import { axisKey, pick, plotBox, viewOf } from "../svg/view.ts";
 import { joinLines, plainLines, wrap } from "../text.ts";
 import { laidOut, plainChart } from "./plain-plotly.ts";
+import { MODEL_DASH } from "./series-traces.ts";
 
 /** Options of `panels`. */
 export interface PanelsOptions extends FigureText {
@@ -161,8 +170,12 @@ function draw(where: string, input: Framed<PanelsInput>): Figure {
   // A narrow chart has moved its title into its caption, so read the titles at full width.
   const wide = charts.map((redraw) => redraw({ width: DEFAULT_WIDTH }));
   const colors = sharedColors(where, wide, input.colors);
+  // The panels share a legend, so a solid line must mean the same in each.
+  const strokes = {
+    [DASHES_MODELS]: wide.some((one) => viewOf(one).traces.some(({ line }) => line.dash === MODEL_DASH)),
+  };
   const drawAt = (i: number, size: FigureText = {}): Figure =>
-    charts[i](asPanel(colors, { width: cell, ...size, ...usesOf(input, wide, i) }));
+    charts[i](asPanel(colors, { width: cell, ...size, ...strokes, ...usesOf(input, wide, i) }));
   const headings = wide.map(({ layout }, i) => {
     const title = input.titles?.[i] ?? plainLines(layout.title?.text ?? "").join(" ");
     return wrap(`${letter(i)} ${title}`, cell - EDGE, 12, true);

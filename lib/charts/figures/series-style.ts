@@ -1,6 +1,6 @@
 /** Assigns colors, markers, and dash patterns to the lines of a chart. */
 import { DomainError, show } from "../../core/errors.ts";
-import { type FrameText, NAMES_SERIES } from "../figure-text.ts";
+import { DASHES_MODELS, type FrameText, NAMES_SERIES } from "../figure-text.ts";
 import { isBareValue, isNarrow } from "../narrow.ts";
 import { DASHES, INK, type SeriesStyle } from "../palette.ts";
 import { namedStyles } from "../series-colors.ts";
@@ -110,7 +110,7 @@ export function styleLines(
     legendTitle: isHeaded ? seriesName : "",
     parameter: seriesName,
     dashes: new Map(dashed.map((name, i) => [name, DASHES[i]])),
-    followsModels: lines.every(isCovered),
+    followsModels: !text[DASHES_MODELS] && lines.every(isCovered),
     shared,
     colours: new Map(named.map((name) => [name, styles[colored.indexOf(name)] ?? NEUTRAL])),
     fills: new Map(fills.map((name, i) => [name, MARKER_FILLS[i]])),

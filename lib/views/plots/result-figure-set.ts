@@ -13,6 +13,7 @@ import { attributionPlot } from "./breakdown-plot.ts";
 import { comparisonPlot, takeTurns } from "./comparison-figures.ts";
 import { downsample } from "./downsample.ts";
 import { type FigureWords, pointLabel } from "./figure-text.ts";
+import { firstMeasured, loadPlot } from "./load-plot.ts";
 import { outageOptions, plot, studyPlot, sweepParts } from "./main-figure.ts";
 import { cdfPlot } from "./replayed-plots.ts";
 import { countLines, valuesOf } from "./source.ts";
@@ -41,6 +42,7 @@ type OnError = (name: string, error: unknown) => void;
  * - The latency of each group and its distribution, if latencies are split.
  * - The throughput of a scenario's closed loop, and the outage and the timeline of its fault.
  * - Latency against throughput, if the users were swept, or if both were measured and the load was swept.
+ * - The latency and the load as two panels, if both were asked for.
  * - The errors of each model in the main metric. The default models of several systems share a chart.
  * - The latency breakdown, if attribution was enabled.
  *
@@ -62,6 +64,7 @@ export function defaultFigures(
     ...(result.facts.settings.measures === null ? [] : outages(shown)),
     ...timelines(result),
     ...loadCurves(shown),
+    ...withLoad(shown),
     ...comparisons(shown, result.study.compared, takeTurns(result)).slice(
       0,
       takeTurns(result) ? 1 : undefined,
@@ -172,6 +175,11 @@ const throughputs = (result: ResultData): Suggestion[] =>
   result.rows.length > 1 &&
   result.rows.every(({ workload, operations }) => workload.arrivals.process === "closed" && operations > 0)
     ? [["throughput", () => studyPlot(result, { y: "throughput" }), "optional"]]
+    : [];
+
+const withLoad = (result: ResultData): Suggestion[] =>
+  result.rows.length > 1 && firstMeasured(result, true) && firstMeasured(result, false)
+    ? [["latency-load", () => loadPlot(result), "optional"]]
     : [];
 
 function outages(result: ResultData): Suggestion[] {

@@ -152,6 +152,7 @@ const CHART_OPTIONS: Readonly<Record<string, string>> = {
   "Every chart": "FigureText",
   "`plot`": "SweepPlotOptions",
   "`latencyThroughputPlot`": "LatencyThroughputOptions",
+  "`loadPlot`": "LoadPlotOptions",
   "`cdfPlot`": "CdfPlotOptions",
   "`tailPlot`": "TailPlotOptions",
   "`timelinePlot`": "TimelinePlotOptions",

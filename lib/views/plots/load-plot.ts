@@ -1,0 +1,46 @@
+/** Draws a result's main metric and its load as two panels over the same axis. */
+import type { Chart } from "../../charts/chart.ts";
+import { type PanelsOptions, panels } from "../../charts/figures/panels.ts";
+import { checkNames, UsageError } from "../../core/errors.ts";
+import { isLoad, type MetricName, referenceText } from "../../measure/metrics/metrics.ts";
+import type { ResultData } from "../../results/result-data.ts";
+import { WORD_KEYS } from "./figure-text.ts";
+import { studyPlot } from "./main-figure.ts";
+import type { SweepPlotOptions } from "./sweep-options.ts";
+
+/** The options that both panels take. */
+const SHARED = ["x", "series", "at", "xScale", "xRange", "xLabel", "headings", "order", "models"] as const;
+
+/** Options of `loadPlot`. Those that it shares with `plot` apply to both panels. */
+export interface LoadPlotOptions
+  extends Omit<PanelsOptions, "xLabel" | "yLabel">,
+    Pick<SweepPlotOptions, (typeof SHARED)[number]> {
+  /** The metric of the first panel. Defaults to the first measured one that is no load. */
+  readonly y?: MetricName;
+  /** The metric of the second panel. Defaults to the first measured load, such as `utilization`. */
+  readonly load?: MetricName;
+}
+
+/** Returns the first metric that the study was asked for, among those of the load or among the others. */
+export function firstMeasured({ facts }: ResultData, ofLoad: boolean): string | undefined {
+  const found = facts.measures.find(({ measure }) => isLoad(measure) === ofLoad);
+  return found && referenceText(found);
+}
+
+export function loadPlot(result: ResultData, options: LoadPlotOptions = {}): Chart {
+  const whole = [...WORD_KEYS.filter((key) => !key.endsWith("Label")), "columns", "titles"];
+  checkNames("study: loadPlot", "option", Object.keys(options), [
+    ...new Set([...SHARED, "y", "load", ...whole]),
+  ]);
+  const { y = firstMeasured(result, false) ?? "clientLatency", load = firstMeasured(result, true) } = options;
+  if (load === undefined)
+    throw new UsageError(
+      'study: loadPlot needs a measured load; run with measure: "clientLatency,utilization"',
+    );
+  const only = (keys: readonly string[]): object =>
+    Object.fromEntries(Object.entries(options).filter(([key]) => keys.includes(key)));
+  return panels(
+    [y, load].map((metric) => studyPlot(result, { ...only(SHARED), y: metric })),
+    only(whole),
+  );
+}
