@@ -266,12 +266,8 @@ export abstract class EngineBase {
     this.perByte = system.cpu.perByte;
     this.sendCosts = this.fixedSend !== 0 || this.perByte > 0 || this.ownCpus !== null;
     this.fastRequest = this.cores === null && this.ownCpus === null && this.tracer === null;
-    this.fastReceive =
-      this.fastRequest &&
-      !this.network.ingressLimited &&
-      !options.countsTraffic &&
-      this.fixedReceive >= 0 &&
-      this.fixedRequest >= 0;
+    const passesIngress = this.network.ingressLimited || options.countsTraffic;
+    this.fastReceive = this.fastRequest && !passesIngress && this.fixedReceive >= 0 && this.fixedRequest >= 0;
     this.costless = this.hasFreeCpus();
     const isPriced = system.prices?.perByte !== undefined;
     if (isPriced || options.countsTraffic) this.network.countTraffic(isPriced);

@@ -165,7 +165,7 @@ test("settings that would have no effect are rejected", async () => {
     [
       simulate("raft", "arrivals=closed:4", "rate=100 1/s"),
       2,
-      "simulate: rate has no effect with closed arrivals, because each user waits for a reply before sending again",
+      "simulate: rate has no effect with closed arrivals, because each user waits for a reply before sending again; set users instead",
     ],
     [
       simulate("raft", "rtts=10 ms,20 ms", "nodes=3"),
