@@ -1,6 +1,6 @@
 /** Counts the work per request at each role in a simulation of the user's own system. */
 
-import { mean } from "simple-statistics";
+import { mean, sum } from "simple-statistics";
 import { DomainError } from "../../core/errors.ts";
 import type { SpaceTime } from "../../core/trace.ts";
 import { summarized } from "../../derive/forms.ts";
@@ -32,6 +32,7 @@ function workIn(
   { messages, spans, from, to }: SpaceTime,
   traffic: readonly TrafficCounts[],
   nodes: number,
+  issued: number,
 ): Work[] {
   const work = Array.from(
     { length: nodes },
@@ -44,10 +45,14 @@ function workIn(
     add(message.from, "messages sent", 1);
     if (message.arrived !== null) add(message.to, "messages received", 1);
   }
-  for (const half of traffic)
-    for (const direction of ["sent", "received"] as const)
-      for (const [node, bytes] of half[direction].bytes.entries())
-        add(node, `bytes ${direction}`, bytes - half[direction].framing[node]);
+  // Behind an overloaded link, the bytes that arrive are those of the requests that end.
+  const ended = sum(traffic.map(({ requests }) => requests));
+  const perEnded = ended === 0 ? 1 : issued / ended;
+  for (const { offered, received } of traffic)
+    for (const [node, bytes] of offered.entries()) {
+      add(node, "bytes sent", bytes);
+      add(node, "bytes received", (received.bytes[node] - received.framing[node]) * perEnded);
+    }
   for (const span of spans)
     if (span.kind === "writes" && span.from >= from && span.from < to) add(span.process, "disk writes", 1);
   return work;
@@ -93,7 +98,7 @@ export async function simulatedWork(
       record: { from: load.from, to: load.to },
     });
     runs.push({
-      work: workIn(trace as SpaceTime, traffic, subject.at.shape.nodes),
+      work: workIn(trace as SpaceTime, traffic, subject.at.shape.nodes, operations - 1),
       requests: operations - 1,
     });
   }

@@ -158,6 +158,16 @@ slow("the work per request counts the bytes that cross the network, whatever del
   assertNear(received?.simulated?.mean, 65_620, 0.01);
 });
 
+slow("the work per request is the same behind an overloaded link", async () => {
+  const { rows } = await study(scenario("raft", { payload: "64 KiB", rate: 1500 })).perRequest({
+    progress: false,
+  });
+  const bytes = (role: string, quantity: string): number | undefined =>
+    rows.find((row) => row.role === role && row.quantity === quantity)?.simulated?.mean;
+  assertNear(bytes("leader", "bytes sent"), 2 * 65_600, 0.01);
+  assertNear(bytes("follower", "bytes received"), 65_600, 0.01);
+});
+
 slow(
   "a default model predicts the busiest link, unless it leaves out traffic or a disk could be busier",
   async () => {

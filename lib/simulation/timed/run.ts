@@ -6,7 +6,7 @@
  * audit throws, because its numbers would be wrong.
  */
 
-import { checkNames, checkNestedKeys, DomainError, UsageError } from "../../core/errors.ts";
+import { checkNames, checkNestedKeys, DomainError } from "../../core/errors.ts";
 import { randomStreams } from "../../core/random/random.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
@@ -20,10 +20,9 @@ import type { Observation } from "../observations.ts";
 import type { WithProcesses } from "../processes/engine.ts";
 import type { QuantityInfos } from "../processes/model.ts";
 import type { ProcessReport } from "../processes/window.ts";
-import { type AnyProtocol, forbidsWriteRetry } from "../protocol.ts";
+import type { AnyProtocol } from "../protocol.ts";
 import { Recorder, type Window } from "../recorder.ts";
 import { checkRecoveryMetric } from "../recovery-metric-names.ts";
-import { checkCalls } from "../supported-calls.ts";
 import { TimeUntilWatch } from "../time-until.ts";
 import { type Audit, auditsOf } from "./audits.ts";
 import { type Batch, watchBatches } from "./batches.ts";
@@ -42,6 +41,7 @@ import type { SlowWait } from "./long-waits.ts";
 import type { TrafficCounts } from "./network/traffic.ts";
 import { SteppedRun } from "./stepped-run.ts";
 import { Tracer } from "./tracer.ts";
+import { checkLoad, requireTimeout } from "./workload-checks.ts";
 
 /** Options for `simulateRun`. */
 export interface SimulateOptions {
@@ -371,20 +371,6 @@ function historyOf({ history = "stream", sink = checkRowTimes }: SimulateOptions
   return history === "off" ? null : new HistoryRecorder({ keep: history === "keep", sink });
 }
 
-/** Rejects a workload, or any of its roles, that the protocol does not support. */
-function checkLoad(where: string, protocol: AnyProtocol, system: SystemSpec, workload: WorkloadSpec): void {
-  for (const { load } of workload.roles ?? []) checkLoad(where, protocol, system, load);
-  if (workload.popularity?.kind === "scan" && protocol.scans !== true)
-    throw new UsageError(
-      `${where}: the popularity setting must not specify a scan, because the protocol reads only one key at a time`,
-    );
-  if (forbidsWriteRetry(protocol, system.settings) && workload.retry !== undefined && workload.reads < 1)
-    throw new UsageError(
-      `${where}: workload must not set retry if it has writes, because this protocol could apply a retried write twice`,
-    );
-  checkCalls(where, protocol, system.settings, workload);
-}
-
 /** Validates and returns the names of the requested recovery metrics. */
 function checkedMoments(
   where: string,
@@ -395,27 +381,6 @@ function checkedMoments(
 ): readonly string[] {
   for (const name of moments) checkRecoveryMetric(where, name, protocol, system, workload !== null);
   return moments;
-}
-
-/** Faults that can lose a request or its reply. */
-const LOSSY_FAULTS: readonly string[] = [
-  "crash",
-  "failing disk",
-  "partition",
-  "cut",
-  "isolation",
-  "loss",
-  "lying",
-];
-
-/** Requires a timeout or retries if requests can be lost. Otherwise, a client could wait forever. */
-function requireTimeout(where: string, system: SystemSpec, workload: WorkloadSpec | null): void {
-  if (workload === null || workload.timeout !== null || workload.retry !== undefined) return;
-  const fault = system.faults?.find((spec) => LOSSY_FAULTS.includes(spec.fault));
-  if (fault !== undefined)
-    throw new UsageError(
-      `${where}: workload must have a timeout or retry, because a ${fault.fault} fault can lose requests`,
-    );
 }
 
 function count(where: string, name: string, value: number, min: number): number {

@@ -23,6 +23,8 @@ export interface TrafficCounts {
   readonly received: Amounts<readonly number[]>;
   /** The part of `sent` that left the sender's site. */
   readonly crossed: Amounts<readonly number[]>;
+  /** The bytes that were handed to each outgoing link, without packet headers. An overloaded link sends fewer. */
+  readonly offered: readonly number[];
 }
 
 type Direction = "sent" | "received" | "crossed";
@@ -83,7 +85,9 @@ export class Traffic {
       amountsOf((unit) =>
         Array.from(this.counts[direction][unit], (value, at) => value * passed(direction, at)),
       );
-    return { seconds, requests, sent: of("sent"), received: of("received"), crossed: of("crossed") };
+    const { bytes, framing } = this.counts.sent;
+    const offered = Array.from(bytes, (all, at) => all - framing[at]);
+    return { seconds, requests, sent: of("sent"), received: of("received"), crossed: of("crossed"), offered };
   }
 }
 
@@ -94,5 +98,6 @@ export function trafficBetween(before: TrafficCounts, after: TrafficCounts): Tra
       after[direction][unit].map((value, at) => Math.max(0, value - before[direction][unit][at])),
     );
   const [seconds, requests] = [after.seconds - before.seconds, after.requests - before.requests];
-  return { seconds, requests, sent: of("sent"), received: of("received"), crossed: of("crossed") };
+  const offered = after.offered.map((bytes, at) => bytes - before.offered[at]);
+  return { seconds, requests, sent: of("sent"), received: of("received"), crossed: of("crossed"), offered };
 }
