@@ -114,7 +114,7 @@ const workers = defineProtocol({
 
 test("short runs of a protocol's own queues warn, unless its requests do not wait", async () => {
   const [filling, idle] = (
-    await study(scenario(workers, { nodes: 1, rate: 240_000, cpuReceive: 0, cpuSend: 0 }))
+    await study(scenario(workers, { nodes: 1, rate: 240_000, payload: 8, cpuReceive: 0, cpuSend: 0 }))
       .sweep({ count: [300, 1_000_000] })
       .compareWith("clientLatency = 1 ms / (1 - 240 / count)")
       .run({ ...QUIET, seed: 1, runs: 5, operations: 1000, warmUp: 5000 })

@@ -32,6 +32,9 @@ import { LOAD_METRICS, loadInfo, trafficMetric } from "./load-metrics.ts";
 
 export { GENERAL_NAMES, LATENCIES };
 
+/** The metrics of load that an error lists. */
+const MAIN_LOADS = ["utilization", "dataRate", "bytesPerOperation"];
+
 /** Cost metrics, available if the system has prices. */
 export const COSTS = {
   monthlyCost: {
@@ -316,7 +319,8 @@ export function refuseForeign(
   const named = isNamed ? plans.flatMap(({ system }) => deploymentMetrics(system)) : [];
   const known = [
     ...GENERAL_NAMES,
-    ...Object.keys({ ...COSTS, ...ON_REQUEST, ...LOAD_METRICS }),
+    ...Object.keys({ ...COSTS, ...ON_REQUEST }),
+    ...MAIN_LOADS,
     ...new Set([...available, ...named]),
   ];
   const endpoints = [...new Set(named.flatMap((name) => endpointOfMeasure(name) ?? []))];
@@ -340,7 +344,7 @@ export function refuseForeign(
       !plans.some(({ system }) => node < (system?.network.placement.length ?? node + 1))
     )
       throw new DomainError(`${where}: ${measure} must name a node of the system; the first is node 0`);
-    if (!known.includes(measure) && (readRecoveryMetric(measure) ?? node) === undefined)
+    if (!known.includes(measure) && (readRecoveryMetric(measure) ?? loadInfo(measure)) === undefined)
       throw unknownName(where, `metric of ${protocols.join(", ")}`, measure, known);
   }
 }
@@ -416,7 +420,7 @@ export function readMetric(where: string, text: unknown): MeasureReference {
       ...new Set([
         ...(own.length > 0 ? own : GENERAL_NAMES),
         "capacity",
-        ...["utilization", "dataRate", "bytesPerOperation"],
+        ...MAIN_LOADS,
         nearest(measure, names) ?? "capacity",
       ]),
     ];
