@@ -132,6 +132,15 @@ export interface StudyRow<P = PointShape> extends RequestCounts {
 export const makeRow: typeof simulatedRow = (outcome, predictions, compared, settings) =>
   withCapacity(simulatedRow(outcome, predictions, compared, settings), compared);
 
+/** Returns the values of a table, which are the only ones with utilizations if there are no clients. */
+const shownOf = (measures: StudyRow["measures"]): Estimates =>
+  Object.fromEntries(Object.entries(measures).filter(([, one]) => one !== null)) as Estimates;
+
+const latencyIntervals = (of: Estimates): NonNullable<StudyRow["unadjusted"]> => ({
+  commitLatency: intervalOnly(of.commitLatency),
+  clientLatency: intervalOnly(of.clientLatency),
+});
+
 function simulatedRow(
   outcome: PointOutcome,
   predictions: readonly Prediction[],
@@ -153,17 +162,9 @@ function simulatedRow(
   const quantities = protocolNamed(plan.protocol).profile && quantitiesOf(summaries);
   const growing = unboundedAt(outcome).filter((name) => measures[name]);
   const requests = countRequests(outcome.wholes ?? summaries);
-  const unserved = unservedShare(requests, plan.system);
-  // Without clients, only the table's values include the utilizations.
-  const shown = hasWorkload
-    ? estimates
-    : (Object.fromEntries(Object.entries(measures).filter(([, one]) => one !== null)) as Estimates);
-  const judged = compareAll(compared, predictions, {
-    state,
-    estimates: shown,
-    unserved,
-    workload: plan.workload,
-  });
+  const found = { state, unserved: unservedShare(requests, plan.system), workload: plan.workload };
+  const shown = hasWorkload ? estimates : shownOf(measures);
+  const judged = compareAll(compared, predictions, { ...found, estimates: shown });
   return {
     point: plan.point,
     key: plan.key,
@@ -186,14 +187,7 @@ function simulatedRow(
     replications: (outcome.wholes ?? summaries).length,
     ...(outcome.wholes && { batches: summaries.length }),
     ...(steady && measured !== null ? { runRanges: runRangesOf(summaries, settings.quantiles) } : {}),
-    ...(measured === estimates || measured === null
-      ? {}
-      : {
-          unadjusted: {
-            commitLatency: intervalOnly(measured.commitLatency),
-            clientLatency: intervalOnly(measured.clientLatency),
-          },
-        }),
+    ...(measured !== estimates && measured !== null && { unadjusted: latencyIntervals(measured) }),
     ...lengthsOf(outcome),
     precisionReached: outcome.precisionReached,
     ...(diagnosis.missesEvents && { missesEvents: true }),
