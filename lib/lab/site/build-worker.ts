@@ -30,6 +30,8 @@ const UNUSED = [
   "study/derive-study",
   "study/place-study",
   "views/plots/breakdown-plot",
+  "views/plots/comparison-figures",
+  "views/plots/load-plot",
   "views/plots/replayed-plots",
   "views/plots/timeline-plot",
   "views/rows/unsimulated-plot",
