@@ -111,7 +111,7 @@ function isAfterCode(state: EditorState): boolean {
   );
 }
 
-/** Accepts or requests a completion after code, and indents elsewhere. Escape leaves the editor, so Tab traps nobody. */
+/** Accepts or requests a completion after code, and indents elsewhere. After Escape, Tab moves the focus. */
 export function completeOrIndent(view: EditorView): void {
   if (completionStatus(view.state) === "active") {
     if (!acceptCompletion(view)) setTimeout(() => acceptCompletion(view), INTERACTION_DELAY_MS);
