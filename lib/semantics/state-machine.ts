@@ -34,6 +34,8 @@ interface Replier<Operation> {
 export class StateMachine {
   values = new ValueStore();
   applied = new IdSet();
+  /** Number of writes that this state reflects. */
+  writes = 0;
   /**
    * Total size of all values, in bytes. Tracked only if `measured` is set, for protocols that write
    * snapshots.
@@ -51,6 +53,7 @@ export class StateMachine {
   /** Applies a write or call without checking for duplicates. */
   write(write: Write): void {
     const { key, id, bytes } = write;
+    this.writes++;
     if (write.call === undefined) this.values.set(key, id);
     else {
       this.calls ??= new CallStates();
@@ -88,6 +91,7 @@ export class StateMachine {
     const copy = new StateMachine();
     copy.values = this.values.copy();
     copy.applied = this.applied.copy();
+    copy.writes = this.writes;
     copy.bytes = this.bytes;
     copy.calls = this.calls?.copy() ?? null;
     copy.sizes = this.sizes?.copy() ?? null;

@@ -21,6 +21,17 @@ export interface Checking<Node, Rules> {
   readonly walkLength?: number;
 }
 
+/** A replica's position in a replicated log. Positions count writes from the start of the log. */
+export interface LogProgress {
+  readonly applied: number;
+  /** The position up to which this node knows the log to be committed. Defaults to `applied`. */
+  readonly committed?: number;
+  /** The version of the log, if a failover can drop committed writes. The new primary must be the first to report it. */
+  readonly epoch?: number;
+  /** The nodes that should have the log, if this node decides that. By default, all that report a position. */
+  readonly members?: readonly number[] | undefined;
+}
+
 /** The protocol's own metrics, and the counters behind them. */
 export interface Measuring<Settings, Node, Rules> {
   /** Protocol-specific metrics. Studies estimate, tabulate, plot, and compare them like built-in ones. */
@@ -49,6 +60,13 @@ export interface Measuring<Settings, Node, Rules> {
   readonly moments?: Readonly<
     Record<string, (atFault: readonly Node[]) => (nodes: readonly Node[]) => boolean>
   >;
+  /** Describes the one log that all replicas apply. It gives the protocol the metric `replicaLag`. */
+  readonly replicatedLog?: {
+    /** Returns null for a node that holds no replica. */
+    progress(node: Node): LogProgress | null;
+    /** Returns false if these settings divide the data among several logs. */
+    isSingle?(settings: Settings): boolean;
+  };
   /** The names that `context.tag` accepts. `by=tag` splits latencies by them. A request starts with the first. */
   readonly tags?: readonly string[];
   /**

@@ -68,6 +68,12 @@ export const timeName = (name: string): string => name.replace(/NeverAfter(?=[A-
 /** Converts the name of a time metric to that of the matching `…NeverAfter…` metric. */
 export const neverName = (name: string): string => name.replace(/After(?=[A-Z][A-Za-z]*$)/, "NeverAfter");
 
+/** The conditions that their names describe badly. Replicas may still lag far behind when `replicasAgree` holds. */
+const CONDITION_TITLES: ReadonlyMap<string, string> = new Map([
+  ["leaderElected", "a leader is elected"],
+  ["replicasAgree", "replicas have the earlier writes"],
+]);
+
 const words = (name: string): string => name.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 
 /** Returns the dimension, title, and meaning of a recovery metric, or undefined for other metrics. */
@@ -77,7 +83,7 @@ export function recoveryMetricInfo(
   const moment = readRecoveryMetric(name);
   if (moment === undefined) return undefined;
   const from = moment.ends ? `end of ${moment.fault}` : moment.fault;
-  const until = moment.until === "leaderElected" ? "a leader is elected" : words(moment.until);
+  const until = CONDITION_TITLES.get(moment.until) ?? words(moment.until);
   return moment.never
     ? {
         dimension: "one",

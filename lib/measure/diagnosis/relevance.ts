@@ -7,7 +7,7 @@ import type { Warning } from "../../core/warning.ts";
 import { declared, type Scope } from "../../core/warning-codes.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { computedMetric } from "../metrics/computed-metrics.ts";
-import { LOAD_METRICS, trafficMetric } from "../metrics/load-metrics.ts";
+import { LOAD_METRICS, trafficMetric, UTILIZATION } from "../metrics/load-metrics.ts";
 import {
   isLatency,
   LATENCY_NAMES,
@@ -31,7 +31,9 @@ interface Point {
 const isTime = ({ dimension }: ShownStatistic): boolean => dimension === "time";
 const RATES: readonly string[] = [
   "costPerMillion",
-  ...Object.keys(LOAD_METRICS).filter((name) => trafficMetric(name)?.per !== "requests"),
+  ...Object.keys(LOAD_METRICS).filter(
+    (name) => name === UTILIZATION || trafficMetric(name)?.per === "seconds",
+  ),
   ...SCALAR_NAMES.filter((name) => name.includes("Utilisation")),
 ];
 

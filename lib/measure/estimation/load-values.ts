@@ -3,9 +3,10 @@ import { sum } from "../../core/math/sum.ts";
 import type { Batch } from "../../simulation/timed/batches.ts";
 import { crossFitted } from "../../simulation/timed/load-watch.ts";
 import type { TrafficCounts } from "../../simulation/timed/network/traffic.ts";
+import { isLag, lagValues } from "../../simulation/timed/replica-lag.ts";
 import { type TrafficMetric, trafficMetric } from "../metrics/load-metrics.ts";
 
-type Run = Pick<Batch, "load" | "utilisation" | "traffic">;
+type Run = Pick<Batch, "load" | "utilisation" | "traffic" | "lag">;
 
 /** Returns the maximum. A large cluster has too many values to spread into `Math.max`. */
 export const largest = (values: readonly number[]): number =>
@@ -35,10 +36,11 @@ function trafficOf({ traffic = [], utilisation }: Run, metric: TrafficMetric): n
   return metric.dimension === "bandwidth" ? 8 * value : value;
 }
 
-/** Returns the value of each metric. It is NaN for one per request if no request ended. */
+/** Returns the value of each metric. It is NaN for one per request if no request ended, and for the lag without a log. */
 export const loadValues = (names: readonly string[], run: Run): Record<string, number> =>
   Object.fromEntries(
     names.map((name) => {
+      if (isLag(name)) return [name, run.lag ? lagValues(run.lag)[name] : Number.NaN];
       const metric = trafficMetric(name);
       return [name, metric === undefined ? utilizationOf(run) : trafficOf(run, metric)];
     }),

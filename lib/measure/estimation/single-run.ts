@@ -23,10 +23,11 @@ import { profileOf } from "../../simulation/profile.ts";
 import { type AnyProtocol, isolationOf, replySemanticsOf } from "../../simulation/protocol.ts";
 import type { Batch } from "../../simulation/timed/batches.ts";
 import { OK } from "../../simulation/timed/history.ts";
+import { isLag, lagWatchFor } from "../../simulation/timed/replica-lag.ts";
 import { type RunResult, type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
 import { capacityIn, runSaturated } from "../capacity/saturated-run.ts";
 import { costsOf } from "../costs/run-cost.ts";
-import { UTILIZATION } from "../metrics/load-metrics.ts";
+import { trafficMetric } from "../metrics/load-metrics.ts";
 import type { ScalarName } from "../metrics/metrics.ts";
 import { hungRequest } from "./hung-request.ts";
 import { warmUpJit } from "./jit-warm-up.ts";
@@ -220,7 +221,8 @@ function runMeasured(task: StudyTask, seed: number, isFirst: boolean): RunSummar
     ...runOptions(task, seed),
     batches: count === 0 ? undefined : { count, onBorder: () => atBorders.push(counted?.()) },
     attribution: task.attribution,
-    traffic: task.load?.some((name) => name !== UTILIZATION) ?? false,
+    traffic: task.load?.some(trafficMetric) ?? false,
+    lag: task.load?.some(isLag) ? lagWatchFor(protocol, task.system.settings) : undefined,
     observation: (name, value) => {
       recorder.observe(name, value);
       if (count > 0) parts[Math.max(0, Math.min(count, atBorders.length) - 1)].observe(name, value);

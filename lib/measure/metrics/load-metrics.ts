@@ -1,8 +1,9 @@
 /**
- * Declares the metrics of load, which every system has on request: the utilization of the busiest resource, and the
- * traffic. A protocol's or a user's own metric of the same name takes precedence.
+ * Declares the metrics of load, which are measured on request: the utilization of the busiest resource, the traffic, and
+ * the replica lag. A protocol's or a user's own metric of the same name takes precedence.
  */
 import type { MetricInfo } from "../../core/general-metrics.ts";
+import { MAX_LAG, MEAN_LAG } from "../../simulation/timed/replica-lag.ts";
 
 export const UTILIZATION = "utilization";
 
@@ -80,6 +81,16 @@ export const LOAD_METRICS: Readonly<Record<string, MetricInfo>> = {
       "fraction of the measured time that the busiest CPU, link, disk, or resource of the protocol was busy",
   },
   ...TRAFFIC,
+  [MEAN_LAG]: {
+    dimension: "time",
+    title: "replica lag",
+    meaning: "age of the oldest committed write that a running replica has not applied, averaged over time",
+  },
+  [MAX_LAG]: {
+    dimension: "time",
+    title: "maximum replica lag",
+    meaning: "highest replica lag in a run",
+  },
 };
 
 /** Reads a name such as `dataRate` or `sentDataRate(node=2)`. */
@@ -92,4 +103,4 @@ export function trafficMetric(name: string): TrafficMetric | undefined {
 }
 
 export const loadInfo = (name: string): MetricInfo | undefined =>
-  name === UTILIZATION ? LOAD_METRICS[name] : trafficMetric(name);
+  Object.hasOwn(LOAD_METRICS, name) ? LOAD_METRICS[name] : trafficMetric(name);

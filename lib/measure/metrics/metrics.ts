@@ -16,7 +16,7 @@ import { synonym } from "../../core/name-hints.ts";
 import { preferredName, storedKey } from "../../core/settings/preferred-names.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
-import { findProtocol, protocolIndex } from "../../protocols/index.ts";
+import { findProtocol, protocolIndex, protocolNamed } from "../../protocols/index.ts";
 import { ownProtocols } from "../../protocols/registry.ts";
 import type { MetricSuffixes } from "../../protocols/settings/names.ts";
 import type { OwnMeasure, TalliedMeasure } from "../../simulation/custom-metrics.ts";
@@ -26,6 +26,7 @@ import { profileOf } from "../../simulation/profile.ts";
 import { readRecoveryMetric, recoveryMetricInfo, timeName } from "../../simulation/recovery-metric-names.ts";
 import { groupsOf, metricsOfGroup, readGroupMetric } from "../../simulation/request-groups.ts";
 import { roleInfo, roleLatencies, roleOfMeasure } from "../../simulation/role-names.ts";
+import { hasOneLog, isLag } from "../../simulation/timed/replica-lag.ts";
 import { computedMetric, computedMetrics } from "./computed-metrics.ts";
 import { learnedMetrics, learnedPart } from "./learned-metrics.ts";
 import { LOAD_METRICS, loadInfo, trafficMetric } from "./load-metrics.ts";
@@ -344,9 +345,23 @@ export function refuseForeign(
       !plans.some(({ system }) => node < (system?.network.placement.length ?? node + 1))
     )
       throw new DomainError(`${where}: ${measure} must name a node of the system; the first is node 0`);
+    if (isLag(measure) && isLoad(measure)) refuseLag(where, measure, plans);
     if (!known.includes(measure) && (readRecoveryMetric(measure) ?? loadInfo(measure)) === undefined)
       throw unknownName(where, `metric of ${protocols.join(", ")}`, measure, known);
   }
+}
+
+/** Rejects the replica lag unless some point has one replicated log, and clients that write to it. */
+export function refuseLag(where: string, measure: string, plans: Parameters<typeof refuseForeign>[2]): void {
+  const logs = plans.filter(({ protocol, system }) =>
+    hasOneLog(protocolNamed(protocol), system?.settings ?? {}),
+  );
+  if (logs.length === 0)
+    throw new UsageError(
+      `${where}: ${measure} needs a system with exactly one replicated log, such as raft or primary-backup, got ${plans[0]?.protocol}`,
+    );
+  if (!logs.some(({ workload }) => hasClients(workload)))
+    throw new UsageError(`${where}: ${measure} needs clients; without them, nothing is written`);
 }
 
 /** A reference to the mean or a quantile of a metric. */
@@ -429,6 +444,8 @@ export function readMetric(where: string, text: unknown): MeasureReference {
     throw new UsageError(`${error.message}; ${CAPACITY_HINT}`);
   }
   if (statistic === "mean") return { measure, statistic };
+  if (isLag(measure) && !hasQuantiles(measure))
+    throw new DomainError(`${where}: statistic of ${measure} must be mean or max, got ${show(statistic)}`);
   if (!hasQuantiles(measure) && moment?.never !== false)
     throw new DomainError(
       `${where}: ${measure} has only one value per run, so it has no statistic ${show(statistic)}`,

@@ -53,6 +53,9 @@ export const bftDefaults = {
   readsPayload: true,
   calls: true,
   executes: true,
+  replicatedLog: {
+    progress: ({ ledger }: { readonly ledger: Ledger }) => ({ applied: ledger.machine.writes }),
+  },
   ready: () => true,
 } as const;
 

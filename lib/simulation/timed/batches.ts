@@ -7,7 +7,8 @@ import { OK } from "./history.ts";
 import type { LoadProfile } from "./load-watch.ts";
 import { type TrafficCounts, trafficBetween } from "./network/traffic.ts";
 import { trafficUntil, watchLoad } from "./readings.ts";
-import type { RunResult } from "./run.ts";
+import type { LagPeriod } from "./replica-lag.ts";
+import type { RunResult, SimulateOptions } from "./run.ts";
 
 /** The totals of a run at the border between two batches. */
 interface Border {
@@ -27,39 +28,47 @@ interface Border {
 export type Batch = Pick<
   RunResult,
   "seconds" | "events" | "throughput" | "utilisation" | "carried" | "own" | "tallies" | "measured" | "load"
-> & { readonly issued: number; readonly messages: number; readonly traffic?: readonly TrafficCounts[] };
+> & {
+  readonly issued: number;
+  readonly messages: number;
+  readonly traffic?: readonly TrafficCounts[];
+  readonly lag?: readonly LagPeriod[];
+};
 
-/**
- * Starts sampling a run and its batches. Returns a function that describes them after the run.
- *
- * @param hasTraffic whether to report the traffic
- */
+/** Starts sampling a run and its batches. Returns a function that describes them after the run. */
 export function watchBatches(
   engine: TimedEngine,
   protocol: AnyProtocol,
   clients: Clients | null,
-  hasTraffic: boolean,
+  { traffic: hasTraffic, lag }: Pick<SimulateOptions, "traffic" | "lag">,
   onBorder: () => void,
-): (throughput: number) => Pick<RunResult, "load" | "batches" | "traffic"> {
+): (throughput: number) => Pick<RunResult, "load" | "batches" | "traffic" | "lag"> {
   const batches = clients && new Batches(engine, clients);
   const totals: TrafficCounts[] = [];
+  /** The lag before each sample. */
+  const lags: LagPeriod[] = [];
   const loadsOf = watchLoad(engine, protocol, clients, (time, isBorder) => {
     if (hasTraffic) totals.push(trafficUntil(engine, clients, time));
+    if (lag) lags.push(lag.cut(time));
     if (!isBorder) return;
     batches?.cut(time);
     onBorder();
   });
-  /** Returns the traffic in both halves of a period, given the samples at its start, its middle, and its end. */
-  const halves = (...[from, middle, to]: number[]): Pick<RunResult, "traffic"> =>
-    hasTraffic
-      ? {
-          traffic: [trafficBetween(totals[from], totals[middle]), trafficBetween(totals[middle], totals[to])],
-        }
-      : {};
+  /** Returns the traffic and the lag of a period, given the samples at its start, its middle, and its end. */
+  const halves = (...[from, middle, to]: number[]): Pick<RunResult, "traffic" | "lag"> => ({
+    ...(hasTraffic && {
+      traffic: [trafficBetween(totals[from], totals[middle]), trafficBetween(totals[middle], totals[to])],
+    }),
+    ...(lag && { lag: lags.slice(from + 1, to + 1) }),
+  });
   return (throughput) => {
     const loads = loadsOf();
     if (loads === null)
-      return { load: null, ...(hasTraffic && { traffic: [trafficUntil(engine, clients, engine.end)] }) };
+      return {
+        load: null,
+        ...(hasTraffic && { traffic: [trafficUntil(engine, clients, engine.end)] }),
+        ...(lag && { lag: [...lags, lag.cut(engine.end)].slice(Math.min(1, lags.length)) }),
+      };
     const { length } = loads.batches;
     if (!batches || length === 0) return { load: loads.whole, ...halves(0, 1, 3) };
     return {

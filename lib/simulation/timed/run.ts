@@ -39,6 +39,7 @@ import { HistoryRecorder, type HistoryRow, type HistorySink } from "./history.ts
 import type { LoadProfile } from "./load-watch.ts";
 import type { SlowWait } from "./long-waits.ts";
 import type { TrafficCounts } from "./network/traffic.ts";
+import type { LagPeriod, LagWatch } from "./replica-lag.ts";
 import { SteppedRun } from "./stepped-run.ts";
 import { Tracer } from "./tracer.ts";
 import { checkLoad, requireTimeout } from "./workload-checks.ts";
@@ -100,6 +101,8 @@ export interface SimulateOptions {
   readonly queuedCpu?: boolean;
   /** Whether to report the `traffic`. The run then takes a little longer, but has the same course. */
   readonly traffic?: boolean;
+  /** Measures the replica lag, which the result reports as `lag`. The run has the same course. */
+  readonly lag?: LagWatch | undefined;
   /** A hook that fires once the run has handled many events. */
   readonly long?: LongRun;
   /** A hook that receives the progress of the run. */
@@ -133,6 +136,7 @@ const OPTIONS: readonly (keyof SimulateOptions)[] = [
     "maxSeconds",
     "queuedCpu",
     "traffic",
+    "lag",
     "long",
     "watch",
     "observation",
@@ -199,6 +203,8 @@ export interface RunResult
   readonly carried: readonly number[];
   /** The traffic in each half of the measured window, or in the whole run if it has none. Absent without the option `traffic`. */
   readonly traffic?: readonly TrafficCounts[];
+  /** The replica lag in consecutive parts of the measured window. Absent without the option `lag`. */
+  readonly lag?: readonly LagPeriod[];
   readonly diskWrites: number;
   /** Whether any node's link limited a message at any time, including the warm-up. */
   readonly usedLinks: { readonly egress: boolean; readonly ingress: boolean };
@@ -294,13 +300,14 @@ export function simulateWith(
   const invariants = isLarge && deviants === null ? new ChangedInvariants(protocol) : null;
   const moments = new TimeUntilWatch(invariants?.watched() ?? baseProtocol, nodes);
   const afterFaults = new RecoveryTimes(protocol, checkedMoments(where, protocol, system, workload, options));
-  const watched = afterFaults.watched(moments.watched());
+  const watched = afterFaults.watched(options.lag?.watched(moments.watched()) ?? moments.watched());
   const recorder = options.record === undefined ? null : new Recorder(watched, options.record);
   const traced = recorder?.listening() ?? watched;
   const engineOptions = engineOptionsOf(protocol, options, tracer, retry, deviants);
   const Engine = engineFor(protocol, system, faulty);
   const engine: Parameters<typeof prepare>[0] = new Engine(traced, system, clients, streams, engineOptions);
   invariants?.listenTo(engine);
+  options.lag?.listenTo(engine);
   // Without clients, stop as soon as every condition that a `timeUntil` or recovery metric waits for has been
   // met.
   let waits = [moments, afterFaults].filter(({ times }) => Object.keys(times).length > 0).length;
@@ -310,7 +317,7 @@ export function simulateWith(
   moments.listenTo(engine, onLast);
   afterFaults.listenTo(engine, clients, onLast);
   recorder?.listenTo(engine, clients);
-  const measuredLoad = watchBatches(engine, protocol, clients, options.traffic === true, () => {
+  const measuredLoad = watchBatches(engine, protocol, clients, options, () => {
     history?.flush();
     options.batches?.onBorder();
   });
@@ -330,8 +337,7 @@ export function simulateWith(
   afterFaults.end();
   history?.flush();
   options.atEnd?.(clients?.openRows() ?? []);
-  const audits = auditsOf(engine, protocol, system, clients);
-  requireAudits(where, audits);
+  const audits = passedAudits(where, auditsOf(engine, protocol, system, clients));
   const result = resultOf(protocol, engine, clients, history, audits, tracer);
   const own = { ...(report ?? result).own, ...moments.times, ...afterFaults.times };
   return {
@@ -344,10 +350,11 @@ export function simulateWith(
   };
 }
 
-function requireAudits(where: string, audits: readonly Audit[]): void {
+function passedAudits(where: string, audits: readonly Audit[]): readonly Audit[] {
   const broken = audits.find((audit) => !audit.holds);
   if (broken !== undefined)
     throw new DomainError(`${where}: audit ${broken.law} must hold, got ${broken.left} and ${broken.right}`);
+  return audits;
 }
 
 /** Validates the lengths of a run, and collects what its clients need to measure it. */

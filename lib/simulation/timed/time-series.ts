@@ -10,6 +10,7 @@ import type { TimedEngine } from "./engine.ts";
 import { OK } from "./history.ts";
 import { MACHINE_RESOURCES, type Reading } from "./load-watch.ts";
 import { readingsOf } from "./readings.ts";
+import { isLag, lagValues, lagWatchFor } from "./replica-lag.ts";
 import { type SimulateOptions, simulateWith } from "./run.ts";
 
 /** The measurements of one interval, by metric. */
@@ -98,6 +99,7 @@ export function simulateSeries(
   const borders: Border[] = [{ readings: [], down: [], own: undefined }];
   let [engine, counts] = [undefined as unknown as Engine, undefined as CustomCounts | undefined];
   let periods: Periods | undefined;
+  const lag = wanted.some(isLag) ? lagWatchFor(protocol, system.settings) : undefined;
   const current = (): TimeSlice | undefined => slices[borders.length - 1];
   const keep = (name: string, value: number): void => {
     const samples = current()?.samples;
@@ -119,7 +121,7 @@ export function simulateSeries(
     borders.push({
       readings: readingsOf(engine, protocol, time),
       down,
-      own,
+      own: lag ? { ...lagValues([lag.cut(time)]), ...own } : own,
     });
     periods?.next(time);
     counts = engine.own?.from(time);
@@ -137,6 +139,7 @@ export function simulateSeries(
     history: "off",
     completion,
     observation: keep,
+    lag,
   });
   while (workload === null && borders.length <= count) look();
   const series: TimeSeries = { slices: slices.slice(0, borders.length - 1), quantities: {} };

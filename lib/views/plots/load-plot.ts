@@ -1,9 +1,11 @@
 /** Draws a result's main metric and its load as two panels over the same axis. */
+
 import type { Chart } from "../../charts/chart.ts";
 import { type PanelsOptions, panels } from "../../charts/figures/panels.ts";
 import { checkNames, UsageError } from "../../core/errors.ts";
 import { isLoad, type MetricName, referenceText } from "../../measure/metrics/metrics.ts";
 import type { ResultData } from "../../results/result-data.ts";
+import { isLag } from "../../simulation/timed/replica-lag.ts";
 import { WORD_KEYS } from "./figure-text.ts";
 import { studyPlot } from "./main-figure.ts";
 import type { SweepPlotOptions } from "./sweep-options.ts";
@@ -23,7 +25,7 @@ export interface LoadPlotOptions
 
 /** Returns the first metric that the study was asked for, among those of the load or among the others. */
 export function firstMeasured({ facts }: ResultData, ofLoad: boolean): string | undefined {
-  const found = facts.measures.find(({ measure }) => isLoad(measure) === ofLoad);
+  const found = facts.measures.find(({ measure }) => (isLoad(measure) && !isLag(measure)) === ofLoad);
   return found && referenceText(found);
 }
 

@@ -1,11 +1,12 @@
 /** The law "every number": a metric is the same as a result lists it, as a figure draws it, and as a formula is judged against it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { protocolIndex, scenario, simulation, study } from "protolab";
+import { protocolIndex, protocolNamed, scenario, simulation, study } from "protolab";
 import { sampled } from "../../../lib/cases.fixture.ts";
 import { hasClients } from "../../../lib/core/spec/no-clients.ts";
 import { hasMeans } from "../../../lib/measure/diagnosis/state.ts";
 import { LOAD_METRICS, trafficMetric } from "../../../lib/measure/metrics/load-metrics.ts";
+import { hasOneLog, isLag } from "../../../lib/simulation/timed/replica-lag.ts";
 import { assertAlike } from "./laws.fixture.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false, runs: 5 } as const;
@@ -13,8 +14,11 @@ const RUN = { seed: 1, workers: 1, progress: false, runs: 5 } as const;
 async function check(definition: ReturnType<typeof scenario>): Promise<void> {
   const subject = study(definition).sweep({ rtt: [0.001, 0.002] });
   const hasRequests = hasClients(subject.workloadAt({ rtt: 0.001 }));
-  const measure = Object.keys(LOAD_METRICS).filter(
-    (name) => hasRequests || trafficMetric(name)?.per !== "requests",
+  const { protocol, settings } = subject.systemAt({ rtt: 0.001 });
+  const measure = Object.keys(LOAD_METRICS).filter((name) =>
+    isLag(name)
+      ? hasOneLog(protocolNamed(protocol), settings)
+      : hasRequests || trafficMetric(name)?.per !== "requests",
   );
   const simulated = await subject.run({
     ...RUN,
@@ -24,7 +28,7 @@ async function check(definition: ReturnType<typeof scenario>): Promise<void> {
   });
   const result = simulated.withColumn("twice = 2 * dataRate");
   const listed = Object.keys(result.rows[0].measures).filter(
-    (name) => /^\w+$/.test(name) && result.rows.every(({ measures }) => measures[name]?.mean),
+    (name) => /^\w+(\.max)?$/.test(name) && result.rows.every(({ measures }) => measures[name]?.mean),
   );
   assert.ok(listed.includes("totalMessageRate") || result.rows[0].measures.totalMessageRate?.mean === 0);
   for (const metric of listed) {

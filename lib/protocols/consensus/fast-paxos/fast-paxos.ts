@@ -234,6 +234,7 @@ export const fastPaxos: Protocol<
   traits: (_, nodes) => ({ copies: nodes, proneTo: ["concurrent proposers"] }),
   calls: true,
   executes: true,
+  replicatedLog: { progress: ({ machine }) => ({ applied: machine.writes }) },
   sentAfterExecution: [],
   scans: true,
   repliesWithRange: true,

@@ -196,6 +196,7 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
     }),
     calls: true,
     executes: true,
+    replicatedLog: { progress: ({ machine }) => ({ applied: machine.writes }) },
     sentAfterExecution: [],
     scans: true,
     repliesWithRange: true,

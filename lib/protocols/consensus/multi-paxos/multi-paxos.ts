@@ -224,6 +224,7 @@ export const multiPaxos: Protocol<
   traits: (_, nodes) => ({ copies: nodes, hasFixedDemand: true }),
   calls: true,
   executes: true,
+  replicatedLog: { progress: ({ machine }) => ({ applied: machine.writes }) },
   sentAfterExecution: ["replyBatch"],
   scans: true,
   repliesWithRange: true,

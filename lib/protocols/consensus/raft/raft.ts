@@ -300,6 +300,9 @@ export const raft: Protocol<typeof parameters, RaftNode, RaftMessage, RaftDurabl
   traits: ({ members }) => ({ copies: members, hasFixedDemand: true, proneTo: ["overtaken appends"] }),
   calls: true,
   executes: true,
+  replicatedLog: {
+    progress: ({ id, machine, lead }) => ({ applied: machine.writes, members: lead?.peers.concat(id) }),
+  },
   sentAfterExecution: ["forwardReply", "replyBatch"],
   scans: true,
   repliesWithRange: true,

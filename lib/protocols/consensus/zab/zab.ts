@@ -232,6 +232,7 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
   traits: (_, nodes) => ({ copies: nodes, hasFixedDemand: true, proneTo: ["overtaken appends"] }),
   calls: true,
   executes: true,
+  replicatedLog: { progress: ({ machine }) => ({ applied: machine.writes }) },
   // Otherwise, the followers could serve their clients faster than the leader executes.
   sentAfterExecution: ["commit"],
   scans: true,

@@ -297,6 +297,13 @@ export const chain: ChainProtocol = {
   rules: chainRules,
   entry: "any",
   executes: true,
+  replicatedLog: {
+    progress({ copies }) {
+      const copy = copies.get(0);
+      return copy === undefined ? null : { applied: copy.last, committed: copy.settled };
+    },
+    isSingle: ({ chains }) => chains === 1,
+  },
   masters: 1,
   traits: ({ replicas, chains }) => ({
     copies: replicas,

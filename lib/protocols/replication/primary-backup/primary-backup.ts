@@ -417,6 +417,10 @@ export const primaryBackup: Protocol<
   leads: ({ lead }) => lead !== null,
   always: {},
   moments: { replicasAgree },
+  replicatedLog: {
+    // A backup applies a write on arrival, which may be before the primary commits it.
+    progress: ({ applied, lead, epoch }) => ({ applied, committed: lead === null ? 0 : applied, epoch }),
+  },
   sometimes: {
     promoted: (nodes) => nodes.some(({ timesLed, epoch }) => timesLed > 0 && epoch >= nodes.length),
     tookOverState: (nodes) => nodes.some(({ copied }) => copied > 0),

@@ -200,6 +200,9 @@ export const sentinel: Protocol<typeof parameters, SentinelNode, SentinelMessage
     },
   },
   moments: { replicasAgree },
+  replicatedLog: {
+    progress: (node) => ("offset" in node ? { applied: node.offset, epoch: node.era } : null),
+  },
   sometimes: {
     replaced: (nodes) => nodes.some((node) => node.kind === "sentinel" && node.since > 0),
     copiedAll: (nodes) => serversOf(nodes).some(({ copied }) => copied > 0),

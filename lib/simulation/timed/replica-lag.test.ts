@@ -1,0 +1,59 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { LogProgress } from "../protocol-inspection.ts";
+import { LagMeter, lagValues } from "./replica-lag.ts";
+
+type Step = readonly [time: number, node: number, progress: LogProgress | number | null];
+
+/** Returns the area and the peak of the lag until 10 s. Two nodes start with empty logs. */
+function lagOf(...steps: Step[]): number[] {
+  const meter = new LagMeter();
+  for (const [time, node, at] of [[0, 0, 0], [0, 1, 0], ...steps] as const)
+    meter.change({ time, node, progress: typeof at === "number" ? { applied: at } : at });
+  const { area, peak } = meter.cut(10);
+  return [area, peak];
+}
+
+test("the lag is the age of the oldest write that a replica lacks", () => {
+  assert.deepEqual(lagOf([1, 0, 1], [2, 0, 2], [4, 1, 1], [6, 1, 2]), [4.5 + 6, 4]);
+  assert.deepEqual(lagOf([8, 0, 1]), [2, 2]);
+});
+
+test("a write counts from its commit, and not from its first copy", () => {
+  assert.deepEqual(lagOf([1, 0, { applied: 1, committed: 0 }], [8, 0, 1]), [2, 2]);
+});
+
+test("a crashed replica does not count, and keeps its position when it restarts", () => {
+  assert.deepEqual(lagOf([1, 0, 1], [1, 1, 1], [2, 1, null], [3, 0, 2], [5, 1, 0], [7, 1, 2]), [6, 4]);
+});
+
+test("only members count, as named by the node that is furthest ahead", () => {
+  assert.deepEqual(
+    lagOf([1, 0, { applied: 1, members: [0] }], [2, 1, { applied: 0, members: [0, 1] }]),
+    [0, 0],
+  );
+});
+
+test("writes that a failover loses stop counting, and the old primary lacks those that replace them", () => {
+  const failover: Step[] = [
+    [1, 0, 3],
+    [1, 1, 1],
+    [3, 1, { applied: 1, epoch: 1 }],
+    [4, 0, 4],
+  ];
+  assert.deepEqual(lagOf(...failover), [2, 2]);
+  const next: Step[] = [...failover, [6, 1, { applied: 2, epoch: 1 }]];
+  assert.deepEqual(lagOf(...next), [2 + 8, 4]);
+  assert.deepEqual(
+    lagOf(...next, [7, 0, { applied: 1, epoch: 1 }], [8, 0, { applied: 2, epoch: 1 }]),
+    [4, 2],
+  );
+});
+
+test("periods combine by their lengths", () => {
+  const periods = [
+    { seconds: 1, area: 1, peak: 5 },
+    { seconds: 3, area: 7, peak: 4 },
+  ];
+  assert.deepEqual(lagValues(periods), { replicaLag: 2, "replicaLag.max": 5 });
+});
